@@ -38,7 +38,7 @@ contract Gateway is IERC7786GatewaySource {
         DeclineForGood
     }
 
-    address private constant COURIER = 0x7786000000000000000000000000000000000001;
+    address private constant SYSTEM_SENDER = 0x7786000000000000000000000000000000000001;
     bytes4 private constant GAS_LIMIT = bytes4(keccak256("gasLimit(uint256)"));
     uint256 private constant DEFAULT_GAS = 200_000;
     uint256 private constant GAS_MAX = 8_000_000;
@@ -109,7 +109,7 @@ contract Gateway is IERC7786GatewaySource {
 
     /// @notice Takes the next message from a chain. Only the shard calls this, and it never reverts.
     function deliver(uint256 source, bytes calldata message, Attempt attempt) external {
-        require(msg.sender == COURIER, Unauthorized());
+        require(msg.sender == SYSTEM_SENDER, Unauthorized());
         Kind kind = Kind(uint8(message[0]));
         if (kind == Kind.Call) {
             takeCall(source, message, attempt);

@@ -1,6 +1,6 @@
 //! Makes Ethereum blocks of the candidates that one block of a shard ordered.
 use crate::cells::{Cells, Head};
-use crate::gateway::{self, Attempt, Delivery, COURIER};
+use crate::gateway::{self, Attempt, Delivery, SYSTEM_SENDER};
 use crate::host::CANDIDATE;
 use crate::machine::{Environment, Machine, Outcome, Rules};
 use crate::transaction;
@@ -108,11 +108,11 @@ impl Pass {
     fn deliver(&mut self, block: &mut Block, delivery: &Delivery, panics: u8) {
         let is_full = block.cells.count >= self.rules.cells_max;
         let decline = if is_full { Attempt::DeclineForGood } else { Attempt::Decline };
-        let nonce = block.cells.basic(COURIER).ok().flatten().expect("the courier exists").nonce;
+        let nonce = block.cells.basic(SYSTEM_SENDER).ok().flatten().expect("the system sender exists").nonce;
         for attempt in [Attempt::Call, decline].into_iter().skip(panics.into()) {
             let raw = delivery.transaction(&self.rules, attempt, nonce);
             let signed = transaction::decode(&raw).unwrap();
-            if let ResultCode::Ok | ResultCode::Reverted = self.run(block, COURIER, &signed, raw.into()) {
+            if let ResultCode::Ok | ResultCode::Reverted = self.run(block, SYSTEM_SENDER, &signed, raw.into()) {
                 return;
             }
         }

@@ -9,7 +9,7 @@ use revm::primitives::{address, b256, Address, Log, B256, U256};
 
 const GATEWAY: Address = address!("7786000000000000000000000000000000000000");
 /// The keyless sender of all deliveries.
-pub const COURIER: Address = address!("7786000000000000000000000000000000000001");
+pub const SYSTEM_SENDER: Address = address!("7786000000000000000000000000000000000001");
 /// The topic of `Posted(uint256,bytes32,bytes)`.
 const POSTED: B256 = b256!("35a4887e82a620c33daa9b8a1d4cdb9dd43031aeb885128ff8124241469f4d19");
 /// The selector of `deliver(uint256,bytes,uint8)`.

@@ -4,7 +4,7 @@ import {
   type CellWrite,
   EVM_ADDRESS_BYTES,
   EVM_BASE_FEE,
-  EVM_COURIER,
+  EVM_SYSTEM_SENDER,
   type EvmGenesisAccount,
   type EvmInput,
   type EvmOutput,
@@ -22,7 +22,7 @@ import { BENEFICIARY, genesisAccountsOf } from './predeploys.ts'
 import type { EvmCall, EvmCallResult, EvmRefusal, EvmTransaction, HostEvmEngine } from './types.ts'
 
 const ARTEFACT = new URL('../../../native/evm.wasm', import.meta.url)
-const COURIER = bytesOf(EVM_COURIER)
+const SYSTEM_SENDER = bytesOf(EVM_SYSTEM_SENDER)
 const WORD_BYTES = 32
 const WORD_MAX = 2n ** 256n - 1n
 
@@ -267,7 +267,7 @@ function readBlock(
     timestamp: answer.u64(),
     gasUsed: answer.u64(),
     transactions: [
-      ...readList(answer, () => ({ sender: COURIER, raw: readSized(answer) })),
+      ...readList(answer, () => ({ sender: SYSTEM_SENDER, raw: readSized(answer) })),
       ...includedIn(chain),
     ],
     cellCount: answer.u32(),

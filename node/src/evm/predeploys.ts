@@ -1,6 +1,6 @@
 import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
 import {
-  EVM_COURIER,
+  EVM_SYSTEM_SENDER,
   EVM_GATEWAY,
   type EvmParameters,
   gatewayWindowOf,
@@ -14,12 +14,12 @@ import { keccak } from './cells.ts'
 export const BENEFICIARY = '0xfee0000000000000000000000000000000000000'
 
 /**
- * The wei with which the gateway pays out what other chains took in, and the courier its gas. A
+ * The wei with which the gateway pays out what other chains took in, and the system sender its gas. A
  * message carries less than 2^128 wei, so not even a captured shard can send enough to drain it.
  */
 const RESERVE = `0x${(2n ** 192n).toString(16)}`
 
-/** The accounts of a chain's block 0. `alloc` may replace all but the gateway and its courier. */
+/** The accounts of a chain's block 0. `alloc` may replace all but the gateway and its system sender. */
 export function genesisAccountsOf(
   parameters: EvmParameters,
   chain: number,
@@ -39,7 +39,7 @@ export function genesisAccountsOf(
     [EVM_GATEWAY]: { balance: RESERVE, nonce: 1, code, storage },
     // A delivery's signature recovers to some other address. Nobody can send the same bytes from
     // there, since that account never reaches nonce 1.
-    [EVM_COURIER]: { balance: RESERVE, nonce: 1 },
+    [EVM_SYSTEM_SENDER]: { balance: RESERVE, nonce: 1 },
   }
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Abi, AbiConstructor, ContractAddress } from 'ox'
 import token from '@shardnet/contracts/token.json' with { type: 'json' }
-import { EVM_COURIER, EVM_GATEWAY } from '@shardnet/protocol/evm'
+import { EVM_SYSTEM_SENDER, EVM_GATEWAY } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { resultCode } from '@shardnet/protocol/wire'
 import { keccak, loadEvmEngine } from '../../src/evm/index.ts'
@@ -26,7 +26,7 @@ const CODES = {
   switch: `3660095760015f55005b5f546012575f5ffd5b${ACCEPT}`,
   // Writes a slot, and then answers with zeros.
   liar: '60015f5560205ff3',
-  hog: 'fe',
+  gasBurner: 'fe',
   // Writes a new slot for each call, and accepts.
   writer: `600160043555${ACCEPT}`,
 }
@@ -61,7 +61,7 @@ test('every kind of failure is refunded, and holds up no later call', () => {
   const failing: Call[] = [
     { to: REVERTER },
     { to: addressOf('liar') },
-    { to: addressOf('hog'), recipientGas: 833_333, payload: `0x${'11'.repeat(8_192)}` },
+    { to: addressOf('gasBurner'), recipientGas: 833_333, payload: `0x${'11'.repeat(8_192)}` },
     { to: HASHER, recipientGas: 833_333 },
     { to: addressOf('accepter'), recipientGas: 0 },
     { to: STRANGER },
@@ -121,7 +121,7 @@ test('the gateway refuses bad calls, and lets nobody else deliver', () => {
 
 test('a full window stops the sender until credit returns, and deliveries leave half a block', () => {
   const network = new Network(2, PARAMETERS)
-  const large = sending({ to: addressOf('hog'), payload: `0x${'11'.repeat(8_192)}` })
+  const large = sending({ to: addressOf('gasBurner'), payload: `0x${'11'.repeat(8_192)}` })
   const results = Array.from({ length: 17 }, () => network.send(0, large))
   assert.equal(results.indexOf('REVERTED'), 16, 'a window of 2,048 has room for 16 × 122')
   assert.equal(network.call(0, large), 'WindowFull')
@@ -171,7 +171,7 @@ test('a panic in a delivery declines it, and a post to a closed chain is aborted
   const made = must(blocks[1], 'a block of chain 1')
   assert.deepEqual(
     made.transactions.map(({ sender }) => hexOf(sender)),
-    [EVM_COURIER],
+    [EVM_SYSTEM_SENDER],
   )
   const candidates = made.transactions.map((each) => ({ ...each, chain: 1 }))
   const again = engine.execute(PARAMETERS, chains.inputOf(candidates), chains.read)

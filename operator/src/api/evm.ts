@@ -1,7 +1,7 @@
 import { EVM_ALLOC_BYTES_MAX } from '@shardnet/client/genesis'
 import {
   EVM_CHAINS_MAX,
-  EVM_COURIER,
+  EVM_SYSTEM_SENDER,
   EVM_GATEWAY,
   type EvmGenesisAccount,
   type EvmParameters,
@@ -139,8 +139,8 @@ function readAlloc(alloc: Alloc, refuse: Refuse): EvmParameters['alloc'] {
   const accounts = new Map<string, EvmGenesisAccount>()
   for (const [typed, account] of Object.entries(alloc)) {
     const address = hexOf(typed, ADDRESS)
-    if ([EVM_GATEWAY, EVM_COURIER].includes(`0x${address}`))
-      refuse([typed], 'another address, since this one is the gateway or its courier')
+    if ([EVM_GATEWAY, EVM_SYSTEM_SENDER].includes(`0x${address}`))
+      refuse([typed], 'another address, since this one is the gateway or its system sender')
     if (accounts.has(`0x${address}`)) refuse([typed], 'each address once')
     const read = readAccount(account, (path, expected) => refuse([typed, ...path], expected))
     accounts.set(`0x${address}`, read)

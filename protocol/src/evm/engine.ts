@@ -66,7 +66,7 @@ export interface EvmInput {
 
 /** The results of {@link EvmEngine.execute}. They share no memory with the engine. */
 export interface EvmOutput {
-  /** The number of deliveries that were taken. Each became a transaction of `EVM_COURIER`. */
+  /** The number of deliveries that were taken. Each became a transaction of `EVM_SYSTEM_SENDER`. */
   readonly delivered: number
   /** The messages that the gateways posted, in the order of execution. */
   readonly posts: readonly EvmMessage[]

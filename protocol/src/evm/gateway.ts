@@ -1,7 +1,7 @@
 /** The address of the gateway (ERC-7786), through which contracts call those of other chains. */
 export const EVM_GATEWAY = '0x7786000000000000000000000000000000000000'
 /** The keyless sender of the transactions that deliver messages to the gateway. */
-export const EVM_COURIER = '0x7786000000000000000000000000000000000001'
+export const EVM_SYSTEM_SENDER = '0x7786000000000000000000000000000000000001'
 /** The bounds of a message's length: its head alone, and with 8 KiB of payload. */
 export const EVM_MESSAGE_BYTES = { min: 68, max: 68 + 8_192 } as const
 

@@ -1,7 +1,7 @@
 // Follows the calls between chains that a transaction sends, delivers or retries. The other side is
 // contracts/src/gateway.sol.
 
-export const COURIER = '0x7786000000000000000000000000000000000001'
+export const SYSTEM_SENDER = '0x7786000000000000000000000000000000000001'
 const GATEWAY = '0x7786000000000000000000000000000000000000'
 /** The first topics of the gateway's events. */
 const EVENTS = {

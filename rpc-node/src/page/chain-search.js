@@ -1,5 +1,5 @@
 // The search for an Ethereum hash or address. It asks each chain by JSON-RPC.
-import { COURIER, followRoute, isRouteSettled, routesOf } from './call-search.js'
+import { SYSTEM_SENDER, followRoute, isRouteSettled, routesOf } from './call-search.js'
 import { callsView } from './calls.js'
 import { tableView } from './chains.js'
 import { html, nothing } from './lit-html.js'
@@ -82,7 +82,9 @@ function transactionView({ index, answers: [transaction, receipt], routes = [] }
           ${quantityText(receipt.blockNumber)} of chain ${index}.`
   const created = isOk ? linkTo(receipt.contractAddress) : 'none'
   const used = receipt === null ? '' : `${quantityText(receipt.gasUsed)} used of `
-  return html`<h2>${from === COURIER ? 'Delivery from another chain' : 'Ethereum transaction'}</h2>
+  return html`<h2>
+      ${from === SYSTEM_SENDER ? 'Delivery from another chain' : 'Ethereum transaction'}
+    </h2>
     <p><code>${hash}</code></p>
     <p class="outcome">${outcome}</p>
     ${routes.length > 0 ? [callsView(routes, overview), html`<h3>This transaction</h3>`] : nothing}

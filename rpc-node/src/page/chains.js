@@ -1,6 +1,6 @@
 /* global location */
 // The Ethereum chains: a row for each, and their newest transactions.
-import { COURIER } from './call-search.js'
+import { SYSTEM_SENDER } from './call-search.js'
 import { html, nothing } from './lit-html.js'
 import { SHARD_STATES } from './shards.js'
 import { clockText, numberText, shortLinkTo } from './words.js'
@@ -69,7 +69,7 @@ function stateView({ head, confirmed, failure, isFull }, shard) {
 
 /** A delivery succeeds as a transaction even if its call fails, so it is not marked OK. */
 function statusView(from, isReverted) {
-  if (from === COURIER) return html`<span class="blue">delivery</span>`
+  if (from === SYSTEM_SENDER) return html`<span class="blue">delivery</span>`
   return html`<span class=${isReverted ? 'bad' : 'good'}>${isReverted ? 'reverted' : 'OK'}</span>`
 }
 

@@ -15,14 +15,14 @@ const source = readFileSync(new URL('attacker.sol', import.meta.url), 'utf8')
 const compiled = compile({ 'attacker.sol': source })
 const [attacker, bomb] = [must(compiled['Attacker'], 'code'), must(compiled['Bomb'], 'code')]
 const addressOf = (byte: string): Hex => `0x${byte.repeat(20)}`
-const [ATTACKER, BOMB, HOG] = [addressOf('d0'), addressOf('d1'), addressOf('d2')]
+const [ATTACKER, BOMB, GAS_BURNER] = [addressOf('d0'), addressOf('d1'), addressOf('d2')]
 const PARAMETERS = {
   ...EVM,
   alloc: {
     ...EVM.alloc,
     [ATTACKER]: { balance: '0xffffff', code: attacker.deployedBytecode },
     [BOMB]: { balance: '0x0', code: bomb.deployedBytecode },
-    [HOG]: { balance: '0x0', code: '0xfe' },
+    [GAS_BURNER]: { balance: '0x0', code: '0xfe' },
   },
 }
 const LARGEST: Hex = `0x${'11'.repeat(8_192)}`
@@ -43,7 +43,7 @@ test('no gas, payload or revert data makes a call vanish without its refund', ()
   const network = new Network(2, { ...PARAMETERS, chains: 32, gasLimit: 48_000_000 })
   let sent = 0
   // The precompile at address 4 answers with the call data, which begins with the right selector.
-  for (const to of [HOG, BOMB, `0x${'04'.padStart(40, '0')}`])
+  for (const to of [GAS_BURNER, BOMB, `0x${'04'.padStart(40, '0')}`])
     for (const recipientGas of [0, 2_300, 200_000, 8_000_000]) {
       for (const payload of ['0x01', LARGEST] as const) {
         const fields = { ...sending({ to, recipientGas, payload, value: 1n }), gas: 9_000_000n }
@@ -60,7 +60,7 @@ test('a sender with any gas limit either burns the gas of the delivery or posts 
   const outcomes = new Set<number>()
   for (let gas = 280_000n; gas < 330_000n; gas += 2_000n) {
     const [balance, posts] = [network.accountOf(0, ALICE.address).balance, network.events.length]
-    network.send(0, { ...flooding(1, { to: HOG }), gas })
+    network.send(0, { ...flooding(1, { to: GAS_BURNER }), gas })
     const paid = balance - network.accountOf(0, ALICE.address).balance
     outcomes.add(network.events.length - posts)
     assert(network.events.length === posts || paid > 250_000n * BigInt(EVM_BASE_FEE))
@@ -70,8 +70,8 @@ test('a sender with any gas limit either burns the gas of the delivery or posts 
 
 test("the gateway's code at another address posts nothing", () => {
   const network = new Network(2, PARAMETERS)
-  const { data } = sending({ to: HOG })
-  const message = `0x${'00'.repeat(32)}${HOG.slice(2)}${'00'.repeat(16)}`
+  const { data } = sending({ to: GAS_BURNER })
+  const message = `0x${'00'.repeat(32)}${GAS_BURNER.slice(2)}${'00'.repeat(16)}`
   const impersonation = { to: ATTACKER, data: attack('impersonate', idOf(1), data) }
   assert.equal(network.send(0, impersonation), 'OK')
   for (const [nonce, [code, input, result]] of (
@@ -95,7 +95,7 @@ test('a recipient may send calls, but cannot deliver, forward, or retry its own 
   const inner = [
     encode('deliver', idOf(0), theft, 0),
     encode('forward', `0x${wordsOf(0)}`, idOf(0), theft),
-    sending({ to: HOG, destination: 0, recipientGas: 0 }).data,
+    sending({ to: GAS_BURNER, destination: 0, recipientGas: 0 }).data,
   ]
   const payloads = inner.map((data, at) => attack('repeat', 2n, at === 2 ? 1n : 0n, data))
   const before = network.accountOf(1, BOB.address).balance
@@ -124,7 +124,7 @@ for (const cellsMax of [EVM.cellsMax, 0])
     fill(1)
     network.settle()
     assert.deepEqual([...countsOf(network), network.held], [0, 512, 512, 0n])
-    assert.equal(network.send(0, sending({ to: HOG, payload: LARGEST })), 'OK')
+    assert.equal(network.send(0, sending({ to: GAS_BURNER, payload: LARGEST })), 'OK')
   })
 
 test('the most expensive deliveries keep the bound of a block, and every inbox gets a turn', () => {

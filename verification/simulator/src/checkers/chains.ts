@@ -4,7 +4,7 @@ import type { Replay } from '@shardnet/audit'
 import { envelopeOf, evmKeyOf, keccak, readAccount } from '@shardnet/node/evm'
 import { bytesOf, type Hex, hexOf, wordsOf } from '@shardnet/node/evm-fixtures'
 import {
-  EVM_COURIER,
+  EVM_SYSTEM_SENDER,
   EVM_GATEWAY,
   evmCellKind,
   type ExecutedEvmBlock,
@@ -247,5 +247,5 @@ export class Chains {
 }
 
 function isDelivery({ sender }: SentTransaction): boolean {
-  return hexOf(sender) === EVM_COURIER
+  return hexOf(sender) === EVM_SYSTEM_SENDER
 }

@@ -69,7 +69,7 @@ export class Gateways {
     return true
   }
 
-  /** Takes a transaction of the courier. `mayBeFull` says whether its chain may lack a cell. */
+  /** Takes a transaction of the system sender. `mayBeFull` says whether its chain may lack a cell. */
   deliver(chain: number, raw: Uint8Array, mayBeFull: boolean): void {
     const { plan, queue } = this.#world
     const data = must((Rlp.toBytes(raw.subarray(1)) as Uint8Array[])[DATA], 'it has call data')
@@ -82,7 +82,7 @@ export class Gateways {
     if (bytes !== encode(message))
       return fail(`gets other bytes than ${message.kind} ${message.number}`)
     const isDeclined = attempt !== 0
-    const isTooDear = message.kind === 'call' && message.recipient === 'spendthrift'
+    const isTooDear = message.kind === 'call' && message.recipient === 'meterExceeder'
     const mayLackCell = message.kind === 'call' && mayBeFull && message.recipient !== 'accepter'
     if (isDeclined !== isTooDear && !mayLackCell)
       return fail(`makes attempt ${attempt} at ${message.kind} ${message.number}`)
@@ -101,7 +101,7 @@ export class Gateways {
     const back = this.#routeOf(chain, source)
     const isAccepted =
       !isDeclined &&
-      recipient !== 'hog' &&
+      recipient !== 'gasBurner' &&
       (!answer || this.send(chain, PROGRAMS.answerer.address, answer))
     this.#count(`calls to the ${recipient} that ${isAccepted ? 'succeeded' : 'failed'}`)
     if (isAccepted) this.#modelOf(chain).pay(EVM_GATEWAY, to, value)

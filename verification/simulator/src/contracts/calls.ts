@@ -21,7 +21,7 @@ export const TOKEN_SUPPLY = 2n ** 128n
 export interface GatewayCall {
   readonly destination: number
   /** A payee is a new address without code. The others are programs. */
-  readonly recipient: 'payee' | 'accepter' | 'hog' | 'spendthrift' | 'answerer'
+  readonly recipient: 'payee' | 'accepter' | 'gasBurner' | 'meterExceeder' | 'answerer'
   readonly to: Hex
   readonly value: bigint
   readonly gas: number
@@ -32,7 +32,9 @@ export interface GatewayCall {
 
 /** What an Ethereum transaction is meant to do. */
 export type Intent =
-  | { readonly kind: 'transfer' | 'environment' | 'hog' | 'filler' | 'too dear' | 'unpayable' }
+  | {
+      readonly kind: 'transfer' | 'environment' | 'gasBurner' | 'filler' | 'too dear' | 'unpayable'
+    }
   | { readonly kind: 'deployment'; readonly token: Hex }
   | { readonly kind: 'token'; readonly token: Hex; readonly to: Hex; readonly amount: bigint }
   | { readonly kind: 'calls'; readonly call: GatewayCall; readonly times: number }
@@ -59,7 +61,7 @@ export type Draft = readonly [Intent, TransactionFields]
 const KINDS: readonly Exclude<Intent['kind'], 'calls'>[] = [
   ...Array.from({ length: 6 }, () => 'token' as const),
   ...(['transfer', 'environment'] as const).flatMap((kind) => [kind, kind]),
-  'hog',
+  'gasBurner',
   'deployment',
   'filler',
   'too dear',
@@ -95,8 +97,11 @@ export function drawDraft(
       return [{ kind }, { to, value: 1n, gas: 21_000n, maxPriorityFeePerGas: 1n }]
     case 'environment':
       return [{ kind }, { to: PROGRAMS.environment.address, type: 'legacy' }]
-    case 'hog':
-      return [{ kind }, { to: PROGRAMS.hog.address, gas: BigInt(gasLimit - random.below(1e6)) }]
+    case 'gasBurner':
+      return [
+        { kind },
+        { to: PROGRAMS.gasBurner.address, gas: BigInt(gasLimit - random.below(1e6)) },
+      ]
     case 'filler':
       return [{ kind }, { to: PROGRAMS.filler.address, data: hexOf(random.bytes(32)) }]
     case 'too dear':

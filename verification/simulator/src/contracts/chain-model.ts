@@ -63,7 +63,7 @@ export class ChainModel {
     if (nonce !== next) return nonce < next ? 'STALE' : 'AHEAD'
     if (intent.kind === 'too dear') return 'ABORTED'
     if (intent.kind === 'unpayable') return 'UNPAYABLE'
-    if (intent.kind !== 'token') return intent.kind === 'hog' ? 'REVERTED' : 'OK'
+    if (intent.kind !== 'token') return intent.kind === 'gasBurner' ? 'REVERTED' : 'OK'
     // A call of an address without code succeeds.
     const balances = this.tokens.get(intent.token)
     return balances && (balances.get(sender.address) ?? 0n) < intent.amount ? 'REVERTED' : 'OK'

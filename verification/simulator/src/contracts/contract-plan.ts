@@ -20,7 +20,7 @@ export const PROGRAMS = {
   /** Stores the BLOCKHASH of the parent and of an older block, TIMESTAMP and PREVRANDAO. */
   environment: program(1, `60014303405f55600${BLOCKHASH_DEPTH}4303406001554260025544600355`),
   /** INVALID uses up all gas in no time. */
-  hog: program(2, 'fe'),
+  gasBurner: program(2, 'fe'),
   /** Writes eight slots, from the one that the call data names. */
   filler: program(3, Array.from({ length: 8 }, (_, at) => `60015f35600${at}0155`).join('')),
   /** Calls the gateway. Its call data has how often, the value, and the gateway's call data. */
@@ -29,7 +29,7 @@ export const PROGRAMS = {
   /** Hands a call's payload and value to the gateway, and accepts if that succeeds. */
   answerer: program(6, `604435600401803580916020015f375f5f915f34${CALL_GATEWAY}60051b${ACCEPT}`),
   /** Calls the KZG precompile without input twice. The meter aborts that, and it takes no time. */
-  spendthrift: program(7, '5f5f5f5f600a62061a80fa'.repeat(2)),
+  meterExceeder: program(7, '5f5f5f5f600a62061a80fa'.repeat(2)),
 }
 
 /** A batch must hold the token's creation code. */

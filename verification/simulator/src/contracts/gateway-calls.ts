@@ -5,8 +5,8 @@ import type { Random } from '@shardnet/protocol/primitives'
 import type { Draft, GatewayCall } from './calls.ts'
 import { PROGRAMS } from './contract-plan.ts'
 
-const RECIPIENTS = ['payee', 'accepter', 'hog', 'spendthrift', 'answerer'] as const
-const GAS = { plain: 60_000, spendthrift: 500_000, answer: 160_000 }
+const RECIPIENTS = ['payee', 'accepter', 'gasBurner', 'meterExceeder', 'answerer'] as const
+const GAS = { plain: 60_000, meterExceeder: 500_000, answer: 160_000 }
 const SEND = AbiFunction.from('function sendMessage(bytes, bytes, bytes[])')
 const GAS_LIMIT = AbiFunction.from('function gasLimit(uint256)')
 
@@ -19,14 +19,14 @@ export function drawCalls(random: Random, evm: EvmParameters, chain: number): Dr
 /** Draws a transaction that sends calls of the largest size, one more than fit into the window. */
 export function drawBurst(random: Random, evm: EvmParameters, chain: number): Draft {
   const { min, max } = EVM_MESSAGE_BYTES
-  const call = drawCall(random, evm, chain, [random.pick(['accepter', 'hog'] as const)])
+  const call = drawCall(random, evm, chain, [random.pick(['accepter', 'gasBurner'] as const)])
   const times = Math.floor(gatewayWindowOf(evm.chains) / Math.ceil(max / min)) + 1
   return draftOf(evm, { ...call, payload: hexOf(random.bytes(max - min)) }, times)
 }
 
 /** Draws a transaction whose call is answered twice. The second answer fails. */
 export function drawRally(random: Random, evm: EvmParameters, chain: number): Draft {
-  return draftOf(evm, drawCall(random, evm, chain, ['answerer', 'answerer', 'hog']), 1)
+  return draftOf(evm, drawCall(random, evm, chain, ['answerer', 'answerer', 'gasBurner']), 1)
 }
 
 /** `recipients` has that of the call, and optionally those of its answers. */
@@ -35,7 +35,7 @@ function drawCall(
   evm: EvmParameters,
   source: number,
   [
-    recipient = random.pick(['payee', 'accepter', 'hog'] as const),
+    recipient = random.pick(['payee', 'accepter', 'gasBurner'] as const),
     ...later
   ]: GatewayCall['recipient'][],
 ): GatewayCall {
@@ -48,7 +48,7 @@ function drawCall(
     return { ...call, value, gas: gas + GAS.answer, payload: sendingOf(evm, answer), answer }
   }
   const payload = hexOf(random.bytes(recipient === 'payee' ? 0 : random.pick([0, 1, 68, 69, 300])))
-  const gas = recipient === 'spendthrift' ? GAS.spendthrift : GAS.plain
+  const gas = recipient === 'meterExceeder' ? GAS.meterExceeder : GAS.plain
   return { ...call, value: random.pick([0n, 1n, 7n, 2n ** 64n]), gas, payload }
 }
 

@@ -5,7 +5,7 @@ import { id, JsonRpcProvider } from 'ethers'
 import { createPublicClient, http } from 'viem'
 
 const { URL, GATEWAY, ARRIVED } = process.env
-const COURIER = '0x7786000000000000000000000000000000000001'
+const SYSTEM_SENDER = '0x7786000000000000000000000000000000000001'
 const url = `${URL}/evm/1`
 const [source, destination] = [`${URL}/evm/0`, url].map((each) => new JsonRpcProvider(each))
 const logsOf = (chain, event) =>
@@ -29,5 +29,5 @@ const senders = [
     .transactions[0],
   JSON.parse(cast).transactions[0],
 ].map(({ from }) => from)
-assert.deepEqual(senders, [COURIER, COURIER, COURIER])
+assert.deepEqual(senders, [SYSTEM_SENDER, SYSTEM_SENDER, SYSTEM_SENDER])
 console.log(`${delivered.length} tokens have arrived`)
