@@ -14,12 +14,14 @@ import { keccak } from './cells.ts'
 export const BENEFICIARY = '0xfee0000000000000000000000000000000000000'
 
 /**
- * The wei with which the gateway pays out what other chains took in, and the system sender its gas. A
- * message carries less than 2^128 wei, so not even a captured shard can send enough to drain it.
+ * The wei with which the gateway pays out what other chains took in, and the system sender its gas.
+ * A message carries less than 2^128 wei, so not even a captured shard can send enough to drain it.
  */
 const RESERVE = `0x${(2n ** 192n).toString(16)}`
 
-/** The accounts of a chain's block 0. `alloc` may replace all but the gateway and its system sender. */
+/**
+ * The accounts of a chain's block 0. `alloc` may replace all but the gateway and its system sender.
+ */
 export function genesisAccountsOf(
   parameters: EvmParameters,
   chain: number,

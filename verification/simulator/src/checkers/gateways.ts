@@ -69,7 +69,9 @@ export class Gateways {
     return true
   }
 
-  /** Takes a transaction of the system sender. `mayBeFull` says whether its chain may lack a cell. */
+  /**
+   * Takes a transaction of the system sender. `mayBeFull` says whether its chain may lack a cell.
+   */
   deliver(chain: number, raw: Uint8Array, mayBeFull: boolean): void {
     const { plan, queue } = this.#world
     const data = must((Rlp.toBytes(raw.subarray(1)) as Uint8Array[])[DATA], 'it has call data')
