@@ -15,6 +15,9 @@ export const CHILD_BYTES = 28
 const CHILD_WORDS = CHILD_BYTES / 4
 /** Stands where an account's row has "account1", so that the two never meet. */
 export const BRANCH_TAG = asciiBytes('branch')
+const TAG_WORDS = new Uint32Array(BRANCH_TAG.slice(0, 4).buffer)
+/** Scratch for the left and the right child of each branch that is being hashed. */
+const CHILDREN = new Int32Array(2 * SLICE_ROWS)
 const NO_BYTES = new Uint8Array(KEY_BYTES)
 
 /** What stands at a place in a trie: 0 nothing, n > 0 row n - 1, n < 0 branch -n - 1. */
@@ -41,6 +44,8 @@ export class KeyTries {
   #count = 0
   /** Branches to hash again, by how many branches lie above them. */
   readonly #dirty: number[][] = []
+  /** Pairs of a branch and a row: walks from a head to a marked row that have not ended. */
+  readonly #walks: number[] = []
 
   constructor(rows: KeyTable, hasher: RowHasher) {
     this.#rows = rows
@@ -108,21 +113,37 @@ export class KeyTries {
 
   /** Marks the branches between `head` and the row for hashing. */
   mark(head: TrieNode, row: Row): void {
-    let node = head
-    for (let depth = 0; node < 0 && depth < LEVELS_MAX; depth++) {
-      const index = -node - 1
-      if (this.#stamps[index] !== this.#stamp) {
-        this.#stamps[index] = this.#stamp
-        const list = this.#dirty[depth]
-        if (list === undefined) this.#dirty[depth] = [index]
-        else list.push(index)
+    if (head < 0) this.#walks.push(head, row)
+    if (this.#walks.length === 2 * SLICE_ROWS) this.#walk()
+  }
+
+  /** Takes all walks one level down at a time, so that their cache misses overlap. */
+  #walk(): void {
+    const [walks, stamps, stamp] = [this.#walks, this.#stamps, this.#stamp]
+    for (let depth = 0; walks.length > 0 && depth < LEVELS_MAX; depth++) {
+      const dirty = (this.#dirty[depth] ??= [])
+      for (let at = 0; at < walks.length; at += 2) {
+        const index = ~(walks[at] ?? 0)
+        if (stamps[index] !== stamp) dirty.push(index)
+        stamps[index] = stamp
       }
-      node = this.#childOf(node, row)
+      let kept = 0
+      for (let at = 0; at < walks.length; at += 2) {
+        const row = walks[at + 1] ?? 0
+        const child = this.#childOf(walks[at] ?? 0, row)
+        walks[kept] = child
+        walks[kept + 1] = row
+        // The sign bit, since a jump on a value that is still being read would stall.
+        kept += 2 * (child >>> 31)
+      }
+      walks.length = kept
     }
+    walks.length = 0
   }
 
   /** Hashes all marked branches, deepest first; the leaf hashes below them must be up to date. */
   hashMarked(): void {
+    this.#walk()
     for (const list of this.#dirty.toReversed()) {
       for (let first = 0; first < list.length; first += SLICE_ROWS)
         this.#hashLevel(list.slice(first, first + SLICE_ROWS))
@@ -139,7 +160,8 @@ export class KeyTries {
   /** What a branch takes in of a node (not 0), zero-padded to 32 bytes. */
   childHashOf(node: TrieNode): Hash {
     const words = new Uint32Array(HASH_WORDS)
-    this.#copyChild(node, words, 0)
+    this.copyHash(node, words, 0)
+    words.fill(0, CHILD_WORDS)
     return hashOfBytes(new Uint8Array(words.buffer))
   }
 
@@ -166,31 +188,44 @@ export class KeyTries {
     return ((this.#places[row * KEY_BYTES + (bit >> 3)] ?? 0) >> (7 - (bit & 7))) & 1
   }
 
+  /**
+   * With many accounts nearly every read here misses the cache. So each loop has only reads that do
+   * not depend on each other, which the processor can overlap.
+   */
   #hashLevel(branches: readonly number[]): void {
-    const hasher = this.#hasher
-    hasher.reserve(branches.length)
-    for (const [i, index] of branches.entries()) {
-      this.#copyChild(this.#lefts[index] ?? 0, hasher.rows, i * 16)
-      this.#copyChild(this.#rights[index] ?? 0, hasher.rows, i * 16 + CHILD_WORDS)
-      for (let j = 0; j < BRANCH_TAG.length; j++)
-        hasher.bytes[i * 64 + 2 * CHILD_BYTES + j] = BRANCH_TAG[j] ?? 0
-      hasher.view.setUint16(i * 64 + 62, this.#bits[index] ?? 0)
+    const [hasher, { length: count }] = [this.#hasher, branches]
+    hasher.reserve(count)
+    const { rows, digests, bytes } = hasher
+    const [lefts, rights, bits, hashes] = [this.#lefts, this.#rights, this.#bits, this.#hashes]
+    const leaves = this.#rows.leafWords
+    for (let i = 0; i < count; i++) {
+      const index = branches[i] ?? 0
+      CHILDREN[2 * i] = lefts[index] ?? 0
+      CHILDREN[2 * i + 1] = rights[index] ?? 0
+      bytes[64 * i + 63] = bits[index] ?? 0
     }
-    hasher.run(branches.length)
-    for (const [i, index] of branches.entries())
-      copyDigest(this.#hashes, index * HASH_WORDS, hasher.digests, i * HASH_WORDS)
-  }
-
-  #copyChild(node: TrieNode, to: Uint32Array, toOffset: number): void {
-    const from = node > 0 ? this.#rows.leafWords : this.#hashes
-    const offset = (node > 0 ? node - 1 : -node - 1) * HASH_WORDS
-    for (let j = 0; j < CHILD_WORDS; j++) to[toOffset + j] = from[offset + j] ?? 0
+    for (let i = 0; i < 2 * count; i++) {
+      const node = CHILDREN[i] ?? 0
+      const to = (i >> 1) * 16 + (i & 1) * CHILD_WORDS
+      // The word too many is overwritten by the right child or the tag.
+      if (node > 0) copyDigest(rows, to, leaves, (node - 1) * HASH_WORDS)
+      else copyDigest(rows, to, hashes, ~node * HASH_WORDS)
+    }
+    for (let i = 0; i < count; i++) {
+      rows[16 * i + 14] = TAG_WORDS[0] ?? 0
+      bytes[64 * i + 60] = BRANCH_TAG[4] ?? 0
+      bytes[64 * i + 61] = BRANCH_TAG[5] ?? 0
+      bytes[64 * i + 62] = 0
+    }
+    hasher.run(count)
+    for (let i = 0; i < count; i++)
+      copyDigest(hashes, (branches[i] ?? 0) * HASH_WORDS, digests, i * HASH_WORDS)
   }
 
   #childOf(node: TrieNode, row: Row): TrieNode {
     const index = -node - 1
-    const children = this.#bitOf(row, this.#bits[index] ?? 0) === 0 ? this.#lefts : this.#rights
-    return children[index] ?? 0
+    const [left, right] = [this.#lefts[index] ?? 0, this.#rights[index] ?? 0]
+    return left ^ ((left ^ right) & -this.#bitOf(row, this.#bits[index] ?? 0))
   }
 
   #firstDifference(a: Row, b: Row): number {
