@@ -19,7 +19,7 @@ import {
   TRANSACTION_HEADER_BYTES,
   VALIDITY_HEIGHTS_MAX,
 } from '@shardnet/protocol/wire'
-import { AGE_GROWTH, blockDueAtMs, LEAD_MS } from '@shardnet/node/runtime'
+import { AGE_GROWTH, blockDueAtMs, parcelDueAtMs, LEAD_MS } from '@shardnet/node/runtime'
 import { COSTS } from './costs.ts'
 import type { ShardContext } from './shard-context.ts'
 import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
@@ -65,6 +65,7 @@ export class Entry {
   /** Transactions sent to a proposer on the direct path that await an outcome, by parcel id. */
   readonly #parcels = new Map<number, Uint8Array>()
   #parcelsMade = 0
+  #parcelAtMs = -Infinity
   /** Verified transfers that the direct path did not take. They go first into the next batch. */
   #returned: { readonly body: Uint8Array; readonly sinceMs: number }[] = []
   #packedForMs = -1
@@ -112,7 +113,7 @@ export class Entry {
     this.#wakeAt(this.#host.queue.nowMs)
   }
 
-  /** Packs waiting transfers as capacity allows: a parcel at once, a batch once full or due. */
+  /** Packs waiting transfers as capacity allows: a parcel once due, a batch once full or due. */
   tryPack(): void {
     const { plan } = this.#context
     const { queue, clientDelayMs } = this.#host
@@ -123,8 +124,7 @@ export class Entry {
         if (this.#nextMs < plan.loadMs) this.#wakeAt(this.#nextMs + clientDelayMs)
         return
       }
-      if (this.#returned.length === 0 && this.#fitsParcel(count))
-        return this.#checking > 0 ? undefined : this.#packParcel(count)
+      if (this.#returned.length === 0 && this.#fitsParcel(count)) return this.#tryParcel(count)
       const firstMs = Math.min(
         (this.#waiting[this.#taken] ?? Infinity) + clientDelayMs,
         this.#returned[0]?.sinceMs ?? Infinity,
@@ -140,6 +140,12 @@ export class Entry {
       if (missing > 0) this.#packedForMs = dueMs
       this.#packBatch()
     }
+  }
+
+  #tryParcel(count: number): void {
+    const dueMs = parcelDueAtMs(this.#host.replica, this.#parcelAtMs)
+    if (dueMs > this.#host.queue.nowMs) this.#wakeAt(dueMs)
+    else if (this.#checking === 0) this.#packParcel(count)
   }
 
   #fitsParcel(count: number): boolean {
@@ -160,6 +166,7 @@ export class Entry {
   }
 
   #packParcel(count: number): void {
+    this.#parcelAtMs = this.#host.queue.nowMs
     const body = this.#take(count)
     this.#check(count, (costMs) => {
       if (ownBatchCapacity(this.#host.replica) > this.#checking && this.#fitsParcel(count)) {

@@ -146,6 +146,7 @@ export class Member {
     const startMs = this.#threadNowMs
     this.feed(input, this.#chargeFrame(bytes, this.#isReadWithEarlier(input.from, startMs)))
     if (isOfBlock(input)) this.#pace.spend(0, this.thread.freeAtMs - startMs)
+    if (input.message.kind === 'proposal') this.entry?.tryPack()
   }
 
   receiveAcross(frame: CrossFrame, bundle: ImportBundle): void {

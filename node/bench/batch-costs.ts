@@ -110,6 +110,7 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
       capacity: () => 1,
       sendParcel: () => undefined,
       parcelCapacity: () => 0,
+      parcelDueAtMs: () => 0,
       blockDueAtMs: () => 0,
       drain: () => undefined,
       executedHeight: () => 0,

@@ -21,7 +21,7 @@ import type { Submission, SubmitAnswer } from './batches/submission.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import type { ChainIndex } from './chain/chain-index.ts'
 import { type CommitEffect, executedInputOf } from './chain/final-block.ts'
-import { blockDueAtMs } from './consensus/arrival.ts'
+import { blockDueAtMs, parcelDueAtMs } from './consensus/arrival.ts'
 import { type EffectOf, ReplicaDriver } from './consensus/replica-driver.ts'
 import type { Completion, RuntimePorts } from './ports.ts'
 
@@ -93,7 +93,10 @@ export class Runtime {
     this.driver = new ReplicaDriver(replica, ports, {
       logged: (records, positions) => this.#onLogged(records, positions),
       run: (effect) => this.#run(effect),
-      stepped: (seconds) => listener.onStepped?.(seconds),
+      stepped: (input, seconds) => {
+        listener.onStepped?.(seconds)
+        if (input.kind === 'message' && input.message.kind === 'proposal') this.admission.tryCheck()
+      },
       fatal: (error) => listener.onFatal(error),
     })
     this.executor = new BlockExecutor(options, ports, {
@@ -162,6 +165,7 @@ export class Runtime {
         sendParcel: (parcel) => this.driver.feed({ kind: 'parcel', ...parcel }),
         parcelCapacity: () => (this.#options.hasDirectPath ? this.driver.parcelCapacity : 0),
         blockDueAtMs: () => blockDueAtMs(replica),
+        parcelDueAtMs: (lastLeftAtMs) => parcelDueAtMs(replica, lastLeftAtMs),
         executedHeight: () => ledger.height,
         drain: () => ledger.roots.drain,
         checkRegister: (request) => ledger.registrations.check(request),

@@ -88,6 +88,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       sendParcel: () => undefined,
       parcelCapacity: () => 0,
       blockDueAtMs: () => 0,
+      parcelDueAtMs: () => -Infinity,
       drain: () => undefined,
       executedHeight: () => 0,
       checkRegister: () => 0,

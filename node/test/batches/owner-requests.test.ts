@@ -80,6 +80,7 @@ class Shard {
       sendParcel: ({ id }) => this.parcels.push(id),
       parcelCapacity: () => this.parcelCapacity,
       blockDueAtMs: () => -Infinity,
+      parcelDueAtMs: () => -Infinity,
       drain: () => this.drain,
       executedHeight: () => 0,
       checkRegister: () => this.verdicts.shift() ?? assert.fail('a claim is checked'),

@@ -71,6 +71,7 @@ function openQueue(chains: MemoryChains, result: number, pendingTransactionsMax 
       sendParcel: () => undefined,
       parcelCapacity: () => 0,
       blockDueAtMs: () => 0,
+      parcelDueAtMs: () => -Infinity,
       drain: () => undefined,
       executedHeight: () => 0,
       checkRegister: () => 0,

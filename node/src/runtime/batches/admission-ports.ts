@@ -22,6 +22,8 @@ export interface AdmissionPorts {
   parcelCapacity(): number
   /** When the next block may be proposed, on `clock`; another time for each block. */
   blockDueAtMs(): number
+  /** When the next parcel should leave, given when the last one did. */
+  parcelDueAtMs(lastLeftAtMs: number): number
   executedHeight(): number
   /** Of the executed ledger. */
   drain(): Drain | undefined

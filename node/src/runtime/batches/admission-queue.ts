@@ -146,12 +146,17 @@ export class AdmissionQueue {
       start += length
     }
     for (const kept of withoutRefused(submission, taken)) queue.add(kept)
-    if (this.#ports.parcelCapacity() > 0) this.#check.startNow()
-    else this.#check.start()
+    this.tryCheck()
     if (index === count) return { kind: 'taken' }
     const left = count - index
     const retryAfterMs = this.#limit.turnAway(client, left, this.pending, this.#clock.nowMs())
     return { kind: 'full', taken: index, retryAfterMs }
+  }
+
+  /** Schedules the check of waiting signatures; called for each submission and proposal. */
+  tryCheck(): void {
+    if (this.#check.queue.waiting === 0 || this.#ports.parcelCapacity() <= 0) this.#check.start()
+    else this.#check.startAt(this.#ports.parcelDueAtMs(this.#check.urgentAtMs))
   }
 
   /** Our next batch is on disk, or one that `replaces` a batch of an epoch that ended. */

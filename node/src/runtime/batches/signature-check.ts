@@ -56,6 +56,7 @@ export class SignatureCheck {
   readonly #prefix: Uint8Array
   readonly #ports: SignatureCheckPorts
   #timer: Timer | null = null
+  #urgentAtMs = -Infinity
   /** The timer does not wait for more. */
   #isSoon = false
   #isCheckingUnauthenticated = false
@@ -65,6 +66,11 @@ export class SignatureCheck {
   constructor(prefix: Uint8Array, ports: SignatureCheckPorts) {
     this.#prefix = prefix
     this.#ports = ports
+  }
+
+  /** When the last check for the direct path began. */
+  get urgentAtMs(): number {
+    return this.#urgentAtMs
   }
 
   /** Checks what is in the queue, soon and until nothing is left. */
@@ -83,10 +89,24 @@ export class SignatureCheck {
     })
   }
 
-  /** As `start`, without waiting for more transactions. The direct path uses it. */
-  startNow(): void {
-    if (!this.#isClosed && this.queue.waiting > 0) this.#begin(true)
-    this.start()
+  /**
+   * As `start`, for the direct path. What comes until `atMs` is checked together and makes one
+   * parcel, since the proposer keeps its pause anyway.
+   */
+  startAt(atMs: number): void {
+    if (this.#isClosed || this.queue.waiting === 0) return
+    const { clock } = this.#ports
+    const begin = () => {
+      this.#timer = null
+      this.#urgentAtMs = clock.nowMs()
+      this.#begin(true)
+      this.start()
+    }
+    const waitMs = atMs - clock.nowMs()
+    this.#timer?.cancel()
+    this.#isSoon = false
+    if (waitMs < GATHER_MS || this.queue.waiting >= GATHERED_ROWS) begin()
+    else this.#timer = clock.setTimer(waitMs, begin)
   }
 
   close(): void {

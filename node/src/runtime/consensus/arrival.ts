@@ -1,6 +1,9 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 
+/** The longest that a parcel is assumed to travel, so that one slow view delays none for long. */
+const WAY_MS_MAX = 300
+
 /** How long ago a block's proposal came; null for one that came before this process started. */
 export function secondsSinceArrival({ blocks }: Replica, hash: Hash, nowMs: number): number | null {
   const receivedAtMs = blocks.get(hash)?.receivedAtMs ?? 0
@@ -12,9 +15,31 @@ export function secondsSinceArrival({ blocks }: Replica, hash: Hash, nowMs: numb
  * stretched, after the newest proposal arrived.
  */
 export function blockDueAtMs(replica: Replica): number {
-  const { blocks, tree, tip, parameters, pacemaker } = replica
+  const { parameters, pacemaker } = replica
+  return newestArrivalMsOf(replica) + parameters.timing.blockIntervalMs * pacemaker.stretch
+}
+
+/**
+ * When the next parcel should leave, on the monotonic clock: just in time for the next block. If
+ * the last one left for that block already, the next waits for a new proposal, or for as long as a
+ * parcel travels. That is taken to be as long as the last view's PREPARE votes took.
+ */
+export function parcelDueAtMs(replica: Replica, lastLeftAtMs: number): number {
+  const { blocks, tree, view, tip, pacemaker } = replica
+  const before = blocks.get(tree.ofView.get(view - 1) ?? tip.hash)
+  // A skipped view says nothing about the network.
+  const travelMs =
+    before?.view === view - 1 ? Math.max(0, pacemaker.enteredAtMs - before.receivedAtMs) : 0
+  const wayMs = Math.min(travelMs, WAY_MS_MAX)
+  const dueAtMs = blockDueAtMs(replica) - wayMs
+  if (lastLeftAtMs < newestArrivalMsOf(replica)) return dueAtMs
+  const lateMs = Math.max(0, lastLeftAtMs - dueAtMs)
+  return Math.max(dueAtMs, lastLeftAtMs + Math.min(wayMs + lateMs, WAY_MS_MAX))
+}
+
+function newestArrivalMsOf({ blocks, tree, tip }: Replica): number {
   let newestMs = 0
   for (const hash of [tip.hash, ...tree.ofView.values()])
     newestMs = Math.max(newestMs, blocks.get(hash)?.receivedAtMs ?? 0)
-  return newestMs + parameters.timing.blockIntervalMs * pacemaker.stretch
+  return newestMs
 }

@@ -24,7 +24,7 @@ interface DriverListener {
   logged(records: readonly LogRecord[], positions: readonly number[]): void
   /** Runs an effect. The driver itself persists, sets timers and halts. */
   run(effect: Exclude<Effect, EffectOf<'persist' | 'setTimer' | 'halt'>>): void
-  stepped(seconds: number): void
+  stepped(input: Input, seconds: number): void
   /** The process must stop: the log failed, or the replica found an invariant violated. */
   fatal(error: unknown): void
 }
@@ -109,7 +109,7 @@ export class ReplicaDriver {
     for (const effect of processor.step(this.replica, input, now)) this.#run(effect)
     const tookMs = clock.nowMs() - startMs
     if (isOfBlock(input)) this.#pace.spend(input.from, tookMs)
-    this.#listener.stepped(tookMs / 1000)
+    this.#listener.stepped(input, tookMs / 1000)
   }
 
   #run(effect: Effect): void {
