@@ -1,3 +1,4 @@
+import { entrySeatsOf } from '@shardnet/load-generator/counting'
 import type { Tally } from '@shardnet/load-generator/counting'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
@@ -73,7 +74,7 @@ export class ShardRun implements ShardContext {
     const shared = sharedCores === null ? null : new Processor(cores * size)
     const isApart = shared === null && delayMinMsOf(plan) >= APART_MS_MIN
     this.#queue = isApart ? null : new EventQueue()
-    const seats = Array.from({ length: entries }, (_, i) => Math.floor((i * size) / entries))
+    const seats = entrySeatsOf(size, entries)
     this.#members = Array.from({ length: size }, (_, self) => {
       const entry = seats.includes(self) ? seats.indexOf(self) : null
       const processor = shared ?? new Processor(cores)

@@ -22,14 +22,14 @@ type Answer = (reference: number) => ValidatorAnswer
 const TICK_MS = 100
 const TRANSACTIONS = 600
 
-/** Sends ten transactions a second to one shard of four validators, in simulated time. */
-function run(conduct: Conduct) {
+/** Sends ten transactions a second to one shard, in simulated time. */
+function run(conduct: Conduct, size = 4) {
   const flight = new FlightTable({ capacity: 1_024, transactionBytesMax: 64, bytesMax: 1 << 20 })
   const tally = new Tally(1, { fromMs: 0, toMs: 60_000 })
   const latenciesMs: number[] = []
   let events: { readonly atMs: number; readonly happen: () => void }[] = []
   let nowMs = 0
-  const links = [0, 1, 2, 3].map((validator) => {
+  const links = Array.from({ length: size }, (__, validator) => {
     const enqueue = (row: number, generation: number): void => {
       const does = conduct(validator, flight.account[row] ?? 0, nowMs)
       const after = (ms: number, happen: () => void) =>
@@ -65,7 +65,7 @@ function run(conduct: Conduct) {
     tally,
     shards: 1,
     validatorsPerShard: links.length,
-    homeOf: (account) => account % links.length,
+    hashOf: (account) => account,
     pauses: DEFAULT_PAUSES,
     nowMs: () => nowMs,
   })
@@ -139,3 +139,18 @@ for (const [name, answer] of Object.entries(repeated))
     const { copies, longestMs } = run((validator) => (validator === 1 ? answer : 1_000))
     assert.ok(copies === 0.25 && longestMs < 10_000, `${copies}, ${longestMs} ms`)
   })
+
+test('f + 1 of 16 validators get all transactions, also if the shard is slow', () => {
+  const asked = new Set<number>()
+  const { copies } = run((validator) => asked.add(validator).size * 3_000, 16)
+  assert.deepEqual([copies, [...asked]], [0, [0, 2, 5, 8, 10, 13]])
+})
+
+test('entries that censor are replaced, so that later transactions do not wait for them', () => {
+  const askedLate = new Set<number>()
+  run((validator, _, nowMs) => {
+    if (nowMs > 15_000) askedLate.add(validator)
+    return validator < 5 ? null : 200
+  }, 16)
+  assert.deepEqual([askedLate.size, Math.min(...askedLate)], [6, 5])
+})

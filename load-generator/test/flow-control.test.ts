@@ -56,7 +56,7 @@ function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Se
     tally,
     shards: 1,
     validatorsPerShard: validators.length,
-    homeOf: (account) => account % validators.length,
+    hashOf: (account) => account,
     pauses: DEFAULT_PAUSES,
     nowMs: () => nowMs,
   })

@@ -197,8 +197,8 @@ export class ConnectionPool {
   }
 
   /**
-   * The validator to send a transaction to: its home, or the next one. Silent validators come last,
-   * and are tried all the same when none answers: they may be waiting for each other.
+   * The validator to send a transaction to: the preferred one, or the next. Silent validators come
+   * last, and are tried all the same when none answers: they may be waiting for each other.
    */
   linkFor(shard: number, preferred: number): ValidatorLink | null {
     const links = must(this.#committees[shard], 'a shard of the network')

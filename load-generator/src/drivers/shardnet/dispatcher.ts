@@ -6,6 +6,7 @@ import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { OrderingTimes } from './ordering-times.ts'
 import { SendWindow } from './send-window.ts'
+import { entrySeatsOf } from '../../counting/entries.ts'
 import type { Tally } from '../../counting/tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
 
@@ -57,15 +58,16 @@ export interface DispatchParts {
   readonly tally: Tally
   readonly shards: number
   readonly validatorsPerShard: number
-  /** Number of the validator that an account is at home at. */
-  readonly homeOf: (account: number) => number
+  /** An evenly spread number for each account, which chooses its entry. */
+  readonly hashOf: (account: number) => number
   readonly pauses: RetryPauses
   readonly nowMs: () => number
 }
 
 /**
- * Sends each transaction to its payer's home validator, and retries the same bytes at the next one
- * while it has no final status. A single refusal may come from a Byzantine validator, so only f + 1
+ * Sends each transaction to its payer's entry, and retries the same bytes at the next validator
+ * while it has no final status. An entry that leaves a transaction overdue is replaced.
+ * A single refusal may come from a Byzantine validator, so only f + 1
  * permanent refusals end a transaction. Pauses grow with the time that the shard takes to order a
  * transaction, because copies would make a slow shard slower still. For the same reason, a
  * transaction waits here while its validator's `SendWindow` is full.
@@ -74,6 +76,8 @@ export class Dispatcher {
   readonly #parts: DispatchParts
   readonly #lastingRefusals = new Map<number, Set<number>>()
   readonly #times: OrderingTimes
+  /** By shard: the seats of its entries. */
+  readonly #entries: readonly number[][]
   /** By shard and seat. */
   readonly #windows: readonly SendWindow[]
   /**
@@ -85,6 +89,9 @@ export class Dispatcher {
   constructor(parts: DispatchParts) {
     this.#parts = parts
     this.#times = new OrderingTimes(parts.shards, parts.validatorsPerShard)
+    this.#entries = Array.from({ length: parts.shards }, () =>
+      entrySeatsOf(parts.validatorsPerShard),
+    )
     const length = parts.shards * parts.validatorsPerShard
     this.#windows = Array.from({ length }, () => new SendWindow())
     this.#waiting = Array.from({ length: 2 * parts.shards }, () => new Map())
@@ -121,6 +128,7 @@ export class Dispatcher {
       if (sinceMs !== NOT_HELD) {
         if (now - sinceMs < PATIENCE * this.#times.msOf(shard)) continue
         flight.isCopied[row] = 1
+        this.#replaceEntry(shard, flight.validator[row] ?? 0)
       }
       this.dispatch(row)
     }
@@ -196,8 +204,21 @@ export class Dispatcher {
 
   /** The seat of the validator whose turn it is. */
   #preferredOf(row: number): number {
-    const { flight, homeOf, validatorsPerShard } = this.#parts
-    return (homeOf(flight.account[row] ?? 0) + (flight.turn[row] ?? 0)) % validatorsPerShard
+    const { flight, hashOf, validatorsPerShard } = this.#parts
+    if (flight.sends[row] !== 0) return ((flight.validator[row] ?? 0) + 1) % validatorsPerShard
+    const entries = must(this.#entries[flight.payerShard[row] ?? 0], 'a shard')
+    return entries[hashOf(flight.account[row] ?? 0) % entries.length] ?? 0
+  }
+
+  /** Gives the role of an entry to the next validator that has none, if there is one. */
+  #replaceEntry(shard: number, seat: number): void {
+    const { validatorsPerShard: size } = this.#parts
+    const entries = must(this.#entries[shard], 'a shard')
+    const at = entries.indexOf(seat)
+    if (at < 0 || entries.length === size) return
+    let next = seat
+    while (entries.includes(next)) next = (next + 1) % size
+    entries[at] = next
   }
 
   #queueOf(row: number): Map<number, number> {
@@ -210,12 +231,11 @@ export class Dispatcher {
   }
 
   #send(row: number, link: ValidatorLink): void {
-    const { flight, tally, pauses, validatorsPerShard, nowMs } = this.#parts
+    const { flight, tally, pauses, nowMs } = this.#parts
     const now = nowMs()
     if (flight.sends[row] !== 0) tally.resent += 1
     flight.validator[row] = link.seat.validator
     flight.sends[row] = (flight.sends[row] ?? 0) + 1
-    flight.turn[row] = ((flight.turn[row] ?? 0) + 1) % validatorsPerShard
     flight.heldSinceMs[row] = now
     flight.retryMs[row] = now + pauses.unansweredMs
     const bytes = flight.bytesOf(row)

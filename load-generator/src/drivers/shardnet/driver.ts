@@ -255,7 +255,7 @@ class ShardnetDriver implements Driver {
       tally,
       shards: network.shards,
       validatorsPerShard: network.validatorsPerShard,
-      homeOf: (account) => homeOf(network, account),
+      hashOf: (account) => hashOf(network, account),
       pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
       nowMs: () => clock.nowMs(),
     })
@@ -370,13 +370,12 @@ function flightTableOf(network: LoadNetwork, context: DriverContext): FlightTabl
   })
 }
 
-/** The validator that an account sends to first. Its address is a hash, so it spreads evenly. */
-function homeOf(network: LoadNetwork, account: number): number {
+/** Three bytes of an account's address, which is a hash. */
+function hashOf({ accountTable }: LoadNetwork, account: number): number {
   const at = account * ACCOUNT_ROW_BYTES + 36
-  const { accountTable } = network
-  const spread =
+  return (
     ((accountTable[at] ?? 0) << 16) |
     ((accountTable[at + 1] ?? 0) << 8) |
     (accountTable[at + 2] ?? 0)
-  return spread % network.validatorsPerShard
+  )
 }

@@ -86,8 +86,6 @@ export class FlightTable {
   readonly validator: Uint8Array
   /** How often it was sent. */
   readonly sends: Uint16Array
-  /** Which validator after the account's home is next. */
-  readonly turn: Uint8Array
   readonly acknowledged: Uint8Array
   /** 1 + a result code that left no trace and that a later block may still change; 0 for none. */
   readonly tracelessResult: Uint8Array
@@ -128,7 +126,6 @@ export class FlightTable {
     this.isCopied = new Uint8Array(capacity)
     this.validator = new Uint8Array(capacity)
     this.sends = new Uint16Array(capacity)
-    this.turn = new Uint8Array(capacity)
     this.acknowledged = new Uint8Array(capacity)
     this.tracelessResult = new Uint8Array(capacity)
     this.#length = new Uint32Array(capacity)
@@ -197,7 +194,6 @@ export class FlightTable {
     this.isCopied[row] = 0
     this.validator[row] = 0
     this.sends[row] = 0
-    this.turn[row] = 0
     this.acknowledged[row] = 0
     this.tracelessResult[row] = 0
     const { sizeClass, slot } = this.#slab.put(bytes, offset, length)

@@ -1,3 +1,4 @@
+import { entrySeatsOf } from '@shardnet/load-generator/counting'
 import { ArrivalClock } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { once } from 'node:events'
@@ -35,7 +36,8 @@ export interface Flight {
 }
 
 /**
- * An open loop on CometBFT, over a WebSocket to each node in turn. A transaction is committed when
+ * An open loop on CometBFT, over WebSockets to as many nodes as take shardnet's load, in turn.
+ * A transaction is committed when
  * the first node announces its block. What the blocks hold is read after the load, so that the
  * nodes encode no transactions for us while they are measured. The load generator's driver polls,
  * which would add to CometBFT's latency and cores at light load.
@@ -52,7 +54,9 @@ export class CometbftOpenLoad {
   /** The connections end with the nodes. @throws {BenchError} when one cannot be made. */
   static async open(network: CometbftNetwork, signal: AbortSignal): Promise<CometbftOpenLoad> {
     const address = must(network.rpcAddresses[0], 'a network has nodes')
-    const sockets = await Promise.all(network.rpcAddresses.map((each) => connect(each, signal)))
+    const seats = entrySeatsOf(network.rpcAddresses.length)
+    const entries = network.rpcAddresses.filter((_, seat) => seats.includes(seat))
+    const sockets = await Promise.all(entries.map((each) => connect(each, signal)))
     // On a connection of its own, so that no event waits behind answers.
     const events = await connect(address, signal)
     events.send(callOf('subscribe', { query: "tm.event='NewBlockEvents'" }))
