@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { accountsOfShard, loadAccountTable } from '@shardnet/node/accounts'
-import { balanceOf, committeesOf, hasConfigurations, networkIdOf } from '@shardnet/client/genesis'
+import {
+  certificateSchemeOf,
+  balanceOf,
+  committeesOf,
+  hasConfigurations,
+  networkIdOf,
+} from '@shardnet/client/genesis'
 import { ledgerEvmOf } from '@shardnet/node/evm'
 import { parseGenesis } from '@shardnet/node/genesis'
 import type { Hash } from '@shardnet/protocol/primitives'
@@ -125,6 +131,7 @@ async function loadFacts(
     },
     supply: BigInt(shards * perShard) * BigInt(balance),
     committees,
+    certificates: certificateSchemeOf(genesis),
     outboxWindow: genesis.protocol.outboxWindow,
     epochBlocks: genesis.protocol.epochBlocks,
     epochBytes: genesis.protocol.epochBytes,

@@ -1,4 +1,3 @@
-import blst from '@chainsafe/blst'
 import { verify } from 'node:crypto'
 import { decodeWith, bytesOfHash } from '@shardnet/protocol/primitives'
 import {
@@ -11,6 +10,7 @@ import {
   type VoteEvidence,
 } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
+import { areSigned } from './vote-signatures.ts'
 
 type Evidence = Extract<LogRecord, { kind: 'evidence' }>
 
@@ -45,15 +45,8 @@ function isSignedBy(
       verify(null, bytesOfHash(side.value), key, side.signature)
     )
   }
-  const key = rules.blsKeys[by.validator]
-  if (key === undefined) return false
-  try {
-    const signature = blst.Signature.fromBytes(side.signature, true, true)
-    return blst.verify(votePreimage(rules.context, side.kind, by.view, side.value), key, signature)
-  } catch {
-    // Bytes that are no point of the group: not a signature.
-    return false
-  }
+  const preimage = votePreimage(rules.context, side.kind, by.view, side.value)
+  return areSigned(rules, preimage, [{ signers: [by.validator], signature: side.signature }])
 }
 
 /**

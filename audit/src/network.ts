@@ -8,6 +8,7 @@ import {
   faultyMaxOf,
   quorumOf,
   slotRangeOf,
+  type CertificateScheme,
   type ClaimVerifier,
   type Committee,
   networkTagOf,
@@ -42,6 +43,7 @@ export interface NetworkFacts {
   readonly supply: bigint
   /** The committee of each shard in the first epoch. */
   readonly committees: readonly Committee[]
+  readonly certificates: CertificateScheme
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
@@ -78,6 +80,7 @@ export interface ShardRules {
   readonly quorum: number
   readonly committee: Committee
   readonly context: Hash
+  readonly certificates: CertificateScheme
   readonly blsKeys: readonly PublicKey[]
   readonly peerKeys: readonly KeyObject[]
   readonly slotFirst: number
@@ -128,6 +131,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       quorum: quorumOf(committee.members.length),
       committee,
       context: contextHashOf(networkId, shard, 0, committeeHashOf(committee)),
+      certificates: facts.certificates,
       blsKeys: committee.members.map((member) => blst.PublicKey.fromHex(member.blsKey, true)),
       peerKeys: committee.members.map((member) => peerKeyOf(bytesOfHex(member.peerKey))),
       slotFirst: slots.first,
@@ -176,7 +180,7 @@ const claimVerifier: ClaimVerifier = {
     verify(null, message, peerKeyOf(bytesOfHex(key)), signature),
   verifyAggregate: (keys, message, signature) => {
     try {
-      const points = keys.map((key) => blst.PublicKey.fromHex(key, true))
+      const points = keys.map(({ blsKey }) => blst.PublicKey.fromHex(blsKey, true))
       return blst.fastAggregateVerify(message, points, blst.Signature.fromBytes(signature, true))
     } catch {
       // The binding throws on every encoding that is not a point of its group.

@@ -55,11 +55,8 @@ export class ReplayRegistrations {
     const signed = Buffer.concat([Buffer.from('shardnet/claim/v1'), network, claimed])
     const { verifier } = registry
     const isProven =
-      verifier.verifyAggregate(
-        [keys.blsKey],
-        signed,
-        bytes.subarray(AT.possession, AT.peerSignature),
-      ) && verifier.verifyPeer(keys.peerKey, signed, bytes.subarray(AT.peerSignature, AT.replaces))
+      verifier.verifyAggregate([keys], signed, bytes.subarray(AT.possession, AT.peerSignature)) &&
+      verifier.verifyPeer(keys.peerKey, signed, bytes.subarray(AT.peerSignature, AT.replaces))
     if (!isProven) return 'DECLINED'
     const configuration = this.#firstWithRoom(id, earliest)
     this.#cells.write(this.#nextKey(), Buffer.concat([u32Of(configuration), claimed]))

@@ -10,6 +10,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { FindingSink } from './finding-log.ts'
 import type { ShardRules } from './network.ts'
+import { areSigned, type Signed } from './vote-signatures.ts'
 
 /** Whose log showed a signature first: with an import, that of another shard's validator. */
 interface Holder {
@@ -20,11 +21,9 @@ interface Holder {
 }
 
 /** A signature, single or aggregate, on one message; each distinct one is checked once. */
-interface SignatureEntry {
+interface SignatureEntry extends Signed {
   readonly role: 'certificate' | 'vote'
   readonly holder: Holder
-  readonly signers: readonly number[]
-  readonly signature: Uint8Array
 }
 
 /** All that was signed on one (kind, view, value). */
@@ -96,14 +95,8 @@ export class VoteIndex {
    */
   async settle(): Promise<void> {
     const messages = [...this.#messages.values()].filter((message) => message.entries.size > 0)
-    // The next combinations are made on other threads while this one pairs.
-    let combining = this.#combine(messages.slice(0, MESSAGES_PER_CHECK))
-    for (let at = 0; at < messages.length; at += MESSAGES_PER_CHECK) {
-      const next = at + MESSAGES_PER_CHECK
-      const sets = await combining
-      combining = this.#combine(messages.slice(next, next + MESSAGES_PER_CHECK))
-      if (!holdTogether(sets)) await this.#settleSingly(messages.slice(at, next))
-    }
+    if (this.#rules.certificates === 'bls') await this.#checkSums(messages)
+    else for (const message of messages) this.#checkLists(message)
     for (const message of messages) this.#settleMessage(message)
     this.#checkExclusion()
   }
@@ -176,21 +169,32 @@ export class VoteIndex {
     return null
   }
 
-  /** Verifies signatures one by one. It runs only after a bulk check has failed. */
-  async #settleSingly(messages: readonly Message[]): Promise<void> {
-    for (const message of messages) {
-      if (holdTogether(await this.#combine([message]))) continue
-      for (const [key, entry] of message.entries) {
-        if (this.#holds(message, entry)) continue
-        message.entries.delete(key)
-        const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
-        const signers = entry.signers.join(', ')
-        this.#report(
-          code,
-          entry.holder,
-          `${describe(message)}: the signature of ${signers} is invalid`,
-        )
-      }
+  async #checkSums(messages: readonly Message[]): Promise<void> {
+    // The next combinations are made on other threads while this one pairs.
+    let combining = this.#combine(messages.slice(0, MESSAGES_PER_CHECK))
+    for (let at = 0; at < messages.length; at += MESSAGES_PER_CHECK) {
+      const next = at + MESSAGES_PER_CHECK
+      const sets = await combining
+      combining = this.#combine(messages.slice(next, next + MESSAGES_PER_CHECK))
+      if (holdTogether(sets)) continue
+      for (const message of messages.slice(at, next))
+        if (!holdTogether(await this.#combine([message]))) this.#dropForged(message)
+    }
+  }
+
+  #checkLists(message: Message): void {
+    if (!areSigned(this.#rules, this.#preimageOf(message), message.entries.values()))
+      this.#dropForged(message)
+  }
+
+  /** Verifies signatures one by one. It runs only after a check of all has failed. */
+  #dropForged(message: Message): void {
+    for (const [key, entry] of message.entries) {
+      if (areSigned(this.#rules, this.#preimageOf(message), [entry])) continue
+      message.entries.delete(key)
+      const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
+      const text = `${describe(message)}: the signature of ${entry.signers.join(', ')} is invalid`
+      this.#report(code, entry.holder, text)
     }
   }
 
@@ -212,22 +216,6 @@ export class VoteIndex {
     } catch {
       // The single checks say whose signature it is.
       return null
-    }
-  }
-
-  #holds(message: Message, entry: SignatureEntry): boolean {
-    try {
-      const signature = blst.Signature.fromBytes(entry.signature, true, true)
-      const keys = entry.signers.map((signer) =>
-        must(this.#rules.blsKeys[signer], 'a signer has a key'),
-      )
-      const preimage = this.#preimageOf(message)
-      const [single] = keys
-      if (keys.length === 1 && single !== undefined) return blst.verify(preimage, single, signature)
-      return blst.fastAggregateVerify(preimage, keys, signature)
-    } catch {
-      // Bytes that are no point of the group: not a signature.
-      return false
     }
   }
 

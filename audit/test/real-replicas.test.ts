@@ -11,7 +11,7 @@ import {
   type PeerMessage,
   type Roots,
 } from '@shardnet/protocol/wire'
-import { committeesOf } from '@shardnet/node/config'
+import { certificateSchemeOf, committeesOf } from '@shardnet/node/config'
 import { createCrypto } from '@shardnet/node/parts'
 import { prune } from './support/epochs.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'
@@ -45,7 +45,7 @@ class Member extends MemoryReplica {
         batchBytesMax: genesis.protocol.batchBytesMax,
         timing: genesis.protocol,
         epochLimits: genesis.protocol,
-        crypto: createCrypto(must(keys[0]?.[self], 'keys')),
+        crypto: createCrypto(must(keys[0]?.[self], 'keys'), certificateSchemeOf(genesis)),
       },
       queue,
     )

@@ -16,6 +16,9 @@ import type { FixtureNetwork } from './support/fixture-network.ts'
 import { run } from './support/run.ts'
 import { buildNetwork } from './support/scenario.ts'
 
+const listWith = (change: (signature: Uint8Array) => Uint8Array) =>
+  certificate('s1h3', (one) => ({ ...one, signature: change(one.signature) }))
+
 testCorruptions({
   'a commit certificate of another view than its block': {
     code: 'viewWrong',
@@ -65,11 +68,15 @@ testCorruptions({
   'a certificate with too few signers': {
     code: 'certificateBelowQuorum',
     where: { shard: 0, validator: 0 },
-    scenario: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b0011) })),
+    scenario: certificate('s0h2', (one) => ({
+      ...one,
+      signers: Uint8Array.of(0b0011),
+      signature: one.signature.subarray(64),
+    })),
   },
   'a certificate that names a seat that is not there': {
     code: 'certificateMalformed',
-    scenario: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b11_0111) })),
+    scenario: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b1_0011) })),
   },
   'a certificate whose signature is of another value': {
     code: 'certificateForged',
@@ -85,11 +92,26 @@ testCorruptions({
   },
   'a certificate whose signature is no point': {
     code: 'certificateForged',
-    scenario: certificate('s1h3', (one) => ({ ...one, signature: new Uint8Array(96).fill(0xff) })),
+    scenario: { ...listWith(() => new Uint8Array(96).fill(0xff)), certificates: 'bls' },
   },
   'a certificate that claims one signer more than signed': {
     code: 'certificateForged',
-    scenario: certificate('s1h3', (one) => ({ ...one, signers: Uint8Array.of(0b1111) })),
+    scenario: {
+      ...certificate('s1h3', (one) => ({ ...one, signers: Uint8Array.of(0b1111) })),
+      certificates: 'bls',
+    },
+  },
+  'a list that repeats a vote': {
+    code: 'certificateForged',
+    scenario: listWith((list) => Buffer.concat([list.subarray(0, 128), list.subarray(0, 64)])),
+  },
+  'a list in another order than the seats': {
+    code: 'certificateForged',
+    scenario: listWith((list) => Buffer.concat([list.subarray(64), list.subarray(0, 64)])),
+  },
+  'a list in a network with BLS': {
+    code: 'certificateForged',
+    scenario: { ...listWith(() => new Uint8Array(192)), certificates: 'bls' },
   },
   'two own votes of one kind in one view': {
     code: 'doubleVote',
@@ -242,6 +264,14 @@ test('votes missing from a truncated log are not found as signatureUnwritten', a
     cut.findings.filter(({ code }) => code === 'signatureUnwritten'),
     [],
   )
+})
+
+test('a network with BLS passes, and its forged vote is found', async () => {
+  const network = buildNetwork({ certificates: 'bls' })
+  assert.deepEqual((await run(network)).findings, [])
+  const shard = network.shard(0)
+  shard.log(2, { kind: 'vote', vote: shard.vote(1, 'skip', 40, ZERO_HASH) })
+  assert.equal((await run(network)).findings[0]?.code, 'voteForged')
 })
 
 test('the misbehaviour of a validator that is meant to be faulty is no finding', async () => {

@@ -1,6 +1,6 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js'
 import { ed25519 } from '@noble/curves/ed25519.js'
-import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHex, type Hash, type PublicKeys } from '@shardnet/protocol/primitives'
 import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { Genesis } from './genesis/genesis-document.ts'
 import { createTrust, type GenesisTrust } from './proofs/commit-proof.ts'
@@ -19,12 +19,16 @@ class PortableBls {
    */
   readonly #keys = new Map<string, Key>()
 
-  verifyAggregate(blsKeys: readonly string[], preimage: Uint8Array, bytes: Uint8Array): boolean {
+  verifyAggregate(
+    signers: readonly PublicKeys[],
+    preimage: Uint8Array,
+    bytes: Uint8Array,
+  ): boolean {
     // The library would also take the uncompressed form: a second encoding of one value.
     if (bytes.length !== BLS_SIGNATURE_BYTES) return false
     try {
       const signature = G2.Point.fromBytes(bytes)
-      const sum = blsKeys.reduce((all, key) => all.add(this.#keyOf(key)), G1.Point.ZERO)
+      const sum = signers.reduce((all, { blsKey }) => all.add(this.#keyOf(blsKey)), G1.Point.ZERO)
       if (signature.is0() || sum.is0()) return false
       return longSignatures.verify(signature, longSignatures.hash(preimage, CIPHERSUITE), sum)
     } catch {

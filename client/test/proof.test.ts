@@ -61,7 +61,13 @@ const trust: Trust = {
   networkId: NETWORK_ID,
   committees: [0, 1, 2].map((shard) => ({ ...committee, shard })),
   verifyAggregate: (keys, preimage, signature) =>
-    equalBytes(aggregateOf(keys, preimage), signature),
+    equalBytes(
+      aggregateOf(
+        keys.map(({ blsKey }) => blsKey),
+        preimage,
+      ),
+      signature,
+    ),
 }
 
 function transactionOf(nonce: number): Uint8Array {

@@ -1,4 +1,5 @@
-import type { CryptoPort } from '@shardnet/protocol/primitives'
+import type { CryptoPort, PublicKeys } from '@shardnet/protocol/primitives'
+import { isVoteList } from '@shardnet/protocol/wire'
 
 /**
  * Milliseconds of the real calls (blst, node:crypto) on a core of 2.0 GHz; those of sums grow with
@@ -10,6 +11,8 @@ const ADD_SIGNATURE_MS = 0.22
 const SIGN_VOTE_MS = 0.9
 const VERIFY_PEER_MS = 0.3
 const SIGN_PEER_MS = 0.1
+const VERIFY_LIST_MS = 0.12
+const VERIFY_LISTED_VOTE_MS = 0.05
 
 /** Ed25519 checks that the check of an aggregate signature counts as. */
 export const AGGREGATE_CHECKS = 10
@@ -42,22 +45,25 @@ export class ChargedCrypto implements CryptoPort {
   }
 
   signVote(preimage: Uint8Array): Uint8Array {
-    this.#chargedMs += SIGN_VOTE_MS
-    return this.#port.signVote(preimage)
+    const vote = this.#port.signVote(preimage)
+    this.#chargedMs += isVoteList(vote) ? SIGN_PEER_MS : SIGN_VOTE_MS
+    return vote
   }
 
   verifyAggregate(
-    blsKeys: readonly string[],
+    signers: readonly PublicKeys[],
     preimage: Uint8Array,
     signature: Uint8Array,
   ): boolean {
-    this.#chargedMs += VERIFY_AGGREGATE_MS + blsKeys.length * ADD_KEY_MS
+    this.#chargedMs += isVoteList(signature)
+      ? VERIFY_LIST_MS + signers.length * VERIFY_LISTED_VOTE_MS
+      : VERIFY_AGGREGATE_MS + signers.length * ADD_KEY_MS
     this.#checks += AGGREGATE_CHECKS
-    return this.#port.verifyAggregate(blsKeys, preimage, signature)
+    return this.#port.verifyAggregate(signers, preimage, signature)
   }
 
   aggregate(signatures: readonly Uint8Array[]): Uint8Array | null {
-    this.#chargedMs += signatures.length * ADD_SIGNATURE_MS
+    if (!signatures.every(isVoteList)) this.#chargedMs += signatures.length * ADD_SIGNATURE_MS
     return this.#port.aggregate(signatures)
   }
 

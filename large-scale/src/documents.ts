@@ -30,6 +30,7 @@ const MODELLED = {
     'protocol.batchAgeMs',
     'protocol.outboxWindow',
     'protocol.routing',
+    'protocol.certificates',
     'placement.spread',
     'placement.regions',
     'placement.roundTrips',
@@ -64,11 +65,20 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
   }
   if (problems.length > 0) throw new InputError(problems)
   const { blockIntervalMs, idleBlockIntervalMs } = protocol
-  const { batchAgeMs, batchBytesMax, outboxWindow, routing } = protocol
+  const { batchAgeMs, batchBytesMax, outboxWindow, routing, certificates } = protocol
   const crossShare = shards === 1 ? 0 : shareOf(workload.crossShard ?? '0%')
   const load = { seed: workload.seed, rate, loadMs, crossShare }
   const sites = sitesOf({ testnet, loadTest })
-  const plan = planLargeScale({ shards, size, batchAgeMs, routing, delayMs: 0, sites, ...load })
+  const plan = planLargeScale({
+    shards,
+    size,
+    batchAgeMs,
+    routing,
+    certificates,
+    delayMs: 0,
+    sites,
+    ...load,
+  })
   if (sites !== undefined && placement.spread === 'Shards' && plan.wholeShards < shards) {
     const expected =
       'Validators in a simulation so large that it samples shards, which must be alike'

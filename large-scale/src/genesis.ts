@@ -32,7 +32,8 @@ export interface LargeScaleGenesis {
 }
 
 /** Creates the genesis of a simulation, with keys and accounts derived from the plan's seed. */
-export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan): LargeScaleGenesis {
+export function createLargeScaleGenesis(plan: LargeScalePlan): LargeScaleGenesis {
+  const { seed, shards, size } = plan
   const random = new Random(seed, 'genesis')
   const networkId = domainHash('shardnet/simulated-network/v1', random.bytes(32))
   const committees = Array.from({ length: shards }, (_, shard) => ({
@@ -48,7 +49,7 @@ export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan):
     })
     return joinBytes(rows.flat())
   })
-  const signer = createStandInSigner(committees)
+  const signer = createStandInSigner(committees, plan.certificates)
   return { networkId, committees, committeeSizes: committees.map(() => size), accounts, signer }
 }
 

@@ -1,8 +1,8 @@
-import type { RunRequest } from '@shardnet/load-generator/counting'
-import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { entrySeatsOf, type RunRequest } from '@shardnet/load-generator/counting'
+import { certificateSchemeOf, DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
-import type { Seat } from '@shardnet/protocol/wire'
+import type { CertificateScheme, Seat } from '@shardnet/protocol/wire'
 import { MACHINE_TYPES } from './costs.ts'
 
 /**
@@ -43,6 +43,8 @@ export interface LargeScaleChoices {
   readonly sites?: Sites | undefined
   /** How cross-shard bundles are routed, as `protocol.routing` of a genesis. */
   readonly routing?: 'direct' | 'xor' | undefined
+  /** How votes are signed, as `protocol.certificates` of a genesis. */
+  readonly certificates?: CertificateScheme | undefined
   readonly machine?: keyof typeof MACHINE_TYPES | undefined
   readonly cores?: number | undefined
   readonly uplinkMbit?: number | undefined
@@ -73,9 +75,13 @@ export const RATE_MAX = 10_000_000
 export const WHOLE_VALIDATORS_MAX = 2_000
 /** The number of shards that a sampled simulation runs with all their validators. */
 export const SAMPLE_SHARDS = 2
-/** The largest committee that by default has the usual block interval and clients at all seats. */
+/**
+ * The largest committee that by default has the usual block interval, and a real load's entries.
+ */
 const SMALL_SIZE_MAX = 16
-const ENTRIES_OF_LARGE = 4
+const ENTRIES_OF_LARGE_MIN = 4
+/** An entry sends each transaction to all members, and keeps up with so many copies a second. */
+const COPIES_PER_ENTRY = 100_000
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
 const DELAY_MS = 50
 const CRITERIA = {
@@ -93,6 +99,7 @@ export const APART_MS_MIN = 5
 /** Turns a user's choices into a complete simulation plan by filling in defaults. */
 export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
   const { shards, size, sharedCores = null, sites = null, loadMs = 60_000 } = choices
+  const { rate = 250 * shards, certificates } = choices
   const isSmall = size <= SMALL_SIZE_MAX
   const machine = MACHINE_TYPES[choices.machine ?? 't3.micro']
   const evenMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
@@ -107,17 +114,18 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     size,
     wholeShards: choices.wholeShards ?? (isSampled ? SAMPLE_SHARDS : shards),
     seed: choices.seed ?? 1,
-    rate: choices.rate ?? 250 * shards,
+    rate,
     crossShare: choices.crossShare ?? (shards === 1 ? 0 : 0.5),
     loadMs,
     warmUpMs: choices.warmUpMs ?? warmUpMsOf(loadMs),
     drainMs: choices.drainMs ?? 60_000,
-    entries: choices.entries ?? (isSmall ? size : ENTRIES_OF_LARGE),
+    entries: choices.entries ?? entriesOf(size, rate / shards),
     batchAgeMs:
       choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
     delayMs,
     sites,
     routing: choices.routing ?? 'direct',
+    certificates: certificateSchemeOf({ validatorsPerShard: size, protocol: { certificates } }),
     cores: sharedCores === null ? (choices.cores ?? machine.cores) : sharedCores / (shards * size),
     uplinkMbit: choices.uplinkMbit ?? machine.uplinkMbit,
     sharedCores,
@@ -126,6 +134,12 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     outboxWindow: DEFAULT_PROTOCOL.outboxWindow,
     criteria: CRITERIA,
   }
+}
+
+function entriesOf(size: number, rateOfShard: number): number {
+  if (size <= SMALL_SIZE_MAX) return entrySeatsOf(size).length
+  const needed = Math.ceil((rateOfShard * size) / COPIES_PER_ENTRY)
+  return Math.min(size, Math.max(ENTRIES_OF_LARGE_MIN, needed))
 }
 
 /** The default warm-up of a load in milliseconds: a third of it, rounded down to whole seconds. */

@@ -169,6 +169,7 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
       networkId,
       shards,
       validatorsPerShard: size,
+      protocol: { certificates: plan.certificates },
       accounts: { shards, perShard: ACCOUNTS_PER_SHARD },
     },
     workload: {
@@ -181,6 +182,7 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
     arrivals: { process: 'poisson', schedule: [{ rate, forMs: loadMs }] },
     criteria: plan.criteria,
     mode: 'open',
+    entries: plan.entries,
     warmUpMs,
     facts: [],
     command: null,

@@ -1,3 +1,4 @@
+import type { ProtocolParameters } from '@shardnet/client/genesis'
 import type { Hash } from '@shardnet/protocol/primitives'
 
 /** One validator that a load can connect to: its id (its place in the genesis) and its address. */
@@ -15,6 +16,8 @@ export interface NetworkFacts {
   readonly networkId: Hash
   readonly shards: number
   readonly validatorsPerShard: number
+  /** The choice of signatures in its genesis; absent for a chain that is not shardnet's. */
+  readonly protocol?: Pick<ProtocolParameters, 'certificates'>
   /**
    * As the genesis has it: `shards` is that of the first generation, for which the accounts were
    * made and named. After a resharding an account lies in the shard that owns its slot.

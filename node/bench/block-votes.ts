@@ -1,29 +1,37 @@
-import { must, mustHold } from '@shardnet/protocol/primitives'
-import { createRootSecret, shardSecretOf, validatorKeysOf } from '../src/config/validator-keys.ts'
+import { ByteWriter, must, mustHold, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  bitmapOf,
+  type CertificateScheme,
+  quorumOf,
+  writeCertificate,
+} from '@shardnet/protocol/wire'
+import { committeeKeysOf } from '../src/config/genesis.ts'
+import { createRootSecret } from '../src/config/validator-keys.ts'
 import { createCrypto } from '../src/host/crypto/crypto.ts'
 import { medianCostOf } from './median-cost.ts'
 
 /** PREPARE and COMMIT. */
 const PHASES = 2
-const PREIMAGE_BYTES = 100
+const PREIMAGE_BYTES = 89
 
 /**
- * Microseconds of CPU time, in all threads, that a validator of four spends on BLS for one
- * block: in each phase it signs a vote, and sums and checks a quorum of three.
+ * Measures the CPU time, in all threads, that a member spends on the votes of one block, and the
+ * length of a certificate. In each phase the member signs a vote and checks that of a quorum.
  */
-export async function measureBlockVotes(): Promise<number> {
-  const secret = shardSecretOf(createRootSecret(), 0)
-  const own = validatorKeysOf(secret, 0, 0)
-  const others = [1, 2].map((validator) => validatorKeysOf(secret, 0, validator))
-  const blsKeys = [own, ...others].map(({ blsKey }) => blsKey)
+export async function measureBlockVotes(size: number, scheme: CertificateScheme) {
+  const signers = committeeKeysOf(createRootSecret(), 0, quorumOf(size))
   const preimage = new Uint8Array(PREIMAGE_BYTES)
-  const votes = others.map((keys) => createCrypto(keys).signVote(preimage))
-  const crypto = createCrypto(own)
+  const crypto = createCrypto(must(signers[0], 'a member'), scheme)
+  const votes = signers.map((keys) => createCrypto(keys, scheme).signVote(preimage))
+  const signature = must(crypto.aggregate(votes), 'votes add up')
   const { thisThread, otherThreads } = await medianCostOf(() => {
     for (let phase = 0; phase < PHASES; phase++) {
-      const sum = must(crypto.aggregate([crypto.signVote(preimage), ...votes]), 'votes add up')
-      mustHold(crypto.verifyAggregate(blsKeys, preimage, sum), 'an honest quorum is valid')
+      crypto.signVote(preimage)
+      mustHold(crypto.verifyAggregate(signers, preimage, signature), 'an honest quorum is valid')
     }
   })
-  return thisThread + otherThreads
+  const writer = new ByteWriter()
+  const vote = { kind: 'skip', view: 1, value: ZERO_HASH } as const
+  writeCertificate(writer, { ...vote, signers: bitmapOf(signers.keys(), size), signature })
+  return { microseconds: thisThread + otherThreads, bytes: writer.finish().length }
 }

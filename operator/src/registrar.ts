@@ -77,7 +77,7 @@ export class Registrar {
     const claim = await fetchKeyClaim(addressOf(id))
     if (claim === null) return null
     // A verifier keeps the keys that it has decoded, and a faulty validator may show ever new ones.
-    const isProven = isClaimProven(this.#trust.networkId, id, claim, createCryptoVerifier())
+    const isProven = isClaimProven(this.#trust.networkId, id, claim, createCryptoVerifier('bls'))
     return { id, claim, isProven }
   }
 

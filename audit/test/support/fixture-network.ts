@@ -81,6 +81,7 @@ export interface FixtureOptions {
   /** Of the predecessor, by the hashes of their blocks. */
   readonly snapshots?: readonly string[]
   readonly outboxWindow?: number
+  readonly certificates?: 'ed25519' | 'bls' | undefined
   /** The Ethereum chains, with the engine that the validators have. */
   readonly evm?: LedgerParameters['evm']
   readonly reconfigureEveryMs?: number
@@ -117,6 +118,7 @@ export class FixtureNetwork {
       instance = 'ab'.repeat(16),
       outboxWindow = 16,
       reconfigureEveryMs = 0,
+      certificates = 'ed25519',
       predecessor,
     } = options
     const funded = predecessor?.accounts.shards ?? shards
@@ -135,7 +137,7 @@ export class FixtureNetwork {
       ...(options.snapshots && { snapshots: options.snapshots }),
       ...(options.evm && { evm: options.evm.parameters }),
       validatorsPerShard: 4,
-      protocol: { outboxWindow, reconfigureEveryMs, ...options.epochLimits },
+      protocol: { outboxWindow, reconfigureEveryMs, certificates, ...options.epochLimits },
       accounts: {
         shards: funded,
         perShard: accounts,
@@ -161,6 +163,7 @@ export class FixtureNetwork {
         outboxWindow: genesis.protocol.outboxWindow,
         reconfigureEveryMs,
         evm: options.evm,
+        certificates,
         blsKeys: must(keys[shard], 'keys').map((key) =>
           blst.SecretKey.fromBytes(key.blsSecret.reveal()),
         ),

@@ -11,6 +11,7 @@ import {
   type Hash,
 } from '@shardnet/protocol/primitives'
 import {
+  type CertificateScheme,
   batchDigestOf,
   type SignedBatchHeader,
   blockHashOf,
@@ -45,6 +46,7 @@ export interface FixtureShardOptions {
   readonly outboxWindow: number
   readonly reconfigureEveryMs: number
   readonly evm?: Ledger['parameters']['evm']
+  readonly certificates: CertificateScheme
   readonly blsKeys: readonly SecretKey[]
   readonly peerKeys: readonly KeyObject[]
 }
@@ -129,7 +131,7 @@ export class FixtureShard {
     this.index = committee.shard
     this.size = committee.members.length
     this.snapshots = committee.members.map(() => new Map<number, Uint8Array>())
-    const registry = { committees: options.committees, verifier: createCryptoVerifier() }
+    const registry = { committees: options.committees, verifier: createCryptoVerifier('bls') }
     const { reconfigureEveryMs: everyMs } = options
     const reconfiguration =
       everyMs > 0 ? { everyMs, committeeSize: this.size, registry } : undefined
@@ -216,7 +218,10 @@ export class FixtureShard {
   vote(validator: number, kind: VoteKind, view: number, value: Hash): Vote {
     const preimage = votePreimage(this.context, kind, view, value)
     const signature = remembered(`${validator} ${hexOf(preimage)}`, () => {
-      return must(this.options.blsKeys[validator], 'a BLS key').sign(preimage).toBytes()
+      const { certificates, peerKeys, blsKeys } = this.options
+      if (certificates === 'ed25519')
+        return sign(null, preimage, must(peerKeys[validator], 'a key'))
+      return must(blsKeys[validator], 'a BLS key').sign(preimage).toBytes()
     })
     return { kind, view, value, signature, executedHeight: this.ledger.height }
   }
@@ -230,6 +235,7 @@ export class FixtureShard {
     const preimage = votePreimage(this.context, kind, view, value)
     const signature = remembered(`${signers.join(',')} of ${hexOf(preimage)}`, () => {
       const votes = signers.map((signer) => this.vote(signer, kind, view, value).signature)
+      if (this.options.certificates === 'ed25519') return Buffer.concat(votes)
       return blst.aggregateSignatures(votes.map((vote) => blst.Signature.fromBytes(vote))).toBytes()
     })
     return { kind, view, value, signers: bitmapOf(signers, this.size), signature }

@@ -58,7 +58,7 @@ export class ReconfiguredNetwork extends FixtureNetwork {
   /** The owner's request that replaces a validator's first keys. */
   registration(id: Seat, wrong: Partial<KeyClaim> = {}): Uint8Array {
     const keys = newKeysOf(id)
-    const claim = { ...signClaim(this.networkId, id, keys, createCrypto(keys)), ...wrong }
+    const claim = { ...signClaim(this.networkId, id, keys, createCrypto(keys, 'bls')), ...wrong }
     const owner = new AccountSigner(this.networkId, ownerSeedOf(ROOT_SECRET).reveal(), 0)
     return owner.registerRequest({ id, claim, replaces: this.chain.keysOf(id, 0).peerKey })
   }

@@ -4,6 +4,7 @@ import type { Bend, FixtureBatch } from './fixture-shard.ts'
 
 /** Where a test bends the scenario. Blocks are named by shard and height, `s0h2`. */
 export interface Scenario {
+  readonly certificates?: 'ed25519' | 'bls'
   readonly bends?: Readonly<Record<string, Bend>>
   readonly batches?: Readonly<
     Record<string, (batches: FixtureBatch[], network: FixtureNetwork) => FixtureBatch[]>
@@ -19,7 +20,7 @@ export interface Scenario {
  * and two messages that stay in flight.
  */
 export function buildNetwork(scenario: Scenario = {}, instance = 'ab'.repeat(16)): FixtureNetwork {
-  const network = new FixtureNetwork({ instance })
+  const network = new FixtureNetwork({ instance, certificates: scenario.certificates })
   const [zero, one] = [network.shard(0), network.shard(1)]
   const builder = new ChainBuilder(network, scenario)
   const pay = (

@@ -274,6 +274,13 @@ spec:
                           enum:
                             - direct
                             - xor
+                        certificates:
+                          type: string
+                          description: "How votes are signed: ed25519, where a certificate lists them, or bls, where it has their aggregate. By
+                            default ed25519 up to 16 validators a shard, which is its limit, and bls above."
+                          enum:
+                            - ed25519
+                            - bls
                     keys:
                       type: string
                       description: Absent if a dealer derives the keys.

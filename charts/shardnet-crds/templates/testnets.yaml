@@ -165,6 +165,9 @@ spec:
                   message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
                   fieldPath: .placement
                   reason: FieldValueForbidden
+                - rule: self.validatorsPerShard <= 16 || !has(self.protocol.certificates) || self.protocol.certificates == 'bls'
+                  message: bls with more than 16 validators a shard
+                  fieldPath: .protocol.certificates
                 - rule: "!has(self.protocol.reconfiguration) || size(self.placement.clusters) <= 1"
                   message: "at most one cluster with reconfiguration: all validators share one disruption budget"
                   fieldPath: .placement.clusters
@@ -307,6 +310,13 @@ spec:
                       enum:
                         - direct
                         - xor
+                    certificates:
+                      type: string
+                      description: "How votes are signed: ed25519, where a certificate lists them, or bls, where it has their aggregate. By
+                        default ed25519 up to 16 validators a shard, which is its limit, and bls above."
+                      enum:
+                        - ed25519
+                        - bls
                     reconfiguration:
                       type: object
                       description: "An experiment, off by default: moves a few validators of each committee to other shards, drawn by

@@ -39,6 +39,7 @@ export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork>
     networkId: hashOfBytes(Buffer.from(networkId, 'hex')),
     shards: network.shards,
     validatorsPerShard: network.validatorsPerShard,
+    protocol: network.protocol,
     accounts: { shards, perShard },
     genesisSeed: network.seed,
     accountTable,

@@ -21,6 +21,7 @@ export {
   registryOf,
 } from './network-id.ts'
 export {
+  certificateSchemeOf,
   EPOCH_BYTES_MIN,
   ProtocolParameters,
   sleepMsOf,

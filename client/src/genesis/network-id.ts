@@ -9,7 +9,7 @@ import {
   type ValidatorId,
 } from '@shardnet/protocol/wire'
 import { type Genesis, PEER_KEY_BYTES } from './genesis-document.ts'
-import type { ProtocolParameters } from './protocol-parameters.ts'
+import { certificateSchemeOf, type ProtocolParameters } from './protocol-parameters.ts'
 
 /** The number of a network's first epoch. */
 export const GENESIS_EPOCH = 0
@@ -27,6 +27,7 @@ export function networkIdOf(genesis: Genesis): Hash {
   writer.u16(genesis.shards).u16(genesis.validatorsPerShard)
   writeProtocol(writer, genesis.protocol)
   writer
+    .u8(certificateSchemeOf(genesis) === 'ed25519' ? 1 : 0)
     .u16(genesis.accounts.shards)
     .u32(genesis.accounts.perShard)
     .u64(balanceOf(genesis))

@@ -1,5 +1,12 @@
 import * as z from 'zod'
-import { BATCH_BYTES_MAX, PAYEES_MAX, PAYLOAD_BYTES_MAX, quorumOf } from '@shardnet/protocol/wire'
+import {
+  BATCH_BYTES_MAX,
+  type CertificateScheme,
+  LISTED_VOTES_MAX,
+  PAYEES_MAX,
+  PAYLOAD_BYTES_MAX,
+  quorumOf,
+} from '@shardnet/protocol/wire'
 
 /** The smallest `epochBytes` that a genesis may have. */
 export const EPOCH_BYTES_MIN = 65_536
@@ -74,10 +81,29 @@ export const ProtocolParameters = z
       .describe(
         'How bundles reach another shard: direct (when left out), or xor, passed on from shard to shard.',
       ),
+    certificates: z
+      .enum(['ed25519', 'bls'], { error: 'one of "ed25519", "bls"' })
+      .optional()
+      .describe(
+        'How votes are signed: ed25519, where a certificate lists them, or bls, where it has their aggregate. By default ed25519 up to 16 validators a shard, which is its limit, and bls above.',
+      ),
   })
   .readonly()
-/** Timing, size limits, epoch length and routing, on which all validators must agree. */
+/**
+ * Timing, size limits, epoch length, routing and signatures, on which all validators must agree.
+ */
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>
+
+/**
+ * The signature scheme of a network's votes: the one that it names, or the default for its size.
+ */
+export function certificateSchemeOf(network: {
+  readonly validatorsPerShard: number
+  readonly protocol: Pick<ProtocolParameters, 'certificates'>
+}): CertificateScheme {
+  const { protocol, validatorsPerShard } = network
+  return protocol.certificates ?? (validatorsPerShard <= LISTED_VOTES_MAX ? 'ed25519' : 'bls')
+}
 
 /**
  * The longest time that a sleeping shard goes without a block when the proposer is down too. Status

@@ -1,4 +1,6 @@
+import { ed25519 } from '@noble/curves/ed25519.js'
 import { Configurations } from '@shardnet/protocol/membership'
+import { bytesOfHex } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
   type Certificate,
@@ -8,9 +10,11 @@ import {
   type EpochLink,
   isLastRound,
   type Trust,
+  voteListsOf,
 } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
 import { committeesOf, networkIdOf } from '../genesis/network-id.ts'
+import { certificateSchemeOf } from '../genesis/protocol-parameters.ts'
 
 /** Why a validator's answer proves nothing. docs/how-to/light-client.md explains the codes. */
 export interface ProofProblem {
@@ -41,17 +45,25 @@ export interface GenesisTrust extends Trust {
   readonly configurations: Configurations
 }
 
+const voteLists = voteListsOf((votes, preimage) =>
+  votes.every(({ key, signature }) =>
+    ed25519.verify(signature, preimage, bytesOfHex(key), { zip215: true }),
+  ),
+)
+
 /**
  * The trust anchor of a genesis: it verifies commit certificates of all shards and epochs, under
  * the configurations that `followConfigurations` has added.
- * @param bls an implementation of BLS; `trustOf` brings one that runs everywhere.
+ * @param bls an implementation of BLS, for a genesis with that scheme; `trustOf` brings one that
+ * runs everywhere.
  */
 export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'>): GenesisTrust {
   const anchor = { networkId: networkIdOf(genesis), committees: committeesOf(genesis) }
+  const votes = certificateSchemeOf(genesis) === 'bls' ? bls : voteLists
   return {
     ...anchor,
     configurations: new Configurations(anchor),
-    verifyAggregate: (keys, preimage, signature) => bls.verifyAggregate(keys, preimage, signature),
+    verifyAggregate: (...signed) => votes.verifyAggregate(...signed),
   }
 }
 

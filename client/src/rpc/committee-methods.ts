@@ -19,8 +19,8 @@ export const ENTRY_POINTS_MAX = 8
 export const SIGNED_CALLS_MAX = 3
 /** Maximum length of a signed request: twice the largest transaction as text. */
 const REQUEST_CHARACTERS_MAX = 262_144
-/** Maximum hexadecimal digits of an epoch link. That of the largest committee has about 1 KB. */
-const LINK_DIGITS_MAX = 8_192
+/** Maximum hexadecimal digits of an epoch link. Two headers and a certificate have under 6 KB. */
+const LINK_DIGITS_MAX = 12_288
 
 /** Schema of `host:port`. It has no path or user, so a validator cannot choose what is fetched. */
 const address = z

@@ -6,8 +6,8 @@ import { hash, hex, listOf, whole } from './rpc-shapes.ts'
  * check of an aggregate signature.
  */
 export const CONFIGURATIONS_PER_PAGE_MAX = 32
-/** Maximum hexadecimal digits of a configuration's proof. The largest has under 2 KB. */
-const PROOF_DIGITS_MAX = 4_096
+/** Maximum hexadecimal digits of a configuration's proof. The largest has under 4 KB. */
+const PROOF_DIGITS_MAX = 8_192
 
 /** The row of `rpc-methods.ts` that serves configurations and their randomness. */
 export const configurationMethods = {

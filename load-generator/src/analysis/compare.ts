@@ -304,6 +304,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     if (values.size > 1) warnings.push(`The runs differ in ${what}`)
   }
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
+  differing('signature scheme', ({ configuration }) => configuration.certificates)
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
   differing('kind: only some are simulated', ({ simulated }) => simulated === undefined)
   differing(

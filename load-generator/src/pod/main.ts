@@ -162,6 +162,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
       networkId: networkIdOf(genesis),
       shards,
       validatorsPerShard,
+      protocol: genesis.protocol,
       accounts: { shards: accounts.shards, perShard: accounts.perShard },
       genesisSeed: seed,
       accountTable: await readFile(table.file),

@@ -130,6 +130,13 @@ function signedTime(ms: number): string {
   return `${ms < 0 ? '−' : '+'}${timeText(Math.abs(ms))}`
 }
 
+const SCHEME_TEXTS = { ed25519: 'lists of Ed25519 votes', bls: 'aggregate BLS signatures' }
+
+function schemeAndEntryRows({ certificates, entries }: LoadResult['configuration']): Row[] {
+  const rows: Row[] = certificates ? [['Certificates', SCHEME_TEXTS[certificates]]] : []
+  return entries ? [...rows, ['Validators per shard that take load', countText(entries)]] : rows
+}
+
 /** The report's section with the settings of the testnet and the load. */
 export function configurationSection(result: LoadResult): Markup {
   const { configuration, window } = result
@@ -138,6 +145,7 @@ export function configurationSection(result: LoadResult): Markup {
   const rows: Row[] = [
     ['Shards', countText(configuration.shards)],
     ['Validators per shard', countText(configuration.validatorsPerShard)],
+    ...schemeAndEntryRows(configuration),
     ['Mode', modeSentences(configuration).join(' ') || 'not known'],
     ['Accounts per shard', countText(configuration.accountsPerShard)],
     ['Workload', workload.profile],

@@ -1,3 +1,5 @@
+import { certificateSchemeOf } from '@shardnet/client/genesis'
+import { entrySeatsOf } from '../counting/entries.ts'
 import type { z } from 'zod'
 import { must } from '@shardnet/protocol/primitives'
 import { style2018Of } from '../analysis/block-count.ts'
@@ -25,7 +27,7 @@ import { analyseStage, epochMarksOfStages, pausesOf } from './stages.ts'
 import { totalOf, type Tally } from '../counting/tally.ts'
 import { unseenText } from './unseen-shape.ts'
 import { withMarks } from './verdict.ts'
-import { settingsOf, type Workload } from '../workload/workload.ts'
+import { isEvmWorkload, settingsOf, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
 
@@ -40,6 +42,8 @@ export interface RunRequest {
   readonly warmUpMs: number | null
   /** When the validators of each successor network were started, in ms since the run began. */
   readonly standbyStartsMs?: readonly number[]
+  /** The number of a shard's entries, if it is not that of a real load. */
+  readonly entries?: number
   readonly facts: readonly ResultFact[]
   readonly command: string | null
 }
@@ -208,11 +212,15 @@ function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
 
 function configurationOf(request: RunRequest, stage: Stage): LoadResult['configuration'] {
   const { network, workload, arrivals, criteria } = request
-  const shards = stage.shards.length
+  const [shards, { validatorsPerShard }, { protocol }] = [stage.shards.length, stage, network]
+  const { entries = entrySeatsOf(validatorsPerShard).length } = request
   return {
     networkId: stage.networkId,
     shards,
-    validatorsPerShard: stage.validatorsPerShard,
+    validatorsPerShard,
+    ...(protocol && { certificates: certificateSchemeOf({ validatorsPerShard, protocol }) }),
+    // Ethereum transactions go through the RPC node.
+    ...(protocol && !isEvmWorkload(workload) && { entries }),
     accountsPerShard: Math.round((network.accounts.shards * network.accounts.perShard) / shards),
     workload: workloadFacts(workload),
     arrivals: {

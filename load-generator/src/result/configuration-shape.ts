@@ -21,6 +21,15 @@ export const Configuration = z.strictObject({
   networkId: z.string(),
   shards: count,
   validatorsPerShard: count,
+  certificates: z
+    .enum(['ed25519', 'bls'])
+    .optional()
+    .describe('The signature scheme of votes. Absent for another chain.'),
+  entries: count
+    .optional()
+    .describe(
+      'Validators of each shard to which transactions were sent at first. Absent for Ethereum transactions and other chains.',
+    ),
   accountsPerShard: count.describe('Accounts of the genesis; on average after a resharding.'),
   mode: z
     .enum(['processes', 'dense'])

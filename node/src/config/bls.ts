@@ -1,5 +1,5 @@
 import blst from '@chainsafe/blst'
-import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { bytesOfHex, type PublicKeys } from '@shardnet/protocol/primitives'
 import { BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 
 /**
@@ -22,13 +22,13 @@ export class BlsVerifier {
 
   /** True when `signature` is the sum of one signature on `preimage` by each of the keys. */
   verifyAggregate(
-    blsKeys: readonly string[],
+    signers: readonly PublicKeys[],
     preimage: Uint8Array,
     signature: Uint8Array,
   ): boolean {
-    if (blsKeys.length === 0) return false
+    if (signers.length === 0) return false
     const keys: blst.PublicKey[] = []
-    for (const blsKey of blsKeys) {
+    for (const { blsKey } of signers) {
       const key = this.#keyOf(blsKey)
       if (key === null) return false
       keys.push(key)

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
 import { CEREMONY_VALIDATORS_MAX } from '@shardnet/protocol/ceremony'
+import { hasSmallOrder, LISTED_VOTES_MAX } from '@shardnet/protocol/wire'
 import {
   EVM_ALLOC_BYTES_MAX,
   type Genesis,
@@ -43,10 +44,15 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
     const expected = 'above 0, because a successor begins with a snapshot'
     problems.push({ path: 'protocol.epochBlocks', expected, got: '0' })
   }
+  const hasLists = Reflect.get(Object(fields['protocol']), 'certificates') === 'ed25519'
+  if (hasLists && seats.success && seats.data > LISTED_VOTES_MAX) {
+    const expected = `"bls" with more than ${LISTED_VOTES_MAX} validators a shard`
+    problems.push({ path: 'protocol.certificates', expected, got: '"ed25519"' })
+  }
   if (fields['snapshots'] !== undefined && fields['predecessor'] === undefined)
     problems.push({ path: 'predecessor', expected: 'the network of the snapshots', got: 'nothing' })
   if (committees !== undefined) {
-    problems.push(...repeatedKeys(committees))
+    problems.push(...repeatedKeys(committees), ...smallKeys(committees))
     if (shards.success) problems.push(...shardProblems(committees, shards.data))
     if (seats.success) problems.push(...committeeSizeProblems(committees, seats.data))
   }
@@ -118,6 +124,17 @@ function committeeSizeProblems(committees: Committees, validatorsPerShard: numbe
     const expected = `validatorsPerShard (${validatorsPerShard}) members`
     return [{ path: `committees[${index}].members`, expected, got: String(members.length) }]
   })
+}
+
+/** Finds peer keys of small order, for which anybody could sign. */
+function smallKeys(committees: Committees): Problem[] {
+  return committees.flatMap(({ members }, index) =>
+    members.flatMap(({ peerKey }, seat) => {
+      if (!hasSmallOrder(peerKey)) return []
+      const path = `committees[${index}].members[${seat}].peerKey`
+      return { path, expected: 'an ed25519 key', got: 'a point of small order' }
+    }),
+  )
 }
 
 /**

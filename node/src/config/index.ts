@@ -14,6 +14,7 @@ export {
   EPOCH_BYTES_MIN,
   ProtocolParameters,
   type Genesis,
+  certificateSchemeOf,
   committeesOf,
   networkIdOf,
   accountSeed,

@@ -51,7 +51,7 @@ function batchProblems(document: unknown, path: string): Problem[] {
 /** A field's value, its default included; null when it is not right by itself. */
 function fieldOf(
   document: unknown,
-  name: Exclude<keyof ProtocolParameters, 'routing'>,
+  name: Exclude<keyof ProtocolParameters, 'routing' | 'certificates'>,
 ): number | null {
   if (typeof document !== 'object' || document === null) return null
   const parsed = ProtocolParameters.unwrap().shape[name].safeParse(Reflect.get(document, name))

@@ -1,4 +1,4 @@
-import type { Hash } from '@shardnet/protocol/primitives'
+import type { Hash, PublicKeys } from '@shardnet/protocol/primitives'
 import { drawProblems, possessionContextOf } from './ceremony.ts'
 import { possessionProblems } from './genesis-checks.ts'
 import type { Genesis } from '@shardnet/client/genesis'
@@ -54,8 +54,8 @@ export class ProvenKeys {
    * Any other key comes from a proved configuration, so the ledger of shard 0 has checked it.
    * @throws ConfigError when a proof of such a committee is wrong.
    */
-  require(blsKeys: readonly string[]): void {
-    for (const key of blsKeys) {
+  require(signers: readonly PublicKeys[]): void {
+    for (const { blsKey: key } of signers) {
       if (this.#proven.has(key)) continue
       const committee = this.#genesis.committees.find(({ members }) =>
         members.some((one) => one.blsKey === key),

@@ -23,10 +23,10 @@ test('a validator of a large network trusts no key of another shard without its 
   const { crypto } = chain.replica.parameters
   const message = Uint8Array.of(1)
   const signature = crypto.signVote(message)
-  assert.equal(crypto.verifyAggregate([setup.keys.blsKey], message, signature), true)
-  const { blsKey } = must(setup.genesis.committees[7]?.members[0], 'a seat')
+  assert.equal(crypto.verifyAggregate([setup.keys], message, signature), true)
+  const other = must(setup.genesis.committees[7]?.members[0], 'a seat')
   assert.throws(
-    () => crypto.verifyAggregate([blsKey], message, signature),
+    () => crypto.verifyAggregate([other], message, signature),
     /committees\[7\]\.members\[0\]\.proofOfPossession/,
   )
 })

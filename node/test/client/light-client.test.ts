@@ -88,7 +88,7 @@ for (const [kind, verify] of [
     // One pairing for each header, not for each byte of a proof.
     const known = new Map<string, boolean>()
     const verifyAggregate: typeof trust.verifyAggregate = (...parts) => {
-      const key = parts.join('/')
+      const key = JSON.stringify(parts)
       if (!known.has(key)) known.set(key, trust.verifyAggregate(...parts))
       return known.get(key) === true
     }

@@ -35,5 +35,13 @@ test('the BLS of the client takes what that of the validator takes, and nothing 
   }
   for (const trust of [nativeTrustOf(genesis), trustOf(genesis)])
     for (const [name, [signers, bytes, signed = message]] of Object.entries(cases))
-      assert.equal(trust.verifyAggregate(signers, signed, bytes), name === 'right', name)
+      assert.equal(
+        trust.verifyAggregate(
+          signers.map((blsKey) => ({ blsKey, peerKey: '' })),
+          signed,
+          bytes,
+        ),
+        name === 'right',
+        name,
+      )
 })

@@ -83,6 +83,7 @@ test('the network id is the hash of these bytes, proofs left out', () => {
     u(536_870_912, 8),
     u(0, 1),
     u(0, 4),
+    u(1, 1),
     u(2, 2),
     u(10, 4),
     u(1_000_000, 8),

@@ -27,8 +27,8 @@ const damaged: Genesis = {
 /** Verifies a right signature of seat 0 of a shard. */
 function verify(provenKeys: ProvenKeys, shard: number): boolean {
   const signer = must(keys[shard]?.[0], 'a seat')
-  const crypto = withProvenKeys(createCrypto(signer), provenKeys)
-  return crypto.verifyAggregate([signer.blsKey], MESSAGE, crypto.signVote(MESSAGE))
+  const crypto = withProvenKeys(createCrypto(signer, 'bls'), provenKeys)
+  return crypto.verifyAggregate([signer], MESSAGE, crypto.signVote(MESSAGE))
 }
 
 test('a small network has all its proofs checked at the start', () => {

@@ -46,7 +46,9 @@ export function certifyDraw(
   }
   const value = blockHashOf(header)
   const preimage = votePreimage(context, 'commit', 1, value)
-  const votes = members.slice(0, signers).map((each) => createCrypto(each).signVote(preimage))
+  const votes = members
+    .slice(0, signers)
+    .map((each) => createCrypto(each, 'bls').signVote(preimage))
   const certificate = {
     kind: 'commit',
     view: 1,

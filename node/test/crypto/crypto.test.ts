@@ -16,9 +16,8 @@ import {
   type ValidatorKeys,
 } from '../../src/config/validator-keys.ts'
 import { bytesOfHex, hexOf, domainHash, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { votePreimage } from '@shardnet/protocol/wire'
+import { hasSmallOrder, votePreimage } from '@shardnet/protocol/wire'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
-import { hasSmallOrder } from '../../src/host/crypto/peer-signatures.ts'
 
 const noble = bls12_381.longSignatures
 const DST = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_'
@@ -28,7 +27,7 @@ const G2 = bls12_381.G2.Point
 
 const root = shardSecretOf(new Secret(new Uint8Array(32).fill(9)), 0)
 const seats = Array.from({ length: 7 }, (_, seat) => validatorKeysOf(root, 0, seat))
-const ports = seats.map((keys) => createCrypto(keys))
+const ports = seats.map((keys) => createCrypto(keys, 'bls'))
 const [port] = ports
 assert.ok(port !== undefined)
 const preimage = votePreimage(
@@ -38,9 +37,11 @@ const preimage = votePreimage(
   domainHash('shardnet/test/v1', Uint8Array.of(1)),
 )
 
-function keysOf(indices: readonly number[]): string[] {
-  return indices.map((index) => seats[index]?.blsKey ?? '')
+function keysOf(indices: readonly number[]): ValidatorKeys[] {
+  return indices.flatMap((index) => seats[index] ?? [])
 }
+
+const signerWith = (blsKey: string) => ({ blsKey, peerKey: '' })
 
 function aggregateOf(indices: readonly number[], message = preimage): Uint8Array {
   const sum = port?.aggregate(
@@ -77,7 +78,7 @@ test('votes sign as the vectors of the Ethereum consensus tests say (same cipher
   ] as const
   for (const [secret, message, signature] of vectors) {
     assert.equal(
-      hexOf(createCrypto(withBlsSecret(secret)).signVote(bytesOfHex(message))),
+      hexOf(createCrypto(withBlsSecret(secret), 'bls').signVote(bytesOfHex(message))),
       signature,
     )
   }
@@ -156,16 +157,20 @@ test('invalid BLS keys are refused: zero, outside of the subgroup, or of the wro
   const good = aggregateOf([0])
   const zero = G1.ZERO.toHex(true)
   for (const key of ['', 'ab', 'zz'.repeat(48), '00'.repeat(48), zero, hexOf(pointOutsideOfG1())]) {
-    assert.equal(port.verifyAggregate([key], preimage, good), false, key)
-    assert.equal(port.verifyAggregate([...keysOf([0]), key], preimage, good), false, key)
+    assert.equal(port.verifyAggregate([signerWith(key)], preimage, good), false, key)
+    assert.equal(
+      port.verifyAggregate([...keysOf([0]), signerWith(key)], preimage, good),
+      false,
+      key,
+    )
   }
   // The sum of these keys is zero: whoever takes it as a key accepts the zero signature for every
   // message.
-  const opposite = G1.fromHex(keysOf([0])[0] ?? '')
+  const opposite = G1.fromHex(seats[0]?.blsKey ?? '')
     .negate()
     .toHex(true)
   assert.equal(
-    port.verifyAggregate([...keysOf([0]), opposite], preimage, G2.ZERO.toBytes(true)),
+    port.verifyAggregate([...keysOf([0]), signerWith(opposite)], preimage, G2.ZERO.toBytes(true)),
     false,
   )
 })
@@ -225,9 +230,9 @@ test('a rogue key can forge an aggregate, but has no valid proof of possession',
   assert.ok(honest !== undefined && attacker !== undefined)
   // The attacker publishes key - honest key, so that both together are a key of its own.
   const rogueKey = G1.fromHex(attacker.blsKey).subtract(G1.fromHex(honest.blsKey)).toHex(true)
-  const forged = createCrypto(attacker).signVote(preimage)
+  const forged = createCrypto(attacker, 'bls').signVote(preimage)
   assert.equal(
-    port.verifyAggregate([honest.blsKey, rogueKey], preimage, forged),
+    port.verifyAggregate([honest, signerWith(rogueKey)], preimage, forged),
     true,
     'the attack is real',
   )
@@ -258,7 +263,7 @@ test('no vote is a proof of possession, and no proof is a vote', () => {
   const [seat] = seats
   assert.ok(seat !== undefined)
   const proof = provePossession(NETWORK, seat, seat.blsSecret)
-  assert.equal(port.verifyAggregate([seat.blsKey], preimage, proof), false)
+  assert.equal(port.verifyAggregate([seat], preimage, proof), false)
   assert.equal(isPossessionProven(NETWORK, seat, port.signVote(preimage)), false)
   const vote = votePreimage(NETWORK, 'prepare', 0, ZERO_HASH)
   const proven = possessionPreimage(NETWORK, seat)
@@ -290,7 +295,7 @@ test('peer signatures follow RFC 8032 and hold for one key and one message', () 
   const [seat] = seats
   assert.ok(seat !== undefined)
   for (const [seed, key, message, signature] of vectors) {
-    const signer = createCrypto({ ...seat, peerSeed: new Secret(bytesOfHex(seed)) })
+    const signer = createCrypto({ ...seat, peerSeed: new Secret(bytesOfHex(seed)) }, 'bls')
     assert.equal(hexOf(signer.signPeer(bytesOfHex(message))), signature)
     assert.equal(port.verifyPeer(key, bytesOfHex(message), bytesOfHex(signature)), true)
     assert.equal(port.verifyPeer(key, bytesOfHex(`${message}00`), bytesOfHex(signature)), false)

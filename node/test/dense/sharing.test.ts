@@ -16,27 +16,44 @@ const [first, second] = [must(keys[0]?.[0], 'a seat'), must(keys[0]?.[1], 'a sea
 const [yes, no] = [Uint8Array.of(1, 2), Uint8Array.of(1, 3)]
 
 function sharedPorts() {
-  const real = createCryptoVerifier()
+  const real = createCryptoVerifier('bls')
   const counts = { pairings: 0 }
   const verifyAggregate: typeof real.verifyAggregate = (...question) => {
     counts.pairings++
     return real.verifyAggregate(...question)
   }
-  const checks = new SharedChecks({ ...real, verifyAggregate }, { verify: async () => 'full' })
-  return { a: checks.portOf(createCrypto(first)), b: checks.portOf(createCrypto(second)), counts }
+  const checks = new SharedChecks(() => ({ ...real, verifyAggregate }), {
+    verify: async () => 'full',
+  })
+  return {
+    a: checks.portOf(createCrypto(first, 'bls'), 'bls'),
+    b: checks.portOf(createCrypto(second, 'bls'), 'bls'),
+    counts,
+  }
 }
 
 test('a certificate is checked once, and its verdict holds for no other keys, statement or sum', () => {
   const { a, b, counts } = sharedPorts()
-  const both = [first.blsKey, second.blsKey]
+  const both = [first, second]
   const sum = must(a.aggregate([a.signVote(yes), b.signVote(yes)]), 'points')
   for (const port of [a, b]) assert.equal(port.verifyAggregate(both, yes, sum), true)
   assert.equal(counts.pairings, 1)
-  assert.equal(b.verifyAggregate([first.blsKey], yes, sum), false)
-  assert.equal(b.verifyAggregate([both.join('')], yes, sum), false)
+  assert.equal(b.verifyAggregate([first], yes, sum), false)
+  assert.equal(
+    b.verifyAggregate([{ ...first, blsKey: first.blsKey + second.blsKey }], yes, sum),
+    false,
+  )
   assert.equal(b.verifyAggregate(both, no, sum), false)
   assert.equal(b.verifyAggregate(both, yes, a.signVote(yes)), false)
   assert.equal(b.verifyAggregate(both, yes.slice(0, 1), Uint8Array.of(2, ...sum)), false)
+})
+
+test('a verdict holds for no network of the other scheme', () => {
+  const checks = new SharedChecks(createCryptoVerifier, { verify: async () => 'full' })
+  const portOf = (scheme: 'bls' | 'ed25519') => checks.portOf(createCrypto(first, scheme), scheme)
+  const vote = portOf('bls').signVote(yes)
+  assert.equal(portOf('bls').verifyAggregate([first], yes, vote), true)
+  assert.equal(portOf('ed25519').verifyAggregate([first], yes, vote), false)
 })
 
 test('a shared aggregate matches its own signatures, even after a caller has changed an earlier result', () => {
@@ -44,7 +61,7 @@ test('a shared aggregate matches its own signatures, even after a caller has cha
   const votes = [a.signVote(yes), b.signVote(yes)]
   a.aggregate(votes)?.fill(0)
   for (const some of [votes, votes.slice(1), [a.signVote(yes), b.signVote(no)]])
-    assert.deepEqual(b.aggregate(some), createCrypto(first).aggregate(some))
+    assert.deepEqual(b.aggregate(some), createCrypto(first, 'bls').aggregate(some))
 })
 
 test('the verdict on a peer signature holds for no other key, message or signature', () => {
@@ -58,7 +75,7 @@ test('the verdict on a peer signature holds for no other key, message or signatu
 
 test('a batch is checked once, unless a byte of the job differs or the pool was full', async () => {
   const asked: SignatureJob[] = []
-  const checks = new SharedChecks(createCryptoVerifier(), {
+  const checks = new SharedChecks(createCryptoVerifier, {
     verify: async (job) => (asked.push(job) === 1 ? 'full' : Uint8Array.of(1)),
   })
   const job = { prefix: yes, bytes: yes, rows: Uint32Array.of(0, 0, 0, 1), verdict: 'all' } as const

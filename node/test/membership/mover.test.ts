@@ -69,7 +69,7 @@ function validatorOf(id: ValidatorId, { isWiped = false, link = null as EpochLin
     {
       ...{ ...trust, ...protocol, timing: protocol, epochLimits: protocol },
       ...{ epoch: 0, shard: id.shard, self: id.validator, genesisRoots: ledger.roots },
-      crypto: createCrypto(keysOf(id.shard, id.validator)),
+      crypto: createCrypto(keysOf(id.shard, id.validator), 'bls'),
     },
     [],
   )

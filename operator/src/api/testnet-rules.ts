@@ -1,3 +1,4 @@
+import { LISTED_VOTES_MAX } from '@shardnet/protocol/wire'
 import { CEREMONY_VALIDATORS_MAX, DEFAULT_PROTOCOL, transferBytesMax } from '@shardnet/node/config'
 import { podRules } from './pod-rules.ts'
 import { positive, type Rule } from './rule.ts'
@@ -112,6 +113,13 @@ const reconfigurationRules: readonly Rule[] = [
     message: 'direct with reconfiguration: routing tables do not follow validators that move',
     field: '.routing',
     broken: { spec: { protocol: { ...RECONFIGURED, routing: 'xor' } } },
+  },
+  {
+    at: ['spec'],
+    cel: `self.validatorsPerShard <= ${LISTED_VOTES_MAX} || !has(self.protocol.certificates) || self.protocol.certificates == 'bls'`,
+    message: `bls with more than ${LISTED_VOTES_MAX} validators a shard`,
+    field: '.protocol.certificates',
+    broken: { spec: { validatorsPerShard: 17, protocol: { certificates: 'ed25519' } } },
   },
   {
     at: ['spec'],

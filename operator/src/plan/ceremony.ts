@@ -83,7 +83,7 @@ function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): Ceremo
 }
 
 function unsignedOf(parameters: Genesis, answers: readonly Answer[]): Answer[] {
-  const [ceremonyId, verifier] = [ceremonyIdOf(parameters), createCryptoVerifier()]
+  const [ceremonyId, verifier] = [ceremonyIdOf(parameters), createCryptoVerifier('bls')]
   return answers.filter(({ id, report }) => {
     const { entry, peerSignature } = must(report, 'all have answered')
     const signed = entryPreimage(ceremonyId, id, entry)

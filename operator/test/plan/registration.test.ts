@@ -32,7 +32,7 @@ const ids = [0, 1, 2, 3].map((validator) => ({ shard: 0, validator }))
 
 function claimOf(validator: number, secret = createRootSecret()): KeyClaim {
   const keys = must(committeeKeysOf(secret, 0, 4)[validator], 'keys')
-  return signClaim(networkIdOf(genesis), keys, keys, createCrypto(keys))
+  return signClaim(networkIdOf(genesis), keys, keys, createCrypto(keys, 'bls'))
 }
 
 /** One step against four validators of configuration 0; the first show these claims or nothing. */

@@ -11,6 +11,8 @@ import { hexOf } from '@shardnet/protocol/primitives'
 /** What a validator with these keys and their id reports of them. */
 export function shownEntry(draft: Genesis, keys: ValidatorKeys) {
   const ceremonyId = ceremonyIdOf(draft)
-  const peerSignature = hexOf(createCrypto(keys).signPeer(entryPreimage(ceremonyId, keys, keys)))
+  const peerSignature = hexOf(
+    createCrypto(keys, 'bls').signPeer(entryPreimage(ceremonyId, keys, keys)),
+  )
   return { ceremonyId, entry: createEntry(draft, keys), peerSignature }
 }

@@ -1,5 +1,6 @@
-import type { CryptoPort } from '../primitives/crypto-port.ts'
+import type { CryptoPort, PublicKeys } from '../primitives/crypto-port.ts'
 import { smallBytes } from '../primitives/small-copy.ts'
+import { type CertificateScheme, voteListsOf } from '../wire/vote-list.ts'
 
 /**
  * Signatures that cost nothing, with the algebra of BLS: a vote's signature is (secret x hash of
@@ -22,14 +23,8 @@ type Lanes = readonly [number, number, number, number]
 const lanesOfKey = new Map<string, Lanes>()
 const KEYS_CACHED_MAX = 20_000
 
-/** The seat's keys, as a committee lists them. */
-export interface StandInKeys {
-  readonly blsKey: string
-  readonly peerKey: string
-}
-
 /** Generates insecure keys for tests from `next`, a source of random 32-bit integers. */
-export function standInKeysOf(next: () => number): StandInKeys {
+export function standInKeysOf(next: () => number): PublicKeys {
   const lanes = Array.from({ length: LANES }, () => 1 + (next() % (PRIME - 1)))
   const bls = lanes.map((lane) => lane.toString(16).padStart(8, '0')).join('')
   const peer = Array.from({ length: LANES }, () => next().toString(16).padStart(8, '0')).join('')
@@ -38,26 +33,35 @@ export function standInKeysOf(next: () => number): StandInKeys {
 
 /**
  * A fast and insecure `CryptoPort` for tests, which signs with `keys`. Its signatures have the real
- * lengths, and aggregate as those of BLS do.
+ * lengths, and aggregate as those of the scheme do.
  */
-export function createStandInCrypto(keys: StandInKeys): CryptoPort {
-  return portOf(keys, VOTE_SIGNATURE_BYTES)
+export function createStandInCrypto(
+  keys: PublicKeys,
+  scheme: CertificateScheme = 'bls',
+): CryptoPort {
+  const port = portOf(keys, VOTE_SIGNATURE_BYTES)
+  if (scheme === 'bls') return port
+  return { ...port, ...VOTE_LISTS, signVote: (preimage) => port.signPeer(preimage) }
 }
+
+const VOTE_LISTS = voteListsOf((votes, preimage) =>
+  votes.every(({ key, signature }) => isSignedWith(key, preimage, signature)),
+)
 
 /**
  * Like `createStandInCrypto`, with vote signatures of 16 bytes. They are cheaper but fit no wire
  * format, so they are for simulations that encode nothing.
  */
-export function createBareStandInCrypto(keys: StandInKeys): CryptoPort {
+export function createBareStandInCrypto(keys: PublicKeys): CryptoPort {
   return portOf(keys, 4 * LANES)
 }
 
-function portOf(keys: StandInKeys, voteSignatureBytes: number): CryptoPort {
+function portOf(keys: PublicKeys, voteSignatureBytes: number): CryptoPort {
   const own = lanesOf(keys.blsKey)
   return {
     signVote: (preimage) => encodeWords(times(own, hashToLanes(preimage)), voteSignatureBytes),
-    verifyAggregate: (blsKeys, preimage, signature) =>
-      signature.length === voteSignatureBytes && verifyAggregate(blsKeys, preimage, signature),
+    verifyAggregate: (signers, preimage, signature) =>
+      signature.length === voteSignatureBytes && verifyAggregate(signers, preimage, signature),
     aggregate: (signatures) =>
       signatures.every(({ length }) => length === voteSignatureBytes)
         ? aggregate(signatures, voteSignatureBytes)
@@ -68,15 +72,15 @@ function portOf(keys: StandInKeys, voteSignatureBytes: number): CryptoPort {
 }
 
 function verifyAggregate(
-  blsKeys: readonly string[],
+  signers: readonly PublicKeys[],
   preimage: Uint8Array,
   signature: Uint8Array,
 ): boolean {
   const given = decodeLanes(signature)
-  if (given === null || blsKeys.length === 0) return false
+  if (given === null || signers.length === 0) return false
   let [a, b, c, d]: [number, number, number, number] = [0, 0, 0, 0]
-  for (const key of blsKeys) {
-    const lanes = lanesOf(key)
+  for (const { blsKey } of signers) {
+    const lanes = lanesOf(blsKey)
     a += lanes[0]
     b += lanes[1]
     c += lanes[2]

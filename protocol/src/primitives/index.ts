@@ -2,7 +2,7 @@ export { ByteReader, type Decoded, FormatError, decodeWith } from './byte-reader
 export { ByteWriter } from './byte-writer.ts'
 export { asciiBytes, bytesOfHex, equalBytes, hexOf, joinBytes, writeHex } from './bytes.ts'
 export { type CoderPort } from './coder-port.ts'
-export { type CryptoPort } from './crypto-port.ts'
+export { type CryptoPort, type PublicKeys } from './crypto-port.ts'
 export { Defect, must, mustHold } from './errors.ts'
 export {
   HASH_BYTES,

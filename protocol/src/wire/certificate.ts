@@ -2,6 +2,7 @@ import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, domainHash, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import { isVoteList, LISTED_VOTE_BYTES, LISTED_VOTES_MAX } from './vote-list.ts'
 
 /** The three votes; a certificate of each kind is a quorum of them on one value in one view. */
 export type VoteKind = 'prepare' | 'commit' | 'skip'
@@ -13,6 +14,8 @@ export const BLS_KEY_BYTES = 48
 const COMMITTEE_SIZE_MAX = 1024
 
 const VOTE_KINDS: readonly VoteKind[] = ['prepare', 'commit', 'skip']
+/** Is added to the byte of a vote's kind if its signatures are of Ed25519. */
+const LIST_FLAG = 0x80
 
 /**
  * What every signature of a committee is bound to, as one hash: network, shard, epoch and the
@@ -46,8 +49,8 @@ const RECENT_VOTE_BYTES = 16
 let oldestVoteBytes = 0
 
 /**
- * The bytes that a vote's BLS signature is over: domain, kind, context, view, value (zero for
- * SKIP). To be read only.
+ * The bytes that a vote's signature is over: domain, kind, context, view, value (zero for SKIP).
+ * Nothing else that a peer key signs has this domain and length. To be read only.
  */
 export function votePreimage(context: Hash, kind: VoteKind, view: number, value: Hash): Uint8Array {
   for (const known of recentVoteBytes)
@@ -72,7 +75,7 @@ export function votePreimage(context: Hash, kind: VoteKind, view: number, value:
 }
 
 /**
- * n - f or more votes of one kind on one value in one view, as one BLS signature and the set of its
+ * n - f or more votes of one kind on one value in one view, as their aggregate and the set of its
  * signers.
  */
 export interface Certificate {
@@ -85,39 +88,42 @@ export interface Certificate {
   readonly signature: Uint8Array
 }
 
-export function writeVoteKind(writer: ByteWriter, kind: VoteKind): void {
-  writer.u8(VOTE_KINDS.indexOf(kind) + 1)
+/** Writes the first byte of a vote or a certificate: its kind, and its signature scheme. */
+export function writeVoteKind(
+  writer: ByteWriter,
+  { kind, signature }: Pick<Certificate, 'kind' | 'signature'>,
+): void {
+  writer.u8(VOTE_KINDS.indexOf(kind) + 1 + (isVoteList(signature) ? LIST_FLAG : 0))
 }
 
-export function readVoteKind(reader: ByteReader): VoteKind {
-  const kind = VOTE_KINDS[reader.u8() - 1]
+/** Reads what `writeVoteKind` wrote. */
+export function readVoteKind(reader: ByteReader): { kind: VoteKind; isList: boolean } {
+  const byte = reader.u8()
+  const kind = VOTE_KINDS[(byte % LIST_FLAG) - 1]
   if (kind === undefined) throw new FormatError('unknown vote kind')
-  return kind
+  return { kind, isList: byte >= LIST_FLAG }
 }
 
 /** Writes a certificate: kind, view, value, bitmap of signers and aggregate signature. */
 export function writeCertificate(writer: ByteWriter, certificate: Certificate): void {
-  writeVoteKind(writer, certificate.kind)
+  writeVoteKind(writer, certificate)
   writer.u64(certificate.view).hash(certificate.value).u16(certificate.signers.length)
   writer.raw(certificate.signers).raw(certificate.signature)
 }
 
 /** Reads a certificate without verifying it; use with `decodeWith`. */
 export function readCertificate(reader: ByteReader): Certificate {
-  const kind = readVoteKind(reader)
+  const { kind, isList } = readVoteKind(reader)
   const view = reader.u64()
   const value = reader.hash()
   const bitmapLength = reader.u16()
   if (bitmapLength > COMMITTEE_SIZE_MAX / 8) throw new FormatError('signer bitmap too long')
   if ((kind === 'skip') !== (value === ZERO_HASH))
     throw new FormatError('only a skip certificate has no value')
-  return {
-    kind,
-    view,
-    value,
-    signers: reader.copy(bitmapLength),
-    signature: reader.copy(BLS_SIGNATURE_BYTES),
-  }
+  const signers = reader.copy(bitmapLength)
+  if (isList && bitmapLength > LISTED_VOTES_MAX / 8) throw new FormatError('list of votes too long')
+  const length = isList ? signersOf(signers).length * LISTED_VOTE_BYTES : BLS_SIGNATURE_BYTES
+  return { kind, view, value, signers, signature: reader.copy(length) }
 }
 
 /** Indices of the signers in ascending order. */

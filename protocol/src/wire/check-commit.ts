@@ -2,9 +2,15 @@ import type { CryptoPort } from '../primitives/crypto-port.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { blockHashOf, type BlockHeader } from './block.ts'
 import { contextHashOf, signersOf, votePreimage, type Certificate } from './certificate.ts'
-import { committeeAt, committeeHashOf, quorumOf, type Committee } from './committee.ts'
+import {
+  committeeAt,
+  committeeHashOf,
+  quorumOf,
+  type Committee,
+  type CommitteeMember,
+} from './committee.ts'
 
-/** What a verifier knows of a network to check commit certificates, and its BLS check. */
+/** What a verifier knows of a network to check commit certificates, and its signature check. */
 export interface Trust {
   readonly networkId: Hash
   /** The committees of the genesis, by shard. */
@@ -60,11 +66,11 @@ export function checkCommitCertificate(
   if (kind !== 'commit' || view !== header.view || value !== hash) return 'wrongCertificate'
   const size = committee.members.length
   if (signers.length !== Math.ceil(size / 8)) return 'wrongSigners'
-  const keys: string[] = []
+  const keys: CommitteeMember[] = []
   for (const signer of signersOf(signers)) {
     const member = committee.members[signer]
     if (member === undefined) return 'wrongSigners'
-    keys.push(member.blsKey)
+    keys.push(member)
   }
   if (keys.length < quorumOf(size)) return 'noQuorum'
   const isSigned = trust.verifyAggregate(

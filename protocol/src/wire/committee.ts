@@ -1,6 +1,7 @@
 import { mustHold } from '../primitives/errors.ts'
 import { bytesOfHex } from '../primitives/bytes.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
+import type { PublicKeys } from '../primitives/crypto-port.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 
@@ -23,12 +24,7 @@ export function seatName({ shard, validator }: Seat): string {
 }
 
 /** The public keys of the validator in a seat, as lower-case hexadecimal text. */
-export interface CommitteeMember {
-  /** BLS12-381 public key, 48 bytes compressed. */
-  readonly blsKey: string
-  /** ed25519 public key, 32 bytes: signs proposals and batch headers, and is the peer identity. */
-  readonly peerKey: string
-}
+export type CommitteeMember = PublicKeys
 
 /** The validators of one shard in one epoch, in the order that votes and bitmaps use. */
 export interface Committee {

@@ -202,3 +202,11 @@ export {
   registerRequestAt,
   signClaim,
 } from './register-request.ts'
+export {
+  type CertificateScheme,
+  hasSmallOrder,
+  isVoteList,
+  LISTED_VOTES_MAX,
+  type ListedVote,
+  voteListsOf,
+} from './vote-list.ts'

@@ -28,6 +28,7 @@ import { readImportBundle, writeImportBundle, type ImportBundle } from './import
 import { type LastSigned, readLastSigned, writeLastSigned } from './last-signed.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink } from './epoch-link.ts'
+import { LISTED_VOTE_BYTES } from './vote-list.ts'
 
 /** Largest batch body; genesis may set less. */
 export const BATCH_BYTES_MAX = 1_048_576
@@ -283,17 +284,18 @@ function readBatchAck(reader: ByteReader): BatchAck {
 
 /** Writes a vote: kind, view, value, signature and executed height. */
 export function writeVote(writer: ByteWriter, vote: Vote): void {
-  writeVoteKind(writer, vote.kind)
+  writeVoteKind(writer, vote)
   writer.u64(vote.view).hash(vote.value).raw(vote.signature).u64(vote.executedHeight)
 }
 
 /** Reads a vote without verifying it; use with `decodeWith`. */
 export function readVote(reader: ByteReader): Vote {
+  const { kind, isList } = readVoteKind(reader)
   return {
-    kind: readVoteKind(reader),
+    kind,
     view: reader.u64(),
     value: reader.hash(),
-    signature: reader.copy(BLS_SIGNATURE_BYTES),
+    signature: reader.copy(isList ? LISTED_VOTE_BYTES : BLS_SIGNATURE_BYTES),
     executedHeight: reader.u64(),
   }
 }

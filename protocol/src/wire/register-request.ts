@@ -28,7 +28,10 @@ export interface KeyClaim extends CommitteeMember {
   readonly peerSignature: string
 }
 
-/** The signature checks for a key claim. They must accept keys that are in no genesis. */
+/**
+ * The signature checks for a key claim. They are those of the scheme `bls` in every network, and
+ * must accept keys that are in no genesis.
+ */
 export type ClaimVerifier = Pick<CryptoPort, 'verifyAggregate' | 'verifyPeer'>
 
 /** The owner's order to shard 0: give this validator id other keys. */
@@ -39,7 +42,7 @@ export interface RegisterRequest {
   readonly claim: KeyClaim
 }
 
-/** Makes the claim of a validator whose `crypto` has the secrets of `keys`. */
+/** Makes the claim of a validator whose `crypto` has the secrets of `keys` and the scheme `bls`. */
 export function signClaim(
   networkId: Hash,
   id: ValidatorId,
@@ -61,7 +64,7 @@ export function isClaimProven(
   const preimage = claimPreimage(networkId, id, claim)
   if (!verifier.verifyPeer(claim.peerKey, preimage, bytesOfHex(claim.peerSignature))) return false
   // mutant: unproven-claim
-  return verifier.verifyAggregate([claim.blsKey], preimage, bytesOfHex(claim.proofOfPossession))
+  return verifier.verifyAggregate([claim], preimage, bytesOfHex(claim.proofOfPossession))
 }
 
 function claimPreimage(networkId: Hash, id: ValidatorId, keys: CommitteeMember): Uint8Array {

@@ -116,7 +116,7 @@ export class Neighbour {
   #certificate(header: BlockHeader): ImportBundle['certificate'] {
     const value = blockHashOf(header)
     const preimage = votePreimage(this.#context, 'commit', header.view, value)
-    const ports = this.#committee.members.map(createStandInCrypto)
+    const ports = this.#committee.members.map((each) => createStandInCrypto(each))
     const signatures = ports.map((port) => port.signVote(preimage))
     const signature = ports[0]?.aggregate(signatures) ?? new Uint8Array(96)
     return {

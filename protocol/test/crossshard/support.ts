@@ -35,7 +35,12 @@ export function fakeSignature(blsKeys: readonly string[], preimage: Uint8Array):
 }
 
 const fakeVerify: BundleContext['verifyAggregate'] = (keys, preimage, signature) =>
-  hexOf(fakeSignature(keys, preimage)) === hexOf(signature)
+  hexOf(
+    fakeSignature(
+      keys.map(({ blsKey }) => blsKey),
+      preimage,
+    ),
+  ) === hexOf(signature)
 
 /** A committee of `size` members for each shard, with the BLS keys that `keyOf` gives. */
 export function committeesOf(

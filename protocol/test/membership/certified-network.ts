@@ -61,7 +61,7 @@ export function certify(draft: BlockHeader, signedUnder = draft.configuration): 
   const context = contextHashOf(GENESIS.networkId, shard, epoch, committeeHashOf(committee))
   const header = { ...draft, context }
   const value = blockHashOf(header)
-  const ports = committee.members.map(createStandInCrypto)
+  const ports = committee.members.map((each) => createStandInCrypto(each))
   const votes = ports.map((port) => port.signVote(votePreimage(context, 'commit', view, value)))
   const signature = must(ports[0]?.aggregate(votes), 'a sum')
   return {

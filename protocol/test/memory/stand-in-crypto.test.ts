@@ -5,11 +5,10 @@ import { createStandInCrypto, standInKeysOf } from '../../src/memory/stand-in-cr
 
 const random = new Random(1, 'keys')
 const keys = Array.from({ length: 4 }, () => standInKeysOf(() => random.uint32()))
-const ports = keys.map(createStandInCrypto)
+const ports = keys.map((each) => createStandInCrypto(each))
 const [port] = ports
 assert.ok(port)
 const message = new Uint8Array(89).map((_, at) => at * 7)
-const blsKeys = keys.map(({ blsKey }) => blsKey)
 
 function sumOf(indices: readonly number[], bytes = message): Uint8Array {
   const sum = port?.aggregate(indices.map((index) => ports[index]?.signVote(bytes) ?? bytes))
@@ -18,23 +17,23 @@ function sumOf(indices: readonly number[], bytes = message): Uint8Array {
 }
 
 test('a sum of votes verifies under the keys of exactly those who voted', () => {
-  assert.ok(port.verifyAggregate(blsKeys, message, sumOf([0, 1, 2, 3])))
-  assert.ok(!port.verifyAggregate(blsKeys.slice(0, 3), message, sumOf([0, 1, 2, 3])))
-  assert.ok(!port.verifyAggregate(blsKeys, message, sumOf([0, 1, 2])))
-  assert.ok(!port.verifyAggregate(blsKeys, message, sumOf([0, 1, 2, 2])), 'one counted twice')
+  assert.ok(port.verifyAggregate(keys, message, sumOf([0, 1, 2, 3])))
+  assert.ok(!port.verifyAggregate(keys.slice(0, 3), message, sumOf([0, 1, 2, 3])))
+  assert.ok(!port.verifyAggregate(keys, message, sumOf([0, 1, 2])))
+  assert.ok(!port.verifyAggregate(keys, message, sumOf([0, 1, 2, 2])), 'one counted twice')
 })
 
 test('a signature is over these bytes and no others', () => {
   for (let at = 0; at < message.length; at++) {
     const changed = message.slice()
     changed[at] = (changed[at] ?? 0) ^ 1
-    assert.ok(!port.verifyAggregate(blsKeys, changed, sumOf([0, 1, 2, 3])), `byte ${at}`)
+    assert.ok(!port.verifyAggregate(keys, changed, sumOf([0, 1, 2, 3])), `byte ${at}`)
   }
 })
 
 test('bytes that encode no element are refused: another length, something behind the lanes, a lane beyond the prime, zero', () => {
   const good = sumOf([0])
-  const key = blsKeys.slice(0, 1)
+  const key = keys.slice(0, 1)
   assert.ok(port.verifyAggregate(key, message, good))
   const behind = good.slice()
   behind[95] = 1

@@ -5,7 +5,7 @@ import { measureEvm } from './evm-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureLatency } from './latency-bench.ts'
 import { measureLight, measureLightCurve } from './light/light-bench.ts'
-import { measureMicro, measureSignatures } from './micro-bench.ts'
+import { measureCertificates, measureMicro, measureSignatures } from './micro-bench.ts'
 import { measureOverload } from './overload-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureReconfigure } from './reconfigure-bench.ts'
@@ -30,6 +30,7 @@ export const benchNames = [
   'light',
   'light-curve',
   'curves',
+  'certificates',
   'reshard',
   'reconfigure',
   'overload',
@@ -100,6 +101,10 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'peak throughput by shards, validators and accounts (15 minutes)',
     options: ['warmUpMs', 'windowMs', 'points'],
     measure: measureCurves,
+  },
+  certificates: {
+    summary: 'CPU time and size of both kinds of certificate, by committee size',
+    measure: measureCertificates,
   },
   reshard: { summary: 'the pause of a resharding under light load', measure: measureReshard },
   reconfigure: {

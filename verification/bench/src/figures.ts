@@ -12,7 +12,7 @@ export const figureDefinitions = {
   microBatchMicroseconds: { unit: 'µs', label: 'Admission' },
   microNetworkMicroseconds: { unit: 'µs', label: 'Network' },
   microLogMicroseconds: { unit: 'µs', label: 'Log' },
-  microVotesMicroseconds: { unit: 'µs', label: 'BLS' },
+  microVotesMicroseconds: { unit: 'µs', label: 'Votes' },
   microTotalMicroseconds: { unit: 'µs', label: 'Total' },
   // saturation. `--against` reads the first two from other commits, so their names stay.
   signedCommittedPerSecond: { unit: 'transactions/s', label: 'Committed' },

@@ -12,6 +12,7 @@ import type { Figures } from './figures.ts'
 import { TRANSFER_BYTES } from './load-settings.ts'
 
 const TRANSACTIONS_PER_BLOCK = 2_000
+const COMMITTEE_SIZES = [4, 7, 16, 32, 64, 128, 370]
 
 /** CPU time in microseconds, in the units in which the parts are measured. */
 export interface PartCosts {
@@ -51,7 +52,20 @@ export async function measureMicro({ signal, note }: BenchContext): Promise<Figu
   const network = await measureNetworkCost()
   signal.throwIfAborted()
   const execution = measureExecutionCost(TRANSACTIONS_PER_BLOCK)
-  return perTransaction({ ...batch, execution, network, log, votes: await measureBlockVotes() })
+  const { microseconds: votes } = await measureBlockVotes(VALIDATORS, 'ed25519')
+  return perTransaction({ ...batch, execution, network, log, votes })
+}
+
+/** Both schemes of votes in turns, also at sizes at which a genesis allows only BLS. */
+export async function measureCertificates({ signal, tables }: BenchContext): Promise<Figures> {
+  for (const validators of COMMITTEE_SIZES) {
+    signal.throwIfAborted()
+    const list = await measureBlockVotes(validators, 'ed25519')
+    const sum = await measureBlockVotes(validators, 'bls')
+    const times = { listMs: list.microseconds / 1_000, sumMs: sum.microseconds / 1_000 }
+    tables.certificates.push({ validators, ...times, listBytes: list.bytes, sumBytes: sum.bytes })
+  }
+  return {}
 }
 
 /** The costs for one transaction and one validator of four, of which each admits a quarter. */

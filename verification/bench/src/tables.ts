@@ -74,6 +74,13 @@ export const rowShapes = {
     ...saturated,
     problem: text('', 'Why this point has no figures; empty when it has.'),
   }),
+  certificates: z.strictObject({
+    validators: number('validators', 'Of one shard.'),
+    listMs: number('Ed25519 ms', 'CPU time of a member for the votes of one block, with lists.'),
+    sumMs: number('BLS ms', 'The same with aggregate signatures.'),
+    listBytes: number('Ed25519 bytes', 'Length of a certificate that lists a quorum of votes.'),
+    sumBytes: number('BLS bytes', 'The same with an aggregate signature.'),
+  }),
   reshard: z.strictObject({
     from: number('shards before', 'Each of four validators.'),
     to: number('after', 'Shards of the successor.'),
@@ -124,6 +131,7 @@ export const Tables = z.strictObject({
   lightRuns: z.array(rowShapes.lightRuns),
   lightCurve: z.array(rowShapes.lightCurve),
   curves: z.array(rowShapes.curves),
+  certificates: z.array(rowShapes.certificates),
   reshard: z.array(rowShapes.reshard),
   reconfigure: z.array(rowShapes.reconfigure),
   sampling: z.array(rowShapes.sampling),

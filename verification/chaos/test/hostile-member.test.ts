@@ -106,7 +106,7 @@ function armedMember() {
   network.onFrame(() => undefined)
   const frame = encodePeerMessage({ kind: 'proposal', proposal: proposalOf(8) })
   void network.handler?.({ shard: 0, validator: 0 }, 'consensus', frame)
-  return { member, network, crypto: createCrypto(own), peerKey: own.peerKey, setup }
+  return { member, network, crypto: createCrypto(own, 'ed25519'), peerKey: own.peerKey, setup }
 }
 
 test('a member passes on the messages of its validator until the attack begins', () => {

@@ -87,6 +87,7 @@ async function discoveryOf(
     networkId: hashOfBytes(bytesOfHex(networkId)),
     shards,
     validatorsPerShard,
+    protocol,
     accounts: { shards: accounts.shards, perShard: accounts.perShard },
     genesisSeed: seed,
     accountTable: table,

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { crc32 } from 'node:zlib'
-import { sleepMsOf } from '@shardnet/client/genesis'
+import { certificateSchemeOf, sleepMsOf } from '@shardnet/client/genesis'
 import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { LogError, REMEDY } from '@shardnet/protocol/log'
 import type { Configurations } from '@shardnet/protocol/membership'
@@ -84,7 +84,8 @@ export async function openChain(
   await using onFailure = new AsyncDisposableStack()
   onFailure.defer(() => opened.log.close().catch(() => {}))
   const first = funded ?? (await loadInheritedState(setup, warn))
-  const crypto = shareChecks(createCrypto(setup.keys))
+  const scheme = certificateSchemeOf(setup.genesis)
+  const crypto = shareChecks(createCrypto(setup.keys, scheme), scheme)
   const options = { ...replicaOptionsOf(setup, first.roots, crypto), configurations }
   const recovery = new Recovery(options, [], config)
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)

@@ -1,11 +1,12 @@
 import type { Ledger } from '@shardnet/protocol/ledger'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
+import type { CertificateScheme } from '@shardnet/protocol/wire'
 import type { NodeSetup } from '../../config/node-setup.ts'
 
 /** Work that has the same result for all validators of a process, and so can be done once. */
 export interface SharedWork {
   /** Wraps a crypto port so that verdicts are shared. The answers stay the same. */
-  readonly shareChecks?: (crypto: CryptoPort) => CryptoPort
+  readonly shareChecks?: (crypto: CryptoPort, scheme: CertificateScheme) => CryptoPort
   /** The ledger at height 0 of a first generation; it is the caller's own. */
   readonly loadFirstLedger?: (setup: NodeSetup) => Promise<Ledger>
 }

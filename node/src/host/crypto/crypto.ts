@@ -1,25 +1,45 @@
 import blst from '@chainsafe/blst'
 import type { ProvenKeys } from '../../config/proven-keys.ts'
 import type { ValidatorKeys } from '../../config/validator-keys.ts'
-import type { CryptoPort } from '@shardnet/protocol/primitives'
+import { bytesOfHex, type CryptoPort, joinBytes } from '@shardnet/protocol/primitives'
+import { type CertificateScheme, type ListedVote, voteListsOf } from '@shardnet/protocol/wire'
 import { aggregateSignatures, BlsVerifier } from '../../config/bls.ts'
+import { SignatureKernel } from './kernel.ts'
 import { createPeerSigner, PeerVerifier } from './peer-signatures.ts'
 
 /** The part of `CryptoPort` that needs no secret key: it verifies and aggregates signatures. */
 export type CryptoVerifier = Pick<CryptoPort, 'verifyAggregate' | 'aggregate' | 'verifyPeer'>
 
-/**
- * Creates a verifier of BLS (blst) and Ed25519 (node:crypto) signatures, with its own key cache.
- */
-export function createCryptoVerifier(): CryptoVerifier {
-  const votes = new BlsVerifier()
+/** Creates a verifier of a scheme's votes and of peers' signatures, with its own key cache. */
+export function createCryptoVerifier(scheme: CertificateScheme): CryptoVerifier {
   const peers = new PeerVerifier()
   return {
-    verifyAggregate: (blsKeys, preimage, signature) =>
-      votes.verifyAggregate(blsKeys, preimage, signature),
-    aggregate: aggregateSignatures,
+    ...(scheme === 'bls' ? createBlsVotes() : voteListsOf(areVotesValid)),
     verifyPeer: (peerKey, message, signature) => peers.verifyPeer(peerKey, message, signature),
   }
+}
+
+function createBlsVotes(): Omit<CryptoVerifier, 'verifyPeer'> {
+  const votes = new BlsVerifier()
+  return {
+    verifyAggregate: (...signed) => votes.verifyAggregate(...signed),
+    aggregate: aggregateSignatures,
+  }
+}
+
+const KEY_BYTES = 32
+const SIGNED_ROW_BYTES = 96
+let dalek: SignatureKernel | undefined
+
+/** Verifies votes in one batch equation. Safety rests on them, so only dalek decides. */
+function areVotesValid(votes: readonly ListedVote[], preimage: Uint8Array): boolean {
+  const bytes = joinBytes(votes.flatMap(({ key, signature }) => [bytesOfHex(key), signature]))
+  const rows = new Uint32Array(
+    votes.flatMap((_, at) => [at * SIGNED_ROW_BYTES, at * SIGNED_ROW_BYTES + KEY_BYTES, 0, 0]),
+  )
+  dalek ??= SignatureKernel.loadDalek()
+  // All sign the same message, so it is the prefix of an empty one.
+  return !dalek.verifyRows({ prefix: preimage, bytes, rows, verdict: 'all' }).includes(0)
 }
 
 /**
@@ -29,19 +49,20 @@ export function createCryptoVerifier(): CryptoVerifier {
 export function withProvenKeys(crypto: CryptoPort, provenKeys: ProvenKeys): CryptoPort {
   return {
     ...crypto,
-    verifyAggregate: (blsKeys, preimage, signature) => {
-      provenKeys.require(blsKeys)
-      return crypto.verifyAggregate(blsKeys, preimage, signature)
+    verifyAggregate: (signers, preimage, signature) => {
+      provenKeys.require(signers)
+      return crypto.verifyAggregate(signers, preimage, signature)
     },
   }
 }
 
-/** The replica's `CryptoPort` over a validator's keys: BLS12-381 and Ed25519. */
-export function createCrypto(keys: ValidatorKeys): CryptoPort {
-  const voteKey = blst.SecretKey.fromBytes(keys.blsSecret.reveal())
+/** The replica's `CryptoPort` over a validator's keys, which signs votes in the given scheme. */
+export function createCrypto(keys: ValidatorKeys, scheme: CertificateScheme): CryptoPort {
+  const signPeer = createPeerSigner(keys.peerSeed.reveal())
+  const blsKey = blst.SecretKey.fromBytes(keys.blsSecret.reveal())
   return {
-    ...createCryptoVerifier(),
-    signVote: (preimage) => voteKey.sign(preimage).toBytes(),
-    signPeer: createPeerSigner(keys.peerSeed.reveal()),
+    ...createCryptoVerifier(scheme),
+    signVote: scheme === 'bls' ? (preimage) => blsKey.sign(preimage).toBytes() : signPeer,
+    signPeer,
   }
 }

@@ -116,6 +116,12 @@ export class SignatureKernel {
     return new SignatureKernel(createInstance(DALEK_KERNEL), lanes)
   }
 
+  /** Loads the fastest build that has none of our own arithmetic. */
+  static loadDalek(): SignatureKernel {
+    const { name } = liveKernel()
+    return SignatureKernel.loadUnguarded(hasLanes(name) ? DALEK_KERNEL : name)
+  }
+
   /**
    * Loads a build without dalek's rechecks, which would hide from tests the errors they look for.
    */

@@ -21,7 +21,7 @@ export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): L
       ? {
           everyMs: genesis.protocol.reconfigureEveryMs,
           committeeSize: genesis.validatorsPerShard,
-          registry: { committees: committeesOf(genesis), verifier: createCryptoVerifier() },
+          registry: { committees: committeesOf(genesis), verifier: createCryptoVerifier('bls') },
         }
       : undefined,
     evm: evm && { ...evm, engine: timed(evm.engine) },

@@ -1,6 +1,6 @@
 import { createPublicKey, sign, verify, type KeyObject } from 'node:crypto'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
-import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
+import { hasSmallOrder, PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { privateKeyOfSeed } from '../../config/validator-keys.ts'
 
 /** DER in front of a raw ed25519 key (RFC 8410), which is how node:crypto takes one. */
@@ -15,21 +15,7 @@ export function createPeerSigner(seed: Uint8Array): (message: Uint8Array) => Uin
   return (message) => new Uint8Array(sign(null, message, key))
 }
 
-/** The y of the eight points of small order, and y + p where that fits, with either sign of x. */
-const SMALL_ORDER = new RegExp(
-  `^(${[
-    '0[01]0{60}[08]0',
-    'e[cde]f{60}[7f]f',
-    '26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc[08]5',
-    'c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03[7f]a',
-  ].join('|')})$`,
-)
 const POINT_BYTES = 32
-
-/** Whether 32 bytes, as hexadecimal text, are any encoding of an ed25519 point of small order. */
-export function hasSmallOrder(point: string): boolean {
-  return SMALL_ORDER.test(point)
-}
 
 /**
  * ed25519 as node:crypto checks it, without keys and commitments of small order. Releases of Node

@@ -153,7 +153,7 @@ export class DenseSeat {
         },
         close: async () => {},
       }),
-      shareChecks: (crypto) => checks.portOf(crypto),
+      shareChecks: (crypto, scheme) => checks.portOf(crypto, scheme),
       loadFirstLedger: (setup) => ledgers.load(setup),
       use: share,
       pause: (forMs) => {

@@ -66,7 +66,7 @@ function createSharedParts(validators: number, die: (error: unknown) => void): S
       die(error)
       throw error
     })
-  const checks = new SharedChecks(createCryptoVerifier(), { verify })
+  const checks = new SharedChecks(createCryptoVerifier, { verify })
   const shares = new ProcessShares(wholeProcess, pool)
   return { switchboard: new Map(), checks, ledgers: new FirstLedgers(), pool, shares, die }
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
+import type { CertificateScheme } from '@shardnet/protocol/wire'
 import type { CryptoVerifier } from '../crypto/crypto.ts'
 import type { SignatureJob } from '../../runtime/signature-job.ts'
 import type { SignaturePool } from '../crypto/signature-pool.ts'
@@ -16,29 +17,38 @@ type Verdicts = Awaited<ReturnType<SignaturePool['verify']>>
  * would have computed. Nothing that is signed with a validator's own key is shared.
  */
 export class SharedChecks {
-  readonly #verifier: CryptoVerifier
+  readonly #verifiers: Readonly<Record<CertificateScheme, CryptoVerifier>>
   readonly #pool: Pick<SignaturePool, 'verify'>
   readonly #votes = new Answers<boolean>()
   readonly #sums = new Answers<Uint8Array | null>()
   readonly #peers = new Answers<boolean>()
   readonly #batches = new Answers<Promise<Verdicts>>()
 
-  constructor(verifier: CryptoVerifier, pool: Pick<SignaturePool, 'verify'>) {
-    this.#verifier = verifier
+  constructor(
+    createVerifier: (scheme: CertificateScheme) => CryptoVerifier,
+    pool: Pick<SignaturePool, 'verify'>,
+  ) {
+    this.#verifiers = { bls: createVerifier('bls'), ed25519: createVerifier('ed25519') }
     this.#pool = pool
   }
 
   /** A port that signs as `own` does, and takes its verdicts from here. */
-  portOf(own: CryptoPort): CryptoPort {
-    const verifier = this.#verifier
+  portOf(own: CryptoPort, scheme: CertificateScheme): CryptoPort {
+    const verifier = this.#verifiers[scheme]
     return {
       ...own,
-      verifyAggregate: (blsKeys, preimage, signature) =>
-        this.#votes.to([JSON.stringify(blsKeys), preimage, signature], () =>
-          verifier.verifyAggregate(blsKeys, preimage, signature),
+      verifyAggregate: (signers, preimage, signature) =>
+        this.#votes.to(
+          [
+            scheme,
+            signers.map(({ blsKey, peerKey }) => blsKey + peerKey).join(),
+            preimage,
+            signature,
+          ],
+          () => verifier.verifyAggregate(signers, preimage, signature),
         ),
       aggregate: (signatures) => {
-        const sum = this.#sums.to(signatures, () => verifier.aggregate(signatures))
+        const sum = this.#sums.to([scheme, ...signatures], () => verifier.aggregate(signatures))
         return sum && new Uint8Array(sum)
       },
       verifyPeer: (peerKey, message, signature) =>

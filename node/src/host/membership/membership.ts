@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { committeesOf, hasConfigurations } from '@shardnet/client/genesis'
+import { certificateSchemeOf, committeesOf, hasConfigurations } from '@shardnet/client/genesis'
 import type { GenesisTrust } from '@shardnet/client/proofs'
 import {
   Configurations,
@@ -32,7 +32,8 @@ interface Services {
 export function createOwnTrust({ genesis, networkId, keys, provenKeys }: NodeSetup): GenesisTrust {
   const first = { networkId, committees: committeesOf(genesis) }
   const configurations = new Configurations(first)
-  return { ...first, configurations, ...withProvenKeys(createCrypto(keys), provenKeys) }
+  const crypto = createCrypto(keys, certificateSchemeOf(genesis))
+  return { ...first, configurations, ...withProvenKeys(crypto, provenKeys) }
 }
 
 /**

@@ -66,7 +66,7 @@ export async function awaitRegistration(
   )
   if (newKeys !== undefined) await saveWithLog(setup)
   await file.replace(loaded)
-  claim = signClaim(networkId, config, keys, createCrypto(keys))
+  claim = signClaim(networkId, config, keys, createCrypto(keys, 'bls'))
   const logger = program.createLogger(config)
   logger.warn({ peerKey: keys.peerKey }, WAITING)
   onWaiting()

@@ -80,7 +80,7 @@ export class Participant {
     const entry = createEntry(draft, this.#keys)
     const ceremonyId = ceremonyIdOf(draft)
     const signed = entryPreimage(ceremonyId, this.#config, entry)
-    const peerSignature = hexOf(createCrypto(this.#keys).signPeer(signed))
+    const peerSignature = hexOf(createCrypto(this.#keys, 'bls').signPeer(signed))
     this.#shown = { ceremonyId, entry, peerSignature, refusal }
     const { logger } = this.#context
     if (refusal !== null) logger.error(`it refuses the registry: ${REGISTRY_REFUSALS[refusal]}`)

@@ -18,7 +18,9 @@ const ROOT_PROTOCOL = {
   idleBlockIntervalMs: 10,
   epochBlocks: 10_800,
   epochBytes: 2 ** 29,
-}
+  // Its size does not follow from that of a shard.
+  certificates: 'bls',
+} as const
 
 /**
  * A validator's place in the root group: an ordinary network of one shard, without accounts,

@@ -1,5 +1,6 @@
 import {
   must,
+  bytesOfHex,
   hexOf,
   joinBytes,
   bytesOfHash,
@@ -219,12 +220,25 @@ export function blockVectors(): VectorFile {
 /** docs/reference/vectors/certificate.json */
 export function certificateVectors(): VectorFile {
   const bytes = codecs.certificate.encode(certificates.prepare)
+  const preimage = votePreimage(context, 'prepare', 1, firstHash)
+  const listed = [0, 1, 3].map((seat) => {
+    const signature = signWith(keysOf(0, seat).peerSeed.reveal(), preimage)
+    return peerSignature(`listed vote of validator ${seat}`, seat, preimage, signature)
+  })
+  const signature = bytesOfHex(listed.map((vote) => vote.signature).join(''))
+  const list = { ...certificates.prepare, signature }
+  const listBytes = codecs.certificate.encode(list)
   return {
     about:
-      'Certificates of shard 0 (n = 4, quorum 3) and a single vote. BLS12-381 min-pk, ciphersuite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_; several keys are verified as one aggregate over one message.',
+      'Certificates of shard 0 (n = 4, quorum 3) and a single vote. BLS12-381 min-pk, ciphersuite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_; several keys are verified as one aggregate over one message. The last two vectors have the form of a network with Ed25519 votes.',
     vectors: [
       ...Object.values(certificates).map((each) => vectorOf(each.kind, 'certificate', each)),
       vectorOf('a vote of validator 2', 'vote', prepareVote),
+      vectorOf('prepare as a list', 'certificate', list),
+      vectorOf('an Ed25519 vote of validator 0', 'vote', {
+        ...prepareVote,
+        signature: signature.slice(0, 64),
+      }),
     ],
     digests: [],
     signatures: [
@@ -236,12 +250,23 @@ export function certificateVectors(): VectorFile {
         message: hexOf(votePreimage(context, 'prepare', 1, firstHash)),
         signature: hexOf(prepareVote.signature),
       },
+      ...listed,
     ],
     refused: [
       refusedOf('vote kind 4', 'certificate', withByte(bytes, 0, 4)),
       refusedOf('a skip certificate with a value', 'certificate', withByte(bytes, 0, 3)),
       refusedOf('a bitmap of 129 bytes', 'certificate', withByte(bytes, 42, 129)),
       refusedOf('a byte short', 'certificate', bytes.subarray(0, -1)),
+      refusedOf('a list with a vote too many', 'certificate', withByte(listBytes, 43, 0b11)),
+      refusedOf(
+        'a list for 24 seats',
+        'certificate',
+        joinBytes([
+          withByte(listBytes, 42, 3).subarray(0, 43),
+          Uint8Array.of(0, 0),
+          listBytes.subarray(43),
+        ]),
+      ),
     ],
   }
 }

@@ -61,7 +61,7 @@ const created = createGenesis({
   shards: SHARDS,
   validatorsPerShard: 4,
   // Stated, so that the vectors do not follow these defaults.
-  protocol: { blockIntervalMs: 50, epochBlocks: 3_600 },
+  protocol: { blockIntervalMs: 50, epochBlocks: 3_600, certificates: 'bls' },
   accounts: {
     perShard: ACCOUNTS_PER_SHARD,
     balance: '1000000',

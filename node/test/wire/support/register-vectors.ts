@@ -11,7 +11,7 @@ import { refusedOf, vectorOf, withByte, type VectorFile } from './vector-file.ts
 export function registerVectors(): VectorFile {
   const owner = new AccountSigner(networkId, ownerSeedOf(rootSecret).reveal(), 0)
   const id = { shard: 1, validator: 2 }
-  const claim = signClaim(networkId, id, newKeysOf(id), createCrypto(newKeysOf(id)))
+  const claim = signClaim(networkId, id, newKeysOf(id), createCrypto(newKeysOf(id), 'bls'))
   const { blsKey, peerKey } = claim
   const request = { id, claim, replaces: keysOf(1, 2).peerKey }
   const bytes = owner.registerRequest(request)

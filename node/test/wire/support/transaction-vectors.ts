@@ -229,6 +229,7 @@ function genesisPreimage(): Uint8Array {
     .u64(protocol.epochBytes)
     .u8(0)
     .u32(protocol.reconfigureEveryMs)
+    .u8(0)
     .u16(accounts.shards)
     .u32(accounts.perShard)
     .u64(balanceOf(genesis))

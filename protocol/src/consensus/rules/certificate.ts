@@ -1,7 +1,7 @@
 /**
  * R5, and the first half of R6: a quorum of votes becomes a certificate, which moves the view.
  * These are the notarizations and finalizations of Simplex (Chan and Pass, TCC 2023), here as one
- * BLS signature each. Two certificates that exclude each other halt the replica.
+ * aggregate each. Two certificates that exclude each other halt the replica.
  * Coq (verification/proof/Rules.v): `take`, `R5_alarm`, `R6_old_ignored`.
  */
 import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'
@@ -183,7 +183,8 @@ export type Summand = readonly [sender: number, vote: Vote | Certificate]
 /** The aggregate of the votes; null when one of the signatures cannot be parsed. */
 export function sumOf(replica: Replica, votes: readonly Summand[]): Certificate | null {
   const { crypto, size } = replica.parameters
-  const signature = crypto.aggregate(votes.map(([, vote]) => vote.signature))
+  const bySeat = votes.toSorted(([a], [b]) => a - b)
+  const signature = crypto.aggregate(bySeat.map(([, vote]) => vote.signature))
   const [first] = votes
   if (signature === null || first === undefined) return null
   const { kind, view, value } = first[1]

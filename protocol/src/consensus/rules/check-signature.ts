@@ -1,5 +1,5 @@
 /**
- * Signature checks for all rules. A certificate is one aggregate BLS signature, where ByzCoinX of
+ * Signature checks for all rules. A certificate is the host's aggregate of votes, where ByzCoinX of
  * OmniLedger (Kokoris-Kogias et al., S&P 2018) has a collective Schnorr signature (CoSi).
  * Coq (verification/proof/Rules.v): `certificate_checked`.
  */
@@ -7,7 +7,7 @@ import { must } from '../../primitives/errors.ts'
 import { memoize } from '../../primitives/memoize.ts'
 import { type Certificate, signersOf, votePreimage } from '../../wire/certificate.ts'
 import type { Hash } from '../../primitives/hash.ts'
-import type { Committee } from '../../wire/committee.ts'
+import type { Committee, CommitteeMember } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
@@ -16,7 +16,7 @@ import type { Replica } from '../replica.ts'
 interface Statement {
   readonly committee: Committee
   readonly context: Hash
-  readonly keys: readonly string[]
+  readonly keys: readonly CommitteeMember[]
   readonly preimage: Uint8Array
 }
 
@@ -24,8 +24,8 @@ const signersIn = memoize(({ signers }: Certificate): readonly number[] => signe
 
 const statementOf = memoize(
   (certificate: Certificate, { committee, context }: ReplicaParameters): Statement => {
-    const keys = signersIn(certificate).map(
-      (signer) => must(committee.members[signer], 'signer is a member').blsKey,
+    const keys = signersIn(certificate).map((signer) =>
+      must(committee.members[signer], 'signer is a member'),
     )
     const preimage = votePreimage(context, certificate.kind, certificate.view, certificate.value)
     return { committee, context, keys, preimage }
@@ -56,7 +56,7 @@ export function isVoteValid(replica: Replica, signer: number, vote: Vote): boole
   const member = committee.members[signer]
   if (member === undefined) return false
   return crypto.verifyAggregate(
-    [member.blsKey],
+    [member],
     votePreimage(context, vote.kind, vote.view, vote.value),
     vote.signature,
   )

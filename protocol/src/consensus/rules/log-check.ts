@@ -124,7 +124,7 @@ function hasLaterVote(replica: Replica, end: LogEnd, { vote }: LastSigned): bool
   const { committee, self, crypto } = replica.parameters
   const { kind, view, value, signature } = vote.sum
   const signers = signersOf(vote.sum.signers)
-  const keys = signers.flatMap((signer) => committee.members[signer]?.blsKey ?? [])
+  const keys = signers.flatMap((signer) => committee.members[signer] ?? [])
   if (!signers.includes(self) || keys.length < signers.length) return false
   const preimage = votePreimage(contextOf(replica, vote.epoch), kind, view, value)
   return crypto.verifyAggregate(keys, preimage, signature)

@@ -1,8 +1,11 @@
-import type { CryptoPort } from '../../primitives/crypto-port.ts'
+import type { CryptoPort, PublicKeys } from '../../primitives/crypto-port.ts'
 import { equalBytes, hexOf } from '../../primitives/bytes.ts'
 import { memoize } from '../../primitives/memoize.ts'
 
-/** What a check costs, in those of an ed25519 signature: a pairing takes ten times as long. */
+/**
+ * What a check costs, in those of an ed25519 signature: a pairing takes ten times as long, and
+ * no list of votes takes longer.
+ */
 export const AGGREGATE_COST = 10
 const PEER_COST = 1
 
@@ -14,7 +17,8 @@ const VERDICTS_OF_LEAN_MAX = 64
 const nameOf = memoize(hexOf)
 
 interface Verdict {
-  readonly keys: readonly string[]
+  /** The signers of an aggregate, or one peer key. */
+  readonly keys: readonly (PublicKeys | string)[]
   readonly message: Uint8Array
   readonly isValid: boolean
 }
@@ -53,12 +57,12 @@ export class SignatureChecks implements CryptoPort {
   }
 
   verifyAggregate(
-    blsKeys: readonly string[],
+    signers: readonly PublicKeys[],
     preimage: Uint8Array,
     signature: Uint8Array,
   ): boolean {
-    return this.#once({ keys: blsKeys, message: preimage }, signature, AGGREGATE_COST, () =>
-      this.#port.verifyAggregate(blsKeys, preimage, signature),
+    return this.#once({ keys: signers, message: preimage }, signature, AGGREGATE_COST, () =>
+      this.#port.verifyAggregate(signers, preimage, signature),
     )
   }
 

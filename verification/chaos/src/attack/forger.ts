@@ -6,7 +6,7 @@ import {
   sign,
 } from 'node:crypto'
 import { AccountSigner } from '@shardnet/client'
-import { committeesOf } from '@shardnet/client/genesis'
+import { certificateSchemeOf, committeesOf } from '@shardnet/client/genesis'
 import type { NodeSetup } from '@shardnet/node/config'
 import { createCrypto } from '@shardnet/node/parts'
 import {
@@ -61,7 +61,7 @@ export class Forger {
 
   constructor(setup: MemberSetup) {
     this.#setup = setup
-    this.#crypto = createCrypto(setup.keys)
+    this.#crypto = createCrypto(setup.keys, certificateSchemeOf(setup.genesis))
     // Node signs fast enough for a hundred batches within a view.
     const { publicKey, privateKey } = generateKeyPairSync('ed25519')
     const key = {

@@ -68,6 +68,7 @@ export class CrossContextSigner {
     const signers = new Uint8Array(Math.ceil(this.#members.length / 8))
     const signatures = random
       .sample([...this.#members.entries()], this.#quorum)
+      .toSorted(([a], [b]) => a - b)
       .map(([validator, member]) => {
         const byte = validator >> 3
         signers[byte] = must(signers[byte], 'a member has a bit') | (1 << (validator & 7))

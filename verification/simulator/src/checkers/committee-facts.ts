@@ -14,7 +14,7 @@ import type { SimulatedGenesis } from '../world/genesis.ts'
 
 interface EpochFacts {
   readonly context: Hash
-  readonly keys: readonly string[]
+  readonly keys: Committee['members']
 }
 
 /**
@@ -72,7 +72,7 @@ export class CommitteeFacts {
     const committee =
       this.#configurations?.committeeOf(this.#committee.shard, this.configurationOf(epoch)) ??
       this.#committee
-    const keys = committee.members.map(({ blsKey }) => blsKey)
+    const keys = committee.members
     const committeeHash = committeeHashOf({ ...committee, epoch })
     const context = contextHashOf(this.#networkId, this.#committee.shard, epoch, committeeHash)
     this.#epochs.set(epoch, { context, keys })
@@ -101,7 +101,7 @@ export class CommitteeFacts {
     if (certificate.signers.length !== Math.ceil(this.size / 8) || !isInside)
       return 'signers outside of the committee'
     if (signers.length < this.quorum) return `${signers.length} signers of ${this.quorum}`
-    const keys = signers.map((signer) => this.at(epoch).keys[signer] ?? '')
+    const keys = signers.flatMap((signer) => this.at(epoch).keys[signer] ?? [])
     const { kind, view, value, signature } = certificate
     const isSigned = this.#crypto.verifyAggregate(
       keys,

@@ -48,9 +48,9 @@ export function rogueKeyAccepted(random: Random): string | null {
       others.map((member) => member.blsKey),
     ),
   )
-  const crypto = createCrypto(attacker)
+  const crypto = createCrypto(attacker, 'bls')
   const message = bytesOfHex(domainHash('shardnet/rogue/v1', random.bytes(32)))
-  const all = [...others.map((member) => member.blsKey), blsKey]
+  const all = [...others, { ...attacker, blsKey }]
   if (!crypto.verifyAggregate(all, message, crypto.signVote(message)))
     return 'the attack itself does not work'
   if (refusalOf(genesis) !== null) return 'a genesis without a rogue key is refused'

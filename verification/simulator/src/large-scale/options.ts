@@ -88,7 +88,7 @@ export function largeScaleOptions(): readonly Option[] {
     option(
       '--entries <n>',
       integerIn(1, VALIDATORS_PER_SHARD_MAX),
-      'validators of a shard that clients send to (default all of up to 16, else 4)',
+      'validators of a shard that clients send to (default as a real load up to 16, else 4 or what the rate needs)',
     ),
     option(
       '--interval <time>',

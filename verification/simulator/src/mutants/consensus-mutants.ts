@@ -68,6 +68,11 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     edits: { 'imports-of-all': ['.quorum', '.size'] },
   },
   {
+    name: 'a list of votes of which only the first is checked',
+    changes: { kind: 'safety', shards: 1, size: 4, certificates: 'ed25519' },
+    edits: { 'first-listed-vote': ['(votes,', '(votes.slice(0, 1),'] },
+  },
+  {
     name: 'overlapping partials summed',
     changes: { kind: 'safety', byzantine: 'none', shards: 1, size: 7, hasTree: true },
     edits: {

@@ -1,3 +1,4 @@
+import { trustOf } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
 import { Inheritance } from '@shardnet/protocol/snapshot'
 import { createWorld } from '../adversary/byzantine-world.ts'
@@ -50,8 +51,7 @@ export function runGenerations(
 function predecessorOf(world: World, servers: PredecessorServers): Predecessor {
   const { genesis, checkers } = world
   return {
-    networkId: genesis.networkId,
-    committees: genesis.committees,
+    ...trustOf(genesis.replicaOptionsOf({ shard: 0, validator: 0 })),
     configurations: checkers.moves.configurations,
     accounts: genesis.accounts.flat(),
     replays: checkers.reExecution.replays,
@@ -76,8 +76,7 @@ function rivalViolation(
     (one) => one.networkId !== heir.networkId,
   )) {
     const parameters = { ...genesis.ledgerParametersOf(0), networkId, shards }
-    const { crypto } = genesis.replicaOptionsOf(from)
-    const context = inheritanceContextOf(plan, parameters, predecessorOf(world, servers), crypto)
+    const context = inheritanceContextOf(plan, parameters, predecessorOf(world, servers))
     for (const epoch of checkers.archive[0]?.keys() ?? []) {
       const rival = new Inheritance({ ...context, timeoutMs: 1, pollMs: 1 })
       const request = must(rival.requests(0)[0], 'it asks shard 0 first').bytes

@@ -17,6 +17,8 @@ import {
 import type { InheritanceContext } from '@shardnet/protocol/snapshot'
 import {
   addressOf,
+  type CertificateScheme,
+  LISTED_VOTES_MAX,
   networkTagOf,
   ownerOfSlot,
   type Seat,
@@ -83,16 +85,17 @@ export function createGenesis(
     ? successorIdOf(predecessor.networkId, plan)
     : domainHash('shardnet/simulated-network/v1', random.bytes(32))
   const seatsOf = plan.isCryptoReal ? realSeats : standInSeats
-  const seats = seatsOf(plan, random)
+  const seats = seatsOf(plan, schemeOf(plan), random)
   const keysOf = ({ shard, validator }: Seat) => must(seats[shard]?.[validator], 'a seat')
   const later = new Random(plan.seed, 'new keys')
-  const newKeys = () => must(seatsOf({ ...plan, shards: 1, size: 1 }, later)[0]?.[0], 'a seat')
+  const newKeys = () =>
+    must(seatsOf({ ...plan, shards: 1, size: 1 }, schemeOf(plan), later)[0]?.[0], 'a seat')
   const committees = seats.map((members, shard) => ({
     shard,
     epoch: 0,
     members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
   }))
-  const registry = { committees, verifier: keysOf({ shard: 0, validator: 0 }).crypto }
+  const registry = { committees, verifier: keysOf({ shard: 0, validator: 0 }).claims }
   const states = createStates(plan, { networkId, registry }, random, predecessor)
   const roots = committees.map((_, shard) =>
     predecessor ? states.replayOf(shard).roots() : states.ledgerOf(shard).roots,
@@ -119,7 +122,7 @@ export function createGenesis(
   })
   const inheritanceOf = (seat: Seat) => {
     const parameters = states.ledgerParametersOf(seat.shard)
-    return inheritanceContextOf(plan, parameters, must(predecessor, 'a successor'), cryptoOf(seat))
+    return inheritanceContextOf(plan, parameters, must(predecessor, 'a successor'))
   }
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, plan))
   const facts = { networkId, committees, ownerKey: OWNER_KEY, isSuccessor, crypto, forms }
@@ -145,19 +148,8 @@ export function successorIdOf(predecessor: Hash, { seed, shards, size }: Success
 export function inheritanceContextOf(
   { epochs: { pieceBytes } }: WorldPlan,
   parameters: LedgerParameters,
-  {
-    networkId,
-    committees,
-    configurations,
-  }: Pick<Predecessor, 'networkId' | 'committees' | 'configurations'>,
-  crypto: CryptoPort,
+  predecessor: Predecessor,
 ): InheritanceContext {
-  const predecessor = {
-    networkId,
-    committees,
-    configurations,
-    verifyAggregate: crypto.verifyAggregate.bind(crypto),
-  }
   return { parameters, predecessor, checksum: crc32, pieceBytes }
 }
 
@@ -224,24 +216,49 @@ export interface SimulatedKeys {
   readonly blsKey: string
   readonly peerKey: string
   readonly crypto: CryptoPort
+  /** Signs and verifies key claims, which have the scheme `bls` in every world. */
+  readonly claims: CryptoPort
 }
 
-function standInSeats({ shards, size }: WorldPlan, random: Random): SimulatedKeys[][] {
+/** Lists of votes cannot be added up in a tree, and are only for small committees. */
+function schemeOf({ certificates, size, hasTree }: WorldPlan): CertificateScheme {
+  return size > LISTED_VOTES_MAX || hasTree === true ? 'bls' : (certificates ?? 'bls')
+}
+
+function standInSeats(
+  { shards, size }: WorldPlan,
+  scheme: CertificateScheme,
+  random: Random,
+): SimulatedKeys[][] {
   return Array.from({ length: shards }, () =>
     Array.from({ length: size }, () => {
       const keys = standInKeysOf(() => random.uint32())
-      return { ...keys, crypto: createStandInCrypto(keys) }
+      return {
+        ...keys,
+        crypto: createStandInCrypto(keys, scheme),
+        claims: createStandInCrypto(keys),
+      }
     }),
   )
 }
 
-function realSeats({ shards, size }: WorldPlan, random: Random): SimulatedKeys[][] {
+function realSeats(
+  { shards, size }: WorldPlan,
+  scheme: CertificateScheme,
+  random: Random,
+): SimulatedKeys[][] {
   const root = new Secret(random.bytes(32))
   return Array.from({ length: shards }, (_, shard) => {
     const secret = shardSecretOf(root, shard)
     return Array.from({ length: size }, (_, validator) => {
       const keys = validatorKeysOf(secret, shard, validator)
-      return { blsKey: keys.blsKey, peerKey: keys.peerKey, crypto: createCrypto(keys) }
+      const { blsKey, peerKey } = keys
+      return {
+        blsKey,
+        peerKey,
+        crypto: createCrypto(keys, scheme),
+        claims: createCrypto(keys, 'bls'),
+      }
     })
   })
 }

@@ -1,15 +1,12 @@
 import type { Replay } from '@shardnet/audit'
 import type { Configurations } from '@shardnet/protocol/membership'
-import type { Hash } from '@shardnet/protocol/primitives'
-import type { Committee, Seat } from '@shardnet/protocol/wire'
+import type { Seat, Trust } from '@shardnet/protocol/wire'
 import type { Pool } from '../composer/pool.ts'
 import type { ChainModel } from '../contracts/chain-model.ts'
 import type { ClientMemory, SimulatedAccount } from './client-transfer.ts'
 
 /** What a world that has decided leaves to the world of its successor. */
-export interface Predecessor {
-  readonly networkId: Hash
-  readonly committees: readonly Committee[]
+export interface Predecessor extends Trust {
   /** A real successor fetches these by RPC, which is not simulated. */
   readonly configurations: Configurations
   readonly accounts: readonly SimulatedAccount[]

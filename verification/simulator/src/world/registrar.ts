@@ -59,7 +59,7 @@ export class Registrar {
   }
 
   #claimOf(id: ValidatorId, keys: SimulatedKeys): KeyClaim {
-    return signClaim(this.#world.genesis.networkId, id, keys, keys.crypto)
+    return signClaim(this.#world.genesis.networkId, id, keys, keys.claims)
   }
 
   #sign(id: ValidatorId, claim: KeyClaim): ClientTransfer {

@@ -1,3 +1,4 @@
+import type { CertificateScheme } from '@shardnet/protocol/wire'
 import { CODED_SIZE_MIN, type Timing, type Uplink } from '@shardnet/protocol/consensus'
 import type { EvmParameters } from '@shardnet/protocol/evm'
 import type { Character } from '../composer/habits.ts'
@@ -82,6 +83,8 @@ export interface WorldPlan {
   readonly targetHeight: number
   /** Real BLS and ed25519 in place of the stand-ins. */
   readonly isCryptoReal: boolean
+  /** The scheme of votes, where the committee allows it; `bls` if absent. */
+  readonly certificates?: CertificateScheme
   /** A genesis with a rogue key is offered first, with real keys. */
   readonly hasRogueKey: boolean
   /** Every receiver decodes for itself. */
@@ -132,6 +135,7 @@ export interface PlanChanges {
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
   readonly isCryptoReal?: boolean
+  readonly certificates?: CertificateScheme
   readonly checkpointMs?: number
 }
 
@@ -238,6 +242,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     faultPhaseMs,
     targetHeight: epochs.isFocused ? 15 : shards === 1 ? 40 : random.pick([15, 25, 40]),
     isCryptoReal: seed % REAL_CRYPTO_ONE_IN === REAL_CRYPTO_ONE_IN - 1,
+    certificates: new Random(seed, 'certificates').pick(['ed25519', 'bls'] as const),
     hasRogueKey: seed % ROGUE_KEY_ONE_IN === 1,
     isDecodingApart: seed % DECODING_APART_ONE_IN === 0,
     syncMs: random.pick([0.2, 1, 5]),

@@ -8,6 +8,7 @@ import {
   type Signer,
 } from '@shardnet/large-scale/parts'
 import {
+  certificateSchemeOf,
   accountSeed,
   accountsOfShard,
   accountTableHashOf,
@@ -86,7 +87,10 @@ export class RealSigner implements Signer {
   }
 
   cryptoOf(seat: Seat): CryptoPort {
-    const port = createCrypto(this.#keysOf(seat.shard, seat.validator))
+    const port = createCrypto(
+      this.#keysOf(seat.shard, seat.validator),
+      certificateSchemeOf(this.#network.genesis),
+    )
     if (seatName(seat) !== seatName(this.#timed))
       return { ...port, verifyAggregate: () => true, verifyPeer: () => true }
     return new Proxy(port, {
@@ -102,8 +106,14 @@ export class RealSigner implements Signer {
     })
   }
 
-  /** One signature under the sum of the secrets is the sum of their signatures. */
   signTogether(shard: number, validators: readonly number[], preimage: Uint8Array): Uint8Array {
+    if (certificateSchemeOf(this.#network.genesis) === 'ed25519')
+      return joinBytes(
+        validators.map((each) =>
+          createCrypto(this.#keysOf(shard, each), 'ed25519').signVote(preimage),
+        ),
+      )
+    // One signature under the sum of the secrets is the sum of their signatures.
     let sum = 0n
     for (const validator of validators)
       sum += BigInt(`0x${hexOf(this.#keysOf(shard, validator).blsSecret.reveal())}`)
