@@ -301,3 +301,14 @@ test('an author that signs two batches for one place is proved guilty and only i
   const tip = cluster.machine(0).replica
   assert.deepEqual(tip.blocks.get(tip.tip.hash)?.ordering?.lastSequence.slice(0, 3), [7, 7, 6])
 })
+
+test('a proposal that repeats a skip certificate gets no vote', () => {
+  const votesWith = (copies: number) => {
+    const cluster = new Cluster(4, 26)
+    const forge = new Forge(cluster)
+    const skip = forge.certificate([1, 2, 3], 'skip', 1)
+    const proposal = forge.proposal(2, {}, { skipCertificates: Array(copies).fill(skip) })
+    return votesIn(voter(cluster, 0).feed({ kind: 'proposal', proposal }, 2)).length
+  }
+  assert.deepEqual([votesWith(1), votesWith(2)], [1, 0])
+})

@@ -32,8 +32,9 @@ export function checkCarriedCertificates(
     if (parentView !== base.view) return 'noParentCertificate'
   } else if (parentCertificate.kind === 'skip' || !names(parentCertificate, parentView, parentHash))
     return 'wrongParentCertificate'
-  const isSkipOfOurs = ({ kind, view }: Certificate) =>
-    kind === 'skip' && view > parentView && view < header.view
+  // Views ascend, so that no proposer fills our log with copies of one certificate.
+  const isSkipOfOurs = ({ kind, view }: Certificate, at: number) =>
+    kind === 'skip' && view > (skipCertificates[at - 1]?.view ?? parentView) && view < header.view
   return skipCertificates.every(isSkipOfOurs) ? null : 'wrongSkip'
 }
 
