@@ -15,7 +15,7 @@ import { finishedAttemptOf } from './system-cells.ts'
 /**
  * Bytes that each reference in a block counts towards `epochBytes` (docs/explanation/epochs.md).
  */
-const BYTES_PER = { batch: 256, import: 2_048, message: 96, share: 512 }
+const BYTES_PER = { batch: 256, import: 3_072, message: 96, share: 512 }
 
 /** How far a branch has come in its epoch. */
 interface BranchState {

@@ -6,6 +6,7 @@ import {
   contextHashOf,
   committeeHashOf,
   faultyMaxOf,
+  hasSmallOrder,
   quorumOf,
   slotRangeOf,
   type CertificateScheme,
@@ -177,7 +178,7 @@ export function peerKeyOf(key: Uint8Array): KeyObject {
 
 const claimVerifier: ClaimVerifier = {
   verifyPeer: (key, message, signature) =>
-    verify(null, message, peerKeyOf(bytesOfHex(key)), signature),
+    !hasSmallOrder(key) && verify(null, message, peerKeyOf(bytesOfHex(key)), signature),
   verifyAggregate: (keys, message, signature) => {
     try {
       const points = keys.map(({ blsKey }) => blst.PublicKey.fromHex(blsKey, true))

@@ -1,6 +1,6 @@
 import { authorAllowanceOf, proposerAllowanceOf } from '@shardnet/protocol/consensus'
 import { faultyMaxOf, OUTBOX_MESSAGE_BYTES } from '@shardnet/protocol/wire'
-import type { ProtocolParameters } from '@shardnet/client/genesis'
+import { certificateSchemeOf, type ProtocolParameters } from '@shardnet/client/genesis'
 import { type EvmFactors, evmSnapshotBytesOf } from './evm-budget.ts'
 
 /** The parameters of a genesis that the size of a data folder depends on. */
@@ -17,8 +17,10 @@ export interface DiskFactors extends EvmFactors {
 /** The smallest disk budget (`diskBytesMax`) that a validator of any network may have, in bytes. */
 export const DISK_BYTES_MIN = 64 * 2 ** 20
 
-/** A block's proposal, votes and certificates in the log. */
-const BLOCK_BYTES = 2_048
+/** A block's proposal, votes and certificates in the log, if those are BLS or have four votes. */
+const BLOCK_BYTES_MIN = 2_048
+/** A member's votes in the four certificates that a block logs, if they are lists. */
+const LISTED_BYTES_PER_MEMBER = 4 * 64
 /** An account in a snapshot, with its share of the hashes there. */
 const ACCOUNT_BYTES = 64
 /**
@@ -27,11 +29,19 @@ const ACCOUNT_BYTES = 64
  */
 const KEPT = 3
 /** The blocks that close an epoch, or a range of blocks from a peer. */
-const MARGIN_BYTES = 128 * BLOCK_BYTES
+const MARGIN_BLOCKS = 128
 /** The part of the budget for Ethereum blocks, which is at least one epoch's bytes. */
 const EVM_BLOCK_SHARE = 1 / 4
 /** About twice the largest state without Ethereum chains. */
 const JOIN_FILE_BYTES = 256 * 2 ** 20
+
+type BlockFactors = Parameters<typeof certificateSchemeOf>[0]
+
+/** The bytes that a block without transactions takes in the log. */
+export function blockBytesOf(network: BlockFactors): number {
+  const listed = certificateSchemeOf(network) === 'ed25519' ? network.validatorsPerShard : 0
+  return BLOCK_BYTES_MIN + LISTED_BYTES_PER_MEMBER * Math.max(0, listed - 4)
+}
 
 /** The maximum size of the file in which a join keeps its pieces, which a restart reads whole. */
 export function joinFileBytesOf(factors: EvmFactors, diskBytesMax: number): number {
@@ -66,8 +76,8 @@ export function diskBytesNeeded({
     validatorsPerShard * authorAllowanceOf(batchBytesMax) +
     faultyMaxOf(validatorsPerShard) * proposerAllowanceOf(batchBytesMax)
   // Should the third part need as much too, the oldest is pruned early.
-  const bytes =
-    KEPT * (epochBytes + snapshot) + (KEPT - 1) * (BLOCK_BYTES * epochBlocks + unordered)
+  const blocks = blockBytesOf({ validatorsPerShard, protocol }) * epochBlocks
+  const bytes = KEPT * (epochBytes + snapshot) + (KEPT - 1) * (blocks + unordered)
   return evm === undefined ? bytes : Math.ceil(bytes / (1 - EVM_BLOCK_SHARE))
 }
 
@@ -111,11 +121,12 @@ export interface DiskReserve {
  * one block.
  */
 export function diskReserveOf(
-  { epochBlocks, batchBytesMax }: Pick<ProtocolParameters, 'epochBlocks' | 'batchBytesMax'>,
-  dataBytes = proposerAllowanceOf(batchBytesMax),
-  margin = MARGIN_BYTES,
+  network: BlockFactors & { protocol: Pick<ProtocolParameters, 'epochBlocks' | 'batchBytesMax'> },
+  dataBytes = proposerAllowanceOf(network.protocol.batchBytesMax),
+  margin = MARGIN_BLOCKS * blockBytesOf(network),
 ): DiskReserve {
+  const { epochBlocks, batchBytesMax } = network.protocol
   const exhausted = margin + (epochBlocks === 0 ? 0 : authorAllowanceOf(batchBytesMax))
-  const full = exhausted + margin + BLOCK_BYTES * epochBlocks
+  const full = exhausted + margin + blockBytesOf(network) * epochBlocks
   return { prune: full + 2 * dataBytes, low: full + dataBytes, full, exhausted, margin }
 }

@@ -87,7 +87,7 @@ test('without epochs a validator refuses at its budget, says so, and goes on wit
 
 test('four validators on small file systems recover by themselves, across a kill and a pause', async (context) => {
   const { testnet, mounted } = await testnetOf(context, 60)
-  const bytes = SEGMENT_FULL_BYTES + diskReserveOf(testnet.genesis.protocol).low + 2 ** 20
+  const bytes = SEGMENT_FULL_BYTES + diskReserveOf(testnet.genesis).low + 2 ** 20
   const mount = (folder: string, options: string) =>
     spawnSync('mount', ['-t', 'tmpfs', '-o', options, 'shardnet-test', folder]).status === 0
   for (const { dataDirectory } of testnet.seats) {

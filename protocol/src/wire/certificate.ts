@@ -121,8 +121,9 @@ export function readCertificate(reader: ByteReader): Certificate {
   if ((kind === 'skip') !== (value === ZERO_HASH))
     throw new FormatError('only a skip certificate has no value')
   const signers = reader.copy(bitmapLength)
-  if (isList && bitmapLength > LISTED_VOTES_MAX / 8) throw new FormatError('list of votes too long')
-  const length = isList ? signersOf(signers).length * LISTED_VOTE_BYTES : BLS_SIGNATURE_BYTES
+  const votes = isList ? signersOf(signers).length : 0
+  if (votes > LISTED_VOTES_MAX) throw new FormatError('list of votes too long')
+  const length = isList ? votes * LISTED_VOTE_BYTES : BLS_SIGNATURE_BYTES
   return { kind, view, value, signers, signature: reader.copy(length) }
 }
 

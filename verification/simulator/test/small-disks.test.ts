@@ -12,7 +12,11 @@ const LARGE = 1e9
 function worldOf(seed: number, { small = 4, epochBlocks = 20, spareBytes = 27_000 }) {
   const plan = drawFocusedPlan(seed, { faults: [] })
   const batchBytesMax = 1_024
-  const reserve = diskReserveOf({ epochBlocks, batchBytesMax }, 8_000, 6_000)
+  const reserve = diskReserveOf(
+    { validatorsPerShard: 4, protocol: { epochBlocks, batchBytesMax } },
+    8_000,
+    6_000,
+  )
   const bytesMax = [0, 1, 2, 3].map((at) => (at < small ? reserve.low + spareBytes : LARGE))
   const world = new World({
     ...plan,

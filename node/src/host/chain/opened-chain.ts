@@ -109,7 +109,7 @@ export async function openChain(
   first.drop()
   const { log } = opened
   const freeBytes = () => freeBytesOf(folders.log)
-  const reserve = diskReserveOf(setup.genesis.protocol)
+  const reserve = diskReserveOf(setup.genesis)
   const space = { diskBytesMax, freeBytes, pruneBytes: reserve.prune }
   const rules = { context, index, ledger: state.ledger, log, isSuccessor, ...space }
   const retention = new Retention(rules, await folder.open())

@@ -11,6 +11,9 @@ import { canonicalText } from '../common/canonical-text.ts'
 import type { ValidatorStatus } from '../common/validator-status.ts'
 import { assignmentOf } from '../membership/mover.ts'
 
+/** Readers take 128 KiB, which a whole page of long proofs would exceed. */
+const PAGE_CHARACTERS_MAX = 120_000
+
 type ServedChain = Pick<Configurations, 'newest' | 'at' | 'proofOf'>
 
 /** The predecessor's configurations, from their proofs in `inherited.json`. */
@@ -31,11 +34,14 @@ export function configurationPageOf(
   from: number,
 ): WrittenResult<'shardnet_getConfigurations'> {
   const numbers = Array.from({ length: CONFIGURATIONS_PER_PAGE_MAX }, (_, at) => from + at)
+  let characters = 0
   const configurations = numbers.flatMap((number) => {
     const configuration = chain?.at(number)
     const proof = canonicalText(chain?.proofOf(number) ?? null, writeCertifiedHeader)
     if (!configuration || proof === null) return []
-    return [{ ...configuration, hash: configurationHashOf(configuration), proof }]
+    const entry = { ...configuration, hash: configurationHashOf(configuration), proof }
+    characters += JSON.stringify(entry).length
+    return characters > PAGE_CHARACTERS_MAX ? [] : [entry]
   })
   return { newest: chain?.newest ?? 0, configurations }
 }

@@ -24,7 +24,7 @@ export type Lookup<Result> = Generator<number, Result, Uint8Array>
  */
 const REPLY_BYTES_MAX = 262_144
 /** Blocks without a commit certificate may exceed that, as far as a frame holds them. */
-const UNCERTIFIED_BYTES_MAX = FRAME_BYTES_MAX - 1_024
+const UNCERTIFIED_BYTES_MAX = FRAME_BYTES_MAX - 2_048
 
 export function* findBatch(
   index: ChainIndex,

@@ -259,12 +259,12 @@ export function certificateVectors(): VectorFile {
       refusedOf('a byte short', 'certificate', bytes.subarray(0, -1)),
       refusedOf('a list with a vote too many', 'certificate', withByte(listBytes, 43, 0b11)),
       refusedOf(
-        'a list for 24 seats',
+        'a list of 17 votes',
         'certificate',
         joinBytes([
           withByte(listBytes, 42, 3).subarray(0, 43),
-          Uint8Array.of(0, 0),
-          listBytes.subarray(43),
+          Uint8Array.of(255, 255, 1),
+          new Uint8Array(17 * 64),
         ]),
       ),
     ],

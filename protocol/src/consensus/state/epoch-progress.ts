@@ -21,7 +21,7 @@ export type EpochProgress =
 
 /** What a record takes beside its transactions or messages, at most. */
 const BATCH_OVERHEAD_BYTES = 256
-const IMPORT_OVERHEAD_BYTES = 2_048
+const IMPORT_OVERHEAD_BYTES = 3_072
 
 /**
  * The one body that may follow a parent whose epoch is closed, in a block that shows this executed

@@ -106,7 +106,8 @@ describe('a real Prometheus on a real testnet', () => {
     const log = join(dataDirectory, 'log')
     const usedBytes = await bytesIn(log)
     // At least 82 % of what the log may take are used from the start, and it grows.
-    const keptBytes = SEGMENT_FULL_BYTES + diskReserveOf(DEFAULT_PROTOCOL).low
+    const keptBytes =
+      SEGMENT_FULL_BYTES + diskReserveOf({ validatorsPerShard: 4, protocol: DEFAULT_PROTOCOL }).low
     const diskBytes = Math.ceil((usedBytes * 1.22 + keptBytes) / 4_096) * 4_096
     disks.mount(log, diskBytes)
     await monitored.testnet.expect('fault clear', /^0 /)

@@ -69,7 +69,7 @@ export class EpochOrder {
     }
     if (draw) this.#bytes += 512 * (draw.kind === 'void' ? draw.shares.length : 1)
     for (const { length } of batches) this.#bytes += length + 256
-    for (const { count } of imports) this.#bytes += 96 * count + 2_048
+    for (const { count } of imports) this.#bytes += 96 * count + 3_072
     const isLong = height === (this.#ends.at(-1)?.height ?? 0) + epochBlocks
     if (!isLong && this.#bytes < epochBytes) return
     if (!isLong) this.#counts.add('epoch end: by bytes')
