@@ -98,7 +98,7 @@ export function withLoadFlags(command: Command): Command {
     .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
     .option(
       '--profile <NAME>',
-      `type of workload: ${profileNames.join(', ')}, or a .js file of your own`,
+      `type of workload: ${profileNames.join(', ')}, or, without --chain, a .js file of your own`,
     )
     .option('--replay <FILE...>', 'CSV files of recorded Ethereum transfers to send')
     .option('--rows <N>', 'number of transfers to take from them (default: as many as are sent)')
@@ -108,7 +108,7 @@ export function withLoadFlags(command: Command): Command {
 /** Declares the flags that set up the trials of `--search`. */
 export function withTrialFlags(command: Command): Command {
   return command
-    .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
+    .option('--trial <TIME>', 'length of each trial of a search, at least 8s (default: 15s)')
     .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 1000000)')
 }
 

@@ -155,9 +155,11 @@ const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
     const file = workload.settings['file']
     return `profile ${typeof file === 'string' ? file : workload.profile}`
   },
-  ({ configuration: { workload } }) => {
+  ({ chain }) => chain?.testnet && `${chain.testnet.chains.length} Ethereum chains`,
+  ({ configuration: { workload }, chain }) => {
     const share = workload.settings['crossShard']
-    return typeof share === 'number' ? `${Math.round(100 * share)} % across shards` : undefined
+    const crossed = chain === undefined ? 'shards' : 'chains'
+    return typeof share === 'number' ? `${Math.round(100 * share)} % across ${crossed}` : undefined
   },
 ]
 

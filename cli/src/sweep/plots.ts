@@ -128,11 +128,11 @@ function latencySpec(sweep: Sweep, points: readonly Point[]): object | null {
 
 function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
   const { first, second } = axesOf(sweep)
-  const total: Measure = (result) =>
-    legNames.reduce<number | null>((sum, leg) => {
-      const meanMs = legMeasure('across', leg)(result)
-      return sum === null || meanMs === null ? null : sum + meanMs
-    }, 0)
+  // A call between chains has only two of the legs.
+  const total: Measure = (result) => {
+    const means = legNames.flatMap((leg) => legMeasure('across', leg)(result) ?? [])
+    return means.length === 0 ? null : means.reduce((sum, meanMs) => sum + meanMs)
+  }
   const points = all.filter((point) => spreadOf(point, total) !== null)
   if (points.length === 0) return null
   const values = points.flatMap((point) =>
@@ -140,7 +140,7 @@ function legsSpec(sweep: Sweep, all: readonly Point[]): object | null {
       point: point.values.join(', '),
       leg,
       order,
-      legMs: spreadOf(point, legMeasure('across', leg))?.mean,
+      legMs: spreadOf(point, legMeasure('across', leg))?.mean ?? 0,
       ...rowOf(point, spreadOf(point, total)),
     })),
   )

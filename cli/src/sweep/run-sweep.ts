@@ -57,7 +57,9 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
     throw new InputError([
       flagProblem('--out', 'a folder that no sweep is using', `${folder} (process ${holder.pid})`),
     ])
-  const view = await openRunView(stream)
+  // A load on chains follows the heights of chains, whose count is not that of the shards.
+  const hasChains = planned.some((run) => run.documents.testnet.spec.genesis.evm !== undefined)
+  const view = await openRunView(stream, { hasShards: !hasChains })
   const outcomes = new Map<PlannedRun, RunOutcome>()
   try {
     for (const run of planned) {
