@@ -80,6 +80,10 @@ const counted = {
     'Number of times that a node accepted a resent transaction as new, so it had dropped it.',
   ),
   lostByCause: z.record(z.string(), count),
+  firstFailure: z
+    .string()
+    .optional()
+    .describe('Function, chain and hash of an application’s first call that failed.'),
   answerP90Ms: ms
     .nullable()
     .describe('90th percentile of the time from a transaction’s arrival to a node’s answer.'),

@@ -26,7 +26,7 @@ export function chainVerdictOf(
   const safety = isOwn ? evidence.safety : checkOf(chain)
   const seen = { ...withLimit(evidence, chain, result.bottleneck), safety }
   const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, result)
-  const { money, lostByCause, isIdle } = chain
+  const { money, lostByCause, isIdle, firstFailure } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
   return {
     kind,
@@ -35,6 +35,7 @@ export function chainVerdictOf(
       ...(money === null || money.problem === null ? [] : [moneyText(money)]),
       ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
       ...lost,
+      ...(firstFailure === undefined ? [] : [`The first failure was ${firstFailure}`]),
       ...(isIdle && lost.length > 0
         ? [
             'The chain made no block without load. If it makes them only on demand, give it a block time',
@@ -70,6 +71,8 @@ function withOverload(
   { committedShare, steadyState, search }: Evidence,
   { bottleneck: { kind }, marks }: LoadResult,
 ): Verdict {
+  // Faults and reshardings are meant to cost throughput, and the verdict names them.
+  if (marks.some((mark) => mark.kind === 'fault' || mark.kind === 'pause')) return verdict
   // A share can also be low because of a stall, or because a short run ends between two blocks.
   const { saturated, unsteady } = COMMITTED_SHARE_MIN
   const isUnsteady = kind !== 'none' && steadyState.kind === 'notSteady'

@@ -67,6 +67,7 @@ export function mergeObservations(
     lostByCause[cause] = (lostByCause[cause] ?? 0) + lost
   const answersMs = [one, other].flatMap(({ answerP90Ms }) => answerP90Ms ?? [])
   return {
+    ...other,
     ...one,
     lostByCause,
     limits: limitsOfBoth(one.limits, other.limits),

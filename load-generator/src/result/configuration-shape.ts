@@ -46,7 +46,12 @@ export const Configuration = z.strictObject({
     settings: z
       .record(z.string(), z.json())
       .describe('Fields of the profile, as `workload` of a LoadTest has them; shares from 0 to 1.'),
-    sha256: z.string().optional().describe('SHA-256 of the file of the profile `module`.'),
+    sha256: z
+      .string()
+      .optional()
+      .describe(
+        'SHA-256 of the file of the profile `module`, with its artefacts in place of their imports.',
+      ),
     replay: ReplayFacts.optional().describe('What the profile `replay` took from its files.'),
   }),
   arrivals: z.strictObject({

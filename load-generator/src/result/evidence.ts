@@ -81,7 +81,10 @@ export function evidenceOf(result: LoadResult): Evidence {
     progress: progressOf(result),
     contradictions: result.admission.contradictions,
     deviations: result.deviations,
-    events: marks.filter(({ kind }) => EVENTS.has(kind)).sort((a, b) => a.atMs - b.atMs),
+    // A load on Ethereum chains has no stages that would tell of a pause.
+    events: marks
+      .filter(({ kind }) => EVENTS.has(kind) || (kind === 'pause' && resharding === null))
+      .sort((a, b) => a.atMs - b.atMs),
     generatorReasons: result.generator.reasons,
     wasHeldBack: result.generator.wasHeldBack,
     clockJumps: result.generator.clockJumps,

@@ -58,5 +58,6 @@ function outcomeOf(counts: Pick<ScenarioResult, 'held' | 'broken' | 'undecided'>
 /** Summarises a scenario's invariant checks in one line: `12 held, 0 broken, 0 undecided`. */
 export function scenarioText({ held, broken, undecided, example }: ScenarioResult): string {
   const counts = `${held} held, ${broken} broken, ${undecided} undecided`
+  if (held + broken + undecided === 0) return 'the check found nothing to check'
   return example === null ? counts : `${counts}; first: ${example}`
 }

@@ -75,7 +75,7 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
   const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost, overflowed } = figures
   const share = committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
   const growth = backlogPerSecond / offeredPerSecond
-  const rate = `${Math.round(backlogPerSecond).toLocaleString('en-US')}/s`
+  const rate = `${backlogPerSecond.toLocaleString('en-US', { maximumFractionDigits: backlogPerSecond < 10 ? 1 : 0 })}/s`
   const margins: [Margin, ...Margin[]] = [
     {
       margin: MARGIN_FULL * clamp((BACKLOG_SHARE_MAX - growth) / BACKLOG_SHARE_MAX),

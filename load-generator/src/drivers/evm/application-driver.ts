@@ -43,6 +43,8 @@ interface Drawn {
   readonly transaction: Transaction
   readonly scheduledMs: number
   crossings: readonly Crossing[]
+  /** Its hash, once it is signed. */
+  id?: string
 }
 
 /**
@@ -62,6 +64,7 @@ export class ApplicationDriver implements Driver {
   #state: 'new' | 'running' | 'checking' | 'checked' = 'new'
   #scenario: ScenarioResult | null = null
   #doubt: string | null = null
+  #firstFailure: string | null = null
 
   constructor(load: ApplicationLoad, context: DriverContext) {
     const signal = AbortSignal.any([context.signal, this.#closing.signal])
@@ -150,6 +153,7 @@ export class ApplicationDriver implements Driver {
       if (kind === 'lost')
         chain.lostByCause[UNDELIVERED] = (chain.lostByCause[UNDELIVERED] ?? 0) + 1
     }
+    if (this.#firstFailure !== null) chain.firstFailure = this.#firstFailure
     const what = this.#state === 'checking' ? 'its check' : 'all its transactions and calls'
     const scenario =
       this.#state === 'checked'
@@ -184,6 +188,7 @@ export class ApplicationDriver implements Driver {
         const signed = senders.sign(sender, { ...draft, gas })
         this.#run.track(signed.id, drawn.transaction)
         sent.set(signed.id, drawn)
+        drawn.id = signed.id
         return signed
       },
       application: {
@@ -231,9 +236,11 @@ export class ApplicationDriver implements Driver {
     })
   }
 
-  #count({ transaction }: Drawn, completion: Completion): void {
+  #count({ transaction, id }: Drawn, completion: Completion): void {
     const isLostRace = completion.status.kind === 'failed' && transaction.call?.mayRevert === true
     const status = isLostRace ? ({ kind: 'failed', code: LOST_RACE } as const) : completion.status
+    if (status.kind === 'failed' && !isLostRace)
+      this.#firstFailure ??= `${transaction.call?.name} on chain ${transaction.chain}, ${id}`
     this.#context.tally.onFinalStatus({ ...completion, status })
   }
 }

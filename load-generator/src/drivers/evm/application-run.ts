@@ -186,8 +186,10 @@ export class ApplicationRun {
     if (this.#error !== null) return this.#error.message
     if (this.#logs === null) return `the run had more than ${LOGS_MAX} logs, too many to keep`
     const found = await instance.check?.(this.#logs)
-    if (found && Number.isInteger(found.held) && Array.isArray(found.broken)) return found
-    throw new TypeError('check must return the number held and the list broken')
+    // A view gives a count as a bigint.
+    const held = Number(found?.held)
+    if (found && Number.isInteger(held) && Array.isArray(found.broken)) return { ...found, held }
+    throw new TypeError('check must return { held, broken }: a whole number, and a list of texts')
   }
 
   async #deploy(chain: number, abi: readonly unknown[], data: Hex): Promise<Contract> {
@@ -224,9 +226,11 @@ export class ApplicationRun {
 
   #transactionOf(call: Call): Transaction {
     const { sender, to, name, args = [], value = 0n, gas = APPLICATION_GAS } = call
-    if (this.#chains.senders[to?.chain]?.[sender] === undefined)
+    const senders = this.#chains.senders[to?.chain]
+    if (senders === undefined) throw new TypeError('to must be a contract that deploy has returned')
+    if (senders[sender] === undefined)
       throw new TypeError(
-        'a call needs a deployed contract as to, and an index of senders as sender',
+        `sender must be an index of senders, below ${senders.length}, not ${sender}`,
       )
     const data = AbiFunction.encodeData(functionOf(to.abi, name), args)
     const draft = { to: to.address, data, value }

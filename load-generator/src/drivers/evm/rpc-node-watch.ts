@@ -96,7 +96,11 @@ export class RpcNodeWatch {
         untilMs: (untilMs ?? seen.nowMs) - startMs,
       }
       if (kind === 'resharding' && times.untilMs > 0)
-        this.#reshardings.set(fromMs, { kind: 'pause', ...times, text: `Resharding: ${label}` })
+        this.#reshardings.set(fromMs, {
+          kind: 'pause',
+          ...times,
+          text: `Resharding: ${label}, with the start of the new validators`,
+        })
     }
   }
 }

@@ -64,7 +64,7 @@ export interface ApplicationContext {
   /** By chain, the addresses of the funded senders: equally many on each chain, and at least 10. */
   readonly senders: readonly (readonly Hex[])[]
   readonly random: SeededRandom
-  /** The workload's `crossShard`, from 0 to 1; 0 with one chain, or without that field. */
+  /** The workload's `crossShard`, from 0 to 1; 0 with one chain, and for a file of your own. */
   readonly crossShard: number
   /** The strings in `spec.workload.options` of the LoadTest. */
   readonly options: Readonly<Record<string, string>>

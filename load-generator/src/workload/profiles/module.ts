@@ -105,6 +105,8 @@ export function problemsOfModule(given: Options, context: SourceContext): readon
       },
     },
   )
+  if (!module.isApplication && words.has('deploy') && words.has('chainIds'))
+    return [{ path, expected: '"export default async" for an application', got: 'no async' }]
   const check = (): void => {
     // An application draws only once its contracts are deployed.
     if (module.isApplication) return void guarded(module, 'at its start', () => evaluate(module))
@@ -197,8 +199,8 @@ export function errorInProfile(name: string, when: string, error: unknown): Work
   const stack = String(Reflect.get(Object(error), 'stack'))
   const line = /^\d+/.exec(stack.split(`${name}:`)[1] ?? '')
   const path = `${name}${line === null ? '' : `:${line[0]}`}: ${when}`
-  const expected = 'a profile that imports no code and does not throw'
   const got = types.isNativeError(error) ? String(error) : inspect(error)
+  const expected = `a profile that ${got.startsWith('SyntaxError') ? 'imports no code and ' : ''}does not throw`
   return new WorkloadError([{ path, expected, got }])
 }
 

@@ -35,8 +35,7 @@ test('the applications hold through faults, and their chains pass the audit', as
       context.diagnostic(textOf(await testnet.run(`load load.json --out ${profile}`)))
       const { scenario, safety, verdict, counts, marks } = testnet.resultIn(profile)
       assert.deepEqual([scenario?.outcome, safety.kind], ['holds', 'passed'])
-      // A stall takes a quarter of the load, so a slow machine does not return to a steady rate.
-      assert.match(verdict.kind, /^(passed|notSteady)$/)
+      assert.equal(verdict.kind, 'passed')
       assert.equal(counts.committed + (scenario?.contention ?? 0), counts.sent)
       assert.equal(marks.filter(({ kind }) => kind === 'fault').length, 2)
     })
