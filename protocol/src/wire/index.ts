@@ -206,6 +206,7 @@ export {
   type CertificateScheme,
   hasSmallOrder,
   isVoteList,
+  LISTED_VOTE_BYTES,
   LISTED_VOTES_MAX,
   type ListedVote,
   voteListsOf,

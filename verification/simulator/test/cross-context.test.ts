@@ -18,7 +18,7 @@ const statement = {
   view: 7,
   value: hashOfBytes(new Uint8Array(32).fill(1)),
 } as const
-const FAULT = 'the signature is not the sum of the signers'
+const FAULT = 'the signature is not that of the signers'
 
 test('what a quorum certifies in another epoch, or in the seats of another shard, proves nothing here', () => {
   const genesis = createGenesis(plan)

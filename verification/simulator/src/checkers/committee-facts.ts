@@ -5,6 +5,7 @@ import {
   blockHashOf,
   committeeHashOf,
   contextHashOf,
+  LISTED_VOTE_BYTES,
   votePreimage,
   type BlockHeader,
   type Committee,
@@ -103,12 +104,16 @@ export class CommitteeFacts {
     if (signers.length < this.quorum) return `${signers.length} signers of ${this.quorum}`
     const keys = signers.flatMap((signer) => this.at(epoch).keys[signer] ?? [])
     const { kind, view, value, signature } = certificate
-    const isSigned = this.#crypto.verifyAggregate(
-      keys,
-      votePreimage(this.at(epoch).context, kind, view, value),
-      signature,
-    )
-    return isSigned ? null : 'the signature is not the sum of the signers'
+    const preimage = votePreimage(this.at(epoch).context, kind, view, value)
+    // Listed votes are verified one by one, so that a bug in the replica's check of a list shows.
+    const isSigned =
+      signature.length === keys.length * LISTED_VOTE_BYTES
+        ? keys.every((key, at) => {
+            const vote = signature.subarray(at * LISTED_VOTE_BYTES, (at + 1) * LISTED_VOTE_BYTES)
+            return this.#crypto.verifyAggregate([key], preimage, vote)
+          })
+        : this.#crypto.verifyAggregate(keys, preimage, signature)
+    return isSigned ? null : 'the signature is not that of the signers'
   }
 }
 

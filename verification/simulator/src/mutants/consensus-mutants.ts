@@ -69,7 +69,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a list of votes of which only the first is checked',
-    changes: { kind: 'safety', shards: 1, size: 4, certificates: 'ed25519' },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers', certificates: 'ed25519' },
     edits: { 'first-listed-vote': ['(votes,', '(votes.slice(0, 1),'] },
   },
   {
