@@ -47,7 +47,8 @@ export const certificate = (
 })
 
 export function flipped(bytes: Uint8Array, at = 5): Uint8Array {
-  const copy = bytes.slice()
+  // The `slice` of a Buffer shares its bytes.
+  const copy = Uint8Array.from(bytes)
   copy[at] = (copy[at] ?? 0) ^ 1
   return copy
 }

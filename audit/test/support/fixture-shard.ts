@@ -95,7 +95,7 @@ const SIGNATURES = new Map<string, Uint8Array>()
 function remembered(name: string, make: () => Uint8Array): Uint8Array {
   const signature = SIGNATURES.get(name) ?? make()
   SIGNATURES.set(name, signature)
-  return signature.slice()
+  return Uint8Array.from(signature)
 }
 
 /**
