@@ -318,7 +318,8 @@ const made = new Map<string, Genesis>()
 /** With the keys and accounts of the vectors, and a client's patience of a tenth of a second. */
 export function genesisOf(changes: Partial<GenesisOptions> = {}): Genesis {
   const { instance, seed } = fixed
-  const protocol = { viewTimeoutMs: 100, idleBlockIntervalMs: 10, networkDelayMs: 1 }
+  const times = { viewTimeoutMs: 100, idleBlockIntervalMs: 10, networkDelayMs: 1 }
+  const protocol = { ...times, certificates: fixed.protocol.certificates }
   const accounts = fixed.accounts as GenesisOptions['accounts']
   const options = {
     instance,
