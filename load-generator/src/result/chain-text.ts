@@ -72,10 +72,10 @@ function withOverload(
   { bottleneck: { kind }, marks }: LoadResult,
 ): Verdict {
   // Faults and reshardings are meant to cost throughput, and the verdict names them.
-  if (marks.some((mark) => mark.kind === 'fault' || mark.kind === 'pause')) return verdict
+  const isDisturbed = marks.some((mark) => mark.kind === 'fault' || mark.kind === 'pause')
   // A share can also be low because of a stall, or because a short run ends between two blocks.
   const { saturated, unsteady } = COMMITTED_SHARE_MIN
-  const isUnsteady = kind !== 'none' && steadyState.kind === 'notSteady'
+  const isUnsteady = !isDisturbed && kind !== 'none' && steadyState.kind === 'notSteady'
   // A provider may enforce its limit by delaying requests. A node that stalls answers late too.
   const isQueueing = kind === 'rpc' && isUnsteady && marks.length === 0
   const isSaturated = isQueueing || ['gasLimit', 'pool'].includes(kind)
