@@ -125,12 +125,18 @@ test("a successor's disk holds its share of the first generation's accounts", ()
 })
 
 test('the budget holds what each author and f proposers may log in two epochs without ordering it', () => {
-  const neededBy = (validatorsPerShard: number) =>
-    diskBytesNeeded({ ...genesis, validatorsPerShard })
-  const { batchBytesMax } = genesis.protocol
+  const neededBy = (validatorsPerShard: number, certificates: 'bls' | 'ed25519' = 'bls') =>
+    diskBytesNeeded({
+      ...genesis,
+      validatorsPerShard,
+      protocol: { ...genesis.protocol, certificates },
+    })
+  const { batchBytesMax, epochBlocks } = genesis.protocol
   const [author, proposer] = [authorAllowanceOf(batchBytesMax), proposerAllowanceOf(batchBytesMax)]
   assert.equal(neededBy(6) - neededBy(5), 2 * author)
   assert.equal(neededBy(7) - neededBy(6), 2 * (author + proposer))
+  // A block logs four certificates, each of which may list a vote of every member.
+  assert.equal(neededBy(6, 'ed25519') - neededBy(5, 'ed25519'), 2 * (author + 4 * 64 * epochBlocks))
 })
 
 test('files that do not belong together are refused', async () => {
