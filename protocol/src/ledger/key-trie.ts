@@ -44,7 +44,7 @@ export class KeyTries {
   #count = 0
   /** Branches to hash again, by how many branches lie above them. */
   readonly #dirty: number[][] = []
-  /** Pairs of a branch and a row: walks from a head to a marked row that have not ended. */
+  /** Unfinished descents to changed rows, each as two numbers: its current branch and its row. */
   readonly #walks: number[] = []
 
   constructor(rows: KeyTable, hasher: RowHasher) {

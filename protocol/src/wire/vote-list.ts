@@ -9,7 +9,7 @@ export type CertificateScheme = 'ed25519' | 'bls'
 
 /** The largest committee whose certificates may be lists. */
 export const LISTED_VOTES_MAX = 16
-/** Length of an Ed25519 vote. */
+/** Length in bytes of the Ed25519 signature of one vote. */
 export const LISTED_VOTE_BYTES = 64
 
 /** One vote of a list, with the peer key of its signer as hexadecimal text. */

@@ -220,7 +220,7 @@ export interface SimulatedKeys {
   readonly claims: CryptoPort
 }
 
-/** Lists of votes cannot be added up in a tree, and are only for small committees. */
+/** The certificate scheme of a world: as planned, but BLS for vote trees and large committees. */
 function schemeOf({ certificates, size, hasTree }: WorldPlan): CertificateScheme {
   return size > LISTED_VOTES_MAX || hasTree === true ? 'bls' : (certificates ?? 'bls')
 }
