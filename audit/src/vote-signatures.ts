@@ -12,7 +12,7 @@ export interface Signed {
   readonly signature: Uint8Array
 }
 
-/** Whether all of these members of a committee have signed the bytes, in the committee's scheme. */
+/** Whether each signature is its signers' valid vote on `preimage`, in the shard's scheme. */
 export function areSigned(rules: ShardRules, preimage: Uint8Array, all: Iterable<Signed>): boolean {
   const isListed = rules.certificates === 'ed25519'
   // The lists in all logs repeat the same few votes.
@@ -39,7 +39,10 @@ function isSum(rules: ShardRules, preimage: Uint8Array, { signers, signature }: 
   }
 }
 
-/** By ZIP-215, which accepts all that OpenSSL does. The genesis has no key of small order. */
+/**
+ * Verifies one Ed25519 vote by the rules of ZIP-215. OpenSSL is asked first because it is faster,
+ * and accepts nothing that ZIP-215 refuses.
+ */
 function isVote(rules: ShardRules, signer: number, preimage: Uint8Array, vote: Buffer): boolean {
   if (verify(null, preimage, must(rules.peerKeys[signer], 'a signer has a key'), vote)) return true
   const { peerKey } = must(rules.committee.members[signer], 'a signer is a member')

@@ -75,12 +75,10 @@ export const RATE_MAX = 10_000_000
 export const WHOLE_VALIDATORS_MAX = 2_000
 /** The number of shards that a sampled simulation runs with all their validators. */
 export const SAMPLE_SHARDS = 2
-/**
- * The largest committee that by default has the usual block interval, and a real load's entries.
- */
+/** The largest committee that gets the block interval and the entries of a real testnet. */
 const SMALL_SIZE_MAX = 16
 const ENTRIES_OF_LARGE_MIN = 4
-/** An entry sends each transaction to all members, and keeps up with so many copies a second. */
+/** Transaction copies a second that one entry can send; each member gets a copy of each. */
 const COPIES_PER_ENTRY = 100_000
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
 const DELAY_MS = 50

@@ -42,7 +42,7 @@ export interface RunRequest {
   readonly warmUpMs: number | null
   /** When the validators of each successor network were started, in ms since the run began. */
   readonly standbyStartsMs?: readonly number[]
-  /** The number of a shard's entries, if it is not that of a real load. */
+  /** The number of entry validators in a shard; by default that of `entrySeatsOf`. */
   readonly entries?: number
   readonly facts: readonly ResultFact[]
   readonly command: string | null

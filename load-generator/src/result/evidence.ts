@@ -81,7 +81,7 @@ export function evidenceOf(result: LoadResult): Evidence {
     progress: progressOf(result),
     contradictions: result.admission.contradictions,
     deviations: result.deviations,
-    // A load on Ethereum chains has no stages that would tell of a pause.
+    // A load on Ethereum chains has no stages, so only its marks show a resharding's pause.
     events: marks
       .filter(({ kind }) => EVENTS.has(kind) || (kind === 'pause' && resharding === null))
       .sort((a, b) => a.atMs - b.atMs),

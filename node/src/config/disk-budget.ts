@@ -17,9 +17,9 @@ export interface DiskFactors extends EvmFactors {
 /** The smallest disk budget (`diskBytesMax`) that a validator of any network may have, in bytes. */
 export const DISK_BYTES_MIN = 64 * 2 ** 20
 
-/** A block's proposal, votes and certificates in the log, if those are BLS or have four votes. */
+/** Log bytes of a block's proposal, votes and certificates, with BLS or up to four members. */
 const BLOCK_BYTES_MIN = 2_048
-/** A member's votes in the four certificates that a block logs, if they are lists. */
+/** Log bytes that each further member adds to a block: an Ed25519 vote in four certificates. */
 const LISTED_BYTES_PER_MEMBER = 4 * 64
 /** An account in a snapshot, with its share of the hashes there. */
 const ACCOUNT_BYTES = 64

@@ -14,7 +14,7 @@ export const BLS_KEY_BYTES = 48
 const COMMITTEE_SIZE_MAX = 1024
 
 const VOTE_KINDS: readonly VoteKind[] = ['prepare', 'commit', 'skip']
-/** Is added to the byte of a vote's kind if its signatures are of Ed25519. */
+/** The bit in the first byte of a vote or certificate that marks Ed25519 signatures. */
 const LIST_FLAG = 0x80
 
 /**

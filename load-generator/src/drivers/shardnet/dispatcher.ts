@@ -66,11 +66,11 @@ export interface DispatchParts {
 
 /**
  * Sends each transaction to its payer's entry, and retries the same bytes at the next validator
- * while it has no final status. An entry that leaves a transaction overdue is replaced.
- * A single refusal may come from a Byzantine validator, so only f + 1
- * permanent refusals end a transaction. Pauses grow with the time that the shard takes to order a
- * transaction, because copies would make a slow shard slower still. For the same reason, a
- * transaction waits here while its validator's `SendWindow` is full.
+ * while it has no final status. An entry that leaves a transaction overdue is replaced. A single
+ * refusal may come from a Byzantine validator, so only f + 1 permanent refusals end a transaction.
+ * Pauses grow with the time that the shard takes to order a transaction, because copies would make
+ * a slow shard slower still. For the same reason, a transaction waits here while its validator's
+ * `SendWindow` is full.
  */
 export class Dispatcher {
   readonly #parts: DispatchParts
@@ -210,7 +210,7 @@ export class Dispatcher {
     return entries[hashOf(flight.account[row] ?? 0) % entries.length] ?? 0
   }
 
-  /** Gives the role of an entry to the next validator that has none, if there is one. */
+  /** Replaces the entry at this seat with the next validator that is not an entry, if any. */
   #replaceEntry(shard: number, seat: number): void {
     const { validatorsPerShard: size } = this.#parts
     const entries = must(this.#entries[shard], 'a shard')

@@ -31,7 +31,10 @@ const KEY_BYTES = 32
 const SIGNED_ROW_BYTES = 96
 let dalek: SignatureKernel | undefined
 
-/** Verifies votes in one batch equation. Safety rests on them, so only dalek decides. */
+/**
+ * Verifies Ed25519 votes as one batch. Consensus safety depends on the answer, so the check uses
+ * curve25519-dalek alone, without the kernel's own vector arithmetic.
+ */
 function areVotesValid(votes: readonly ListedVote[], preimage: Uint8Array): boolean {
   const bytes = joinBytes(votes.flatMap(({ key, signature }) => [bytesOfHex(key), signature]))
   const rows = new Uint32Array(

@@ -116,7 +116,7 @@ export class SignatureKernel {
     return new SignatureKernel(createInstance(DALEK_KERNEL), lanes)
   }
 
-  /** Loads the fastest build that has none of our own arithmetic. */
+  /** Loads the fastest build of the kernel whose curve arithmetic is all curve25519-dalek's. */
   static loadDalek(): SignatureKernel {
     const { name } = liveKernel()
     return SignatureKernel.loadUnguarded(hasLanes(name) ? DALEK_KERNEL : name)

@@ -11,7 +11,7 @@ import { canonicalText } from '../common/canonical-text.ts'
 import type { ValidatorStatus } from '../common/validator-status.ts'
 import { assignmentOf } from '../membership/mover.ts'
 
-/** Readers take 128 KiB, which a whole page of long proofs would exceed. */
+/** Maximum JSON characters of a page. Clients read 128 KiB, which 32 long proofs would exceed. */
 const PAGE_CHARACTERS_MAX = 120_000
 
 type ServedChain = Pick<Configurations, 'newest' | 'at' | 'proofOf'>

@@ -18,7 +18,7 @@ const ROOT_PROTOCOL = {
   idleBlockIntervalMs: 10,
   epochBlocks: 10_800,
   epochBytes: 2 ** 29,
-  // Its size does not follow from that of a shard.
+  // The root group may have more than 16 members even if shards have fewer.
   certificates: 'bls',
 } as const
 

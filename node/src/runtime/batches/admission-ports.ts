@@ -22,7 +22,7 @@ export interface AdmissionPorts {
   parcelCapacity(): number
   /** When the next block may be proposed, on `clock`; another time for each block. */
   blockDueAtMs(): number
-  /** When the next parcel should leave, given when the last one did. */
+  /** The monotonic time at which to send the next parcel, given that of the last one. */
   parcelDueAtMs(lastLeftAtMs: number): number
   executedHeight(): number
   /** Of the executed ledger. */

@@ -68,7 +68,7 @@ export class SignatureCheck {
     this.#ports = ports
   }
 
-  /** When the last check for the direct path began. */
+  /** The monotonic time at which the last signature check for the direct path began. */
   get urgentAtMs(): number {
     return this.#urgentAtMs
   }
@@ -90,8 +90,8 @@ export class SignatureCheck {
   }
 
   /**
-   * As `start`, for the direct path. What comes until `atMs` is checked together and makes one
-   * parcel, since the proposer keeps its pause anyway.
+   * Schedules a check for the direct path. Transactions that arrive until `atMs` are checked
+   * together and form one parcel, since the proposer would not propose them earlier.
    */
   startAt(atMs: number): void {
     if (this.#isClosed || this.queue.waiting === 0) return

@@ -1,7 +1,7 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 
-/** The longest that a parcel is assumed to travel, so that one slow view delays none for long. */
+/** Upper bound on a parcel's estimated travel time, so that one slow view has little effect. */
 const WAY_MS_MAX = 300
 
 /** How long ago a block's proposal came; null for one that came before this process started. */

@@ -3,8 +3,8 @@ import { equalBytes, hexOf } from '../../primitives/bytes.ts'
 import { memoize } from '../../primitives/memoize.ts'
 
 /**
- * What a check costs, in those of an ed25519 signature: a pairing takes ten times as long, and
- * no list of votes takes longer.
+ * The cost of verifying a certificate, in units of one ed25519 check. A BLS pairing takes ten
+ * times as long, and no list of votes takes longer.
  */
 export const AGGREGATE_COST = 10
 const PEER_COST = 1
