@@ -14,6 +14,7 @@ import { measureSaturation } from './saturation-bench.ts'
 import {
   measureCalibration,
   measureSampling,
+  measureSimulatedMillion,
   measureSimulatedPeak,
   measureSimulation,
 } from './simulation-benches.ts'
@@ -36,6 +37,7 @@ export const benchNames = [
   'overload',
   'large-scale-simulation',
   'simulated-peak',
+  'simulated-million',
   'sampling',
   'calibration',
 ] as const
@@ -124,6 +126,10 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
   'simulated-peak': {
     summary: 'the highest rate of that simulation',
     measure: measureSimulatedPeak,
+  },
+  'simulated-million': {
+    summary: 'a million a second on 272 simulated shards of 370 (15 minutes)',
+    measure: measureSimulatedMillion,
   },
   sampling: { summary: 'a sampled simulation against one of all shards', measure: measureSampling },
   calibration: {

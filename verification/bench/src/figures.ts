@@ -86,6 +86,12 @@ export const figureDefinitions = {
   // simulated-peak
   simulatedPeakPerSecond: { unit: 'transactions/s', label: 'Highest rate that is carried' },
   simulatedPeakThreadShare: { unit: 'of the time', label: 'Busiest main thread then' },
+  // simulated-million
+  millionPerSecond: { unit: 'transactions/s', label: 'Committed, of 1,100,000 offered' },
+  millionInsideP50Ms: { unit: 'ms', label: 'Latency inside a shard, p50' },
+  millionAcrossP50Ms: { unit: 'ms', label: 'Latency across shards, p50' },
+  millionThreadShare: { unit: 'of the time', label: 'Busiest main thread' },
+  millionSimulationSeconds: { unit: 'CPU s', label: 'The simulation itself' },
 } as const satisfies Readonly<Record<string, { unit: string; label: string }>>
 
 /** Name of a figure, as in the JSON. */

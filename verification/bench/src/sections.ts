@@ -298,6 +298,23 @@ export const sections: readonly Section[] = [
     shown: { figures: ['simulatedPeakPerSecond', 'simulatedPeakThreadShare'] },
   },
   {
+    name: 'simulated-million',
+    heading: 'A million a second',
+    text: `272 shards of 370 validators, 100,640 in all, are sampled in the same way for two minutes,
+      of which the first third is warm-up. The run passes the steady-state test unless a note below
+      says otherwise. The operator plans at most 65,536 validators, so this size can only be
+      simulated.`,
+    shown: {
+      figures: [
+        'millionPerSecond',
+        'millionInsideP50Ms',
+        'millionAcrossP50Ms',
+        'millionThreadShare',
+        'millionSimulationSeconds',
+      ],
+    },
+  },
+  {
     name: 'sampling',
     heading: 'Sample against whole run',
     text: `21 shards of 100 validators are simulated twice, with the block interval and the rate for

@@ -15,17 +15,20 @@ import type { Figures } from './figures.ts'
 
 /** The size and the rate of the testnet of 2018. */
 const LARGE = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
-/** Its block interval and its rate for each shard, at a size that takes minutes to run whole. */
+/** The next aim of that testnet's makers, with a tenth more load than a million a second. */
+const MILLION = { ...LARGE, shards: 272, rate: 1_100_000, loadMs: 120_000 }
+/**
+ * The large testnet's block interval and its rate for each shard, at a size that takes minutes to
+ * run whole.
+ */
 const COMPARED = { shards: 21, size: 100, rate: 22_500, loadMs: 30_000, blockIntervalMs: 925 }
 /** From 21 shards on, a member gets as many bundles a second as with 112. */
 const REPLAYED = { shards: 21, size: 370, rate: 22_500, wholeShards: 1, warmUpMs: 30_000 }
 
 /** Simulates the large testnet by sampling, on one thread. */
 export async function measureSimulation(context: BenchContext): Promise<Figures> {
-  const { plan, load, busy, validator, effort } = await simulate('run', context)
-  if (load.steadyState.kind === 'notSteady' || load.counts.lost + load.counts.failed > 0)
-    context.warn(`the rate was not carried: ${load.bottleneck.text}`)
-  const figures = {
+  const { plan, load, busy, validator, effort } = await simulateSteady(LARGE, context)
+  return withoutUnknown({
     simulatedPerSecond: load.committedPerSecond,
     simulated2018PerSecond: scaleOf(plan) * (load.counting.style2018?.perSecond ?? NaN),
     simulatedInsideP50Ms: medianMsOf(load, 'inside') ?? NaN,
@@ -36,13 +39,24 @@ export async function measureSimulation(context: BenchContext): Promise<Figures>
     simulatedDollarsPerHour: load.cost?.estimate?.perHour ?? NaN,
     simulationSeconds: effort.processorSeconds,
     simulationMegabytes: effort.megabytes,
-  }
-  return Object.fromEntries(Object.entries(figures).filter(([, value]) => !Number.isNaN(value)))
+  })
+}
+
+/** Simulates 100,640 validators by sampling, on one thread. */
+export async function measureSimulatedMillion(context: BenchContext): Promise<Figures> {
+  const { load, busy, effort } = await simulateSteady(MILLION, context)
+  return withoutUnknown({
+    millionPerSecond: load.committedPerSecond,
+    millionInsideP50Ms: medianMsOf(load, 'inside') ?? NaN,
+    millionAcrossP50Ms: medianMsOf(load, 'across') ?? NaN,
+    millionThreadShare: busy.thread,
+    millionSimulationSeconds: effort.processorSeconds,
+  })
 }
 
 /** Searches for the highest rate that the large testnet carries. */
 export async function measureSimulatedPeak(context: BenchContext): Promise<Figures> {
-  const { plan, load, busy } = await simulate('search', context)
+  const { plan, load, busy } = await simulate('search', LARGE, context)
   if (!load.search?.knee) context.warn('no rate was carried')
   return { simulatedPeakPerSecond: plan.rate, simulatedPeakThreadShare: busy.thread }
 }
@@ -74,8 +88,26 @@ export async function measureCalibration({ log, tables, warn }: BenchContext): P
   return {}
 }
 
-async function simulate(mode: LargeScaleTask['mode'], { log, signal, warn }: BenchContext) {
-  const plan = planLargeScale(LARGE)
+function withoutUnknown(figures: Figures): Figures {
+  return Object.fromEntries(Object.entries(figures).filter(([, value]) => !Number.isNaN(value)))
+}
+
+async function simulateSteady(choices: LargeScaleChoices, context: BenchContext) {
+  const result = await simulate('run', choices, context)
+  const { steadyState, counts, bottleneck } = result.load
+  if (steadyState.kind !== 'steady' || counts.lost + counts.failed > 0)
+    context.warn(
+      [`not steady, or transfers failed: ${bottleneck.text}`, ...steadyState.reasons].join('; '),
+    )
+  return result
+}
+
+async function simulate(
+  mode: LargeScaleTask['mode'],
+  choices: LargeScaleChoices,
+  { log, signal, warn }: BenchContext,
+) {
+  const plan = planLargeScale(choices)
   const workers = mode === 'run' ? 1 : null
   const task = {
     mode,
