@@ -128,7 +128,7 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     measure: measureSimulatedPeak,
   },
   'simulated-million': {
-    summary: 'a million a second on 272 simulated shards of 370 (15 minutes)',
+    summary: 'a million a second on 272 simulated shards of 370 (8 minutes)',
     measure: measureSimulatedMillion,
   },
   sampling: { summary: 'a sampled simulation against one of all shards', measure: measureSampling },

@@ -248,7 +248,7 @@ test('a file of transactions that the node signed commits once', async (context)
       `--chain evm --target ${node.url} --profile signed --file signed --rate 20 --duration ${time}`,
     )
   const short = await load('1m').ended
-  assert.match(`${short.code} ${short.output}`, /^2 .*--file: expected up to \d+ .* got 180/s)
+  assert.match(`${short.code} ${short.output}`, /^2 .*--file: expected enough .* got 180,/s)
   const run = await load('5s').report()
   assert.equal(run.code, 0)
   await chain.recount(run)
