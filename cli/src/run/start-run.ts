@@ -90,6 +90,8 @@ async function loadAndCheck(
   const seen = await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)
+  // Its start would take processor time from the first seconds of the load.
+  await launched.waitForRpcNode(signal)
   if (isEvmWorkload(loadInputOf(request.documents.loadTest).workload))
     await waitForChains(seen, signal)
   const measured = await loadFresh(request, status, signal)
