@@ -18,6 +18,11 @@ import type { LatencyKind } from '../result/latency-shape.ts'
 const TICK_MS = 10
 /** Below this rate per second, the shortest tick shrinks in proportion, to send on time. */
 const FULL_TICK_RATE = 1_500
+/**
+ * The shortest tick is at least this fraction of the mean time in flight. That adds half as much to
+ * the latency, and spares a slow machine most of the generator's wake-ups.
+ */
+const FLIGHT_SHARE = 0.03
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
 /**
@@ -180,9 +185,11 @@ export class SendLoop {
       const tickMs = clock.nowMs()
       const isOver = step()
       if (tickMs - sweptMs >= SWEEP_MS || isOver) {
-        this.#sweep()
+        const inFlight = this.#sweep()
         const rate = ((tally.sent - sentBefore) * 1_000) / (tickMs - sweptMs)
-        shortestMs = TICK_MS * Math.min(1, rate / FULL_TICK_RATE)
+        // By Little's law.
+        const flightMs = rate > 0 ? (1_000 * inFlight.count) / rate : 0
+        shortestMs = Math.max((TICK_MS * rate) / FULL_TICK_RATE, FLIGHT_SHARE * flightMs)
         sentBefore = tally.sent
         sweptMs = tickMs
       }
@@ -193,7 +200,7 @@ export class SendLoop {
     }
   }
 
-  #sweep(): void {
+  #sweep(): InFlight {
     const { driver, clock, tally, pace, onProgress } = this.#parts
     const now = clock.nowMs()
     this.#clockWatch.observe(now, Date.now())
@@ -206,9 +213,10 @@ export class SendLoop {
     if (inFlight.isFull && inFlight.count * now >= SLOW_FLIGHT_MS * tally.sent)
       tally.heldBackSweeps += 1
     if (!pace.isPaused) tally.stage.blockIntervals.observe(now, heights)
-    if (now - this.#progressMs < PROGRESS_MS) return
+    if (now - this.#progressMs < PROGRESS_MS) return inFlight
     this.#progressMs = now
     onProgress(this.#progress(now, inFlight, heights))
+    return inFlight
   }
 
   #progress(now: number, inFlight: InFlight, heights: readonly number[]): LoadProgress {
