@@ -75,6 +75,7 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
     const factor = (1_000 * during.counts.sent) / windowMs / peak
     if (factor < 0.95 * FACTOR) warn(`the generator sent only ${factor.toFixed(1)} times the peak`)
     if (after.counts.lost > 0) warn(`${after.counts.lost} later transactions were lost`)
+    context.note('seconds between the loads', ((resumedAtMs - endsAtMs) / 1_000).toFixed(1))
     const recoveryMs = resumedAtMs - endsAtMs + normalFromMs(before.series, after.series)
     return {
       overloadPeakPerSecond: peak,
