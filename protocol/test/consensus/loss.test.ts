@@ -118,3 +118,15 @@ test('a member that hears of commits late does not give a dead proposer the full
   cluster.run(1_500)
   assert(replica.view > view)
 })
+
+test('a committee of 16 whose views all take over a second repeats few of its votes', () => {
+  const cluster = new DefaultCluster(16, 1)
+  cluster.faults = { ...USUAL, delayMaxMs: 800, persistMaxMs: 300 }
+  load(cluster, 10)
+  const seen = tap(cluster, 1)
+  const { blocks } = load(cluster, 20)
+  const votes = seen.filter(({ kind }) => kind === 'vote').length / (20 * blocks)
+  assert(blocks > 0.5 && blocks < 1, `${blocks} blocks a second`)
+  // Member 1 is one of the two collectors in an eighth of the views, and then gets two votes.
+  assert(votes < 0.4, `${votes} votes a block`)
+})

@@ -14,6 +14,8 @@ import { askForMissing } from './fetch.ts'
 
 /** COMMIT votes of earlier views that are repeated, newest first. */
 const COMMITS_RESENT_MAX = 4
+/** A view is late after the pause between blocks and this multiple of the voting time. */
+const VOTING_TIMES = 2
 
 /**
  * Sends our durable messages of this view again, with the newest COMMITs and the highest
@@ -52,11 +54,19 @@ export function answerBehind(replica: Replica, peer: number): void {
 
 /**
  * How long a view may take before its messages are repeated. Everybody repeats to everybody, so a
- * large committee first waits as long as an honest proposer may.
+ * large committee first waits as long as an honest proposer may, and a slow one as long as its
+ * views usually take. That wait is bounded, because views with a repetition are measured too.
  */
-function resendAfterMs({ parameters: { timing, isLarge } }: Replica): number {
+function resendAfterMs({ parameters, pacemaker, proposerStats }: Replica): number {
+  const { timing, isLarge } = parameters
+  const pauseMs = timing.blockIntervalMs * pacemaker.stretch
+  const usualMs = pauseMs + VOTING_TIMES * (proposerStats.votingMs ?? 0)
   const proposalMs = Math.max(timing.idleBlockIntervalMs, timing.blockIntervalMs)
-  return Math.max(timing.viewTimeoutMs / 2, isLarge ? proposalMs + 4 * timing.networkDelayMs : 0)
+  return Math.max(
+    timing.viewTimeoutMs / 2,
+    Math.min(usualMs, timing.viewTimeoutMs),
+    isLarge ? proposalMs + 4 * timing.networkDelayMs : 0,
+  )
 }
 
 /** Faulty members may have withheld their votes from the proposer, which then lacks our view. */
