@@ -17,6 +17,7 @@ import {
   step,
   type Uplink,
 } from '@shardnet/protocol/consensus'
+import { appendModeOf } from '@shardnet/protocol/log'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { type ImportBundle, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
 import { createChargedCoder } from './charged-coder.ts'
@@ -277,6 +278,8 @@ export class Member {
       this.tap?.logged(record)
       bytes += bytesOfRecord(record)
     }
+    // These records share the next write, whose `persisted` covers them.
+    if (appendModeOf(records) === 'deferred') return
     const durableMs = this.disk.write(this.#compute(this.#charge('events', COSTS.persistMs)), bytes)
     this.at(durableMs, () => this.feed({ kind: 'persisted', id }, 0))
   }

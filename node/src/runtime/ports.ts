@@ -1,5 +1,6 @@
 import type { Effect, Input, Purpose, Replica, step, Uplink } from '@shardnet/protocol/consensus'
 import type { HashRows } from '@shardnet/protocol/ledger'
+import type { AppendMode } from '@shardnet/protocol/log'
 import type { KeyedHash } from '@shardnet/protocol/primitives'
 import type { Lookup } from './chain/log-lookup.ts'
 import type { SignatureJob } from './signature-job.ts'
@@ -46,7 +47,7 @@ export interface LogPort {
   /** Completes with the records' positions when they are durable. Appends complete in order. */
   append(
     records: readonly Uint8Array[],
-    beginsSegment: boolean,
+    mode: AppendMode,
     completion: Completion<readonly number[]>,
   ): void
   /** Reads the records that a search asks for, and completes with its result. */

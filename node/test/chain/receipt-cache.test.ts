@@ -73,7 +73,10 @@ class Chain {
   readonly stored = new Map<string, StateEntry>()
   readonly roots = [SOME_HASH]
   readonly #records: { readonly bytes: Uint8Array; readonly batch: number | null }[] = []
-  readonly #reader = new ChainReader({ read: (at) => this.#read(at) }, this.index)
+  readonly #reader = new ChainReader(
+    { read: (at) => this.#read(at), synced: async () => {} },
+    this.index,
+  )
   onRead = (): void => undefined
   history = new ResultHistory(0)
   receipts = this.#open()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { recordBytes, placeOf } from '@shardnet/protocol/log'
+import { DEFERRED_MS_MAX, recordBytes, placeOf } from '@shardnet/protocol/log'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { WriteAheadLog, type GroupSynced } from '../../src/host/storage/write-ahead-log.ts'
 import { diskError, FaultyFiles, KEEPS_ALL, LOSES_ALL } from './faulty-files.ts'
@@ -64,11 +64,41 @@ test('an append resolves after the sync of its group, and the next group is writ
   )
 })
 
+test('a deferred append shares the sync of the next one, and keeps its place before it', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const files = new FaultyFiles()
+  const { log } = await openLog(files)
+  await log.append([recordOf(0)])
+  const before = files.operations.length
+  const deferred = log.append([recordOf(1)], 'deferred')
+  await new Promise((resolve) => setImmediate(resolve))
+  assert.deepEqual(kindsSince(files, before), [])
+  await Promise.all([deferred, log.append([recordOf(2)])])
+  assert.deepEqual(kindsSince(files, before), ['write', 'sync'])
+  assert.deepEqual(
+    textsOf((await openLog(files.crash(LOSES_ALL))).records),
+    [0, 1, 2].map((i) => hexOf(recordOf(i))),
+  )
+})
+
+for (const cause of ['timer', 'synced', 'close'] as const)
+  test(`a deferred append that no other follows becomes durable by ${cause}`, async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] })
+    const files = new FaultyFiles()
+    const { log } = await openLog(files)
+    const deferred = log.append([recordOf(0)], 'deferred')
+    if (cause === 'timer') t.mock.timers.tick(DEFERRED_MS_MAX)
+    await (cause === 'timer' ? deferred : log[cause]())
+    assert.deepEqual(textsOf((await openLog(files.crash(LOSES_ALL))).records), [hexOf(recordOf(0))])
+  })
+
 test('an append that begins a segment begins a group too, whatever waits in front of it', async () => {
   const files = new FaultyFiles()
   const { log } = await openLog(files)
   const begins = [true, false, false, true, false, true, true]
-  const appended = begins.map((isFirst, index) => log.append([recordOf(index)], isFirst))
+  const appended = begins.map((isFirst, index) =>
+    log.append([recordOf(index)], isFirst ? 'newSegment' : 'now'),
+  )
   const positions = (await Promise.all(appended)).flat()
   const places = positions.map(placeOf)
   assert.deepEqual(

@@ -41,7 +41,7 @@ async function managerOf({
     for (let left = count; left > 0; left--) {
       const start = startOf(index.height + 1, drain)
       const { header, mark } = start.link
-      const [position] = await log.append([Uint8Array.of(1)], true)
+      const [position] = await log.append([Uint8Array.of(1)], 'newSegment')
       index.addFinal({ height: header.height, hash: ZERO_HASH })
       index.add({ kind: 'epochStart', ...start }, must(position, 'a position'))
       retention.onExecuted({ header, body: { ...EMPTY_BODY, mark } } as Proposal)

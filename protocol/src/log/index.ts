@@ -8,7 +8,15 @@ export {
   placeOf,
 } from './format.ts'
 export { LogError, type LogErrorCode, REMEDY } from './log-error.ts'
-export { LogTail, type PlannedGroup, SEGMENT_FULL_BYTES, gatheredCountOf } from './log-tail.ts'
+export {
+  type AppendMode,
+  DEFERRED_MS_MAX,
+  LogTail,
+  type PlannedGroup,
+  SEGMENT_FULL_BYTES,
+  appendModeOf,
+  gatheredCountOf,
+} from './log-tail.ts'
 export {
   type LogRepair,
   NOTHING_RECOVERED,

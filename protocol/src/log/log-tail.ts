@@ -1,5 +1,6 @@
 import { must, mustHold } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
+import type { LogRecord } from '../wire/log-record.ts'
 import {
   encodeSegmentHeader,
   GROUP_HEADER_BYTES,
@@ -47,14 +48,39 @@ export const SEGMENT_FULL_BYTES = 16 * 1_048_576
 /** The most bytes that a group gathers; a larger append is a group of its own. */
 const GROUP_GATHER_BYTES_MAX = 8 * 1_048_576
 
+/** The longest time, in milliseconds, for which a deferred append waits for another append. */
+export const DEFERRED_MS_MAX = 100
+
+/**
+ * How an append is written. `now` starts a write, and `newSegment` does so in a new segment.
+ * `deferred` shares the write and the sync of the next append, for which it waits at most
+ * `DEFERRED_MS_MAX`. The order of records is the same in every mode.
+ */
+export type AppendMode = 'now' | 'newSegment' | 'deferred'
+
+/**
+ * Chooses the mode for the records of one step of the replica. A commit certificate is deferred,
+ * because nothing waits for it: after a crash, the durable COMMIT votes form it again.
+ */
+export function appendModeOf(records: readonly LogRecord[]): AppendMode {
+  if (records[0]?.kind === 'epochStart') return 'newSegment'
+  const isCommitCertificate = (record: LogRecord) =>
+    record.kind === 'certificate' && record.certificate.kind === 'commit'
+  return records.every(isCommitCertificate) ? 'deferred' : 'now'
+}
+
 /** How many of the waiting appends fit into the next write. A new segment begins a new one. */
 export function gatheredCountOf(
-  waiting: readonly { readonly bytes: number; readonly beginsSegment?: boolean }[],
+  waiting: readonly { readonly bytes: number; readonly mode: AppendMode }[],
 ): number {
   let count = 0
   let bytes = 0
   for (const append of waiting) {
-    if (count > 0 && (append.beginsSegment || bytes + append.bytes > GROUP_GATHER_BYTES_MAX)) break
+    if (
+      count > 0 &&
+      (append.mode === 'newSegment' || bytes + append.bytes > GROUP_GATHER_BYTES_MAX)
+    )
+      break
     bytes += append.bytes
     count += 1
   }

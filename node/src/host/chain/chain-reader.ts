@@ -16,11 +16,9 @@ import {
   findProposal,
   type Lookup,
 } from '../../runtime/chain/log-lookup.ts'
+import type { WriteAheadLog } from '../storage/write-ahead-log.ts'
 
-/** Reads bytes of the log at a position that was given for them. */
-export interface RecordSource {
-  read(position: number): Promise<Uint8Array>
-}
+type RecordSource = Pick<WriteAheadLog, 'read' | 'synced'>
 
 /** Reads records of a kind from the log by their hash or height. */
 export class ChainReader {
@@ -44,7 +42,9 @@ export class ChainReader {
     return this.run(findProposal(this.index, hash))
   }
 
-  commitCertificate(hash: Hash): Promise<Certificate | null> {
+  /** A block's own commit certificate, also one whose write was deferred; null if it has none. */
+  async commitCertificate(hash: Hash): Promise<Certificate | null> {
+    if (this.index.commitCertificateAt(hash) === undefined) await this.#source.synced()
     return this.run(findCommitCertificate(this.index, hash))
   }
 

@@ -162,7 +162,7 @@ async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, fold
   const summary = { records: replay.records, readMs, tornBytes, stateHashing: rowHashing.name }
   const join = async (start: EpochStart): Promise<void> => {
     const records = recovery.recordsToJoin(start).map(encodeLogRecord)
-    const positions = await log.append(records, true)
+    const positions = await log.append(records, 'newSegment')
     for (const [at, bytes] of records.entries()) take(must(positions[at], 'a position'), bytes)
   }
   return { index, summary, join }

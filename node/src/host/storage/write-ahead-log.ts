@@ -3,6 +3,8 @@ import { performance } from 'node:perf_hooks'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import {
+  type AppendMode,
+  DEFERRED_MS_MAX,
   GROUP_PAYLOAD_BYTES_MAX,
   recordBytes,
   segmentName,
@@ -57,7 +59,7 @@ export interface OpenedLog {
 interface Append {
   readonly records: readonly Uint8Array[]
   readonly bytes: number
-  readonly beginsSegment: boolean
+  readonly mode: AppendMode
   readonly resolve: (positions: readonly number[]) => void
   readonly reject: (error: LogError) => void
 }
@@ -76,9 +78,13 @@ export class WriteAheadLog {
   #state: 'recovering' | 'open' | 'closed' = 'recovering'
   #failure: LogError | null = null
   #waiting: Append[] = []
+  /** How many of the waiting appends have to be written now; the rest are deferred. */
+  #dueCount = 0
   #waitingBytes = 0
   #lastAppend: Promise<unknown> = Promise.resolve()
   #draining: Promise<void> | null = null
+  /** The timer that ends the wait of deferred appends. */
+  #deferral: NodeJS.Timeout | undefined
   /** The open segment. */
   #file: OpenFile | null = null
   #tail: LogTail
@@ -138,7 +144,7 @@ export class WriteAheadLog {
    * they are on disk. The bytes must not change until then.
    * @throws LogError if the log has failed or is closed. Nothing can be appended afterwards.
    */
-  append(records: readonly Uint8Array[], beginsSegment = false): Promise<readonly number[]> {
+  append(records: readonly Uint8Array[], mode: AppendMode = 'now'): Promise<readonly number[]> {
     mustHold(
       this.#state !== 'recovering',
       'what the log held is read to its end before the first append',
@@ -151,18 +157,20 @@ export class WriteAheadLog {
     if (this.#state === 'closed')
       return Promise.reject(new LogError('closed', 'The log is closed.'))
     const { promise, resolve, reject } = Promise.withResolvers<readonly number[]>()
-    this.#waiting.push({ records, bytes, beginsSegment, resolve, reject })
+    this.#waiting.push({ records, bytes, mode, resolve, reject })
     this.#waitingBytes += bytes
     this.#lastAppend = promise
-    this.#draining ??= this.#drain()
+    if (mode === 'deferred') this.#deferral ??= setTimeout(() => this.#flush(), DEFERRED_MS_MAX)
+    else this.#flush()
     return promise
   }
 
   /**
-   * Resolves when everything that was appended so far is durable.
+   * Writes deferred appends now, and resolves when everything appended so far is durable.
    * @throws LogError if the log has failed.
    */
   async synced(): Promise<void> {
+    this.#flush()
     // Groups are written in order: with the last of them all are.
     await this.#lastAppend
   }
@@ -204,6 +212,7 @@ export class WriteAheadLog {
     if (this.#state === 'closed') return
     const wasOpen = this.#state === 'open'
     this.#state = 'closed'
+    this.#flush()
     await this.#draining
     try {
       await this.#reader.close()
@@ -265,12 +274,21 @@ export class WriteAheadLog {
     return files.open(join(folder, segmentName(segment)), mode)
   }
 
+  /** Starts to write what waits, deferred appends included. */
+  #flush(): void {
+    clearTimeout(this.#deferral)
+    this.#deferral = undefined
+    this.#dueCount = this.#waiting.length
+    this.#draining ??= this.#drain()
+  }
+
   /** The one loop that writes; runs while there is something to write. */
   async #drain(): Promise<void> {
     // Everything that is appended in this turn of the event loop shares the first group.
     await Promise.resolve()
-    while (this.#waiting.length > 0) {
+    while (this.#dueCount > 0) {
       const group = this.#waiting.splice(0, gatheredCountOf(this.#waiting))
+      this.#dueCount = Math.max(0, this.#dueCount - group.length)
       try {
         await this.#commit(group)
       } catch (error) {
@@ -285,7 +303,7 @@ export class WriteAheadLog {
     const planned = this.#tail.plan(
       records,
       randomBytes(4).readUInt32BE(0),
-      group[0]?.beginsSegment,
+      group[0]?.mode === 'newSegment',
     )
     const file = await this.#fileFor(planned)
     await file.write(planned.parts, planned.offset)
@@ -318,6 +336,7 @@ export class WriteAheadLog {
     this.#failure = error
     const refused = [...group, ...this.#waiting]
     this.#waiting = []
+    this.#dueCount = 0
     this.#waitingBytes = 0
     for (const append of refused) append.reject(error)
   }

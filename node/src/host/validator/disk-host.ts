@@ -1,6 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import type { Logger } from 'pino'
 import type { Input } from '@shardnet/protocol/consensus'
+import type { AppendMode } from '@shardnet/protocol/log'
 import type { OpenedChain } from '../chain/opened-chain.ts'
 import {
   DISK_TICK_MS,
@@ -53,8 +54,8 @@ export class DiskHost {
   }
 
   /** Appends to the log, and counts the records before they are on disk. */
-  append(records: readonly Uint8Array[], beginsSegment: boolean): Promise<readonly number[]> {
-    const positions = this.#log.append(records, beginsSegment)
+  append(records: readonly Uint8Array[], mode: AppendMode): Promise<readonly number[]> {
+    const positions = this.#log.append(records, mode)
     this.guard.onAppended(records)
     return positions
   }

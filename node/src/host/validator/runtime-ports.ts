@@ -42,8 +42,7 @@ export function createRuntimePorts(
   return {
     clock: processClock,
     log: {
-      append: (records, beginsSegment, completion) =>
-        complete(disk.append(records, beginsSegment), completion),
+      append: (records, mode, completion) => complete(disk.append(records, mode), completion),
       lookUp: (lookup, completion) => complete(reader.run(lookup), completion),
       hasAmpleSpace: () => disk.guard.state === 'ample',
     },

@@ -221,7 +221,7 @@ export class ShardHost {
     await store.close()
     try {
       if (this.#move === null) return
-      await log.append([encodeLogRecord(this.#move)], true)
+      await log.append([encodeLogRecord(this.#move)], 'newSegment')
       // Now, so that the next host need not read it.
       while (log.earlier.length > 0) await log.prune()
     } finally {

@@ -6,6 +6,7 @@ import {
   type TimerName,
   type Replica,
 } from '@shardnet/protocol/consensus'
+import { appendModeOf } from '@shardnet/protocol/log'
 import { encodeLogRecord, type LogRecord, kindOfFrame } from '@shardnet/protocol/wire'
 import type { RuntimePorts, Timer } from '../ports.ts'
 import { releaseBytes } from '../release-bytes.ts'
@@ -135,7 +136,7 @@ export class ReplicaDriver {
   /** Groups are synced in the order of their effects, so `persisted` inputs ascend. */
   #persist({ id, records }: EffectOf<'persist'>): void {
     const encoded = records.map(encodeLogRecord)
-    this.#ports.log.append(encoded, records[0]?.kind === 'epochStart', {
+    this.#ports.log.append(encoded, appendModeOf(records), {
       done: (positions) => {
         for (const bytes of encoded) releaseBytes(bytes)
         this.#listener.logged(records, positions)

@@ -1,5 +1,7 @@
 import { crc32 } from 'node:zlib'
 import {
+  type AppendMode,
+  DEFERRED_MS_MAX,
   gatheredCountOf,
   LogError,
   LogTail,
@@ -79,7 +81,7 @@ function asLogError(name: string, { code }: DiskError): LogError {
 interface Append {
   readonly records: readonly Uint8Array[]
   readonly bytes: number
-  readonly beginsSegment: boolean
+  readonly mode: AppendMode
   readonly done: (positions: readonly number[]) => void
   /** What waits for all appends up to this one. */
   readonly after: (() => void)[]
@@ -96,6 +98,8 @@ export class MachineLog {
   readonly #ports: LogPorts
   readonly tail: LogTail
   #waiting: Append[] = []
+  /** How many of the waiting appends have to be written now; the rest are deferred. */
+  #dueCount = 0
   /** The newest one that is not on the medium; null when all are. */
   #lastAppend: Append | null = null
   #waitingBytes = 0
@@ -143,14 +147,23 @@ export class MachineLog {
     return this.#waitingBytes
   }
 
-  append(records: readonly Uint8Array[], beginsSegment: boolean, done: Append['done']): void {
+  append(records: readonly Uint8Array[], mode: AppendMode, done: Append['done']): void {
     if (this.#hasFailed) return
     let bytes = 0
     for (const record of records) bytes += recordBytes(record)
     this.#waitingBytes += bytes
-    this.#lastAppend = { records, bytes, beginsSegment, done, after: [] }
-    this.#waiting.push(this.#lastAppend)
-    if (this.#isWriting) return
+    const append: Append = { records, bytes, mode, done, after: [] }
+    this.#lastAppend = append
+    this.#waiting.push(append)
+    if (mode !== 'deferred') return this.#flush()
+    this.#ports.later(DEFERRED_MS_MAX, () => {
+      if (this.#waiting.includes(append)) this.#flush()
+    })
+  }
+
+  #flush(): void {
+    this.#dueCount = this.#waiting.length
+    if (this.#isWriting || this.#dueCount === 0) return
     this.#isWriting = true
     // Everything that is appended in this moment shares the first group.
     this.#ports.later(0, () => this.#writeGroup())
@@ -158,6 +171,7 @@ export class MachineLog {
 
   /** Calls back when everything that was appended so far is on the medium. */
   synced(done: () => void): void {
+    this.#flush()
     // Groups are written in order: with the last append all are.
     if (this.#lastAppend === null) done()
     else this.#lastAppend.after.push(done)
@@ -183,8 +197,13 @@ export class MachineLog {
 
   #writeGroup(): void {
     const group = this.#waiting.splice(0, gatheredCountOf(this.#waiting))
+    this.#dueCount = Math.max(0, this.#dueCount - group.length)
     const records = group.flatMap((append) => append.records)
-    const planned = this.tail.plan(records, this.#options.random.uint32(), group[0]?.beginsSegment)
+    const planned = this.tail.plan(
+      records,
+      this.#options.random.uint32(),
+      group[0]?.mode === 'newSegment',
+    )
     if (planned.newSegmentHeader === null) return this.#write(planned, group)
     const { segment, newSegmentHeader } = planned
     const { disk } = this.#options
@@ -206,9 +225,9 @@ export class MachineLog {
       if (this.#ports.edge('group synced')) return
       this.tail.synced(planned)
       for (const { bytes } of group) this.#waitingBytes -= bytes
-      this.#isWriting = this.#waiting.length > 0
+      this.#isWriting = this.#dueCount > 0
       if (this.#isWriting) this.#ports.later(0, () => this.#writeGroup())
-      if (!this.#isWriting) this.#lastAppend = null
+      if (this.#waiting.length === 0) this.#lastAppend = null
       let first = 0
       for (const { records, done, after } of group) {
         done(planned.positions.slice(first, first + records.length))

@@ -189,7 +189,7 @@ export class MachineMembership {
     const { log } = this.#opened
     this.isLeaving = true
     if (machine.process !== this.#process || machine.edge('move decided')) return
-    log.append([encodeLogRecord(record)], true, () => {
+    log.append([encodeLogRecord(record)], 'newSegment', () => {
       if (machine.process !== this.#process || machine.edge('move logged')) return
       while (log.tail.earlier.length > 0) {
         log.removeFirstSegment()

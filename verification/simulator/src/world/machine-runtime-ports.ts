@@ -57,8 +57,8 @@ export class MachineRuntimePorts implements RuntimePorts {
   }
 
   readonly log: LogPort = {
-    append: (records, beginsSegment, completion) => {
-      this.#opened.log.append(records, beginsSegment, (positions) =>
+    append: (records, mode, completion) => {
+      this.#opened.log.append(records, mode, (positions) =>
         this.#runIfUp(() => completion.done(positions)),
       )
       this.#process.diskGuard?.onAppended(records)

@@ -114,7 +114,7 @@ export class Machine implements Actor, MachineHost {
     const activation = { kind: 'activation', networkId, shard, validator, epoch: 0 } as const
     const ports = { later: (_: number, run: () => void) => run(), edge: () => false, fail: fail }
     const log = MachineLog.open(this.logOptions(), ports, () => {})
-    log?.append([encodeLogRecord(activation)], false, () => {})
+    log?.append([encodeLogRecord(activation)], 'now', () => {})
   }
 
   logOptions() {

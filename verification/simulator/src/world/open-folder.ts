@@ -86,7 +86,7 @@ export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) =>
   if (state.joined === undefined) return finish()
   machine.ports.watch.onFolder(machine, { kind: 'joined' })
   const records = recovery.recordsToJoin(state.joined).map(encodeLogRecord)
-  log.append(records, true, (positions) =>
+  log.append(records, 'newSegment', (positions) =>
     machine.guarded(() => {
       for (const [at, bytes] of records.entries())
         take({ position: must(positions[at], 'a record has a position'), bytes })
