@@ -26,7 +26,7 @@ export interface Delivery extends EvmMessage {
 
 /** What one transaction had to do with its chain's gateway, by its input and its receipt. */
 export interface GatewayTraffic {
-  /** Null for a transaction that is not the system sender's. */
+  /** The message that the transaction delivers; null unless the system sender sent it. */
   readonly delivery: Delivery | null
   readonly posts: readonly EvmMessage[]
   readonly hasFailed: boolean

@@ -16,7 +16,7 @@ export interface NetworkFacts {
   readonly networkId: Hash
   readonly shards: number
   readonly validatorsPerShard: number
-  /** The choice of signatures in its genesis; absent for a chain that is not shardnet's. */
+  /** The certificate scheme of the testnet's genesis; absent for a chain that is not shardnet's. */
   readonly protocol?: Pick<ProtocolParameters, 'certificates'>
   /**
    * As the genesis has it: `shards` is that of the first generation, for which the accounts were

@@ -39,7 +39,7 @@ function afterSlotOf(chain: number, data: Uint8Array): Uint8Array {
   return joinBytes([Uint8Array.of(slot >> 8, slot & 0xff), data])
 }
 
-/** Reversing the bits of a slot again gives the chain's index. */
+/** Returns the index of the chain that has this slot, by reversing the slot's bits. */
 function chainIn([high = 0, low = 0]: Uint8Array): number {
   return slotOfChain((high << 8) | low)
 }

@@ -15,7 +15,7 @@ import type { Figures } from './figures.ts'
 
 /** The size and the rate of the testnet of 2018. */
 const LARGE = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
-/** The next aim of that testnet's makers, with a tenth more load than a million a second. */
+/** A testnet of 100,640 validators, with a tenth more load than a million transfers a second. */
 const MILLION = { ...LARGE, shards: 272, rate: 1_100_000, loadMs: 120_000 }
 /**
  * The large testnet's block interval and its rate for each shard, at a size that takes minutes to

@@ -37,7 +37,7 @@ export interface Header {
   readonly transactions: number
   /** The hashes of its transactions, on a chain whose headers list them. */
   readonly ids?: readonly string[]
-  /** Its timestamp in seconds, on an EVM chain. */
+  /** The block's timestamp in seconds, on an EVM chain. */
   readonly time?: number | undefined
   /** Null on a chain whose headers have no gas. */
   readonly gas: BlockGas | null

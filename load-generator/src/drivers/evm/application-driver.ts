@@ -30,7 +30,7 @@ const UNDELIVERED = 'their calls to another chain were not delivered'
 
 /** An application with the chains on which it runs. */
 export interface ApplicationLoad {
-  /** The profile, or the user's file. */
+  /** The name of the built-in profile, or of the user's file. */
   readonly name: string
   readonly application: Application
   readonly chains: readonly { readonly network: Network; readonly senders: Senders }[]
@@ -43,7 +43,7 @@ interface Drawn {
   readonly transaction: Transaction
   readonly scheduledMs: number
   crossings: readonly Crossing[]
-  /** Its hash, once it is signed. */
+  /** The transaction's hash, once it is signed. */
   id?: string
 }
 

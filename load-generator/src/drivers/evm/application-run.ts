@@ -32,7 +32,7 @@ export interface Transaction {
   readonly draft: { readonly to?: Hex; readonly data: Hex; readonly value?: bigint }
   readonly gas?: bigint
   readonly call?: Call
-  /** Gets its outcome; null if no block will have it. */
+  /** Is called with the transaction's outcome, or with null if no block will include it. */
   readonly onEnd: (outcome: Outcome | null) => void
 }
 

@@ -13,7 +13,7 @@ export const Quantity = z
 export const Count = Quantity.transform(Number)
 const Height = Count.pipe(z.int())
 const Hash = z.string().regex(/^0x[\da-f]{64}$/)
-/** Bytes of Ethereum's JSON-RPC. */
+/** A byte string as Ethereum's JSON-RPC writes it: hexadecimal digits after `0x`. */
 export const HexText = z.custom<Hex>((text) => typeof text === 'string' && text.startsWith('0x'))
 export const Block = z.object({
   number: Height,

@@ -24,7 +24,7 @@ export interface Call {
   /** The function's name, or its signature if the name is overloaded. */
   readonly name: string
   readonly args?: readonly unknown[]
-  /** In wei. It comes out of the sender's money for gas, so it should be a few gwei at most. */
+  /** The wei to send. They come out of the sender's money for gas, so keep to a few gwei. */
   readonly value?: bigint
   /** The gas limit; 500,000 by default. A call to another chain also burns its delivery's gas. */
   readonly gas?: number
@@ -39,7 +39,7 @@ export interface Log {
   readonly chain: number
   readonly address: Hex
   readonly name: string
-  /** By parameter name. Integers of up to 48 bits are numbers, and wider ones are bigints. */
+  /** The event's arguments by name. Integers of up to 48 bits are numbers, wider ones bigints. */
   readonly args: Readonly<Record<string, unknown>>
   /** The hash of its transaction, or of its delivery from another chain. */
   readonly transaction: Hex

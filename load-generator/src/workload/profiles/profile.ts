@@ -102,7 +102,7 @@ export interface Replay {
 /** The JavaScript file of a user's profile. */
 export interface ProfileModule {
   readonly file: string
-  /** Its code, in which the imports of artefacts are replaced by their content. */
+  /** The file's code, in which the imports of artefacts are replaced by their content. */
   readonly text: string
   /** Whether it is an application on Ethereum chains: its default export is async. */
   readonly isApplication: boolean

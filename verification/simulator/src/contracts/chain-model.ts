@@ -36,7 +36,7 @@ export class ChainModel {
     [EVM_GATEWAY, 2n ** 192n],
     [PROGRAMS.caller.address, SENDER_WEI],
   ])
-  /** By the other chain. */
+  /** The gateway's traffic with each other chain, by that chain's index. */
   readonly routes: readonly Route[]
   readonly #nonces = new Map<Hex, number>()
 

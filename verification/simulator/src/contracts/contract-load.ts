@@ -29,7 +29,7 @@ const FORGERY_SHARE = 0.15
 const BYZANTINE_SHARE = 0.5
 /** An idle shard must pause within this many idle pauses. */
 const IDLE_PAUSES_MAX = 20
-/** The longest wait for a whole rally. */
+/** The longest wait for a whole sequence of calls that answer each other. */
 const RALLY_MS_MAX = 120_000
 /** The longest wait for each of its deliveries: half of a shard's sleep. */
 const STEP_MS_MAX = 1_000

@@ -11,7 +11,7 @@ interface Events {
   Read: Pair & { isAllowed: boolean }
 }
 
-/** The items are the reads. */
+/** Checks the invariant of the profile `access` for each read. */
 export const checkAccess: Check = async (logs, copies, { view }) => {
   const checker = new Checker()
   const readsAfter = new Set<string | undefined>()

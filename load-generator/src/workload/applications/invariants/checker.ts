@@ -18,7 +18,7 @@ export function eventsOf<Events>(logs: readonly Log[] = []): EventOf<Events>[] {
   return logs.map(({ name, time, args }) => ({ ...args, name, time }) as EventOf<Events>)
 }
 
-/** Collects findings. */
+/** Collects what an invariant's check finds: items that hold, violations and undecided cases. */
 export class Checker implements Findings {
   held = 0
   readonly broken: string[] = []

@@ -14,7 +14,7 @@ interface Events {
   Won: Bid & { prize: bigint }
 }
 
-/** The items are the rounds that were won. The home chain is chain 0. */
+/** Checks the invariant of the profile `jackpot` for each round that was won, on chain 0. */
 export const checkJackpot: Check = async (logs, copies, context) => {
   const { chainIds, view } = context
   const checker = new Checker()

@@ -11,7 +11,7 @@ interface Events {
   Settled: { kitty: bigint; buyer: string; price: bigint }
 }
 
-/** The items are the kitties and the settled auctions. No kitty is in flight during a check. */
+/** Checks the invariant of `kitties` for each kitty and settled auction, once none is in flight. */
 export const checkKitties: Check = async (logs, copies, context) => {
   const checker = new Checker()
   const chains = copies.map((copy) => {

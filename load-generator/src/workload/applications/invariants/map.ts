@@ -14,7 +14,7 @@ interface Events {
   Heard: Events['Updated'] & { from: number }
 }
 
-/** The items are the sides of tiles whose neighbour has had an update. */
+/** Checks the invariant of the profile `map` for each side of a tile with an updated neighbour. */
 export const checkMap: Check = async (logs, copies, { view, crossShard }) => {
   const checker = new Checker()
   const width = Number(await view(must(copies[0], 'a load has a chain'), 'WIDTH'))

@@ -1,7 +1,7 @@
 import { type Check, Checker, Debts, eventsOf } from './checker.ts'
 import { whyNotLaplace } from './laplace.ts'
 
-/** With fewer answers, the test would miss noise of a quarter of the right scale. */
+/** The fewest answers for the noise test, which could otherwise miss a quarter of the scale. */
 const ANSWERS_MIN = 100
 
 interface Events {
@@ -10,7 +10,7 @@ interface Events {
   Answered: { provider: string; query: number; count: bigint }
 }
 
-/** The items are the answers. */
+/** Checks the invariant of the profile `market` for each answer to a query. */
 export const checkMarket: Check = async (logs, copies, context) => {
   const checker = new Checker()
   /** The noise of each answer, times its ε. */

@@ -12,7 +12,7 @@ interface Events {
 
 type Move = Events['Moved'] & { readonly time: number }
 
-/** The items are the hands that have ended. */
+/** Checks the invariant of the profile `poker` for each hand that has ended. */
 export const checkPoker: Check = async (logs, copies, context) => {
   const checker = new Checker()
   const endings = new Set<boolean>()
