@@ -4,7 +4,7 @@ export { type LinkRuleOrder } from './link-rule.ts'
 export { CeremonyReport, fetchCeremonyReport, REGISTRY_REFUSALS } from './ceremony-report.ts'
 export { fetchKeyClaim } from './key-claim.ts'
 export { BlsVerifier } from '../config/bls.ts'
-export { nativeTrustOf } from './bls.ts'
+export { nativeTrustOf } from './native-trust.ts'
 export { StreamClient, StreamError, type StreamWelcome } from './stream-client.ts'
 export {
   decodeClientFrame,

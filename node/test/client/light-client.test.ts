@@ -10,7 +10,7 @@ import {
   verifyCell,
 } from '@shardnet/client/proofs'
 import type { CertifiedHeader } from '@shardnet/protocol/wire'
-import { nativeTrustOf } from '../../src/client/bls.ts'
+import { nativeTrustOf } from '../../src/client/native-trust.ts'
 import { RpcClient } from '@shardnet/client/rpc'
 import { EVM_ALLOC_BYTES_MAX, networkIdOf } from '@shardnet/client/genesis'
 import { CertifiedHeaders } from '../../src/host/chain/certified-headers.ts'

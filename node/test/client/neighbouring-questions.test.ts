@@ -20,7 +20,7 @@ import {
 import * as snapshot from '@shardnet/protocol/snapshot'
 import { blockOf, bundleOf } from '@shardnet/protocol/testing'
 import * as wire from '@shardnet/protocol/wire'
-import { nativeTrustOf } from '../../src/client/bls.ts'
+import { nativeTrustOf } from '../../src/client/native-trust.ts'
 import { CertifiedHeaders } from '../../src/host/chain/certified-headers.ts'
 import { proofLookups } from '../../src/host/rpc/proof-lookups.ts'
 import { checkSnapshot } from '../../src/host/snapshot/exported-file.ts'

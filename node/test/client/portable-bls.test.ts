@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import blst from '@chainsafe/blst'
 import { trustOf } from '@shardnet/client/trust'
 import { hexOf } from '@shardnet/protocol/primitives'
-import { nativeTrustOf } from '../../src/client/bls.ts'
+import { nativeTrustOf } from '../../src/client/native-trust.ts'
 import { genesis, keysOf } from '../wire/support/fixed-testnet.ts'
 
 test('the BLS of the client takes what that of the validator takes, and nothing else', () => {

@@ -7,6 +7,7 @@ import { certificateSchemeOf, networkIdOf } from '@shardnet/client/genesis'
 import { trustOf } from '@shardnet/client/trust'
 import { joinBytes, must, type PublicKeys, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { votePreimage } from '@shardnet/protocol/wire'
+import { nativeTrustOf } from '../../src/client/native-trust.ts'
 import { createGenesis, formatGenesis, parseGenesis } from '../../src/config/genesis.ts'
 import { createRootSecret } from '../../src/config/validator-keys.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
@@ -55,7 +56,7 @@ const CASES: Record<string, readonly [boolean, readonly PublicKeys[], readonly U
 
 for (const [name, [isValid, signers, parts]] of Object.entries(CASES))
   test(`validator and client ${isValid ? 'accept' : 'refuse'} a list with ${name}`, () => {
-    for (const verifier of [createCrypto(a, 'ed25519'), trustOf(genesis)])
+    for (const verifier of [createCrypto(a, 'ed25519'), trustOf(genesis), nativeTrustOf(genesis)])
       assert.equal(verifier.verifyAggregate(signers, preimage, joinBytes(parts)), isValid)
   })
 

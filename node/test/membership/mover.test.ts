@@ -20,7 +20,7 @@ import {
   proofOfLink,
   type ValidatorId,
 } from '@shardnet/protocol/wire'
-import { nativeTrustOf } from '../../src/client/bls.ts'
+import { nativeTrustOf } from '../../src/client/native-trust.ts'
 import { ChainIndex } from '../../src/runtime/chain/chain-index.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
 import { ConfigurationFile } from '../../src/host/storage/configuration-file.ts'

@@ -12,7 +12,7 @@ import { readSnapshot, readSnapshotHead, SnapshotError } from '@shardnet/protoco
 import { decodeMembershipFile, encodeMembershipFile } from '@shardnet/protocol/membership'
 import { configurationAfter, type ConfigurationProof } from '@shardnet/protocol/wire'
 import type { GenesisTrust } from '@shardnet/client/proofs'
-import { nativeTrustOf } from '../../client/bls.ts'
+import { nativeTrustOf } from '../../client/native-trust.ts'
 import { genesisProblems } from '../../config/genesis-checks.ts'
 import { type Genesis, GenesisDocument, networkIdOf } from '@shardnet/client/genesis'
 import { ledgerEvmOf } from '../../evm/ledger-evm.ts'

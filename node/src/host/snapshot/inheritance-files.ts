@@ -19,7 +19,7 @@ import {
   writeCertifiedHeader,
   writeEpochLink,
 } from '@shardnet/protocol/wire'
-import { nativeTrustOf } from '../../client/bls.ts'
+import { nativeTrustOf } from '../../client/native-trust.ts'
 import { hash, whole } from '@shardnet/client/rpc'
 import type { Genesis } from '@shardnet/client/genesis'
 import { originFileOf } from '../../config/node-config.ts'

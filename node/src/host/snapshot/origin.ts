@@ -9,7 +9,7 @@ import {
   readCut,
   SnapshotError,
 } from '@shardnet/protocol/snapshot'
-import { nativeTrustOf } from '../../client/bls.ts'
+import { nativeTrustOf } from '../../client/native-trust.ts'
 import { supplyOf } from '../../config/genesis.ts'
 import { ledgerEvmOf } from '../../evm/ledger-evm.ts'
 import { rowHashing } from '../crypto/row-hashing.ts'
