@@ -1,5 +1,8 @@
 /** The sustained rate and the burst size of indexing, in transactions. */
 const ALLOWANCE = { perSecond: 1_000, burst: 10_000 }
+/** What a refused transaction costs in tokens, and the most seconds of debt from refusals. */
+const REFUSED_SHARE = 1 / 4
+const DEBT_SECONDS = 2
 
 /** A token bucket that limits indexing. Its balance may go negative, so any batch can pass. */
 export class Allowance {
@@ -22,5 +25,17 @@ export class Allowance {
     if (this.#left <= reserve * burst) return false
     this.#left -= count
     return true
+  }
+
+  /**
+   * As `take`, but a refusal costs a part of its tokens too, so that nothing passes at four times
+   * the rate. A small sample of such a load would answer few searches, and take processor time from
+   * the validators that are being measured.
+   */
+  takeUnlessOverloaded(count: number): boolean {
+    if (this.take(count)) return true
+    const debtMax = Math.max(-this.#left, DEBT_SECONDS * ALLOWANCE.perSecond * this.#share)
+    this.#left = Math.max(-debtMax, this.#left - REFUSED_SHARE * count)
+    return false
   }
 }

@@ -130,7 +130,7 @@ export class Indexer implements BlockListener {
       const mayWait = queue.waiting.length < 2 * WAITING_BATCHES_MAX
       const isAwaited = awaited.length > 0 && mayWait && this.#mayPrefer(awaited, cost)
       const hasRoom = queue.waiting.length < WAITING_BATCHES_MAX
-      if (isAwaited || (hasRoom && this.#allowances.any.take(cost)))
+      if (isAwaited || (hasRoom && this.#allowances.any.takeUnlessOverloaded(cost)))
         queue.waiting.push({
           network,
           shard,
@@ -210,7 +210,7 @@ export class Indexer implements BlockListener {
     const { credits, forfeits, decisions } = event
     const count = credits.reduce((sum, credit) => sum + credit.count, decisions.length)
     if (count === 0 && forfeits.length === 0) return
-    const isWhole = this.#allowances.tags.take(count + forfeits.length / TAG_BYTES)
+    const isWhole = this.#allowances.tags.takeUnlessOverloaded(count + forfeits.length / TAG_BYTES)
     if (!isWhole) progress.gapAtMs = Date.now()
     const tagsIn = (tags: Uint8Array): string[] =>
       isWhole
