@@ -189,7 +189,11 @@ function copyFolder({ checkers }: World, machine: Machine): () => void {
 /** After its votes under the newest configuration, which lasts because shard 0 is cut apart. */
 function* restoreInOpenEpoch(world: World, machine: Machine, restore: () => void): Script {
   const { moves, folders } = world.checkers
-  yield* votesOf(machine, moves.configurations.newest)
+  // A draw during the wait ends the epoch of those votes, and a copy may vote in the next one.
+  for (let votedUnder = -1; votedUnder < moves.configurations.newest;) {
+    votedUnder = moves.configurations.newest
+    yield* votesOf(machine, votedUnder)
+  }
   const drawers = world.machines[0]?.filter((one) => one !== machine) ?? []
   const mend = cut(world, drawers, drawers)
   restore()
