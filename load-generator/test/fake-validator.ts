@@ -168,6 +168,7 @@ export class FakeValidator {
     for (let at = 0; at < bytes.length;)
       transactions.push(bytes.slice(at, (at += transactionLengthAt(arenaOf(bytes), at))))
     const count = transactions.length
+    send(session, { kind: 'grant', total: Number.MAX_SAFE_INTEGER })
     if (this.busyLeft > 0) {
       this.busyLeft -= 1
       return send(session, { kind: 'busy', firstReference, count, retryAfterMs: 50 })

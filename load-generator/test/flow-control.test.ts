@@ -2,23 +2,25 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
+import type { ValidatorAnswer } from '../src/drivers/shardnet/connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
-import { SendWindow } from '../src/drivers/shardnet/send-window.ts'
 import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
 const TICK_MS = 100
 const LOAD_MS = 15_000
 const BLOCK_MS = 1_000
-/** A starved validator answers late, so more is sent before its first BUSY arrives. */
+/** A starved validator answers late. */
 const ANSWER_MS = 500
 /** The transactions that a validator holds at most, and that a block takes from it. */
-const [PLACES, PER_BLOCK] = [1_000, 250]
+const [PLACES, PER_BLOCK] = [1_024, 250]
 
 interface Setting {
   readonly rate: number
   /** Validator 1 answers everything with BUSY and this pause. */
   readonly liarAsksMs?: number
+  /** Validator 1 never renews its grant. */
+  readonly isStingy?: boolean
   /** When the shard reaches the last height at which the transactions are valid. */
   readonly validForMs?: number
   /** The validators neither answer nor order anything before this time. */
@@ -26,7 +28,7 @@ interface Setting {
 }
 
 /** Loads four validators that commit 1,000 transactions a second together, in simulated time. */
-function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Setting) {
+function run({ rate, liarAsksMs, isStingy, validForMs = Infinity, stalledUntilMs = 0 }: Setting) {
   const total = (rate * LOAD_MS) / 1_000
   const flight = new FlightTable({ capacity: total, transactionBytesMax: 64, bytesMax: 1 << 24 })
   const tally = new Tally(1, { fromMs: 0, toMs: LOAD_MS })
@@ -34,20 +36,25 @@ function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Se
   let [nowMs, sends, lastSendMs, longestMs] = [0, 0, 0, 0]
   const validators = [0, 1, 2, 3].map((validator) => {
     const queue: number[] = []
-    let turnMs = 0
+    let received = 0
+    const answer = (frame: ValidatorAnswer) =>
+      answers.push({ atMs: nowMs + ANSWER_MS, arrive: () => dispatcher.onAnswer(link, frame) })
     const enqueue = (row: number): void => {
       ;[sends, lastSendMs] = [sends + 1, nowMs]
-      const liesMs = validator === 1 ? liarAsksMs : undefined
-      if (liesMs === undefined && queue.length < PLACES) return void queue.push(row)
-      // As in a real admission queue, each refused transaction gets a turn after the earlier ones.
-      turnMs = Math.max(turnMs, nowMs + 250) + BLOCK_MS / PER_BLOCK
-      const retryAfterMs = liesMs ?? turnMs - nowMs
-      const busy = { kind: 'busy', firstReference: row, count: 1, retryAfterMs } as const
-      answers.push({ atMs: nowMs + ANSWER_MS, arrive: () => dispatcher.onAnswer(link, busy) })
+      received += 1
+      if (validator === 1 && liarAsksMs !== undefined)
+        answer({ kind: 'busy', firstReference: row, count: 1, retryAfterMs: liarAsksMs })
+      else assert.ok(queue.push(row) <= PLACES, 'more was sent than granted')
+    }
+    const takeBlock = (): number[] => {
+      const rows = queue.splice(0, PER_BLOCK)
+      if (validator !== 1 || isStingy !== true)
+        answer({ kind: 'grant', total: received + PLACES - queue.length })
+      return rows
     }
     const seat = { shard: 0, validator }
     const link = { seat, enqueue, rowOf: (row: number) => row } as unknown as ValidatorLink
-    return { link, queue }
+    return { link, takeBlock }
   })
   const dispatcher = new Dispatcher({
     flight,
@@ -65,7 +72,7 @@ function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Se
     const isRunning = nowMs >= stalledUntilMs
     if (isRunning) while ((answers[0]?.atMs ?? Infinity) <= nowMs) answers.shift()?.arrive()
     const block = isRunning && nowMs % BLOCK_MS === 0 ? validators : []
-    for (const row of block.flatMap(({ queue }) => queue.splice(0, PER_BLOCK))) {
+    for (const row of block.flatMap(({ takeBlock }) => takeBlock())) {
       longestMs = Math.max(longestMs, nowMs - (flight.scheduledMs[row] ?? 0))
       dispatcher.onOrdered(row)
       dispatcher.forget(row)
@@ -85,7 +92,7 @@ function run({ rate, liarAsksMs, validForMs = Infinity, stalledUntilMs = 0 }: Se
 test('three times the capacity waits in the generator, and the shard never runs dry', (t) => {
   const { copies, firstSends, endMs, longestMs } = run({ rate: 3_000 })
   t.diagnostic(JSON.stringify({ copies, endMs, longestMs }))
-  assert.ok(copies < 0.1, `${copies}`)
+  assert.equal(copies, 0)
   assert.equal(firstSends, 45_000)
   assert.ok(endMs <= 45_000 + BLOCK_MS, `${endMs}`)
   // The last transaction is due after 15 s, so only serving the oldest first gives about 30 s.
@@ -94,7 +101,7 @@ test('three times the capacity waits in the generator, and the shard never runs 
 
 test('validators that answer only after ten seconds are not flooded meanwhile', () => {
   const { copies, left } = run({ rate: 3_000, stalledUntilMs: 10_000 })
-  assert.ok(left === 0 && copies < 0.1, `${left} left, ${copies} copies`)
+  assert.deepEqual([left, copies], [0, 0])
 })
 
 for (const liarAsksMs of [0, 2 ** 32 - 1])
@@ -109,15 +116,8 @@ test('a transaction that waits beyond its validity is not sent, and stays in fli
   assert.ok(left > 20_000 && lastSendMs < 20_000, `${left} left, last send at ${lastSendMs} ms`)
 })
 
-test('a window that one BUSY has shrunk grows tenfold within nine ordering times', () => {
-  const window = new SendWindow()
-  window.onBusy(0, 0, 0)
-  const sizes = Array.from({ length: 10 }, () => {
-    let held = 0
-    for (window.update(0, 0); window.hasRoom; held++) window.onSent()
-    for (let ordered = 0; ordered < held; ordered++) window.onOrdered()
-    return held
-  })
-  assert.deepEqual(sizes.slice(0, 2), [256, 272])
-  assert.ok(Math.max(...sizes) >= 2_560, sizes.join(' '))
+test('a validator that grants nothing is passed by without a copy', () => {
+  const { copies, left, longestMs } = run({ rate: 600, isStingy: true })
+  assert.deepEqual([left, copies], [0, 0])
+  assert.ok(longestMs < 10_000, `${longestMs} ms`)
 })

@@ -11,6 +11,7 @@ export {
   decodeServerFrame,
   encodeClientFrame,
   encodeServerFrame,
+  INITIAL_GRANT,
   STREAM_PATH,
   type ClientFrame,
   type EventDetail,

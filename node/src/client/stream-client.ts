@@ -20,6 +20,8 @@ export interface StreamListener {
   onRefused(refusals: readonly Refusal[]): void
   onAcknowledged(ranges: readonly ReferenceRange[]): void
   onBusy(range: ReferenceRange, retryAfterMs: number): void
+  /** The validator has room for `total` transactions, counted from the start of the connection. */
+  onGrant?(total: number): void
   /** Canonical bytes of a CommitEvent; the array is the listener's own. */
   onEvent(event: Uint8Array): void
   onEventDigest(digest: DigestFrame): void
@@ -165,6 +167,8 @@ function notifyListener(frame: ServerFrame, listener: StreamListener): void {
         { firstReference: frame.firstReference, count: frame.count },
         frame.retryAfterMs,
       )
+    case 'grant':
+      return listener.onGrant?.(frame.total)
     case 'event':
       return listener.onEvent(frame.event)
     case 'eventDigest':

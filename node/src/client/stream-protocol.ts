@@ -16,6 +16,9 @@ export const SUBMIT_BYTES_MAX = 1_048_576
 /** Most entries in one REFUSED or ACKNOWLEDGED. */
 export const REPLIES_PER_FRAME_MAX = 65_535
 
+/** Transactions that a client may submit before its first GRANT. */
+export const INITIAL_GRANT = 1_024
+
 /** What a subscriber gets of each commit event: nothing, its digest, or all of it. */
 export type EventDetail = 'none' | 'digests' | 'full'
 const DETAILS: readonly EventDetail[] = ['none', 'digests', 'full']
@@ -73,6 +76,11 @@ export type ServerFrame =
   | ({ readonly kind: 'busy'; readonly retryAfterMs: number } & ReferenceRange)
   /** The requested event is pruned if `height` is below `lowestHeight`, else still to come. */
   | { readonly kind: 'eventMissing'; readonly height: number; readonly lowestHeight: number }
+  /**
+   * Flow control, as QUIC's MAX_DATA: the queue has room for `total` transactions, counted from the
+   * start of the connection. The room is not reserved, so competing clients can still cause `busy`.
+   */
+  | { readonly kind: 'grant'; readonly total: number }
 
 const TYPES = {
   subscribe: 1,
@@ -85,6 +93,7 @@ const TYPES = {
   eventDigest: 20,
   busy: 21,
   eventMissing: 22,
+  grant: 23,
 } as const satisfies Record<(ClientFrame | ServerFrame)['kind'], number>
 
 const SUBMIT_HEADER_BYTES = 5
@@ -168,6 +177,8 @@ export function encodeServerFrame(frame: ServerFrame): Uint8Array {
       return writer.u32(frame.firstReference).u32(frame.count).u32(frame.retryAfterMs).finish()
     case 'eventMissing':
       return writer.u64(frame.height).u64(frame.lowestHeight).finish()
+    case 'grant':
+      return writer.u64(frame.total).finish()
   }
 }
 
@@ -217,6 +228,8 @@ function readServerFrame(reader: ByteReader): ServerFrame {
       }
     case TYPES.eventMissing:
       return { kind: 'eventMissing', height: reader.u64(), lowestHeight: reader.u64() }
+    case TYPES.grant:
+      return { kind: 'grant', total: reader.u64() }
     default:
       throw new FormatError(`server frame type ${type}`)
   }

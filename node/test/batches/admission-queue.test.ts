@@ -157,6 +157,41 @@ test('checked and unexecuted transactions are bounded together, even if the repl
   queue.close()
 })
 
+for (const clients of [1, 3])
+  test(`${clients} client(s) that keep to their room fill the backlog without a BUSY`, async () => {
+    const unexecuted: number[] = []
+    let [packed, executed, nonce] = [0, 0, 0]
+    const queue = openQueue({
+      pack: ({ count }) => {
+        const digest = digestOf(++packed)
+        unexecuted.push(count)
+        setImmediate(() => {
+          queue.onBatchLogged(digest, null)
+          if (digest !== digestOf(packed) || unexecuted.reduce((a, b) => a + b) < 2_048) return
+          for (const size of unexecuted.splice(0))
+            queue.onBatchExecuted(digestOf(++executed), new Uint8Array(size))
+        })
+      },
+    })
+    const payer = payerOf(1)
+    const stream = async (): Promise<void> => {
+      const client = { isOpen: true, owner: 'host' }
+      let answered = Promise.withResolvers<void>()
+      const listener = { onRefused: () => assert.fail(), onAcknowledged: () => answered.resolve() }
+      while (nonce < 7_000) {
+        const count = queue.roomFor(client, 200)
+        const bytes = joinBytes(Array.from({ length: count }, () => transferBy(payer, nonce++)))
+        const answer = queue.submit({ client, bytes, count, firstReference: 0, listener })
+        assert.deepEqual(answer, { kind: 'taken' })
+        await answered.promise
+        answered = Promise.withResolvers()
+      }
+    }
+    await Promise.all(Array.from({ length: clients }, stream))
+    assert.ok(executed > 0)
+    queue.close()
+  })
+
 test('forged transactions do not reserve the nonces of their payer', async () => {
   const queue = openQueue()
   const owner = payerOf(1)

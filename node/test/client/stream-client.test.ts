@@ -23,6 +23,7 @@ function recorder() {
       note('acknowledged', ...ranges.map(({ firstReference, count }) => [firstReference, count])),
     onBusy: ({ firstReference, count }, retryAfterMs) =>
       note('busy', firstReference, count, retryAfterMs),
+    onGrant: (total) => note('grant', total),
     onEvent: (event) => note('event', event.length, event[0]),
     onEventDigest: ({ height, digest }) => note('digest', height, digest),
     onEventMissing: (height, lowestHeight) => note('missing', height, lowestHeight),
@@ -87,6 +88,26 @@ test('an arena reaches the API whole, and every transaction gets its one answer'
   assert.equal(await valueOf(metrics, 'shardnet_rpc_submitted_transactions_total'), 5)
   assert.equal(await valueOf(metrics, 'shardnet_rpc_refused_transactions_total{code="EXPIRED"}'), 1)
   assert.equal(await valueOf(metrics, 'shardnet_rpc_acknowledged_transactions_total'), 3)
+})
+
+test('a grant is renewed when half of it is used, and after an answer if there was no room', async () => {
+  const { api, address, metrics } = await startServer()
+  const rooms = [600, 0, 50]
+  api.roomFor = () => rooms.shift() ?? assert.fail('asked too often')
+  api.onSubmit = ({ listener, count }) => {
+    if (count === 600) setImmediate(() => listener.onAcknowledged(0, 50))
+    return { kind: 'taken' }
+  }
+  const { log, listener, when } = recorder()
+  const client = await StreamClient.connect(address, listener)
+  for (const count of [511, 1, 600]) client.submit(0, transactions(count))
+  await when(() => log.length === 3)
+  assert.deepEqual(log, [
+    ['grant', 1_112],
+    ['acknowledged', [0, 50]],
+    ['grant', 1_162],
+  ])
+  assert.equal(await valueOf(metrics, 'shardnet_rpc_exhausted_grants_total'), 1)
 })
 
 test('a full queue is BUSY for the whole range, and a tail that is no transaction is MALFORMED', async () => {

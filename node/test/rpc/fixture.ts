@@ -108,6 +108,8 @@ export class FakeApi implements ValidatorApi {
     return this.onSubmit(submission)
   }
 
+  roomFor = (): number => 0
+
   peers() {
     return [
       {

@@ -243,5 +243,6 @@ function serverFrames(random: Random, events: readonly Uint8Array[]): ServerFram
     { kind: 'eventDigest', height, blockHash: hash(), digest: hash() },
     { kind: 'busy', ...range(), retryAfterMs: 250 },
     { kind: 'eventMissing', height, lowestHeight: height + 1 },
+    { kind: 'grant', total: height },
   ]
 }

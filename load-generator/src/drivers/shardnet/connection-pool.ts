@@ -22,7 +22,10 @@ export interface PoolListener {
 }
 
 /** Answers to transactions that were sent. */
-export type ValidatorAnswer = Extract<ServerFrame, { kind: 'refused' | 'acknowledged' | 'busy' }>
+export type ValidatorAnswer = Extract<
+  ServerFrame,
+  { kind: 'refused' | 'acknowledged' | 'busy' | 'grant' }
+>
 
 /** The connections to all validators of a testnet, and the confirmed chain of each shard. */
 export class ConnectionPool {
@@ -243,6 +246,7 @@ export class ConnectionPool {
       case 'refused':
       case 'acknowledged':
       case 'busy':
+      case 'grant':
         return this.#listener.onAnswer(link, frame)
       case 'eventMissing':
         // The feed asks another validator when its time is up.

@@ -78,8 +78,7 @@ export class Dispatcher {
   readonly #times: OrderingTimes
   /** By shard: the seats of its entries. */
   readonly #entries: readonly number[][]
-  /** By shard and seat. */
-  readonly #windows: readonly SendWindow[]
+  readonly #windows = new Map<ValidatorLink, SendWindow>()
   /**
    * The rows that wait for room in a window, in order, and since when. Each shard has two queues,
    * and the one for resends comes first, because those transactions are older.
@@ -92,8 +91,6 @@ export class Dispatcher {
     this.#entries = Array.from({ length: parts.shards }, () =>
       entrySeatsOf(parts.validatorsPerShard),
     )
-    const length = parts.shards * parts.validatorsPerShard
-    this.#windows = Array.from({ length }, () => new SendWindow())
     this.#waiting = Array.from({ length: 2 * parts.shards }, () => new Map())
   }
 
@@ -107,7 +104,7 @@ export class Dispatcher {
     if (waiting.has(row)) return
     const link = connections.linkFor(flight.payerShard[row] ?? 0, this.#preferredOf(row))
     if (link === null) return this.#retryAfter(row, pauses.lostMs)
-    if (this.#windowOf(link.seat).hasRoom) return this.#send(row, link)
+    if (this.#windowOf(link).hasRoom) return this.#send(row, link)
     flight.retryMs[row] = Infinity
     waiting.set(row, nowMs())
   }
@@ -117,10 +114,12 @@ export class Dispatcher {
     const { flight, nowMs } = this.#parts
     const now = nowMs()
     this.#surveyHeld(now)
+    for (const window of this.#windows.values()) window.update(now)
     for (const [at, waiting] of this.#waiting.entries())
       if (waiting.size > 0) this.#sendWaiting(at >> 1, waiting, heights[at >> 1] ?? 0)
-    for (let row = 0; row < flight.rowsUsed; row++) {
-      if (flight.state[row] !== flightState.pending || (flight.retryMs[row] ?? 0) > now) continue
+    const { retryMs, state, rowsUsed } = flight
+    for (let row = 0; row < rowsUsed; row++) {
+      if ((retryMs[row] ?? 0) > now || state[row] !== flightState.pending) continue
       const shard = flight.payerShard[row] ?? 0
       // After its validity no validator accepts it: the blocks will show its final status.
       if ((heights[shard] ?? 0) >= (flight.validUntil[row] ?? 0)) continue
@@ -157,7 +156,6 @@ export class Dispatcher {
     if (sinceMs === NOT_HELD || flight.isCopied[row] === 1) return
     const [shard, validator] = [flight.payerShard[row] ?? 0, flight.validator[row] ?? 0]
     this.#times.onOrdered(shard, validator, sinceMs, nowMs())
-    this.#windowOf({ shard, validator }).onOrdered()
   }
 
   /** The row has its final status and will be reused. */
@@ -170,6 +168,7 @@ export class Dispatcher {
   onLost(link: ValidatorLink): void {
     const { flight, pauses, nowMs } = this.#parts
     const soon = nowMs() + pauses.lostMs
+    this.#windows.delete(link)
     for (let row = 0; row < flight.rowsUsed; row++) {
       const isThere =
         flight.state[row] === flightState.pending &&
@@ -191,6 +190,8 @@ export class Dispatcher {
         return
       case 'busy':
         return this.#onBusy(link, answer)
+      case 'grant':
+        return this.#windowOf(link).onGrant(answer.total)
       case 'refused':
         for (const { reference, code } of answer.refusals) {
           const name = refusalNameOf(code) ?? 'MALFORMED'
@@ -226,8 +227,10 @@ export class Dispatcher {
     return must(this.#waiting[2 * (payerShard[row] ?? 0) + Number(sends[row] === 0)], 'a shard')
   }
 
-  #windowOf({ shard, validator }: ValidatorLink['seat']): SendWindow {
-    return must(this.#windows[shard * this.#parts.validatorsPerShard + validator], 'a seat')
+  #windowOf(link: ValidatorLink): SendWindow {
+    let window = this.#windows.get(link)
+    if (window === undefined) this.#windows.set(link, (window = new SendWindow()))
+    return window
   }
 
   #send(row: number, link: ValidatorLink): void {
@@ -240,7 +243,7 @@ export class Dispatcher {
     flight.retryMs[row] = now + pauses.unansweredMs
     const bytes = flight.bytesOf(row)
     tally.clientBytes += bytes.length
-    this.#windowOf(link.seat).onSent()
+    this.#windowOf(link).onSent()
     link.enqueue(row, flight.generation[row] ?? 0, bytes)
   }
 
@@ -252,8 +255,7 @@ export class Dispatcher {
     const { flight, connections, pauses, validatorsPerShard: length, nowMs } = this.#parts
     const overdueMs = nowMs() - Math.max(pauses.unansweredMs, PATIENCE * this.#times.msOf(shard))
     const links = Array.from({ length }, (_, seat) => connections.linkFor(shard, seat))
-    const hasRoom = (link: ValidatorLink | null) =>
-      link !== null && this.#windowOf(link.seat).hasRoom
+    const hasRoom = (link: ValidatorLink | null) => link !== null && this.#windowOf(link).hasRoom
     let spare = links.find(hasRoom) ?? null
     for (const [row, sinceMs] of waiting) {
       if (spare === null) return
@@ -266,6 +268,8 @@ export class Dispatcher {
       if (link === null) continue
       waiting.delete(row)
       this.#send(row, link)
+      if (link !== own) this.#replaceEntry(shard, own?.seat.validator ?? 0)
+      if (link === own && hasRoom(spare)) continue
       // Overdue transactions are spread over the validators that have room.
       const from = links.indexOf(spare) + 1
       spare = links.slice(from).find(hasRoom) ?? links.find(hasRoom) ?? null
@@ -294,19 +298,16 @@ export class Dispatcher {
     if (flight.role[row] !== flightRole.secondLock) tally.acknowledged += 1
   }
 
-  /** Shrinks the validator's window, and offers what it refused to the next validator. */
+  /** Closes the validator's window, and offers what it refused to the next validator. */
   #onBusy(link: ValidatorLink, answer: Extract<ValidatorAnswer, { kind: 'busy' }>): void {
     const { tally, pauses, nowMs } = this.#parts
-    let count = 0
     this.#eachRow(link, answer, (row) => {
-      if (!this.#isHeldBy(link, row)) return
-      count += 1
-      this.#retryAfter(row, 0)
+      if (this.#isHeldBy(link, row)) this.#retryAfter(row, 0)
     })
     tally.busy += answer.count
     // The pause allows for retries of all that was refused, but those go to other validators.
     const pauseMs = Math.min(answer.retryAfterMs, pauses.unansweredMs)
-    this.#windowOf(link.seat).onBusy(count, pauseMs, nowMs())
+    this.#windowOf(link).onBusy(pauseMs, nowMs())
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
@@ -331,20 +332,15 @@ export class Dispatcher {
     flight.retryMs[row] = nowMs() + pauseMs
   }
 
-  /** Updates ordering times and windows from the transactions that validators hold. */
+  /** Updates ordering times from the transactions that validators hold. */
   #surveyHeld(nowMs: number): void {
-    const { flight, validatorsPerShard } = this.#parts
-    const { state, heldSinceMs, payerShard, validator, rowsUsed } = flight
-    const held = new Uint32Array(this.#windows.length)
+    const { state, heldSinceMs, payerShard, validator, rowsUsed } = this.#parts.flight
     for (let row = 0; row < rowsUsed; row++) {
       const sinceMs = heldSinceMs[row] ?? NOT_HELD
       if (state[row] !== flightState.pending || sinceMs === NOT_HELD) continue
       this.#times.onWaiting(payerShard[row] ?? 0, validator[row] ?? 0, sinceMs, nowMs)
-      const at = (payerShard[row] ?? 0) * validatorsPerShard + (validator[row] ?? 0)
-      held[at] = (held[at] ?? 0) + 1
     }
     this.#times.update(nowMs)
-    for (const [at, window] of this.#windows.entries()) window.update(held[at] ?? 0, nowMs)
   }
 
   /** Rows of references that still belong to the transaction they were given to. */

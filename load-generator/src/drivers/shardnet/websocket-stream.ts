@@ -20,6 +20,7 @@ export function openWebSocketStream(target: Target, handlers: StreamHandlers): V
       onRefused: (refusals) => onFrame({ kind: 'refused', refusals }),
       onAcknowledged: (ranges) => onFrame({ kind: 'acknowledged', ranges }),
       onBusy: (range, retryAfterMs) => onFrame({ kind: 'busy', ...range, retryAfterMs }),
+      onGrant: (total) => onFrame({ kind: 'grant', total }),
       onEvent: (event) => onFrame({ kind: 'event', event }),
       onEventDigest: (digest) => onFrame({ kind: 'eventDigest', ...digest }),
       onEventMissing: (height, lowestHeight) =>

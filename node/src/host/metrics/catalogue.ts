@@ -183,10 +183,15 @@ const rpc = {
     isLean: true,
     help: 'Transactions turned away because the queue was full.',
   },
+  grantsExhausted: {
+    kind: 'counter',
+    name: 'shardnet_rpc_exhausted_grants_total',
+    isLean: true,
+    help: 'Times that a client on the stream had used up its grant while the queue had no room.',
+  },
   acknowledged: {
     kind: 'counter',
     name: 'shardnet_rpc_acknowledged_transactions_total',
-    isLean: true,
     help: 'Transactions acknowledged to clients as durable here.',
   },
   pendingTransactions: {

@@ -12,12 +12,14 @@ import {
  */
 export class ReplyCollector {
   readonly #send: (frame: Uint8Array) => void
+  readonly #onFlushed: () => void
   #refusals: Refusal[] = []
   #ranges: ReferenceRange[] = []
   #isPlanned = false
 
-  constructor(send: (frame: Uint8Array) => void) {
+  constructor(send: (frame: Uint8Array) => void, onFlushed: () => void) {
     this.#send = send
+    this.#onFlushed = onFlushed
   }
 
   refused(reference: number, code: RefusalCode): void {
@@ -66,5 +68,6 @@ export class ReplyCollector {
         }),
       )
     }
+    this.#onFlushed()
   }
 }

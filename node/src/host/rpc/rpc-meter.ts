@@ -10,6 +10,7 @@ export interface RpcMeter {
   submitted(count: number): void
   refused(code: RefusalName): void
   busy(count: number): void
+  grantExhausted(): void
   acknowledged(count: number): void
   disconnected(reason: DisconnectReason): void
 }
@@ -24,6 +25,7 @@ export function rpcMeterOf({ handles }: Metrics<NodeCatalogue>): RpcMeter {
     submitted: (count) => handles.submitted.add(count),
     refused: (code) => handles.refused.inc({ code }),
     busy: (count) => handles.busy.add(count),
+    grantExhausted: () => handles.grantsExhausted.inc(),
     acknowledged: (count) => handles.acknowledged.add(count),
     disconnected: (reason) => handles.rpcDisconnects.inc({ reason }),
   }

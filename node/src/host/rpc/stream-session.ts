@@ -3,6 +3,7 @@ import {
   decodeClientFrame,
   encodeServerFrame,
   EVENT_FRAME_START,
+  INITIAL_GRANT,
   type EventDetail,
 } from '../../client/stream-protocol.ts'
 import { arenaOf, transactionLengthAt } from '@shardnet/protocol/wire'
@@ -35,6 +36,10 @@ export class StreamSession {
   readonly #listener: SubmitListener
   readonly #isPassive: boolean
   #feed: EventFeed | null = null
+  /** The transactions that the client has submitted, and the mean length of the latest ones. */
+  #submitted = { total: 0, length: 1 }
+  /** The total of the latest grant, and the room that it left. */
+  #granted = { total: INITIAL_GRANT, room: INITIAL_GRANT }
 
   constructor({ guard, api, meter, reads, isPassive }: StreamSessionParts) {
     this.#guard = guard
@@ -42,7 +47,10 @@ export class StreamSession {
     this.#meter = meter
     this.#reads = reads
     this.#isPassive = isPassive
-    this.#replies = new ReplyCollector((frame) => guard.send(frame))
+    this.#replies = new ReplyCollector(
+      (frame) => guard.send(frame),
+      () => this.#grant(),
+    )
     this.#listener = {
       onRefused: (reference, code) => this.#refuse(reference, code),
       onAcknowledged: (firstReference, count) => {
@@ -102,11 +110,28 @@ export class StreamSession {
     const bytes = transactions.subarray(0, length)
     const [client, listener] = [this.#guard, this.#listener]
     const answer = this.#api.submit({ client, bytes, count, firstReference, listener })
+    this.#submitted = { total: this.#submitted.total + count, length: length / count }
+    this.#grant()
     if (answer.kind === 'taken') return
     const { taken, retryAfterMs } = answer
     const rest = { firstReference: (firstReference + taken) >>> 0, count: count - taken }
     this.#meter.busy(rest.count)
     this.#guard.send(encodeServerFrame({ kind: 'busy', ...rest, retryAfterMs }))
+  }
+
+  /**
+   * Renews a grant that is half used. A client that gets nothing has transactions in the queue, and
+   * their answers lead here again.
+   */
+  #grant(): void {
+    const { total, length } = this.#submitted
+    const unused = Math.max(0, this.#granted.total - total)
+    if (2 * unused > this.#granted.room) return
+    const room = this.#api.roomFor(this.#guard, length)
+    if (room === 0 && unused === 0) this.#meter.grantExhausted()
+    if (room <= unused) return
+    this.#granted = { total: total + room, room }
+    this.#guard.send(encodeServerFrame({ kind: 'grant', total: total + room }))
   }
 
   #refuse(reference: number, code: RefusalCode): void {

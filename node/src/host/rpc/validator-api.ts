@@ -1,5 +1,9 @@
 import type { ReadParams, RpcMethod, WrittenNotice, WrittenResult } from '@shardnet/client/rpc'
-import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
+import type {
+  ClientConnection,
+  Submission,
+  SubmitAnswer,
+} from '../../runtime/batches/submission.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
 
@@ -35,6 +39,8 @@ export interface ValidatorApi {
   /** The predecessor's decision for this network, an epoch link as hexadecimal text; or null. */
   succession(): string | null
   submit(submission: Submission): SubmitAnswer
+  /** How many more transactions of `length` bytes the client should submit for now. */
+  roomFor(client: ClientConnection, length: number): number
   /** Resolves when `shardnet_fetchState` has a snapshot for this successor, or after `waitMs`. */
   awaitOffer(successor: string, waitMs: number): Promise<void>
   readonly lookups: Lookups

@@ -12,7 +12,11 @@ import { type LookupSources, lookupsOf, lowestResultHeightOf } from '../rpc/look
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { Lookups, PreparedNotice, Unsubscribe, ValidatorApi } from '../rpc/validator-api.ts'
 import type { PeerAnswer, ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
-import type { Submission, SubmitAnswer } from '../../runtime/batches/submission.ts'
+import type {
+  ClientConnection,
+  Submission,
+  SubmitAnswer,
+} from '../../runtime/batches/submission.ts'
 import type { DiskGuard } from '../snapshot/disk-guard.ts'
 import { DISK_SENTENCES } from './disk-host.ts'
 import type { SnapshotHost } from './snapshot-host.ts'
@@ -116,6 +120,10 @@ export class LocalApi implements ValidatorApi {
 
   submit(submission: Submission): SubmitAnswer {
     return this.#parts.runtime.submit(submission)
+  }
+
+  roomFor(client: ClientConnection, length: number): number {
+    return this.#parts.runtime.admission.roomFor(client, length)
   }
 
   eventFrom(height: number): CommitNotice | null {

@@ -15,7 +15,7 @@ import {
   transactionLengthAt,
   type Arena,
 } from '@shardnet/protocol/wire'
-import type { Submission, SubmitAnswer, SubmitListener } from './submission.ts'
+import type { ClientConnection, Submission, SubmitAnswer, SubmitListener } from './submission.ts'
 import type { ClockPort, Timer } from '../ports.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { AdmissionOptions, AdmissionPorts } from './admission-ports.ts'
@@ -25,7 +25,13 @@ import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
 import { type Awaited, BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
-import { isNextOf, withoutRefused, queuePlacesOf, type Unchecked } from './unchecked.ts'
+import {
+  isNextOf,
+  PLACE_BYTES,
+  withoutRefused,
+  queuePlacesOf,
+  type Unchecked,
+} from './unchecked.ts'
 import { UnderWay } from './under-way.ts'
 
 /**
@@ -151,6 +157,17 @@ export class AdmissionQueue {
     const left = count - index
     const retryAfterMs = this.#limit.turnAway(client, left, this.pending, this.#clock.nowMs())
     return { kind: 'full', taken: index, retryAfterMs }
+  }
+
+  /**
+   * How many more transactions of `length` bytes a client should submit, so that none is turned
+   * away. It is at least 1 for a client that has no transaction waiting for its check.
+   */
+  roomFor(client: ClientConnection, length: number): number {
+    // Checked transactions will be in the backlog by the time that the client's arrive.
+    const backlogFree = Math.max(0, this.#backlogFree() - this.#placesChecked)
+    const places = Math.min(this.#limit.count, backlogFree + PLACES_BEHIND_BACKLOG)
+    return Math.ceil(this.#check.queue.roomFor(client, places) / Math.ceil(length / PLACE_BYTES))
   }
 
   /** Schedules the check of waiting signatures; called for each submission and proposal. */

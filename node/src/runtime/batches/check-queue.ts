@@ -68,20 +68,36 @@ export class CheckQueue {
   ): number {
     const all = this.#parts.values().reduce((sum, part) => sum + part.places, 0)
     this.#isOverflowing = all > 2 * placesMax
+    const { own, all: unchecked, clients, largest } = this.#sideOf(client)
+    const taken = unchecked + (this.isKnown(client) ? placesChecked : 0)
+    if (taken < places) return placesMax - taken
+    // A block frees many places at once, and turns are equal only while all have some waiting.
+    return Math.ceil(Math.max(places / clients, Math.min(largest, placesShared / clients))) - own
+  }
+
+  /**
+   * The part of `places` to offer a client: the rest of its equal share, or half of the free ones,
+   * so that clients who send little do not throttle it.
+   */
+  roomFor(client: ClientConnection, places: number): number {
+    const { own, all, clients } = this.#sideOf(client)
+    return Math.max(0, places / clients - own, (places - all) / 2)
+  }
+
+  /** The places of a client and of its whole side, and the most that another client there has. */
+  #sideOf(client: ClientConnection): Record<'own' | 'all' | 'clients' | 'largest', number> {
     const isKnown = this.isKnown(client)
     const own = this.#parts.get(client)?.places ?? 0
-    let taken = own + (isKnown ? placesChecked : 0)
+    let all = own
     let clients = 1
     let largest = 0
     for (const [other, part] of this.#parts) {
       if (other === client || (this.isKnown(other) !== isKnown && !this.#isOverflowing)) continue
-      taken += part.places
+      all += part.places
       largest = Math.max(largest, part.places)
       clients++
     }
-    if (taken < places) return placesMax - taken
-    // A block frees many places at once, and turns are equal only while all have some waiting.
-    return Math.ceil(Math.max(places / clients, Math.min(largest, placesShared / clients))) - own
+    return { own, all, clients, largest }
   }
 
   add(run: Unchecked): void {

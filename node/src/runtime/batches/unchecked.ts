@@ -2,7 +2,7 @@ import { type Arena, offsetOf } from '@shardnet/protocol/wire'
 import { isEnvelope } from './envelope-admission.ts'
 import type { Submission } from './submission.ts'
 
-const PLACE_BYTES = 1_024
+export const PLACE_BYTES = 1_024
 /** The gas that weighs as much as a payment. The smallest queue holds three default blocks. */
 const PLACE_GAS = 32_768
 

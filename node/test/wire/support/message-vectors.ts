@@ -183,6 +183,7 @@ const fixedServerFrames: readonly ServerFrame[] = [
   { kind: 'eventDigest', height: 1, blockHash: firstHash, digest: fixedHash('event') },
   { kind: 'busy', firstReference: 1000, count: 64, retryAfterMs: 250 },
   { kind: 'eventMissing', height: 99, lowestHeight: 120 },
+  { kind: 'grant', total: 3072 },
 ]
 
 /** docs/reference/vectors/client-stream.json */

@@ -41,6 +41,7 @@ export const frameKinds: {
     retryAfterMs: u32,
   }),
   eventMissing: fc.record({ kind: fc.constant('eventMissing'), height: u64, lowestHeight: u64 }),
+  grant: fc.record({ kind: fc.constant('grant'), total: u64 }),
 }
 export const clientKinds: {
   readonly [K in ClientFrame['kind']]: Arbitrary<ClientFrame & { kind: K }>

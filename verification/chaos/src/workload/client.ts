@@ -193,6 +193,7 @@ export class RecordingClient {
       }
       case 'eventDigest':
       case 'eventMissing':
+      case 'grant':
         return
     }
   }
