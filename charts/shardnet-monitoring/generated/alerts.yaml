@@ -111,13 +111,13 @@ groups:
           description: "At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height."
           runbook_url: docs/how-to/runbooks/escrow-old.md
       - alert: ShardnetQueueFull
-        expr: ((instance:shardnet_turned_away:rate > 0 or instance:shardnet_dropped_frames:rate > 0) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[5m]) == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
+        expr: ((instance:shardnet_turned_away:rate > 0 or instance:shardnet_held_back:rate > 0 or instance:shardnet_dropped_frames:rate > 0) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[5m]) == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: A queue is full at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
-          description: Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.
+          description: Client transactions are held back or refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.
           runbook_url: docs/how-to/runbooks/queue-full.md
       - alert: ShardnetEventLoopLag
         expr: shardnet_process_event_loop_delay_p99_seconds > 0.5

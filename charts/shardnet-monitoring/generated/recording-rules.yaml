@@ -86,6 +86,8 @@ groups:
         expr: sum without (mode) (rate(shardnet_process_cpu_seconds_total{id=""}[2m]) or (irate(shardnet_process_cpu_seconds_total{id!=""}[2m]) and shardnet_process_cpu_seconds_total{id!=""}))
       - record: instance:shardnet_turned_away:rate
         expr: rate(shardnet_rpc_busy_transactions_total[2m])
+      - record: instance:shardnet_held_back:rate
+        expr: rate(shardnet_rpc_exhausted_grants_total[2m])
       - record: instance:shardnet_dropped_frames:rate
         expr: sum without (purpose, reason) (rate(shardnet_network_dropped_frames_total{reason="queueFull"}[2m]))
       - record: testnet:shardnet_committed:rate

@@ -103,6 +103,10 @@ export const network: Board = {
           perShard(`sum by (generation, shard, kind) (${raw(validator.rpcConnections)})`, 'kind'),
         ),
         plot(
+          { title: 'Clients held back', description: instance.heldBack.help, unit: 'cps' },
+          perValidator(from(instance.heldBack)),
+        ),
+        plot(
           {
             title: 'Transactions refused as busy',
             description: instance.turnedAway.help,

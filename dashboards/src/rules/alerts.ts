@@ -149,11 +149,11 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       for: short,
       // What arrived during the pause of a resharding reaches the successor at once.
       expression: ofCurrent(
-        `(${instance.turnedAway.record} > 0 or ${instance.droppedFrames.record} > 0) unless ${onShard} ${isYoung(long)}`,
+        `(${instance.turnedAway.record} > 0 or ${instance.heldBack.record} > 0 or ${instance.droppedFrames.record} > 0) unless ${onShard} ${isYoung(long)}`,
       ),
       summary: `A queue is full at ${ofValidator}`,
       description:
-        'Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.',
+        'Client transactions are held back or refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.',
       page: 'queue-full',
     },
     {

@@ -54,6 +54,12 @@ export function instanceRules({ now }: RuleWindows) {
       help: 'Transactions per second refused because the admission queue was full.',
       expression: `rate(${busy.name}[${now}])`,
     },
+    heldBack: {
+      record: 'instance:shardnet_held_back:rate',
+      unit: 'cps',
+      help: 'Times per second that a client had to wait because the admission queue was full.',
+      expression: `rate(${validator.grantsExhausted.name}[${now}])`,
+    },
     droppedFrames: {
       record: 'instance:shardnet_dropped_frames:rate',
       unit: 'pps',

@@ -223,17 +223,18 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: 'ShardnetQueueFull',
-    title: 'clients are turned away here, frames are dropped there, and it ends',
+    title: 'clients are turned away or held back here, frames are dropped there, and it ends',
     series: {
       ...fourUp,
       [of('shardnet_rpc_busy_transactions_total', 0, 0)]: '0+100x16 1600x40',
+      [of('shardnet_rpc_exhausted_grants_total', 0, 3)]: '0+5x16 80x40',
       [of('shardnet_network_dropped_frames_total', 0, 1, 'purpose="data", reason="queueFull"')]:
         '0+5x16 80x40',
       [of('shardnet_network_dropped_frames_total', 0, 2, 'purpose="data", reason="shaped"')]:
         '0+5x56',
     },
     expected: [
-      ['4m', 2],
+      ['4m', 3],
       ['10m', 0],
     ],
   },
