@@ -13,7 +13,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { peerKeyOfSeed, privateKeyOfSeed } from '../../src/config/validator-keys.ts'
 import type { AdmissionPorts } from '../../src/runtime/batches/admission-ports.ts'
-import { AdmissionQueue } from '../../src/runtime/batches/admission-queue.ts'
+import { AdmissionQueue, LEAD_MS } from '../../src/runtime/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/crypto/signature-pool.ts'
 import {
   createSignaturePort,
@@ -333,6 +333,23 @@ test('transactions that arrive before the next block is due go into one batch', 
   dueAtMs = 0
   queue.tryPack()
   assert.deepEqual(packed, [128])
+  queue.close()
+})
+
+test('a batch whose wait has become shorter leaves without a further submission', async () => {
+  let waitMs = 3_600_000
+  const checked = Promise.withResolvers<void>()
+  const queue = openQueue({
+    blockDueAtMs: () => processClock.nowMs() + waitMs,
+    checked: () => checked.resolve(),
+  })
+  const transfers = Array.from({ length: 64 }, (_, nonce) => transferBy(payerOf(4), nonce))
+  const statuses = submit(queue, transfers)
+  await checked.promise
+  waitMs = LEAD_MS + 200
+  queue.tryPack()
+  waitMs = 0
+  assert.deepEqual(new Set(await statuses), new Set(['acknowledged']))
   queue.close()
 })
 

@@ -241,10 +241,9 @@ export class AdmissionQueue {
       this.#packedForMs = this.#ports.blockDueAtMs()
       return this.#hand(this.#packer.take(nowMs))
     }
-    this.#ageTimer ??= this.#clock.setTimer(waitMs, () => {
-      this.#ageTimer = null
-      this.tryPack()
-    })
+    // The wait shrinks as our batches are executed, so an earlier timer may be far too long.
+    this.#ageTimer?.cancel()
+    this.#ageTimer = this.#clock.setTimer(waitMs, () => this.tryPack())
   }
 
   /**
