@@ -21,6 +21,8 @@ interface Setting {
   readonly liarAsksMs?: number
   /** Validator 1 never renews its grant. */
   readonly isStingy?: boolean
+  /** Validator 1 grants without a limit, and drops what it gets. */
+  readonly isGreedy?: boolean
   /** When the shard reaches the last height at which the transactions are valid. */
   readonly validForMs?: number
   /** The validators neither answer nor order anything before this time. */
@@ -28,7 +30,14 @@ interface Setting {
 }
 
 /** Loads four validators that commit 1,000 transactions a second together, in simulated time. */
-function run({ rate, liarAsksMs, isStingy, validForMs = Infinity, stalledUntilMs = 0 }: Setting) {
+function run({
+  rate,
+  liarAsksMs,
+  isStingy,
+  isGreedy,
+  validForMs = Infinity,
+  stalledUntilMs = 0,
+}: Setting) {
   const total = (rate * LOAD_MS) / 1_000
   const flight = new FlightTable({ capacity: total, transactionBytesMax: 64, bytesMax: 1 << 24 })
   const tally = new Tally(1, { fromMs: 0, toMs: LOAD_MS })
@@ -42,13 +51,14 @@ function run({ rate, liarAsksMs, isStingy, validForMs = Infinity, stalledUntilMs
     const enqueue = (row: number): void => {
       ;[sends, lastSendMs] = [sends + 1, nowMs]
       received += 1
-      if (validator === 1 && liarAsksMs !== undefined)
+      if (validator === 1 && isGreedy === true) answer({ kind: 'grant', total: 2 ** 50 })
+      else if (validator === 1 && liarAsksMs !== undefined)
         answer({ kind: 'busy', firstReference: row, count: 1, retryAfterMs: liarAsksMs })
       else assert.ok(queue.push(row) <= PLACES, 'more was sent than granted')
     }
     const takeBlock = (): number[] => {
       const rows = queue.splice(0, PER_BLOCK)
-      if (validator !== 1 || isStingy !== true)
+      if (validator !== 1 || (isStingy ?? isGreedy) !== true)
         answer({ kind: 'grant', total: received + PLACES - queue.length })
       return rows
     }
@@ -86,14 +96,23 @@ function run({ rate, liarAsksMs, isStingy, validForMs = Infinity, stalledUntilMs
     dispatcher.resendDue([nowMs < validForMs ? 0 : 9])
   }
   const [copies, firstSends] = [tally.resent / total, sends - tally.resent]
-  return { copies, firstSends, left: flight.count, endMs: nowMs, lastSendMs, longestMs }
+  return {
+    copies,
+    firstSends,
+    waited: tally.waited,
+    left: flight.count,
+    endMs: nowMs,
+    lastSendMs,
+    longestMs,
+  }
 }
 
 test('three times the capacity waits in the generator, and the shard never runs dry', (t) => {
-  const { copies, firstSends, endMs, longestMs } = run({ rate: 3_000 })
+  const { copies, firstSends, waited, endMs, longestMs } = run({ rate: 3_000 })
   t.diagnostic(JSON.stringify({ copies, endMs, longestMs }))
   assert.equal(copies, 0)
   assert.equal(firstSends, 45_000)
+  assert.ok(waited > 35_000 && waited <= 45_000 - 4 * PLACES, `${waited}`)
   assert.ok(endMs <= 45_000 + BLOCK_MS, `${endMs}`)
   // The last transaction is due after 15 s, so only serving the oldest first gives about 30 s.
   assert.ok(longestMs < 35_000, `${longestMs}`)
@@ -120,4 +139,10 @@ test('a validator that grants nothing is passed by without a copy', () => {
   const { copies, left, longestMs } = run({ rate: 600, isStingy: true })
   assert.deepEqual([left, copies], [0, 0])
   assert.ok(longestMs < 10_000, `${longestMs} ms`)
+})
+
+test('a validator that grants without a limit cannot draw most of an overload', (t) => {
+  const { copies, left, endMs } = run({ rate: 3_000, isGreedy: true })
+  t.diagnostic(JSON.stringify({ copies, endMs }))
+  assert.ok(left === 0 && copies < 0.5, `${left} left, ${copies} copies`)
 })

@@ -135,7 +135,7 @@ test('each fault has its lowest rate and its time to recover', () => {
   assert.equal(effectOf({}), '0/s after 3.00 s')
   // The backlog of the last row drains only because the schedule has ended.
   const backlog = series.backlog.map((count, i) => (i >= 16 && i < 30 ? 5_000 : count))
-  assert.equal(effectOf({ series: { ...series, backlog } }), '0/s not under load')
+  assert.equal(effectOf({ series: { ...series, backlog } }), '0/s not before the load ended')
   assert.match(
     effectOf({ series: { ...series, backlog: backlog.map(() => 9) } }) ?? '',
     /no backlog/,

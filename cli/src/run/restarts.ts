@@ -59,7 +59,7 @@ export class RestartWatch {
       const before = this.#known.get(name)
       this.#known.set(name, restarts)
       if (before === undefined || restarts <= before) continue
-      const text = `${name} exited (${lastEnd ?? 'no reason given'}) and is restarted`
+      const text = `${name} exited (${lastEnd ?? 'no reason given'})`
       this.#marks.push({ atMs: this.#elapsedMs, kind: 'restart', text })
     }
   }

@@ -136,7 +136,10 @@ function transactionsText(result: LoadResult): string {
     `${countText(sent)} sent`,
     `${countText(committed)} committed${chain ? '' : ` (${share.toFixed(1)} % cross-shard)`}`,
     ...nonZeroTexts({ failed, refused, expired, lost, 'not observed': unobserved }),
-    ...nonZeroTexts({ 'sent again': chain || copiesText(result) !== null ? admission.resent : 0 }),
+    ...nonZeroTexts({
+      'sent again': chain || copiesText(result) !== null ? admission.resent : 0,
+      'waited for admission': admission.waited,
+    }),
   ].join(', ')
 }
 

@@ -43,6 +43,7 @@ export const counters = [
   'acknowledged',
   'resent',
   'busy',
+  'waited',
   'clientBytes',
 ] as const
 type Counter = (typeof counters)[number]
@@ -92,6 +93,7 @@ export class Tally {
   acknowledged = 0
   resent = 0
   busy = 0
+  waited = 0
   /** Total bytes of transactions sent to validators, resends included. */
   clientBytes = 0
   readonly failedByCode = new Map<string, number>()

@@ -72,7 +72,7 @@ function resourceDetails(resources: LoadResult['resources']): Markup {
     ['Written to logs', bytesText(resources.diskWrittenBytes)],
     ['Syncs', `${countText(resources.fsyncs)} in ${seconds(resources.fsyncSeconds)}`],
     ['One sync, 99 %', timeText(resources.fsyncP99Ms)],
-    ['Refused by full admission queues', countText(resources.busyTransactions)],
+    ['Refused as busy in the window', countText(resources.busyTransactions)],
     ['Views skipped', countText(resources.skips)],
   ]
   return markup`<details>

@@ -42,7 +42,8 @@ export function transactionsSection(result: LoadResult): Markup {
   ]
   const answers: Row[] = [
     ['Sent again', countText(api.resent)],
-    ['Queue full (BUSY)', countText(api.busy)],
+    ['Waited in the generator for admission', countText(api.waited)],
+    ['Refused as busy', countText(api.busy)],
     ...byCode('Single refusals', api.refusalsByCode),
     ['Connections lost', countText(api.connectionsLost)],
     ['Validators that contradicted themselves', countText(api.contradictions)],

@@ -86,5 +86,8 @@ function effectOf({ atMs, untilMs = atMs }: ResultMark, result: LoadResult): rea
   const lowest = `${rateText((Math.min(...affected.map(({ count }) => count)) * 1_000) / intervalMs)}/s`
   if (lastHigh < 0) return [lowest, 'no backlog']
   const endMs = after[recovery]?.endMs
-  return [lowest, endMs === undefined ? 'not under load' : `after ${timeText(endMs - atMs)}`]
+  return [
+    lowest,
+    endMs === undefined ? 'not before the load ended' : `after ${timeText(endMs - atMs)}`,
+  ]
 }

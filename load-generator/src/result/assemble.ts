@@ -204,6 +204,7 @@ function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
     acknowledged: tally.acknowledged,
     resent: tally.resent,
     busy: tally.busy,
+    waited: tally.waited,
     refusalsByCode: Object.fromEntries(tally.refusalsByCode),
     connectionsLost: end.connectionsLost,
     contradictions: end.contradictions,

@@ -193,7 +193,7 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
 function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): readonly Doubt[] {
   const isShortfall = committedShare > 0 && committedShare < COMMITTED_SHARE_MIN
   if (!isShortfall || steadyState.kind !== 'unknown' || search !== null) return []
-  const text = `Only ${percentText(committedShare)} of the offered rate committed, in a run too short to test whether the ${terms.network} keeps up`
+  const text = `Only ${percentText(committedShare)} of the offered rate committed in the measured window, which is too short to test whether the ${terms.network} keeps up`
   return [{ kind: null, text }]
 }
 

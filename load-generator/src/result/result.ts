@@ -98,6 +98,9 @@ const Answers = z
     ),
     resent: count.describe('Times the same bytes were sent again.'),
     busy: count.describe('Times a validator answered that its queue is full.'),
+    waited: count.describe(
+      'Transactions that waited in the generator until a validator had room. Their latency includes the wait.',
+    ),
     refusalsByCode: z
       .record(z.string(), count)
       .describe('Refusals by single validators, whatever the final status of the transaction.'),

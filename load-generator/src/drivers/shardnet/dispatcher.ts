@@ -5,7 +5,7 @@ import type { FinalStatusTracker } from './final-status-tracker.ts'
 import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { OrderingTimes } from './ordering-times.ts'
-import { SendWindow } from './send-window.ts'
+import { heldMaxOf, SendWindow } from './send-window.ts'
 import { entrySeatsOf } from '../../counting/entries.ts'
 import type { Tally } from '../../counting/tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
@@ -99,7 +99,7 @@ export class Dispatcher {
    * waits for `resendDue` if that validator's window is full.
    */
   dispatch(row: number): void {
-    const { flight, connections, pauses, nowMs } = this.#parts
+    const { flight, connections, pauses, tally, nowMs } = this.#parts
     const waiting = this.#queueOf(row)
     if (waiting.has(row)) return
     const link = connections.linkFor(flight.payerShard[row] ?? 0, this.#preferredOf(row))
@@ -107,6 +107,7 @@ export class Dispatcher {
     if (this.#windowOf(link).hasRoom) return this.#send(row, link)
     flight.retryMs[row] = Infinity
     waiting.set(row, nowMs())
+    if (flight.sends[row] === 0 && flight.role[row] !== flightRole.secondLock) tally.waited += 1
   }
 
   /** Sends what has waited for room, and sends again what is due. */
@@ -114,7 +115,6 @@ export class Dispatcher {
     const { flight, nowMs } = this.#parts
     const now = nowMs()
     this.#surveyHeld(now)
-    for (const window of this.#windows.values()) window.update(now)
     for (const [at, waiting] of this.#waiting.entries())
       if (waiting.size > 0) this.#sendWaiting(at >> 1, waiting, heights[at >> 1] ?? 0)
     const { retryMs, state, rowsUsed } = flight
@@ -332,15 +332,26 @@ export class Dispatcher {
     flight.retryMs[row] = nowMs() + pauseMs
   }
 
-  /** Updates ordering times from the transactions that validators hold. */
+  /** Updates ordering times and windows from the transactions that validators hold. */
   #surveyHeld(nowMs: number): void {
-    const { state, heldSinceMs, payerShard, validator, rowsUsed } = this.#parts.flight
+    const { flight, shards, validatorsPerShard: size } = this.#parts
+    const { state, heldSinceMs, payerShard, validator, rowsUsed } = flight
+    const held = new Uint32Array(shards * size)
     for (let row = 0; row < rowsUsed; row++) {
       const sinceMs = heldSinceMs[row] ?? NOT_HELD
       if (state[row] !== flightState.pending || sinceMs === NOT_HELD) continue
       this.#times.onWaiting(payerShard[row] ?? 0, validator[row] ?? 0, sinceMs, nowMs)
+      const at = (payerShard[row] ?? 0) * size + (validator[row] ?? 0)
+      held[at] = (held[at] ?? 0) + 1
     }
     this.#times.update(nowMs)
+    const heldMax = Array.from({ length: shards }, (_, shard) =>
+      heldMaxOf(held.subarray(shard * size, (shard + 1) * size)),
+    )
+    for (const [{ seat }, window] of this.#windows) {
+      const own = held[seat.shard * size + seat.validator] ?? 0
+      window.update((heldMax[seat.shard] ?? 0) - own, nowMs)
+    }
   }
 
   /** Rows of references that still belong to the transaction they were given to. */

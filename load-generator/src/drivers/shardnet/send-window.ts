@@ -1,4 +1,14 @@
 import { INITIAL_GRANT } from '@shardnet/node/client'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+
+/**
+ * The most unordered transactions that a validator may hold, given what each of its committee
+ * holds. The f largest holdings do not raise it, so Byzantine validators cannot draw a whole
+ * overload with huge grants and drop it.
+ */
+export function heldMaxOf(held: Uint32Array): number {
+  return 4 * (INITIAL_GRANT + (held.toSorted().at(-1 - faultyMaxOf(held.length)) ?? 0))
+}
 
 /** Flow control for one connection: what its validator has granted, and the pause after a BUSY. */
 export class SendWindow {
@@ -27,7 +37,8 @@ export class SendWindow {
     if (nowMs >= this.#closedUntilMs) this.#closedUntilMs = nowMs + pauseMs
   }
 
-  update(nowMs: number): void {
-    if (nowMs >= this.#closedUntilMs) this.#limit = this.#granted
+  /** Opens the window up to the latest grant, but for no more than `roomMax` transactions. */
+  update(roomMax: number, nowMs: number): void {
+    if (nowMs >= this.#closedUntilMs) this.#limit = Math.min(this.#granted, this.#sent + roomMax)
   }
 }
