@@ -131,7 +131,8 @@ export const sections: readonly Section[] = [
     name: 'certificates',
     heading: 'Certificates',
     text: `A member signs two votes and checks two [certificates](../explanation/consensus.md#votes-and-certificates)
-      for each block; whoever collects BLS votes also adds them up. A genesis allows Ed25519 only up
+      for each block; whoever collects BLS votes also adds them up. Ed25519 takes less time up to
+      about 100 validators, and BLS fewer bytes at any size. A genesis allows Ed25519 only up
       to 16 validators, because every proposal, bundle and proof carries certificates.`,
     shown: {
       table: 'certificates',
@@ -301,7 +302,8 @@ export const sections: readonly Section[] = [
     name: 'simulated-million',
     heading: 'A million a second',
     text: `272 shards of 370 validators, 100,640 in all, are sampled in the same way for two minutes,
-      of which the first third is warm-up. The run passes the steady-state test unless a note below
+      of which the first third is warm-up. Half of the transfers cross shards.
+      The run passes the steady-state test unless a note below
       says otherwise. The operator plans at most 65,536 validators, so this size can only be
       simulated.`,
     shown: {
