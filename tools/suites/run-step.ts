@@ -42,6 +42,8 @@ export async function runStep(chosen: ChosenStep, run: RunOptions): Promise<read
     ...(chosen.isExhaustive && { SHARDNET_EXHAUSTIVE: '1' }),
     // Tests find the same programs, Node among them, as under `npm test`.
     PATH: `${dirname(installed('node'))}${delimiter}${run.env['PATH']}`,
+    // With it, every command would begin with a note if the Node that ran npm is too old.
+    npm_config_user_agent: undefined,
   }
   const options = { ...run, env: testEnv }
   return step.needs === undefined
