@@ -4,14 +4,20 @@ import { generatePrivateKey, privateKeyToAccount } from 'viem/accounts'
 import { abi, bytecode, ETH_RPC_URL, KEY, PAYEE } from './shared.js'
 
 const account = privateKeyToAccount(KEY)
-const client = createWalletClient({ account, transport: http(ETH_RPC_URL) }).extend(publicActions)
+// On a slow machine a resharding pauses the chain for longer than viem's default of 10 s.
+const timeout = 60_000
+const transport = http(ETH_RPC_URL, { timeout })
+const client = createWalletClient({ account, transport }).extend(publicActions)
 const balanceAt = (address, owner) =>
   client.readContract({ address, abi, functionName: 'balanceOf', args: [owner] })
 const mint = encodeFunctionData({ abi, functionName: 'mint' })
 
 const hash = await client.deployContract({ abi, bytecode })
 const { contractAddress: address } = await client.waitForTransactionReceipt({ hash })
-assert.equal((await client.sendTransactionSync({ to: address, data: mint })).status, 'success')
+assert.equal(
+  (await client.sendTransactionSync({ to: address, data: mint, timeout })).status,
+  'success',
+)
 const transfer = (amount) =>
   client.writeContract({ address, abi, functionName: 'transfer', args: [PAYEE, amount] })
 const { blockNumber } = await client.waitForTransactionReceipt({ hash: await transfer(7n) })
@@ -26,7 +32,7 @@ assert.deepEqual(
 // EIP-7702: an account without ether takes on the token's code, and is called in the same step.
 const delegator = privateKeyToAccount(generatePrivateKey())
 const authorization = await client.signAuthorization({ account: delegator, address })
-const call = { to: delegator.address, data: mint, authorizationList: [authorization] }
+const call = { to: delegator.address, data: mint, authorizationList: [authorization], timeout }
 assert.equal((await client.sendTransactionSync(call)).type, 'eip7702')
 assert.equal(await client.getCode(delegator), `0xef0100${address.slice(2)}`)
 assert.equal(await balanceAt(delegator.address, account.address), 100n)
