@@ -160,7 +160,7 @@ test('checked and unexecuted transactions are bounded together, even if the repl
 for (const clients of [1, 3])
   test(`${clients} client(s) that keep to their room fill the backlog without a BUSY`, async () => {
     const unexecuted: number[] = []
-    let [packed, executed, nonce] = [0, 0, 0]
+    let [packed, executed, at] = [0, 0, 0]
     const queue = openQueue({
       pack: ({ count }) => {
         const digest = digestOf(++packed)
@@ -178,9 +178,10 @@ for (const clients of [1, 3])
       const client = { isOpen: true, owner: 'host' }
       let answered = Promise.withResolvers<void>()
       const listener = { onRefused: () => assert.fail(), onAcknowledged: () => answered.resolve() }
-      while (nonce < 7_000) {
+      while (at < 7_000) {
         const count = queue.roomFor(client, 200)
-        const bytes = joinBytes(Array.from({ length: count }, () => transferBy(payer, nonce++)))
+        const bytes = joinBytes(Array.from({ length: count }, (_, i) => transferBy(payer, at + i)))
+        at += count
         const answer = queue.submit({ client, bytes, count, firstReference: 0, listener })
         assert.deepEqual(answer, { kind: 'taken' })
         await answered.promise
@@ -321,12 +322,9 @@ test('transactions that arrive before the next block is due go into one batch', 
     pack: ({ count }) => packed.push(count),
   })
   for (const first of [0, 64]) {
-    const nonces = Array.from({ length: 64 }, (_, index) => first + index)
+    const transfers = Array.from({ length: 64 }, (_, at) => transferBy(payerOf(4), first + at))
     const checked = new Promise<void>((resolve) => (onChecked = resolve))
-    void submit(
-      queue,
-      nonces.map((nonce) => transferBy(payerOf(4), nonce)),
-    )
+    void submit(queue, transfers)
     await checked
   }
   assert.deepEqual(packed, [])

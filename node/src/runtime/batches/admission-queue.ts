@@ -1,14 +1,10 @@
 import { hash } from 'node:crypto'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import type { Effect } from '@shardnet/protocol/consensus'
-import { PayerAddresses } from '@shardnet/protocol/ledger'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
-  VALIDITY_HEIGHTS_MAX,
   resultCode,
-  ADDRESS_BYTES,
   arenaOf,
-  amountAt,
   checkForm,
   isStopped,
   offsetOf,
@@ -23,6 +19,7 @@ import type { CheckCapacity } from './check-queue.ts'
 import { envelopeRefusalOf, isEnvelope } from './envelope-admission.ts'
 import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
 import { type Awaited, BatchPacker, type PackedBatch } from './packed-batch.ts'
+import { PayerAdmission } from './payer-admission.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
 import {
@@ -62,7 +59,7 @@ export class AdmissionQueue {
   readonly #ports: AdmissionPorts
   readonly #clock: ClockPort
   readonly #nonces: PendingNonces
-  readonly #payers: PayerAddresses
+  readonly #payers: PayerAdmission
   readonly #requests: OwnerRequests
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
@@ -83,7 +80,7 @@ export class AdmissionQueue {
     this.#ports = ports
     this.#clock = ports.clock
     this.#nonces = new PendingNonces(ports.processor.tableHash)
-    this.#payers = new PayerAddresses(ports.processor.hashRows)
+    this.#payers = new PayerAdmission(ports)
     this.#requests = new OwnerRequests(options.networkId)
     this.#packer = new BatchPacker(options.batchBytesMax)
     this.#limit = new AdmissionLimit(options.pendingTransactionsMax)
@@ -300,20 +297,8 @@ export class AdmissionQueue {
     if (form > this.#options.batchBytesMax) return refusalCode.TOO_LARGE
     const refusal = isEnvelope(arena, offset)
       ? envelopeRefusalOf(arena, offset, this.#ports.readCell)
-      : this.#payerRefusalOf(arena, offset, index)
+      : this.#payers.refusalOf(arena, offset, index)
     return refusal ?? (this.#nonces.isTaken(arena.view, offset) ? refusalCode.NONCE_TAKEN : null)
-  }
-
-  #payerRefusalOf(arena: Arena, offset: number, index: number): RefusalCode | null {
-    const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
-    const height = this.#ports.executedHeight()
-    if (validUntil <= height) return refusalCode.EXPIRED
-    if (validUntil > height + VALIDITY_HEIGHTS_MAX) return refusalCode.VALIDITY_TOO_FAR
-    const nonce = amountAt(arena, offset + offsetOf.nonce)
-    const state = this.#ports.checkNonce(this.#payers.view, index * ADDRESS_BYTES, nonce)
-    if (state === null) return refusalCode.UNKNOWN_PAYER
-    if (state === 'used') return refusalCode.NONCE_USED
-    return state === 'ahead' ? refusalCode.NONCE_AHEAD : null
   }
 
   /** A request gets a batch of its own, which is the next to leave. */
