@@ -97,7 +97,7 @@ test('peer-message.json, log-record.json and client-stream.json have every kind 
     committed(name).vectors.map(({ fields }) => Object(fields).kind)
   assert.equal(new Set(kindsOf('peer-message.json')).size, 30)
   assert.equal(new Set(kindsOf('log-record.json')).size, 12)
-  assert.equal(new Set(kindsOf('client-stream.json')).size, 10)
+  assert.equal(new Set(kindsOf('client-stream.json')).size, 11)
 })
 
 test('genesis.json: the genesis is taken, and its hash is the network id that every vector names', () => {
