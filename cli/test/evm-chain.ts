@@ -17,7 +17,8 @@ export interface Receipt {
 /** A client of one chain, whose transfers each pay 1 wei to {@link PAYEE}. */
 export class Chain {
   readonly url: string
-  readonly sent: Hex.Hex[] = []
+  /** The hashes of the transactions that it has signed. */
+  readonly hashes: Hex.Hex[] = []
 
   constructor(testnetUrl: string, index: number) {
     this.url = `${testnetUrl}/evm/${index}`
@@ -36,15 +37,17 @@ export class Chain {
     return (await this.batch<T>([call]))[0] as T
   }
 
-  async sign(count: number): Promise<Hex.Hex[]> {
+  /** Signs the next transfers. `changes` gives other fields for each one. */
+  async sign(count: number, changes = () => ({})): Promise<Hex.Hex[]> {
     const chainId = Number(await this.call('eth_chainId'))
     const fields = { chainId, to: PAYEE, value: 1n, gas: 21_000n, maxFeePerGas: 10n ** 9n }
     return Array.from({ length: count }, () => {
-      const envelope = TxEnvelopeEip1559.from({ ...fields, nonce: BigInt(this.sent.length) })
+      const nonce = BigInt(this.hashes.length)
+      const envelope = TxEnvelopeEip1559.from({ ...fields, ...changes(), nonce })
       const payload = TxEnvelopeEip1559.getSignPayload(envelope)
       const signature = Secp256k1.sign({ payload, privateKey: KEY })
       const raw = TxEnvelopeEip1559.serialize(envelope, { signature })
-      this.sent.push(raw)
+      this.hashes.push(Hash.keccak256(raw))
       return raw
     })
   }
@@ -59,6 +62,6 @@ export class Chain {
   }
 
   receipts(): Promise<(Receipt | null)[]> {
-    return this.batch(this.sent.map((raw) => ['eth_getTransactionReceipt', Hash.keccak256(raw)]))
+    return this.batch(this.hashes.map((hash) => ['eth_getTransactionReceipt', hash]))
   }
 }

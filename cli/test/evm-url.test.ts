@@ -97,7 +97,7 @@ test('Ethereum chains keep their URLs and histories through kills and resharding
   }
 
   await t.test('the RPC node is killed under traffic', async () => {
-    const before = first.sent.length
+    const before = first.hashes.length
     const transactions = await first.sign(400)
     await restartRpcNode(async () => {
       await first.send(transactions)
@@ -123,7 +123,7 @@ test('Ethereum chains keep their URLs and histories through kills and resharding
     assert.notEqual(failed.state, 'Available')
     rmSync(folder)
     const paid = () => second.paid().catch(() => null)
-    await until('its state', paid, { holds: (seen) => seen === second.sent.length })
+    await until('its state', paid, { holds: (seen) => seen === second.hashes.length })
     const [raw] = await second.sign(1)
     const receipt = await second.call<Receipt>('eth_sendRawTransactionSync', raw)
     assert.equal(receipt.status, '0x1')

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
+import { API_VERSION } from '@shardnet/operator/api'
 import { Random } from '@shardnet/protocol/primitives'
 import { folderBytes } from '../../src/folder-size.ts'
-import { LocalTestnet } from '../local-testnet.ts'
+import { LocalTestnet, type Running } from '../local-testnet.ts'
 import { startScale } from '../reshard/steps.ts'
+import { callBetweenChains, TWO_CHAINS } from './chain-calls.ts'
 
 const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
@@ -23,22 +26,84 @@ const SHARDS_AT = new Map([
 const KILLS = ['kill', 'kill --for 20s']
 const OTHER_FAULTS = ['pause', 'partition', 'delay --latency 200ms', 'loss --share 20%']
 
+const TESTNET = {
+  shards: 2,
+  genesis: { evm: TWO_CHAINS },
+  protocol: { epochBlocks: 200, reconfiguration: { every: '45s' } },
+  placement: {
+    spread: 'Validators',
+    regions: ['aws-us-east-1', 'aws-eu-west-1', 'aws-ap-northeast-1'],
+  },
+}
+const LOAD_TEST = {
+  apiVersion: API_VERSION,
+  kind: 'LoadTest',
+  metadata: { name: 'soak' },
+  spec: {
+    testnet: 'local',
+    // The payloads fill the RPC node's index within an hour.
+    workload: { profile: 'blob', blobBytesMax: 6_000 },
+    arrivals: { schedule: [{ rate: 20, for: `${MINUTES}m` }] },
+  },
+}
+/** Each size, with the quarter (from 0) from which it must not grow. */
+const LEVEL_FROM = [
+  ['memory', 1],
+  ['disk', 1],
+  ['rpcMemory', 1],
+  ['rpcDisk', 2],
+] as const
+
+/** Sizes in bytes. */
 interface Reading {
   readonly quarter: number
-  /** Mean over the validators, in bytes. */
+  /** The mean over the validators. */
   readonly memory: number
-  /** The largest, in bytes: who moves begins an empty log, so a mean would follow the draws. */
+  /** The largest: a validator that moves begins an empty log, so a mean would follow the draws. */
   readonly disk: number
+  readonly rpcMemory: number
+  readonly rpcDisk: number
 }
 
-test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, async (context) => {
+test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose nothing`, async (context) => {
   const testnet = LocalTestnet.forTest(context)
-  const spec = { shards: 2, protocol: { epochBlocks: 200, reconfiguration: { every: '45s' } } }
-  testnet.writeTestnet('local', spec, 'testnet.json')
+  testnet.writeTestnet('local', TESTNET, 'testnet.json')
+  writeFileSync(join(testnet.home, 'load.json'), JSON.stringify(LOAD_TEST))
   await testnet.expect('up testnet.json --mode processes --detach', /^0 /)
-  const load = testnet.start(`load --rate 20 --cross-shard 30% --duration ${MINUTES}m --out out`)
+  const url = (await testnet.status()).url ?? assert.fail('the testnet has no URL')
+  const load = testnet.start('load load.json --out out')
   await load.says(/ [1-9]\d* committed\/s/)
+  const [readings, calls] = await Promise.all([
+    breakAndRead(testnet, load),
+    callBetweenChains(url, AbortSignal.timeout(MINUTES * MINUTE_MS)),
+  ])
 
+  const { output } = await load.ended
+  const { counts, resharding, reconfigurations = [] } = testnet.resultIn('out')
+  context.diagnostic(
+    `${counts.committed} payments, ${calls} calls, ${reconfigurations.length} configurations`,
+  )
+  const growths = LEVEL_FROM.map(([name, from]) => {
+    const means = [0, 1, 2, 3].map((at) =>
+      meanOf(readings.filter(({ quarter }) => quarter === at).map((each) => each[name])),
+    )
+    context.diagnostic(
+      `${name} by quarter, MB: ${means.map((b) => (b / 1e6).toFixed(1)).join(' ')}`,
+    )
+    return (means[3] ?? NaN) / (means[from] ?? NaN)
+  })
+  // What meets the stop of a resharding expires, and nothing else may.
+  const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
+  assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
+  assert.equal(resharding?.stages.length, SHARDS_AT.size + 1)
+  assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
+  await testnet.expect('down --check', /^0 .*Safety check passed/s)
+  // In the short form, heaps and logs are still filling.
+  if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
+})
+
+/** Injects a fault each minute, reshards, checks safety, and reads the sizes meanwhile. */
+async function breakAndRead(testnet: LocalTestnet, load: Running): Promise<readonly Reading[]> {
   const readings: Reading[] = []
   const random = new Random(1, 'soak')
   const startMs = performance.now()
@@ -57,28 +122,8 @@ test(`${MINUTES} minutes of load, faults, moves and reshardings lose nothing`, a
     // The runner of the suites ends one that stays silent.
     console.log(`minute ${minute + 1}: ${JSON.stringify(readings.at(-1))}`)
   }
-
-  const { output } = await load.ended
-  const { counts, resharding, reconfigurations = [] } = testnet.resultIn('out')
-  context.diagnostic(`${counts.committed} transactions, ${reconfigurations.length} configurations`)
-  const growths = (['memory', 'disk'] as const).map((name) => {
-    const means = [0, 1, 2, 3].map((at) =>
-      meanOf(readings.filter(({ quarter }) => quarter === at).map((each) => each[name])),
-    )
-    context.diagnostic(
-      `${name} by quarter, MB: ${means.map((b) => (b / 1e6).toFixed(1)).join(' ')}`,
-    )
-    return (means[3] ?? NaN) / (means[1] ?? NaN)
-  })
-  // What meets the stop of a resharding expires, and nothing else may.
-  const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
-  assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
-  assert.equal(resharding?.stages.length, SHARDS_AT.size + 1)
-  assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
-  await testnet.expect('down --check', /^0 .*Safety check passed/s)
-  // In the short form, heaps and logs are still filling.
-  if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
-})
+  return readings
+}
 
 /** Only the first validator of a shard is killed, so that the other processes grow old. */
 function drawFault(random: Random): string {
@@ -89,14 +134,24 @@ function drawFault(random: Random): string {
 }
 
 async function read(testnet: LocalTestnet, quarter: number): Promise<Reading> {
-  const { validators } = await testnet.status()
+  const { validators, rpcNode } = await testnet.status()
+  assert.ok(rpcNode !== null)
   const spared = validators.filter(({ validator }) => validator > 0)
-  const resident = spared.map(({ name, pid, restarts, lastEnd }) => {
+  for (const { name, restarts, lastEnd } of spared)
     assert.equal(restarts, 0, `${name} ended by itself: ${lastEnd}`)
-    return 1_024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
-  })
-  const disk = Math.max(...validators.map(({ dataDirectory }) => folderBytes(dataDirectory)))
-  return { quarter, memory: meanOf(resident), disk }
+  assert.equal(rpcNode.lastEnd, null, 'the RPC node ended by itself')
+  return {
+    quarter,
+    memory: meanOf(spared.map(({ pid }) => memoryBytesOf(pid))),
+    disk: Math.max(...validators.map(({ dataDirectory }) => folderBytes(dataDirectory))),
+    rpcMemory: memoryBytesOf(rpcNode.pid),
+    rpcDisk: folderBytes(join(testnet.place.home, testnet.name, 'rpc-node')),
+  }
+}
+
+/** Resident memory without mapped files, such as LevelDB's tables, which the kernel can drop. */
+function memoryBytesOf(pid: number | null): number {
+  return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
 }
 
 function meanOf(values: readonly number[]): number {

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { setTimeout as delay } from 'node:timers/promises'
+import { AbiFunction, Hex } from 'ox'
+import { until } from '@shardnet/node/until'
+import { EVM_GATEWAY } from '@shardnet/protocol/evm'
+import { Chain, PAYEE } from '../evm-chain.ts'
+
+/** The `spec.genesis.evm` that {@link callBetweenChains} expects. */
+export const TWO_CHAINS = { chains: 2, chainId: 7_000 }
+
+const SEND_MESSAGE = AbiFunction.from('function sendMessage(bytes,bytes,bytes[])')
+/** At this rate the padding fills the RPC node's histories in 50 minutes. */
+const ROUND = { calls: 12, everyMs: 4_000, paddingBytes: 60_000 }
+
+/**
+ * Sends 1 wei after another through the gateways of both chains until the signal aborts, and
+ * asserts that each arrived exactly once. Returns the number of calls.
+ */
+export async function callBetweenChains(url: string, signal: AbortSignal): Promise<number> {
+  const [first, second] = await Promise.all([callFrom(0, url, signal), callFrom(1, url, signal)])
+  return first + second
+}
+
+async function callFrom(index: number, url: string, signal: AbortSignal): Promise<number> {
+  const [source, destination] = [new Chain(url, index), new Chain(url, 1 - index)]
+  const chainId = (TWO_CHAINS.chainId + 1 - index).toString(16)
+  const recipient = `0x0001000002${chainId}14${PAYEE.slice(2)}` as const
+  const call = AbiFunction.encodeData(SEND_MESSAGE, [recipient, '0x', []])
+  const fields = () => {
+    // Solidity ignores what follows the arguments, and LevelDB cannot compress random bytes.
+    const data = Hex.concat(call, Hex.random(ROUND.paddingBytes))
+    return { to: EVM_GATEWAY, data, gas: 2_500_000n }
+  }
+  const untilArrived = (count: number) =>
+    until(`${count} calls from chain ${index}`, () => destination.paid(), {
+      holds: (paid) => paid >= count,
+      everyMs: 500,
+    })
+  for (let dueMs = performance.now(); !signal.aborted; dueMs += ROUND.everyMs) {
+    await delay(Math.max(0, dueMs - performance.now()))
+    await untilArrived(source.hashes.length - 2 * ROUND.calls)
+    await source.send(await source.sign(ROUND.calls, fields))
+  }
+  assert.equal(await untilArrived(source.hashes.length), source.hashes.length)
+  return source.hashes.length
+}
