@@ -1,6 +1,6 @@
 /** The harness of every test, chaos scenario and bench that runs a testnet on this machine. */
 import assert from 'node:assert/strict'
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -95,10 +95,16 @@ export class LocalTestnet {
     this.#options = options
   }
 
-  /** A harness that is closed after the test. */
+  /** A harness that is closed after the test, and also if the test's process is interrupted. */
   static forTest(context: TestContext, options?: LocalTestnetOptions): LocalTestnet {
     const testnet = new LocalTestnet(options)
-    context.after(() => testnet.close())
+    const onExit = (): void => {
+      const env = { ...process.env, ...testnet.env }
+      spawnSync(process.execPath, [MAIN, 'down', '--all'], { env })
+      testnet.remove()
+    }
+    process.once('exit', onExit)
+    context.after(() => testnet.close().finally(() => process.off('exit', onExit)))
     return testnet
   }
 
