@@ -38,7 +38,7 @@ export class StreamSession {
   #feed: EventFeed | null = null
   /** The transactions that the client has submitted, and the mean length of the latest ones. */
   #submitted = { total: 0, length: 1 }
-  /** The total of the latest grant, and the room that it left. */
+  /** The latest grant, in transactions: its total, and how many of them were not yet submitted. */
   #granted = { total: INITIAL_GRANT, room: INITIAL_GRANT }
 
   constructor({ guard, api, meter, reads, isPassive }: StreamSessionParts) {
