@@ -5,7 +5,6 @@ import {
   runLoad,
   runSaturation,
 } from '@shardnet/load-generator'
-import { BenchError } from './bench-error.ts'
 import { type BenchSetup, defaultSize } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
@@ -70,18 +69,28 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
       beforeStart: () => Promise.resolve(void (resumedAtMs = performance.now())),
     })
     // A first peak that came out low must not flatter the overload.
-    const higherPeak = Math.max(peak, (await peakOf(6, PEAK.forMsMax)).committedPerSecond)
+    const lastPeak = (await peakOf(6, PEAK.forMsMax)).committedPerSecond
+    context.note('peak at the end', lastPeak.toFixed(0))
     signal.throwIfAborted()
     const factor = (1_000 * during.counts.sent) / windowMs / peak
     if (factor < 0.95 * FACTOR) warn(`the generator sent only ${factor.toFixed(1)} times the peak`)
     if (after.counts.lost > 0) warn(`${after.counts.lost} later transactions were lost`)
     context.note('seconds between the loads', ((resumedAtMs - endsAtMs) / 1_000).toFixed(1))
-    const recoveryMs = resumedAtMs - endsAtMs + normalFromMs(before.series, after.series)
+    for (const [name, { series }] of Object.entries({ before, after }))
+      log(
+        `overload: p50 ms ${name} it: ${mediansOf(series)
+          .map((ms) => ms?.toFixed(0) ?? '–')
+          .join(' ')}`,
+      )
+    const normalMs = normalFromMs(before.series, after.series)
+    if (normalMs === null) warn(`latency was not normal again within ${ORDINARY_MS / 1_000} s`)
     return {
       overloadPeakPerSecond: peak,
       overloadFactor: factor,
-      overloadKeptShare: during.committedPerSecond / higherPeak,
-      overloadRecoverySeconds: recoveryMs / 1_000,
+      overloadKeptShare: during.committedPerSecond / Math.max(peak, lastPeak),
+      ...(normalMs !== null && {
+        overloadRecoverySeconds: (resumedAtMs - endsAtMs + normalMs) / 1_000,
+      }),
     }
   })
 }
@@ -92,10 +101,10 @@ type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'latencyByKind'>
 const mediansOf = ({ latencyByKind }: Latencies) => latencyByKind[0]?.p50Ms ?? []
 
 /**
- * When the median latency of `after` is back within 1.25 times the usual one of `before`.
- * @throws {BenchError} if it never is.
+ * When the median latency of `after` is back within 1.25 times the usual one of `before`; null
+ * if it never is.
  */
-export function normalFromMs(before: Latencies, after: Latencies): number {
+export function normalFromMs(before: Latencies, after: Latencies): number | null {
   const usual = mediansOf(before)
     .filter((ms) => ms !== null)
     .sort((a, b) => a - b)
@@ -105,8 +114,5 @@ export function normalFromMs(before: Latencies, after: Latencies): number {
     inRow = ms !== null && ms <= limitMs ? inRow + 1 : 0
     if (inRow === NORMAL_INTERVALS) return (at + 1 - inRow) * after.intervalMs
   }
-  const seen = mediansOf(after)
-    .map((ms) => ms?.toFixed(0) ?? '–')
-    .join(' ')
-  throw new BenchError(`latency never returned to ${Math.round(limitMs)} ms: ${seen}`)
+  return null
 }

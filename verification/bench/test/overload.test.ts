@@ -14,5 +14,5 @@ test('latency is back when it stays low, not at its first low interval', () => {
 
 test('intervals in which nothing committed are no recovery', () => {
   const silent = seriesOf(null, null, null, null, null, 100)
-  assert.throws(() => normalFromMs(BEFORE, silent), /never returned to 125 ms/)
+  assert.equal(normalFromMs(BEFORE, silent), null)
 })
