@@ -236,6 +236,7 @@ export const searchSection: Section<'search'> = {
     goodputAfterPerSecond: 4_990,
     goodputAfterShare: 0.998,
     recoveredAfterMs: 6_400,
+    waited: 540_000,
     busy: 512_000,
     resent: 508_000,
     lost: 0,

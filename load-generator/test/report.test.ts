@@ -99,6 +99,7 @@ test('a rate and latencies that did not settle are marked, although the run pass
     ['not steady', { steadyState: { ...steadyState, kind: 'notSteady' } }],
     ['may not be steady', { steadyState: { ...steadyState, kind: 'unknown' } }],
     ['busy machine', { bottleneck: { kind: 'otherPrograms', text: '', loads: [] as never[] } }],
+    ['too many in flight', { generator: { ...generator, wasLimit: true, wasHeldBack: true } }],
     ['generator fell behind', { generator: { ...generator, wasLimit: true } }],
   ] as const) {
     const pattern = `a second, ${mark}, .* 499 ${mark} .* 118 ms ${mark} .* 240 ms ${mark} `

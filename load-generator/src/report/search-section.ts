@@ -103,6 +103,7 @@ function overloadPart({ overload, knee }: Search): Markup {
       `${rateText(overload.goodputAfterPerSecond)}/s, ${percentText(overload.goodputAfterShare)} of ${rateText(overload.afterOfferedPerSecond)}/s offered`,
     ],
     ['Time to recover to 95 % of the offered rate', recovered],
+    ['Waited in the generator for admission', countText(overload.waited)],
     ['Refused by full admission queues', countText(overload.busy)],
     ['Sent again', countText(overload.resent)],
     ['Lost', countText(overload.lost)],

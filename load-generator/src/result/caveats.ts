@@ -19,10 +19,11 @@ export function figureMarksOf(
   const { generator, search } = result
   // A search judges steadiness itself, and its trials are often too short for this test.
   const isJudged = search !== null && steadyState.kind === 'unknown'
+  const late = generator.wasHeldBack ? 'too many in flight' : 'generator fell behind'
   return [
     ...(isJudged ? [] : STEADINESS[steadyState.kind]),
     ...(generator.clockJumps.length > 0 ? ['clock jumped'] : []),
-    ...(generator.wasLimit ? ['generator fell behind'] : []),
+    ...(generator.wasLimit ? [late] : []),
     ...(bottleneck.kind === 'otherPrograms' ? ['busy machine'] : []),
   ]
 }

@@ -65,6 +65,7 @@ export const Overload = z.strictObject({
   recoveredAfterMs: ms
     .nullable()
     .describe('Time from the end of the overload until 95 % of the offered rate committed again.'),
+  waited: count.describe('Transactions that waited in the generator until a validator had room.'),
   busy: count.describe('Times that a full admission queue refused a transaction.'),
   resent: count.describe('Times that the generator sent the same bytes again.'),
   lost: count,

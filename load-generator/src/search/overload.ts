@@ -83,6 +83,7 @@ export function overloadOf(
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
     recoveredAfterMs: recoveredAfter(series, plan, knee),
+    waited: result.admission.waited,
     busy: result.admission.busy,
     resent: result.admission.resent,
     lost: counts.lost,

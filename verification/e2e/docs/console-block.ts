@@ -61,7 +61,8 @@ export function typedInBlock(block: string): readonly Typed[] {
 }
 
 /** The caveats of a load that depend on the speed of the machine. */
-const CAVEATS = /(may not be steady|not steady|generator fell behind|busy machine|with a stall),?/g
+const CAVEATS =
+  /(may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a stall),?/g
 
 /**
  * Normalises a command's output: keeps lines and words, and drops numbers, times, column widths and
