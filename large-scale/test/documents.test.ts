@@ -127,9 +127,9 @@ test('at light load, medians and the time to execute are within 15 % of real one
   })
   // Measured with `start --shards 2 --rate 100 --duration 40s --mode dense` and logs in memory.
   for (const { placement, ...real } of [
-    { placement: THREE_REGIONS, inside: 333, across: 870, executed: 148 },
-    { placement: even(40), inside: 359, across: 893, executed: 206 },
-    { placement: even(100), inside: 819, across: 1_976, executed: 459 },
+    { placement: THREE_REGIONS, inside: 334, across: 869, executed: 143 },
+    { placement: even(40), inside: 356, across: 886, executed: 202 },
+    { placement: even(100), inside: 803, across: 1_957, executed: 447 },
   ]) {
     const arrivals = { schedule: [{ rate: 100, for: '21s' }] }
     const documents = documentsOf({ shards: 2, placement }, { arrivals })
