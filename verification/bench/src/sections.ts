@@ -229,7 +229,8 @@ export const sections: readonly Section[] = [
     heading: 'Overload',
     text: `Four validators with a small CPU quota get ten times their peak for a
       minute, from clients that then give up. Before and after it, they get half of the peak.
-      The peak is measured again at the end.`,
+      The peak is measured again at the end. The time of recovery is rough: it includes some seconds
+      between the loads, and under a quota latency varies severalfold even without an overload.`,
     shown: {
       figures: [
         'overloadPeakPerSecond',
