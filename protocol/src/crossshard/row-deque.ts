@@ -22,11 +22,6 @@ export class RowDeque {
     this.#end = first
   }
 
-  /** Index of the oldest row kept. */
-  get first(): number {
-    return this.#first
-  }
-
   /** Index after the newest row. */
   get end(): number {
     return this.#end

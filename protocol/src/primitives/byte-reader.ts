@@ -19,10 +19,6 @@ export class ByteReader {
     this.#bytes = bytes
   }
 
-  get offset(): number {
-    return this.#offset
-  }
-
   get left(): number {
     return this.#bytes.length - this.#offset
   }

@@ -154,11 +154,6 @@ export class BallotBox {
     return this.#suspects
   }
 
-  /** The number of views with votes. */
-  get size(): number {
-    return this.#votes.size
-  }
-
   of(view: number, kind: VoteKind): ReadonlyMap<number, Vote> {
     return this.#votes.get(view)?.get(kind) ?? NO_VOTES
   }

@@ -5,10 +5,6 @@ export class EvidencePool {
   readonly #seen = new Set<string>()
   readonly #faulty = new Set<number>()
 
-  get size(): number {
-    return this.#seen.size
-  }
-
   /** True when we have seen a signature of the member that no honest one makes. */
   isFaulty(validator: number): boolean {
     return this.#faulty.has(validator)
