@@ -1,18 +1,11 @@
 import type { ServeRequest } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type {
-  Certificate,
-  ImportBundle,
-  LogRecord,
-  PeerMessage,
-  Proposal,
-} from '@shardnet/protocol/wire'
+import type { Certificate, LogRecord, PeerMessage, Proposal } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import {
   findAnswer,
   findBatch,
   findCommitCertificate,
-  findImport,
   findProposal,
   type Lookup,
 } from '../../runtime/chain/log-lookup.ts'
@@ -32,10 +25,6 @@ export class ChainReader {
 
   batch(digest: Hash): Promise<Extract<LogRecord, { kind: 'batch' }> | null> {
     return this.run(findBatch(this.index, digest))
-  }
-
-  import(digest: Hash): Promise<ImportBundle | null> {
-    return this.run(findImport(this.index, digest))
   }
 
   proposal(hash: Hash): Promise<Proposal | null> {

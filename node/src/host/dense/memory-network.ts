@@ -135,7 +135,7 @@ export class MemoryNetwork implements Transport {
         const name = this.#nameOf(seat)
         let queuedBytes = 0
         for (const { bytes } of this.#outbound.get(name)?.values() ?? []) queuedBytes += bytes
-        const link = { isConnected: this.#switchboard.has(name), direction: null, lastError: null }
+        const link = { isConnected: this.#switchboard.has(name), lastError: null }
         return { ...seat, address: this.addresses.of(seat), queuedBytes, ...link }
       })
   }

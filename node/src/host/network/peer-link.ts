@@ -44,7 +44,6 @@ export interface PeerLinkContext {
 /** The state of a link, for people. */
 export interface LinkStatus {
   readonly isConnected: boolean
-  readonly direction: 'inbound' | 'outbound' | null
   readonly queuedBytes: number
   readonly lastError: string | null
 }
@@ -86,7 +85,6 @@ export class PeerLink {
     for (const channel of this.#channels.values()) queuedBytes += channel.queuedBytes
     return {
       isConnected: connection !== null,
-      direction: connection?.direction ?? null,
       queuedBytes,
       lastError: this.#lastError,
     }
