@@ -14,7 +14,6 @@ import type { RecordedBlock, ProposalCopy, EpochRecords } from './epoch-records.
 
 /** The fields of a block's parent that its header is checked against. */
 interface Parent {
-  readonly hash: Hash
   readonly view: number
   readonly height: number
   readonly timeMs: number
@@ -65,7 +64,7 @@ function parentOf({ header }: RecordedBlock, records: EpochRecords, chain: Chain
   const parent = records.blocks.get(header.parentHash)
   if (parent === undefined) return null
   const { view, height, timeMs, executed } = parent.header
-  return { hash: parent.hash, view, height, timeMs, executedHeight: executed.height }
+  return { view, height, timeMs, executedHeight: executed.height }
 }
 
 function checkIdentity(

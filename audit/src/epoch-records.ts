@@ -58,7 +58,6 @@ export interface RecordedBatch {
 
 /** A bundle that some folder holds; its messages stay on disk. */
 export interface RecordedImport {
-  readonly digest: Hash
   readonly header: BlockHeader
   readonly headerHash: Hash
   readonly pair: PairState
@@ -235,7 +234,6 @@ export class EpochRecords {
     }
     const bytesBehindMessages = 2 + 32 * bundle.proof.length
     this.imports.set(digest, {
-      digest,
       header,
       headerHash: blockHashOf(header),
       pair,

@@ -5,7 +5,6 @@ import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitive
 import {
   contextHashOf,
   committeeHashOf,
-  faultyMaxOf,
   hasSmallOrder,
   quorumOf,
   slotRangeOf,
@@ -77,7 +76,6 @@ export interface ShardRules {
   readonly networkTag: number
   readonly ownerKey: Uint8Array
   readonly size: number
-  readonly faultyMax: number
   readonly quorum: number
   readonly committee: Committee
   readonly context: Hash
@@ -128,7 +126,6 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       networkTag: networkTagOf(networkId),
       ownerKey: facts.ownerKey,
       size: committee.members.length,
-      faultyMax: faultyMaxOf(committee.members.length),
       quorum: quorumOf(committee.members.length),
       committee,
       context: contextHashOf(networkId, shard, 0, committeeHashOf(committee)),
