@@ -43,7 +43,6 @@ export function problemText(problem: DocumentProblem): string {
 export interface Sourced {
   readonly document: Document
   readonly source: string
-  readonly line: number
   /** The line number of the field at a path or, if that is missing, of its nearest parent. */
   readonly lineOf: (path: readonly PropertyKey[]) => number
 }
@@ -171,7 +170,7 @@ function parseObject(
   const lineOf = (path: readonly PropertyKey[]) =>
     lines.linePos(nearestTo(yaml, [...place, ...path]).offset).line
   const found = checkDocument(value)
-  if (!hasProblems(found)) return { document: found, source, line: lineOf([]), lineOf }
+  if (!hasProblems(found)) return { document: found, source, lineOf }
   const document = kindAndName(value)
   const problems = found.map(({ keys, path, expected, got }) => {
     const written = writtenOtherwise(nearestTo(yaml, [...place, ...keys]).node)

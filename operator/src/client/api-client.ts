@@ -25,7 +25,6 @@ export type OnCall = (verb: Verb, status: number, milliseconds: number) => void
 
 export interface ApiClientOptions {
   readonly onCall?: OnCall
-  readonly timeoutMs?: number
   readonly userAgent?: string
 }
 
@@ -101,7 +100,7 @@ export class ApiClient {
     const startedAt = performance.now()
     let status = 0
     try {
-      const timeout = AbortSignal.timeout(this.#options.timeoutMs ?? ANSWER_MS)
+      const timeout = AbortSignal.timeout(ANSWER_MS)
       const signal =
         request.signal === undefined ? timeout : AbortSignal.any([timeout, request.signal])
       const response = await this.#send(request, signal)

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { ApiClient } from './api-client.ts'
 import type { ApiError } from './api-error.ts'
-import { Informer, type InformerTiming } from './informer.ts'
+import { Informer } from './informer.ts'
 import type { Resource } from './resource.ts'
 import type { Named } from './writer.ts'
 
@@ -13,7 +13,6 @@ export interface KindInformersOptions {
   readonly labelSelector?: string
   readonly project?: (object: KubernetesObject) => KubernetesObject
   readonly onError: (error: ApiError) => void
-  readonly timing?: Partial<InformerTiming>
 }
 
 type Listener = (key: string, object: KubernetesObject) => void

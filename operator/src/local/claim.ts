@@ -8,10 +8,8 @@ import { isRunning, ownIdentity, ProcessIdentity } from './process-identity.ts'
  * process that has exited is taken over; it never expires by time.
  * @returns null on success, else the running process that holds the lock.
  */
-export function claimFolder(
-  folder: string,
-  owner: ProcessIdentity = ownIdentity(),
-): ProcessIdentity | null {
+export function claimFolder(folder: string): ProcessIdentity | null {
+  const owner = ownIdentity()
   mkdirSync(folder, { recursive: true })
   const file = claimFile(folder)
   for (;;) {

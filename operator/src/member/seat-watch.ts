@@ -9,8 +9,6 @@ import { shardNameOf } from '../plan/shard-plan.ts'
 import type { SeatsReport } from '../plan/shard-snapshot.ts'
 import type { Trusts } from './drain-watch.ts'
 
-type ClientOf = (host: string) => Pick<RpcClient, 'call'>
-
 const ANSWER_MS = 2_000
 const PAUSE_MS = 1_000
 /** The time limit of one request for configurations. A long chain takes several requests. */
@@ -31,15 +29,10 @@ interface Followed {
  */
 export class SeatWatch {
   readonly #trusts: Trusts
-  readonly #clientOf: ClientOf
   readonly #networks = new Map<string, Followed>()
 
-  constructor(
-    trusts: Trusts,
-    clientOf: ClientOf = (host) => new RpcClient(`${host}:${PORTS.http}`),
-  ) {
+  constructor(trusts: Trusts) {
     this.#trusts = trusts
-    this.#clientOf = clientOf
   }
 
   /** The committee of a shard. A new leader keeps what was reported until it has come as far. */
@@ -93,7 +86,7 @@ export class SeatWatch {
     const { shards, validatorsPerShard } = spec.network
     const turn = followed.turn++
     const id = { shard: turn % shards, validator: Math.floor(turn / shards) % validatorsPerShard }
-    const client = this.#clientOf(validatorHost(podNameOfId(spec, id), namespace))
+    const client = new RpcClient(`${validatorHost(podNameOfId(spec, id), namespace)}:${PORTS.http}`)
     followed.notBeforeMs = Number.POSITIVE_INFINITY
     try {
       followed.trust ??= await this.#trusts.of(spec.networkId ?? '', client)
