@@ -24,9 +24,7 @@ export interface TypedValidator {
 }
 
 /** A validator of a testnet of this machine, with its files. */
-export type FoundValidator = TestnetStatus['generations'][number]['validators'][number] & {
-  readonly generation: number
-}
+export type FoundValidator = TestnetStatus['generations'][number]['validators'][number]
 
 export const VALIDATOR_EXPECTED =
   'a validator as shard/index such as 0/2, or its name or RPC address'
@@ -72,7 +70,7 @@ export async function findValidator(
     ?.validators.find((each) => isSameSeat(each, meant))
   if (found === undefined)
     throw refuse(`a validator of ${status.name} (see ${commandsFor(status.name).status})`)
-  return { status, validator: { ...found, generation } }
+  return { status, validator: found }
 }
 
 /** A validator's id, such as `0/2`, from its name. */

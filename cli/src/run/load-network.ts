@@ -7,7 +7,6 @@ import { readFile } from 'node:fs/promises'
 export interface UpNetwork {
   readonly name: string
   readonly networkId: string
-  readonly genesisFile: string
   readonly accountsFile: string
   /** `accounts.shards` is that of the first generation, for which the accounts were made. */
   readonly network: NonNullable<TestnetStatus['network']> & {
@@ -23,7 +22,7 @@ export function upNetworkOf(status: TestnetStatus): UpNetwork {
     throw new LocalError('notRunning', message.trim())
   }
   const accounts = { ...network.accounts, shards: network.accounts.shards ?? network.shards }
-  return { name, networkId, genesisFile, accountsFile, network: { ...network, accounts } }
+  return { name, networkId, accountsFile, network: { ...network, accounts } }
 }
 
 /**

@@ -11,25 +11,19 @@ export function monitorFolderOf({ folder }: Pick<TestnetStatus, 'folder'>): stri
 }
 
 /** How often Prometheus scrapes and evaluates, in its own notation. */
-export interface MonitorPace {
-  readonly scrape: string
-  readonly evaluation: string
-}
-
-/** The intervals of `up --monitor`. */
-export const defaultMonitorPace: MonitorPace = { scrape: '5s', evaluation: '5s' }
+const INTERVAL = '5s'
 
 /**
  * Targets come from files beside this one, so that validators and load generators may come and go.
  */
-export function prometheusConfig(rulesFolder: string, { scrape, evaluation }: MonitorPace): string {
+export function prometheusConfig(rulesFolder: string): string {
   const job = (name: string, file: string) => ({
     job_name: name,
     honor_labels: true,
     file_sd_configs: [{ files: [`targets/${file}.json`], refresh_interval: '5s' }],
   })
   return stringify({
-    global: { scrape_interval: scrape, scrape_timeout: scrape, evaluation_interval: evaluation },
+    global: { scrape_interval: INTERVAL, scrape_timeout: INTERVAL, evaluation_interval: INTERVAL },
     rule_files: [join(rulesFolder, 'recording-rules.yaml'), join(rulesFolder, 'alerts.yaml')],
     scrape_configs: [
       job('shardnet-validator', 'validators'),

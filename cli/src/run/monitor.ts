@@ -9,12 +9,7 @@ import { writeFileDurably } from '@shardnet/node/config'
 import { removeOwn, TARGET_FILES, type ObservedStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError } from '../input-error.ts'
 import { PROJECT_ROOT } from '../place.ts'
-import {
-  defaultMonitorPace,
-  monitorFolderOf,
-  prometheusConfig,
-  validatorTargets,
-} from './monitor-files.ts'
+import { monitorFolderOf, prometheusConfig, validatorTargets } from './monitor-files.ts'
 import { startStateExporter } from './monitor-state.ts'
 
 const RULES = join(PROJECT_ROOT, 'charts', 'shardnet-monitoring', 'generated')
@@ -51,12 +46,11 @@ export async function startMonitor(
   program: string,
   status: ObservedStatus,
   signal: AbortSignal,
-  pace = defaultMonitorPace,
 ): Promise<Monitor> {
   const folder = monitorFolderOf(status)
   removeOwn(join(folder, 'targets'), TARGET_FILES)
   await mkdir(join(folder, 'targets'), { recursive: true })
-  await writeFile(join(folder, 'prometheus.yml'), prometheusConfig(RULES, pace))
+  await writeFile(join(folder, 'prometheus.yml'), prometheusConfig(RULES))
   const exporter = await startStateExporter(status)
   const labels = { cluster: 'local', instance: 'supervisor' }
   const supervisor = JSON.stringify([{ targets: [exporter.address], labels }])
