@@ -1,5 +1,6 @@
 /** Reads and writes a FILE argument, which is a path, or `-` for a standard stream. */
 
+import { systemCodeOf } from '@shardnet/node/config'
 import { constants } from 'node:buffer'
 import {
   closeSync,
@@ -59,7 +60,7 @@ function readUpTo(file: string, name: string, bytesMax: number, mayBeGzip: boole
     if (bytes.length > bytesMax) throw refuse(smaller)
     return bytes
   } catch (error) {
-    const code = systemErrorCode(error)
+    const code = systemCodeOf(error)
     if (TOO_LONG.has(code)) throw refuse(smaller)
     if (UNREADABLE.has(code)) throw refuse('a readable file')
     if (!code.startsWith('Z_')) throw error
@@ -92,7 +93,7 @@ export function* typedChunks(file: string, name: string): Generator<Uint8Array> 
       yield chunk
     }
   } catch (error) {
-    throw UNREADABLE.has(systemErrorCode(error)) ? refuse('a readable file') : error
+    throw UNREADABLE.has(systemCodeOf(error)) ? refuse('a readable file') : error
   } finally {
     if (descriptor !== 0) closeSync(descriptor)
   }
@@ -118,14 +119,10 @@ function* chunksOf(descriptor: number): Generator<Buffer> {
       if (count === 0) return
       yield Buffer.from(chunk.subarray(0, count))
     } catch (error) {
-      if (systemErrorCode(error) !== 'EAGAIN') throw error
+      if (systemCodeOf(error) !== 'EAGAIN') throw error
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS)
     }
   }
-}
-
-function systemErrorCode(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : ''
 }
 
 /**

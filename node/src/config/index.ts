@@ -91,7 +91,7 @@ export {
 } from './supervision.ts'
 export { evmMemoryBytesOf } from './evm-budget.ts'
 export { formRulesOf, loadNodeSetup, type NodeSetup } from './node-setup.ts'
-export { writeFileDurably } from './files.ts'
+export { systemCodeOf, writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'
 export {
   DISK_BYTES_MIN,
