@@ -147,13 +147,11 @@ async function genesisFactsAt(
  * With reconfiguration all of them, since any may be needed later.
  */
 async function missingAddresses(given: readonly string[], signal: AbortSignal): Promise<string[]> {
-  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
-  const orNull = (error: unknown): null => {
-    if (error instanceof RpcCallError) return null
-    throw error
-  }
+  const { nullIfCallFailed, RpcClient } = await import('@shardnet/client/rpc')
   const clients = given.map((address) => new RpcClient(address))
-  const statuses = await Promise.all(clients.map((each) => each.status({ signal }).catch(orNull)))
+  const statuses = await Promise.all(
+    clients.map((each) => each.status({ signal }).catch(nullIfCallFailed)),
+  )
   const index = statuses.findIndex((status) => status !== null)
   const [client, first] = [clients[index], statuses[index]]
   if (client === undefined || !first) return []
@@ -164,7 +162,9 @@ async function missingAddresses(given: readonly string[], signal: AbortSignal): 
     )
     if (first.reconfiguration === null && seats.length > faultyMaxOf(first.validatorsPerShard))
       continue
-    const reply = await client.call('shardnet_getEndpoints', { shard }, { signal }).catch(orNull)
+    const reply = await client
+      .call('shardnet_getEndpoints', { shard }, { signal })
+      .catch(nullIfCallFailed)
     const others = reply?.addresses.filter((_, validator) => !seats.includes(validator)) ?? []
     missing.push(...others.flatMap((address) => normalisedAddress(address ?? '') ?? []))
   }

@@ -20,6 +20,7 @@ export {
 } from './refusal-code.ts'
 export {
   errorCodeOf,
+  nullIfCallFailed,
   RpcCallError,
   RpcClient,
   type RpcCallOptions,

@@ -38,6 +38,12 @@ export class RpcCallError extends Error {
   }
 }
 
+/** For the `catch` of a call: null for an {@link RpcCallError}; any other error is thrown on. */
+export function nullIfCallFailed(error: unknown): null {
+  if (error instanceof RpcCallError) return null
+  throw error
+}
+
 /** Options of one call. An abort by `signal` rejects with its `AbortError`. */
 export interface RpcCallOptions {
   readonly signal?: AbortSignal

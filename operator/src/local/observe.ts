@@ -103,12 +103,9 @@ function seatOf({ answers, seats }: Observation, id: ValidatorStatus): Seat {
 }
 
 async function fetchValidatorAnswer(address: string): Promise<ValidatorAnswer | null> {
-  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
+  const { nullIfCallFailed, RpcClient } = await import('@shardnet/client/rpc')
   const client = new RpcClient(address, { timeoutMs: VALIDATOR_ANSWER_MS })
-  return client.status().catch((error: unknown) => {
-    if (error instanceof RpcCallError) return null
-    throw error
-  })
+  return client.status().catch(nullIfCallFailed)
 }
 
 function observedStatusOf(seen: Observation): ObservedStatus {

@@ -1,4 +1,4 @@
-import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
+import { nullIfCallFailed, RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { isDeepStrictEqual } from 'node:util'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
@@ -110,7 +110,7 @@ export class ReshardingWatch {
   #reportsOf(shard: Shard, committee?: readonly string[]) {
     return Promise.all(
       this.#validatorsOf(shard, committee).map(async ([name, client]) => {
-        const status = await answerOf(client.call('shardnet_status', {}))
+        const status = await client.call('shardnet_status', {}).catch(nullIfCallFailed)
         return [name, status, client] as const
       }),
     )
@@ -155,7 +155,9 @@ async function resumptionOf(
   witnesses: readonly { readonly height: number; readonly client: Validator[1] }[],
 ): Promise<{ readonly resumedAtMs?: number } | null> {
   for (const { client } of witnesses.slice(0, WITNESSES_MAX)) {
-    const block = await answerOf(client.call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT }))
+    const block = await client
+      .call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT })
+      .catch(nullIfCallFailed)
     if (block !== null) return { resumedAtMs: block.timeMs }
   }
   const isLate = witnesses.length > 0 && witnesses.every(({ height }) => height > GIVE_UP_HEIGHT)
@@ -164,13 +166,4 @@ async function resumptionOf(
 
 function httpClientOf(host: string): RpcClient {
   return new RpcClient(`${host}:${PORTS.http}`, { timeoutMs: ANSWER_MS })
-}
-
-async function answerOf<Reply>(call: Promise<Reply>): Promise<Reply | null> {
-  try {
-    return await call
-  } catch (error) {
-    if (error instanceof RpcCallError) return null
-    throw error
-  }
 }

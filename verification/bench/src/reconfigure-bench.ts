@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
+import { nullIfCallFailed, RpcClient } from '@shardnet/client/rpc'
 import { type LoadResult, runLoad, type Target } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from './bench-error.ts'
@@ -105,7 +105,7 @@ async function timeDraws(targets: readonly Target[], over: AbortSignal): Promise
     const atMs = performance.now()
     const status = await must(clients[turn % clients.length], 'a validator')
       .status()
-      .catch(nullIfSilent)
+      .catch(nullIfCallFailed)
     if (status?.shard !== 0 || status.notReady !== null || status.reconfiguration === null) {
       turn += 1
       continue
@@ -118,11 +118,6 @@ async function timeDraws(targets: readonly Target[], over: AbortSignal): Promise
     idle = isApplying ? null : { atMs, configuration }
   }
   return drawsMs
-}
-
-function nullIfSilent(error: unknown): null {
-  if (error instanceof RpcCallError) return null
-  throw error
 }
 
 function rowOf(one: Case, result: LoadResult, drawsMs: readonly number[]): Row<'reconfigure'> {

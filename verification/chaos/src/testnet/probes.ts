@@ -1,5 +1,5 @@
 /** What a scenario reads from the validators of its testnet. */
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { nullIfCallFailed, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import { parseMetrics } from '@shardnet/node/metrics'
 import type { ValidatorStatus } from '@shardnet/operator/local'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
@@ -20,7 +20,7 @@ const ANSWER_MS = 2_000
 export function askStatus(
   at: Pick<ValidatorStatus, 'httpAddress'>,
 ): Promise<RpcReply<'shardnet_status'> | null> {
-  return orNull(new RpcClient(at.httpAddress).status({ timeoutMs: ANSWER_MS }))
+  return new RpcClient(at.httpAddress).status({ timeoutMs: ANSWER_MS }).catch(nullIfCallFailed)
 }
 
 /** Committed height of a shard, as its furthest validator says. */
@@ -57,7 +57,9 @@ export async function newestBlock(
   if (furthest === undefined) return null
   const { each, committedHeight: height } = furthest
   const client = new RpcClient(each.httpAddress)
-  const block = await orNull(client.call('shardnet_getBlock', { height }, { timeoutMs: ANSWER_MS }))
+  const block = await client
+    .call('shardnet_getBlock', { height }, { timeoutMs: ANSWER_MS })
+    .catch(nullIfCallFailed)
   const shardView = Math.max(...replies.map(({ view }) => view))
   return block && { view: block.view, timeMs: block.timeMs, height, shardView }
 }
@@ -112,23 +114,13 @@ export function readBalance(
     const account = await client.call('shardnet_getAccount', { address }, { timeoutMs: ANSWER_MS })
     return Number(account?.balance ?? 0)
   }
-  return testnet.until(`the balance of ${address}`, () => orNull(ask()))
+  return testnet.until(`the balance of ${address}`, () => ask().catch(nullIfCallFailed))
 }
 
 /** Sum of a metric over its labels; null when there is no answer, or it is not in it. */
 export async function readMetric(httpAddress: string, name: string): Promise<number | null> {
   const client = new RpcClient(httpAddress)
-  const page = await orNull(client.get('/metrics', { timeoutMs: ANSWER_MS }))
+  const page = await client.get('/metrics', { timeoutMs: ANSWER_MS }).catch(nullIfCallFailed)
   const metrics = parseMetrics(page?.text ?? '')
   return metrics.samples(name).length === 0 ? null : metrics.total(name)
-}
-
-/** What was asked of a validator, or null when it did not answer. */
-async function orNull<T>(asked: Promise<T>): Promise<T | null> {
-  try {
-    return await asked
-  } catch (error) {
-    if (error instanceof RpcCallError) return null
-    throw error
-  }
 }
