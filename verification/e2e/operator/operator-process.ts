@@ -22,8 +22,6 @@ export const OPERATOR_ENVIRONMENT: NodeJS.ProcessEnv =
 const START_MAX_MS = 60_000
 
 export interface OperatorOptions {
-  /** Tells several operators of one cluster apart. */
-  readonly name?: string
   readonly namespace: string
   readonly token: string
   /** Where it expects the API server; default: where it is. */
@@ -54,7 +52,7 @@ export class OperatorProcess {
   }
 
   static async start(cluster: Cluster, options: OperatorOptions): Promise<OperatorProcess> {
-    const name = `${options.name ?? 'operator'}-${started++}`
+    const name = `operator-${started++}`
     const { certificateAuthority, url } = cluster.access
     const access: ApiAccess = {
       url: options.url ?? url,

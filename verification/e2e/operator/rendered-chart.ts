@@ -13,7 +13,6 @@ export interface RenderedObject {
   readonly metadata: {
     readonly name: string
     readonly namespace?: string
-    readonly annotations?: Readonly<Record<string, string>>
   }
   readonly spec?: RenderedSpec
   readonly rules?: readonly Rule[]

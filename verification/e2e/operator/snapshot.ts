@@ -7,7 +7,6 @@ interface ApiObject {
   readonly metadata: {
     readonly name: string
     readonly labels?: Readonly<Record<string, string>>
-    readonly annotations?: Readonly<Record<string, string>>
     readonly finalizers?: readonly string[]
     readonly ownerReferences?: readonly { readonly kind: string; readonly name: string }[]
     readonly deletionTimestamp?: string

@@ -13,8 +13,6 @@ export interface ApiAnswer {
   readonly status: number
   /** Parsed JSON, or the text of an answer that is none. */
   readonly body: unknown
-  /** What the server warns of, as `kubectl` would print it. */
-  readonly warnings: readonly string[]
 }
 
 export interface ApiRequest {
@@ -31,7 +29,7 @@ const APPLY = 'application/apply-patch+yaml'
 
 /**
  * A minimal Kubernetes client that shares no code with the operator under test. Unlike
- * `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals and warnings.
+ * `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals.
  */
 export class ApiClient {
   readonly access: ApiAccess
@@ -55,10 +53,7 @@ export class ApiClient {
       answer.setEncoding('utf8').on('data', (part: string) => (text += part))
       answer.on('error', reject)
       answer.on('end', () => {
-        const warnings = (answer.rawHeaders ?? []).flatMap((value, index, all) =>
-          index % 2 === 1 && all[index - 1]?.toLowerCase() === 'warning' ? [value] : [],
-        )
-        resolve({ status: answer.statusCode ?? 0, body: jsonOrText(text), warnings })
+        resolve({ status: answer.statusCode ?? 0, body: jsonOrText(text) })
       })
     })
     sent.end(body === undefined ? undefined : JSON.stringify(body))

@@ -240,7 +240,7 @@ export class ContractLoad {
     const { genesis, plan } = this.#world
     const bytes = envelopeOf(genesis.networkId, chain, signed)
     const shard = shardOfChain(chain, plan.shards)
-    return { tag: tagOf(bytes), shard, validUntil: Infinity, bytes }
+    return { tag: tagOf(bytes), shard, bytes }
   }
 
   #waitingOf(model: ChainModel, sender: TestAccount): Call[] {

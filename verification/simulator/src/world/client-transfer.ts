@@ -3,7 +3,6 @@ export interface ClientTransfer {
   /** First 8 bytes of its signature as text; unique in a world. */
   readonly tag: string
   readonly shard: number
-  readonly validUntil: number
   readonly bytes: Uint8Array
   /** No honest validator may put it into a batch, for whatever reason it refuses it. */
   readonly isForged?: boolean

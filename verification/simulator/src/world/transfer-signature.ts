@@ -16,8 +16,7 @@ export function signedTransfer(networkId: Hash, shard: number, bytes: Uint8Array
   const end = bytes.length - SIGNATURE_BYTES
   const signed = joinBytes([bytesOfHash(networkId), bytes.subarray(0, end)])
   bytes.set(signWith(hexOf(payerOf(bytes).key), signed), end)
-  const validUntil = arenaOf(bytes).view.getUint32(offsetOf.validUntil)
-  return { tag: tagOf(bytes), shard, validUntil, bytes }
+  return { tag: tagOf(bytes), shard, bytes }
 }
 
 export function payerOf(bytes: Uint8Array): { slot: number; key: Uint8Array } {
