@@ -110,6 +110,6 @@ export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
 }
 
 /** A made-up result of a saturation search, for tests. */
-export function exampleSearchResult(changes: Partial<LoadResult> = {}): LoadResult {
-  return { ...withVerdict({ ...exampleResult(), search: searchSection }), ...changes }
+export function exampleSearchResult(): LoadResult {
+  return withVerdict({ ...exampleResult(), search: searchSection })
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
-import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
 import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { runLoad, type LoadOptions } from '../src/runs.ts'
@@ -35,6 +34,5 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     assert.deepEqual(LoadResult.parse(result), result)
     return result
   }
-  const nonces = new NonceTracker(testnet.network.shards * testnet.network.accounts.perShard)
-  return { shards: must(testnet.shards, 'ledgers'), nonces, optionsOf, load }
+  return { shards: must(testnet.shards, 'ledgers'), optionsOf, load }
 }

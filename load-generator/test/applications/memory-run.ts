@@ -37,7 +37,6 @@ export interface MemoryOptions {
   readonly seed?: number
   /** 0.3 by default. */
   readonly crossShard?: number
-  readonly options?: Readonly<Record<string, string>>
   /** Replaces each artefact that is deployed, for example by one with a seeded bug. */
   readonly replace?: (artefact: Artefact) => Artefact
 }
@@ -68,7 +67,7 @@ export async function runInMemory(
         context.deploy(chain, replace?.(artefact) ?? artefact, args),
     })
   const random = new Random(seed, 'application')
-  await run.setUp(replaced, { random, crossShard, options: options.options ?? {} })
+  await run.setUp(replaced, { random, crossShard, options: {} })
   const drawn = Array.from({ length: arrivals }, (_, index) => {
     if (index % perBlock === 0) world.step()
     const transaction = run.draw((index * 1_000) / perBlock)

@@ -9,7 +9,7 @@ import {
 } from '@shardnet/protocol/evm'
 import { loadEvmEngine } from '../../src/evm/engine.ts'
 import { keccak } from '../../src/evm/cells.ts'
-import type { EvmCall, HostEvmEngine } from '../../src/evm/types.ts'
+import type { EvmCall } from '../../src/evm/types.ts'
 
 /** Hexadecimal digits after `0x`. */
 export type Hex = `0x${string}`
@@ -117,13 +117,12 @@ export class MemoryChains {
   /** The blocks of all chains, oldest first. */
   readonly blocks: ExecutedEvmBlock[] = []
   readonly read: ReadCell = (key) => this.cells.get(hexOf(key)) ?? new Uint8Array(0)
-  readonly #engine: HostEvmEngine
+  readonly #engine = loadEvmEngine()
 
-  constructor(parameters = TEST_PARAMETERS, engine = loadEvmEngine()) {
+  constructor(parameters = TEST_PARAMETERS) {
     this.parameters = parameters
-    this.#engine = engine
     for (let chain = 0; chain < parameters.chains; chain++)
-      this.#store(engine.genesis(parameters, chain))
+      this.#store(this.#engine.genesis(parameters, chain))
   }
 
   /** The input of a block for all chains, by default a second after the newest block. */

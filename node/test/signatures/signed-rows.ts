@@ -76,7 +76,7 @@ export function plainVerdicts(answer: Uint8Array | 'full'): number[] {
 }
 
 /** What noble says under the ZIP-215 rule: the truth of these tests. */
-export function nobleVerdict(row: SignedRow, prefix: Uint8Array = PREFIX): number {
-  const message = Buffer.concat([prefix, row.message])
+export function nobleVerdict(row: SignedRow): number {
+  const message = Buffer.concat([PREFIX, row.message])
   return ed25519.verify(row.signature, message, row.key, { zip215: true }) ? 1 : 0
 }

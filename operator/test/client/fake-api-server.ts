@@ -19,7 +19,6 @@ export type Interference = (
   query: URLSearchParams,
 ) => {
   readonly status: number
-  readonly headers?: Record<string, string>
   readonly body?: object | string
 } | null
 
@@ -130,7 +129,7 @@ export class FakeApiServer {
     this.requests.push(`${method} ${url.pathname}`)
     const body = await textOf(request)
     const own = this.interfere(method, url.pathname, url.searchParams)
-    if (own !== null) return send(response, own.status, own.body ?? {}, own.headers)
+    if (own !== null) return send(response, own.status, own.body ?? {})
     if (url.searchParams.get('watch') === 'true') return this.#watch(url, response)
     if (method === 'GET') return this.#read(url, response)
     if (method === 'DELETE') {
@@ -243,12 +242,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   return Buffer.concat(parts).toString('utf8')
 }
 
-function send(
-  response: ServerResponse,
-  status: number,
-  body: object | string,
-  headers: Readonly<Record<string, string>> = {},
-): void {
-  response.writeHead(status, { 'content-type': 'application/json', ...headers })
+function send(response: ServerResponse, status: number, body: object | string): void {
+  response.writeHead(status, { 'content-type': 'application/json' })
   response.end(typeof body === 'string' ? body : JSON.stringify(body))
 }

@@ -58,11 +58,11 @@ export class OutageWorld {
   #nowMs = 0
 
   /** Under `Shards`, shard 1 is in cluster b. */
-  constructor(spread: 'Shards' | 'Validators', more: object = {}) {
+  constructor(spread: 'Shards' | 'Validators') {
     const clusters = CLUSTERS.slice(0, spread === 'Shards' ? 2 : 4).map((name) => ({ name }))
     this.#desired = Testnet.parse({
       ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'demo' } },
-      spec: { shards: 2, placement: { spread, clusters }, ...more },
+      spec: { shards: 2, placement: { spread, clusters } },
     })
     for (const plan of shardPlansOf(this.#desired, networkPlanOf(this.#desired, 1)))
       this.shards.set(plan, {})

@@ -139,14 +139,14 @@ test('a Shard without a status for a minute makes the testnet Degraded with NoMe
 function lifecycleSnapshot(
   now: Testnet,
   networks: readonly (readonly [was: Testnet, report: ShardStatus])[],
-  found: { readonly away?: string; readonly ageMs?: number } = {},
+  found: { readonly ageMs?: number } = {},
 ): StatusSnapshot {
   const generations = networks.map(([was, { readyValidators = 0 }], index) => {
     const network = networkPlanOf(was, index + 1)
     const shards = shardPlansOf(was, network).map((plan) => ({ plan, readyValidators }))
     return { network, networkId: 'id', shards }
   })
-  const clusters = clustersOf(now, found.away === undefined ? [] : [found.away])
+  const clusters = clustersOf(now)
   const observed = { ...NOTHING_OBSERVED, generations, ageMs: found.ageMs ?? 0 }
   const hub = planHub(now, hubSnapshot(observed, clusters))
   const reports = generations.flatMap(({ shards }, index) =>

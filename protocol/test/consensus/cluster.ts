@@ -250,9 +250,8 @@ export class Cluster {
    * I9: nobody signed two values of one kind in one view, or COMMIT and SKIP in one view, even
    * across restarts. Each epoch counts apart: the next one uses the views of fillers again.
    */
-  checkOwnVotes(except: readonly number[] = []): void {
+  checkOwnVotes(): void {
     for (const index of this.machines.keys()) {
-      if (except.includes(index)) continue
       const values = new Map<string, Hash>()
       let epoch = 0
       for (const record of this.machine(index).disk) {
