@@ -4,6 +4,7 @@
  * everybody then hears every vote and acknowledgement can tell what is missing.
  */
 import type { Vote } from '../../wire/peer-message.ts'
+import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { sendProposal } from './draw.ts'
@@ -72,8 +73,12 @@ export function onRoundOverdue(replica: Replica): void {
 export function wantOvertaken(replica: Replica, later: BatchEntry): void {
   if (!repairsEarly(replica) || later.bodyFrom !== later.author) return
   const { batches, batchAcks, chunks, finalOrdering } = replica
-  const ordered = finalOrdering.lastSequence[later.author] ?? 0
   const { author } = later
+  // An honest author has no more unordered batches, and the loop must not trust its number.
+  const ordered = Math.max(
+    finalOrdering.lastSequence[author] ?? 0,
+    later.sequence - UNORDERED_BATCHES_MAX,
+  )
   for (let sequence = later.sequence - 1; sequence > ordered; sequence--) {
     if (batches.digestsAt(author, sequence).length > 0) continue
     const [only, other] = batchAcks
