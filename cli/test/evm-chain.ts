@@ -17,7 +17,7 @@ export interface Receipt {
 /** A client of one chain, whose transfers each pay 1 wei to {@link PAYEE}. */
 export class Chain {
   readonly url: string
-  /** The hashes of the transactions that it has signed. */
+  /** The hashes of the transactions that this client has signed, by nonce. */
   readonly hashes: Hex.Hex[] = []
 
   constructor(testnetUrl: string, index: number) {

@@ -46,7 +46,7 @@ const LOAD_TEST = {
     arrivals: { schedule: [{ rate: 20, for: `${MINUTES}m` }] },
   },
 }
-/** Each size, with the quarter (from 0) from which it must not grow. */
+/** Each memory or disk reading, with the quarter of the run (from 0) by which it is level. */
 const LEVEL_FROM = [
   ['memory', 1],
   ['disk', 1],
@@ -102,7 +102,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
 })
 
-/** Injects a fault each minute, reshards, checks safety, and reads the sizes meanwhile. */
+/** Injects a fault each minute, reshards, checks safety, and reads memory and disk use. */
 async function breakAndRead(testnet: LocalTestnet, load: Running): Promise<readonly Reading[]> {
   const readings: Reading[] = []
   const random = new Random(1, 'soak')
