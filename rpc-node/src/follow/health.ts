@@ -96,13 +96,13 @@ export function testnetHealthOf(
   const cause = faults.length === 0 ? '' : ` (${faultsText(faults, nowMs)})`
   const unknown = marks.filter(({ state }) => state === 'unknown').length
   const rest = unknown === 0 ? '' : ` and no answer from ${unknown}`
+  const isImpaired = marks.some(({ note }) => note !== null && note !== NOT_ASKED)
   // A request can come before the first poll of the validators has ended.
-  const isUnasked = marks.every(({ note }) => note === NOT_ASKED)
+  const isUnasked = !isImpaired && unknown > 0
   const counts = isUnasked ? '' : `, with ${ready} of ${marks.length} validators ready${rest}`
   const sentence = `Every shard commits${counts}${cause}.`
   if (resharding !== null)
     return { state: 'Resharding', sentence: `${sentence} ${change}: ${resharding.message}` }
-  const isImpaired = marks.some(({ note }) => note !== null && note !== NOT_ASKED)
   return { state: isImpaired || faults.length > 0 ? 'Degraded' : 'Available', sentence }
 }
 
