@@ -19,7 +19,7 @@ import { projectRoot } from './run.ts'
 
 const USAGE = `usage: npm run release [-- OPTIONS]
 
-Writes a release into one folder: the command and the client as npm packages, the image, the charts, install.yaml, two
+Writes a release into one folder: the command and the client as npm packages, the image, the charts, install.yaml,
 examples, the SBOM and SHA256SUMS. It publishes nothing, and replaces only the files of an earlier release. It needs
 Linux, Helm or micromamba, and for another architecture than this machine's, Debian.
 
