@@ -17,6 +17,7 @@ import { createAddonInstance } from '../../src/host/crypto/addon-instance.ts'
 import { hasLanes, SignatureKernel, usableKernels } from '../../src/host/crypto/kernel.ts'
 import { LanesSwitch } from '../../src/host/crypto/lanes-switch.ts'
 import { ProcessTestnet } from '../process/testnet.ts'
+import { WAIT_MS } from '../until.ts'
 import { jobOf, nobleVerdict, replaced, signedRow, signedRows, tampered } from './signed-rows.ts'
 import type { SignedRow } from './signed-rows.ts'
 import { buildWrongAddon, CALLS_MAX, triggers } from './wrong-addon.ts'
@@ -120,7 +121,7 @@ test(
     t.after(() => testnet.end())
     await testnet.startAll()
     const seat = testnet.seat(0, 0)
-    const client = new RpcClient(seat.http)
+    const client = new RpcClient(seat.http, { timeoutMs: WAIT_MS })
     const disabled = async (): Promise<number> => {
       const response = await fetch(`http://${seat.http}/metrics`)
       return parseMetrics(await response.text()).total(catalogue.signatureVectorDisabled.name)
@@ -139,7 +140,7 @@ test(
     assert.equal(await disabled(), 0)
     // Only those that arrive together are enough rows for the lanes.
     for (
-      const signal = AbortSignal.timeout(600_000);
+      const signal = AbortSignal.timeout(WAIT_MS);
       (await disabled()) === 0;
       signal.throwIfAborted()
     )
