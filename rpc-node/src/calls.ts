@@ -68,11 +68,11 @@ export class Calls {
 
   /** Carries out one call of a client. */
   async call(method: string, raw: unknown, caller: Caller): Promise<RpcResult> {
-    if (!isMethod(method) || method === 'shardnet_fetchState')
-      return fault(
-        rpcErrorCode.methodNotFound,
-        `the RPC node has no method ${JSON.stringify(method)}`,
-      )
+    if (!isMethod(method) || method === 'shardnet_fetchState') {
+      const advice = /^(eth|net|web3)_/.test(method) ? '; Ethereum chain N is at /evm/N' : ''
+      const message = `the RPC node has no method ${JSON.stringify(method)} at this URL${advice}`
+      return fault(rpcErrorCode.methodNotFound, message)
+    }
     const { testnet, archive, search, submissions } = this.#parts
     const id = caller.networkId ?? testnet.serving?.id ?? ''
     const network = testnet.networks.find((each) => each.id === id)

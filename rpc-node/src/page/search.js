@@ -39,7 +39,7 @@ export function searchView({ text, result, hasFailed }, overview) {
   return html`<section id="result">
     <p><a href="?">← Whole testnet</a></p>
     ${hasFailed ? html`<p class="bad">The search got no answer. This page keeps trying.</p>` : ''}
-    ${result === null ? nothing : resultView(text, result, overview)}
+    ${result === null ? html`<p class="quiet">Searching…</p>` : resultView(text, result, overview)}
   </section>`
 }
 
