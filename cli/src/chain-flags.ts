@@ -43,12 +43,15 @@ const OPTIONS = {
 } as const satisfies Partial<Record<keyof ChainFlags, readonly [string, string]>>
 
 const HEADING = 'Options for EVM and CometBFT chains:'
+/** The flags that, without `--chain`, belong to a testnet's profiles `call` and `signed`. */
+const OF_WORKLOAD = new Set(['contract', 'data', 'gas', 'file'])
 
-/** Declares the flags of a load on an EVM or CometBFT chain. Only `--chain` shows their help. */
+/** Declares the flags of a load on an EVM or CometBFT chain. Most have help only with `--chain`. */
 export function withChainFlags(command: Command): Command {
   for (const [name, [value, text]] of Object.entries(OPTIONS)) {
     const flags = value === '' ? flagOf(name) : `${flagOf(name)} <${value}>`
-    command.addOption(command.createOption(flags, text).helpGroup(HEADING))
+    const heading = OF_WORKLOAD.has(name) ? 'Options for Ethereum transactions:' : HEADING
+    command.addOption(command.createOption(flags, text).helpGroup(heading))
   }
   const isAsked = () => command.getOptionValue('chain') !== undefined
   return command
@@ -62,9 +65,6 @@ export function withChainFlags(command: Command): Command {
       isAsked() ? '' : '\nFor the options of EVM and CometBFT chains, add: --chain evm --help',
     )
 }
-
-/** The flags that, without `--chain`, belong to a testnet's profiles `call` and `signed`. */
-const OF_WORKLOAD = new Set(['contract', 'data', 'gas', 'file'])
 
 /** The names of the flags for another chain that the user passed, such as `--key-file`. */
 export function typedChainFlags(flags: ChainFlags): readonly string[] {

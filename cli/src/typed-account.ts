@@ -19,8 +19,11 @@ const EXPECTED = 'shard/index such as 0/1, or an address of 64 hexadecimal chara
 
 /** Checks what can be told without the testnet, and adds to `problems`. */
 export function parseAccount(label: string, text: string, problems: string[]): TypedAccount {
+  const got = /^0x[\da-f]{40}$/i.test(text)
+    ? 'an Ethereum address (use an Ethereum tool such as cast with a chain’s URL)'
+    : JSON.stringify(text)
   if (!NAME.test(text) && hexOfTyped(text) === null)
-    problems.push(flagProblem(label, EXPECTED, JSON.stringify(text)))
+    problems.push(flagProblem(label, EXPECTED, got))
   return { label, text }
 }
 

@@ -16,6 +16,8 @@ const TIMEOUT_MS = 10_000
 const ASK_EVERY_MS = 1_000
 const UNSEEN = 'was not seen: it is still in flight, or older than the history that validators keep'
 const OTHERWISE = 'It may still be pending, or belong to another testnet.'
+const NOT_ETHEREUM =
+  'Ethereum chains were not searched: for those, use the testnet’s page or `cast receipt`.'
 
 interface Known {
   state: TransactionState | null
@@ -54,7 +56,8 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   if (state !== null)
     return say(transactionLines(state, UNSEEN).join('\n'), state, isComplete(state))
   const reason = known.problem?.reason ?? known.stopped ?? 'no validator sent a proof in time'
-  const text = `Transaction or deal ${id}: UNKNOWN; ${reason}.\n${OTHERWISE}`
+  const advice = typed.startsWith('0x') ? `${OTHERWISE}\n${NOT_ETHEREUM}` : OTHERWISE
+  const text = `Transaction or deal ${id}: UNKNOWN; ${reason}.\n${advice}`
   return say(text, { status: 'unknown', reason }, false)
 }
 

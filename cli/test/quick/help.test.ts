@@ -22,7 +22,9 @@ test('the first help screen names every command, and load shows chain options on
   const { output } = await runHere(context, ['--help'])
   for (const name of paths.filter((path) => !path.includes(' ')))
     assert.match(output, new RegExp(`^(?:  ${name} |More commands:.* ${name}\\b)`, 'm'))
-  assert.doesNotMatch((await runHere(context, ['load', '--help'])).output, /--spend-max/)
+  const ofLoad = (await runHere(context, ['load', '--help'])).output
+  assert.match(ofLoad, /--contract/)
+  assert.doesNotMatch(ofLoad, /--spend-max/)
   assert.match((await runHere(context, 'load --chain evm --help'.split(' '))).output, /--spend-max/)
 })
 

@@ -114,8 +114,9 @@ function checkFields(
   if (name === undefined) return
   const own: Fields = profiles[name].fields
   for (const field of Object.keys(allFields)) {
-    if (flat[field] !== undefined && !Object.hasOwn(own, field))
-      problem(field, `expected no ${field} with profile ${name}`)
+    if (flat[field] === undefined || Object.hasOwn(own, field)) continue
+    const owners = profileNames.filter((each) => Object.hasOwn(profiles[each].fields, field))
+    problem(field, `expected no ${field} with profile ${name} (it is for ${owners.join(', ')})`)
   }
   const needed = name === 'call' ? 'contract' : name === 'signed' ? 'file' : null
   if (needed !== null && flat[needed] === undefined)
