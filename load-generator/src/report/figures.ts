@@ -50,12 +50,12 @@ export function dollarText(dollars: number): string {
   return dollars >= 1 ? `$${dollars.toFixed(2)}` : `$${Number(dollars.toPrecision(2))}`
 }
 
-/** The interval of a figure, such as `498 to 501 (95 %)`. */
+/** The interval of a rate or a time, cut off at zero, such as `498 to 501 (95 %)`. */
 export function intervalText(
   { low, high, confidence }: Estimate,
   text: (value: number) => string,
 ): string {
-  return `${text(low)} to ${text(high)} (${percentText(confidence)})`
+  return `${text(Math.max(0, low))} to ${text(high)} (${percentText(confidence)})`
 }
 
 /** Formats an ISO timestamp as `YYYY-MM-DD HH:MM UTC`. */

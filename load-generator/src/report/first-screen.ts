@@ -25,7 +25,9 @@ export function titleOf(result: LoadResult): string {
         `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`)
   const places = new Set(regions?.pairs.flatMap(({ a, b }) => [a, b])).size
   const place = places > 1 ? `${network} in ${places} regions` : network
-  const profile = workload.profile
+  const { file } = workload.settings
+  const isOwn = workload.profile === 'module' && typeof file === 'string'
+  const profile = isOwn ? `profile ${file.replace(/.*[/\\]/, '')}` : workload.profile
   if (search !== null) return `Highest rate of ${profile} on ${place}`
   const rates = arrivals.schedule.flatMap(({ rate, toRate = rate }) => [rate, toRate])
   const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))

@@ -83,7 +83,7 @@ const counted = {
   firstFailure: z
     .string()
     .optional()
-    .describe('Function, chain and hash of an application’s first call that failed.'),
+    .describe('Hash of a chain’s first failure; for an application also function and chain.'),
   answerP90Ms: ms
     .nullable()
     .describe('90th percentile of the time from a transaction’s arrival to a node’s answer.'),

@@ -35,7 +35,7 @@ export function chainVerdictOf(
       ...(money === null || money.problem === null ? [] : [moneyText(money)]),
       ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
       ...lost,
-      ...(firstFailure === undefined ? [] : [`The first failure was ${firstFailure}`]),
+      ...(firstFailure === undefined ? [] : [`One that failed is ${firstFailure}`]),
       ...(isIdle && lost.length > 0
         ? [
             'The chain made no block without load. If it makes them only on demand, give it a block time',

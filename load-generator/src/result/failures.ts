@@ -45,6 +45,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   UNKNOWN: 'their payers have no account on this testnet',
   FULL: 'the shard has no room for another account or cell',
   CAS_MISMATCH: 'a cell did not hold the value that the load had written',
+  reverted: 'the contract rejected them, or their gas limit was too low',
   'delivery failed': 'the recipient on the other chain reverted, or ran out of gas',
   TOO_LARGE: "they are larger than the Testnet's protocol.payloadBytesMax allows",
 }

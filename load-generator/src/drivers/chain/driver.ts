@@ -75,6 +75,7 @@ export class ChainDriver implements Driver {
   #follower: Follower | null = null
   /** The next transaction, already signed, which waits for its scheduled time. */
   #next: Signed | null = null
+  #firstFailure: string | null = null
   #heightFirst = 0
   #roundMs = 0
   /** The chain's head when the last round was counted. */
@@ -190,6 +191,7 @@ export class ChainDriver implements Driver {
       limits: this.#options.network.endpoints.flatMap((each) => each.takeLimit() ?? []),
       dropped: this.#options.network.chain.keepsAccepted ? 0 : this.#outbox.dropped,
       answerP90Ms: this.#submitter.answerTimes.percentileMs(90),
+      ...(this.#firstFailure !== null && { firstFailure: this.#firstFailure }),
     }
     const none = { contradictions: 0, substitutions: 0, scenario: null }
     return { ...none, heightsFirst: [this.#heightFirst], connectionsLost, unseen, chain }
@@ -310,8 +312,9 @@ export class ChainDriver implements Driver {
     const [{ scheduledMs, signed }, { shard: payerShard, source }] = [flight, this.#options]
     const nowMs = Math.max(atMs, scheduledMs)
     const completion = { status, payerShard, crossShard: false, scheduledMs, nowMs }
-    if (source.application === undefined) this.#context.tally.onFinalStatus(completion)
-    else source.application.onEnd(signed.id, completion)
+    if (source.application !== undefined) return source.application.onEnd(signed.id, completion)
+    if (status.kind === 'failed') this.#firstFailure ??= signed.id
+    this.#context.tally.onFinalStatus(completion)
   }
 }
 

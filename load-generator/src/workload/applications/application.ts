@@ -30,7 +30,10 @@ export interface Call {
   readonly gas?: number
   /** Whether it races with others. Its revert then counts as a lost race, and not as a failure. */
   readonly mayRevert?: boolean
-  /** Called after `onLog` has had its logs, or with false if it reverted or was refused. */
+  /**
+   * Called after `onLog` has had its logs, or with false if it reverted or was refused. It tells
+   * only of this chain: a call that it sent to another chain may still fail.
+   */
   readonly onEnd?: (hasSucceeded: boolean) => void
 }
 
