@@ -20,9 +20,9 @@ export interface Batching {
 }
 
 /**
- * Cuts observations into batches whose means do not depend on each other: starts with 30, and takes
- * longer ones while von Neumann's ratio tells the means from independent ones, down to 10. Null
- * when there are fewer observations than that.
+ * Cuts observations into batches whose means do not depend on each other: starts with 30 to 59, and
+ * takes longer ones while von Neumann's ratio tells the means from independent ones, down to 10.
+ * Null when there are fewer observations than that.
  *
  * G. S. Fishman, "Grouping observations in digital simulation", Management Science 24(5), 1978.
  */
@@ -44,7 +44,10 @@ export function batchingOf(values: readonly number[]): Batching | null {
   }
 }
 
-/** One-sided test of von Neumann's ratio at 5 %: whether neighbours resemble each other. */
+/**
+ * Two-sided test of von Neumann's ratio at 10 %. Batches that are hardly longer than a block are
+ * correlated negatively, which makes an interval needlessly wide.
+ */
 function areUncorrelated(means: readonly number[]): boolean {
   const correlation = autocorrelationOf(means, 1)
   if (correlation === null) return true
@@ -55,7 +58,7 @@ function areUncorrelated(means: readonly number[]): boolean {
   const ends = ((first - mean) ** 2 + (last - mean) ** 2) / (2 * varianceOf(means) * (count - 1))
   // 1 - ratio / 2, which is about normal with variance (n - 2) / (n² - 1) without correlation.
   const statistic = correlation + ends
-  return statistic <= normalQuantile(0.95) * Math.sqrt((count - 2) / (count * count - 1))
+  return Math.abs(statistic) <= normalQuantile(0.95) * Math.sqrt((count - 2) / (count * count - 1))
 }
 
 /**

@@ -1,10 +1,13 @@
 import { must } from '@shardnet/protocol/primitives'
 import { KindLatencies } from '../counting/kind-latencies.ts'
+import type { LatencyHistogram } from '../counting/latency-histogram.ts'
 import type { SliceColumns } from '../counting/slices.ts'
 import type { KindLatency } from '../result/latency-shape.ts'
 import type { Estimate } from '../result/shapes.ts'
 import type { SteadyState } from '../result/steady-state-shape.ts'
 import { estimateOf } from './batch-means.ts'
+import { studentQuantile95 } from './distributions.ts'
+import { meanOf } from './moments.ts'
 
 /** Merges the latencies of the transactions scheduled from `firstSlice` up to before `endSlice`. */
 export function mergedLatency(
@@ -30,13 +33,14 @@ export function latencyByKindOf(
     ) ?? []
   return window.each.map(({ kind, histogram }) => {
     const summary = must(histogram.summary(), 'a kind that has occurred has a value')
-    const ofBatches = (percentile: number): number[] =>
-      parts.flatMap((part) => part.percentileMs(kind, percentile) ?? [])
+    const ofKind = parts.flatMap(
+      ({ each }) => each.find((one) => one.kind === kind)?.histogram ?? [],
+    )
     return {
       kind,
       summary,
-      p50Ms: quantileEstimate(ofBatches(50), summary.p50Ms),
-      p99Ms: quantileEstimate(ofBatches(99), summary.p99Ms),
+      p50Ms: quantileEstimate(histogram, ofKind, 0.5),
+      p99Ms: quantileEstimate(histogram, ofKind, 0.99),
       legs: window.legsOf(kind),
       bins: histogram.bins(),
       encoded: histogram.encoded(),
@@ -45,11 +49,29 @@ export function latencyByKindOf(
 }
 
 /**
- * A quantile of the whole window, with a confidence interval from the quantiles of its batches. The
- * centre is not their mean, which is biased towards the median (A. F. Seila, "A batching approach
- * to quantile estimation", 1982).
+ * A quantile (0 to 1) of the whole window with its confidence interval. Batch means give the
+ * interval of the share of latencies above it, and the window's distribution turns that into times
+ * (R. S. Woodruff, "Confidence intervals for medians and other position measures", JASA 47, 1952).
+ *
+ * Null if the interval reaches beyond the slowest transaction, as it does when the tail consists of
+ * a few transactions or blocks.
  */
-function quantileEstimate(batches: readonly number[], value: number): Estimate | null {
-  const estimate = estimateOf(batches, value)
-  return estimate === null ? null : { ...estimate, low: Math.max(0, estimate.low) }
+export function quantileEstimate(
+  window: LatencyHistogram,
+  batches: readonly LatencyHistogram[],
+  quantile: number,
+): Estimate | null {
+  const at = (share: number) => must(window.percentileMs(100 * share), 'the window has a value')
+  const [value, tail] = [at(quantile), 1 - quantile]
+  const excess = estimateOf(
+    batches.map((batch) => batch.countAbove(value) - tail * batch.count),
+    0,
+  )
+  if (excess === null) return null
+  // Equal latencies can hide all variation, so independent draws set the least width.
+  const binomial =
+    studentQuantile95(batches.length - 1) * Math.sqrt((quantile * tail) / window.count)
+  const half = Math.max(binomial, excess.high / meanOf(batches.map(({ count }) => count)))
+  if (half >= Math.min(quantile, tail)) return null
+  return { ...excess, value, low: at(quantile - half), high: at(quantile + half) }
 }

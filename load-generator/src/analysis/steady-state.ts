@@ -38,7 +38,7 @@ export function advisedRunMs(blockIntervalMs: number): number {
 const SURE_WARM_UP_SHARE = 0.2
 
 const METHOD =
-  'MSER-5 on rate and backlog ends the warm-up; Mann–Kendall with Hamed–Rao correction and Theil–Sen slopes test both for trends; intervals by batch means'
+  'Mann–Kendall with Hamed–Rao correction and Theil–Sen slopes test rate and backlog for trends; intervals by batch means'
 
 /** The input of the tests. */
 export interface SteadyStateRequest {
@@ -142,7 +142,7 @@ function settledState(
     causes: all.map(({ cause }) => cause),
     reasons: all.map(({ reason }) => reason),
     isDisturbed: false,
-    method: METHOD,
+    method: `${warmUpMs === null ? 'MSER-5 ends the warm-up' : 'The warm-up is fixed'}; ${METHOD}`,
     warmUpMs: warmUpMs ?? settled.firstSlice * columns.sliceMs,
     warmUpChosenBy: warmUpMs === null ? 'test' : 'request',
     stepMs: columns.sliceMs / STEPS_PER_SLICE,

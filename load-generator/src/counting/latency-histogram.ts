@@ -1,10 +1,11 @@
 import { deflateSync, inflateSync } from 'node:zlib'
-import { must } from '@shardnet/protocol/primitives'
+import { must, mustHold } from '@shardnet/protocol/primitives'
 import {
   build,
   decodeFromCompressedBase64,
   encodeIntoCompressedBase64,
   type Histogram,
+  JsHistogram,
 } from 'hdr-histogram-js'
 
 /** Bins per factor of two of the drawn histogram: each is 9 % wide. */
@@ -86,6 +87,17 @@ export class LatencyHistogram {
   percentileMs(percentile: number): number | null {
     if (this.count === 0) return null
     return Math.min(this.#histogram.getValueAtPercentile(percentile), this.#maxMicroseconds) / 1_000
+  }
+
+  /** The number of recorded times in the buckets above that of `ms`. */
+  countAbove(ms: number): number {
+    const histogram = this.#histogram
+    mustHold(histogram instanceof JsHistogram, 'histograms are built without WebAssembly')
+    const first = histogram.countsArrayIndex(Math.round(ms * 1_000)) + 1
+    let count = 0
+    for (let at = first; at < histogram.countsArrayLength; at++)
+      count += histogram.getCountAtIndex(at)
+    return count
   }
 
   /** Returns the count, mean, percentiles and maximum; null when nothing was recorded. */

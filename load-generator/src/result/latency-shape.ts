@@ -53,7 +53,7 @@ export type KindPercentiles = z.infer<typeof KindPercentiles>
 
 const KindLatency = KindSummary.extend({
   p50Ms: Estimate.nullable().describe('The median with its interval; null with too few batches.'),
-  p99Ms: Estimate.nullable(),
+  p99Ms: Estimate.nullable().describe('Also null if too few batches have the slowest 1 %.'),
   legs: Legs.nullable().describe('Null for deals, and where the times of blocks are not known.'),
   bins,
   encoded,

@@ -7,9 +7,11 @@ import {
   studentQuantile95,
   twoSidedNormalTail,
 } from '../../src/analysis/distributions.ts'
+import { quantileEstimate } from '../../src/analysis/kind-latency.ts'
 import { meanOf } from '../../src/analysis/moments.ts'
 import { trendOf } from '../../src/analysis/trend-test.ts'
 import { truncationOf } from '../../src/analysis/truncation.ts'
+import { LatencyHistogram } from '../../src/counting/latency-histogram.ts'
 import { autoregression, normals } from './synthetic-run.ts'
 
 const SEEDS = Array.from({ length: 200 }, (_, i) => i + 1)
@@ -136,6 +138,33 @@ test('batches grow until their means are uncorrelated', () => {
     short !== null && long !== null && long.size > short.size,
     `${short?.size} ${long?.size}`,
   )
+  assert.ok((batchingOf(autoregression(3, 56, -0.8))?.size ?? 0) > 1, 'also if they alternate')
   assert.equal(batchingOf([1, 2, 3]), null)
   assert.equal(batchingOf(Array.from({ length: 50 }, () => 7))?.areIndependent, true)
+})
+
+test('a percentile’s interval holds the true value, or is left out for a thin tail', () => {
+  for (const [quantile, blocks, perBlock, isGiven] of [
+    [0.5, 160, 10, true],
+    [0.99, 1_600, 1, true],
+    [0.99, 160, 1, false],
+    [0.99, 160, 10, false],
+  ] as const) {
+    const estimates = SEEDS.flatMap((seed) => {
+      const window = new LatencyHistogram(2)
+      const batches = Array.from({ length: 20 }, () => new LatencyHistogram(2))
+      // Latency is log-normal, and the same for all transactions of a block.
+      for (const [block, normal] of autoregression(seed, blocks, 0).entries())
+        for (let i = 0; i < perBlock; i++) {
+          window.recordMs(Math.exp(normal))
+          batches[Math.floor((20 * block) / blocks)]?.recordMs(Math.exp(normal))
+        }
+      return quantileEstimate(window, batches, quantile) ?? []
+    })
+    const truth = Math.exp(normalQuantile(quantile))
+    const missed = estimates.filter(({ low, high }) => truth < low || high < truth).length
+    const name = `${quantile} of ${blocks} x ${perBlock}: ${missed} of ${estimates.length} miss`
+    assert.ok(missed <= 0.1 * SEEDS.length, name)
+    assert.equal(estimates.length > 0.9 * SEEDS.length, isGiven, name)
+  }
 })
