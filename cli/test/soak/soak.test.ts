@@ -19,10 +19,10 @@ const GROWTH_MAX = 1.1
  * Shards by minute. All reshardings come early: each one replaces every process and every disk, and
  * between the two quarters that are compared it would hide any leak.
  */
-const SHARDS_AT = new Map([
-  [MINUTES / 12, 3],
-  [MINUTES / 6, 2],
-])
+const SHARDS_AT = [
+  { minute: MINUTES / 12, shards: 3 },
+  { minute: MINUTES / 6, shards: 2 },
+]
 const KILLS = ['kill', 'kill --for 20s']
 const OTHER_FAULTS = ['pause', 'partition', 'delay --latency 200ms', 'loss --share 20%']
 
@@ -95,7 +95,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   // What meets the stop of a resharding expires, and nothing else may.
   const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
   assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
-  assert.equal(resharding?.stages.length, SHARDS_AT.size + 1)
+  assert.equal(resharding?.stages.length, SHARDS_AT.length + 1)
   assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
   // In the short form, heaps and logs are still filling.
@@ -107,20 +107,25 @@ async function breakAndRead(testnet: LocalTestnet, load: Running): Promise<reado
   const readings: Reading[] = []
   const random = new Random(1, 'soak')
   const startMs = performance.now()
-  for (let minute = 0; minute < MINUTES; minute++) {
-    assert.equal(load.child.exitCode, null, `the load ended in minute ${minute}`)
+  const minute = () => Math.floor((performance.now() - startMs) / MINUTE_MS)
+  const reshardings = [...SHARDS_AT]
+  // A check can take minutes. Rounds that it displaces are left out, so that faults do not pile up.
+  for (let round = 0; minute() < MINUTES - 1; round++) {
+    const roundMs = performance.now()
+    assert.equal(load.child.exitCode, null, `the load ended in minute ${minute()}`)
     await testnet.expect(`fault ${drawFault(random)}`, /^0 /)
-    const shards = SHARDS_AT.get(minute)
+    const shards =
+      minute() >= (reshardings[0]?.minute ?? 0) ? reshardings.shift()?.shards : undefined
     if (shards !== undefined) await testnet.expect(startScale(testnet, `${shards}`), /^0 /)
     // Logs are pruned, so one check at the end would see only the last minutes.
-    if (minute % 4 === 3) await testnet.expect('check', /^0 .*Safety check passed/s)
+    if (round % 4 === 3) await testnet.expect('check', /^0 .*Safety check passed/s)
     for (let part = 1; part <= READINGS_PER_MINUTE; part++) {
-      const dueMs = startMs + (minute + part / READINGS_PER_MINUTE) * MINUTE_MS
+      const dueMs = roundMs + (part / READINGS_PER_MINUTE) * MINUTE_MS
       await delay(Math.max(0, dueMs - performance.now()))
-      readings.push(await read(testnet, Math.floor((4 * minute) / MINUTES)))
+      readings.push(await read(testnet, Math.floor((4 * minute()) / MINUTES)))
     }
     // The runner of the suites ends one that stays silent.
-    console.log(`minute ${minute + 1}: ${JSON.stringify(readings.at(-1))}`)
+    console.log(`minute ${minute()}: ${JSON.stringify(readings.at(-1))}`)
   }
   return readings
 }
