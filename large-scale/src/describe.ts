@@ -104,7 +104,7 @@ function settingsOf(plan: LargeScalePlan): Fact[] {
     ...(wholeShards < shards ? [fact('sample', sample)] : []),
     fact(
       'load',
-      `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), at ${plan.entries} validators a shard`,
+      `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), sent to ${plan.entries} of each shard’s validators`,
     ),
     fact(
       'machines',

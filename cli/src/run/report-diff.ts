@@ -35,16 +35,19 @@ export async function diff(
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
 }
 
-/** Refuses to compare dense runs with others, since the mode would distort the comparison. */
+/** Refuses to compare dense runs with other real ones, since the mode distorts the figures. */
 function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
   const dense = runs.find(({ result }) => result.configuration.mode === 'dense')
-  const other = runs.find(({ result }) => result.configuration.mode !== 'dense')
+  const other = runs.find(
+    ({ result }) => result.configuration.mode !== 'dense' && !result.simulated,
+  )
   if (dense === undefined || other === undefined) return []
   return [
     `A and B: expected runs of one mode, got ${dense.name}, which is dense, and ${other.name}, which is not: repeat one side with --mode`,
   ]
 }
 
+const SINGLE_RUN = 'The intervals of a single run leave out how much runs differ; use three a side'
 const OUTCOME_WORDS = {
   better: 'better',
   worse: 'WORSE',
@@ -78,11 +81,13 @@ function comparisonText(comparison: Comparison, signA: string, signB: string): s
   const conclusion =
     outcome === 'cannotTell' ? 'Cannot tell which is better' : `B is ${OUTCOME_WORDS[outcome]}`
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
+  const isSingle = comparison.before.length === 1 || comparison.after.length === 1
+  const notes = [...comparison.warnings, ...(isSingle ? [SINGLE_RUN] : [])]
   return [
     tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows]),
     ...(signA + signB === '' ? [] : ['* in doubt: see the notes']),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
-    ...comparison.warnings.map((warning) => `Note: ${warning}.`),
+    ...notes.map((note) => `Note: ${note}.`),
     `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,
   ].join('\n')
 }

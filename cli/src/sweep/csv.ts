@@ -30,6 +30,10 @@ const RESULT_COLUMNS: readonly Column<LoadResult>[] = [
   ...latencyKinds.flatMap((kind): Column<LoadResult>[] => [
     [`${kind}P50Ms`, latencyMeasure(kind, 'p50')],
     [`${kind}P99Ms`, latencyMeasure(kind, 'p99')],
+    [
+      `${kind}Count`,
+      ({ latency }) => latency.byKind.find((each) => each.kind === kind)?.summary.count,
+    ],
   ]),
   ...legColumns('inside', legNames.slice(0, 2)),
   ...legColumns('across', legNames),

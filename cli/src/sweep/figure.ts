@@ -155,6 +155,12 @@ const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
     const file = workload.settings['file']
     return `profile ${typeof file === 'string' ? file : workload.profile}`
   },
+  ({ search, configuration: { arrivals } }) => {
+    const seconds = arrivals.schedule.reduce((sum, { forMs }) => sum + forMs, 0) / 1_000
+    return seconds > 0
+      ? `${search === null ? 'runs' : 'trials'} of ${Math.round(seconds)} s`
+      : undefined
+  },
   ({ chain }) => chain?.testnet && `${chain.testnet.chains.length} Ethereum chains`,
   ({ configuration: { workload }, chain }) => {
     const share = workload.settings['crossShard']

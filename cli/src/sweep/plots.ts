@@ -76,7 +76,7 @@ function throughputSpec(sweep: Sweep, points: readonly Point[]): object | null {
   const layers = lineLayers(sweep, x, y, lineChannels(second?.name ?? null, second?.values ?? ['']))
   const notes = [
     ...(hasFaint ? [`Wide grey line: ${isScaling ? 'linear scaling' : 'the offered rate'}.`] : []),
-    ...objectiveNotes(points),
+    ...objectiveNotes(sweep, points),
     ...markNotes(values),
   ]
   const layer = [...(hasFaint ? [faint] : []), ...layers]
@@ -204,7 +204,7 @@ function loadNotes({ isSearch }: Sweep, points: readonly Point[]): readonly stri
 }
 
 /** The footnote that defines the carried rate; none unless all searches had the same limits. */
-function objectiveNotes(points: readonly Point[]): readonly string[] {
+function objectiveNotes({ mode }: Sweep, points: readonly Point[]): readonly string[] {
   const texts = new Set(
     points
       .flatMap(({ results }) => results.flatMap(({ search }) => search?.objective ?? []))
@@ -214,8 +214,11 @@ function objectiveNotes(points: readonly Point[]): readonly string[] {
           .join(''),
       ),
   )
+  const outbox = mode === 'simulated' ? ' or a full outbox' : ''
   return texts.size === 1
-    ? [`Carried is the highest rate without a growing backlog${[...texts].join()}.`]
+    ? [
+        `Carried is the highest scheduled rate without a growing backlog${outbox}${[...texts].join()}.`,
+      ]
     : []
 }
 

@@ -10,7 +10,10 @@ export type Kind = (typeof latencyKinds)[number]
 export const MARKS = {
   failed: { sign: '†', words: 'a run failed or has no valid result' },
   unsteady: { sign: '*', words: 'a run was not steady, or too short to tell' },
-  sharedProcessor: { sign: '‡', words: 'the processor that all validators share was full' },
+  sharedProcessor: {
+    sign: '‡',
+    words: 'the validators or other programs filled the shared processor',
+  },
   searchOpen: { sign: '§', words: 'a search ended before it found the limit' },
   sampled: { sign: 's', words: 'only a sample of the shards was simulated' },
 } as const

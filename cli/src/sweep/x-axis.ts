@@ -12,8 +12,8 @@ export interface XAxis {
 
 /**
  * Chooses the x axis for a sweep's values. Numbers, percentages and durations get a linear scale
- * from zero, or a logarithmic one if that spaces them more evenly. Other values are categories in
- * the order given.
+ * from zero, or a logarithmic one if they span a factor of four and it spaces them more evenly.
+ * Other values are categories in the order given.
  */
 export function xAxisOf({ name, values }: Axis, mayBeLog = true): XAxis {
   const { unit, read } = unitOf(name, values)
@@ -26,8 +26,8 @@ export function xAxisOf({ name, values }: Axis, mayBeLog = true): XAxis {
     return { isNumeric: false, xOf: (value) => value, encoding }
   }
   const [first = 0, last = 0] = [xs[0], xs.at(-1)]
-  const isLog =
-    mayBeLog && first > 0 && xs.length > 2 && unevennessOf(xs.map(Math.log)) < unevennessOf(xs)
+  const isWide = first > 0 && last >= 4 * first && xs.length > 2
+  const isLog = mayBeLog && isWide && unevennessOf(xs.map(Math.log)) < unevennessOf(xs)
   const scale = isLog
     ? { type: 'log', base: 2, domain: [first, last] }
     : { domain: [Math.min(0, first), last] }

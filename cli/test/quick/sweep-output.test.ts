@@ -133,7 +133,7 @@ test('a point is the mean of its repeats, and the plot and the page say why it i
   for (const plot of ['throughput', 'latency'])
     assert.match(
       words(plot),
-      /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: the processor/,
+      /Measured on one machine.*1 to 2 runs; whiskers.*Hollow.*‡: the validators/,
     )
   const page = file('sweep.html')
   assert.match(page, /shards=2<\/b> \(repeat 1\): the backlog grows/)
@@ -254,7 +254,7 @@ test('the terminal shows a row for each point and a line for each run', () => {
     '8 – – – no result †',
     '†: a run failed or has no valid result',
     '*: a run was not steady, or too short to tell',
-    '‡: the processor that all validators share was full',
+    '‡: the validators or other programs filled the shared processor',
   ])
   assert.equal(
     timeless(runText(runAt('2', { committedPerSecond: 200, ...UNSTEADY }), false)),
