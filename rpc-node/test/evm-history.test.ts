@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { keccak } from '@shardnet/node/evm'
+import { until } from '@shardnet/node/until'
 import type { ExecutedEvmBlock } from '@shardnet/protocol/evm'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { openHistory, type OpenHistory } from '../src/evm/history.ts'
@@ -74,6 +76,25 @@ test('each block within the budget keeps its state, also over a restart', async 
   assert.deepEqual([second.oldest, second.blockAt(0)?.hash], [120, blockAt(0).hash])
   assertWhole(second)
   await second.close()
+})
+
+// classic-level 3.0.0 does not free it unasked: findings/classic-level-queue-space.sh.
+test('dropped blocks give their disk space back, again and again', async (context) => {
+  const folder = folderFor(context)
+  const history = await open(folder, 8e6)
+  const append = (receipt: Buffer) =>
+    history.append({ ...blockAt(history.head.number + 1), receipts: [receipt] })
+  const sizeOf = (name: string) =>
+    statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0
+  const bytes = () => readdirSync(folder).reduce((sum, name) => sum + sizeOf(name), 0)
+  for (let round = 0; round < 2; round++) {
+    // The zeros displace the random bytes, and take hardly any space once they are compressed.
+    for (const receipt of [randomBytes(5e6), Buffer.alloc(1), Buffer.alloc(5e6)])
+      await append(receipt)
+    await until('free space', bytes, { holds: (size) => size < 2e6 })
+  }
+  assert.ok(history.blockAt(history.oldest) !== null && history.blockAt(0) !== null)
+  await history.close()
 })
 
 test('a history continues after a gap, and keeps the receipts before it', async (context) => {

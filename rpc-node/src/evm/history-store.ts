@@ -74,16 +74,22 @@ export class HistoryStore {
 
   /** Applies all changes or none. It does not sync, so a loss of power may undo the last writes. */
   async write(changes: Iterable<Change>): Promise<void> {
-    const batch = this.#level.batch()
-    for (const [key, value] of changes) {
-      if (value === null) batch.del(key)
-      else batch.put(key, sealEntry(key, value))
-    }
-    await batch.write().catch((error: unknown) => {
+    // A chained batch would keep its native memory until a full garbage collection.
+    const operations = Array.from(changes, ([key, value]) =>
+      value === null
+        ? ({ type: 'del', key } as const)
+        : ({ type: 'put', key, value: sealEntry(key, value) } as const),
+    )
+    await this.#level.batch(operations).catch((error: unknown) => {
       // After a failed write, LevelDB refuses later ones or loses them at its next start.
       this.problem ??= new Error(`${this.#level.location} cannot be written`, { cause: error })
       throw error
     })
+  }
+
+  /** Frees the disk space of the entries that were deleted between two keys, unless it is closed. */
+  async compact(from: Buffer, to: Buffer): Promise<void> {
+    if (this.#level.status === 'open') await this.#level.compactRange(from, to)
   }
 
   close(): Promise<void> {

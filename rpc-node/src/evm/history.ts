@@ -77,6 +77,8 @@ const NUMBER_BYTES = 6
 const ENTRY_BYTES = 16
 /** Bounds the work of one write when a large block displaces many small ones. */
 const DROPS_MAX = 1_024
+/** The share of the budget that is dropped between two compactions. */
+const COMPACTION_SHARE = 1 / 8
 const NO_BYTES = new Uint8Array(0)
 
 /**
@@ -97,6 +99,9 @@ class History implements OpenHistory {
   readonly #store: HistoryStore
   readonly #options: HistoryOptions
   #extent: Extent
+  /** The bytes dropped since the last compaction, of which a new process knows nothing. */
+  #droppedBytes = Infinity
+  #compaction = Promise.resolve()
 
   constructor(store: HistoryStore, options: HistoryOptions, extent: Extent | null) {
     const { chain, genesis, ledger = ZERO_HASH } = options
@@ -214,6 +219,20 @@ class History implements OpenHistory {
     changes.push([keyOf(KIND.extent), encodeExtent(this.#options.genesis.hash, extent)])
     await this.#store.write([...owned, ...changes])
     this.#extent = extent
+    this.#droppedBytes += bytes - kept.bytes
+    if (kept.first === 1 || this.#droppedBytes < COMPACTION_SHARE * this.#options.bytesMax) return
+    this.#droppedBytes = 0
+    await this.#compaction
+    this.#compaction = this.#compactBelow(kept.first)
+  }
+
+  /**
+   * LevelDB's own compactions follow the ascending keys of new blocks, and do not return to the
+   * dropped ones (findings/classic-level-queue-space.sh).
+   */
+  async #compactBelow(number: number): Promise<void> {
+    for (const kind of [KIND.header, KIND.block, KIND.owned])
+      await this.#store.compact(keyOf(kind, 1), keyOf(kind, number))
   }
 
   /** Adds to `changes` the deletion of the oldest blocks below the head, down to the budget. */

@@ -79,12 +79,12 @@ export class Segments {
   async write(entries: readonly Entry[]): Promise<void> {
     if ((this.#segments[0]?.bytes ?? Infinity) >= this.#bytesMax) await this.#rotate()
     const segment = must(this.#segments[0], 'there is a segment')
-    const batch = segment.level.batch()
-    for (const [key, value] of entries) {
-      batch.put(key, sealEntry(key, value))
+    // A chained batch would keep its native memory until a full garbage collection.
+    const puts = entries.map(([key, value]) => {
       segment.bytes += key.length + value.length + CHECKSUM_BYTES + ENTRY_BYTES
-    }
-    await batch.write().catch((error: unknown) => {
+      return { type: 'put', key, value: sealEntry(key, value) } as const
+    })
+    await segment.level.batch(puts).catch((error: unknown) => {
       // After a failed write, LevelDB refuses later ones or loses them at its next start.
       segment.bytes = Infinity
       throw error
