@@ -78,9 +78,9 @@ export {
 export { Address, type HostPort, splitAddress } from './address.ts'
 export { programFile } from './program-file.ts'
 export {
+  allocatorEnvironment,
   denseEnvironment,
   denseNodeFlags,
-  validatorEnvironment,
   validatorNodeFlags,
 } from './node-flags.ts'
 export {

@@ -10,7 +10,7 @@ export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
  * each thread, and after the first checkpoint puts arrays of megabytes into them, which it then
  * cannot give back (docs/explanation/performance.md#memory).
  */
-export const validatorEnvironment: Readonly<Record<string, string>> = {
+export const allocatorEnvironment: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: [
     'glibc.malloc.arena_max=1',
     'glibc.malloc.mmap_threshold=131072',
@@ -29,6 +29,6 @@ export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
  * that their log syncs do not wait for each other.
  */
 export const denseEnvironment: Readonly<Record<string, string>> = {
-  ...validatorEnvironment,
+  ...allocatorEnvironment,
   UV_THREADPOOL_SIZE: '16',
 }

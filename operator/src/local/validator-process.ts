@@ -1,6 +1,6 @@
 import {
   START_GATE_VARIABLE,
-  validatorEnvironment,
+  allocatorEnvironment,
   validatorNodeFlags,
   ValidatorReport,
 } from '@shardnet/node/config'
@@ -55,7 +55,7 @@ export function processRunner(program: string): Runner {
       const log = openSync(logFile, 'a')
       try {
         const started = startNode([...validatorNodeFlags, program, 'run', configFile], {
-          env: { ...validatorEnvironment, [START_GATE_VARIABLE]: '1', ...process.env },
+          env: { ...allocatorEnvironment, [START_GATE_VARIABLE]: '1', ...process.env },
           stdio: ['ignore', log, log, 'ipc'],
         })
         return runOf(started, listener)

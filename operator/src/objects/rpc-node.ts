@@ -7,6 +7,7 @@ import type {
   V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node'
+import { allocatorEnvironment } from '@shardnet/node/config'
 import type { TestnetDescription } from '@shardnet/rpc-node/description'
 import { type RpcNodeSize, rpcNodeSizeOf } from '@shardnet/rpc-node/size'
 import type { Testnet } from '../api/testnet.ts'
@@ -154,6 +155,7 @@ function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wi
       ...['--data', `${DATA_PATH}/rpc-node`],
       ...['--listen', `0.0.0.0:${PORTS.http}`],
     ],
+    env: Object.entries(allocatorEnvironment).map(([name, value]) => ({ name, value })),
     ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
     // A quota may ask for both limits.
     resources: {

@@ -8,7 +8,7 @@ import type {
   V1Volume,
   V1VolumeMount,
 } from '@kubernetes/client-node'
-import { validatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
+import { allocatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
 import type { PodConfig } from '@shardnet/node/pod'
 import { quantityBytes } from '../api/quantity.ts'
 import type { Wire } from '../api/wire.ts'
@@ -118,7 +118,7 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire
     env: [
       { name: 'SHARDNET_POD', value: JSON.stringify(podConfigOf(shard)) },
       { name: 'NODE_OPTIONS', value: nodeOptions(shard) },
-      ...Object.entries(validatorEnvironment).map(([name, value]): Wire<V1EnvVar> => ({
+      ...Object.entries(allocatorEnvironment).map(([name, value]): Wire<V1EnvVar> => ({
         name,
         value,
       })),

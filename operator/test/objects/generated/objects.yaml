@@ -670,6 +670,9 @@ spec:
             - /data/rpc-node
             - --listen
             - 0.0.0.0:8080
+          env:
+            - name: GLIBC_TUNABLES
+              value: glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=1048576
           ports:
             - name: http
               containerPort: 8080

@@ -10,7 +10,7 @@ import {
   type PeerAddress,
   programFile,
   saveValidatorKeys,
-  validatorEnvironment,
+  allocatorEnvironment,
   validatorNodeFlags,
 } from '@shardnet/node/config'
 import { parseMetrics, type Scrape } from '@shardnet/node/metrics'
@@ -42,7 +42,7 @@ export async function startRealValidator(
   const program = programFile('node/src/host/main.ts')
   await promisify(execFile)(process.execPath, [program, 'init', configFile])
   const child = spawn(process.execPath, [...validatorNodeFlags, program, 'run', configFile], {
-    env: { ...validatorEnvironment, ...process.env },
+    env: { ...allocatorEnvironment, ...process.env },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   const ended = once(child, 'exit')
