@@ -235,11 +235,17 @@ export function figuresOfResult(
   return {
     verdict: kind,
     ...(caveats === '' ? {} : { caveats }),
-    message: verdictMessage({ ...verdict, reasons }).slice(0, MESSAGE_CHARACTERS_MAX),
+    message: shortened(verdictMessage({ ...verdict, reasons })),
     committedPerSecond: Math.round(committedPerSecond ?? 0),
     ...(knee ? { knee: Math.round(knee.value) } : {}),
     ...(percentiles.length === 0 ? {} : { latency: Object.fromEntries(percentiles) }),
   }
+}
+
+function shortened(message: string): string {
+  const rest = '… The report has the rest.'
+  if (message.length <= MESSAGE_CHARACTERS_MAX) return message
+  return message.slice(0, MESSAGE_CHARACTERS_MAX - rest.length) + rest
 }
 
 const MESSAGE_CHARACTERS_MAX = 1_000

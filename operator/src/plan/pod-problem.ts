@@ -114,9 +114,12 @@ function unscheduled(pod: string, message: string): PodProblem {
       message: `The volume of ${pod} is not bound: ${short(message)} Check spec.storage.className and \`kubectl get storageclass\`.`,
     }
   }
+  const advice = /volume('s)? node affinity/i.test(message)
+    ? 'Its volume is tied to a node or zone: uncordon that node, or make room there.'
+    : 'Add nodes, or ask for less in spec.resources.'
   return {
     reason: 'Unschedulable',
-    message: `${pod} cannot be scheduled: ${short(message)} Add nodes, or ask for less in spec.resources.`,
+    message: `${pod} cannot be scheduled: ${short(message)} ${advice}`,
   }
 }
 
@@ -164,7 +167,7 @@ export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
     message:
       `The disks of this shard cannot grow to ${size}, so its validators keep their current ` +
       `size: ${short(words)} ${which} needs allowVolumeExpansion: true, and a provisioner ` +
-      'that can do it. Otherwise create a testnet with another name.',
+      'that can do it. Otherwise reshard, which moves the ledger to new disks.',
   }
 }
 

@@ -1,5 +1,5 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { quorumOf } from '@shardnet/protocol/wire'
+import { faultyMaxOf, quorumOf } from '@shardnet/protocol/wire'
 import { commitStateOf, starvationText, SYMPTOM_OF } from '@shardnet/node/commit-state'
 import { observationOfWatch } from './commit-watch.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
@@ -184,13 +184,18 @@ function recoveryProblem(snapshot: ShardSnapshot, { status }: ConditionUpdate): 
   if (recovery === null) return null
   const { reason, note } = recovery
   const { height, epochStartHeight } = figures
+  const { protocol, validatorsPerShard } = shard.spec.network
+  if (status === 'False' && reason !== 'VolumeLost') {
+    const lost = `If more than ${faultyMaxOf(validatorsPerShard)} of its validators lost their disks, it never will: delete the Testnet and create it again.`
+    return {
+      reason,
+      message: `${note} Its recovery cannot end until the shard commits again. ${lost}`,
+    }
+  }
   if (reason !== 'ValidatorObserving') return { reason, message: note }
-  if (status === 'False')
-    return { reason, message: `${note} The epoch cannot end until the shard commits again.` }
   if (hasMoves(shard.spec.network))
     return { reason, message: `${note} Each reconfiguration ends an epoch.` }
   if (height === null || epochStartHeight === undefined) return { reason, message: note }
-  const { protocol, validatorsPerShard } = shard.spec.network
   const blocks = Math.max(0, epochStartHeight + protocol.epochBlocks - height)
   // Each of the observer's turns to propose costs a view timeout.
   const blockMs = protocol.idleBlockIntervalMs + protocol.viewTimeoutMs / (validatorsPerShard - 1)

@@ -34,5 +34,9 @@ test('a cached pod still shows why it does not start, unless it is being deleted
   const problemOf = (status: object, more = {}) => podProblemOf([summaryOf(status, more)], 0)
   assert.match(problemOf(crashing)?.message ?? '', /exited with code 3: no genesis/)
   assert.equal(problemOf({ conditions: [unscheduled] })?.reason, 'Unschedulable')
+  // The scheduler of Kubernetes 1.34 says this after a drain.
+  const message =
+    "1 node(s) didn't match PersistentVolume's node affinity, 1 node(s) were unschedulable."
+  assert.match(problemOf({ conditions: [{ ...unscheduled, message }] })?.message ?? '', /uncordon/)
   assert.equal(problemOf(crashing, { deletionTimestamp: '2026-01-01T00:00:00Z' }), null)
 })

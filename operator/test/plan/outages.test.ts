@@ -84,6 +84,13 @@ const TABLE: readonly Row[] = [
     /cannot end until/,
   ],
   [
+    { validators: ['down', 'down'], recovery: 'ValidatorJoining' },
+    'Unavailable: QuorumMissing, ValidatorJoining',
+    'FFTTF',
+    'Unavailable',
+    /If more than 1 of its validators lost their disks, it never will/,
+  ],
+  [
     { isStarved: true },
     'Available',
     'TTFFT',
