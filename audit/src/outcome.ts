@@ -32,7 +32,7 @@ export function outcomeOf(report: AuditReport): AuditOutcome {
     : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
 }
 
-/** Builds an outcome's field `leftOut` from the pruned blocks of each generation and `more`. */
+/** Builds an outcome's field `leftOut` from the unreplayed blocks of each generation and `more`. */
 export function leftOutOf(
   { generations }: AuditReport,
   more: readonly LeftOut[] = [],
@@ -40,7 +40,7 @@ export function leftOutOf(
   const pruned = generations.flatMap(({ generation, perShard }) => {
     const shards = perShard.filter(({ replayedFrom }) => replayedFrom.epoch > 0)
     const blocks = shards.reduce((sum, { replayedFrom }) => sum + replayedFrom.height, 0)
-    const what = `${blocks} blocks that the validators had pruned`
+    const what = `the replay of ${blocks} block${blocks === 1 ? '' : 's'} before the oldest usable snapshot`
     return shards.length === 0 ? [] : [{ generation, what }]
   })
   const leftOut = [...pruned, ...more]

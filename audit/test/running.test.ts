@@ -20,7 +20,7 @@ test('a running testnet passes, with the validators and heights that were checke
     ],
   )
   assert.deepEqual(outcome.leftOut, [
-    { generation: 1, what: '6 blocks that the validators had pruned' },
+    { generation: 1, what: 'the replay of 6 blocks before the oldest usable snapshot' },
     { generation: 1, what: '1 validator whose files could not be read' },
   ])
 })
