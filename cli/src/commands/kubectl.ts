@@ -97,7 +97,15 @@ async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
     const details = await kubectlOutput(words, flags, 'inherit')
     if (details === null) return exitCode.platformFailed
     const { withoutRepeats } = await import('../view/condition-lines.ts')
-    process.stdout.write(`\n${withoutRepeats(details.split('\n')).join('\n')}\n\n`)
+    const lines = withoutRepeats(details.split('\n'))
+    const rpcNode = [
+      'get',
+      `statefulset/${name}-rpc`,
+      '--output=jsonpath={.status.availableReplicas}',
+    ]
+    if ((await kubectlOutput(rpcNode, flags)) === '0')
+      lines.push(`The RPC node is not ready. See: kubectl describe pod ${name}-rpc-0`)
+    process.stdout.write(`\n${lines.join('\n')}\n\n`)
   }
   return hasShards ? kubectl(shards, flags) : exitCode.passed
 }

@@ -15,8 +15,8 @@ test('the conditions of a Testnet say each sentence once, and Stalled only if it
   ]
   assert.deepEqual(withoutRepeats(lines), [
     lines[0],
-    'Degraded     True     As above. A fault is active.',
-    'Steady       False    As above.',
+    'Degraded     True     See Ready. A fault is active.',
+    'Steady       False    See Ready.',
     ...lines.slice(-2),
   ])
   const stalled = 'Stalled      True     The image is missing.'

@@ -77,6 +77,7 @@ describe('a user who has the README and the folder of a release', () => {
     const token = await operatorToken(cluster, NAMESPACE)
     await OperatorProcess.start(cluster, { namespace: NAMESPACE, token })
     await untilPrints(MESSAGE, /exceeded quota: all.* has to cover the RPC node/)
+    await untilPrints(`${SHARDNET} status demo`, /The RPC node is not ready/)
   })
 
   test('dumps the testnet that does not start, without any of its Secrets', async () => {
