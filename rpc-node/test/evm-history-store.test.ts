@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -36,4 +36,25 @@ test('a lack of file descriptors does not delete a history', async (t) => {
   const again = await HistoryStore.open(folder, () => true)
   assert.deepEqual(again.get(key), value)
   await again.close()
+})
+
+test('damage that only a compaction meets makes the store start anew', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'history-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const key = Buffer.from('key')
+  const open = () => HistoryStore.open(folder, () => true)
+  const first = await open()
+  await first.write([[key, key]])
+  await first.compact(key, key)
+  await first.close()
+  for (const table of globSync(join(folder, '*.ldb')))
+    writeFileSync(table, readFileSync(table).fill(0))
+  const second = await open()
+  await second.write([[key, key]])
+  await second.compact(key, key)
+  await assert.rejects(second.write([[key, key]]), /is damaged/)
+  await second.close()
+  const third = await open()
+  assert.equal(third.get(key), null)
+  await third.close()
 })

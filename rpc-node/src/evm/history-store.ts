@@ -7,7 +7,7 @@ import { throwIfLocked } from '../index/segments.ts'
 /** A key with its new value, which is null to delete the entry. */
 export type Change = readonly [key: Buffer, value: Uint8Array | null]
 
-/** A file with this name says that a read has found the database damaged. */
+/** A file with this name says that the database was found damaged. */
 const DAMAGE_MARK = 'DAMAGED'
 /** LevelDB passes on the system's text for an error, and not its code. */
 const SHORTAGE = /too many open files|no space left|quota exceeded|cannot allocate memory/i
@@ -81,13 +81,15 @@ export class HistoryStore {
         : ({ type: 'put', key, value: sealEntry(key, value) } as const),
     )
     await this.#level.batch(operations).catch((error: unknown) => {
+      // Damage that a compaction has found shows only in the next write.
+      if (String(error).includes('Corruption')) throw this.#markDamaged(error)
       // After a failed write, LevelDB refuses later ones or loses them at its next start.
       this.problem ??= new Error(`${this.#level.location} cannot be written`, { cause: error })
       throw error
     })
   }
 
-  /** Frees the disk space of the entries that were deleted between two keys, unless it is closed. */
+  /** Frees the disk space of deleted entries between two keys. A closed store does nothing. */
   async compact(from: Buffer, to: Buffer): Promise<void> {
     if (this.#level.status === 'open') await this.#level.compactRange(from, to)
   }
