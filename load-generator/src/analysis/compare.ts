@@ -179,6 +179,15 @@ interface Side {
   readonly variance: number
   readonly degrees: number
   readonly runs: number
+  /** The interval of a side's only run. */
+  readonly interval?: Estimate
+}
+
+/** A side with the variance that one end of its interval implies. */
+function towards(end: 'low' | 'high', side: Side): Side {
+  const { interval, value, degrees } = side
+  if (interval === undefined) return side
+  return { ...side, variance: ((interval[end] - value) / studentQuantile95(degrees)) ** 2 }
 }
 
 function comparedMetric(
@@ -189,19 +198,21 @@ function comparedMetric(
 ): readonly ComparedMetric[] {
   const [a, b] = [sideOf(metric, before), sideOf(metric, after)]
   if (a === null || b === null || a.value === 0) return []
-  const interval = differenceOf(a, b)
+  // The interval of a percentile is skewed, so each end of the change has its own width.
+  const down = differenceOf(towards('high', a), towards('low', b))
+  const up = differenceOf(towards('low', a), towards('high', b))
   const scale = Math.abs(a.value)
   const effect = {
     value: (b.value - a.value) / scale,
-    low: (b.value - a.value - interval) / scale,
-    high: (b.value - a.value + interval) / scale,
+    low: (b.value - a.value - down) / scale,
+    high: (b.value - a.value + up) / scale,
     confidence: CONFIDENCE,
   }
   // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
   const isLatency = metric.kind !== undefined
   const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
   const outcome = isBound ? 'cannotTell' : outcomeOf(effect, metric.isMoreBetter, tolerance)
-  const range = Number.isFinite(interval)
+  const range = Number.isFinite(up)
     ? `${signedPercentText(effect.low)} to ${signedPercentText(effect.high)}`
     : 'no interval from one run'
   return [
@@ -238,6 +249,7 @@ function sideOf(metric: MetricDefinition, results: readonly NamedResult[]): Side
       variance: (half / studentQuantile95(degrees)) ** 2,
       degrees,
       runs: 1,
+      interval: only,
     }
   }
   return {

@@ -3,7 +3,6 @@ import { KindLatencies } from '../counting/kind-latencies.ts'
 import type { LatencyHistogram } from '../counting/latency-histogram.ts'
 import type { SliceColumns } from '../counting/slices.ts'
 import type { KindLatency } from '../result/latency-shape.ts'
-import type { Estimate } from '../result/shapes.ts'
 import type { SteadyState } from '../result/steady-state-shape.ts'
 import { estimateOf } from './batch-means.ts'
 import { studentQuantile95 } from './distributions.ts'
@@ -53,14 +52,14 @@ export function latencyByKindOf(
  * interval of the share of latencies above it, and the window's distribution turns that into times
  * (R. S. Woodruff, "Confidence intervals for medians and other position measures", JASA 47, 1952).
  *
- * Null if the interval reaches beyond the slowest transaction, as it does when the tail consists of
- * a few transactions or blocks.
+ * The interval is open if it reaches beyond the slowest transaction, as it does when the tail
+ * consists of a few transactions or blocks. Null if it has no lower end either.
  */
 export function quantileEstimate(
   window: LatencyHistogram,
   batches: readonly LatencyHistogram[],
   quantile: number,
-): Estimate | null {
+): KindLatency['p99Ms'] {
   const at = (share: number) => must(window.percentileMs(100 * share), 'the window has a value')
   const [value, tail] = [at(quantile), 1 - quantile]
   const excess = estimateOf(
@@ -72,6 +71,7 @@ export function quantileEstimate(
   const binomial =
     studentQuantile95(batches.length - 1) * Math.sqrt((quantile * tail) / window.count)
   const half = Math.max(binomial, excess.high / meanOf(batches.map(({ count }) => count)))
-  if (half >= Math.min(quantile, tail)) return null
-  return { ...excess, value, low: at(quantile - half), high: at(quantile + half) }
+  if (half >= quantile) return null
+  const [low, high] = [at(quantile - half), at(Math.min(1, quantile + half))]
+  return { ...excess, value, low, high, ...(half >= tail && { isOpen: true }) }
 }

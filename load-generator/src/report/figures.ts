@@ -52,10 +52,11 @@ export function dollarText(dollars: number): string {
 
 /** The interval of a rate or a time, cut off at zero, such as `498 to 501 (95 %)`. */
 export function intervalText(
-  { low, high, confidence }: Estimate,
+  { low, high, confidence, isOpen }: Estimate & { readonly isOpen?: true | undefined },
   text: (value: number) => string,
 ): string {
-  return `${text(Math.max(0, low))} to ${text(high)} (${percentText(confidence)})`
+  const end = isOpen ? 'or more' : `to ${text(high)}`
+  return `${text(Math.max(0, low))} ${end} (${percentText(confidence)})`
 }
 
 /** Formats an ISO timestamp as `YYYY-MM-DD HH:MM UTC`. */

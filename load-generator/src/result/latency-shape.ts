@@ -51,9 +51,18 @@ export const KindPercentiles = z.strictObject({
 })
 export type KindPercentiles = z.infer<typeof KindPercentiles>
 
+const QuantileEstimate = Estimate.extend({
+  isOpen: z
+    .literal(true)
+    .optional()
+    .describe('The run gives no upper bound, and `high` is only its slowest transaction.'),
+}).describe('A percentile with its confidence interval.')
+
 const KindLatency = KindSummary.extend({
-  p50Ms: Estimate.nullable().describe('The median with its interval; null with too few batches.'),
-  p99Ms: Estimate.nullable().describe('Also null if too few batches have the slowest 1 %.'),
+  p50Ms: QuantileEstimate.nullable().describe(
+    'The median with its interval; null with too few batches.',
+  ),
+  p99Ms: QuantileEstimate.nullable(),
   legs: Legs.nullable().describe('Null for deals, and where the times of blocks are not known.'),
   bins,
   encoded,

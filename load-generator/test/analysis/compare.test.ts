@@ -229,3 +229,15 @@ test('a passed run that was not steady gets a warning, and a run without batches
   assert.deepEqual(warnings, ['b: its figures are in doubt (not steady)'])
   assert.equal(metrics[0]?.text, '+0.0 % (no interval from one run)')
 })
+
+test('skewed intervals of single runs are compared by the ends that face each other', () => {
+  const side = ([low = 0, value = 0, high = 0]: readonly number[]) => {
+    const p99Ms = { low, value, high, confidence: 0.95 }
+    const byKind = BASE.latency.byKind.map((each) => ({ ...each, p99Ms }))
+    return [{ name: 'run', result: { ...BASE, latency: { ...BASE.latency, byKind } } }]
+  }
+  const outcomeOf = (a: readonly number[], b: readonly number[]) =>
+    compare(side(a), side(b)).metrics.find(({ name }) => name === 'p99Ms')?.outcome
+  assert.equal(outcomeOf([11, 12, 28], [13, 28, 29]), 'cannotTell')
+  assert.equal(outcomeOf([11, 12, 13], [90, 100, 900]), 'worse')
+})

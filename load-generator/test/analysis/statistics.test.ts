@@ -143,8 +143,8 @@ test('batches grow until their means are uncorrelated', () => {
   assert.equal(batchingOf(Array.from({ length: 50 }, () => 7))?.areIndependent, true)
 })
 
-test('a percentile’s interval holds the true value, or is left out for a thin tail', () => {
-  for (const [quantile, blocks, perBlock, isGiven] of [
+test('a percentile’s interval holds the true value, and is open for a thin tail', () => {
+  for (const [quantile, blocks, perBlock, isClosed] of [
     [0.5, 160, 10, true],
     [0.99, 1_600, 1, true],
     [0.99, 160, 1, false],
@@ -162,9 +162,16 @@ test('a percentile’s interval holds the true value, or is left out for a thin 
       return quantileEstimate(window, batches, quantile) ?? []
     })
     const truth = Math.exp(normalQuantile(quantile))
-    const missed = estimates.filter(({ low, high }) => truth < low || high < truth).length
+    const missed = estimates.filter(
+      ({ low, high, isOpen }) => truth < low || (!isOpen && high < truth),
+    ).length
     const name = `${quantile} of ${blocks} x ${perBlock}: ${missed} of ${estimates.length} miss`
     assert.ok(missed <= 0.1 * SEEDS.length, name)
-    assert.equal(estimates.length > 0.9 * SEEDS.length, isGiven, name)
+    assert.equal(estimates.length, SEEDS.length)
+    assert.equal(
+      estimates.filter(({ isOpen }) => !isOpen).length > 0.9 * SEEDS.length,
+      isClosed,
+      name,
+    )
   }
 })
