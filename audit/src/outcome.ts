@@ -32,7 +32,10 @@ export function outcomeOf(report: AuditReport): AuditOutcome {
     : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
 }
 
-/** Builds an outcome's field `leftOut` from the unreplayed blocks of each generation and `more`. */
+/**
+ * Builds an outcome's field `leftOut` from the blocks of each generation that were not replayed.
+ * @param more What the report does not know of, such as files that could not be copied.
+ */
 export function leftOutOf(
   { generations }: AuditReport,
   more: readonly LeftOut[] = [],
