@@ -9,7 +9,7 @@ import { Chain, PAYEE } from '../evm-chain.ts'
 export const TWO_CHAINS = { chains: 2, chainId: 7_000 }
 
 const SEND_MESSAGE = AbiFunction.from('function sendMessage(bytes,bytes,bytes[])')
-/** One batch of padded calls from a chain. These fill the RPC node's histories in 50 min. */
+/** One batch of padded calls. At this pace, they fill the RPC node's histories in 50 min. */
 const ROUND = { calls: 12, everyMs: 4_000, paddingBytes: 60_000 }
 
 /**

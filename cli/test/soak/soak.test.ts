@@ -102,7 +102,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
 })
 
-/** Injects a fault each minute, reshards, checks safety, and reads memory and disk use. */
+/** Injects up to one fault a minute, reshards, checks safety, and reads memory and disk use. */
 async function breakAndRead(testnet: LocalTestnet, load: Running): Promise<readonly Reading[]> {
   const readings: Reading[] = []
   const random = new Random(1, 'soak')
