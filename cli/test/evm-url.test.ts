@@ -50,6 +50,9 @@ test('Ethereum chains keep their URLs and histories through kills and resharding
     assert.equal(preflight.headers.get('access-control-allow-origin'), headers.origin)
     const absent = await fetch(`${url}/evm/4`, { method: 'POST', headers: JSON_TYPE, body: '{}' })
     assert.match(`${absent.status} ${await absent.text()}`, /^404 .*\/evm\/0 to \/evm\/3/)
+    const body = '{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}'
+    const misdirected = await fetch(url, { method: 'POST', headers: JSON_TYPE, body })
+    assert.match(await misdirected.text(), /Ethereum chain N is at \/evm\/N/)
     const h2c = { ...JSON_TYPE, connection: 'Upgrade', upgrade: 'h2c' }
     const [offered] = await once(
       request(first.url, { method: 'POST', headers: h2c }).end('{}'),

@@ -93,6 +93,21 @@ test('the first screen has the run, one sentence and four figures, and the detai
   assert.ok(page.includes('npm start -- --rate 500 --seed 1'))
 })
 
+test('the title names the file of a user’s own profile', () => {
+  const { configuration } = exampleResult()
+  const workload = { ...configuration.workload, profile: 'module', settings: { file: '/a/b.js' } }
+  const result = exampleResult({ search: null, configuration: { ...configuration, workload } })
+  assert.match(firstScreenOf(result), /^ Profile b\.js at 500\/s /)
+})
+
+test('a percentile without an upper bound shows only its lower one', () => {
+  const { latency } = exampleResult()
+  const p99Ms = { low: 700, value: 800, high: 900, confidence: 0.95, isOpen: true } as const
+  const byKind = latency.byKind.map((each) => ({ ...each, p99Ms }))
+  const page = renderReport(exampleResult({ latency: { ...latency, byKind } }))
+  assert.match(textOf(page), / 700 ms or more \(95 %\)/)
+})
+
 test('a rate and latencies that did not settle are marked, although the run passed', () => {
   const { steadyState, generator } = exampleResult()
   for (const [mark, changes] of [

@@ -245,6 +245,8 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
     message: 'Every criterion that was checked is met. because.',
   })
   assert.equal(result({ kind: 'failed' })?.verdict, 'Failed')
+  const long = result({ kind: 'failed', reasons: ['x'.repeat(2_000)] })?.message ?? ''
+  assert.match(long, /^(?=.{1000}$).*x… The report has the rest\.$/)
   assert.equal(result({ kind: 'aborted' })?.verdict, 'Aborted')
   const limited = result({ kind: 'generatorLimited' })
   assert.equal(limited?.verdict, 'GeneratorLimited')

@@ -77,8 +77,10 @@ test('the page shows what an RPC node answers', async (context) => {
   })
 
   await context.test('a transaction has a URL, and is refreshed while it waits', async () => {
-    results.set(DONE.id, { kind: 'transaction', transaction: WAITING })
     await page.goto(`${BASE}?q=${DONE.id}`)
+    await untilShown(page, '#result', /got no answer[^]*Searching…/)
+    await assertReadable(page, 'searching')
+    results.set(DONE.id, { kind: 'transaction', transaction: WAITING })
     await untilShown(page, '.leg', /relayed[^]*1.83 s so far/)
     await assertReadable(page, 'waiting')
     results.set(DONE.id, { kind: 'transaction', transaction: DONE })
