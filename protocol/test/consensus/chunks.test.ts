@@ -42,9 +42,13 @@ class CodedCluster extends Cluster {
       const chunk = change(message.chunk, from, to)
       return chunk === null ? [] : [{ kind: 'chunk', chunk }]
     }
+    this.packBody()
+    this.run(6_000)
+  }
+
+  packBody(): void {
     const uplink = { bytesPerMs: 10, backlogBytes: 0 }
     this.feed(AUTHOR, { kind: 'packed', body: BODY, bodyHash: BODY_HASH, count: 1, uplink })
-    this.run(6_000)
   }
 
   /** What the author can sign: chunks of any bytes under the header of the true body. */
@@ -86,6 +90,18 @@ test('a batch in chunks is ordered though f members are silent, and never travel
   cluster.assertOrdered()
   assert.ok(cluster.kinds.has('chunk') && !cluster.kinds.has('batch'))
   assert.deepEqual(cluster.refusals, [])
+})
+
+test('every member has a coded batch after two hops, also if one takes three view timeouts', () => {
+  for (const delayMs of [1_500, 6_000]) {
+    const cluster = new CodedCluster()
+    cluster.delayEvenly(delayMs)
+    cluster.run(20 * delayMs)
+    cluster.packBody()
+    cluster.run(2 * delayMs + 100)
+    const holders = cluster.machines.filter(({ disk }) => disk.some(({ kind }) => kind === 'batch'))
+    assert.equal(holders.length, SIZE, `${delayMs} ms`)
+  }
 })
 
 test('f carriers that send false bytes, paths and signatures delay nothing', () => {

@@ -200,6 +200,15 @@ export class Cluster {
     this.queue.at(delayMs, run)
   }
 
+  /** From now on every message takes this long. */
+  delayEvenly(delayMs: number): void {
+    this.tamper = (from, to, message) => {
+      const arrive = (): void => this.feed(to, { kind: 'message', from, message })
+      this.at(delayMs + 5 * this.random.float(), arrive)
+      return []
+    }
+  }
+
   /** Runs everything that happens within the next milliseconds. */
   run(durationMs: number): void {
     const endMs = this.nowMs + durationMs

@@ -245,21 +245,12 @@ test('a minute without proposals does not lengthen the time of a dead member aft
   assert(load(cluster, 5_000) >= 40)
 })
 
-/** From now on every message takes this long. */
-function delayEvenly(cluster: Cluster, delayMs: number): void {
-  cluster.tamper = (from, to, message) => {
-    const arrive = (): void => cluster.feed(to, { kind: 'message', from, message })
-    cluster.at(delayMs + 5 * cluster.random.float(), arrive)
-    return []
-  }
-}
-
 for (const size of [4, 7])
   test(`${size} idle members on evenly slow links soon skip no view, and order a batch`, () => {
     for (const delayMs of [300, 550, 700, 1_500, 2_000, 3_000]) {
       const cluster = new Cluster(size, 1)
       cluster.run(10_000)
-      delayEvenly(cluster, delayMs)
+      cluster.delayEvenly(delayMs)
       cluster.run(60_000)
       const [skips, height] = [skipsSeen(cluster), cluster.checkAgreement()]
       cluster.pack(0, 'after a minute')
@@ -272,7 +263,7 @@ for (const size of [4, 7])
 
 test('an idle shard forgets slow links, so a member that dies later costs the usual timeout', () => {
   const cluster = new Cluster(4, 1)
-  delayEvenly(cluster, 3_000)
+  cluster.delayEvenly(3_000)
   for (let second = 0; second < 120; second++) {
     cluster.pack(second % 4, `${second}`)
     cluster.run(1_000)
@@ -288,7 +279,7 @@ test('an idle shard forgets slow links, so a member that dies later costs the us
 test('a batch is ordered where a message takes longer than any turn that is measured', () => {
   const cluster = new Cluster(4, 1)
   cluster.run(10_000)
-  delayEvenly(cluster, 30_000)
+  cluster.delayEvenly(30_000)
   cluster.pack(0, 'far away')
   cluster.run(1_800_000)
   assert.equal(cluster.machine(0).replica.finalOrdering.lastSequence[0], 1)

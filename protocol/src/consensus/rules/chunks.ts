@@ -16,6 +16,7 @@ import { type ChunkViolation, NOTHING_NEW, type NothingNew } from '../violation.
 import { isInWindow } from './batch-quota.ts'
 import { checkBatchHeader, onBatch } from './batches.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
+import { fullTimeoutOf } from './enter-view.ts'
 
 /** A chunk whose sender and lengths are right. */
 interface Arrival {
@@ -110,11 +111,13 @@ function passOn(replica: Replica, chunk: Chunk): void {
   replica.send(receivers, 'data', { kind: 'chunk', chunk })
 }
 
-/** Drops the chunks of batches that got none for two view timeouts. Called on the tick. */
+/**
+ * Drops the chunks of batches that got none for two full timeouts. That wait follows the links,
+ * because a carrier has its own chunk one hop before all others. Called on the tick.
+ */
 export function abandonStalled(replica: Replica): void {
-  const { viewTimeoutMs } = replica.parameters.timing
   for (const assembly of replica.chunks.unfinished()) {
-    if (replica.nowMs - assembly.grewAtMs < 2 * viewTimeoutMs) continue
+    if (replica.nowMs - assembly.grewAtMs < 2 * fullTimeoutOf(replica)) continue
     assembly.close()
     replica.emit({ kind: 'note', note: { kind: 'coded', outcome: 'abandoned' } })
   }

@@ -131,7 +131,7 @@ function viewTimeoutOf(replica: Replica): number {
  * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling
  * it for each round without a commit guarantees progress where replicas measure different things.
  */
-function fullTimeoutOf(replica: Replica): number {
+export function fullTimeoutOf(replica: Replica): number {
   const { timing, fallbackMs } = replica.parameters
   const { votingMs } = replica.proposerStats
   // Until votes are timed the others may be starting too, on the same slow machine.
