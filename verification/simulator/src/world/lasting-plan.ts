@@ -17,7 +17,9 @@ export function withLastingLinks(plan: WorldPlan): WorldPlan {
   const { epochBlocks, isFocused } = plan.epochs
   const { viewTimeoutMs, idleBlockIntervalMs } = plan.timing
   // An epoch of one block closes after the idle interval, in which a batch must reach a quorum.
-  const longestMs = epochBlocks === 1 ? idleBlockIntervalMs / 4 : DELAY_TIMEOUTS_MAX * viewTimeoutMs
+  // A second block adds two hops, and chunks with their acknowledgements take three.
+  const isBrief = epochBlocks === 1 || (epochBlocks === 2 && plan.uplink !== undefined)
+  const longestMs = isBrief ? idleBlockIntervalMs / 4 : DELAY_TIMEOUTS_MAX * viewTimeoutMs
   // Half of the delays are spread over all orders of magnitude, and half lie around the timeout.
   const linkDelayMs = random.chance(0.5)
     ? longestMs ** random.float()
