@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { EVM_PAGE_BYTES_MAX } from '@shardnet/client/rpc'
 import { readEvmBlock } from '@shardnet/protocol/evm'
@@ -24,10 +27,10 @@ async function numbersOf(history: EvmHistory, chain: number, asked: readonly num
   return records.map((record) => readEvmBlock(new ByteReader(record)).number)
 }
 
-function withStore(use: (store: StateStore) => Promise<void>): Promise<void> {
+function withStore(use: (store: StateStore, directory: string) => Promise<void>): Promise<void> {
   return withFolder(async (directory) => {
     const store = await StateStore.open({ directory, networkId: ZERO_HASH, shard: 0 })
-    await use(store).finally(() => store.close())
+    await use(store, directory).finally(() => store.close())
   })
 }
 
@@ -62,4 +65,20 @@ test('a page and the whole history are bounded in bytes', () =>
     history.prune(0, 2 * EVM_PAGE_BYTES_MAX)
     assert.deepEqual([history.oldestOf(0), history.oldestOf(1)], [3, 13])
     assert.equal(history.takeChanges().puts.length, 4)
+  }))
+
+test('pruned blocks give their disk space back', () =>
+  withStore(async (store, directory) => {
+    const history = new EvmHistory(store)
+    const sizeOf = (name: string) =>
+      statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0
+    for (const height of [1, 2, 3, 4, 5]) {
+      const header = randomBytes(5e6)
+      history.add(height, [{ chain: 0, number: height, hash: ZERO_HASH, header, transactions: [] }])
+      history.prune(height, Infinity)
+      await store.save({ height, ...history.takeChanges() })
+      await history.compact()
+    }
+    const bytes = readdirSync(directory).reduce((sum, name) => sum + sizeOf(name), 0)
+    assert.ok(bytes > 5e6 && bytes < 6e6, `${bytes} bytes`)
   }))

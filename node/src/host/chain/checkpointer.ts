@@ -71,6 +71,7 @@ export class Checkpointer {
         puts: joinEntries(changes.puts, events.puts, results.puts, evmBlocks.puts, [roots]),
         deletes: [...changes.deletes, ...events.deletes, ...results.deletes, ...evmBlocks.deletes],
       })
+      await this.#histories.evmBlocks.compact()
     } catch (error) {
       this.#fatal(error)
     } finally {

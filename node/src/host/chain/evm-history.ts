@@ -4,6 +4,9 @@ import type { StateEntry } from '@shardnet/protocol/ledger'
 import { ByteReader, ByteWriter } from '@shardnet/protocol/primitives'
 import { type StateStore, UNLOADED_KEY } from '../storage/state-store.ts'
 
+/** The bytes of deleted blocks from which the store is compacted. */
+const COMPACTION_BYTES = 8 * 2 ** 20
+
 /** A kept block. Its key has all these numbers, so that a start reads only keys. */
 interface Kept {
   /** The height of the shard's block that made it. */
@@ -29,6 +32,8 @@ export class EvmHistory {
   /** The records of the latest checkpoint, which may not be in the store yet. */
   #saving = new Map<Kept, Uint8Array>()
   #bytes = 0
+  /** The blocks that checkpoints have deleted since the last compaction. */
+  #deleted: { readonly bytes: number; readonly last: Kept } | null = null
 
   /** @param keys the store's `unloadedKeys`. */
   constructor(store: StateStore, keys: readonly Uint8Array[] = []) {
@@ -87,10 +92,19 @@ export class EvmHistory {
 
   /** What the next checkpoint has to write and to remove. The one before it must be saved. */
   takeChanges(): { readonly puts: StateEntry[]; readonly deletes: Uint8Array[] } {
+    for (const last of this.#stale)
+      this.#deleted = { bytes: (this.#deleted?.bytes ?? 0) + last.bytes, last }
     this.#saving = this.#unsaved
     this.#unsaved = new Map()
     const puts = Array.from(this.#saving, ([kept, value]) => ({ key: keyOf(kept), value }))
     return { puts, deletes: this.#stale.splice(0).map(keyOf) }
+  }
+
+  /** Frees the disk space of deleted blocks if it is due. Call it between two checkpoints. */
+  async compact(): Promise<void> {
+    if (this.#deleted === null || this.#deleted.bytes < COMPACTION_BYTES) return
+    await this.#store.compactThrough(keyOf(this.#deleted.last))
+    this.#deleted = null
   }
 
   #keep(kept: Kept): void {

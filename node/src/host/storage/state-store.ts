@@ -44,6 +44,8 @@ const WRITE_BUFFER_BYTES = 1_048_576
  * some earlier height, whole.
  */
 export class StateStore {
+  /** Compactions take turns, because each holds a thread that log syncs of a dense process need. */
+  static #compaction = Promise.resolve()
   readonly #level: Level
   readonly #options: StateStoreOptions
   #height: number | null
@@ -122,6 +124,18 @@ export class StateStore {
     const stored = storedKey(key)
     const sealed = await this.#level.get(stored)
     return sealed === undefined ? null : openEntry(stored, sealed)
+  }
+
+  /**
+   * Frees the disk space of deleted entries from {@link UNLOADED_KEY} to a key. LevelDB's own
+   * compactions do not return to them (findings/classic-level-queue-space.sh). Do not save
+   * meanwhile, because each new table would make this compaction begin again.
+   */
+  compactThrough(key: Uint8Array): Promise<void> {
+    const compact = () =>
+      this.#level.compactRange(Uint8Array.of(ENTRY, UNLOADED_KEY), storedKey(key))
+    StateStore.#compaction = StateStore.#compaction.then(compact, compact)
+    return StateStore.#compaction
   }
 
   async #entries(): Promise<PackedEntries> {
