@@ -89,8 +89,9 @@ test('dropped blocks give their disk space back, again and again', async (contex
   const bytes = () => readdirSync(folder).reduce((sum, name) => sum + sizeOf(name), 0)
   for (let round = 0; round < 2; round++) {
     // The zeros displace the random bytes, and take hardly any space once they are compressed.
-    for (const receipt of [randomBytes(5e6), Buffer.alloc(1), Buffer.alloc(5e6)])
-      await append(receipt)
+    // They come twice, because a compaction can miss a table that is still being written.
+    const zeros = [Buffer.alloc(1), Buffer.alloc(5e6)]
+    for (const receipt of [randomBytes(5e6), ...zeros, ...zeros]) await append(receipt)
     await until('free space', bytes, { holds: (size) => size < 2e6 })
   }
   assert.ok(history.blockAt(history.oldest) !== null && history.blockAt(0) !== null)
