@@ -81,6 +81,7 @@ export {
   allocatorEnvironment,
   denseEnvironment,
   denseNodeFlags,
+  rpcNodeFlags,
   validatorNodeFlags,
 } from './node-flags.ts'
 export {

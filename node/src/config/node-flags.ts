@@ -24,6 +24,9 @@ export const allocatorEnvironment: Readonly<Record<string, string>> = {
  */
 export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
 
+/** Node's flags for an RPC node. Each thread's young generation would otherwise reach 128 MiB. */
+export const rpcNodeFlags: readonly string[] = ['--max-semi-space-size=16']
+
 /**
  * The environment of a dense process, which runs many validators. Its thread pool is larger, so
  * that their log syncs do not wait for each other.

@@ -1,4 +1,4 @@
-import { allocatorEnvironment, programFile } from '@shardnet/node/config'
+import { allocatorEnvironment, rpcNodeFlags, programFile } from '@shardnet/node/config'
 import { LAST_BLOCKS_MS, type TestnetDescription } from '@shardnet/rpc-node/description'
 import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
@@ -189,7 +189,7 @@ function startRpcNode(folder: TestnetFolder, listen: string): StartedNode {
   const log = openSync(rpcNodeLog, 'a')
   try {
     const stdio = ['ignore', log, log, 'ipc'] as const
-    return startNode([programFile('rpc-node/src/main.ts'), ...flags], {
+    return startNode([...rpcNodeFlags, programFile('rpc-node/src/main.ts'), ...flags], {
       env: { ...allocatorEnvironment, ...process.env },
       stdio: [...stdio],
     })

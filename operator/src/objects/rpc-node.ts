@@ -7,7 +7,7 @@ import type {
   V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import { allocatorEnvironment } from '@shardnet/node/config'
+import { allocatorEnvironment, rpcNodeFlags } from '@shardnet/node/config'
 import type { TestnetDescription } from '@shardnet/rpc-node/description'
 import { type RpcNodeSize, rpcNodeSizeOf } from '@shardnet/rpc-node/size'
 import type { Testnet } from '../api/testnet.ts'
@@ -146,6 +146,7 @@ export function rpcStatefulSet(
 
 function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wire<V1Container> {
   const probe = (path: string) => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5 })
+  const variables = { NODE_OPTIONS: rpcNodeFlags.join(' '), ...allocatorEnvironment }
   return {
     name: 'rpc',
     image,
@@ -155,7 +156,7 @@ function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wi
       ...['--data', `${DATA_PATH}/rpc-node`],
       ...['--listen', `0.0.0.0:${PORTS.http}`],
     ],
-    env: Object.entries(allocatorEnvironment).map(([name, value]) => ({ name, value })),
+    env: Object.entries(variables).map(([name, value]) => ({ name, value })),
     ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
     // A quota may ask for both limits.
     resources: {

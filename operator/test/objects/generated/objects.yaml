@@ -671,6 +671,8 @@ spec:
             - --listen
             - 0.0.0.0:8080
           env:
+            - name: NODE_OPTIONS
+              value: --max-semi-space-size=16
             - name: GLIBC_TUNABLES
               value: glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=1048576
           ports:
