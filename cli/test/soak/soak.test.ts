@@ -14,7 +14,10 @@ const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
-const GROWTH_MAX = 1.1
+/** The last quarter over the third. Before them, histories and compiled code still grow. */
+const GROWTH_MAX = 1.05
+/** A validator's budget, small enough to be reached between two of its moves. */
+const DISK_MIB = 192
 /**
  * Shards by minute. All reshardings come early: each one replaces every process and every disk, and
  * between the two quarters that are compared it would hide any leak.
@@ -28,7 +31,8 @@ const OTHER_FAULTS = ['pause', 'partition', 'delay --latency 200ms', 'loss --sha
 
 const TESTNET = {
   shards: 2,
-  genesis: { evm: TWO_CHAINS },
+  genesis: { evm: { ...TWO_CHAINS, cellsMax: 65_536 } },
+  storage: { size: `${DISK_MIB}Mi` },
   protocol: { epochBlocks: 200, reconfiguration: { every: '45s' } },
   placement: {
     spread: 'Validators',
@@ -46,20 +50,13 @@ const LOAD_TEST = {
     arrivals: { schedule: [{ rate: 20, for: `${MINUTES}m` }] },
   },
 }
-/** Each memory or disk reading, with the quarter of the run (from 0) by which it is level. */
-const LEVEL_FROM = [
-  ['memory', 1],
-  ['disk', 1],
-  ['rpcMemory', 1],
-  ['rpcDisk', 2],
-] as const
 
 /** Sizes in bytes. */
 interface Reading {
   readonly quarter: number
   /** The mean over the validators. */
   readonly memory: number
-  /** The largest: a validator that moves begins an empty log, so a mean would follow the draws. */
+  /** The largest. It is held against the budget, because it falls whenever that validator moves. */
   readonly disk: number
   readonly rpcMemory: number
   readonly rpcDisk: number
@@ -83,21 +80,25 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   context.diagnostic(
     `${counts.committed} payments, ${calls} calls, ${reconfigurations.length} configurations`,
   )
-  const growths = LEVEL_FROM.map(([name, from]) => {
+  const growths = (['memory', 'rpcMemory', 'rpcDisk'] as const).map((name) => {
     const means = [0, 1, 2, 3].map((at) =>
       meanOf(readings.filter(({ quarter }) => quarter === at).map((each) => each[name])),
     )
     context.diagnostic(
       `${name} by quarter, MB: ${means.map((b) => (b / 1e6).toFixed(1)).join(' ')}`,
     )
-    return (means[3] ?? NaN) / (means[from] ?? NaN)
+    return (means[3] ?? NaN) / (means[2] ?? NaN)
   })
+  const diskMib = Math.round(Math.max(...readings.map(({ disk }) => disk)) / 2 ** 20)
+  context.diagnostic(`largest disk of a validator: ${diskMib} of ${DISK_MIB} MiB`)
   // What meets the stop of a resharding expires, and nothing else may.
   const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
   assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
   assert.equal(resharding?.stages.length, SHARDS_AT.length + 1)
   assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
+  // A pod's volume is a quarter larger than the budget, which leaves room for the state store.
+  assert.ok(diskMib <= 1.25 * DISK_MIB, `a validator's disk has ${diskMib} MiB`)
   // In the short form, heaps and logs are still filling.
   if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
 })
