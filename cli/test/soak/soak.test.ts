@@ -16,7 +16,7 @@ const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
 /** The last quarter over the third. Before them, histories and compiled code still grow. */
 const GROWTH_MAX = 1.05
-/** A validator's budget, small enough to be reached between two of its moves. */
+/** A validator's budget. It is small, so that Ethereum blocks are pruned between two moves. */
 const DISK_MIB = 192
 /**
  * Shards by minute. All reshardings come early: each one replaces every process and every disk, and
