@@ -14,9 +14,9 @@ const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
-/** The last quarter over the third. Before them, histories and compiled code still grow. */
+/** Highest ratio of a size in the run's last quarter to the third, when histories are full. */
 const GROWTH_MAX = 1.05
-/** A validator's budget. It is small, so that Ethereum blocks are pruned between two moves. */
+/** A validator's disk budget. It is small, so that it prunes before it moves to another shard. */
 const DISK_MIB = 192
 /**
  * Shards by minute. All reshardings come early: each one replaces every process and every disk, and

@@ -183,7 +183,7 @@ interface Side {
   readonly interval?: Estimate
 }
 
-/** A side with the variance that one end of its interval implies. */
+/** Gives a single run's metric the variance that one end of its confidence interval implies. */
 function towards(end: 'low' | 'high', side: Side): Side {
   const { interval, value, degrees } = side
   if (interval === undefined) return side

@@ -200,7 +200,7 @@ export class Cluster {
     this.queue.at(delayMs, run)
   }
 
-  /** From now on every message takes this long. */
+  /** Delays every later message by `delayMs`, plus up to 5 ms of jitter. */
   delayEvenly(delayMs: number): void {
     this.tamper = (from, to, message) => {
       const arrive = (): void => this.feed(to, { kind: 'message', from, message })

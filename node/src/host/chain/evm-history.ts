@@ -4,7 +4,7 @@ import type { StateEntry } from '@shardnet/protocol/ledger'
 import { ByteReader, ByteWriter } from '@shardnet/protocol/primitives'
 import { type StateStore, UNLOADED_KEY } from '../storage/state-store.ts'
 
-/** The bytes of deleted blocks from which the store is compacted. */
+/** The state store is compacted each time this many bytes of Ethereum blocks were deleted. */
 const COMPACTION_BYTES = 8 * 2 ** 20
 
 /** A kept block. Its key has all these numbers, so that a start reads only keys. */
