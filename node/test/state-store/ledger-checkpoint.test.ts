@@ -86,6 +86,8 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   const execute = (height: number): void =>
     roots.add({ height, roots: ledger.executeBlock(emptyBlock(height)).roots })
   const save = context.mock.method(store, 'save')
+  const heightsAtCompaction: (number | null)[] = []
+  context.mock.method(histories.evmBlocks, 'compact', () => heightsAtCompaction.push(store.height))
   execute(1)
   const saved = checkpointer.finish()
   // The save has taken its changes by now, and waits.
@@ -94,6 +96,7 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   assert.equal(save.mock.callCount(), 0, 'nothing is saved before the log is durable')
   durable.resolve()
   await saved
+  assert.deepEqual(heightsAtCompaction, [1], 'disk space is freed after the save')
   const stored = await store.load()
   assert.ok(stored !== null)
   const history = new RootsHistory()
