@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { keccak } from '@shardnet/node/evm'
+import { folderBytes } from '@shardnet/node/folder-size'
 import { until } from '@shardnet/node/until'
 import type { ExecutedEvmBlock } from '@shardnet/protocol/evm'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
@@ -84,15 +85,12 @@ test('dropped blocks give their disk space back, again and again', async (contex
   const history = await open(folder, 8e6)
   const append = (receipt: Buffer) =>
     history.append({ ...blockAt(history.head.number + 1), receipts: [receipt] })
-  const sizeOf = (name: string) =>
-    statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0
-  const bytes = () => readdirSync(folder).reduce((sum, name) => sum + sizeOf(name), 0)
   for (let round = 0; round < 2; round++) {
     // The zeros displace the random bytes, and take hardly any space once they are compressed.
     // They come twice, because a compaction can miss a table that is still being written.
     const zeros = [Buffer.alloc(1), Buffer.alloc(5e6)]
     for (const receipt of [randomBytes(5e6), ...zeros, ...zeros]) await append(receipt)
-    await until('free space', bytes, { holds: (size) => size < 2e6 })
+    await until('free space', () => folderBytes(folder), { holds: (size) => size < 2e6 })
   }
   assert.ok(history.blockAt(history.oldest) !== null && history.blockAt(0) !== null)
   await history.close()

@@ -52,7 +52,7 @@ async function down(argument: string | undefined, flags: DownFlags): Promise<Exi
 async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const { commandsFor, takeDown, testnetFolder } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
-  const { folderBytes } = await import('../folder-size.ts')
+  const { folderBytes } = await import('@shardnet/node/folder-size')
   const { bytesText, removedText } = await import('../view/format.ts')
   const place = localPlace()
   const { processes } = await takeDown(place, name, false)

@@ -43,7 +43,7 @@ async function ls(json: string | undefined): Promise<ExitCode> {
 /** The table row of a testnet. An unreadable one gets the state Unknown instead of an error. */
 async function rowOf(place: LocalPlace, name: string) {
   const { LocalError, observeTestnet, testnetFolder } = await import('@shardnet/operator/local')
-  const { folderBytes } = await import('../folder-size.ts')
+  const { folderBytes } = await import('@shardnet/node/folder-size')
   const { root: folder } = testnetFolder(place.home, name)
   const files = { folder, bytes: folderBytes(folder) }
   try {

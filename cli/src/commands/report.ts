@@ -158,7 +158,7 @@ async function show(typed: string | undefined): Promise<ExitCode> {
 async function remove(typed: readonly string[], isAll: boolean): Promise<ExitCode> {
   const { listReports } = await import('../run/stored-reports.ts')
   const { reportFolder } = await import('../typed-report.ts')
-  const { folderBytes } = await import('../folder-size.ts')
+  const { folderBytes } = await import('@shardnet/node/folder-size')
   const { removedText } = await import('../view/format.ts')
   const { removeReport } = await import('../run/report-files.ts')
   const folders = isAll

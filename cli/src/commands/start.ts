@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { isEvmWorkload } from '@shardnet/load-generator/schema'
+import { folderBytes } from '@shardnet/node/folder-size'
 import {
   withListenFlag,
   withLoadFlags,
@@ -17,7 +18,6 @@ import { type PriceFlags, parsePrices } from '../price-flags.ts'
 import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
-import { folderBytes } from '../folder-size.ts'
 import { checkListen, refuseUnavailableListen } from '../typed-listen.ts'
 import { parseMode } from '../typed-mode.ts'
 

@@ -1,8 +1,8 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { folderBytes } from '@shardnet/node/folder-size'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { folderBytes } from '../folder-size.ts'
 import { reportsHome } from '../place.ts'
 import { isReportFile } from './report-files.ts'
 

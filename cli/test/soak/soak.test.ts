@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { API_VERSION } from '@shardnet/operator/api'
 import { Random } from '@shardnet/protocol/primitives'
-import { folderBytes } from '../../src/folder-size.ts'
+import { folderBytes } from '@shardnet/node/folder-size'
 import { LocalTestnet, type Running } from '../local-testnet.ts'
 import { startScale } from '../reshard/steps.ts'
 import { callBetweenChains, TWO_CHAINS } from './chain-calls.ts'
@@ -97,8 +97,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   assert.equal(resharding?.stages.length, SHARDS_AT.length + 1)
   assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
-  // A pod's volume is a quarter larger than the budget, which leaves room for the state store.
-  assert.ok(diskMib <= 1.25 * DISK_MIB, `a validator's disk has ${diskMib} MiB`)
+  assert.ok(diskMib <= DISK_MIB, `a validator's disk has ${diskMib} MiB`)
   // In the short form, heaps and logs are still filling.
   if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
 })

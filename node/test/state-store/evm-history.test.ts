@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { readdirSync, statSync } from 'node:fs'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { EVM_PAGE_BYTES_MAX } from '@shardnet/client/rpc'
 import { readEvmBlock } from '@shardnet/protocol/evm'
 import { ByteReader, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { EvmHistory } from '../../src/host/chain/evm-history.ts'
+import { folderBytes } from '../../src/host/storage/folder-size.ts'
 import { StateStore } from '../../src/host/storage/state-store.ts'
 import { withFolder } from '../with-folder.ts'
 
@@ -70,8 +69,6 @@ test('a page and the whole history are bounded in bytes', () =>
 test('pruned blocks give their disk space back', () =>
   withStore(async (store, directory) => {
     const history = new EvmHistory(store)
-    const sizeOf = (name: string) =>
-      statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0
     for (const height of [1, 2, 3, 4, 5]) {
       const header = randomBytes(5e6)
       history.add(height, [{ chain: 0, number: height, hash: ZERO_HASH, header, transactions: [] }])
@@ -79,6 +76,6 @@ test('pruned blocks give their disk space back', () =>
       await store.save({ height, ...history.takeChanges() })
       await history.compact()
     }
-    const bytes = readdirSync(directory).reduce((sum, name) => sum + sizeOf(name), 0)
+    const bytes = folderBytes(directory)
     assert.ok(bytes > 5e6 && bytes < 6e6, `${bytes} bytes`)
   }))

@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
+import { folderBytes } from '@shardnet/node/folder-size'
 import { CHECKSUM_BYTES, openEntry, sealEntry } from '@shardnet/node/sealed-entry'
 import { must } from '@shardnet/protocol/primitives'
 
@@ -161,9 +162,7 @@ export class Segments {
     const options = { valueEncoding: 'buffer', compression: false, cacheSize: 2 ** 20 }
     const level = new ClassicLevel<string, Buffer>(path, options)
     await level.open()
-    const sizeOf = (name: string) => statSync(join(path, name), { throwIfNoEntry: false })?.size
-    const bytes = readdirSync(path).reduce((sum, name) => sum + (sizeOf(name) ?? 0), 0)
-    return { fromMs, level, bytes }
+    return { fromMs, level, bytes: folderBytes(path) }
   }
 }
 

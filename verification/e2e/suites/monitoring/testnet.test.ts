@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { readdir, stat } from 'node:fs/promises'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { canMount, SmallDisks } from '@shardnet/chaos/small-disk'
 import { DEFAULT_PROTOCOL, diskReserveOf } from '@shardnet/node/config'
+import { folderBytes } from '@shardnet/node/folder-size'
 import { until } from '@shardnet/node/until'
 import {
   boardQueries,
@@ -104,7 +104,7 @@ describe('a real Prometheus on a real testnet', () => {
     )
     const { dataDirectory } = await monitored.testnet.validator({ shard: 0, validator: 1 })
     const log = join(dataDirectory, 'log')
-    const usedBytes = await bytesIn(log)
+    const usedBytes = folderBytes(log)
     // At least 82 % of what the log may take are used from the start, and it grows.
     const keptBytes =
       SEGMENT_FULL_BYTES + diskReserveOf({ validatorsPerShard: 4, protocol: DEFAULT_PROTOCOL }).low
@@ -155,9 +155,3 @@ describe('a real Prometheus on a real testnet', () => {
     await Promise.all([limited, full].map(resolves))
   })
 })
-
-async function bytesIn(folder: string): Promise<number> {
-  const names = await readdir(folder)
-  const sizes = await Promise.all(names.map(async (name) => (await stat(join(folder, name))).size))
-  return sizes.reduce((sum, size) => sum + size, 0)
-}
