@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { test, type TestContext } from 'node:test'
 import { accountsOfShard, deriveAccountTable } from '../../src/config/accounts.ts'
 import { StateStoreError, Ledger } from '@shardnet/protocol/ledger'
 import { domainHash } from '@shardnet/protocol/primitives'
@@ -59,7 +59,8 @@ test('a ledger that was saved comes back with the same roots, and one that lost 
   })
 })
 
-test('a checkpoint waits for its log and is of one height, whatever is executed meanwhile', async (context) => {
+/** A checkpointer on a real store. Its log is synced once `durable` is resolved. */
+async function checkpointerFor(context: TestContext) {
   const directory = await mkdtemp(join(tmpdir(), 'shardnet-checkpoint-'))
   const store = await StateStore.open({ directory, networkId: parameters.networkId, shard: 1 })
   context.after(async () => {
@@ -85,9 +86,12 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   })
   const execute = (height: number): void =>
     roots.add({ height, roots: ledger.executeBlock(emptyBlock(height)).roots })
+  return { checkpointer, store, durable, execute, ...histories }
+}
+
+test('a checkpoint waits for its log and is of one height, whatever is executed meanwhile', async (context) => {
+  const { checkpointer, store, durable, execute, results } = await checkpointerFor(context)
   const save = context.mock.method(store, 'save')
-  const heightsAtCompaction: (number | null)[] = []
-  context.mock.method(histories.evmBlocks, 'compact', () => heightsAtCompaction.push(store.height))
   execute(1)
   const saved = checkpointer.finish()
   // The save has taken its changes by now, and waits.
@@ -96,11 +100,32 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   assert.equal(save.mock.callCount(), 0, 'nothing is saved before the log is durable')
   durable.resolve()
   await saved
-  assert.deepEqual(heightsAtCompaction, [1], 'disk space is freed after the save')
   const stored = await store.load()
   assert.ok(stored !== null)
   const history = new RootsHistory()
   const restored = Ledger.restore(parameters, history.load(results.load(stored.entries)), tableHash)
   assert.equal(restored.height, 1)
   assert.equal(history.entries.at(-1)?.height, 1)
+})
+
+test('a compaction follows a checkpoint and delays the next one, but not a shutdown', async (context) => {
+  const { checkpointer, store, durable, execute, evmBlocks } = await checkpointerFor(context)
+  const compaction = Promise.withResolvers<void>()
+  const compact = context.mock.method(evmBlocks, 'compact', () => compaction.promise)
+  durable.resolve()
+  let height = 0
+  const heightSavedWhenDue = async () => {
+    for (let count = 0; count < 512; count++) execute(++height)
+    checkpointer.consider()
+    await checkpointer.finish(true)
+    return store.height
+  }
+  assert.deepEqual([await heightSavedWhenDue(), await heightSavedWhenDue()], [512, 512])
+  await checkpointer.finish()
+  assert.deepEqual([store.height, compact.mock.callCount()], [1_024, 1])
+  compaction.resolve()
+  await new Promise(setImmediate)
+  assert.equal(await heightSavedWhenDue(), 1_536)
+  await store.close()
+  await assert.doesNotReject(store.compactThrough(Uint8Array.of(0xff)))
 })

@@ -222,6 +222,7 @@ class History implements OpenHistory {
     this.#droppedBytes += bytes - kept.bytes
     if (kept.first === 1 || this.#droppedBytes < COMPACTION_SHARE * this.#options.bytesMax) return
     this.#droppedBytes = 0
+    // Writing waits here if it outruns compaction, which keeps the disk bounded.
     await this.#compaction
     this.#compaction = this.#compactBelow(kept.first)
   }

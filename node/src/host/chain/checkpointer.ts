@@ -21,7 +21,9 @@ export class Checkpointer {
   readonly #histories: Pick<OpenedChain, 'roots' | 'events' | 'results' | 'evmBlocks'>
   readonly #log: Pick<WriteAheadLog, 'synced'>
   readonly #fatal: (error: unknown) => void
-  #saving: Promise<void> | null = null
+  #saving = Promise.resolve()
+  /** True during a save and the compaction after it. */
+  #isBusy = false
   #savedHeight: number
   #savedAtMs = performance.now()
 
@@ -45,8 +47,13 @@ export class Checkpointer {
     const { height } = this.#ledger
     const isDue =
       performance.now() - this.#savedAtMs >= PAUSE_MS || height - this.#savedHeight >= BLOCKS_MAX
-    if (this.#saving === null && isDue && height - this.#savedHeight >= BLOCKS_MIN)
-      this.#saving = this.#save()
+    if (this.#isBusy || !isDue || height - this.#savedHeight < BLOCKS_MIN) return
+    this.#isBusy = true
+    this.#saving = this.#save()
+    // A shutdown does not wait for this, because it may be queued behind other validators' stores.
+    void this.#saving
+      .then(() => this.#histories.evmBlocks.compact())
+      .then(() => (this.#isBusy = false), this.#fatal)
   }
 
   /** Saves a last checkpoint at shutdown, unless a restart has to execute an epoch end again. */
@@ -71,11 +78,8 @@ export class Checkpointer {
         puts: joinEntries(changes.puts, events.puts, results.puts, evmBlocks.puts, [roots]),
         deletes: [...changes.deletes, ...events.deletes, ...results.deletes, ...evmBlocks.deletes],
       })
-      await this.#histories.evmBlocks.compact()
     } catch (error) {
       this.#fatal(error)
-    } finally {
-      this.#saving = null
     }
   }
 }

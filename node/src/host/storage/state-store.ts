@@ -129,11 +129,14 @@ export class StateStore {
   /**
    * Frees the disk space of deleted entries from {@link UNLOADED_KEY} to a key. LevelDB's own
    * compactions do not return to them (findings/classic-level-queue-space.sh). Do not save
-   * meanwhile, because each new table would make this compaction begin again.
+   * meanwhile, because each new table would make this compaction begin again. It is skipped if the
+   * store closes before its turn.
    */
   compactThrough(key: Uint8Array): Promise<void> {
-    const compact = () =>
-      this.#level.compactRange(Uint8Array.of(ENTRY, UNLOADED_KEY), storedKey(key))
+    const compact = async () => {
+      if (this.#level.status !== 'open') return
+      await this.#level.compactRange(Uint8Array.of(ENTRY, UNLOADED_KEY), storedKey(key))
+    }
     StateStore.#compaction = StateStore.#compaction.then(compact, compact)
     return StateStore.#compaction
   }
