@@ -86,4 +86,7 @@ test('a fault or resharding ends when the description drops it, and stays on the
   periods.update(calm, 30)
   assert.deepEqual(spans(40), ['f1: kill 0/1 5 30', '2 → 4 shards 10 30'])
   assert.deepEqual(spans(700_000), [])
+  periods.update({ ...calm, resharding }, 700_001)
+  periods.update({ ...calm, resharding: { ...resharding, shards: 3 } }, 700_002)
+  assert.deepEqual(spans(700_003), ['2 → 4 shards 700001 700002', '2 → 3 shards 700002 null'])
 })

@@ -24,7 +24,7 @@ export class Periods {
       present.add(key)
       this.#known.set(key, { kind: 'fault', label: labelOf(fault), fromMs, untilMs })
     }
-    const key = `${RESHARDING} ${this.#reshardings}`
+    const key = `${RESHARDING} ${this.#reshardings} ${resharding?.shards}`
     if (resharding === null) this.#reshardings++
     else present.add(key)
     if (resharding !== null && !this.#known.has(key)) {
