@@ -116,13 +116,13 @@ describe('a testnet of real pods that is resharded', () => {
     await untilOnPods('the payment', async () => (await provedBalance()) === AMOUNT)
   })
 
-  test('goes from 2 to 4 to 2 shards under one LoadTest and one port-forward, as the Kubernetes how-to shows', async (context) => {
+  test('goes from 2 to 4 to 2 shards under one LoadTest and one RPC node, as the Kubernetes how-to shows', async (context) => {
     const page = await readFile(PAGE, 'utf8')
     const typed: Typed[] = []
     using node = await RpcNodeAccess.open(fixture)
     const { page: tab, complaints } = await openTab(context)
     await tab.goto(node.url)
-    const payments = [await node.pay()]
+    const [identity, payments] = [await node.identity(), [await node.pay()]]
     let generation = 1
     // The test ends the load, because a busy machine needs longer than the example lasts.
     await fixture.typed("sed -i 's/for: [0-9]*m/for: 60m/' long-load.yaml")
@@ -139,12 +139,12 @@ describe('a testnet of real pods that is resharded', () => {
       if (command.includes('--replicas=4')) await printStandby()
       if (!command.includes('condition=Ready')) continue
       await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
-      assert.match(await cutBecomes('Passed'), /passed: \d+ accounts and 0 cells compared with/)
       await untilShown(tab, '#periods', generation === 2 ? '2 → 4 shards' : '4 → 2 shards')
+      assert.match(await cutBecomes('Passed'), /passed: \d+ accounts and 0 cells compared with/)
       payments.push(await node.pay())
       for (const id of payments) await node.untilFound(id)
     }
-    assert.equal(generation, 3)
+    assert.deepEqual([generation, await node.identity()], [3, identity])
     if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
       await writeFile(PAGE, withTyped(page, HEADING, typed))
     const { counts, resharding, safety, verdict } = await fixture.report('long')

@@ -8,6 +8,8 @@ import { MAX_MS, NAMESPACE, type PodFixture } from './pod-fixture.ts'
 export interface Running extends Disposable {
   /** What it has printed so far. */
   readonly text: () => string
+  /** Calls the listener when it has ended. */
+  readonly onEnd: (listener: () => void) => void
 }
 
 /** Starts a `kubectl` that does not end by itself, such as one with `--watch`. */
@@ -19,20 +21,45 @@ export function runningKubectl({ cluster }: PodFixture, ...words: readonly strin
   let text = ''
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (part: string) => (text += part))
-  return { text: () => text, [Symbol.dispose]: () => void child.kill() }
+  return {
+    text: () => text,
+    onEnd: (listener) => void child.on('close', listener),
+    [Symbol.dispose]: () => void child.kill(),
+  }
 }
 
-/** A client of one pod or Service, through `kubectl port-forward`; by default on a free port. */
+/**
+ * A client of one pod or Service, through `kubectl port-forward`; by default on a free port. When
+ * kubectl loses its connection, as it may on a slow testnet, it is started again on the same port.
+ */
 export async function forwarded(
   fixture: PodFixture,
   pod: string,
   localPort = '',
 ): Promise<Disposable & { readonly address: string; readonly client: RpcClient }> {
-  const forward = runningKubectl(fixture, 'port-forward', pod, `${localPort}:8080`)
-  const address = () => /127\.0\.0\.1:\d+/.exec(forward.text())?.[0]
-  await until(`a port to ${pod}`, () => address() !== undefined, {
+  const start = (port: string): Running => {
+    const running = runningKubectl(fixture, 'port-forward', pod, `${port}:8080`)
+    running.onEnd(() => {
+      if (isDisposed) return
+      console.log(`The port-forward to ${pod} ended: ${running.text().slice(-600)}`)
+      if (portOf(running) !== '') forward = start(portOf(running))
+    })
+    return running
+  }
+  let [forward, isDisposed] = [start(localPort), false]
+  await until(`a port to ${pod}`, () => portOf(forward) !== '', {
     withinMs: MAX_MS,
     explain: forward.text,
   })
-  return { ...forward, address: address() ?? '', client: new RpcClient(address() ?? '') }
+  const address = `127.0.0.1:${portOf(forward)}`
+  const dispose = (): void => {
+    isDisposed = true
+    forward[Symbol.dispose]()
+  }
+  return { address, client: new RpcClient(address), [Symbol.dispose]: dispose }
+}
+
+/** The local port of a port-forward; empty if it has not listened yet. */
+function portOf(forward: Running): string {
+  return /Forwarding from 127\.0\.0\.1:(\d+)/.exec(forward.text())?.[1] ?? ''
 }

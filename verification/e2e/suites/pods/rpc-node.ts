@@ -27,6 +27,12 @@ export class RpcNodeAccess implements Disposable {
     return new RpcNodeAccess(fixture, await forwarded(fixture, 'service/demo'))
   }
 
+  /** The pod's uid and its count of restarts. A port-forward can last only while both stay. */
+  identity(): Promise<string> {
+    const fields = '{.metadata.uid} {.status.containerStatuses[0].restartCount}'
+    return this.#fixture.kubectl('get', POD, `--output=jsonpath=${fields}`)
+  }
+
   get url(): string {
     return `http://${this.#forward.address}`
   }
@@ -38,8 +44,8 @@ export class RpcNodeAccess implements Disposable {
   async restartTestnet(): Promise<void> {
     const pods = (await this.#fixture.validators('demo')).map(({ metadata }) => metadata.name)
     const all = [POD, ...pods.map((name) => `pod/${name}`)]
-    await this.#fixture.kubectl('delete', ...all)
     this.#forward[Symbol.dispose]()
+    await this.#fixture.kubectl('delete', ...all)
     await this.#fixture.until('create', POD)
     await this.#fixture.until('condition=Ready', POD)
     this.#forward = await forwarded(this.#fixture, 'service/demo', new URL(this.url).port)
