@@ -102,6 +102,10 @@ test('a member that voted for a dealing only while its shard was stopped may dro
   assert.equal(runGenerations(planOfSeed(reconfigureSeedAt(2_714))).violation, null)
 })
 
+test('late answers of one member do not count against requests to another', () => {
+  assert.equal(runGenerations(planOfSeed(reconfigureSeedAt(827))).violation, null)
+})
+
 test('all seeds of --reconfigure reconfigure, some of them reshard, and no other seed moves anybody', () => {
   const { task } = parseOptions(['--reconfigure', '--seeds', '500'])
   assert.ok(task.kind === 'seeds')

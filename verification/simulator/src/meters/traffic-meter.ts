@@ -41,6 +41,15 @@ interface Link {
   readonly pushed: Set<Hash>
 }
 
+/** The requests for one thing until it comes from a member that was asked in this round. */
+interface Round {
+  /** On slow links, late answers of other members to an earlier round still arrive. */
+  readonly asked: Set<number>
+  hasCome: boolean
+  /** The number of earlier rounds. */
+  readonly again: number
+}
+
 /**
  * I27 for one process and the honest members of its shard. It sends them one answer for a request,
  * each own batch once, and little else; and it does not ask again and again for what they sent.
@@ -52,8 +61,8 @@ export class TrafficMeter {
   readonly #tickBytes: number
   readonly #tickMs: number
   readonly #links = new Map<number, Link>()
-  /** By what was requested: whether it came since, and how often it was requested after it came. */
-  readonly #requests = new Map<Hash, { hasCome: boolean; again: number }>()
+  /** The latest round for each thing that was requested. */
+  readonly #requests = new Map<Hash, Round>()
 
   constructor({ size, shards, timing }: WorldPlan, self: number, peaks: Peaks) {
     this.#peaks = peaks
@@ -68,7 +77,7 @@ export class TrafficMeter {
     if (REQUESTS.has(message.kind)) this.#linkTo(from).owed++
     const hash = this.#requests.size === 0 ? null : hashOf(message)
     const request = hash === null ? undefined : this.#requests.get(hash)
-    if (request !== undefined) request.hasCome = true
+    if (request?.asked.has(from)) request.hasCome = true
   }
 
   /** The host had no capacity to check this batch: it is as if it had not come. */
@@ -96,13 +105,14 @@ export class TrafficMeter {
     )
       return `sends member ${to} a ${message.kind}, ${level} bytes ahead of its rate`
     const hash = requestedBy(message)
-    return hash === null ? null : this.#onRequest(hash, message.kind)
+    return hash === null ? null : this.#onRequest(to, hash, message.kind)
   }
 
-  #onRequest(hash: Hash, kind: string): string | null {
+  #onRequest(to: number, hash: Hash, kind: string): string | null {
     const known = this.#requests.get(hash)
     const again = known === undefined ? 0 : known.again + (known.hasCome ? 1 : 0)
-    this.#requests.set(hash, { hasCome: false, again })
+    const asked = known?.hasCome === false ? known.asked : new Set<number>()
+    this.#requests.set(hash, { asked: asked.add(to), hasCome: false, again })
     if (!this.#peaks.exceeds('traffic: requests for what has come', again, ASKED_AGAIN_MAX))
       return null
     return `sends a ${kind} for what honest members have sent it ${again} times: ${hash}`
