@@ -24,7 +24,7 @@ const SUPPLY = String(2 * 1_000 * 1_000_000)
 const STAGE_BLOCKS = [80, 50, 50]
 const STOP_LOAD = "kubectl exec job/long-load -- /usr/local/bin/node -e 'process.kill(1)'"
 
-/** Validators that are short of CPU may not report a pause in time, and the status omits it. */
+/** A transcript without figures or the field `pause`, which a starved testnet's status may omit. */
 const formsWithoutPause = (steps: readonly Typed[]) =>
   formsOf(steps).map((form) => form.replace(/"pause":"[^"]*",/, ''))
 

@@ -8,7 +8,7 @@ import { MAX_MS, NAMESPACE, type PodFixture } from './pod-fixture.ts'
 export interface Running extends Disposable {
   /** What it has printed so far. */
   readonly text: () => string
-  /** Calls the listener when it has ended. */
+  /** Calls the listener when the kubectl process has exited. */
   readonly onEnd: (listener: () => void) => void
 }
 

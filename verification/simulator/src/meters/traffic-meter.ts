@@ -41,12 +41,12 @@ interface Link {
   readonly pushed: Set<Hash>
 }
 
-/** The requests for one thing until it comes from a member that was asked in this round. */
+/** The requests for one batch, bundle or block, until a member that was asked sends it. */
 interface Round {
-  /** On slow links, late answers of other members to an earlier round still arrive. */
+  /** The members asked in this round. Late answers of others belong to an earlier round. */
   readonly asked: Set<number>
   hasCome: boolean
-  /** The number of earlier rounds. */
+  /** How often the same item was already requested and received. */
   readonly again: number
 }
 
@@ -61,7 +61,7 @@ export class TrafficMeter {
   readonly #tickBytes: number
   readonly #tickMs: number
   readonly #links = new Map<number, Link>()
-  /** The latest round for each thing that was requested. */
+  /** The latest round of requests for each batch, bundle or block, by its hash. */
   readonly #requests = new Map<Hash, Round>()
 
   constructor({ size, shards, timing }: WorldPlan, self: number, peaks: Peaks) {
