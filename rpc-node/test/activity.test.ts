@@ -89,4 +89,6 @@ test('a fault or resharding ends when the description drops it, and stays on the
   periods.update({ ...calm, resharding }, 700_001)
   periods.update({ ...calm, resharding: { ...resharding, shards: 3 } }, 700_002)
   assert.deepEqual(spans(700_003), ['2 → 4 shards 700001 700002', '2 → 3 shards 700002 null'])
+  periods.update({ ...calm, resharding }, 700_004)
+  assert.equal(spans(700_005).at(-1), '2 → 4 shards 700004 null')
 })

@@ -10,7 +10,10 @@ const RESHARDING = 'resharding'
 export class Periods {
   /** The faults and reshardings seen so far. An `untilMs` in the future is a planned end. */
   readonly #known = new Map<string, Period & { readonly untilMs: number }>()
-  #reshardings = 0
+  /** How often `#target` has changed, which gives each resharding a key of its own. */
+  #changes = 0
+  /** The number of shards that the present resharding leads to. */
+  #target: number | undefined
 
   /** Takes a new description. What it no longer has ends now. */
   update({ faults, resharding, networks, serving }: TestnetDescription, nowMs: number): void {
@@ -24,9 +27,10 @@ export class Periods {
       present.add(key)
       this.#known.set(key, { kind: 'fault', label: labelOf(fault), fromMs, untilMs })
     }
-    const key = `${RESHARDING} ${this.#reshardings} ${resharding?.shards}`
-    if (resharding === null) this.#reshardings++
-    else present.add(key)
+    if (resharding?.shards !== this.#target) this.#changes++
+    this.#target = resharding?.shards
+    const key = `${RESHARDING} ${this.#changes}`
+    if (resharding !== null) present.add(key)
     if (resharding !== null && !this.#known.has(key)) {
       const before = networks.find(({ generation }) => generation === serving)?.shards
       const from = before === undefined || before === resharding.shards ? '' : `${before} `
