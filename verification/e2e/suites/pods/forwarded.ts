@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { until } from '@shardnet/node/until'
 import { MAX_MS, NAMESPACE, type PodFixture } from './pod-fixture.ts'
 
+const RESTART_AFTER_MS = 1_000
+
 /** A `kubectl` that runs until it is disposed of. */
 export interface Running extends Disposable {
   /** What it has printed so far. */
@@ -42,20 +44,25 @@ export async function forwarded(
     running.onEnd(() => {
       if (isDisposed) return
       console.log(`The port-forward to ${pod} ended: ${running.text().slice(-600)}`)
-      if (portOf(running) !== '') forward = start(portOf(running))
+      setTimeout(() => {
+        if (!isDisposed) forward = start(portOf(running) || port)
+      }, RESTART_AFTER_MS).unref()
     })
     return running
   }
   let [forward, isDisposed] = [start(localPort), false]
-  await until(`a port to ${pod}`, () => portOf(forward) !== '', {
-    withinMs: MAX_MS,
-    explain: forward.text,
-  })
-  const address = `127.0.0.1:${portOf(forward)}`
   const dispose = (): void => {
     isDisposed = true
     forward[Symbol.dispose]()
   }
+  await until(`a port to ${pod}`, () => portOf(forward) !== '', {
+    withinMs: MAX_MS,
+    explain: () => forward.text(),
+  }).catch((error: unknown) => {
+    dispose()
+    throw error
+  })
+  const address = `127.0.0.1:${portOf(forward)}`
   return { address, client: new RpcClient(address), [Symbol.dispose]: dispose }
 }
 

@@ -86,8 +86,11 @@ export class RpcNodeAccess implements Disposable {
   async #until(what: string, path: string, holds: (json: unknown) => boolean): Promise<void> {
     let text = ''
     const isShown = async (): Promise<boolean> => {
-      text = await (await fetch(`http://${this.#forward.address}${path}`)).text()
-      return holds(JSON.parse(text))
+      // The port is closed while the port-forward restarts.
+      text = await fetch(`${this.url}${path}`)
+        .then((response) => response.text())
+        .catch(() => '')
+      return text !== '' && holds(JSON.parse(text))
     }
     const explain = async () =>
       `${text.slice(0, 2_000)}\n${await this.#fixture.kubectl('logs', POD)}`
