@@ -55,7 +55,8 @@ const LOOKUPS_AT_ONCE_MAX = 8
  * many validators on one machine, and both start-up and memory count.
  */
 export class RpcServer {
-  readonly #options: RpcServerOptions
+  /** The API is kept apart, so that the first shard's ledger is freed when the validator moves. */
+  readonly #options: Omit<RpcServerOptions, 'api'>
   readonly #limits: RpcLimits
   readonly #meter: RpcMeter
   readonly #messages = new FairScheduler(MESSAGES)
@@ -67,9 +68,9 @@ export class RpcServer {
   #api: ValidatorApi
   #webSockets: WebSockets
 
-  constructor(options: RpcServerOptions) {
+  constructor({ api, ...options }: RpcServerOptions) {
     this.#options = options
-    this.#api = options.api
+    this.#api = api
     const limits = limitsOf(options.limits)
     this.#limits = limits
     this.#meter = rpcMeterOf(options.metrics)
