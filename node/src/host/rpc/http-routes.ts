@@ -183,7 +183,8 @@ function readBody(request: IncomingMessage, bytesMax: number): Promise<Body> {
       if (length <= bytesMax) parts.push(part)
       else resolve({ kind: 'tooLarge' })
     })
-    request.once('end', () => resolve({ kind: 'body', bytes: Buffer.concat(parts) }))
+    // The listeners live until the answer is sent, and would keep a second copy of the body.
+    request.once('end', () => resolve({ kind: 'body', bytes: Buffer.concat(parts.splice(0)) }))
     request.once('close', () => resolve({ kind: 'gone' }))
     request.once('error', () => resolve({ kind: 'gone' }))
   })
