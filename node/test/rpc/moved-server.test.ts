@@ -4,7 +4,9 @@ import { queryObjects } from 'node:v8'
 import { FakeApi, startServer } from './fixture.ts'
 
 test('after a move, the server does not keep the first shard and its ledger in memory', async () => {
-  const server = await startServer().then((running) => running.server)
-  server.use(new FakeApi())
-  assert.equal(queryObjects(FakeApi), 1)
+  // Other tests in this process have instances of the base class.
+  class CountedApi extends FakeApi {}
+  const server = await startServer({}, { api: new CountedApi() }).then((running) => running.server)
+  server.use(new CountedApi())
+  assert.equal(queryObjects(CountedApi), 1)
 })
