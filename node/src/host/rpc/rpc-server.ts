@@ -55,7 +55,7 @@ const LOOKUPS_AT_ONCE_MAX = 8
  * many validators on one machine, and both start-up and memory count.
  */
 export class RpcServer {
-  /** The API is kept apart, so that the first shard's ledger is freed when the validator moves. */
+  /** The options without `api`, which would keep the first shard's ledger alive after a move. */
   readonly #options: Omit<RpcServerOptions, 'api'>
   readonly #limits: RpcLimits
   readonly #meter: RpcMeter
