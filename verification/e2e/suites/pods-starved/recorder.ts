@@ -1,6 +1,7 @@
 import type { ShardStatus, TestnetStatus } from '@shardnet/operator/api'
 import type { Overview } from '@shardnet/rpc-node/views'
 import { setTimeout as delay } from 'node:timers/promises'
+import { textThroughForward } from '../pods/forwarded.ts'
 import { NAMESPACE, type PodFixture } from '../pods/pod-fixture.ts'
 import { clockOf, type View } from './compare.ts'
 
@@ -138,8 +139,9 @@ function claimsOf(status: TestnetStatus | ShardStatus) {
 }
 
 async function viewsOfPage(address: string): Promise<readonly Shown[]> {
-  const overview = (await (await fetch(`http://${address}/api/overview`)).json()) as Overview
-  const { network, nowMs, state, sentence, shards, figures } = overview
+  const text = await textThroughForward(`http://${address}/api/overview`)
+  if (text === null) return []
+  const { network, nowMs, state, sentence, shards, figures } = JSON.parse(text) as Overview
   const heights = shards.flatMap(({ height }) => height ?? [])
   const view = {
     ...{ source: 'page', observedAtMs: nowMs, generation: network?.generation ?? 1 },

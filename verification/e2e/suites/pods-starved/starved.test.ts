@@ -51,6 +51,9 @@ async function runCommands(fixture: PodFixture) {
   await fixture.until('condition=Succeeded', 'fault/split')
   await fixture.until('condition=Available', 'testnet/demo')
   await fixture.until('condition=Finished', 'loadtest/long')
+  // The recorder skips a page that does not answer, so it would miss a crash of the RPC node.
+  const restarts = '--output=jsonpath={.status.containerStatuses[0].restartCount}'
+  assert.equal(await fixture.kubectl('get', 'pod/demo-rpc-0', restarts), '0')
   return { views: await recorder.finish(), first, second }
 }
 

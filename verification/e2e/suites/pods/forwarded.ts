@@ -66,6 +66,13 @@ export async function forwarded(
   return { address, client: new RpcClient(address), [Symbol.dispose]: dispose }
 }
 
+/** The body at a forwarded URL; null without an answer, as while the port-forward restarts. */
+export function textThroughForward(url: string): Promise<string | null> {
+  return fetch(url)
+    .then((response) => response.text())
+    .catch(() => null)
+}
+
 /** The local port of a port-forward; empty if it has not listened yet. */
 function portOf(forward: Running): string {
   return /Forwarding from 127\.0\.0\.1:(\d+)/.exec(forward.text())?.[1] ?? ''

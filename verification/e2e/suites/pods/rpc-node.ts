@@ -2,7 +2,7 @@ import { accountOf, connect, type Testnet } from '@shardnet/client'
 import { until } from '@shardnet/node/until'
 import type { Overview, SearchResult } from '@shardnet/rpc-node/views'
 import assert from 'node:assert/strict'
-import { forwarded } from './forwarded.ts'
+import { forwarded, textThroughForward } from './forwarded.ts'
 import { MAX_MS, type PodFixture } from './pod-fixture.ts'
 
 type Forward = Awaited<ReturnType<typeof forwarded>>
@@ -86,10 +86,7 @@ export class RpcNodeAccess implements Disposable {
   async #until(what: string, path: string, holds: (json: unknown) => boolean): Promise<void> {
     let text = ''
     const isShown = async (): Promise<boolean> => {
-      // The port is closed while the port-forward restarts.
-      text = await fetch(`${this.url}${path}`)
-        .then((response) => response.text())
-        .catch(() => '')
+      text = (await textThroughForward(`${this.url}${path}`)) ?? ''
       return text !== '' && holds(JSON.parse(text))
     }
     const explain = async () =>
