@@ -119,6 +119,8 @@ function createProgress({ loadMs }: LargeScalePlan): (nowMs: number, open: numbe
   const marks: { readonly wallMs: number; readonly nowMs: number }[] = []
   return (nowMs, open) => {
     const wallMs = performance.now()
+    // Each trial of a search starts its simulated time anew.
+    if (nowMs < (marks.at(-1)?.nowMs ?? 0)) marks.length = 0
     const [first, last] = [marks[0], marks.at(-1)]
     if (last !== undefined && wallMs - last.wallMs < PROGRESS_MS) return
     const since = marks.findLast((mark) => mark.nowMs <= nowMs / 2) ?? first
