@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
+import { readBody } from '@shardnet/node/read-body'
 import type { RunRequest } from '../result/assemble.ts'
 import type { Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -13,7 +14,7 @@ import {
   REPORT_MS_MAX,
   START_AHEAD_MS,
 } from './rendezvous.ts'
-import { bodyOf, parsedJson } from './request-body.ts'
+import { parsedJson } from './parsed-json.ts'
 import { Barrier } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20
@@ -92,8 +93,8 @@ export class Coordinator implements Rendezvous {
   }
 
   async #take(request: IncomingMessage, response: ServerResponse, index: number): Promise<void> {
-    const body = await bodyOf(request, REPORT_BYTES_MAX)
-    const text = body === null ? null : await inflated(body)
+    const body = await readBody(request, REPORT_BYTES_MAX)
+    const text = body.kind === 'body' ? await inflated(body.bytes) : null
     const parsed = text === null ? null : PartReport.safeParse(parsedJson(text))
     if (parsed?.success !== true) return say(response, 400, 'a report that cannot be read')
     this.#reports.set(index, parsed.data)

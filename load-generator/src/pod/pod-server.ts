@@ -1,8 +1,9 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { readBody } from '@shardnet/node/read-body'
 import type { FindSuccessor } from '../network.ts'
 import type { Coordinator } from './coordinator.ts'
-import { bodyOf, parsedJson } from './request-body.ts'
+import { parsedJson } from './parsed-json.ts'
 import { Successors, SUCCESSORS_PATH, successorTargets } from './successors.ts'
 
 const SUCCESSORS_BYTES_MAX = 32 * 2 ** 20
@@ -72,8 +73,9 @@ export class PodServer {
   }
 
   async #takeSuccessors(request: IncomingMessage): Promise<boolean> {
-    const body = await bodyOf(request, SUCCESSORS_BYTES_MAX)
-    const parsed = Successors.safeParse(body && parsedJson(body.toString('utf8')))
+    const body = await readBody(request, SUCCESSORS_BYTES_MAX)
+    if (body.kind !== 'body') return false
+    const parsed = Successors.safeParse(parsedJson(body.bytes.toString('utf8')))
     if (!parsed.success) return false
     this.#successors = parsed.data
     for (const { httpHost } of parsed.data)

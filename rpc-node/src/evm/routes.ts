@@ -4,6 +4,7 @@ import {
   FairSlots,
   type HttpClient,
   limitsOf,
+  messageLimitsOf,
   pathOf,
   sendText,
   serveRpcRoute,
@@ -43,7 +44,7 @@ export class EvmRoutes {
     noServer: true,
     perMessageDeflate: false,
     clientTracking: false,
-    maxPayload: LIMITS.bodyBytesMax,
+    ...messageLimitsOf(LIMITS.bodyBytesMax),
   })
   readonly #underWay = new Budget(UNDER_WAY_BYTES_MAX.all)
   #nextId = 0

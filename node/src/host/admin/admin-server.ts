@@ -6,6 +6,7 @@ import type { HostPort } from '../../config/address.ts'
 import { problemsOf } from '../../config/problems.ts'
 import { hasToken } from '../../config/tokens.ts'
 import { limitConnections } from '../common/connection-limit.ts'
+import { readBody } from '../common/read-body.ts'
 import type { PeerPings } from '../network/peer-pings.ts'
 import { AdminError } from './admin-error.ts'
 import type { HoldStore } from './hold-store.ts'
@@ -209,16 +210,11 @@ type JsonBody =
   | { readonly kind: 'bad'; readonly reply: Reply }
 
 async function readJson(request: IncomingMessage): Promise<JsonBody> {
-  const parts: Uint8Array[] = []
-  let length = 0
-  for await (const part of request as AsyncIterable<Uint8Array>) {
-    length += part.length
-    if (length > BODY_BYTES_MAX)
-      return { kind: 'bad', reply: { status: 413, body: { message: 'the body is too large' } } }
-    parts.push(part)
-  }
+  const body = await readBody(request, BODY_BYTES_MAX)
+  if (body.kind !== 'body')
+    return { kind: 'bad', reply: { status: 413, body: { message: 'the body is too large' } } }
   try {
-    return { kind: 'value', value: JSON.parse(Buffer.concat(parts).toString('utf8')) as unknown }
+    return { kind: 'value', value: JSON.parse(body.bytes.toString('utf8')) as unknown }
   } catch {
     return { kind: 'bad', reply: { status: 400, body: { message: 'expected JSON' } } }
   }

@@ -1,5 +1,6 @@
 import { request as httpRequest } from 'node:http'
 import { FairSlots } from '../../runtime/fair-slots.ts'
+import { readBody } from '../common/read-body.ts'
 
 /** Maximum forwarded calls in flight, and the maximum size of each answer: 40 MB together. */
 const SMALL = { countMax: 128, bytesMax: 65_536 }
@@ -42,9 +43,7 @@ export class Forwarder {
       response.on('close', () => resolve(null))
       if (!(length <= LARGE.bytesMax)) return call.abort()
       if (length > SMALL.bytesMax) this.#large.take(call, owner)
-      const parts: Buffer[] = []
-      response.on('data', (part: Buffer) => parts.push(part))
-      response.on('end', () => resolve(Buffer.concat(parts)))
+      resolve(readBody(response, length).then((read) => (read.kind === 'body' ? read.bytes : null)))
     })
     request.end(body)
     return promise.finally(() => {

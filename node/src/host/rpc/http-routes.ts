@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { DATA_PATH } from '../../client/data-copy.ts'
+import { readBody } from '../common/read-body.ts'
 import type { DataExport } from './data-export.ts'
 import type { RpcReply } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
@@ -26,11 +27,6 @@ interface HttpReply extends Omit<RpcReply, 'body'> {
 interface RpcRouteParts extends Pick<HttpParts, 'limits' | 'corsOrigins'> {
   readonly answer: (body: Uint8Array) => Promise<HttpReply>
 }
-
-type Body =
-  | { readonly kind: 'body'; readonly bytes: Uint8Array }
-  | { readonly kind: 'tooLarge' }
-  | { readonly kind: 'gone' }
 
 const JSON_TYPES = new Set(['application/json', 'application/json-rpc', 'application/jsonrequest'])
 const PREFLIGHT_SECONDS = 600
@@ -166,28 +162,6 @@ async function serveRpc(
   }
   const status = reply.status ?? (reply.retryAfterMs === null ? 200 : 429)
   sendText(response, status, reply.body, 'application/json')
-}
-
-/**
- * Gathers a body up to a bound; what comes after it is read (for at most the request timeout) and
- * not held.
- */
-function readBody(request: IncomingMessage, bytesMax: number): Promise<Body> {
-  if (Number(request.headers['content-length'] ?? 0) > bytesMax)
-    return Promise.resolve({ kind: 'tooLarge' })
-  return new Promise((resolve) => {
-    const parts: Uint8Array[] = []
-    let length = 0
-    request.on('data', (part: Uint8Array) => {
-      length += part.length
-      if (length <= bytesMax) parts.push(part)
-      else resolve({ kind: 'tooLarge' })
-    })
-    // The listeners live until the answer is sent, and would keep a second copy of the body.
-    request.once('end', () => resolve({ kind: 'body', bytes: Buffer.concat(parts.splice(0)) }))
-    request.once('close', () => resolve({ kind: 'gone' }))
-    request.once('error', () => resolve({ kind: 'gone' }))
-  })
 }
 
 function refuseMethod(response: ServerResponse, allowed: string): void {

@@ -13,4 +13,4 @@ export { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './jso
 export { fault, isMethod, ok, withParams } from './methods.ts'
 export { genesisPageOf } from './proof-lookups.ts'
 export { RpcError } from './rpc-error.ts'
-export { limitsOf } from './rpc-limits.ts'
+export { limitsOf, messageLimitsOf } from './rpc-limits.ts'

@@ -61,3 +61,13 @@ export function limitsOf(given: Partial<RpcLimits> = {}): RpcLimits {
     streamsMax: Math.min(limits.streamsMax, Math.ceil(connectionsMax / 2)),
   }
 }
+
+/**
+ * The options of `ws` that bound a message to `bytesMax`. Each fragment and each socket read costs
+ * some 200 bytes until the message is complete, so their numbers are bounded too. TCP's default
+ * segments of 536 bytes stay below the bound.
+ */
+export function messageLimitsOf(bytesMax: number) {
+  const partsMax = Math.ceil(bytesMax / 512)
+  return { maxPayload: bytesMax, maxFragments: partsMax, maxBufferedChunks: partsMax }
+}

@@ -9,7 +9,7 @@ import { isAllowedOrigin, pathOf } from './http-routes.ts'
 import type { RpcDispatch } from './json-rpc.ts'
 import { NoticeTexts } from './notice-texts.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
-import type { RpcLimits } from './rpc-limits.ts'
+import { messageLimitsOf, type RpcLimits } from './rpc-limits.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import { StreamSession } from './stream-session.ts'
 import { SubscribeSession } from './subscribe-session.ts'
@@ -109,7 +109,7 @@ function endpointOf(messageBytesMax: number, countMax: number): Endpoint {
     clientTracking: false,
     // A guard answers pings when it is the client's turn.
     autoPong: false,
-    maxPayload: messageBytesMax,
+    ...messageLimitsOf(messageBytesMax),
   })
   return { server, places: new FairSlots(countMax, (guard) => guard.disconnect('tooMany')) }
 }
