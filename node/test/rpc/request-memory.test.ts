@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { IncomingMessage } from 'node:http'
+import { Agent, IncomingMessage, request, ServerResponse } from 'node:http'
 import { Socket } from 'node:net'
 import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { queryObjects } from 'node:v8'
 import { WebSocket } from 'ws'
 import { readBody } from '../../src/host/common/read-body.ts'
+import { Connections, HttpClient } from '../../src/host/rpc/connections.ts'
+import { limitsOf } from '../../src/host/rpc/rpc-limits.ts'
 import { startServer } from './fixture.ts'
+
+const CALL = '{"jsonrpc":"2.0","id":1,"method":"shardnet_status"}'
 
 test('a body is joined without keeping its chunks', async () => {
   class Chunk extends Uint8Array {}
@@ -43,9 +47,69 @@ test('a WebSocket message may have one fragment for every 512 bytes of its limit
   await once(socket, 'open')
   const outcomeOf = (fragments: number) => {
     for (let sent = 1; sent < fragments; sent++) socket.send(' ', { fin: false })
-    socket.send('{"jsonrpc":"2.0","id":1,"method":"shardnet_status"}')
+    socket.send(CALL)
     return new Promise((resolve) => socket.once('message', resolve).once('close', resolve))
   }
   assert.match(String(await outcomeOf(8)), /"result"/)
   assert.equal(await outcomeOf(9), 1008)
+})
+
+test('each body of a connection may have 4,096 chunks', async () => {
+  const { address } = await startServer({ requestTimeoutMs: 600_000 })
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  const statusOf = async (chunks: number) => {
+    const headers = { 'content-type': 'application/json' }
+    const call = request(`http://${address}/`, { method: 'POST', headers, agent })
+    // Node would join the writes of one tick into one chunk.
+    await once(call, 'socket')
+    const answered = once(call, 'response') as Promise<[IncomingMessage]>
+    const status = answered.then(([response]) => response.resume().statusCode).catch(() => null)
+    for (const byte of CALL.padEnd(chunks)) await nextTurn(call.write(byte))
+    call.end()
+    return status
+  }
+  assert.deepEqual(
+    [await statusOf(4_096), await statusOf(99), await statusOf(4_097)],
+    [200, 200, null],
+  )
+})
+
+for (const kind of ['send', 'ping'] as const)
+  test(`each waiting ${kind} of a WebSocket counts against the limit for all clients`, async () => {
+    const { address, server } = await startServer({ bufferBytesMax: 50_000 })
+    const socket = new WebSocket(`ws://${address}/`)
+    const upgraded = once(socket, 'upgrade') as Promise<[IncomingMessage]>
+    const [[{ socket: tcp }]] = await Promise.all([upgraded, once(socket, 'open')])
+    server.setPaused(true)
+    tcp.cork()
+    for (let sent = 0; sent < 100; sent++) socket[kind](CALL)
+    tcp.uncork()
+    await once(socket, 'close')
+  })
+
+test('the parts of all clients are bounded within one turn of the event loop', () => {
+  const connections = new Connections(limitsOf(), (socket) => socket.destroy())
+  const sockets = Array.from({ length: 256 }, () => new Socket())
+  for (const socket of sockets) {
+    connections.open(socket)
+    for (let part = 0; part < 1_024; part++) connections.admitPart(socket)
+  }
+  connections.stop()
+  assert.equal(sockets.filter(({ destroyed }) => !destroyed).length, 128)
+})
+
+test('an unsent write counts for more than its bytes', () => {
+  const socket = new Socket()
+  socket.cork()
+  for (const byte of 'abc') socket.write(byte)
+  assert.equal(new HttpClient(socket).heldBytes, 3 * (1 + 256))
+})
+
+test('a client that is disconnected loses its unread chunks at once', () => {
+  const connections = new Connections(limitsOf(), (socket) => socket.destroy())
+  const message = new IncomingMessage(new Socket())
+  connections.open(message.socket)
+  connections.onRequest(message.socket, new ServerResponse(message))
+  while (connections.admitPart(message.socket)) message.push('a')
+  assert.equal(message.readableLength, 0)
 })

@@ -1,5 +1,6 @@
 import type { WebSocket } from 'ws'
 import type { FairScheduler } from '../common/fair-scheduler.ts'
+import type { Connections, HttpClient } from './connections.ts'
 
 /** Why the server hung up. */
 export type DisconnectReason = 'slowReader' | 'protocol' | 'tooMany' | 'failed' | 'stopping'
@@ -31,14 +32,13 @@ export type Outgoing = string | Uint8Array | readonly (string | Uint8Array)[]
 
 /** The limits and callbacks of a {@link ClientGuard}. */
 export interface ClientGuardOptions {
-  readonly owner: string
+  readonly client: HttpClient
+  readonly connections: Connections
   readonly bufferBytesMax: number
   readonly pingIntervalMs: number
   /** Where its messages wait for their turn. */
   readonly messages: FairScheduler
   readonly onMessage: () => void
-  /** All its messages had their turn. Pings do not count: they may come inside a message. */
-  readonly onDone: () => void
   readonly onDisconnect: (reason: DisconnectReason) => void
   /** A handler failed, which is a mistake of ours. */
   readonly onError: (error: unknown) => void
@@ -52,8 +52,6 @@ export class ClientGuard {
   readonly socket: WebSocket
   readonly #options: ClientGuardOptions
   readonly #pings: NodeJS.Timeout
-  /** Messages and pings that came and did not have their turn. */
-  #waiting = 0
   /** The number of sends to this client that wait for their turn. */
   #readsWaiting = 0
   #isAlive = true
@@ -72,11 +70,13 @@ export class ClientGuard {
   }
 
   get owner(): string {
-    return this.#options.owner
+    return this.#options.client.owner
   }
 
   get isOpen(): boolean {
-    return !this.#isOver && this.socket.readyState === this.socket.OPEN
+    return (
+      !this.#isOver && this.#options.client.isOpen && this.socket.readyState === this.socket.OPEN
+    )
   }
 
   /** Bytes that wait for the client to read them. */
@@ -93,7 +93,8 @@ export class ClientGuard {
       if (!(data instanceof Uint8Array)) return
       messagesWaiting++
       this.#takeTurn(() => {
-        if (--messagesWaiting === 0) this.#options.onDone()
+        // A ping's turn does not count: it may come inside a message.
+        if (--messagesWaiting === 0) this.#options.client.onDone()
         return take(data, isBinary)
       })
     })
@@ -152,17 +153,18 @@ export class ClientGuard {
 
   /** Queues work for the client's turn, and pauses its socket while any is waiting. */
   #takeTurn(work: () => void | Promise<void>): void {
-    this.#waiting++
-    this.#inTurn(this.#options.messages, () => {
-      if (--this.#waiting === 0) this.socket.resume()
+    const { client, connections, messages } = this.#options
+    if (!connections.admitPart(client.socket)) return
+    this.#inTurn(messages, () => {
+      if (--client.parts === 0) this.socket.resume()
       return work()
     })
-    if (this.#waiting > 0) this.socket.pause()
+    if (client.parts > 0) this.socket.pause()
   }
 
   #ping(): void {
     // Its answer may be among what we do not read yet.
-    if (!this.#isAlive && this.#waiting === 0) {
+    if (!this.#isAlive && this.#options.client.parts === 0) {
       this.disconnect('slowReader')
       return
     }

@@ -6,6 +6,14 @@ import type { UnfinishedBatches } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
+/**
+ * Memory that a part (a WebSocket message, a ping or a chunk of a body) and an unsent write take
+ * besides their bytes. One socket read can have ten thousand parts.
+ */
+const OVERHEAD_BYTES = { part: 1_024, write: 256 }
+/** Maximum unhandled parts of one client: those of a body of 2 MiB in pieces of 512 bytes. */
+const PARTS_MAX = 4_096
+
 /** One connection that speaks HTTP. */
 export class HttpClient implements ClientConnection {
   readonly socket: Socket
@@ -13,6 +21,8 @@ export class HttpClient implements ClientConnection {
   readonly batches: UnfinishedBatches = new Set()
   /** The response to its latest request. */
   response: ServerResponse | null = null
+  /** The number of its parts that have not been handled. */
+  parts = 0
   /** The number of its received bytes that have been handled. */
   #doneBytes = 0
 
@@ -32,7 +42,9 @@ export class HttpClient implements ClientConnection {
   /** The bytes held for this client: of requests that are not answered, and of unsent answers. */
   get heldBytes(): number {
     const unsent = [...this.batches].flat().reduce((sum, text) => sum + (text?.length ?? 0), 0)
-    return this.socket.bytesRead - this.#doneBytes + unsent + this.socket.writableLength
+    const writes = (this.socket as { writableBuffer?: unknown[] }).writableBuffer?.length ?? 0
+    const overhead = this.parts * OVERHEAD_BYTES.part + writes * OVERHEAD_BYTES.write
+    return this.socket.bytesRead - this.#doneBytes + unsent + this.socket.writableLength + overhead
   }
 
   /** Records that all bytes received so far have been handled. */
@@ -49,16 +61,22 @@ export class Connections {
   readonly #places: FairSlots<HttpClient>
   readonly #hangUp: (socket: Socket) => void
   readonly #bufferBytesMax: number
+  #partsAdmitted = 0
   /** Runs while there is a connection. */
   #timer: NodeJS.Timeout | undefined
 
   /** @param hangUp closes a connection that has to go. */
   constructor(limits: RpcLimits, hangUp: (socket: Socket) => void) {
     const { connectionsMax, subscribersMax, streamsMax } = limits
-    this.#hangUp = hangUp
+    this.#hangUp = (socket) => {
+      const request = this.#clients.get(socket)?.response?.req
+      hangUp(socket)
+      // Unread chunks would stay in memory until all other sockets have been read.
+      while (request?.read() instanceof Uint8Array);
+    }
     this.#bufferBytesMax = limits.bufferBytesMax
     const httpMax = Math.max(1, connectionsMax - subscribersMax - streamsMax)
-    this.#places = new FairSlots(httpMax, ({ socket }) => hangUp(socket))
+    this.#places = new FairSlots(httpMax, ({ socket }) => this.#hangUp(socket))
   }
 
   /** Connections without a WebSocket. */
@@ -84,15 +102,31 @@ export class Connections {
     if (client.response?.writableEnded === false) return null
     client.response = response
     // A request that has been read stays in memory until it is answered.
-    response.once('close', () => client.onDone())
+    response.once('close', () => {
+      // A request or an upgrade that follows at once has parts of its own.
+      if (client.response === response) client.parts = 0
+      client.onDone()
+    })
     this.#places.touch(client)
     return client
+  }
+
+  /** Counts one more unhandled part of a client. False if the client is gone, or now has to go. */
+  admitPart(socket: Socket): boolean {
+    const client = this.#clients.get(socket)
+    if (client?.isOpen !== true) return false
+    if (++client.parts > PARTS_MAX) this.#hangUp(socket)
+    // All sockets may be read before the timer fires.
+    else if (++this.#partsAdmitted % PARTS_MAX === 0) this.#boundBuffers()
+    return client.isOpen
   }
 
   /** A WebSocket takes over: it has a place among its own kind. */
   onUpgrade(socket: Socket): HttpClient {
     const client = this.#clients.get(socket) ?? new HttpClient(socket)
     this.#places.leave(client)
+    client.response = null
+    client.parts = 0
     return client
   }
 
@@ -106,7 +140,8 @@ export class Connections {
    * address that holds the most loses its largest connection first.
    */
   #boundBuffers(): void {
-    const clients = [...this.#clients.values()].map((client) => ({
+    const open = [...this.#clients.values()].filter(({ isOpen }) => isOpen)
+    const clients = open.map((client) => ({
       socket: client.socket,
       owner: client.owner,
       bytes: client.heldBytes,

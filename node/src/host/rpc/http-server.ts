@@ -1,4 +1,4 @@
-import { createServer, type Server } from 'node:http'
+import { createServer, IncomingMessage, type Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Connections } from './connections.ts'
 import { RpcError } from './rpc-error.ts'
@@ -8,7 +8,14 @@ const CONNECTIONS_CHECK_MS = 1000
 
 /** Creates an HTTP server with the timeouts of `limits`, whose sockets `connections` bounds. */
 export function createHttpServer(limits: RpcLimits, connections: Connections): Server {
+  // Node queues the chunks of a body before anybody reads them.
+  class CountedMessage extends IncomingMessage {
+    override push(chunk: unknown): boolean {
+      return (chunk === null || connections.admitPart(this.socket)) && super.push(chunk)
+    }
+  }
   const http = createServer({
+    IncomingMessage: CountedMessage,
     maxHeaderSize: limits.headerBytesMax,
     headersTimeout: limits.headersTimeoutMs,
     requestTimeout: limits.requestTimeoutMs,

@@ -122,6 +122,7 @@ export class RpcServer {
   #createWebSockets(): WebSockets {
     return new WebSockets({
       api: this.#api,
+      connections: this.#connections,
       meter: this.#meter,
       limits: this.#limits,
       messages: this.#messages,

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { STREAM_PATH, SUBMIT_BYTES_MAX } from '../../client/stream-protocol.ts'
 import { ClientGuard } from './client-guard.ts'
-import type { HttpClient } from './connections.ts'
+import type { Connections, HttpClient } from './connections.ts'
 import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { isAllowedOrigin, pathOf } from './http-routes.ts'
 import type { RpcDispatch } from './json-rpc.ts'
@@ -19,6 +19,7 @@ import type { ValidatorApi } from './validator-api.ts'
 /** What serves WebSockets. */
 export interface WebSocketParts {
   readonly api: ValidatorApi
+  readonly connections: Connections
   readonly meter: RpcMeter
   readonly limits: RpcLimits
   readonly corsOrigins: readonly string[]
@@ -87,14 +88,14 @@ export class WebSockets {
   }
 
   #guard(socket: WebSocket, { places }: Endpoint, connection: HttpClient): ClientGuard {
-    const { limits, messages, meter, onError } = this.#parts
+    const { connections, limits, messages, meter, onError } = this.#parts
     const guard: ClientGuard = new ClientGuard(socket, {
-      owner: connection.owner,
+      client: connection,
+      connections,
       bufferBytesMax: limits.clientBufferBytesMax,
       pingIntervalMs: limits.pingIntervalMs,
       messages,
       onMessage: () => places.touch(guard),
-      onDone: () => connection.onDone(),
       onDisconnect: (reason) => meter.disconnected(reason),
       onError,
     })
