@@ -151,7 +151,7 @@ export class Testnet {
   fundedAccount(shard: number, index: number): Account {
     const { seed, accounts } = this.#connection.network.genesis
     const problems: Problem[] = []
-    parseWhole('shard', shard, [0, accounts.shards - 1], problems)
+    parseWhole('shard at genesis', shard, [0, accounts.shards - 1], problems)
     parseWhole('index', index, [0, accounts.perShard - 1], problems)
     refuseProblems(problems)
     return accountOf(accountSeed(seed, shard, index), accountSlot(shard, accounts.shards, index))
