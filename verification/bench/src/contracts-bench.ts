@@ -19,6 +19,8 @@ import { saturate, saturationOf } from './saturate.ts'
 import { OTHERS_SHARE_MAX, type Sample, takeSample, type Timing } from './window.ts'
 
 const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
+/** On a slow machine, geth's commits arrive in bursts that are several seconds apart. */
+const GETH_WINDOW_MS = 24_000
 /** Transfers in flight: for each system, several times what one of its blocks takes. */
 const IN_FLIGHT = { shardnet: 4_000, anvil: 4_000, geth: 12_000 }
 /** Calls and payments across two shards are sent at this rate, per second. */
@@ -38,7 +40,11 @@ const parts: Record<ContractsPart, (context: Context) => Promise<Figures>> = {
     return { anvilPerSecond: committedPerSecond, anvilMicroseconds: cpuMicroseconds }
   },
   geth: async (context) => {
-    const { committedPerSecond, cpuMicroseconds } = await measurePeer(context, 'geth')
+    const timing = { ...TIMING, windowMs: GETH_WINDOW_MS, ...context.options }
+    const { committedPerSecond, cpuMicroseconds } = await measurePeer(
+      { ...context, timing },
+      'geth',
+    )
     return { gethPerSecond: committedPerSecond, gethMicroseconds: cpuMicroseconds }
   },
   latency: measureReceipts,

@@ -93,8 +93,8 @@ export const sections: readonly Section[] = [
       have many validators of shardnet in one process, which CometBFT does not offer: they show
       what a testnet costs on one machine, not what a validator needs.`,
       `**Work.** CometBFT's \`kvstore\` checks no signatures of transactions and has no Merkle root.
-      shardnet checks the signature of each transfer, and in the recorded runs it signs votes with
-      BLS. Both encrypt their links and sync their votes to disk.`,
+      shardnet checks the signature of each transfer. Both encrypt their links and sync their votes
+      to disk.`,
       `**Latency** runs from the scheduled sending of Poisson arrivals, the same for both. It ends
       when one node of CometBFT announces the executed block, and when f + 1 validators of shardnet
       have confirmed it.`,
