@@ -27,7 +27,10 @@ export interface Calibration extends Omit<Replayed, 'threads'> {
   readonly all: Compared
   /** Of the real validator, by the kind of thread. */
   readonly threads: Record<string, number>
-  /** `factor` is the value in `FACTORS` at which the two would agree; null without such work. */
+  /**
+   * `factor` is the value in `FACTORS` at which the two would agree. It is null without such work,
+   * or if noise makes `replayed` negative, which for some groups is a difference of measurements.
+   */
   readonly groups: Record<Group, Compared & { readonly factor: number | null }>
 }
 
@@ -79,7 +82,8 @@ function calibrationOf({ first, last }: Recording, { threads, ...did }: Replayed
   for (const [group, ms] of Object.entries(measured)) wakeUps += charged(group as Group) - ms
   const groups = Object.entries({ ...measured, wakeUps }).map(([name, replayed]) => {
     const simulated = charged(name as Group)
-    const factor = simulated > 0 ? (FACTORS[name as Group] * replayed) / simulated : null
+    const factor =
+      simulated > 0 && replayed > 0 ? (FACTORS[name as Group] * replayed) / simulated : null
     return [name, { simulated, replayed, factor }]
   })
   const byThread = [...threads].map(([kind, { running }]) => [kind, running / 1_000 / seconds])
