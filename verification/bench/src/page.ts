@@ -12,6 +12,8 @@ validators of a shard for one transaction, and "MB" one validator's memory.
 const LIMITS = `## Limits
 
 - Everything shares one machine, so links have no delay and more shards add no throughput.
+- The recorded machine is virtual, and its speed varies by up to a factor of two within minutes.
+  Figures of different tables are not comparable, and a figure without a range is rough.
 - On x86-64, rates rest on the signature kernel's own
   [vector arithmetic](../../native/README.md#guards), which has had no outside review. The build
   \`native-portable\` uses only curve25519-dalek.

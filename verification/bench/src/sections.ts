@@ -132,7 +132,7 @@ export const sections: readonly Section[] = [
     heading: 'Certificates',
     text: `A member signs two votes and checks two [certificates](../explanation/consensus.md#votes-and-certificates)
       for each block; whoever collects BLS votes also adds them up. Ed25519 takes less time up to
-      about 100 validators, and BLS fewer bytes at any size. A genesis allows Ed25519 only up
+      100 or 200 validators, and BLS fewer bytes at any size. A genesis allows Ed25519 only up
       to 16 validators, because every proposal, bundle and proof carries certificates.`,
     shown: {
       table: 'certificates',
