@@ -83,7 +83,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
   })
 }
 
-describe('the image', () => {
+describe('the image', { skip: process.platform !== 'linux' && 'it is built on Linux' }, () => {
   const platform = platformOfMachine()
   const { loader, addOns } = facts[platform.name as keyof typeof facts]
   let contents: ImageContents
@@ -170,10 +170,14 @@ describe('the image', () => {
     )
     const node = components.find(({ name }) => name === 'node')
     assert.ok(node?.purl.endsWith(`?arch=${platform.architecture}`), node?.purl)
+    const purl =
+      spawnSync('dpkg-query', ['--show', 'libc6']).status === 0
+        ? /^pkg:deb\/debian\/(?:glibc|gcc-\d+)@[^?]+\?arch=source$/
+        : /^pkg:generic\/.+@unknown$/
     for (const file of contents.runtime.filter(({ path }) => path.startsWith('usr/lib/'))) {
       const library = components.find((each) => each['bom-ref'].endsWith(`#${file.path}`))
       assert.ok(library !== undefined, file.path)
-      assert.match(library.purl, /^pkg:deb\/debian\/(?:glibc|gcc-\d+)@[^?]+\?arch=source$/)
+      assert.match(library.purl, purl)
       assert.equal(library.hashes?.[0]?.content, sha256(bytesOf(file)), file.path)
     }
   })
