@@ -19,7 +19,7 @@ import { saturate, saturationOf } from './saturate.ts'
 import { OTHERS_SHARE_MAX, type Sample, takeSample, type Timing } from './window.ts'
 
 const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
-/** On a slow machine, geth's commits arrive in bursts that are several seconds apart. */
+/** Measurement window for geth, whose commits can be several seconds apart on a slow machine. */
 const GETH_WINDOW_MS = 24_000
 /** Transfers in flight: for each system, several times what one of its blocks takes. */
 const IN_FLIGHT = { shardnet: 4_000, anvil: 4_000, geth: 12_000 }

@@ -11,7 +11,7 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
  * besides their bytes. One socket read can have ten thousand parts.
  */
 const OVERHEAD_BYTES = { part: 1_024, write: 256 }
-/** Maximum unhandled parts of one client: those of a body of 2 MiB in pieces of 512 bytes. */
+/** Maximum queued messages, pings or chunks per client. It fits 2 MiB in 512-byte chunks. */
 const PARTS_MAX = 4_096
 
 /** One connection that speaks HTTP. */
@@ -21,7 +21,7 @@ export class HttpClient implements ClientConnection {
   readonly batches: UnfinishedBatches = new Set()
   /** The response to its latest request. */
   response: ServerResponse | null = null
-  /** The number of its parts that have not been handled. */
+  /** The number of its queued WebSocket messages and pings, or of its request body's chunks. */
   parts = 0
   /** The number of its received bytes that have been handled. */
   #doneBytes = 0
@@ -111,7 +111,10 @@ export class Connections {
     return client
   }
 
-  /** Counts one more unhandled part of a client. False if the client is gone, or now has to go. */
+  /**
+   * Counts a received WebSocket message, ping or body chunk against the memory limits, which may
+   * disconnect this client or others. Returns whether this client is still connected.
+   */
   admitPart(socket: Socket): boolean {
     const client = this.#clients.get(socket)
     if (client?.isOpen !== true) return false
