@@ -73,9 +73,10 @@ test('an RPC node whose blocks are pruned continues from a snapshot', async (con
   rmSync(`${local.place.home}/local/rpc-node/evm`, { recursive: true })
   await local.expect('up --detach', /^0 /)
 
-  await until('the gap', async () => Number(await chain.call('eth_blockNumber')) > paidAt)
+  assert.ok(Number(await chain.call('eth_blockNumber')) > paidAt)
+  await assert.rejects(chain.receipts(), /pruned history unavailable/)
   await chain.send(await chain.sign(1))
-  assert.deepEqual((await untilLastReceipt(chain)).slice(0, 2), [null, null])
+  await until('the next transfer', async () => (await chain.paid()) === 3)
   assert.equal(await chain.call('eth_getBalance', PAYEE, 'latest'), '0x3')
   await assert.rejects(chain.call('eth_getBalance', PAYEE, `0x${paidAt.toString(16)}`))
 })

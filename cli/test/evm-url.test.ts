@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { renameSync, symlinkSync, unlinkSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -112,23 +112,26 @@ test('Ethereum chains keep their URLs and histories through kills and resharding
     await assertWhole(first)
   })
 
-  await t.test('a chain whose thread fails says why, and returns from a snapshot', async () => {
-    const folder = join(local.place.home, 'local/rpc-node/evm/1')
-    await restartRpcNode(() => {
-      renameSync(folder, join(local.home, 'lost'))
-      writeFileSync(folder, 'no folder')
-    })
-    await assert.rejects(second.paid(), /its thread failed.*EEXIST/)
-    const failed = await until('a new overview', overview, {
-      holds: (seen) => Boolean(seen.chains[1]?.failure),
-    })
-    assert.match(failed.sentence, /does not serve chain \d: its thread failed/)
-    assert.notEqual(failed.state, 'Available')
-    rmSync(folder)
-    const paid = () => second.paid().catch(() => null)
-    await until('its state', paid, { holds: (seen) => seen === second.hashes.length })
-    const [raw] = await second.sign(1)
-    const receipt = await second.call<Receipt>('eth_sendRawTransactionSync', raw)
-    assert.equal(receipt.status, '0x1')
-  })
+  await t.test(
+    'a chain whose history cannot be opened says why, and returns from a snapshot',
+    async () => {
+      const folder = join(local.place.home, 'local/rpc-node/evm/1')
+      await restartRpcNode(() => {
+        renameSync(folder, join(local.home, 'lost'))
+        symlinkSync(folder, folder)
+      })
+      await assert.rejects(second.paid(), /its history cannot be used.*ELOOP/)
+      const failed = await until('a new overview', overview, {
+        holds: (seen) => Boolean(seen.chains[1]?.failure),
+      })
+      assert.match(failed.sentence, /does not serve chain \d: its history cannot be used/)
+      assert.notEqual(failed.state, 'Available')
+      unlinkSync(folder)
+      const paid = () => second.paid().catch(() => null)
+      await until('its state', paid, { holds: (seen) => seen === second.hashes.length })
+      const [raw] = await second.sign(1)
+      const receipt = await second.call<Receipt>('eth_sendRawTransactionSync', raw)
+      assert.equal(receipt.status, '0x1')
+    },
+  )
 })

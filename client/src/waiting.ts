@@ -46,12 +46,14 @@ export async function within<T>(
 /**
  * The first success of an attempt with each candidate. The next attempt begins when one fails, or
  * after `staggerMs` beside it, so one that hangs holds up nothing.
+ * @param wait the timer, for a caller with a clock of its own.
  * @throws AggregateError with the failure of each, or the reason of `signal`.
  */
 export function firstOf<Candidate, T>(
   candidates: readonly Candidate[],
   { signal: parent, staggerMs }: { readonly signal: AbortSignal; readonly staggerMs: number },
   attempt: (candidate: Candidate, signal: AbortSignal) => Promise<T>,
+  wait = pause,
 ): Promise<T> {
   return within({ signal: parent }, async (signal) => {
     let turn: Promise<unknown> = Promise.resolve()
@@ -62,7 +64,7 @@ export function firstOf<Candidate, T>(
         return attempt(candidate, signal)
       })
       turn = begun.then(() => {
-        const over = pause(staggerMs, signal)
+        const over = wait(staggerMs, signal)
         return Promise.race([over, result.then(() => over)]).catch(() => null)
       })
       return result

@@ -7,12 +7,13 @@ import {
   type GenesisTrust,
   isSuccession,
 } from '@shardnet/client/proofs'
-import { RpcCallError, type RpcClient } from '@shardnet/client/rpc'
+import { RpcCallError } from '@shardnet/client/rpc'
 import { nativeTrustOf } from '@shardnet/node/client'
 import { configurationPageOf } from '@shardnet/node/rpc'
 import { bytesOfHex, decodeWith } from '@shardnet/protocol/primitives'
 import { readEpochLink } from '@shardnet/protocol/wire'
 import type { Network } from './follow/network.ts'
+import type { KnownNetworks, ValidatorClient } from './ports.ts'
 
 /** How many generations are kept. A client that was idle for more has to connect again. */
 const NETWORKS_MAX = 32
@@ -39,7 +40,7 @@ export interface ArchivedNetwork {
  * The genesis of each generation, and the proof that leads from one to the next. With them a client
  * crosses any number of reshardings, and verifies receipts of networks that are gone.
  */
-export class Archive {
+export class Archive implements KnownNetworks {
   readonly #folder: string
   readonly #log: (line: string) => void
   readonly #networks = new Map<string, ArchivedNetwork>()
@@ -70,12 +71,6 @@ export class Archive {
     return this.get(networkId)?.genesis
   }
 
-  /** The archived network whose id begins with this text, with its whole id. */
-  find(prefix: string): (ArchivedNetwork & { readonly id: string }) | undefined {
-    const found = this.#networks.entries().find(([id]) => id.startsWith(prefix))
-    return found && { ...found[1], id: found[0] }
-  }
-
   /** What verifies a network's certificates; undefined while its genesis is unknown. */
   trustOf(networkId: string): GenesisTrust | undefined {
     const genesis = this.genesisOf(networkId)
@@ -102,7 +97,7 @@ export class Archive {
       .finally(() => this.#notBeforeMs.set(network, performance.now() + RETRY_MS))
   }
 
-  async #learnGenesis({ id, description }: Network, client: RpcClient): Promise<void> {
+  async #learnGenesis({ id, description }: Network, client: ValidatorClient): Promise<void> {
     const found = await fetchGenesis(id, { client, timeoutMs: 10_000 })
     if (found.kind === 'invalid') return
     const { generation } = description
@@ -115,9 +110,9 @@ export class Archive {
     }
   }
 
-  async #learnEnd({ id: successor }: Network, client: RpcClient): Promise<void> {
+  async #learnEnd({ id: successor }: Network, client: ValidatorClient): Promise<void> {
     const id = this.genesisOf(successor)?.predecessor ?? ''
-    const { succession } = await client.call('shardnet_getEndpoints', {})
+    const { succession } = await client.call('shardnet_getEndpoints', {}, { timeoutMs: 3_000 })
     const link = succession === null ? null : decodeWith(bytesOfHex(succession), readEpochLink)
     const [known, trust] = [this.get(id), this.trustOf(id)]
     if (succession === null || link?.kind !== 'value' || !known || !trust) return

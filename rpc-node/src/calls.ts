@@ -18,9 +18,9 @@ import { slotOfChain } from '@shardnet/protocol/evm'
 import { offsetOf, shardOfKey } from '@shardnet/protocol/wire'
 import type { Archive } from './archive.ts'
 import type { Network } from './follow/network.ts'
+import type { Networks } from './follow/networks.ts'
 import type { Charged, Search } from './index/search.ts'
 import type { Submission, Submissions } from './index/submissions.ts'
-import type { Testnet } from './testnet.ts'
 
 /** Who calls, and what the query of the request's URL says. */
 export interface Caller {
@@ -37,7 +37,7 @@ export interface Caller {
 }
 
 interface CallsParts {
-  readonly testnet: Testnet
+  readonly networks: Networks
   readonly archive: Archive
   readonly submissions: Submissions
   readonly search: Search
@@ -73,9 +73,9 @@ export class Calls {
       const message = `the RPC node has no method ${JSON.stringify(method)} at this URL${advice}`
       return fault(rpcErrorCode.methodNotFound, message)
     }
-    const { testnet, archive, search, submissions } = this.#parts
-    const id = caller.networkId ?? testnet.serving?.id ?? ''
-    const network = testnet.networks.find((each) => each.id === id)
+    const { networks, archive, search, submissions } = this.#parts
+    const id = caller.networkId ?? networks.serving?.id ?? ''
+    const network = networks.all.find((each) => each.id === id)
     const archived = archive.get(id)
     const forward = (key?: Uint8Array) => this.#forward(network, { method, raw, key }, caller)
     switch (method as string) {
@@ -98,12 +98,11 @@ export class Calls {
       case 'shardnet_getTransaction':
         if (caller.shard !== null) return forward()
         return withParams(rpcMethods.shardnet_getTransaction.params, raw, async (params) => {
-          const found = await caller.search((charged) => search.resultOf(params.id, charged))
-          if (found !== null)
-            return ok({ ...found, receipt: params.receipt ? found.receipt : null })
-          const sent = submissions.get(params.id)
-          if (sent?.id === params.id && !sent.isLeftOut) return ok(null)
-          const lack = await caller.search((charged) => search.lackOf(params.id, charged))
+          const found = await caller.search((charged) => search.lookUp(params.id, charged))
+          if (found?.kind === 'waiting') return ok(null)
+          if (found?.kind === 'executed')
+            return ok({ ...found.result, receipt: params.receipt ? found.result.receipt : null })
+          const { kind: _, ...lack } = found ?? { kind: null }
           return fault(rpcErrorCode.notIndexed, 'the index has no such transaction', lack)
         })
       case 'shardnet_callSigned':
@@ -134,7 +133,7 @@ export class Calls {
 
   /** The balance of an address as one validator of its shard reports it; null if none does. */
   async balanceOf({ address, shard }: { address: string; shard: number }, caller: Caller) {
-    const addresses = this.#parts.testnet.serving?.addressesOf(shard).slice(0, TRIES_MAX) ?? []
+    const addresses = this.#parts.networks.serving?.addressesOf(shard).slice(0, TRIES_MAX) ?? []
     const call = { method: 'shardnet_getAccount', params: { address } } as const
     const result = await this.#post(addresses, call, caller, BALANCE_WITHIN_MS)
     if (result.kind !== 'ok') return null
@@ -147,11 +146,11 @@ export class Calls {
 
   /** A client of a network that has a successor gets the answer of that one, with the proof. */
   #endpoints(networkId: string, shard: number): RpcResult {
-    const { testnet, archive } = this.#parts
-    const network = testnet.networks.find(({ id }) => id === networkId)
+    const { networks, archive } = this.#parts
+    const network = networks.all.find(({ id }) => id === networkId)
     const archived = archive.get(networkId)
     if (network === undefined && archived?.end === undefined)
-      return testnet.serving ? this.#endpoints(testnet.serving.id, shard) : NO_NETWORK
+      return networks.serving ? this.#endpoints(networks.serving.id, shard) : NO_NETWORK
     const { shards = 0, validatorsPerShard = 0 } = network?.description ?? {}
     const { end } = archive.get(archived?.genesis.predecessor) ?? {}
     return ok({

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
 import { RpcError } from '@shardnet/node/rpc'
-import { FolderInUseError } from './index/segments.ts'
+import { StoreError } from './ports.ts'
 import { RpcNode } from './rpc-node.ts'
 
 const USAGE = 'usage: main.ts --testnet FILE --data FOLDER --listen HOST:PORT'
@@ -42,7 +42,8 @@ const stopped = new Promise((resolve) => {
 // The log lies on a disk that may be full, which is no reason to exit.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 process.on('uncaughtException', (error) => {
-  const isInUse = error instanceof RpcError || error instanceof FolderInUseError
+  const isInUse =
+    error instanceof RpcError || (error instanceof StoreError && error.code === 'inUse')
   if (isInUse) fail(error.message, EXIT_CODE.inUse)
   else fail(error.stack ?? error.message, EXIT_CODE.defect)
 })

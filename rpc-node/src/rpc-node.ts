@@ -1,12 +1,14 @@
 import { join } from 'node:path'
 import { Archive } from './archive.ts'
 import { Calls } from './calls.ts'
+import { Core } from './core.ts'
 import { DescriptionFile } from './description-file.ts'
-import { Chains } from './evm/chains.ts'
-import { Indexer } from './index/indexer.ts'
-import { Search } from './index/search.ts'
+import { type ChainThread, startChainThreads } from './evm/chain-thread.ts'
+import { processClock } from './host/clock.ts'
+import { levelDiskOf } from './host/level-disk.ts'
+import { createValidators } from './host/validators.ts'
 import { Segments } from './index/segments.ts'
-import { Submissions } from './index/submissions.ts'
+import { type Ports, TICK_MS } from './ports.ts'
 import { Server } from './server.ts'
 import { Testnet } from './testnet.ts'
 
@@ -22,49 +24,49 @@ export interface RpcNodeOptions {
   readonly log: (line: string) => void
 }
 
-const TICK_MS = 250
+type Machine = Pick<Ports, 'clock' | 'disk'>
 
 /**
  * The lasting address of a testnet: it forwards clients' calls to the validators, follows and
  * indexes their blocks, and serves the testnet's page and its Ethereum chains.
  */
 export class RpcNode {
-  readonly #segments: Segments
-  readonly #indexer: Indexer
-  readonly #testnet: Testnet
-  readonly #chains: Chains
+  readonly #core: Core<ChainThread>
   readonly #server: Server
   readonly #tick: () => void
   #timer: NodeJS.Timeout | undefined
 
-  private constructor({ descriptionFile, dataFolder, log }: RpcNodeOptions, segments: Segments) {
+  private constructor(options: RpcNodeOptions, machine: Machine, segments: Segments) {
+    const { descriptionFile, dataFolder, log } = options
     const file = new DescriptionFile(descriptionFile, log)
     const archive = new Archive(join(dataFolder, 'networks'), log)
-    const submissions = new Submissions()
-    const indexer = new Indexer(segments, { archive, submissions, log })
-    const chains = new Chains(join(dataFolder, 'evm'), archive, log)
-    const testnet = new Testnet(archive, indexer, chains)
-    const search = new Search(segments, { archive, submissions, indexer, testnet })
-    const calls = new Calls({ testnet, archive, submissions, search })
-    this.#segments = segments
-    this.#indexer = indexer
-    this.#testnet = testnet
-    this.#chains = chains
+    const core = new Core(segments, {
+      ...{ ...machine, validators: createValidators(), archive, log },
+      startChains: (parameters) => startChainThreads(parameters, dataFolder, log),
+      onBlock: (...block) => testnet.onBlock(...block),
+      problemOf: (networkId, shard) => testnet.healthOf(networkId, shard)?.problem ?? null,
+    })
+    const { networks, submissions, search, chains } = core
+    const testnet: Testnet = new Testnet(archive, networks, chains)
+    const calls = new Calls({ networks, archive, submissions, search })
+    this.#core = core
     this.#server = new Server({ testnet, calls, search, chains, log })
     this.#tick = () => {
-      testnet.tick(file.read())
-      for (const network of testnet.networks) archive.learnFrom(network)
-      indexer.tick(testnet.networks)
-      chains.tick(testnet.networks, testnet.serving)
+      const description = file.read()
+      core.tick(description)
+      testnet.tick(description)
+      for (const network of networks.all) archive.learnFrom(network)
     }
   }
 
   /**
    * Opens the data folder and binds the port.
-   * @throws RpcError or FolderInUseError if another process has one of them.
+   * @throws RpcError or StoreError if another process has one of them.
    */
   static async start(options: RpcNodeOptions): Promise<RpcNode> {
-    const node = new RpcNode(options, await Segments.open(join(options.dataFolder, 'index')))
+    const disk = levelDiskOf(options.dataFolder, { compression: false, cacheSize: 2 ** 20 })
+    const machine = { clock: processClock, disk }
+    const node = new RpcNode(options, machine, await Segments.open(machine))
     await node.#server.listen(options.host, options.port)
     node.#tick()
     node.#timer = setInterval(node.#tick, TICK_MS)
@@ -76,17 +78,15 @@ export class RpcNode {
     return this.#server.port
   }
 
-  /** The generation before which its Ethereum chains lack no block; 0 while that is unknown. */
+  /** The generation before which it needs nothing more from validators; 0 while that is unknown. */
   get generation(): number {
-    return this.#chains.generation
+    return this.#core.generation
   }
 
   /** Closes all connections, and writes what the index still holds in memory. */
   async stop(): Promise<void> {
     clearInterval(this.#timer)
     this.#server.stop()
-    this.#testnet.stop()
-    await Promise.all([this.#indexer.stop(), this.#chains.stop()])
-    await this.#segments.close()
+    await this.#core.stop()
   }
 }

@@ -16,6 +16,7 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
+import type { ChainThread } from './evm/chain-thread.ts'
 import type { Chains } from './evm/chains.ts'
 import { chainOfPath, EvmRoutes } from './evm/routes.ts'
 import type { Search } from './index/search.ts'
@@ -28,7 +29,7 @@ interface ServerParts {
   readonly testnet: Testnet
   readonly calls: Calls
   readonly search: Search
-  readonly chains: Chains
+  readonly chains: Chains<ChainThread>
   readonly log: (line: string) => void
 }
 

@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from 'node:util'
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { reachedByAThird } from '@shardnet/node/commit-state'
+import type { CommitEvent } from '@shardnet/protocol/wire'
 import type { Archive } from './archive.ts'
 import type { TestnetDescription } from './description.ts'
-import type { Chains } from './evm/chains.ts'
+import type { ChainGroup, Chains } from './evm/chains.ts'
 import { Activity } from './follow/activity.ts'
 import {
   type SeenShard,
@@ -11,7 +11,8 @@ import {
   shardHealthOf,
   testnetHealthOf,
 } from './follow/health.ts'
-import { type BlockListener, FOLLOWED_VALIDATORS_MAX, Network } from './follow/network.ts'
+import { FOLLOWED_VALIDATORS_MAX, type Network } from './follow/network.ts'
+import type { Networks } from './follow/networks.ts'
 import { Periods } from './follow/periods.ts'
 import { StatusPoller } from './follow/status-poller.ts'
 import type { ChainRow, Overview } from './views.ts'
@@ -22,60 +23,49 @@ const GRID_BLOCKS = 8
 /** The stall limit until the genesis is known, which needs a validator that answers. */
 const FIRST_STALL_MS = 30_000
 
-/** The testnet as the RPC node sees it: its running networks, and their state. */
+/** The state of the testnet, as the RPC node's page shows it. */
 export class Testnet {
   readonly #archive: Archive
-  readonly #chains: Chains
-  readonly #listener: BlockListener
+  readonly #chains: Chains<ChainGroup>
+  readonly #networks: Networks
   readonly #activity = new Activity()
   readonly #periods = new Periods()
-  readonly #networks = new Map<Network, StatusPoller>()
+  readonly #pollers = new Map<Network, StatusPoller>()
   /** By shard of the serving network, its last known messages sent minus those imported. */
   #balances = { networkId: '', byShard: new Map<number, number>() }
   #description: TestnetDescription | null = null
 
-  /** The indexer and the chains also get every confirmed block. */
-  constructor(archive: Archive, indexer: BlockListener, chains: Chains) {
-    this.#chains = chains
+  constructor(archive: Archive, networks: Networks, chains: Chains<ChainGroup>) {
     this.#archive = archive
-    this.#listener = {
-      startHeightOf: (networkId, shard) => indexer.startHeightOf(networkId, shard),
-      onGap: (network, shard, height) => indexer.onGap(network, shard, height),
-      onBlock: (network, event, confirmedAtMs) => {
-        chains.onBlock(network, event)
-        this.#activity.add(network.id, event, confirmedAtMs)
-        indexer.onBlock(network, event, confirmedAtMs)
-      },
-    }
-  }
-
-  /** The generations whose validators run. */
-  get networks(): Network[] {
-    return [...this.#networks.keys()]
+    this.#networks = networks
+    this.#chains = chains
   }
 
   /** The generation that serves; undefined before the testnet has one. */
   get serving(): Network | undefined {
-    return this.networks.find((each) => each.description.generation === this.#description?.serving)
+    return this.#networks.serving
   }
 
   get corsOrigins(): readonly string[] {
     return this.#description?.corsOrigins ?? []
   }
 
-  /** Takes the present description, and keeps following the blocks. */
+  onBlock(network: Network, event: CommitEvent, confirmedAtMs: number | null): void {
+    this.#activity.add(network.id, event, confirmedAtMs)
+  }
+
+  /** Takes the present description, after the networks have. */
   tick(description: TestnetDescription): void {
     if (description !== this.#description) this.#update(description)
-    for (const network of this.networks) network.tick()
     const { serving } = this
-    const isFollowing = serving?.shards.some((shard) => serving.sees(shard)) ?? false
+    const isFollowing = serving?.shards.some((shard) => serving.reachedBy(shard) !== null) ?? false
     this.#activity.observe(Date.now(), isFollowing)
   }
 
   /** Polls the validators if that is due, and resolves when {@link overview} is current. */
   async refresh(): Promise<void> {
     const { serving } = this
-    if (serving !== undefined) await this.#networks.get(serving)?.refresh()
+    if (serving !== undefined) await this.#pollers.get(serving)?.refresh()
   }
 
   /** The state of the testnet, by the answers of the last `refresh`. */
@@ -114,25 +104,14 @@ export class Testnet {
     return shardHealthOf(this.#seen(serving, shard), this.#circumstances(Date.now()))
   }
 
-  stop(): void {
-    for (const network of this.networks) network.close()
-  }
-
   #update(description: TestnetDescription): void {
     this.#description = description
     this.#periods.update(description, Date.now())
-    const missing = new Set(description.networks)
-    for (const network of this.networks) {
-      const same = description.networks.find((each) => isDeepStrictEqual(each, network.description))
-      if (same !== undefined && missing.delete(same)) continue
-      network.close()
-      this.#networks.delete(network)
-      this.#activity.forget(network.id)
-    }
-    for (const each of missing) {
-      const network = new Network(each, this.#listener)
-      this.#networks.set(network, new StatusPoller(network))
-    }
+    const { all } = this.#networks
+    for (const network of this.#pollers.keys())
+      if (!all.includes(network) && this.#pollers.delete(network)) this.#activity.forget(network.id)
+    for (const network of all)
+      if (!this.#pollers.has(network)) this.#pollers.set(network, new StatusPoller(network))
   }
 
   #circumstances(nowMs: number) {
@@ -146,7 +125,7 @@ export class Testnet {
   }
 
   #seen(network: Network, shard: number): SeenShard {
-    const poller = this.#networks.get(network)
+    const poller = this.#pollers.get(network)
     const members = network.membersOf(shard).map((id) => ({ id, status: poller?.statusOf(id) }))
     return { shard, members, activity: this.#activity.shardOf(network.id, shard) }
   }

@@ -63,6 +63,10 @@ export interface ChainRow {
   readonly shard: number
   /** The newest block that the RPC node has executed; null until its history is open. */
   readonly head: { readonly number: number; readonly timeMs: number } | null
+  /** The block from which the history has every block and state up to the head. */
+  readonly oldest: number
+  /** The newest range of blocks that the history lacks because no validator had them any more. */
+  readonly gap: { readonly first: number; readonly last: number } | null
   /** The highest block number that f + 1 validators have confirmed. */
   readonly confirmed: number
   /** The number of accepted transactions that are in no block yet. */

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Allowance } from '../src/index/allowance.ts'
 
-test('the index takes less of a load the further it is above the limit, and recovers', (t) => {
+test('the index takes less of a load the further it is above the limit, and recovers', () => {
   let nowMs = 0
-  t.mock.method(performance, 'now', () => nowMs)
-  const allowance = new Allowance()
+  const allowance = new Allowance({ nowMs: () => nowMs })
   const takenPerSecond = (rate: number, seconds: number): number => {
     let taken = 0
     for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 100)

@@ -89,7 +89,7 @@ test('receipts account for every wei, in whatever order they are asked for', asy
 })
 
 test('state is read at any block that is kept, and a pruned block says so', async (t) => {
-  const { ask, refusal, mine, history, follower } = await openChain(t, { bytesMax: 8_000 })
+  const { ask, refusal, mine, follower } = await openChain(t, { bytesMax: 8_000 })
   for (let i = 0; i < 8; i++) await mine(sign(i, { to: at.store, data: words(i + 1) }))
   const { hash } = await ask('eth_getBlockByNumber', '0x7', false)
   for (const name of ['0x7', hash, { blockNumber: '0x7' }, { blockHash: hash }]) {
@@ -98,11 +98,12 @@ test('state is read at any block that is kept, and a pruned block says so', asyn
   }
   assert.equal(await ask('eth_getStorageAt', at.store, words(1), 'safe'), words(0))
   assert.equal(await ask('eth_getCode', at.store), code.store)
-  assert.equal((await ask('eth_getBlockByNumber', 'earliest'))['number'], hex(history.oldest))
+  assert.equal((await ask('eth_getBlockByNumber', 'earliest'))['number'], '0x0')
   assert.equal(await refusal('eth_getBalance', ALICE, '0x9'), '-32000 header not found')
   assert.match(await refusal('eth_getBalance', ALICE, '0x1'), /not available: block 1 is pruned/)
   for (const [method, param] of [
     ['eth_getLogs', { fromBlock: '0x0' }],
+    ['eth_getLogs', { fromBlock: 'earliest' }],
     ['eth_getBlockReceipts', '0x1'],
   ] as const) {
     assert.match(await refusal(method, param), /^4444 pruned history unavailable: block 1 /)

@@ -135,13 +135,14 @@ test('a waiting transaction is known by its hash and counted as pending', async 
 
 test('a synchronous send ends with the receipt, the reason of a drop, or a timeout', async (t) => {
   const { api, ask, answer, refusal, mine, session } = await openChain(t)
-  t.mock.timers.enable({ apis: ['Date'] })
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
   const method = 'eth_sendRawTransactionSync'
   const [first, loser, early] = [sign(0), sign(1), sign(3)]
   const waits = [answer(method, [first]), answer(method, [loser]), answer(method, [early, 500])]
   assert.ok(api.isWatched)
   await mine(first, sign(1, { value: 1n }))
-  t.mock.timers.tick(500)
+  nowMs += 500
   api.tick()
   const receipt = await ask('eth_getTransactionReceipt', hashOf(first))
   const late = "The transaction was added to the transaction pool but wasn't processed in 0.5s"

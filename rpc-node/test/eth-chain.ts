@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import * as Authorization from 'ox/Authorization'
@@ -9,10 +6,11 @@ import * as Secp256k1 from 'ox/Secp256k1'
 import * as TxEnvelope from 'ox/TxEnvelope'
 import { keccak, loadEvmEngine } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, type EvmParameters } from '@shardnet/protocol/evm'
-import { must } from '@shardnet/protocol/primitives'
+import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { createEthApi, type EthSession } from '../src/evm/eth/index.ts'
-import { openHistory } from '../src/evm/history.ts'
 import { TransactionPool } from '../src/evm/pool.ts'
+import { processClock } from '../src/host/clock.ts'
+import { machineFor, openHistory } from './machine.ts'
 
 /** DATA or a QUANTITY of JSON-RPC. */
 export type Hex = `0x${string}`
@@ -101,7 +99,11 @@ export function openSession(client = '10.0.0.1') {
     isOpen: true,
     turns: 0,
     pushed: [] as { params: { subscription: string; result: unknown } }[],
-    push: (notification: object) => void session.pushed.push(notification as never),
+    socket: {
+      push: (notification: object) => void session.pushed.push(notification as never),
+      close: () => void (session.isOpen = false),
+    },
+    clock: processClock,
     async inTurn(work: () => void) {
       await nextIteration()
       session.turns++
@@ -127,21 +129,18 @@ export async function openChain(
   { bytesMax = 2 ** 30, ...changes }: Partial<EvmParameters> & { bytesMax?: number } = {},
 ) {
   const [parameters, engine, chain] = [parametersWith(changes), loadEvmEngine(), CHAIN]
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-eth-'))
+  const machine = machineFor(t)
   const genesis = engine.genesis(parameters, chain)
-  const history = await openHistory(folder, { chain, genesis, bytesMax })
-  const context = { chain, parameters, engine, history, shards: () => [], log: assert.fail }
+  const history = await openHistory(machine.disk, { chain, genesis, bytesMax })
+  const parts = { chain, parameters, engine, history, shards: () => [], log: assert.fail }
+  const context = { ...machine, ...parts }
   const pool = new TransactionPool(context, {
     onAccepted: (transaction) => api.onAccepted(transaction),
     onDropped: (hash, reason) => api.onDropped(hash, reason),
   })
   const follower = { confirmed: 0 }
-  const api = createEthApi({ context, pool, follower })
-  t.after(async () => {
-    pool.stop()
-    await history.close()
-    rmSync(folder, { recursive: true })
-  })
+  const api = createEthApi({ context, pool, confirmed: () => follower.confirmed })
+  t.after(() => pool.stop())
   const session = openSession()
   const answer = async (method: string, params: unknown, from: EthSession = session) =>
     JSON.parse(JSON.stringify(await api.call(method, params, from))) as Json
@@ -175,7 +174,7 @@ export async function openChain(
       const { blocks } = engine.execute(parameters, input, must(history.stateAt(number), 'state'))
       const block = must(blocks[0], 'a new second makes a block')
       assert.equal(block.transactions.length, transactions.length)
-      await history.append(block)
+      await history.append(block, ZERO_HASH)
       pool.onBlock(block)
       api.onBlock(block)
     },

@@ -90,7 +90,8 @@ test("a client's searches run one after the other, in its turns, until it leaves
 
 test('filters report each change once, and expire when nobody polls them', async (t) => {
   const { api, ask, refusal, mine } = await openChain(t)
-  t.mock.timers.enable({ apis: ['Date'] })
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
   await mine(logged(0, 1, 1))
   const logs = await ask('eth_newFilter', { fromBlock: '0x0', topics: [words(1)] })
   const blocks = await ask('eth_newBlockFilter')
@@ -103,9 +104,9 @@ test('filters report each change once, and expire when nobody polls them', async
   assert.deepEqual(blocksOf(await ask('eth_getFilterLogs', logs)), [1, 2])
   assert.deepEqual(await ask('eth_getFilterChanges', blocks), [hash])
   assert.deepEqual(await ask('eth_getFilterChanges', pending), [hashOf(raw)])
-  t.mock.timers.tick(200_000)
+  nowMs += 200_000
   assert.deepEqual(await ask('eth_getFilterChanges', logs), [])
-  t.mock.timers.tick(200_000)
+  nowMs += 200_000
   api.tick()
   assert.equal(await refusal('eth_getFilterChanges', blocks), '-32000 filter not found')
   assert.equal(await ask('eth_uninstallFilter', logs), true)
@@ -141,7 +142,7 @@ test('subscriptions get every block, log and transaction in order', async (t) =>
   assert.ok(api.isWatched)
   api.endSession(session)
   assert.ok(!api.isWatched)
-  assert.deepEqual(await answer('eth_subscribe', ['newHeads'], { ...session, push: null }), {
+  assert.deepEqual(await answer('eth_subscribe', ['newHeads'], { ...session, socket: null }), {
     error: { code: -32_601, message: 'notifications not supported' },
   })
 })

@@ -1,54 +1,20 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { envelopeOf, keccak, loadEvmEngine, readAccount } from '@shardnet/node/evm'
-import { ALICE, BOB, bytesOf, signTransaction, TEST_PARAMETERS } from '@shardnet/node/evm-fixtures'
+import { keccak, loadEvmEngine, readAccount } from '@shardnet/node/evm'
+import { BOB, bytesOf } from '@shardnet/node/evm-fixtures'
 import { until } from '@shardnet/node/until'
-import type { EvmBlock, EvmParameters } from '@shardnet/protocol/evm'
-import { Ledger } from '@shardnet/protocol/ledger'
-import { hashOfBytes, must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { blockOf, parametersOf, snapshotServerOf, TABLE_HASH } from '@shardnet/protocol/testing'
-import type { CommitEvent } from '@shardnet/protocol/wire'
+import type { EvmBlock } from '@shardnet/protocol/evm'
+import { hashOfBytes, must } from '@shardnet/protocol/primitives'
 import { ChainFollower } from '../src/evm/follower.ts'
-import { openHistory } from '../src/evm/history.ts'
 import type { ChainShard } from '../src/evm/ports.ts'
+import { CHAIN, PARAMETERS, runLedger } from './evm-ledger.ts'
 import { type Behaviour, startValidator, type TestValidator } from './evm-validators.ts'
+import { machineFor, openHistory } from './machine.ts'
 
-const CHAIN = 1
 const engine = loadEvmEngine()
-/** The code makes each chain larger than one piece of a snapshot. */
-const CODE = { [`0x${'c0'.repeat(20)}`]: { balance: '0x0', code: `0x${'5b'.repeat(110_000)}` } }
-const PARAMETERS = { ...TEST_PARAMETERS, chains: 4, alloc: { ...TEST_PARAMETERS.alloc, ...CODE } }
+const NETWORK_IDS = [0, 1].map((at) => hashOfBytes(keccak(Uint8Array.of(at))))
 
-/** Runs a real ledger, whose first `payments` blocks each have a payment of `value` wei to Bob. */
-function runLedger({ length, payments, value }: Record<'length' | 'payments' | 'value', number>) {
-  const parameters = { ...parametersOf(0, 1), evm: { parameters: PARAMETERS, engine } }
-  const ledger = Ledger.genesis(parameters, new Uint8Array(0), 0, TABLE_HASH)
-  const blocks: EvmBlock[] = [engine.genesis(PARAMETERS, CHAIN)]
-  const events: CommitEvent[] = []
-  let serveState: NonNullable<Behaviour['serveState']> = () => null
-  for (let nonce = 0; nonce < length; nonce++) {
-    const batches = nonce < payments ? [batchWith(nonce, value)] : []
-    const { event, evm } = ledger.executeBlock(blockOf(ledger, { batches }))
-    blocks.push(must(evm?.blocks[CHAIN], 'each second has a block'))
-    events[nonce + 1] = event
-    if (nonce + 1 === 6) serveState = snapshotServerOf(ledger)
-  }
-  return { blocks, events, serveState }
-}
-
-function batchWith(nonce: number, value: number) {
-  const chainId = PARAMETERS.chainId + CHAIN
-  const fields = { chainId, nonce: BigInt(nonce), to: BOB.address, value: BigInt(value) }
-  const parsed = engine.parseTransaction(PARAMETERS, CHAIN, signTransaction(ALICE, fields))
-  assert.ok('hash' in parsed)
-  const body = envelopeOf(ZERO_HASH, CHAIN, parsed)
-  return { author: 0, sequence: nonce + 1, digest: parsed.hash, body }
-}
-
-/** The true chain, with a snapshot after block 6, and a forged one that is valid in itself. */
+/** The true chain, and a forged one that is valid in itself. */
 const TRUE = runLedger({ length: 1_400, payments: 12, value: 1 })
 const FORGED = runLedger({ length: 12, payments: 12, value: 2 })
 const upTo = (number: number) => TRUE.blocks.slice(0, number + 1)
@@ -58,7 +24,6 @@ const forgedOf = ({ number }: EvmBlock) => must(FORGED.blocks[number], 'a forged
 async function start(
   context: TestContext,
   generations: readonly (readonly Partial<Behaviour>[])[],
-  parameters: EvmParameters = PARAMETERS,
 ) {
   const usual = { blocks: upTo(12), oldest: 1, serveState: TRUE.serveState }
   const validators: TestValidator[] = []
@@ -68,32 +33,40 @@ async function start(
     const members = await Promise.all(started)
     validators.push(...members)
     shards.push({
-      ...{ generation: at + 1, networkId: hashOfBytes(keccak(Uint8Array.of(at))), isServing: true },
+      ...{ generation: at + 1, networkId: must(NETWORK_IDS[at], 'an id'), ledger: NETWORK_IDS },
+      isServing: at === generations.length - 1,
       ...{ shard: 0, shards: 1, validatorsPerShard: 4, viewTimeoutMs: 0, payloadBytesMax: 0 },
       addresses: members.map(({ address }) => address),
     })
   }
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-follower-'))
+  context.after(() => follower.stop())
+  const machine = machineFor(context)
   const genesis = engine.genesis(PARAMETERS, CHAIN)
-  const history = await openHistory(folder, { chain: CHAIN, genesis, bytesMax: Infinity })
+  const history = await openHistory(machine.disk, { chain: CHAIN, genesis, bytesMax: Infinity })
   const [heard, lines]: [number[], string[]] = [[], []]
   const log = (line: string) => void lines.push(line)
-  const follower = new ChainFollower(
-    { chain: CHAIN, parameters, engine, history, shards: () => shards, log },
+  const follower: ChainFollower = new ChainFollower(
+    {
+      ...machine,
+      chain: CHAIN,
+      parameters: PARAMETERS,
+      engine,
+      history,
+      shards: () => shards,
+      log,
+    },
     { onBlock: ({ number }) => heard.push(number) },
   )
-  context.after(async () => {
-    follower.stop()
-    await history.close()
-    rmSync(folder, { recursive: true })
-  })
   const tickUntil = (what: string, holds: () => boolean) =>
     until(what, () => (follower.tick(), holds()), { everyMs: 10, withinMs: 60_000 })
   const confirm = (number: number) =>
-    follower.onEvent(must(shards.at(-1), 'a shard').networkId, must(TRUE.events[number], 'one'))
+    follower.onEvent(must(shards.at(-1), 'a shard'), must(TRUE.events[number], 'one'), true)
   const reach = async (number: number) => {
-    await tickUntil(`block ${number}`, () => heard.at(-1) === number || follower.failure !== null)
-    assert.equal(follower.failure, null)
+    await tickUntil(
+      `block ${number}`,
+      () => heard.at(-1) === number || follower.contradiction !== null,
+    )
+    assert.equal(follower.contradiction, null)
     assert.equal(history.head.hash, TRUE.blocks[number]?.hash)
   }
   return { follower, history, validators, heard, lines, tickUntil, confirm, reach }
@@ -124,9 +97,9 @@ for (const [lie, behaviour] of Object.entries(LIES))
     const { validators, confirm, heard, follower } = await start(context, [[behaviour, {}, {}, {}]])
     for (let number = 1; number <= 12; number++) {
       confirm(number)
-      const isDone = () => heard.length === number || follower.failure !== null
+      const isDone = () => heard.length === number || follower.contradiction !== null
       await until(`block ${number}`, isDone, { everyMs: 1 })
-      assert.equal(follower.failure, null)
+      assert.equal(follower.contradiction, null)
     }
     assert.equal(validators[0]?.pages, 1)
   })
@@ -195,11 +168,3 @@ for (const [lie, serveState] of Object.entries(SNAPSHOT_LIES))
       readAccount(CHAIN, bytesOf(BOB.address), must(history.stateAt(number), 'a state')).balance
     assert.equal(bobAfter(7), 10n ** 24n + 7n)
   })
-
-test('another result of the execution stops the follower', async (context) => {
-  const other = { ...PARAMETERS, gasLimit: 30_000_000 }
-  const { follower, heard, tickUntil } = await start(context, [four({})], other)
-  await tickUntil('a failure', () => follower.failure !== null || heard.length > 0)
-  assert.equal(follower.failure, 'block 1 has another result here than at the validators')
-  assert.deepEqual(heard, [])
-})

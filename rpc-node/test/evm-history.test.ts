@@ -1,22 +1,20 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { test, type TestContext } from 'node:test'
+import { test } from 'node:test'
 import { keccak } from '@shardnet/node/evm'
 import { folderBytes } from '@shardnet/node/folder-size'
 import { until } from '@shardnet/node/until'
 import type { ExecutedEvmBlock } from '@shardnet/protocol/evm'
-import { hashOfBytes } from '@shardnet/protocol/primitives'
-import { openHistory, type OpenHistory } from '../src/evm/history.ts'
-import { FolderInUseError } from '../src/index/segments.ts'
+import { hashOfBytes, ZERO_HASH } from '@shardnet/protocol/primitives'
+import type { History } from '../src/evm/history.ts'
+import type { Disk } from '../src/ports.ts'
+import { machineFor, openHistory } from './machine.ts'
 
 const CELLS = [1, 2, 3, 7, 50]
 const hashOf = (text: string) => hashOfBytes(keccak(Buffer.from(text)))
 
 /** The history stores bytes without reading them. Block n writes n to each cell that divides n. */
-function blockAt(number: number, testnet = 'a'): ExecutedEvmBlock {
+function blockAt(number: number): ExecutedEvmBlock {
   const writes = CELLS.filter((cell) => number > 0 && number % cell === 0).map((cell) => ({
     key: Buffer.alloc(32, cell),
     value: Buffer.from(String(number)),
@@ -25,7 +23,7 @@ function blockAt(number: number, testnet = 'a'): ExecutedEvmBlock {
   return {
     chain: 0,
     number,
-    hash: hashOf(`block ${number} of ${testnet}`),
+    hash: hashOf(`block ${number}`),
     header: Buffer.from(`header ${number}`),
     transactions: number === 0 ? [] : [transaction],
     receipts: number === 0 ? [] : [Buffer.from(`receipt ${number}`)],
@@ -36,17 +34,11 @@ function blockAt(number: number, testnet = 'a'): ExecutedEvmBlock {
   }
 }
 
-function folderFor(context: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-history-'))
-  context.after(() => rmSync(folder, { recursive: true }))
-  return folder
+function open(disk: Disk, bytesMax = Infinity): Promise<History> {
+  return openHistory(disk, { chain: 0, genesis: blockAt(0), bytesMax })
 }
 
-function open(folder: string, bytesMax = Infinity, testnet = 'a'): Promise<OpenHistory> {
-  return openHistory(folder, { chain: 0, genesis: blockAt(0, testnet), bytesMax })
-}
-
-function assertWhole(history: OpenHistory): void {
+function assertWhole(history: History): void {
   for (let number = 1; number <= history.head.number + 1; number++) {
     const isKept = number >= history.oldest && number <= history.head.number
     const read = history.stateAt(number)
@@ -64,16 +56,16 @@ function assertWhole(history: OpenHistory): void {
 }
 
 test('each block within the budget keeps its state, also over a restart', async (context) => {
-  const folder = folderFor(context)
-  const first = await open(folder, 40_000)
-  for (let number = 1; number <= 120; number++) await first.append(blockAt(number))
+  const { disk } = machineFor(context)
+  const first = await open(disk, 40_000)
+  for (let number = 1; number <= 120; number++) await first.append(blockAt(number), ZERO_HASH)
   assert.ok(first.oldest > 20 && first.oldest < 100, `the oldest block is ${first.oldest}`)
   assertWhole(first)
-  await assert.rejects(open(folder), FolderInUseError)
+  await assert.rejects(open(disk), { code: 'inUse' })
   await first.close()
-  const second = await open(folder, 0)
+  const second = await open(disk, 0)
   assert.deepEqual([second.head, second.oldest], [first.head, first.oldest])
-  await second.append(blockAt(121))
+  await second.append(blockAt(121), ZERO_HASH)
   assert.deepEqual([second.oldest, second.blockAt(0)?.hash], [120, blockAt(0).hash])
   assertWhole(second)
   await second.close()
@@ -81,10 +73,10 @@ test('each block within the budget keeps its state, also over a restart', async 
 
 // classic-level 3.0.0 does not free it unasked: findings/classic-level-queue-space.sh.
 test('dropped blocks give their disk space back, again and again', async (context) => {
-  const folder = folderFor(context)
-  const history = await open(folder, 8e6)
+  const { disk, folder } = machineFor(context)
+  const history = await open(disk, 8e6)
   const append = (receipt: Buffer) =>
-    history.append({ ...blockAt(history.head.number + 1), receipts: [receipt] })
+    history.append({ ...blockAt(history.head.number + 1), receipts: [receipt] }, ZERO_HASH)
   for (let round = 0; round < 2; round++) {
     // The zeros displace the random bytes, and take hardly any space once they are compressed.
     // They come twice, because a compaction can miss a table that is still being written.
@@ -97,54 +89,13 @@ test('dropped blocks give their disk space back, again and again', async (contex
 })
 
 test('a history continues after a gap, and keeps the receipts before it', async (context) => {
-  const history = await open(folderFor(context))
-  await history.append(blockAt(1))
-  await history.restart(blockAt(1_050), blockAt(1_050).writes)
-  await history.append(blockAt(1_051))
+  const history = await open(machineFor(context).disk)
+  await history.append(blockAt(1), ZERO_HASH)
+  await history.restart(blockAt(1_050), blockAt(1_050).writes, ZERO_HASH)
+  await history.append(blockAt(1_051), ZERO_HASH)
   assert.deepEqual([history.oldest, history.stateAt(1), history.blockAt(2)], [1_050, null, null])
+  assert.deepEqual(history.gap, { first: 2, last: 1_049 })
   assert.equal(history.blockAt(1)?.receipts.join(), 'receipt 1')
   assert.equal(history.stateAt(1_050)?.(Buffer.alloc(32, 1)).toString(), '1050')
   await history.close()
-})
-
-test('a history lasts through successors, and ends with its ledger', async (context) => {
-  const folder = folderFor(context)
-  const heads: number[] = []
-  for (const name of ['first', undefined, 'first', 'second']) {
-    const ledger = name === undefined ? undefined : hashOf(name)
-    const history = await openHistory(folder, {
-      chain: 0,
-      genesis: blockAt(0),
-      ledger,
-      bytesMax: 1e6,
-    })
-    heads.push(history.head.number)
-    await history.append(blockAt(history.head.number + 1))
-    await history.close()
-  }
-  assert.deepEqual(heads, [0, 1, 2, 0])
-})
-
-test('the history of another testnet, and a damaged one, start anew', async (context) => {
-  const folder = folderFor(context)
-  const first = await open(folder)
-  await first.append(blockAt(1))
-  await first.close()
-  const second = await open(folder, Infinity, 'b')
-  assert.equal(second.head.hash, blockAt(0, 'b').hash)
-  await second.append(blockAt(1))
-  await second.close()
-  // Opening moves the log into a table, whose checksums LevelDB does not verify.
-  await (await open(folder, Infinity, 'b')).close()
-  for (const name of readdirSync(folder).filter((each) => each.endsWith('.ldb'))) {
-    const text = readFileSync(join(folder, name), 'latin1')
-    writeFileSync(join(folder, name), text.replace('receipt', 'deceipt'), 'latin1')
-  }
-  const damaged = await open(folder, Infinity, 'b')
-  assert.throws(() => damaged.blockAt(1), /is damaged/)
-  assert.notEqual(damaged.problem, null)
-  await damaged.close()
-  const third = await open(folder, Infinity, 'b')
-  assert.equal(third.head.number, 0)
-  await third.close()
 })

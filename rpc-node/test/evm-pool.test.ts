@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { type EvmTransaction, keccak, loadEvmEngine } from '@shardnet/node/evm'
 import {
@@ -26,10 +23,10 @@ import {
   resultCode,
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
-import { openHistory } from '../src/evm/history.ts'
 import { TransactionPool } from '../src/evm/pool.ts'
-import type { Link, LinkListener } from '../src/evm/pool/links.ts'
 import type { ChainShard } from '../src/evm/ports.ts'
+import type { Link, LinkListener } from '../src/ports.ts'
+import { machineFor, openHistory } from './machine.ts'
 
 const BLOCK_MS = 250
 /** Init code that uses all its gas. */
@@ -48,10 +45,9 @@ function transfer(from: TestAccount, nonce: number, fields: TransactionFields = 
 async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
   const parameters = { ...TEST_PARAMETERS, ...changes }
   const chains = new MemoryChains(parameters)
-  const folder = await mkdtemp(join(tmpdir(), 'pool-'))
+  const machine = machineFor(t)
   const genesis = must(chains.blocks[0], 'block 0')
-  const history = await openHistory(folder, { chain: 0, genesis, bytesMax: 2 ** 30 })
-  t.after(() => history.close().then(() => rm(folder, { recursive: true })))
+  const history = await openHistory(machine.disk, { chain: 0, genesis, bytesMax: 2 ** 30 })
   const world = {
     nowMs: 0,
     networkId: 'a'.repeat(64) as Hash,
@@ -85,23 +81,26 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     {
       ...shard,
       shards: 1,
+      ledger: [],
       networkId: world.networkId,
       viewTimeoutMs: 1_000,
       payloadBytesMax: 65_536,
     },
   ]
+  const defer = (work: () => void) => void due.push(work)
+  const createLinks = (given: LinkListener) => {
+    listener = given
+    return { openTo: () => links, close: () => undefined }
+  }
   const pool = new TransactionPool(
-    { chain: 0, parameters, engine: loadEvmEngine(), history, shards, log: () => undefined },
-    { onAccepted: () => undefined, onDropped: (hash, why) => world.dropped.set(hash, why) },
     {
-      nowMs: () => world.nowMs,
-      defer: (work) => due.push(work),
-      createLinks: (given) => {
-        listener = given
-        return { openTo: () => links, close: () => undefined }
-      },
+      ...{ chain: 0, parameters, engine: loadEvmEngine(), history, shards, log: () => undefined },
+      clock: { ...machine.clock, nowMs: () => world.nowMs, defer },
+      validators: { ...machine.validators, createLinks },
     },
+    { onAccepted: () => undefined, onDropped: (hash, why) => world.dropped.set(hash, why.refusal) },
   )
+  pool.tick(true)
   const flush = () => {
     for (let work = due.shift(); work !== undefined; work = due.shift()) work()
   }
@@ -119,8 +118,9 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     const event = { batches: [{ tags, results }] } as unknown as CommitEvent
     if (!world.missesEvents) pool.onEvent(event)
     const block = output?.blocks.find(({ chain }) => chain === 0)
-    if (block !== undefined) await history.append(block).then(() => pool.onBlock(block))
-    pool.tick()
+    if (block !== undefined)
+      await history.append(block, world.networkId).then(() => pool.onBlock(block))
+    pool.tick(true)
   }
   /** Makes blocks until the pool is empty, and returns their number. */
   const drain = async (most = 100) => {

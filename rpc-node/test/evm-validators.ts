@@ -16,6 +16,8 @@ export interface Behaviour {
   forge?: (block: EvmBlock) => EvmBlock
   /** Answers the payload of a `fetchState`. */
   serveState?: (request: Uint8Array) => Uint8Array | null
+  /** Answers null when it is asked only for its newest block. */
+  hidesHead?: boolean
   /** Never answers, or closes each connection. */
   fault?: 'silent' | 'dead' | undefined
 }
@@ -53,6 +55,7 @@ function pageOf(validator: TestValidator, params: unknown) {
   const { first, count, headers }: ReadParams<'shardnet_getEvmBlocks'> =
     rpcMethods.shardnet_getEvmBlocks.params.parse(params)
   if (count > 0) validator.pages++
+  else if (validator.hidesHead === true) return null
   const records: string[] = []
   for (let at = first; records.length < count && at >= oldest; at += headers ? -1 : 1) {
     const block = blocks[at]

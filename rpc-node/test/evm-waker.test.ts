@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { decodeClientFrame, encodeServerFrame } from '@shardnet/node/client'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { type WebSocket, WebSocketServer } from 'ws'
-import { Waker } from '../src/evm/waker.ts'
+import { Waker } from '../src/host/waker.ts'
 
 const id = { shard: 0, validator: 0 }
 const welcome = { id, ...id, networkId: 'a'.repeat(64) as Hash, configuration: 0, height: 0 }

@@ -1,25 +1,20 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { type CommitEvent, TAG_BYTES } from '@shardnet/protocol/wire'
-import { Archive } from '../src/archive.ts'
 import { Indexer } from '../src/index/indexer.ts'
 import { Segments } from '../src/index/segments.ts'
 import { Submissions } from '../src/index/submissions.ts'
+import { machineFor } from './machine.ts'
 
 const NETWORK = { id: hashOfBytes(new Uint8Array(32)) }
 const BATCH_COUNT = 500
 
 test('under heavy load, one sender cannot crowd the transactions of others out', async (context) => {
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-index-'))
-  const segments = await Segments.open(join(folder, 'index'))
-  context.after(() => segments.close().then(() => rmSync(folder, { recursive: true })))
-  const log = (line: string) => assert.fail(line)
-  const submissions = new Submissions()
-  const indexer = new Indexer(segments, { archive: new Archive(folder, log), submissions, log })
+  const archive = { get: () => undefined, trustOf: () => undefined }
+  const ports = { ...machineFor(context), archive, log: assert.fail }
+  const submissions = new Submissions(ports.clock)
+  const indexer = new Indexer(await Segments.open(ports), submissions, ports)
   let height = 0
   /** Forwards a transfer, and confirms a block that has it in a full batch. */
   const send = (owner: string) => {

@@ -26,7 +26,7 @@ const TRANSFER: TransactionFacts = {
   },
   network: { generation: 1, shards: 2 },
   receivedAtMs: 70,
-  execution: { result: 'OK', block: blockAt(100) },
+  execution: { result: 'OK', block: blockAt(100), isDecisive: true },
 }
 
 function describe(facts: Partial<TransactionFacts>, context: Partial<WaitContext> = {}): string {
@@ -61,13 +61,25 @@ test('a transfer is not done unless all of its money was seen to arrive', () => 
     describe({ fields: { ...TRANSFER.fields, payees } }, { mentions: [credit] }),
     /^waiting/,
   )
-  assert.match(describe({ execution: { result: 'INSUFFICIENT', block: blockAt(100) } }), /^failed/)
+  assert.match(
+    describe({ execution: { result: 'INSUFFICIENT', block: blockAt(100), isDecisive: true } }),
+    /^failed/,
+  )
   assert.match(describe({ execution: null }, refused), /^failed .* BAD_SIGNATURE/)
+})
+
+test('a transaction that may have run in a block which the index lacks has not failed', () => {
+  const refused = (refusal: string | null) => ({ submission: { refusal, taggedAtHeight: null } })
+  const stale = { result: 'STALE', block: blockAt(100), isDecisive: false }
+  assert.match(describe({ execution: stale }), /^unknown .* STALE/)
+  assert.match(describe({ execution: null }, refused('NONCE_USED')), /^unknown .* NONCE_USED/)
+  for (const refusal of [null, 'OUTBOX_FULL'])
+    assert.match(describe({ execution: null }, { ...refused(refusal), hasGap: () => true }), /^unk/)
 })
 
 test('a lock waits for the decision of its deal, and then for the credits', () => {
   const fields = { ...TRANSFER.fields, kind: 'lock', deal: { id: ANN, isFirst: true } }
-  const lock = { fields, execution: { result: 'LOCKED', block: blockAt(100) } }
+  const lock = { fields, execution: { result: 'LOCKED', block: blockAt(100), isDecisive: true } }
   const decided = (name: string) => mention('decision', 0, 200, name)
   assert.match(describe(lock), /^waiting .*decided@0 150-null/)
   assert.match(describe(lock, { mentions: [decided('REFUSED')] }), /^failed .* REFUSED/)

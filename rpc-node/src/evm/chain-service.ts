@@ -1,115 +1,190 @@
-import { join } from 'node:path'
+/**
+ * One Ethereum chain of the RPC node: its history, follower, pool and methods.
+ *
+ * A history on disk may be old, damaged, or of a ledger that was discarded, and nothing in it says
+ * so. One rule covers all of these: each time the history is opened, the chain answers only once
+ * f + 1 validators have confirmed a present head that the history reaches. From then on it answers
+ * through outages too. A history that is damaged or that the validators contradict is set aside
+ * and fetched again, and one whose disk failed is opened again. The pool lasts through both.
+ */
 import { loadEvmEngine } from '@shardnet/node/evm'
 import { readEvmHead } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { CommitEvent } from '@shardnet/protocol/wire'
+import { StoreError } from '../ports.ts'
 import { ChainActivity } from './activity.ts'
 import { errorCode } from './eth/answers.ts'
 import { createEthApi, type EthAnswer, type EthApi, type EthSession } from './eth/index.ts'
 import { ChainFollower } from './follower.ts'
-import { openHistory, type OpenHistory } from './history.ts'
-import type { ChainReport, WorkerSetup } from './messages.ts'
+import { History } from './history.ts'
+import { type ChainReport, type ChainsSetup, unservedText } from './messages.ts'
 import { TransactionPool } from './pool.ts'
-import type { ChainListener, ChainShard } from './ports.ts'
+import type { ChainContext, ChainListener, ChainPorts, ChainShard } from './ports.ts'
+
+/** Minimum time between two attempts to open the history. */
+const REOPEN_MS = 1_000
 
 /** What a {@link ChainService} needs of its thread. */
-export interface ServiceHost {
-  readonly log: (line: string) => void
+export interface ServiceHost extends ChainPorts {
   /** Is called after each new block. */
   readonly onBlock: () => void
 }
 
-/** One Ethereum chain in a worker thread. It connects the history, follower, pool and methods. */
+/** Serves one chain. It begins at its first tick. */
 export class ChainService {
   /** The chain's shard in each generation that runs, oldest first. */
   shards: readonly ChainShard[] = []
-  readonly #history: OpenHistory
-  readonly #follower: ChainFollower
+  readonly #context: ChainContext & { readonly history: History }
+  readonly #listener: ChainListener
   readonly #pool: TransactionPool
   readonly #api: EthApi
   readonly #activity = new ChainActivity()
-  readonly #cellsMax: number
-  readonly #log: (line: string) => void
+  /** The follower since the history was last opened; null while it is being opened. */
+  #follower: ChainFollower | null = null
+  /** Why the history is being opened again; null during the first attempt. */
+  #problem: string | null = null
+  /** When the history may be opened next; infinite while that is under way. */
+  #openAtMs = -Infinity
+  /** The block at which the validators last contradicted the history. */
+  #contradicted: number | null = null
   /** The confirmed block numbers at the last two ticks, the earlier one first. */
   #confirmedAtTicks: readonly [number, number] = [0, 0]
 
-  private constructor({ parameters }: WorkerSetup, history: OpenHistory, host: ServiceHost) {
-    const { chain } = history.head
+  constructor({ parameters, bytesMax }: ChainsSetup, chain: number, host: ServiceHost) {
     const log = (line: string) => host.log(`Chain ${chain}: ${line}`)
     const engine = loadEvmEngine()
-    const context = { chain, parameters, engine, history, shards: () => this.shards, log }
-    const listener: ChainListener = {
+    const genesis = engine.genesis(parameters, chain)
+    const history = new History(host.disk, { chain, genesis, bytesMax })
+    const context = { ...host, chain, parameters, engine, history, shards: () => this.shards, log }
+    this.#context = context
+    this.#listener = {
       onBlock: (block) => {
         // Whoever hears of the block from the API must find the pool settled.
-        this.#pool.onBlock(block)
+        if (this.failure === null) this.#pool.onBlock(block)
         this.#api.onBlock(block)
         this.#activity.add(block)
         host.onBlock()
       },
       onAccepted: (transaction) => this.#api.onAccepted(transaction),
-      onDropped: (hash, reason) => this.#api.onDropped(hash, reason),
+      onDropped: (hash, refusal) => this.#api.onDropped(hash, refusal),
     }
-    this.#history = history
-    this.#cellsMax = parameters.cellsMax
-    this.#log = log
-    this.#pool = new TransactionPool(context, listener)
-    this.#follower = new ChainFollower(context, listener)
-    this.#api = createEthApi({ context, pool: this.#pool, follower: this.#follower })
+    this.#pool = new TransactionPool(context, this.#listener)
+    this.#api = createEthApi({ context, pool: this.#pool, confirmed: () => this.#confirmed })
   }
 
-  static async open(setup: WorkerSetup, chain: number, host: ServiceHost): Promise<ChainService> {
-    const { parameters, ledger, folder, bytesMax } = setup
-    const genesis = loadEvmEngine().genesis(parameters, chain)
-    const options = { chain, genesis, ledger, bytesMax }
-    const history = await openHistory(join(folder, String(chain)), options)
-    return new ChainService(setup, history, host)
+  /** Why the chain is not served at present, as a clause; null while it is. */
+  get failure(): string | null {
+    const follower = this.#follower
+    if (follower === null) return this.#problem ?? 'its history is being opened'
+    const { problem, head } = this.#context.history
+    if (problem !== null) return `its history cannot be used (${problem.message})`
+    if (follower.contradiction !== null)
+      return `the validators contradict block ${follower.contradiction} of its history`
+    // mutant: unconfirmed-history
+    if (follower.isConfirmed) return null
+    return follower.confirmed > head.number
+      ? `its history has reached block ${head.number} of ${follower.confirmed}`
+      : `f + 1 validators have yet to confirm block ${head.number} or a later one as their newest`
   }
 
   /** Whether a block that was confirmed more than a tick ago is not in the history yet. */
   get isBehind(): boolean {
-    return this.#follower.failure === null && this.#history.head.number < this.#confirmedAtTicks[0]
+    return this.failure === null && this.#context.history.head.number < this.#confirmedAtTicks[0]
   }
 
-  /** Takes a confirmed event of any shard. */
-  onEvent(networkId: Hash, event: CommitEvent): void {
-    const isOwn = (each: ChainShard) => each.networkId === networkId && each.shard === event.shard
-    if (!this.shards.some(isOwn)) return
-    this.#follower.onEvent(networkId, event)
+  /**
+   * Takes a confirmed event of any shard.
+   * @param isLive whether its block was made while the RPC node was connected.
+   */
+  onEvent(networkId: Hash, event: CommitEvent, isLive: boolean): void {
+    const shard = this.shards.find((it) => it.networkId === networkId && it.shard === event.shard)
+    if (shard === undefined) return
+    this.#follower?.onEvent(shard, event, isLive)
     this.#pool.onEvent(event)
   }
 
-  /** @throws Error if the history has to be opened again. */
   tick(): ChainReport {
-    const history = this.#history
-    if (history.problem !== null) throw history.problem
-    for (const part of [this.#follower, this.#pool, this.#api]) part.tick()
-    const { confirmed, failure, generation } = this.#follower
-    this.#confirmedAtTicks = [this.#confirmedAtTicks[1], confirmed]
-    const { chain, number } = history.head
-    const state = history.stateAt(number)
-    const { timestamp = 0, cellCount = 0 } = (state && readEvmHead(chain, state)) ?? {}
-    const { isWatched } = this.#api
-    const [head, pool] = [{ number, timeMs: 1_000 * timestamp }, this.#pool.size]
-    const shown = { ...this.#activity.report(Date.now()), isFull: cellCount >= this.#cellsMax }
-    return { chain, head, confirmed, generation, pool, failure, isWatched, ...shown }
+    const { chain, clock, history, parameters } = this.#context
+    if (clock.nowMs() >= this.#openAtMs && this.#needsOpening()) void this.#open()
+    this.#follower?.tick()
+    this.#api.tick()
+    const { timestamp = 0, cellCount = 0 } = this.#settleAndReadHead() ?? {}
+    this.#confirmedAtTicks = [this.#confirmedAtTicks[1], this.#confirmed]
+    const { oldest, gap, head } = history
+    return {
+      ...{ chain, oldest, gap, confirmed: this.#confirmed, failure: this.failure },
+      head: this.#follower && { number: head.number, timeMs: 1_000 * timestamp },
+      generation: this.#follower?.generation ?? 0,
+      ...{ pool: this.#pool.size, isWatched: this.#api.isWatched },
+      isFull: cellCount >= parameters.cellsMax,
+      ...this.#activity.report(clock.wallMs()),
+    }
   }
 
   /** Carries out a JSON-RPC call. It never rejects. */
   async call(method: string, params: unknown, session: EthSession): Promise<EthAnswer> {
-    const { failure } = this.#follower
-    if (failure !== null)
-      return {
-        error: { code: errorCode.refused, message: `this chain is no longer served: ${failure}` },
-      }
     try {
-      return await this.#api.call(method, params, session)
+      if (this.failure === null) return await this.#api.call(method, params, session)
     } catch (error) {
-      this.#log(`A call failed: ${error instanceof Error ? error.stack : String(error)}`)
-      return { error: { code: errorCode.internal, message: 'internal error' } }
+      if (!(error instanceof StoreError)) {
+        this.#context.log(`A call failed: ${error instanceof Error ? error.stack : String(error)}`)
+        return { error: { code: errorCode.internal, message: 'internal error' } }
+      }
     }
+    return { error: { code: errorCode.refused, message: unservedText(this.failure ?? '') } }
   }
 
   endSession(session: EthSession): void {
     this.#api.endSession(session)
+  }
+
+  get #confirmed(): number {
+    return this.#follower?.confirmed ?? 0
+  }
+
+  #needsOpening(): boolean {
+    const contradiction = this.#follower?.contradiction ?? null
+    // Fetching it again has not helped, so the fault is not in the history.
+    if (contradiction !== null) return contradiction !== this.#contradicted
+    return this.#follower === null || this.#context.history.problem !== null
+  }
+
+  async #open(): Promise<void> {
+    const { clock, history, log } = this.#context
+    const follower = this.#follower
+    if (follower !== null) log(`It is not served, because ${(this.#problem = this.failure)}.`)
+    this.#follower = null
+    this.#openAtMs = Infinity
+    await follower?.stop()
+    const contradiction = follower?.contradiction ?? null
+    try {
+      if (contradiction !== null || history.problem?.code === 'damaged') {
+        log(`Its history is set aside as ${await history.setAside(clock.wallMs())}.`)
+        this.#contradicted = contradiction
+      }
+      await history.open()
+      this.#follower = new ChainFollower(this.#context, this.#listener)
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error
+      const problem = `its history cannot be used (${error.message})`
+      const isNews =
+        this.#problem === null || (error.code === 'damaged' && problem !== this.#problem)
+      if (isNews) log(`It is not served, because ${problem}.`)
+      this.#problem = problem
+    }
+    this.#openAtMs = clock.nowMs() + REOPEN_MS
+  }
+
+  /** The part of a tick that reads the history, which remembers a failure for the next tick. */
+  #settleAndReadHead() {
+    const { chain, history } = this.#context
+    try {
+      this.#pool.tick(this.failure === null)
+      const state = this.#follower && history.stateAt(history.head.number)
+      return state && readEvmHead(chain, state)
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error
+      return null
+    }
   }
 }

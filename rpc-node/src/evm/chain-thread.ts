@@ -1,11 +1,23 @@
+import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
-import type { ChainReport, ConnectionId, FromWorker, ToWorker, WorkerSetup } from './messages.ts'
+import type { EvmParameters } from '@shardnet/protocol/evm'
+import { HISTORIES_BYTES_MAX } from '../size.ts'
+import type { ChainGroup } from './chains.ts'
+import {
+  type ChainNews,
+  type ChainReport,
+  type ConnectionId,
+  type FromWorker,
+  type ToWorker,
+  unservedText,
+  type WorkerSetup,
+} from './messages.ts'
 
 /** A client's connection, which can have sessions in several threads. */
 export interface EvmConnection extends ConnectionId {
   /** Sends a notification of a subscription. */
   push(body: Uint8Array): void
-  /** Is called when a thread has lost the connection's subscriptions. */
+  /** Is called when a subscription of the connection cannot go on. */
   onLost(): void
 }
 
@@ -17,13 +29,28 @@ export type ThreadAnswer =
 /** The delay before a failed thread is started again. It doubles with each failure in a row. */
 const RESTART_MS = { least: 500, most: 30_000 }
 
+/** Spreads a ledger's chains over worker threads, at most one for each core. */
+export function startChainThreads(
+  parameters: EvmParameters,
+  folder: string,
+  log: (line: string) => void,
+): ChainThread[] {
+  const indexes = Array.from({ length: parameters.chains }, (_, index) => index)
+  const count = Math.min(parameters.chains, availableParallelism())
+  const bytesMax = HISTORIES_BYTES_MAX / parameters.chains
+  return indexes.slice(0, count).map((at) => {
+    const chains = indexes.filter((index) => index % count === at)
+    return new ChainThread({ parameters, bytesMax, chains, folder }, log)
+  })
+}
+
 /** The main thread's side of a worker thread with some chains. It restarts a worker that fails. */
-export class ChainThread {
+export class ChainThread implements ChainGroup {
   /** The last report of each chain. */
   reports: readonly ChainReport[] = []
   /** Why the last worker failed; null once the next one has reported. */
   failure: string | null = null
-  readonly setup: WorkerSetup
+  readonly #setup: WorkerSetup
   readonly #log: (line: string) => void
   readonly #requests = new Map<number, (answer: ThreadAnswer) => void>()
   readonly #connections = new Map<number, EvmConnection>()
@@ -35,13 +62,16 @@ export class ChainThread {
   #restartTimer: NodeJS.Timeout | undefined
 
   constructor(setup: WorkerSetup, log: (line: string) => void) {
-    this.setup = setup
+    this.#setup = setup
     this.#log = log
     this.#start()
   }
 
-  /** Passes on a shard's event or a chain's shards. */
-  tell(message: Extract<ToWorker, { kind: 'event' | 'shards' }>): void {
+  get chains(): readonly number[] {
+    return this.#setup.chains
+  }
+
+  tell(message: ChainNews): void {
     if (message.kind === 'shards') this.#shards.set(message.chain, message)
     this.#post(message)
   }
@@ -70,7 +100,7 @@ export class ChainThread {
 
   #start(): void {
     const worker = new Worker(new URL('chain-worker.ts', import.meta.url), {
-      workerData: this.setup,
+      workerData: this.#setup,
     })
     const startedAtMs = performance.now()
     let cause: unknown = 'no error'
@@ -80,7 +110,7 @@ export class ChainThread {
     worker.once('exit', () => {
       if (this.#worker !== worker) return
       const detail = cause instanceof Error ? cause.stack : String(cause)
-      this.#log(`The thread of the chains ${this.setup.chains.join(', ')} failed: ${detail}`)
+      this.#log(`The thread of the chains ${this.#setup.chains.join(', ')} failed: ${detail}`)
       this.#abandon(`its thread failed and will be restarted (${String(cause)})`)
       if (performance.now() - startedAtMs > RESTART_MS.most) this.#restartMs = RESTART_MS.least
       this.#restartTimer = setTimeout(() => this.#start(), this.#restartMs)
@@ -99,7 +129,7 @@ export class ChainThread {
   }
 
   #unavailable(): ThreadAnswer {
-    return { kind: 'unavailable', reason: `this chain is not served at present: ${this.failure}` }
+    return { kind: 'unavailable', reason: unservedText(this.failure ?? '') }
   }
 
   #post(message: ToWorker, transfer: readonly ArrayBuffer[] = []): void {
@@ -109,6 +139,7 @@ export class ChainThread {
   #onMessage(message: FromWorker): void {
     if (message.kind === 'log') this.#log(message.line)
     else if (message.kind === 'push') this.#connections.get(message.connection)?.push(message.body)
+    else if (message.kind === 'lost') this.#connections.get(message.connection)?.onLost()
     else if (message.kind === 'reports') [this.reports, this.failure] = [message.reports, null]
     else {
       this.#requests.get(message.id)?.({ kind: 'answer', body: message.body })

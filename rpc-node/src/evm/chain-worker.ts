@@ -1,6 +1,11 @@
 /** The entry of a worker thread that serves some of the Ethereum chains. */
 import { parentPort, workerData } from 'node:worker_threads'
+import { RpcClient } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
+import { processClock } from '../host/clock.ts'
+import { levelDiskOf } from '../host/level-disk.ts'
+import { createLinks } from '../host/links.ts'
+import { TICK_MS } from '../ports.ts'
 import { Budget } from './budget.ts'
 import { ChainService } from './chain-service.ts'
 import type { EthSession } from './eth/index.ts'
@@ -15,7 +20,6 @@ interface Connection {
   isOpen: boolean
 }
 
-const TICK_MS = 250
 const port = must(parentPort, 'this is a worker thread')
 const setup = workerData as WorkerSetup
 const encoder = new TextEncoder()
@@ -47,7 +51,9 @@ async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<v
     post({ kind: 'push', connection: id, body: encoder.encode(JSON.stringify(notification)) })
   const inTurn = (work: () => void) => turns.run(connection, work)
   const known = connection.sessions.get(service)
-  const session = known ?? { client: owner, push: isWebSocket ? push : null, inTurn }
+  const close = () => post({ kind: 'lost', connection: id })
+  const socket = isWebSocket ? { push, close } : null
+  const session = known ?? { client: owner, socket, clock: processClock, inTurn }
   connection.sessions.set(service, session)
   const text = await answerRequest(request.body, {
     client: owner,
@@ -73,17 +79,21 @@ function onMessage(message: ToWorker): void {
   else if (message.kind === 'closed') close(message.connection)
   else if (message.kind === 'shards')
     must(services.get(message.chain), 'this worker has the chain').shards = message.shards
-  else for (const service of services.values()) service.onEvent(message.networkId, message.event)
+  else
+    for (const service of services.values())
+      service.onEvent(message.networkId, message.event, message.isLive)
 }
 
 const host = {
+  clock: processClock,
+  disk: levelDiskOf(setup.folder, { compression: true, cacheSize: 4 * 2 ** 20 }),
+  validators: { clientOf: (address: string) => new RpcClient(address), createLinks },
   log: (line: string) => post({ kind: 'log', line }),
   onBlock: () => {
     if (!areBlocksWaiting()) turns.resume()
   },
 }
-for (const chain of setup.chains) services.set(chain, await ChainService.open(setup, chain, host))
-// Messages wait in the port until it has a listener.
+for (const chain of setup.chains) services.set(chain, new ChainService(setup, chain, host))
 port.on('message', onMessage)
 tick()
 setInterval(tick, TICK_MS)

@@ -1,17 +1,27 @@
-import { availableParallelism } from 'node:os'
-import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { Genesis } from '@shardnet/client/genesis'
 import { chainsOfShard, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, faultyMaxOf } from '@shardnet/protocol/wire'
-import type { Archive } from '../archive.ts'
 import { FOLLOWED_VALIDATORS_MAX, type Network } from '../follow/network.ts'
-import { HISTORIES_BYTES_MAX } from '../size.ts'
+import type { Networks } from '../follow/networks.ts'
+import type { KnownNetwork, Ports } from '../ports.ts'
 import type { ChainRow } from '../views.ts'
-import { ChainThread, type EvmConnection, type ThreadAnswer } from './chain-thread.ts'
+import { type ChainNews, type ChainReport, unservedText } from './messages.ts'
 import type { ChainShard } from './ports.ts'
-import { Waker } from './waker.ts'
+
+/** The services of some chains, which run together as in one worker thread. */
+export interface ChainGroup {
+  readonly chains: readonly number[]
+  /** The last report of each chain. */
+  readonly reports: readonly ChainReport[]
+  /** Why none of them runs at present; null while they do. */
+  readonly failure: string | null
+  tell(news: ChainNews): void
+  stop(): Promise<void>
+}
+
+/** Starts the services of all chains of a ledger. */
+export type StartChains<Group> = (parameters: EvmParameters) => readonly Group[]
 
 /** Why a chain's URL has no chain behind it, with the HTTP status. */
 export interface Absence {
@@ -19,183 +29,151 @@ export interface Absence {
   readonly reason: string
 }
 
-interface Chain {
+interface Chain<Group> {
   readonly index: number
-  readonly thread: ChainThread
+  readonly group: Group
   shards: readonly ChainShard[]
   requestedAtMs: number
 }
 
-/** How long a request waits for the genesis, which the RPC node has to fetch from a validator. */
-const GENESIS_WAIT = { totalMs: 10_000, everyMs: 100 }
+/** How long a request waits for a chain that is not served, as just after a start. */
+const WAIT = { totalMs: 5_000, everyMs: 100 }
 /** How long a shard is kept awake after a request to one of its chains. */
 const AWAKE_MS = 60_000
+const NO_GENESIS = 'no validator has given the RPC node the genesis yet'
+const NO_REPORT = {
+  ...{ head: null, oldest: 0, gap: null, confirmed: 0, pool: 0, failure: 'it is starting' },
+  ...{ isFull: false, gasPerSecond: 0, newest: [], generation: 0, isWatched: false, chain: 0 },
+}
 
-/** The testnet's Ethereum chains, spread over worker threads. Without chains it starts none. */
-export class Chains {
-  readonly #folder: string
-  readonly #archive: Archive
-  readonly #log: (line: string) => void
-  readonly #waker = new Waker()
-  #serving: Network | undefined
-  /** The genesis of the generation that served last; undefined before the first is known. */
-  #genesis: Genesis | undefined
-  /** Earlier generations may still run, but they have a discarded ledger. */
-  #firstGeneration = 0
-  #threads: readonly ChainThread[] = []
-  #chains: readonly Chain[] = []
+/** The Ethereum chains of the serving ledger. It tells their services where their shards are. */
+export class Chains<Group extends ChainGroup> {
+  /** Empty without contracts. */
+  groups: readonly Group[] = []
+  readonly #networks: Networks
+  readonly #ports: Ports & { readonly startChains: StartChains<Group> }
+  /** The network that served last, as far as its genesis is known. */
+  #served: (KnownNetwork & { readonly id: string }) | undefined
+  #chains: readonly Chain<Group>[] = []
 
-  constructor(folder: string, archive: Archive, log: (line: string) => void) {
-    this.#folder = folder
-    this.#archive = archive
-    this.#log = log
+  constructor(networks: Networks, ports: Ports & { readonly startChains: StartChains<Group> }) {
+    this.#networks = networks
+    this.#ports = ports
   }
 
-  /** Starts the threads once the genesis is known, and tells them where their shards are. */
-  tick(networks: readonly Network[], serving: Network | undefined): void {
-    this.#serving = serving
-    const genesis = serving && this.#archive.genesisOf(serving.id)
-    if (serving !== undefined && genesis !== undefined && genesis !== this.#genesis) {
-      // A network without a predecessor begins a new ledger, whose chains may have the same ids.
-      const first = genesis.predecessor === undefined ? serving : undefined
-      if (first !== undefined || !isDeepStrictEqual(genesis.evm, this.#genesis?.evm))
-        this.#replaceThreads(genesis.evm, first)
-      this.#genesis = genesis
-    }
-    const sorted = networks
-      .filter(({ description }) => description.generation >= this.#firstGeneration)
-      .sort((a, b) => a.description.generation - b.description.generation)
+  /** The generation before which no chain lacks a block; 0 while that is unknown. */
+  get generation(): number {
+    if (this.#networks.serving?.isFollowed === false) return Infinity
+    if (!this.#hasGenesis()) return 0
+    return Math.min(...this.#chains.map((chain) => reportOf(chain).generation))
+  }
+
+  /** Starts the services once the genesis is known, and again for another ledger. */
+  tick(): void {
+    const { all, serving, ledger } = this.#networks
+    const known = this.#ports.archive.get(serving?.id)
+    if (serving === undefined || known === undefined) return
+    if (!ledger.includes(this.#served?.id ?? '')) this.#restart(known.genesis.evm)
+    this.#served = { ...known, id: serving.id }
+    const { viewTimeoutMs, payloadBytesMax } = known.genesis.protocol
+    const own = all.filter(({ id }) => ledger.includes(id))
     for (const chain of this.#chains) {
-      const shards = sorted.flatMap((network) => this.#shardIn(network, chain.index) ?? [])
+      const shards = own.map((network) => {
+        const { generation, shards, validatorsPerShard } = network.description
+        const shard = shardOfChain(chain.index, shards)
+        return {
+          ...{ generation, networkId: network.id, shard, shards, validatorsPerShard, ledger },
+          ...{ viewTimeoutMs, payloadBytesMax, isServing: network === serving },
+          addresses: network.isFollowed ? network.seatedAddressesOf(shard) : [],
+        }
+      })
       if (!isDeepStrictEqual(shards, chain.shards))
-        chain.thread.tell({ kind: 'shards', chain: chain.index, shards })
+        chain.group.tell({ kind: 'shards', chain: chain.index, shards })
       chain.shards = shards
     }
     this.#wakeShardsInUse()
   }
 
   /** Passes a confirmed event on to the chains of its shard. */
-  onBlock(network: Network, event: CommitEvent): void {
-    const own = chainsOfShard(event.shard, network.description.shards, this.#chains.length)
-    const chains = own.flatMap((index) => this.#chains[index] ?? [])
-    for (const thread of new Set(chains.map((chain) => chain.thread)))
-      thread.tell({ kind: 'event', networkId: network.id, event })
+  onBlock({ id: networkId, description }: Network, event: CommitEvent, isLive: boolean): void {
+    const own = chainsOfShard(event.shard, description.shards, this.#chains.length)
+    for (const group of new Set(own.flatMap((index) => this.#chains[index]?.group ?? [])))
+      group.tell({ kind: 'event', networkId, event, isLive })
   }
 
-  /** Why this chain is not served; null if it is. It waits up to 10 s for the genesis. */
-  async absenceOf(index: number): Promise<Absence | null> {
-    const { totalMs, everyMs } = GENESIS_WAIT
-    for (let ms = 0; this.#genesis === undefined && ms < totalMs; ms += everyMs)
-      await delay(everyMs)
-    const last = this.#chains.length - 1
-    if (this.#genesis === undefined)
-      return { status: 503, reason: 'no validator has given the RPC node the genesis yet' }
+  /** The group that serves a chain, for a request to it; or why there is none at this moment. */
+  groupOf(index: number): { readonly group: Group } | Absence {
+    if (!this.#hasGenesis()) return { status: 503, reason: NO_GENESIS }
+    const [chain, last] = [this.#chains[index], this.#chains.length - 1]
     if (last < 0) return { status: 404, reason: 'this testnet was created without contracts (evm)' }
-    if (index > last || index < 0)
-      return { status: 404, reason: `no such chain; this testnet has /evm/0 to /evm/${last}` }
-    const reason = this.#unfollowedReason()
-    return reason === null ? null : { status: 503, reason }
-  }
-
-  /** Passes the JSON of a call or a batch to the chain's thread, and returns the answer. */
-  request(index: number, connection: EvmConnection, body: Uint8Array): Promise<ThreadAnswer> {
-    const chain = this.#chains[index]
     if (chain === undefined)
-      return Promise.resolve({ kind: 'unavailable', reason: 'no such chain' })
-    chain.requestedAtMs = performance.now()
-    return chain.thread.request(index, connection, body)
+      return { status: 404, reason: `no such chain; this testnet has /evm/0 to /evm/${last}` }
+    chain.requestedAtMs = this.#ports.clock.nowMs()
+    const failure = this.#failureOf(chain)
+    return failure === null ? chain : { status: 503, reason: unservedText(failure) }
   }
 
-  /** Ends the subscriptions and the waiting calls of a connection. */
-  onClosed(connection: EvmConnection): void {
-    for (const thread of this.#threads) thread.onClosed(connection)
+  /** Why a chain is not served; null if it is. It waits up to 5 s for one that may be. */
+  async absenceOf(index: number): Promise<Absence | null> {
+    for (let ms = 0; ; ms += WAIT.everyMs) {
+      const found = this.groupOf(index)
+      if ('group' in found) return null
+      if (found.status === 404 || ms >= WAIT.totalMs) return found
+      await this.#ports.clock.pause(WAIT.everyMs)
+    }
   }
 
   /** The state of each chain, at most a quarter of a second old unless its thread is busy. */
   rows(): ChainRow[] {
-    const genesis = this.#genesis
     return this.#chains.map((chain) => {
-      const { head = null, confirmed = 0, pool = 0, failure = null } = reportOf(chain) ?? {}
-      const { isFull = false, gasPerSecond = 0, newest = [] } = reportOf(chain) ?? {}
-      return {
-        index: chain.index,
-        chainId: chain.thread.setup.parameters.chainId + chain.index,
-        shard: shardOfChain(chain.index, must(genesis, 'chains have a genesis').shards),
-        ...{ head, confirmed, pool, isFull, gasPerSecond, newest },
-        failure: chain.thread.failure ?? failure ?? this.#unfollowedReason(),
-      }
+      const { evm, shards } = must(this.#served, 'chains have a genesis').genesis
+      const { chain: _, generation: __, isWatched: ___, ...shown } = reportOf(chain)
+      const { index } = chain
+      const chainId = must(evm, 'chains have parameters').chainId + index
+      const failure = this.#failureOf(chain)
+      return { index, chainId, shard: shardOfChain(index, shards), ...shown, failure }
     })
-  }
-
-  /** The generation before which no chain lacks a block; 0 while that is unknown. */
-  get generation(): number {
-    const generations = this.#chains.map((chain) => reportOf(chain)?.generation ?? 0)
-    return generations.length === 0 ? 0 : Math.min(...generations)
   }
 
   async stop(): Promise<void> {
-    this.#waker.subscribeTo(new Set())
-    await Promise.all(this.#threads.map((thread) => thread.stop()))
+    this.#ports.validators.keepAwake(new Set())
+    await Promise.all(this.groups.map((group) => group.stop()))
   }
 
-  /** @param first the network with which the ledger began, if that is the serving one. */
-  #replaceThreads(parameters: EvmParameters | undefined, first: Network | undefined): void {
-    this.#firstGeneration = first?.description.generation ?? 0
-    // A new thread that finds a history still locked fails, and is restarted.
+  /** Until then the serving network may have another ledger than the services. */
+  #hasGenesis(): boolean {
+    return this.#served !== undefined && this.#served.id === this.#networks.serving?.id
+  }
+
+  #failureOf(chain: Chain<Group>): string | null {
+    if (!this.#hasGenesis()) return NO_GENESIS
+    if (this.#networks.serving?.isFollowed === false)
+      return `the RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators`
+    return chain.group.failure ?? reportOf(chain).failure
+  }
+
+  #restart(parameters: EvmParameters | undefined): void {
+    // A new service that finds its history still locked tries again.
     void this.stop()
-    ;[this.#threads, this.#chains] = [[], []]
-    if (parameters === undefined) return
-    const indexes = Array.from({ length: parameters.chains }, (_, index) => index)
-    const count = Math.min(parameters.chains, availableParallelism())
-    const common = {
-      parameters,
-      ledger: first?.id,
-      folder: this.#folder,
-      bytesMax: HISTORIES_BYTES_MAX / indexes.length,
-    }
-    this.#threads = indexes.slice(0, count).map((at) => {
-      const chains = indexes.filter((index) => index % count === at)
-      return new ChainThread({ ...common, chains }, this.#log)
-    })
-    this.#chains = indexes.map((index) => {
-      const thread = must(this.#threads[index % count], 'each chain has a thread')
-      return { index, thread, shards: [], requestedAtMs: -Infinity }
-    })
-  }
-
-  #shardIn(network: Network, chain: number): ChainShard | undefined {
-    const { generation, shards, validatorsPerShard } = network.description
-    // A successor's events can come before its genesis, and the follower must not miss them.
-    const genesis = this.#archive.genesisOf(network.id) ?? this.#genesis
-    if (genesis === undefined) return undefined
-    const { viewTimeoutMs, payloadBytesMax } = genesis.protocol
-    const shard = shardOfChain(chain, shards)
-    return {
-      ...{ generation, networkId: network.id, shard, shards, validatorsPerShard },
-      ...{ viewTimeoutMs, payloadBytesMax, isServing: network === this.#serving },
-      addresses: network.membersOf(shard).flatMap((id) => network.addressOf(id) ?? []),
-    }
-  }
-
-  #unfollowedReason(): string | null {
-    if (this.#serving?.isFollowed !== false) return null
-    return `the RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators`
+    this.groups = parameters === undefined ? [] : this.#ports.startChains(parameters)
+    this.#chains = this.groups
+      .flatMap((group) => group.chains.map((index) => ({ index, group })))
+      .sort((a, b) => a.index - b.index)
+      .map((chain) => ({ ...chain, shards: [], requestedAtMs: -Infinity }))
   }
 
   /** Keeps the shards of the chains in use awake through f + 1 members, of which one is correct. */
   #wakeShardsInUse(): void {
-    const addresses = this.#chains.filter(isInUse).flatMap(({ shards }) => {
+    const sinceMs = this.#ports.clock.nowMs() - AWAKE_MS
+    const inUse = this.#chains.filter((it) => it.requestedAtMs > sinceMs || reportOf(it).isWatched)
+    const addresses = inUse.flatMap(({ shards }) => {
       const shard = shards.find(({ isServing }) => isServing)
       return shard?.addresses.slice(0, faultyMaxOf(shard.validatorsPerShard) + 1) ?? []
     })
-    this.#waker.subscribeTo(new Set(addresses))
+    this.#ports.validators.keepAwake(new Set(addresses))
   }
 }
 
-function isInUse(chain: Chain): boolean {
-  return performance.now() - chain.requestedAtMs < AWAKE_MS || reportOf(chain)?.isWatched === true
-}
-
-function reportOf({ thread, index }: Chain) {
-  return thread.reports.find(({ chain }) => chain === index)
+function reportOf({ group, index }: Chain<ChainGroup>): ChainReport {
+  return group.reports.find(({ chain }) => chain === index) ?? NO_REPORT
 }

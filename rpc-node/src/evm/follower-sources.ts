@@ -1,7 +1,8 @@
-import { RpcCallError, RpcClient, type RpcCallOptions } from '@shardnet/client/rpc'
+import { RpcCallError, type RpcCallOptions } from '@shardnet/client/rpc'
 import { firstOf } from '@shardnet/client/waiting'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
+import type { ValidatorClient } from '../ports.ts'
 import type { ChainContext, ChainShard } from './ports.ts'
 
 /** Time after which the next validator is asked beside one that has not answered. */
@@ -20,8 +21,13 @@ export class MismatchError extends Error {
 /** One validator, with the options for a call to it. */
 export interface Source {
   readonly shard: ChainShard
-  readonly client: RpcClient
+  readonly client: ValidatorClient
   readonly options: RpcCallOptions
+}
+
+interface Member {
+  readonly shard: ChainShard
+  readonly address: string
 }
 
 /** Asks a validator for something. It resolves to null if the validator says that it lacks it. */
@@ -45,11 +51,12 @@ export class Sources {
    * slow one delays only its share, and those of the `preferred` generation come first.
    */
   async first<T>(preferred: Hash | null, ask: Ask<T>): Promise<T | null> {
-    const nowMs = performance.now()
+    const { clock } = this.#context
+    const nowMs = clock.nowMs()
     for (const [address, untilMs] of this.#avoided)
       if (untilMs <= nowMs) this.#avoided.delete(address)
     const turn = this.#turn++
-    const rankOf = ({ shard, address }: { shard: ChainShard; address: string }) =>
+    const rankOf = ({ shard, address }: Member) =>
       (this.#avoided.get(address) ?? 0) + (shard.networkId === preferred ? 0 : 1)
     const members = this.#context.shards().flatMap((shard) => {
       const sorted = shard.addresses.toSorted()
@@ -59,18 +66,19 @@ export class Sources {
     members.sort((a, b) => rankOf(a) - rankOf(b))
     const waiting = new Set<string>()
     const limits = { signal: this.#signal, staggerMs: STAGGER_MS }
+    const attempt = async ({ shard, address }: Member, signal: AbortSignal) => {
+      waiting.add(address)
+      const answer = await this.#ask(shard, address, signal, ask)
+      const earlier = [...waiting].slice(0, [...waiting].indexOf(address))
+      waiting.delete(address)
+      if (answer === null) throw new Error(`${address} has no answer`)
+      for (const overtaken of earlier) this.#avoid(overtaken)
+      return answer
+    }
     try {
-      return await firstOf(members, limits, async ({ shard, address }, signal) => {
-        waiting.add(address)
-        const answer = await this.#ask(shard, address, signal, ask)
-        const earlier = [...waiting].slice(0, [...waiting].indexOf(address))
-        waiting.delete(address)
-        if (answer === null) throw new Error(`${address} has no answer`)
-        for (const overtaken of earlier) this.#avoid(overtaken)
-        return answer
-      })
+      return await firstOf(members, limits, attempt, (ms, signal) => clock.pause(ms, signal))
     } catch (error) {
-      if (!(error instanceof AggregateError)) throw error
+      if (!(error instanceof AggregateError || this.#signal.aborted)) throw error
       return null
     }
   }
@@ -93,7 +101,7 @@ export class Sources {
   async #ask<T>(shard: ChainShard, address: string, signal: AbortSignal, ask: Ask<T>) {
     const options = { signal, timeoutMs: TIMEOUT_MS, answerBytesMax: ANSWER_BYTES_MAX }
     try {
-      return await ask({ shard, client: new RpcClient(address), options })
+      return await ask({ shard, client: this.#context.validators.clientOf(address), options })
     } catch (error) {
       if (signal.aborted) return null
       if (!(error instanceof RpcCallError) && !this.#avoided.has(address))
@@ -104,6 +112,6 @@ export class Sources {
   }
 
   #avoid(address: string): void {
-    this.#avoided.set(address, performance.now() + AVOID_MS)
+    this.#avoided.set(address, this.#context.clock.nowMs() + AVOID_MS)
   }
 }

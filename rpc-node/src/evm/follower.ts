@@ -1,8 +1,9 @@
-import { setImmediate } from 'node:timers/promises'
 import { EVM_BLOCKS_PER_PAGE_MAX } from '@shardnet/client/rpc'
+import { keccak } from '@shardnet/node/evm'
 import type { EvmBlockId } from '@shardnet/protocol/evm'
-import { type Hash, must } from '@shardnet/protocol/primitives'
+import { type Hash, hashOfBytes, must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, faultyMaxOf } from '@shardnet/protocol/wire'
+import { StoreError } from '../ports.ts'
 import { checkBody, type CheckedBlock, checkHeader } from './follower-blocks.ts'
 import { type ChainCells, fetchSnapshot } from './follower-snapshot.ts'
 import { Sources } from './follower-sources.ts'
@@ -25,11 +26,12 @@ interface Lack {
 
 /**
  * Fetches, verifies and executes a chain's blocks, and appends them to its history
- * (docs/reference/rpc-node.md). It begins at its first tick.
+ * (docs/reference/rpc-node.md). It begins at its first tick, and ends when the history fails or is
+ * contradicted.
  */
 export class ChainFollower {
-  /** Why the chain is no longer served, such as a block with another result; null while it is. */
-  failure: string | null = null
+  /** The number of a block at which the validators contradict the history; null if none. */
+  contradiction: number | null = null
   readonly #context: ChainContext
   readonly #listener: Listener
   readonly #stopping = new AbortController()
@@ -38,6 +40,8 @@ export class ChainFollower {
   readonly #hashes = new Map<number, Hash>()
   /** The newest confirmed block. */
   #newest: EvmBlockId
+  /** The first present head of the serving generation that was not below the history's. */
+  #target = Infinity
   /** The newest generation that has confirmed a block, with the number of the first such block. */
   #latest: { readonly shard: ChainShard; readonly number: number } | null = null
   /** The last snapshot that was fetched, so that none is fetched twice. */
@@ -65,6 +69,11 @@ export class ChainFollower {
     return this.#newest.number
   }
 
+  /** Whether the history has reached a present head, and so is the ledger's. */
+  get isConfirmed(): boolean {
+    return this.#context.history.head.number >= this.#target
+  }
+
   /** The generation before which no block is missing in the history; 0 while that is unknown. */
   get generation(): number {
     const { history } = this.#context
@@ -72,32 +81,36 @@ export class ChainFollower {
     return latest !== null && history.head.number >= latest.number ? latest.shard.generation : 0
   }
 
-  /** Takes a commit event that f + 1 validators confirmed. Some events may be missed. */
-  onEvent(networkId: Hash, event: CommitEvent): void {
+  /**
+   * Takes a commit event that f + 1 validators confirmed. Some events may be missed.
+   * @param isLive whether its block was made while the RPC node was connected.
+   */
+  onEvent(shard: ChainShard, event: CommitEvent, isLive: boolean): void {
     const block = event.evmBlocks?.find(({ chain }) => chain === this.#context.chain)
-    const shard = this.#context.shards().find((each) => each.networkId === networkId)
-    if (block === undefined || shard === undefined) return
-    this.#poll.dueMs = performance.now() + QUIET_MS
-    this.#confirm(shard, block)
+    if (block === undefined) return
+    if (isLive) this.#poll.dueMs = this.#context.clock.nowMs() + QUIET_MS
+    this.#confirm(shard, block, isLive)
   }
 
   /** Polls and retries. It has to run about four times a second. */
   tick(): void {
     if (this.#stopping.signal.aborted) return
-    const shards = this.#context.shards()
+    const [shards, nowMs] = [this.#context.shards(), this.#context.clock.nowMs()]
     const generations = shards.map((shard) => `${shard.networkId} ${shard.isServing}`).join()
-    const isDue = generations !== this.#poll.generations || performance.now() >= this.#poll.dueMs
+    const isDue = generations !== this.#poll.generations || nowMs >= this.#poll.dueMs
     if (isDue && !this.#poll.isUnderWay) void this.#askForHead(generations)
     void this.#fetch()
   }
 
-  stop(): void {
+  /** Resolves when no write to the history is under way any more. */
+  async stop(): Promise<void> {
     this.#stopping.abort()
+    await this.#executing
   }
 
   /** Learns the head without an event: the shard may be asleep, or have made its last block. */
   async #askForHead(generations: string): Promise<void> {
-    const { chain, shards } = this.#context
+    const { chain, clock, shards } = this.#context
     this.#poll = { generations, dueMs: 0, isUnderWay: true }
     const asked = shards().map(async (shard) => {
       const head = await this.#sources.agreed(
@@ -106,25 +119,44 @@ export class ChainFollower {
         ({ newest, newestHash }) => `${newest} ${newestHash}`,
       )
       if (head !== null)
-        this.#confirm(shard, {
-          chain,
-          number: head.newest,
-          hash: head.newestHash as Hash,
-        })
+        this.#confirm(shard, { chain, number: head.newest, hash: head.newestHash as Hash }, true)
       return head
     })
-    const pauseMs = (await Promise.all(asked)).includes(null) ? RETRY_MS : QUIET_MS
-    const dueMs = Math.max(this.#poll.dueMs, performance.now() + pauseMs)
+    const isAgreed = !(await Promise.all(asked)).includes(null) && this.#target < Infinity
+    const dueMs = Math.max(this.#poll.dueMs, clock.nowMs() + (isAgreed ? QUIET_MS : RETRY_MS))
     this.#poll = { generations, dueMs, isUnderWay: false }
   }
 
-  #confirm(shard: ChainShard, block: EvmBlockId): void {
+  /** @param isPresent whether the block was the validators' newest since this follower began. */
+  #confirm(shard: ChainShard, block: EvmBlockId, isPresent: boolean): void {
+    try {
+      if (this.#stopping.signal.aborted) return
+      if (this.#contradicts(shard, block)) return this.#endAt(block.number)
+    } catch (error) {
+      return this.#end(error)
+    }
+    // mutant: old-head
+    const isTarget = isPresent && shard.isServing
+    if (isTarget && block.number >= this.#context.history.head.number)
+      this.#target = Math.min(this.#target, block.number)
     const ahead = block.number - this.#next
     if (ahead >= 0 && ahead < AHEAD_MAX) this.#hashes.set(block.number, block.hash)
     if (block.number > this.#newest.number) this.#newest = block
     if (shard.generation > (this.#latest?.shard.generation ?? -1))
       this.#latest = { shard, number: block.number }
     void this.#fetch()
+  }
+
+  /**
+   * Whether a confirmed block shows that the history is another ledger's. Hashes alone cannot tell,
+   * since a gap may lie between the two, and all ledgers with the same accounts share block 0.
+   */
+  #contradicts({ ledger }: ChainShard, { number, hash }: EvmBlockId): boolean {
+    const { history } = this.#context
+    // mutant: foreign-history
+    if (history.head.number > 0 && !ledger.includes(history.networkId)) return true
+    const header = history.headerAt(number)
+    return header !== null && hashOfBytes(keccak(header)) !== hash
   }
 
   /** Fetches until nothing is left or no validator answers. The next tick or event tries again. */
@@ -136,7 +168,7 @@ export class ChainFollower {
         if (!(await (this.#hashes.has(this.#next) ? this.#fetchBlocks() : this.#fetchHashes())))
           break
     } catch (error) {
-      this.#fail(error)
+      this.#end(error)
     } finally {
       this.#isFetching = false
     }
@@ -184,7 +216,7 @@ export class ChainFollower {
     const cells = this.#cellsAfterGap
     this.#cellsAfterGap = null
     await this.#executing
-    this.#executing = this.#execute(blocks, cells).catch((error: unknown) => this.#fail(error))
+    this.#executing = this.#execute(blocks, cells).catch((error: unknown) => this.#end(error))
     return true
   }
 
@@ -246,27 +278,34 @@ export class ChainFollower {
    * history continues with the first block that is executed on the snapshot's cells.
    */
   async #execute(blocks: readonly CheckedBlock[], afterGap: ChainCells | null): Promise<void> {
-    const { chain, parameters, engine, history } = this.#context
+    const { chain, clock, parameters, engine, history, shards } = this.#context
     for (const [at, { number, hash, timestamp, random, transactions }] of blocks.entries()) {
-      if (at > 0) await setImmediate()
+      if (at > 0) await new Promise<void>((resolve) => clock.defer(resolve))
       if (this.#stopping.signal.aborted) return
       const cells = at === 0 ? afterGap : null
       const read = cells?.read ?? must(history.stateAt(number - 1), 'the head has a state')
       const candidates = transactions.map((transaction) => ({ ...transaction, chain }))
       const input = { timestamp, chains: [{ chain, random }], candidates }
       const [block] = engine.execute(parameters, input, read).blocks
-      if (block?.hash !== hash)
-        throw new Error(`block ${number} has another result here than at the validators`)
+      if (block?.hash !== hash) return this.#endAt(number)
       if (cells !== null) for (const write of block.writes) cells.add(write)
-      await (cells === null ? history.append(block) : history.restart(block, cells.all()))
+      const serving = shards().find(({ isServing }) => isServing)
+      const { networkId } = must(serving, 'a chain has a serving shard')
+      if (cells === null) await history.append(block, networkId)
+      else await history.restart(block, cells.all(), networkId)
       this.#listener.onBlock(block)
     }
   }
 
-  #fail(error: unknown): void {
-    if (this.#stopping.signal.aborted) return
-    this.failure = error instanceof Error ? error.message : String(error)
-    this.#context.log(`Following has stopped: ${this.failure}.`)
-    this.stop()
+  #endAt(contradiction: number): void {
+    this.contradiction = contradiction
+    this.#stopping.abort()
+    this.#context.log(`The validators contradict block ${contradiction} of its history.`)
+  }
+
+  /** The history remembers its failure. Any other error is a defect. */
+  #end(error: unknown): void {
+    if (!(error instanceof StoreError)) throw error
+    this.#stopping.abort()
   }
 }

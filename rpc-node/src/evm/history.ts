@@ -15,42 +15,35 @@ import {
   type Hash,
   ZERO_HASH,
 } from '@shardnet/protocol/primitives'
-import { type Change, HistoryStore } from './history-store.ts'
+import { type Disk, StoreError } from '../ports.ts'
+import { type Change, Store } from '../store.ts'
 import type { ChainHistory, StoredBlock } from './ports.ts'
 
-/** Options of {@link openHistory}. */
+/** Options of a {@link History}. */
 export interface HistoryOptions {
   readonly chain: number
   /** Block 0. Chains with the same accounts have the same one. */
   readonly genesis: ExecutedEvmBlock
-  /** The id of the ledger's first network. Without it, a history with this block 0 is continued. */
-  readonly ledger?: Hash | undefined
   /** The budget for blocks, receipts and old states, before compression. */
   readonly bytesMax: number
 }
 
-/** A {@link ChainHistory} on disk. */
-export interface OpenHistory extends ChainHistory {
-  /** Set once a read has found damage or a write has failed. It must then be opened again. */
-  readonly problem: Error | null
-  close(): Promise<void>
-}
-
 /** Which blocks a history has. It is written with each block. */
 interface Extent {
-  /** See `HistoryOptions`; zeros if it was unknown when the history began. */
-  readonly ledger: Hash
+  readonly networkId: Hash
   readonly head: EvmBlockId
   readonly oldest: number
   /** The oldest block after block 0 that is stored. It is below `oldest` if there is a gap. */
   readonly first: number
   readonly bytes: number
+  /** The first block of the newest gap, and the block after that gap; 0 if there was none. */
+  readonly gap: readonly [first: number, end: number]
 }
 
 /**
  * The first byte of each kind of key. Numbers have 6 bytes.
  *
- *     extent                        hash of block 0, then `Extent`
+ *     extent                        `Extent`
  *     header       number           the header in RLP
  *     block        number           the block's record, then its receipts
  *     blockHash    hash             number
@@ -81,34 +74,59 @@ const DROPS_MAX = 1_024
 const COMPACTION_SHARE = 1 / 8
 const NO_BYTES = new Uint8Array(0)
 
-/**
- * Opens a chain's history in a folder of its own. A folder that is damaged, or holds another chain,
- * starts anew at block 0. Each block is one atomic write, so a killed process leaves it whole.
- * @throws FolderInUseError
- */
-export async function openHistory(folder: string, options: HistoryOptions): Promise<OpenHistory> {
-  const extentIn = (store: HistoryStore) => readExtent(store, options)
-  const store = await HistoryStore.open(folder, (each) => extentIn(each) !== null)
-  const extent = extentIn(store)
-  const history = new History(store, options, extent)
-  if (extent === null) await history.restart(options.genesis, options.genesis.writes)
-  return history
-}
-
-class History implements OpenHistory {
-  readonly #store: HistoryStore
+/** A chain's history in a database of its own. Each block is one atomic write. */
+export class History implements ChainHistory {
+  readonly #disk: Disk
+  readonly #store: Store
   readonly #options: HistoryOptions
   #extent: Extent
   /** The bytes dropped since the last compaction, of which a new process knows nothing. */
   #droppedBytes = Infinity
   #compaction = Promise.resolve()
 
-  constructor(store: HistoryStore, options: HistoryOptions, extent: Extent | null) {
-    const { chain, genesis, ledger = ZERO_HASH } = options
-    this.#store = store
+  constructor(disk: Disk, options: HistoryOptions) {
+    this.#disk = disk
+    this.#store = new Store(disk, `evm/${options.chain}`)
     this.#options = options
-    const head = { chain, number: -1, hash: genesis.hash }
-    this.#extent = extent ?? { ledger, head, oldest: 0, first: 1, bytes: 0 }
+    this.#extent = emptyExtentOf(options)
+  }
+
+  /**
+   * Opens the database and checks all its entries, also after a failure. A new one gets block 0.
+   * @throws StoreError
+   */
+  async open(): Promise<void> {
+    const { chain, genesis } = this.#options
+    await this.#store.open()
+    await this.#store.verify()
+    const stored = this.#store.get(keyOf(KIND.extent))
+    this.#extent = stored === null ? emptyExtentOf(this.#options) : decodeExtent(chain, stored)
+    if (stored === null) await this.restart(genesis, genesis.writes, ZERO_HASH)
+  }
+
+  /**
+   * Closes the database and renames it, so that the next `open` creates one. It may hold the only
+   * copy of old blocks, so it is never deleted.
+   * @returns its new path, which ends with the given Unix time.
+   * @throws StoreError
+   */
+  async setAside(wallMs: number): Promise<string> {
+    const time = new Date(wallMs).toISOString().replaceAll(/[-:]/g, '')
+    const path = `${this.#store.path}-set-aside-${time}`
+    await this.#store.close()
+    this.#disk.rename(this.#store.path, path)
+    this.#extent = emptyExtentOf(this.#options)
+    return path
+  }
+
+  get networkId(): Hash {
+    return this.#extent.networkId
+  }
+
+  /** The newest range of blocks that it had to skip; null if there was none. */
+  get gap(): { readonly first: number; readonly last: number } | null {
+    const [first, end] = this.#extent.gap
+    return first < end ? { first, last: end - 1 } : null
   }
 
   get head(): EvmBlockId {
@@ -119,7 +137,8 @@ class History implements OpenHistory {
     return this.#extent.oldest
   }
 
-  get problem(): Error | null {
+  /** Why it cannot be used until it is opened; null while it can. */
+  get problem(): StoreError | null {
     return this.#store.problem
   }
 
@@ -149,22 +168,23 @@ class History implements OpenHistory {
   stateAt(number: number): ReadCell | null {
     if (number < this.oldest || number > this.head.number) return null
     return (key) => {
-      if (number < this.oldest) throw new Error(`the state of block ${number} was pruned`)
+      if (number < this.oldest || number > this.head.number)
+        throw new StoreError('unavailable', `the state of block ${number} is no longer kept`)
       return this.#versionAt(key, number)?.subarray(2 * NUMBER_BYTES) ?? NO_BYTES
     }
   }
 
-  append(block: ExecutedEvmBlock): Promise<void> {
+  append(block: ExecutedEvmBlock, networkId: Hash): Promise<void> {
     if (block.number !== this.head.number + 1)
       throw new Defect(`block ${block.number} is no child of block ${this.head.number}`)
-    return this.#add(block, block.writes)
+    return this.#add(block, block.writes, networkId)
   }
 
-  restart(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void> {
+  restart(block: StoredBlock, cells: Iterable<CellWrite>, networkId: Hash): Promise<void> {
     if (block.number <= this.head.number)
       throw new Defect(`block ${block.number} is not above block ${this.head.number}`)
     // Cells are never removed, so those given replace all that are stored.
-    return this.#add(block, cells)
+    return this.#add(block, cells, networkId)
   }
 
   close(): Promise<void> {
@@ -193,7 +213,7 @@ class History implements OpenHistory {
     return found
   }
 
-  async #add(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void> {
+  async #add(block: StoredBlock, cells: Iterable<CellWrite>, networkId: Hash): Promise<void> {
     const { chain, number, hash } = block
     const owned = entriesOf(block)
     const changes: Change[] = []
@@ -215,8 +235,9 @@ class History implements OpenHistory {
     }
     const kept = await this.#dropOldest(bytes, changes)
     const oldest = isAfterGap ? number : this.oldest
-    const extent = { ...this.#extent, ...kept, oldest, head: { chain, number, hash } }
-    changes.push([keyOf(KIND.extent), encodeExtent(this.#options.genesis.hash, extent)])
+    const gap = isAfterGap ? ([this.head.number + 1, number] as const) : this.#extent.gap
+    const extent = { ...kept, networkId, oldest, gap, head: { chain, number, hash } }
+    changes.push([keyOf(KIND.extent), encodeExtent(extent)])
     await this.#store.write([...owned, ...changes])
     this.#extent = extent
     this.#droppedBytes += bytes - kept.bytes
@@ -238,16 +259,21 @@ class History implements OpenHistory {
 
   /** Adds to `changes` the deletion of the oldest blocks below the head, down to the budget. */
   async #dropOldest(bytesBefore: number, changes: Change[]) {
-    let [bytes, { first }, drops] = [bytesBefore, this.#extent, 0]
-    if (bytes <= this.#options.bytesMax) return { bytes, first }
-    const [from, to] = [keyOf(KIND.owned, first), keyOf(KIND.owned, this.head.number)]
-    for await (const [key, list] of this.#store.entries(from, to)) {
+    let [bytes, { first }] = [bytesBefore, this.#extent]
+    for (let drops = 0; bytes > this.#options.bytesMax && drops < DROPS_MAX; drops++) {
+      const [gte, lt] = [keyOf(KIND.owned, first), keyOf(KIND.owned, this.head.number)]
+      const known = first < this.head.number ? this.#store.get(gte) : null
+      // After a gap, the next block's number is unknown.
+      const [entry] = known
+        ? [[gte, known] as const]
+        : await this.#store.entries({ gte, lt, limit: 1 })
+      if (entry === undefined) break
+      const [key, list] = entry
       for (let at = NUMBER_BYTES; at < list.length; at += 1 + list.readUInt8(at))
         changes.push([list.subarray(at + 1, at + 1 + list.readUInt8(at)), null])
       changes.push([key, null])
       bytes -= numberIn(list, 0)
       first = key.readUIntBE(1, NUMBER_BYTES) + 1
-      if (bytes <= this.#options.bytesMax || ++drops === DROPS_MAX) break
     }
     // Readers must stop asking for these blocks before they vanish.
     if (first > 1) this.#extent = { ...this.#extent, oldest: Math.max(this.oldest, first) }
@@ -285,21 +311,21 @@ function listOfOwned(entries: readonly (readonly [Buffer, Uint8Array])[]): Buffe
   return list
 }
 
-function encodeExtent(genesis: Hash, { ledger, head, oldest, first, bytes }: Extent): Uint8Array {
-  const writer = new ByteWriter().hash(genesis).hash(ledger).u64(head.number).hash(head.hash)
-  return writer.u64(oldest).u64(first).u64(bytes).finish()
+function emptyExtentOf({ chain, genesis: { hash } }: HistoryOptions): Extent {
+  const head = { chain, number: -1, hash }
+  return { networkId: ZERO_HASH, head, oldest: 0, first: 1, bytes: 0, gap: [0, 0] }
 }
 
-/** The stored extent; null if the store is empty, or holds another chain or ledger. */
-function readExtent(store: HistoryStore, options: HistoryOptions): Extent | null {
-  const { chain, genesis } = options
-  const value = store.get(keyOf(KIND.extent))
-  const reader = value && new ByteReader(value)
-  if (reader?.hash() !== genesis.hash) return null
-  const ledger = reader.hash()
-  if (ledger !== (options.ledger ?? ledger)) return null
-  const head = { chain, number: reader.u64(), hash: reader.hash() }
-  return { ledger, head, oldest: reader.u64(), first: reader.u64(), bytes: reader.u64() }
+function encodeExtent({ networkId, head, oldest, first, bytes, gap }: Extent): Uint8Array {
+  const writer = new ByteWriter().hash(networkId).u64(head.number).hash(head.hash)
+  return writer.u64(oldest).u64(first).u64(bytes).u64(gap[0]).u64(gap[1]).finish()
+}
+
+function decodeExtent(chain: number, stored: Uint8Array): Extent {
+  const from = new ByteReader(stored)
+  const [networkId, head] = [from.hash(), { chain, number: from.u64(), hash: from.hash() }]
+  const [oldest, first, bytes] = [from.u64(), from.u64(), from.u64()]
+  return { networkId, head, oldest, first, bytes, gap: [from.u64(), from.u64()] }
 }
 
 function keyOf(kind: number, ...parts: readonly (number | Uint8Array)[]): Buffer {

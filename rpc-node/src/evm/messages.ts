@@ -5,16 +5,18 @@ import type { CommitEvent } from '@shardnet/protocol/wire'
 import type { ChainRow } from '../views.ts'
 import type { ChainShard } from './ports.ts'
 
-/** The `workerData` of a worker thread. */
-export interface WorkerSetup {
+/** The settings of the services of a ledger's chains. */
+export interface ChainsSetup {
   readonly parameters: EvmParameters
-  /** The id of the ledger's first network; undefined if the threads began with a successor. */
-  readonly ledger: Hash | undefined
-  readonly chains: readonly number[]
-  /** The folder in which each chain's history has a subfolder. */
-  readonly folder: string
   /** The byte budget of each chain's history. */
   readonly bytesMax: number
+}
+
+/** The `workerData` of a worker thread. */
+export interface WorkerSetup extends ChainsSetup {
+  readonly chains: readonly number[]
+  /** The RPC node's data folder. */
+  readonly folder: string
 }
 
 /** A client's connection, by HTTP or WebSocket. */
@@ -34,10 +36,20 @@ export interface ChainReport extends Omit<ChainRow, 'index' | 'chainId' | 'shard
   readonly isWatched: boolean
 }
 
+/** What the services of chains have to hear of the testnet. */
+export type ChainNews =
+  | { readonly kind: 'shards'; readonly chain: number; readonly shards: readonly ChainShard[] }
+  | {
+      readonly kind: 'event'
+      readonly networkId: Hash
+      readonly event: CommitEvent
+      /** Whether its block was made while the RPC node was connected. */
+      readonly isLive: boolean
+    }
+
 /** A message to a worker thread. */
 export type ToWorker =
-  | { readonly kind: 'shards'; readonly chain: number; readonly shards: readonly ChainShard[] }
-  | { readonly kind: 'event'; readonly networkId: Hash; readonly event: CommitEvent }
+  | ChainNews
   /** The JSON of a call or a batch. Each gets one `answer` with the same id. */
   | {
       readonly kind: 'request'
@@ -53,5 +65,12 @@ export type FromWorker =
   /** The body is null if the request had only notifications, or its connection has closed. */
   | { readonly kind: 'answer'; readonly id: number; readonly body: Uint8Array | null }
   | { readonly kind: 'push'; readonly connection: number; readonly body: Uint8Array }
+  /** A subscription of this connection cannot go on without a gap. */
+  | { readonly kind: 'lost'; readonly connection: number }
   | { readonly kind: 'reports'; readonly reports: readonly ChainReport[] }
   | { readonly kind: 'log'; readonly line: string }
+
+/** The message of the error for a request to a chain that has this `failure`. */
+export function unservedText(failure: string): string {
+  return `this chain is not served at present: ${failure}`
+}

@@ -1,13 +1,8 @@
-import {
-  type EvmAccount,
-  type EvmRefusal,
-  type EvmTransaction,
-  readAccount,
-} from '@shardnet/node/evm'
+import { type EvmAccount, type EvmTransaction, readAccount } from '@shardnet/node/evm'
 import { equalBytes, type Hash, must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, PAYLOAD_BYTES_MAX, resultCode } from '@shardnet/protocol/wire'
+import type { Links } from '../ports.ts'
 import { Dispatcher } from './pool/dispatcher.ts'
-import { createLinks, type LinkListener, type Links } from './pool/links.ts'
 import {
   advance,
   checkFunds,
@@ -15,7 +10,7 @@ import {
   type Sender,
   WaitingTransactions,
 } from './pool/waiting.ts'
-import type { ChainContext, ChainListener, StoredBlock } from './ports.ts'
+import type { ChainContext, ChainListener, PoolRefusal, StoredBlock } from './ports.ts'
 
 /** The memory of the pools of all chains together. */
 const POOLS_BYTES = 64 * 2 ** 20
@@ -35,16 +30,6 @@ const DROP_REASONS: Readonly<Record<number, string>> = {
 
 type PoolListener = Pick<ChainListener, 'onAccepted' | 'onDropped'>
 
-/** The clock and the network of a pool. */
-export interface PoolHost {
-  nowMs(): number
-  /** Runs the work after the input that is waiting, so that one frame takes many transactions. */
-  defer(work: () => void): void
-  createLinks(listener: LinkListener): Links
-}
-
-const PROCESS: PoolHost = { nowMs: () => performance.now(), defer: setImmediate, createLinks }
-
 /**
  * Keeps the accepted transactions of one chain, and sends them to the validators until they are in
  * a block. It is in memory, so a restart of the RPC node empties it.
@@ -52,23 +37,25 @@ const PROCESS: PoolHost = { nowMs: () => performance.now(), defer: setImmediate,
 export class TransactionPool {
   readonly #context: ChainContext
   readonly #listener: PoolListener
-  readonly #host: PoolHost
   readonly #waiting: WaitingTransactions
   readonly #dispatcher: Dispatcher
   readonly #links: Links
+  /** The senders whose last run was refused or got no results, until their account is read. */
+  readonly #failed = new Set<Sender>()
+  /** The last block by which senders were settled. */
+  #settledNumber = -1
   #state: 'idle' | 'sendDue' | 'stopped' = 'idle'
 
-  constructor(context: ChainContext, listener: PoolListener, host = PROCESS) {
+  constructor(context: ChainContext, listener: PoolListener) {
     this.#context = context
     this.#listener = listener
-    this.#host = host
     this.#waiting = new WaitingTransactions(POOLS_BYTES / context.parameters.chains)
     const dispatcher = new Dispatcher({
       chain: context.chain,
       gasLimit: context.parameters.gasLimit,
-      nowMs: () => host.nowMs(),
+      nowMs: () => context.clock.nowMs(),
       onResult: (sender, entry, code) => this.#onResult(sender, entry, code),
-      onFailed: (sender) => this.#settle(sender, []),
+      onFailed: (sender) => this.#failed.add(sender),
     })
     const thenSend =
       <Given extends unknown[]>(act: (...given: Given) => void) =>
@@ -77,7 +64,7 @@ export class TransactionPool {
         this.#sendSoon()
       }
     this.#dispatcher = dispatcher
-    this.#links = host.createLinks({
+    this.#links = context.validators.createLinks({
       onOpen: () => this.#sendSoon(),
       onRefused: thenSend(dispatcher.onRefused.bind(dispatcher)),
       onBusy: thenSend(dispatcher.onBusy.bind(dispatcher)),
@@ -94,7 +81,7 @@ export class TransactionPool {
    * Accepts a signed transaction from the client with this IP address, or refuses it. A repeated
    * transaction is accepted again, also when it is in a block already.
    */
-  add(raw: Uint8Array, client: string): EvmTransaction | EvmRefusal {
+  add(raw: Uint8Array, client: string): EvmTransaction | PoolRefusal {
     const { chain, parameters, engine, history, shards } = this.#context
     const bytesMax = shards()[0]?.payloadBytesMax ?? PAYLOAD_BYTES_MAX
     if (raw.length > bytesMax)
@@ -105,12 +92,18 @@ export class TransactionPool {
     const account = this.#accountOf(transaction.sender)
     if (transaction.nonce < account.nonce)
       return history.placeOfTransaction(transaction.hash) === null
-        ? { refusal: nonceTooLow(account, transaction) }
+        ? this.#passed(account, transaction)
         : transaction
-    const added = this.#waiting.add(transaction, { client, account, nowMs: this.#host.nowMs() })
+    const added = this.#waiting.add(transaction, {
+      client,
+      account,
+      nowMs: this.#context.clock.nowMs(),
+    })
     if ('refusal' in added) return added
     if (added.replaced !== undefined)
-      this.#listener.onDropped(added.replaced.transaction.hash, 'the transaction was replaced')
+      this.#listener.onDropped(added.replaced.transaction.hash, {
+        refusal: 'the transaction was replaced',
+      })
     this.#listener.onAccepted(transaction)
     this.#dispatcher.offer(added.sender)
     this.#sendSoon()
@@ -129,8 +122,15 @@ export class TransactionPool {
     return sender?.end ?? nonce
   }
 
+  /** The first nonce that keeps a sender's later transactions waiting, without reading the history. */
+  missingNonceOf(address: Uint8Array): number {
+    return this.#waiting.senderOf(address)?.end ?? Infinity
+  }
+
   /** Settles transactions by the new head of the history. */
-  onBlock({ transactions }: StoredBlock): void {
+  onBlock({ number, transactions }: StoredBlock): void {
+    if (number !== this.#settledNumber + 1) return this.#settleAll()
+    this.#settledNumber = number
     if (this.#waiting.size === 0) return
     const bySender = Map.groupBy(transactions, ({ sender }) => this.#waiting.senderOf(sender))
     for (const [sender, own] of bySender) if (sender !== undefined) this.#settle(sender, own)
@@ -143,13 +143,36 @@ export class TransactionPool {
     this.#sendSoon()
   }
 
-  /** Handles timeouts and nonce gaps. It has to run about four times a second. */
-  tick(): void {
-    const nowMs = this.#host.nowMs()
+  /**
+   * Handles timeouts and nonce gaps. It has to run about four times a second.
+   * @param isServed whether the history can be relied on. Without it, transactions are only sent.
+   */
+  tick(isServed: boolean): void {
     const [shard] = this.#context.shards()
     if (shard !== undefined) this.#dispatcher.tick(shard.viewTimeoutMs)
-    // A sender that cannot send is settled in turn, since an authorization (EIP-7702) or a gap in
-    // the history advances its nonce without a block that names it.
+    this.#sendSoon()
+    if (!isServed) return
+    if (this.#context.history.head.number !== this.#settledNumber) this.#settleAll()
+    for (const sender of this.#failed)
+      if (this.#failed.delete(sender) && sender.entries.size > 0) this.#settle(sender, [])
+    this.#settleStuck()
+  }
+
+  stop(): void {
+    this.#state = 'stopped'
+    this.#links.close()
+  }
+
+  /** After blocks that the pool has not seen, any sender's nonce may have been used. */
+  #settleAll(): void {
+    for (const sender of this.#waiting.senders) this.#settle(sender, [])
+    this.#settledNumber = this.#context.history.head.number
+    this.#sendSoon()
+  }
+
+  /** An authorization (EIP-7702) advances a nonce without a block that names the sender. */
+  #settleStuck(): void {
+    const nowMs = this.#context.clock.nowMs()
     const stuck = []
     for (const sender of this.#waiting.senders)
       if (sender.entries.has(sender.next)) sender.activeAtMs = nowMs
@@ -159,20 +182,16 @@ export class TransactionPool {
       this.#settle(sender, [])
       if (sender.entries.has(sender.next) || nowMs - sender.activeAtMs < GAP_MS_MAX) continue
       for (const entry of sender.entries.values())
-        this.#drop(sender, entry, `nonce too high: nonce ${sender.next} did not arrive in time`)
+        this.#drop(sender, entry, {
+          refusal: `nonce too high: nonce ${sender.next} did not arrive in time`,
+        })
     }
-    this.#sendSoon()
-  }
-
-  stop(): void {
-    this.#state = 'stopped'
-    this.#links.close()
   }
 
   #sendSoon(): void {
     if (this.#state !== 'idle' || this.#waiting.size === 0) return
     this.#state = 'sendDue'
-    this.#host.defer(() => {
+    this.#context.clock.defer(() => {
       if (this.#state === 'stopped') return
       this.#state = 'idle'
       const shard = this.#context.shards().find((each) => each.isServing)
@@ -181,8 +200,8 @@ export class TransactionPool {
   }
 
   #onResult(sender: Sender, entry: Entry, code: number): void {
-    const reason = DROP_REASONS[code]
-    if (reason !== undefined) this.#drop(sender, entry, reason)
+    const refusal = DROP_REASONS[code]
+    if (refusal !== undefined) this.#drop(sender, entry, { refusal })
     // The entry stays until the history has its block, so that its hash is never unknown.
     else if (code === resultCode.ok || code === resultCode.reverted || code === resultCode.stale)
       advance(sender, entry.transaction.nonce + 1)
@@ -194,7 +213,7 @@ export class TransactionPool {
    */
   #settle(sender: Sender, included: StoredBlock['transactions']): void {
     const account = this.#accountOf(sender.address)
-    sender.settledAtMs = this.#host.nowMs()
+    sender.settledAtMs = this.#context.clock.nowMs()
     const passed = [...sender.entries.values()].filter((it) => it.transaction.nonce < account.nonce)
     advance(sender, account.nonce)
     for (const entry of passed) {
@@ -203,29 +222,35 @@ export class TransactionPool {
         equalBytes(included.at(nonce - account.nonce)?.raw ?? new Uint8Array(0), raw) ||
         this.#context.history.placeOfTransaction(hash) !== null
       if (isIncluded) this.#waiting.remove(sender, entry)
-      else this.#drop(sender, entry, nonceTooLow(account, entry.transaction))
+      else this.#drop(sender, entry, this.#passed(account, entry.transaction))
     }
     // Validators refuse such a transaction, so no block would ever give it a result.
     const first = sender.next === account.nonce ? sender.entries.get(sender.next) : undefined
     const refusal = first && checkFunds(account.balance, 0n, first.transaction)
-    if (first && refusal && included.length === 0) this.#drop(sender, first, refusal)
+    if (first && refusal && included.length === 0) this.#drop(sender, first, { refusal })
     this.#dispatcher.onSettled(sender, account.nonce)
     this.#dispatcher.offer(sender)
   }
 
-  #drop(sender: Sender, entry: Entry, reason: string): void {
+  #drop(sender: Sender, entry: Entry, why: PoolRefusal): void {
     if (this.#waiting.find(entry.transaction.hash) !== entry) return
     this.#waiting.remove(sender, entry)
-    this.#listener.onDropped(entry.transaction.hash, reason)
+    this.#listener.onDropped(entry.transaction.hash, why)
   }
 
-  #accountOf(address: Uint8Array): EvmAccount {
+  /** The refusal of a transaction whose nonce is used, and which no block of the history has. */
+  #passed(account: EvmAccount, { sender, nonce }: EvmTransaction): PoolRefusal {
+    const { oldest } = this.#context.history
+    // mutant: dropped-in-gap
+    const isUnknown = oldest > 0 && nonce < this.#accountOf(sender, oldest).nonce
+    if (!isUnknown)
+      return { refusal: `nonce too low: next nonce ${account.nonce}, tx nonce ${nonce}` }
+    const refusal = `it is unknown whether this transaction ran: its nonce was used by block ${oldest}, and the history lacks blocks before that`
+    return { refusal, isUnknown }
+  }
+
+  #accountOf(address: Uint8Array, number = this.#context.history.head.number): EvmAccount {
     const { chain, history } = this.#context
-    const read = must(history.stateAt(history.head.number), 'the head has a state')
-    return readAccount(chain, address, read)
+    return readAccount(chain, address, must(history.stateAt(number), 'the block has a state'))
   }
-}
-
-function nonceTooLow(account: EvmAccount, { nonce }: EvmTransaction): string {
-  return `nonce too low: next nonce ${account.nonce}, tx nonce ${nonce}`
 }

@@ -8,18 +8,22 @@ import type {
   ReadCell,
 } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
+import type { Ports, ShardAddresses, Validators } from '../ports.ts'
+
+/** The ports of a chain's service. */
+export interface ChainPorts extends Pick<Ports, 'clock' | 'disk' | 'log'> {
+  readonly validators: Pick<Validators, 'clientOf' | 'createLinks'>
+}
 
 /** The shard that holds a chain in one generation whose validators run. */
-export interface ChainShard {
+export interface ChainShard extends ShardAddresses {
   readonly generation: number
-  readonly networkId: Hash
-  readonly shard: number
+  /** The ids of all networks that are known to have had this ledger. */
+  readonly ledger: readonly string[]
   /** The number of shards of this generation. */
   readonly shards: number
   /** Whether this generation accepts transactions, as far as the supervisor or operator knows. */
   readonly isServing: boolean
-  /** The `host:port` of each present member of the shard that has an address. */
-  readonly addresses: readonly string[]
   readonly validatorsPerShard: number
   readonly viewTimeoutMs: number
   readonly payloadBytesMax: number
@@ -31,10 +35,15 @@ export interface StoredBlock extends EvmBlock {
   readonly receipts: readonly Uint8Array[]
 }
 
-/** The blocks, receipts and states of one chain. A block and its state appear in one step. */
+/**
+ * The blocks, receipts and states of one chain. A block and its state appear in one step. Reads and
+ * writes fail with `StoreError`.
+ */
 export interface ChainHistory {
   /** The newest block. A new history has block 0. */
   readonly head: EvmBlockId
+  /** The network that served when the head was added. */
+  readonly networkId: Hash
   /** The oldest number from which every block and its state are kept up to the head. */
   readonly oldest: number
   blockAt(number: number): StoredBlock | null
@@ -45,20 +54,26 @@ export interface ChainHistory {
   /** The cells after a block; null if they are pruned, or the block is above the head. */
   stateAt(number: number): ReadCell | null
   /** Adds the child of the head, and resolves when it is the head. */
-  append(block: ExecutedEvmBlock): Promise<void>
+  append(block: ExecutedEvmBlock, networkId: Hash): Promise<void>
   /** Continues after a gap, with a verified block and all cells of the chain after it. */
-  restart(block: StoredBlock, cells: Iterable<CellWrite>): Promise<void>
+  restart(block: StoredBlock, cells: Iterable<CellWrite>, networkId: Hash): Promise<void>
 }
 
 /** The state and settings that a chain's follower, pool and methods share. */
-export interface ChainContext {
+export interface ChainContext extends Omit<ChainPorts, 'disk'> {
   readonly chain: number
   readonly parameters: EvmParameters
   readonly engine: HostEvmEngine
   readonly history: ChainHistory
   /** The chain's shard in each generation that runs, oldest first. It may be empty. */
   readonly shards: () => readonly ChainShard[]
-  readonly log: (line: string) => void
+}
+
+/** Why the pool does not have a transaction, in geth's words. */
+export interface PoolRefusal {
+  readonly refusal: string
+  /** Set if its nonce was used in a block that the history lacks, so that it may have run. */
+  readonly isUnknown?: true
 }
 
 /** Receives what happens to a chain, for filters, subscriptions and calls that wait. */
@@ -67,6 +82,6 @@ export interface ChainListener {
   onBlock(block: StoredBlock): void
   /** The pool has accepted a new transaction. */
   onAccepted(transaction: EvmTransaction): void
-  /** The pool has given up a transaction that is in no block, for a reason in geth's style. */
-  onDropped(hash: Hash, reason: string): void
+  /** The pool has given up a transaction that is in no block of the history. */
+  onDropped(hash: Hash, why: PoolRefusal): void
 }

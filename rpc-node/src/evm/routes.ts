@@ -10,7 +10,7 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import { Budget } from './budget.ts'
-import type { EvmConnection } from './chain-thread.ts'
+import type { ChainThread, EvmConnection } from './chain-thread.ts'
 import type { Chains } from './chains.ts'
 import { errorCode } from './eth/answers.ts'
 import { errorText } from './json-rpc.ts'
@@ -37,7 +37,7 @@ export function chainOfPath(path: string): number | null {
  * these routes hold no key, and all that they answer is public on the chain.
  */
 export class EvmRoutes {
-  readonly #chains: Chains
+  readonly #chains: Chains<ChainThread>
   readonly #httpConnections = new WeakMap<HttpClient, EvmConnection>()
   readonly #places = new FairSlots<WebSocket>(WEB_SOCKETS_MAX, (socket) => socket.terminate())
   readonly #upgrades = new WebSocketServer({
@@ -49,7 +49,7 @@ export class EvmRoutes {
   readonly #underWay = new Budget(UNDER_WAY_BYTES_MAX.all)
   #nextId = 0
 
-  constructor(chains: Chains) {
+  constructor(chains: Chains<ChainThread>) {
     this.#chains = chains
   }
 
@@ -103,13 +103,18 @@ export class EvmRoutes {
     for (const socket of this.#places.holders()) socket.terminate()
   }
 
+  /** Ends the subscriptions and the waiting calls of a connection. */
+  #onClosed(connection: EvmConnection): void {
+    for (const thread of this.#chains.groups) thread.onClosed(connection)
+  }
+
   #connectionOf(client: HttpClient): EvmConnection {
     const known = this.#httpConnections.get(client)
     if (known !== undefined) return known
     const id = { id: this.#nextId++, owner: client.owner, isWebSocket: false }
     const connection = { ...id, push: () => undefined, onLost: () => undefined }
     this.#httpConnections.set(client, connection)
-    client.socket.once('close', () => this.#chains.onClosed(connection))
+    client.socket.once('close', () => this.#onClosed(connection))
     return connection
   }
 
@@ -148,16 +153,18 @@ export class EvmRoutes {
     socket.once('close', () => {
       clearInterval(pings)
       this.#places.leave(socket)
-      this.#chains.onClosed(connection)
+      this.#onClosed(connection)
     })
   }
 
   /** Null if too many requests are under way. A request counts until its worker has answered. */
   async #request(chain: number, from: EvmConnection, body: Uint8Array) {
+    const found = this.#chains.groupOf(chain)
+    if (!('group' in found)) return { kind: 'unavailable', reason: found.reason } as const
     const bytes = REQUEST_BYTES + body.length
     if (!this.#underWay.hasRoom(from.owner, bytes)) return null
     this.#underWay.take(from.owner, bytes)
-    const reply = await this.#chains.request(chain, from, body)
+    const reply = await found.group.request(chain, from, body)
     this.#underWay.take(from.owner, -bytes)
     return reply
   }

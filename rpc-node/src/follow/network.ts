@@ -1,15 +1,18 @@
-import { RpcClient } from '@shardnet/client/rpc'
-import { ConnectionPool, openWebSocketStream } from '@shardnet/load-generator/following'
+import { nullIfCallFailed } from '@shardnet/client/rpc'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { CommitEvent, Seat } from '@shardnet/protocol/wire'
+import { type CommitEvent, faultyMaxOf, type Seat } from '@shardnet/protocol/wire'
 import { addressOfValidator, type NetworkDescription } from '../description.ts'
+import type { Feed, Ports, ValidatorClient } from '../ports.ts'
 
 /** The largest network whose blocks are followed, since that takes a stream to each validator. */
 export const FOLLOWED_VALIDATORS_MAX = 1_024
 /** A shard is followed from its present height if it is further ahead than this many blocks. */
 const LAG_BLOCKS_MAX = 1_000
-/** A shard is also followed from its present height after lagging for this many ticks. */
-const STUCK_TICKS_MAX = 20
+/**
+ * The ticks without a block, while validators have a later one, after which they are asked whether
+ * they still have the next one, and after which it is skipped whatever they say.
+ */
+const STUCK_TICKS = { ask: 20, most: 480 }
 
 /** Receives what a {@link Network} sees of its shards. */
 export interface BlockListener {
@@ -25,34 +28,30 @@ export interface BlockListener {
 export class Network {
   readonly id: Hash
   readonly description: NetworkDescription
-  readonly startedAtMs = Date.now()
+  readonly startedAtMs: number
   readonly #listener: BlockListener
-  readonly #pool: ConnectionPool | null = null
+  readonly #ports: Pick<Ports, 'clock' | 'validators'>
+  #feed: Feed | null = null
   /** By shard, the ticks since its last confirmed block in which the validators had a later one. */
   readonly #stuckTicks: number[] = []
+  /** By shard, how often its addresses were asked for. */
+  readonly #turns: number[] = []
 
-  constructor(description: NetworkDescription, listener: BlockListener) {
-    const { shards, validatorsPerShard } = description
+  constructor(
+    description: NetworkDescription,
+    listener: BlockListener,
+    ports: Pick<Ports, 'clock' | 'validators'>,
+  ) {
     this.id = description.networkId as Hash
     this.description = description
+    this.startedAtMs = ports.clock.wallMs()
     this.#listener = listener
-    if (shards * validatorsPerShard > FOLLOWED_VALIDATORS_MAX) return
-    const targets = this.shards
-      .flatMap((shard) => this.membersOf(shard))
-      .flatMap((id) => {
-        const address = this.addressOf(id)
-        // A passive stream lets an idle shard sleep.
-        return address === null ? [] : [{ ...id, httpAddress: `http://${address}/?passive` }]
-      })
-    const layout = { networkId: this.id, shards, validatorsPerShard }
-    this.#pool = new ConnectionPool(layout, targets, openWebSocketStream, {
-      onConfirmed: (event) => this.#onConfirmed(event),
-      onAnswer: () => undefined,
-      onLost: () => undefined,
-    })
+    this.#ports = ports
+    if (description.shards * description.validatorsPerShard > FOLLOWED_VALIDATORS_MAX) return
+    this.#feed = ports.validators.createFeed(description, (event) => this.#onConfirmed(event))
     for (const shard of this.shards)
-      this.#pool.followFrom(shard, listener.startHeightOf(this.id, shard))
-    this.#pool.open()
+      this.#feed.followFrom(shard, listener.startHeightOf(this.id, shard))
+    this.#feed.open()
   }
 
   /** The indexes of its shards. */
@@ -62,23 +61,23 @@ export class Network {
 
   /** Whether its blocks are followed. Calls are forwarded even to a network that is too large. */
   get isFollowed(): boolean {
-    return this.#pool !== null
+    return this.#feed !== null
   }
 
   /** The newest configuration that was proved; null if the network is not followed. */
   get configuration(): number | null {
-    return this.#pool?.seating.newest ?? null
+    return this.#feed?.seating.newest ?? null
   }
 
-  /** Whether f + 1 validators of the shard are connected, so that its blocks would be seen. */
-  sees(shard: number): boolean {
-    return (this.#pool?.reachedBy(shard) ?? null) !== null
+  /** The height that f + 1 connected validators of the shard have; null if fewer are connected. */
+  reachedBy(shard: number): number | null {
+    return this.#feed?.reachedBy(shard)?.now ?? null
   }
 
   /** The ids of a shard's present members, by seat. */
   membersOf(shard: number): Seat[] {
     const size = this.description.validatorsPerShard
-    const numbers = this.#pool?.seating.membersOf(shard, this.#pool.seating.newest)
+    const numbers = this.#feed?.seating.membersOf(shard, this.#feed.seating.newest)
     return Array.from({ length: size }, (_, seat) => {
       const number = numbers?.[seat] ?? shard * size + seat
       return { shard: Math.floor(number / size), validator: number % size }
@@ -90,42 +89,67 @@ export class Network {
     return addressOfValidator(this.description, id)
   }
 
-  /** The `host:port` of each member of a shard, rotated at random to spread the calls. */
+  /** The `host:port` of each member of a shard that has one, by seat. */
+  seatedAddressesOf(shard: number): string[] {
+    return this.membersOf(shard).flatMap((id) => this.addressOf(id) ?? [])
+  }
+
+  /** The same addresses, rotated by one more each time to spread the calls. */
   addressesOf(shard: number): string[] {
-    const all = this.membersOf(shard).flatMap((id) => this.addressOf(id) ?? [])
-    const first = Math.floor(Math.random() * all.length)
-    return [...all.slice(first), ...all.slice(0, first)]
+    const all = this.seatedAddressesOf(shard)
+    const turn = (this.#turns[shard] = (this.#turns[shard] ?? 0) + 1)
+    return [...all.splice(turn % all.length), ...all]
   }
 
   /** A client of some member of the shard, which is not trusted; null if none has an address. */
-  anyClientOf(shard: number): RpcClient | null {
+  anyClientOf(shard: number): ValidatorClient | null {
     const [address] = this.addressesOf(shard)
-    return address === undefined ? null : new RpcClient(address, { timeoutMs: 3_000 })
+    return address === undefined ? null : this.#ports.validators.clientOf(address)
   }
 
   /** Asks for missing blocks, and skips those that the validators no longer have. */
   tick(): void {
-    const pool = this.#pool
-    if (pool === null) return
-    pool.tick(performance.now())
-    for (const [shard, height] of pool.heights().entries()) {
-      const reached = pool.reachedBy(shard)?.now ?? 0
+    this.#feed?.tick(this.#ports.clock.nowMs())
+    for (const [shard, height] of this.#feed?.heights().entries() ?? []) {
+      const reached = this.reachedBy(shard) ?? 0
       const ticks = reached > height ? (this.#stuckTicks[shard] ?? 0) + 1 : 0
       this.#stuckTicks[shard] = ticks
-      if (ticks <= STUCK_TICKS_MAX && reached - height <= LAG_BLOCKS_MAX) continue
-      this.#stuckTicks[shard] = 0
-      this.#listener.onGap(this, shard, reached)
-      pool.followFrom(shard, reached)
+      if (ticks > STUCK_TICKS.most || reached - height > LAG_BLOCKS_MAX) this.#skip(shard, reached)
+      else if (ticks > 0 && ticks % STUCK_TICKS.ask === 0) void this.#skipPruned(shard, height)
     }
   }
 
   close(): void {
-    this.#pool?.close()
+    this.#feed?.close()
+    this.#feed = null
+  }
+
+  /** Skips to the first event that f + 1 validators still have, if n − f say where theirs begin. */
+  async #skipPruned(shard: number, height: number): Promise<void> {
+    const size = this.description.validatorsPerShard
+    const asked = this.seatedAddressesOf(shard).map((address) =>
+      this.#ports.validators
+        .clientOf(address)
+        .call('shardnet_status', {}, { timeoutMs: 5_000, answerBytesMax: 16_384 })
+        .catch(nullIfCallFailed),
+    )
+    const lowest = (await Promise.all(asked))
+      .flatMap((status) => status?.lowestEventHeight ?? [])
+      .sort((a, b) => a - b)
+    if (lowest.length < size - faultyMaxOf(size) || this.#feed?.heights()[shard] !== height) return
+    const last = Math.min((lowest[faultyMaxOf(size)] ?? 0) - 1, this.reachedBy(shard) ?? 0)
+    if (last > height) this.#skip(shard, last)
+  }
+
+  #skip(shard: number, height: number): void {
+    this.#stuckTicks[shard] = 0
+    this.#listener.onGap(this, shard, height)
+    this.#feed?.followFrom(shard, height)
   }
 
   #onConfirmed(event: CommitEvent): void {
-    const isLive = event.height > (this.#pool?.reachedBy(event.shard)?.atWelcome ?? Infinity)
+    const isLive = event.height > (this.#feed?.reachedBy(event.shard)?.atWelcome ?? Infinity)
     this.#stuckTicks[event.shard] = 0
-    this.#listener.onBlock(this, event, isLive ? Date.now() : null)
+    this.#listener.onBlock(this, event, isLive ? this.#ports.clock.wallMs() : null)
   }
 }

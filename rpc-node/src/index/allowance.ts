@@ -1,3 +1,5 @@
+import type { Clock } from '../ports.ts'
+
 /** The sustained rate and the burst size of indexing, in transactions. */
 const ALLOWANCE = { perSecond: 1_000, burst: 10_000 }
 /** What a refused transaction costs in tokens, and the most seconds of debt from refusals. */
@@ -6,18 +8,20 @@ const DEBT_SECONDS = 2
 
 /** A token bucket that limits indexing. Its balance may go negative, so any batch can pass. */
 export class Allowance {
+  readonly #clock: Pick<Clock, 'nowMs'>
   readonly #share: number
   #left = Infinity
-  #atMs = performance.now()
+  #atMs = 0
 
   /** @param share the bucket's size and rate, as a fraction of the whole allowance. */
-  constructor(share = 1) {
+  constructor(clock: Pick<Clock, 'nowMs'>, share = 1) {
+    this.#clock = clock
     this.#share = share
   }
 
   /** Takes `count` tokens, or returns false if at most the fraction `reserve` of them is left. */
   take(count: number, reserve = 0): boolean {
-    const nowMs = performance.now()
+    const nowMs = this.#clock.nowMs()
     const earned = ((nowMs - this.#atMs) * ALLOWANCE.perSecond * this.#share) / 1_000
     const burst = ALLOWANCE.burst * this.#share
     this.#left = Math.min(burst, this.#left + earned)

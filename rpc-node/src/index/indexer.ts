@@ -6,7 +6,7 @@ import {
   type GenesisTrust,
   type TransactionProof,
 } from '@shardnet/client/proofs'
-import { RECEIPTS_PER_CALL_MAX, RpcCallError, type RpcClient } from '@shardnet/client/rpc'
+import { nullIfCallFailed, RECEIPTS_PER_CALL_MAX, RpcCallError } from '@shardnet/client/rpc'
 import { verifyReceipt } from '@shardnet/protocol/ledger'
 import { equalBytes, hashOfBytes, hexOf, sha256 } from '@shardnet/protocol/primitives'
 import {
@@ -15,12 +15,13 @@ import {
   type CommitEvent,
   decisionNameOf,
   EXECUTION_LAG_MAX,
+  faultyMaxOf,
   TAG_BYTES,
   transactionTagOf,
 } from '@shardnet/protocol/wire'
-import type { Archive } from '../archive.ts'
 import { blockMarkOf } from '../follow/activity.ts'
 import type { BlockListener, Network } from '../follow/network.ts'
+import { type Ports, StoreError, type ValidatorClient } from '../ports.ts'
 import { Allowance } from './allowance.ts'
 import { type BatchPlace, keyOf, placeText, type ShardProgress, type StoredBlock } from './keys.ts'
 import type { Entry, Segments } from './segments.ts'
@@ -37,9 +38,12 @@ const AWAITED_RESERVE = 0.5
 /** Minimum time between two requests for one shard's receipts, unless a client waits for one. */
 const FETCH_EVERY_MS = 1_000
 const FETCHES_AT_ONCE_MAX = 4
-/** A batch is given up after this many requests that should have brought its receipt. */
-const ATTEMPTS_MAX = 12
+/** The time for an answer, which doubles with each timeout and halves with each answer. */
+const TIMEOUT_MS = { least: 3_000, most: 48_000 }
+/** What could not be written is tried again after a pause, unless it has grown beyond this size. */
+const UNWRITTEN = { pauseMs: 1_000, bytesMax: 16 * 2 ** 20 }
 const WAITING_BATCHES_MAX = 4_096
+const NOT_FETCHED = { fetchedAtMs: -FETCH_EVERY_MS, fetches: 0, timeoutMs: TIMEOUT_MS.least }
 const NO_VALUE = Buffer.alloc(0)
 const NO_TAG = '00'.repeat(TAG_BYTES)
 
@@ -49,7 +53,8 @@ interface WaitingBatch extends BatchPlace {
   readonly timeMs: number
   /** Whether it has a transaction that this RPC node forwarded. */
   readonly isAwaited: boolean
-  attempts: number
+  /** The addresses of the validators that say that they no longer have its receipt. */
+  lackedBy?: Set<string>
 }
 
 interface ShardQueue {
@@ -58,33 +63,34 @@ interface ShardQueue {
   waiting: WaitingBatch[]
   /** When the last request began; infinite while it is under way. */
   fetchedAtMs: number
-}
-
-interface IndexerParts {
-  readonly archive: Archive
-  readonly submissions: Submissions
-  readonly log: (line: string) => void
+  fetches: number
+  timeoutMs: number
 }
 
 /**
  * Writes confirmed blocks to the index. A commit event names its transactions only by tags, so the
- * indexer fetches each batch with its receipt, and verifies that. Above its allowance it leaves
- * gaps, and counts them.
+ * indexer fetches each batch with its receipt, and verifies that. It asks until it has the receipt
+ * or the validators have pruned it. Then, and above its allowance, it leaves gaps and counts them.
  */
 export class Indexer implements BlockListener {
   readonly #segments: Segments
-  readonly #parts: IndexerParts
+  readonly #submissions: Submissions
+  readonly #ports: Ports
   /** The queue of each followed shard, by the index key of its `ShardProgress`. */
   readonly #queues = new Map<string, ShardQueue>()
-  readonly #allowances = { any: new Allowance(), awaited: new Allowance(), tags: new Allowance() }
+  readonly #allowances: Readonly<Record<'any' | 'awaited' | 'tags', Allowance>>
   #unwritten: Entry[] = []
   #writing: Promise<void> | null = null
+  #failedAtMs: number | null = null
   #fetches = 0
   #missed: number
 
-  constructor(segments: Segments, parts: IndexerParts) {
+  constructor(segments: Segments, submissions: Submissions, ports: Ports) {
+    const allowance = () => new Allowance(ports.clock)
     this.#segments = segments
-    this.#parts = parts
+    this.#submissions = submissions
+    this.#ports = ports
+    this.#allowances = { any: allowance(), awaited: allowance(), tags: allowance() }
     this.#missed = Number(segments.get(keyOf.missed()) ?? 0)
   }
 
@@ -93,10 +99,27 @@ export class Indexer implements BlockListener {
     return this.#missed
   }
 
-  /** When something of a shard was last left out, in Unix milliseconds; 0 if never. */
-  gapAtMs(networkId: string, shard: number): number {
+  /** Whether blocks or credits of a shard may be missing that came after a Unix time. */
+  hasGap(networkId: string, shard: number, afterMs: number): boolean {
     const key = keyOf.progress(networkId, shard)
-    return (this.#queues.get(key)?.progress ?? this.#storedProgress(key)).gapAtMs
+    const { gapAtMs, sinceMs } = this.#queues.get(key)?.progress ?? this.#storedProgress(key)
+    const fromMs = Math.max(afterMs, sinceMs)
+    return gapAtMs >= Math.max(1, afterMs) || this.#segments.fromMs > fromMs
+  }
+
+  /** Whether the index has every transaction that a shard executed below a height. */
+  isCompleteBelow(networkId: string, shard: number, height: number): boolean {
+    const [oldest] = this.#queues.get(keyOf.progress(networkId, shard))?.waiting ?? []
+    const isWaiting = oldest !== undefined && oldest.height <= height
+    return this.#missed === 0 && !isWaiting && !this.hasGap(networkId, shard, 0)
+  }
+
+  /** Whether it has indexed or given up every block that a network's validators have made. */
+  hasAllOf(network: Network): boolean {
+    return (network.isFollowed ? network.shards : []).every((shard) => {
+      const { waiting, confirmedHeight } = this.#queueOf(network.id, shard)
+      return waiting.length === 0 && confirmedHeight >= (network.reachedBy(shard) ?? Infinity)
+    })
   }
 
   startHeightOf(networkId: string, shard: number): number {
@@ -106,7 +129,7 @@ export class Indexer implements BlockListener {
   onGap({ id }: Network, shard: number, height: number): void {
     const queue = this.#queueOf(id, shard)
     queue.confirmedHeight = height
-    queue.progress.gapAtMs = Date.now()
+    queue.progress.gapAtMs = this.#ports.clock.wallMs()
   }
 
   onBlock(
@@ -124,30 +147,21 @@ export class Indexer implements BlockListener {
     if (confirmedAtMs !== null || this.#segments.get(key) === undefined) this.#putJson(key, stored)
     this.#indexTags(network, event, queue)
     for (const [index, outcome] of batches.entries()) {
-      const awaited = this.#parts.submissions.among(outcome.tags, outcome.count)
+      const awaited = this.#submissions.among(outcome.tags, outcome.count)
       for (const submission of awaited) submission.taggedAtHeight = height
       const cost = outcome.count + BATCH_COST
       const mayWait = queue.waiting.length < 2 * WAITING_BATCHES_MAX
       const isAwaited = awaited.length > 0 && mayWait && this.#mayPrefer(awaited, cost)
       const hasRoom = queue.waiting.length < WAITING_BATCHES_MAX
       if (isAwaited || (hasRoom && this.#allowances.any.takeUnlessOverloaded(cost)))
-        queue.waiting.push({
-          network,
-          shard,
-          height,
-          index,
-          outcome,
-          timeMs,
-          isAwaited,
-          attempts: 0,
-        })
+        queue.waiting.push({ network, shard, height, index, outcome, timeMs, isAwaited })
       else this.#leaveOut(outcome)
     }
   }
 
   /** Fetches the receipts that are due, and writes what is new. */
   tick(networks: readonly Network[]): void {
-    const running = new Set<ShardQueue>()
+    const [running, nowMs] = [new Set<ShardQueue>(), this.#ports.clock.nowMs()]
     const due = networks.flatMap((network) =>
       (network.isFollowed ? network.shards : []).flatMap((shard) => {
         const queue = this.#queueOf(network.id, shard)
@@ -155,7 +169,7 @@ export class Indexer implements BlockListener {
         const isUrgent =
           queue.waiting.length > RECEIPTS_PER_CALL_MAX || queue.waiting.some(isAwaited)
         const pauseMs = isUrgent ? 0 : FETCH_EVERY_MS
-        const isDue = queue.waiting.length > 0 && performance.now() - queue.fetchedAtMs >= pauseMs
+        const isDue = queue.waiting.length > 0 && nowMs - queue.fetchedAtMs >= pauseMs
         return isDue ? [{ network, shard, queue }] : []
       }),
     )
@@ -166,9 +180,9 @@ export class Indexer implements BlockListener {
       if (running.has(queue)) continue
       this.#queues.delete(key)
       this.#putProgress(key, queue)
-      for (const { outcome } of queue.waiting) this.#leaveOut(outcome)
+      for (const { outcome } of queue.waiting.splice(0)) this.#leaveOut(outcome)
     }
-    this.#write()
+    if (nowMs - (this.#failedAtMs ?? -Infinity) >= UNWRITTEN.pauseMs) this.#write()
   }
 
   async stop(): Promise<void> {
@@ -184,7 +198,7 @@ export class Indexer implements BlockListener {
 
   #leaveOut({ tags, count }: BatchOutcome): void {
     this.#missed += count
-    for (const submission of this.#parts.submissions.among(tags, count)) submission.isLeftOut = true
+    for (const submission of this.#submissions.among(tags, count)) submission.isLeftOut = true
   }
 
   #queueOf(networkId: string, shard: number): ShardQueue {
@@ -192,14 +206,15 @@ export class Indexer implements BlockListener {
     const known = this.#queues.get(key)
     if (known !== undefined) return known
     const progress = this.#storedProgress(key)
-    const queue = { progress, confirmedHeight: progress.height, waiting: [], fetchedAtMs: 0 }
+    const queue = { progress, confirmedHeight: progress.height, waiting: [], ...NOT_FETCHED }
     this.#queues.set(key, queue)
     return queue
   }
 
   #storedProgress(key: string): ShardProgress {
     const stored = this.#segments.get(key)?.toString()
-    return stored === undefined ? { height: 0, gapAtMs: 0 } : (JSON.parse(stored) as ShardProgress)
+    if (stored !== undefined) return JSON.parse(stored) as ShardProgress
+    return { height: 0, gapAtMs: 0, sinceMs: this.#ports.clock.wallMs() }
   }
 
   #indexTags(network: string, event: CommitEvent, { progress }: ShardQueue): void {
@@ -211,11 +226,11 @@ export class Indexer implements BlockListener {
     const count = credits.reduce((sum, credit) => sum + credit.count, decisions.length)
     if (count === 0 && forfeits.length === 0) return
     const isWhole = this.#allowances.tags.takeUnlessOverloaded(count + forfeits.length / TAG_BYTES)
-    if (!isWhole) progress.gapAtMs = Date.now()
+    if (!isWhole) progress.gapAtMs = this.#ports.clock.wallMs()
     const tagsIn = (tags: Uint8Array): string[] =>
       isWhole
         ? (hexOf(tags).match(/.{16}/g) ?? [])
-        : this.#parts.submissions.among(tags, tags.length / TAG_BYTES).map(({ tag }) => tag)
+        : this.#submissions.among(tags, tags.length / TAG_BYTES).map(({ tag }) => tag)
     for (const { tags, first } of credits)
       for (const [at, tag] of tagsIn(tags).entries()) put('credit', tag, first + at)
     for (const tag of tagsIn(forfeits)) put('forfeit', tag, 0)
@@ -224,37 +239,61 @@ export class Indexer implements BlockListener {
   }
 
   async #fetch(network: Network, shard: number, queue: ShardQueue): Promise<void> {
-    const [client, trust] = [network.anyClientOf(shard), this.#parts.archive.trustOf(network.id)]
-    if (client === null || trust === undefined) return
-    const startedAtMs = performance.now()
+    const { archive, clock, validators } = this.#ports
+    const addresses = network.seatedAddressesOf(shard)
+    const address = addresses[queue.fetches++ % addresses.length]
+    const trust = archive.trustOf(network.id)
+    if (address === undefined || trust === undefined) return
     const awaited = queue.waiting.filter(isAwaited)
     const isLate = awaited.length > 0 && queue.waiting.length > RECEIPTS_PER_CALL_MAX
     const asked = (isLate ? awaited : queue.waiting).slice(0, RECEIPTS_PER_CALL_MAX)
+    // Only a later header proves a batch, so the newest ones cannot be had from anybody yet.
+    const provenBelow = queue.confirmedHeight - 2 * EXECUTION_LAG_MAX
+    const [client, startedAtMs] = [validators.clientOf(address), clock.nowMs()]
     queue.fetchedAtMs = Infinity
     this.#fetches++
-    const indexed = await this.#indexBatches(asked, client, trust).catch((error: unknown) => {
-      if (error instanceof RpcCallError) return new Set<WaitingBatch>()
-      throw error
-    })
+    const receipts = await this.#receiptsOf(asked, client, queue)
+    const ended = await this.#indexBatches(asked, receipts, client, trust)
     this.#fetches--
     queue.fetchedAtMs = startedAtMs
-    // Only a later header proves a batch, so the newest ones cannot be had from anybody yet.
-    const [oldest] = asked
-    if (oldest && oldest.height + 2 * EXECUTION_LAG_MAX < queue.confirmedHeight)
-      for (const batch of asked) if (indexed.size === 0 || batch === oldest) batch.attempts++
-    queue.waiting = queue.waiting.filter((batch) => {
-      if (indexed.has(batch)) return false
-      if (batch.attempts >= ATTEMPTS_MAX) this.#leaveOut(batch.outcome)
-      return batch.attempts < ATTEMPTS_MAX
-    })
+    const size = network.description.validatorsPerShard
+    for (const [at, batch] of asked.entries()) {
+      // After its first receipt, an answer also has null for what its header does not show.
+      // mutant: unserved-batch
+      if (receipts[at] !== null || batch.height >= provenBelow) break
+      batch.lackedBy = (batch.lackedBy ?? new Set()).add(address)
+      if (batch.lackedBy.size >= Math.min(addresses.length, size - faultyMaxOf(size)))
+        ended.set(batch, 'pruned')
+    }
+    for (const batch of queue.waiting)
+      if (ended.get(batch) === 'pruned') this.#leaveOut(batch.outcome)
+    queue.waiting = queue.waiting.filter((batch) => !ended.has(batch))
   }
 
-  /** Returns the batches whose receipts were right. One answer costs one certificate check. */
-  async #indexBatches(asked: readonly WaitingBatch[], client: RpcClient, trust: GenesisTrust) {
+  /** One validator's receipts of these batches; none if it does not answer. */
+  async #receiptsOf(asked: readonly WaitingBatch[], client: ValidatorClient, queue: ShardQueue) {
     const batches = asked.map(({ height, index }) => ({ height, index }))
-    const limits = { answerBytesMax: 8 * 2 ** 20 }
-    const { receipts } = await client.call('shardnet_getReceipts', { batches }, limits)
-    const indexed = new Set<WaitingBatch>()
+    const limits = { answerBytesMax: 8 * 2 ** 20, timeoutMs: queue.timeoutMs }
+    try {
+      const { receipts } = await client.call('shardnet_getReceipts', { batches }, limits)
+      queue.timeoutMs = Math.max(TIMEOUT_MS.least, queue.timeoutMs / 2)
+      return receipts
+    } catch (error) {
+      if (!(error instanceof RpcCallError)) throw error
+      if (error.failure.kind === 'timeout')
+        queue.timeoutMs = Math.min(TIMEOUT_MS.most, 2 * queue.timeoutMs)
+      return []
+    }
+  }
+
+  /** Indexes the batches whose receipts are right. One answer costs one certificate check. */
+  async #indexBatches(
+    asked: readonly WaitingBatch[],
+    receipts: readonly (string | null)[],
+    client: ValidatorClient,
+    trust: GenesisTrust,
+  ): Promise<Map<WaitingBatch, 'indexed' | 'pruned'>> {
+    const ended = new Map<WaitingBatch, 'indexed' | 'pruned'>()
     let certified: TransactionProof | undefined
     for (const [at, batch] of asked.entries()) {
       const bytes = Buffer.from(receipts[at] ?? '', 'hex')
@@ -262,10 +301,9 @@ export class Indexer implements BlockListener {
       if (decoded.kind === 'malformed') continue
       const { header, certificate } = decoded.value
       if (certified === undefined) {
-        const problem =
-          (await followConfigurations(trust, { client, timeoutMs: 3_000 }, header.configuration)) ??
-          commitProblemOf(header, certificate, batch.shard, trust)
-        if (problem !== null) break
+        const source = { client, timeoutMs: TIMEOUT_MS.least }
+        await followConfigurations(trust, source, header.configuration).catch(nullIfCallFailed)
+        if (commitProblemOf(header, certificate, batch.shard, trust) !== null) break
         certified = decoded.value
       }
       const isCertified = isDeepStrictEqual(
@@ -274,9 +312,9 @@ export class Indexer implements BlockListener {
       )
       if (!isCertified || !isReceiptOf(decoded.value, batch.outcome)) break
       this.#indexBatch(batch, decoded.value, bytes)
-      indexed.add(batch)
+      ended.set(batch, 'indexed')
     }
-    return indexed
+    return ended
   }
 
   #indexBatch(batch: WaitingBatch, { batchBody }: TransactionProof, receipt: Buffer): void {
@@ -286,7 +324,7 @@ export class Indexer implements BlockListener {
       const fields = transactionFieldsOf(batch.network, bytes)
       if (fields === null) continue
       const place = placeText({ ...batch, position })
-      const receivedAtMs = this.#parts.submissions.get(fields.id)?.receivedAtMs
+      const receivedAtMs = this.#submissions.get(fields.id)?.receivedAtMs
       const received = receivedAtMs === undefined ? NO_VALUE : Buffer.from(String(receivedAtMs))
       for (const id of idsOf(fields)) this.#unwritten.push([`${keyOf.id(id)}${place}`, received])
       for (const { address } of [fields.payer, ...fields.payees])
@@ -310,14 +348,24 @@ export class Indexer implements BlockListener {
     if (this.#writing !== null || this.#unwritten.length === 0) return
     for (const [key, queue] of this.#queues) this.#putProgress(key, queue)
     this.#putJson(keyOf.missed(), this.#missed)
+    const entries = this.#unwritten.splice(0)
     this.#writing = this.#segments
-      .write(this.#unwritten.splice(0))
-      .catch((error: unknown) => {
-        for (const { progress } of this.#queues.values()) progress.gapAtMs = Date.now()
-        this.#missed++
-        this.#parts.log(`The index cannot be written, and has a gap: ${String(error)}`)
-      })
+      .write(entries)
+      .then(
+        () => void (this.#failedAtMs = null),
+        (error: unknown) => this.#onWriteFailed(entries, error),
+      )
       .finally(() => (this.#writing = null))
+  }
+
+  #onWriteFailed(entries: readonly Entry[], error: unknown): void {
+    const { clock, log } = this.#ports
+    if (!(error instanceof StoreError)) throw error
+    if (this.#failedAtMs === null) log(`The index cannot be written: ${error.message}.`)
+    this.#failedAtMs = clock.nowMs()
+    const bytes = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0)
+    if (bytes <= UNWRITTEN.bytesMax) this.#unwritten = [...entries, ...this.#unwritten]
+    else for (const { progress } of this.#queues.values()) progress.gapAtMs = clock.wallMs()
   }
 }
 

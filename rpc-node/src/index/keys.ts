@@ -25,6 +25,8 @@ export interface StoredBlock extends Omit<BlockView, 'indexed' | 'shard'> {
 export interface ShardProgress {
   /** The blocks up to this height are indexed, or were given up. */
   height: number
+  /** When the shard's first block was asked for, in Unix milliseconds. */
+  readonly sinceMs: number
   /** When blocks or credits of the shard were last left out, in Unix milliseconds; 0 if never. */
   gapAtMs: number
 }

@@ -2,9 +2,9 @@ import { decodeTransactionProof } from '@shardnet/client/proofs'
 import type { WrittenResult } from '@shardnet/client/rpc'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import { isWithoutTrace, readAt, resultNameOf, shardOfKey } from '@shardnet/protocol/wire'
-import type { Archive } from '../archive.ts'
-import type { Testnet } from '../testnet.ts'
-import type { BlockView, SearchResult, TransactionSummary, TransactionView } from '../views.ts'
+import type { Networks } from '../follow/networks.ts'
+import type { KnownNetworks } from '../ports.ts'
+import type { BlockView, SearchResult, TransactionSummary } from '../views.ts'
 import type { Indexer } from './indexer.ts'
 import { type BatchPlace, keyOf, type Place, placeIn, type StoredBlock } from './keys.ts'
 import type { Segments } from './segments.ts'
@@ -28,10 +28,34 @@ const LISTED_SHARDS_MAX = 16
 export type Charged = <T>(work: () => T) => T
 
 interface SearchParts {
-  readonly archive: Archive
+  readonly archive: KnownNetworks
   readonly submissions: Submissions
   readonly indexer: Indexer
-  readonly testnet: Testnet
+  readonly networks: Networks
+  readonly problemOf: (networkId: string, shard: number) => string | null
+}
+
+/** What the index knows of a transaction's id. */
+export type Lookup =
+  | { readonly kind: 'executed'; readonly result: WrittenResult<'shardnet_getTransaction'> & {} }
+  /** The RPC node has forwarded it, and has missed no block since. */
+  | { readonly kind: 'waiting' }
+  /** The index lacks it, and covers the blocks from a Unix time on, but for `missed` transactions. */
+  | {
+      readonly kind: 'unknown'
+      readonly fromMs: number
+      readonly missed: number
+      /** Set if the id is that of a deal. */
+      readonly deal: { readonly decision: string | null } | null
+    }
+
+/** One executed copy of a transaction. */
+interface Indexed extends TransactionFacts {
+  readonly networkId: string
+  readonly execution: NonNullable<TransactionFacts['execution']>
+  readonly hadEffect: boolean
+  readonly receipt: Buffer
+  readonly read: Uint8Array | null
 }
 
 /** Answers questions from the index. Each reads a bounded number of its entries. */
@@ -57,41 +81,38 @@ export class Search {
         expected:
           'the id of a transaction or deal or the address of an account (64 hexadecimal digits), or the height of a block',
       }
-    const transaction = await this.#viewOf(text, charged)
+    const transaction = await this.#viewOf(text, charged, await this.#indexed(text, charged))
     if (transaction !== null) return { kind: 'transaction', transaction }
     return (await this.#accountOf(text, charged)) ?? this.unknown()
   }
 
-  /** The answer to `shardnet_getTransaction`; null if the index lacks the id. */
-  async resultOf(id: string, charged: Charged): Promise<WrittenResult<'shardnet_getTransaction'>> {
+  /** Looks an id up for `shardnet_getTransaction`. */
+  async lookUp(id: string, charged: Charged): Promise<Lookup> {
     const found = await this.#indexed(id, charged)
-    if (found?.fields.id !== id) return null
-    const { fields, execution, read, receipt } = found
-    const { block, result } = execution
-    return {
-      ...{ status: 'executed', height: block.height, blockHash: block.hash, result },
-      read: read && hexOf(read),
-      deal: fields.deal && { id: fields.deal.id, decision: null },
-      receipt: charged(() => receipt.toString('hex')),
+    if (found?.fields.id === id && found.execution.isDecisive) {
+      const { fields, execution, read } = found
+      const { block, result } = execution
+      const place = { status: 'executed', height: block.height, blockHash: block.hash } as const
+      const deal = fields.deal && { id: fields.deal.id, decision: null }
+      const receipt = charged(() => found.receipt.toString('hex'))
+      const effects = { result, read: read && hexOf(read), deal }
+      return { kind: 'executed', result: { ...place, ...effects, receipt } }
     }
-  }
-
-  /**
-   * The error data for an id that {@link resultOf} does not find: the start of the index in Unix
-   * milliseconds, the number of transactions that it missed, and the deal with this id, if any.
-   */
-  async lackOf(id: string, charged: Charged) {
-    const deal = (await this.#viewOf(id, charged))?.deal
-    const coverage = { fromMs: this.#segments.fromMs, missed: this.#parts.indexer.missed }
-    return { ...coverage, deal: deal?.id === id ? { decision: deal.decision } : null }
+    const view = await this.#viewOf(id, charged, found)
+    if (view?.id === id && view.state === 'waiting') return { kind: 'waiting' }
+    const deal = view?.deal?.id === id ? { decision: view.deal.decision } : null
+    const { fromMs } = this.#segments
+    return { kind: 'unknown', fromMs, missed: this.#parts.indexer.missed, deal }
   }
 
   /** The answer for something that was not found, with what the index covers. */
   unknown(): SearchResult {
     const [{ fromMs }, { missed }] = [this.#segments, this.#parts.indexer]
-    const { serving } = this.#parts.testnet
+    const { serving } = this.#parts.networks
     const since = `${new Date(fromMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
-    const hasGap = serving?.shards.some((each) => this.#parts.indexer.gapAtMs(serving.id, each) > 0)
+    const hasGap = serving?.shards.some((each) =>
+      this.#parts.indexer.hasGap(serving.id, each, fromMs),
+    )
     const sentences = [
       serving?.isFollowed === false
         ? 'This testnet is too large for the index.'
@@ -104,12 +125,12 @@ export class Search {
     return { kind: 'unknown', coverage: sentences.flat().join(' ') }
   }
 
-  async #viewOf(id: string, charged: Charged): Promise<TransactionView | null> {
-    const { archive, submissions, indexer, testnet } = this.#parts
-    const [indexed, submission] = [await this.#indexed(id, charged), submissions.get(id)]
+  async #viewOf(id: string, charged: Charged, indexed: Indexed | null) {
+    const { archive, submissions, indexer, networks, problemOf } = this.#parts
+    const submission = submissions.get(id)
     const networkId = indexed?.networkId ?? submission?.networkId ?? ''
     const archived = archive.get(networkId)
-    if (archived === undefined) return null
+    if (archived === undefined || !networks.ledger.includes(networkId)) return null
     const network = { generation: archived.generation, shards: archived.genesis.shards }
     const facts: TransactionFacts | undefined =
       indexed ?? (submission && { ...submission, fields: submission, network, execution: null })
@@ -121,14 +142,15 @@ export class Search {
     return transactionViewOf(facts, {
       mentions: first === undefined ? [] : await this.#mentionsOf(networkId, first),
       submission,
-      isResharded: archived.end !== undefined,
-      hasGap: (shard, sinceMs) => indexer.gapAtMs(networkId, shard) >= sinceMs,
-      problemOf: (shard) => testnet.healthOf(networkId, shard)?.problem ?? null,
+      isResharded:
+        archived.end !== undefined || !networks.all.some((each) => each.id === networkId),
+      hasGap: (shard, sinceMs) => indexer.hasGap(networkId, shard, sinceMs),
+      problemOf: (shard) => problemOf(networkId, shard),
     })
   }
 
   /** The copy of a transaction that had an effect, or else any. */
-  async #indexed(id: string, charged: Charged) {
+  async #indexed(id: string, charged: Charged): Promise<Indexed | null> {
     const copies = (await this.#segments.scan(keyOf.id(id), COPIES_MAX)).flatMap(([key, value]) => {
       const found = charged(() => this.#read(placeIn(key)))
       const receivedAtMs = value.length === 0 ? null : Number(value.toString())
@@ -147,7 +169,7 @@ export class Search {
   }
 
   async #accountOf(address: string, charged: Charged): Promise<SearchResult | null> {
-    const { serving } = this.#parts.testnet
+    const { serving } = this.#parts.networks
     if (serving === undefined) return null
     const shard = shardOfKey(bytesOfHex(address), serving.description.shards)
     const entries = await this.#segments.scan(keyOf.address(address), LISTED_MAX)
@@ -158,7 +180,7 @@ export class Search {
   }
 
   #blocksAt(height: number): SearchResult | null {
-    const { serving } = this.#parts.testnet
+    const { serving } = this.#parts.networks
     const blocks = (serving?.isFollowed ? serving.shards : []).flatMap((shard): BlockView[] => {
       const network = serving?.id ?? ''
       const stored = this.#blockOf(network, shard, height)
@@ -183,18 +205,21 @@ export class Search {
     return found === null ? [] : [summaryOf({ ...found, receivedAtMs: null })]
   }
 
-  /** Reads the transaction at a place with its result; null if its block or network is gone. */
+  /** Reads the transaction at a place with its result; null if its block or ledger is gone. */
   #read(place: Place, batch = this.#batchAt(place)) {
-    const archived = this.#parts.archive.find(place.network)
+    const { archive, indexer, networks } = this.#parts
+    const networkId = networks.ledger.find((id) => id.startsWith(place.network)) ?? ''
+    const archived = archive.get(networkId)
     const block = this.#blockOf(place.network, place.shard, place.height)
     const [bytes, code] = [batch?.transactions[place.position], batch?.results[place.position]]
-    const fields = archived && bytes && transactionFieldsOf(archived.id, bytes)
+    const fields = archived && bytes && transactionFieldsOf(networkId, bytes)
     if (!archived || !batch || !block || !fields || code === undefined) return null
+    const hadEffect = !isWithoutTrace(code)
+    const isDecisive = hadEffect || indexer.isCompleteBelow(networkId, place.shard, place.height)
     return {
-      ...{ fields, networkId: archived.id, receipt: batch.receipt },
+      ...{ fields, hadEffect, networkId, receipt: batch.receipt },
       network: { generation: archived.generation, shards: archived.genesis.shards },
-      execution: { result: resultNameOf(code), block },
-      hadEffect: !isWithoutTrace(code),
+      execution: { result: resultNameOf(code), block, isDecisive },
       read: readAt(batch.reads, place.position),
     }
   }

@@ -1,21 +1,7 @@
-import { mkdirSync, readdirSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { ClassicLevel } from 'classic-level'
-import { folderBytes } from '@shardnet/node/folder-size'
-import { CHECKSUM_BYTES, openEntry, sealEntry } from '@shardnet/node/sealed-entry'
+import { CHECKSUM_BYTES } from '@shardnet/node/sealed-entry'
 import { must } from '@shardnet/protocol/primitives'
-
-/** Another process has a database of the RPC node open. */
-export class FolderInUseError extends Error {
-  override readonly name = 'FolderInUseError'
-}
-
-/** @throws FolderInUseError if LevelDB failed to open the folder because it is locked. */
-export function throwIfLocked(folder: string, error: unknown): void {
-  const code: unknown = Reflect.get(Object(Reflect.get(Object(error), 'cause')), 'code')
-  if (code === 'LEVEL_LOCKED')
-    throw new FolderInUseError(`another process uses ${folder}`, { cause: error })
-}
+import { type Ports, StoreError } from '../ports.ts'
+import { Store } from '../store.ts'
 
 /** A key with its value. */
 export type Entry = readonly [key: string, value: Buffer]
@@ -23,152 +9,154 @@ export type Entry = readonly [key: string, value: Buffer]
 interface Segment {
   /** When it was begun, in Unix milliseconds. This is the name of its folder. */
   readonly fromMs: number
-  readonly level: ClassicLevel<string, Buffer>
+  readonly store: Store
   bytes: number
 }
 
+const FOLDER = 'index'
 const SEGMENTS_MAX = 4
 const SEGMENT_BYTES_MAX = 64 * 2 ** 20
 /** What LevelDB stores for an entry beside its key and value. */
 const ENTRY_BYTES = 16
+/** The key under which a segment names the one before it, as that was when it was full. */
+const PREVIOUS = Buffer.from('<')
 
 /**
- * A key-value store of bounded size. It writes to the newest of a few LevelDB databases, and
- * deletes the oldest one as a whole, so that nothing has to find and delete single keys. A database
- * that proves damaged is deleted with all older ones, so no read fails and `fromMs` stays true.
+ * A key-value store of bounded size. It writes to the newest of a few databases, and deletes the
+ * oldest one as a whole, so that nothing has to find and delete single keys. A database that proves
+ * damaged is deleted with all older ones, so no read fails and `fromMs` stays true.
  */
 export class Segments {
-  readonly #folder: string
+  readonly #ports: Pick<Ports, 'clock' | 'disk'>
   readonly #bytesMax: number
   /** The newest comes first. */
   #segments: readonly Segment[] = []
 
-  private constructor(folder: string, bytesMax: number) {
-    this.#folder = folder
+  private constructor(ports: Pick<Ports, 'clock' | 'disk'>, bytesMax: number) {
+    this.#ports = ports
     this.#bytesMax = bytesMax
   }
 
   /**
-   * Opens or creates the store.
-   * @throws FolderInUseError
+   * Opens or creates the store. What a full disk keeps from opening is tried again by each write.
+   * @throws StoreError `inUse`.
    */
-  static async open(folder: string, segmentBytesMax = SEGMENT_BYTES_MAX): Promise<Segments> {
-    const store = new Segments(folder, segmentBytesMax)
-    mkdirSync(folder, { recursive: true })
-    const times = readdirSync(folder).filter((name) => /^\d+$/.test(name))
-    let isDamaged = false
-    for (const fromMs of times.map(Number).sort((a, b) => b - a)) {
-      try {
-        if (!isDamaged) store.#segments = [...store.#segments, await store.#open(fromMs)]
-      } catch (error) {
-        throwIfLocked(folder, error)
-        isDamaged = true
-      }
-      if (isDamaged) store.#remove(fromMs)
-    }
-    // On a full disk this fails, and the next write tries again.
-    if (store.#segments.length === 0) await store.#rotate().catch(() => undefined)
-    return store
+  static async open(
+    ports: Pick<Ports, 'clock' | 'disk'>,
+    segmentBytesMax = SEGMENT_BYTES_MAX,
+  ): Promise<Segments> {
+    const segments = new Segments(ports, segmentBytesMax)
+    const times = ports.disk.list(FOLDER).filter((name) => /^\d+$/.test(name))
+    const newestFirst = times.map(Number).sort((a, b) => b - a)
+    segments.#segments = newestFirst.map((fromMs) => segments.#segmentAt(fromMs))
+    await segments.write([]).catch((error: unknown) => {
+      if (!(error instanceof StoreError) || error.code === 'inUse') throw error
+    })
+    return segments
   }
 
-  /** Since when all that was written is still here, in Unix milliseconds. */
+  /** Since when all that was written can be read, in Unix milliseconds. */
   get fromMs(): number {
-    return this.#segments.at(-1)?.fromMs ?? Date.now()
+    return this.#readable().at(-1)?.fromMs ?? this.#ports.clock.wallMs()
   }
 
-  /** Writes entries atomically, without a sync. Only one write may be under way. */
+  /** Writes entries atomically. Only one write may be under way. @throws StoreError */
   async write(entries: readonly Entry[]): Promise<void> {
+    await this.#repair()
     if ((this.#segments[0]?.bytes ?? Infinity) >= this.#bytesMax) await this.#rotate()
-    const segment = must(this.#segments[0], 'there is a segment')
-    // A chained batch would keep its native memory until a full garbage collection.
-    const puts = entries.map(([key, value]) => {
+    const [segment, previous] = [must(this.#segments[0], 'there is a segment'), this.#segments[1]]
+    const changes = entries.map(([key, value]) => [Buffer.from(key), value] as const)
+    if (segment.store.writes === 0) changes.push([PREVIOUS, Buffer.from(nameOf(previous))])
+    await segment.store.write(changes)
+    for (const [key, value] of changes)
       segment.bytes += key.length + value.length + CHECKSUM_BYTES + ENTRY_BYTES
-      return { type: 'put', key, value: sealEntry(key, value) } as const
-    })
-    await segment.level.batch(puts).catch((error: unknown) => {
-      // After a failed write, LevelDB refuses later ones or loses them at its next start.
-      segment.bytes = Infinity
-      throw error
-    })
   }
 
-  /** The newest value of a key; undefined if there is none. */
+  /** The newest value of a key; undefined if there is none since `fromMs`. */
   get(key: string): Buffer | undefined {
-    for (const segment of this.#segments) {
-      try {
-        const stored = segment.level.getSync(key)
-        if (stored !== undefined) return checkedValueOf(key, stored)
-      } catch {
-        void this.#dropFrom(segment)
-        break
+    try {
+      for (const { store } of this.#readable()) {
+        const value = store.get(Buffer.from(key))
+        if (value !== null) return value
       }
+    } catch (error) {
+      ignoreStoreError(error)
     }
     return undefined
   }
 
   /** The last `limit` entries whose keys begin with `prefix`, in descending order of their keys. */
   async scan(prefix: string, limit: number): Promise<Entry[]> {
-    const range = { gte: prefix, lt: `${prefix}\u007f`, reverse: true, limit }
-    const entriesOf = async (segment: Segment): Promise<Entry[]> => {
-      try {
-        const stored = await segment.level.iterator(range).all()
-        return stored.map(([key, value]) => [key, checkedValueOf(key, value)])
-      } catch {
-        await this.#dropFrom(segment)
-        return []
-      }
+    const [gte, lt] = [Buffer.from(prefix), Buffer.from(`${prefix}\u007f`)]
+    const entriesOf = async ({ store }: Segment): Promise<Entry[]> => {
+      const found = await store.entries({ gte, lt, reverse: true, limit }).catch(ignoreStoreError)
+      return found?.map(([key, value]) => [key.toString(), value]) ?? []
     }
-    const parts = await Promise.all(this.#segments.map(entriesOf))
+    const parts = await Promise.all(this.#readable().map(entriesOf))
     const entries = [...new Map(parts.toReversed().flat())]
     return entries.sort(([a], [b]) => (a < b ? 1 : -1)).slice(0, limit)
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#segments.map(({ level }) => level.close()))
+    await Promise.all(this.#segments.map(({ store }) => store.close()))
   }
 
-  async #rotate(): Promise<void> {
-    const fromMs = Math.max(Date.now(), (this.#segments[0]?.fromMs ?? 0) + 1)
-    const newest = await this.#open(fromMs).catch((error: unknown) => {
-      this.#remove(fromMs)
-      throw error
-    })
-    this.#segments = [newest, ...this.#segments]
-    await this.#dropFrom(this.#segments[SEGMENTS_MAX])
+  /** The segments that are newer than every one that has failed. */
+  #readable(): readonly Segment[] {
+    const failed = this.#segments.findIndex(({ store }) => store.problem !== null)
+    return failed === -1 ? this.#segments : this.#segments.slice(0, failed)
   }
 
-  /** Deletes a segment and all older ones, unless it is gone already. */
-  async #dropFrom(segment: Segment | undefined): Promise<void> {
-    const at = this.#segments.findIndex((each) => each === segment)
-    // A read that failed because the store was closing is no sign of damage.
-    if (at === -1 || segment?.level.status !== 'open') return
-    const dropped = this.#segments.slice(at)
-    this.#segments = this.#segments.slice(0, at)
-    for (const { level, fromMs } of dropped) {
-      // A read must not fail because of this. What cannot be deleted now is tried after a restart.
-      await level
-        .close()
-        .then(() => this.#remove(fromMs))
-        .catch(() => undefined)
+  /** Opens the segments that are closed or have failed, and deletes those that are damaged. */
+  async #repair(): Promise<void> {
+    for (const [at, segment] of this.#segments.entries()) {
+      try {
+        if (segment.store.problem !== null) await this.#open(segment, this.#segments[at - 1])
+      } catch (error) {
+        if (!(error instanceof StoreError) || error.code !== 'damaged') throw error
+        return this.#dropFrom(at)
+      }
     }
   }
 
-  #remove(fromMs: number): void {
-    rmSync(join(this.#folder, String(fromMs)), { recursive: true, force: true })
+  async #open(segment: Segment, next: Segment | undefined): Promise<void> {
+    const { store } = segment
+    if (store.problem?.code === 'damaged') throw store.problem
+    segment.bytes = await store.open()
+    const named = next?.store.get(PREVIOUS)?.toString() ?? nameOf(segment)
+    if (named !== nameOf(segment)) throw new StoreError('damaged', `${store.path} has lost its end`)
+    // The page must not wait for this. Damage that it finds ends the segment as any other read's.
+    void store.verify().catch(ignoreStoreError)
   }
 
-  async #open(fromMs: number): Promise<Segment> {
-    const path = join(this.#folder, String(fromMs))
-    const options = { valueEncoding: 'buffer', compression: false, cacheSize: 2 ** 20 }
-    const level = new ClassicLevel<string, Buffer>(path, options)
-    await level.open()
-    return { fromMs, level, bytes: folderBytes(path) }
+  async #rotate(): Promise<void> {
+    const last = this.#segments[0]?.fromMs ?? 0
+    const newest = this.#segmentAt(Math.max(this.#ports.clock.wallMs(), last + 1))
+    await newest.store.open()
+    this.#segments = [newest, ...this.#segments]
+    await this.#dropFrom(SEGMENTS_MAX)
+  }
+
+  /** Deletes a segment and all older ones, the oldest first. */
+  async #dropFrom(at: number): Promise<void> {
+    const dropped = this.#segments.slice(at)
+    this.#segments = this.#segments.slice(0, at)
+    for (const { store } of dropped.toReversed()) {
+      await store.close()
+      this.#ports.disk.remove(store.path)
+    }
+  }
+
+  #segmentAt(fromMs: number): Segment {
+    return { fromMs, store: new Store(this.#ports.disk, `${FOLDER}/${fromMs}`), bytes: 0 }
   }
 }
 
-/** @throws Error if the stored bytes are not what was written under this key. */
-function checkedValueOf(key: string, stored: Buffer): Buffer {
-  const value = openEntry(key, stored)
-  if (value !== null) return value
-  throw new Error(`the entry ${key} is damaged`)
+function nameOf(segment: Segment | undefined): string {
+  return `${segment?.fromMs} ${segment?.store.writes}`
+}
+
+/** A store remembers its failure, which `fromMs` then shows. */
+function ignoreStoreError(error: unknown): undefined {
+  if (!(error instanceof StoreError)) throw error
 }

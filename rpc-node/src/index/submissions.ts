@@ -1,6 +1,7 @@
 import { FairSlots } from '@shardnet/node/rpc'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { tagKeyAt } from '../follow/activity.ts'
+import type { Clock } from '../ports.ts'
 import { Allowance } from './allowance.ts'
 import { type TransactionFields, transactionFieldsOf } from './transaction-fields.ts'
 
@@ -29,6 +30,7 @@ export interface Submission extends TransactionFields {
  * indexer prefers them under heavy load. The client that has sent most loses its oldest first.
  */
 export class Submissions {
+  readonly #clock: Clock
   readonly #byId = new Map<string, Submission>()
   readonly #byTag = new Map<number, Submission>()
   readonly #allowances = new Map<string, Allowance>()
@@ -37,6 +39,10 @@ export class Submissions {
     if (this.#byTag.get(tagKeyOf(old)) === old) this.#byTag.delete(tagKeyOf(old))
     if (this.#slots.countOf(old.owner) === 0) this.#allowances.delete(old.owner)
   })
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
 
   /**
    * Remembers a transaction, unless it is malformed.
@@ -47,10 +53,10 @@ export class Submissions {
     if (fields === null) return null
     const known = this.#byId.get(fields.id)
     if (known?.tag === fields.tag) return known
-    const allowance = this.#allowances.get(owner) ?? new Allowance(SENDER_SHARE)
+    const allowance = this.#allowances.get(owner) ?? new Allowance(this.#clock, SENDER_SHARE)
     this.#allowances.set(owner, allowance)
     const submission = {
-      ...{ ...fields, networkId, owner, allowance, receivedAtMs: Date.now() },
+      ...{ ...fields, networkId, owner, allowance, receivedAtMs: this.#clock.wallMs() },
       ...{ refusal: null, taggedAtHeight: null, isLeftOut: false },
     }
     for (const id of idsOf(submission)) if (!this.#byId.has(id)) this.#byId.set(id, submission)

@@ -21,7 +21,12 @@ export interface TransactionFacts {
   /** When the RPC node forwarded it; null if it did not. */
   readonly receivedAtMs: number | null
   /** Null while no indexed block has it. */
-  readonly execution: { readonly result: string; readonly block: StoredBlock } | null
+  readonly execution: {
+    readonly result: string
+    readonly block: StoredBlock
+    /** False if this copy had no effect, and the index may lack one that had. */
+    readonly isDecisive: boolean
+  } | null
 }
 
 /** What explains a transaction that is not complete. */
@@ -41,6 +46,9 @@ export interface WaitContext {
 }
 
 type Way = Pick<TransactionView, 'state' | 'sentence' | 'legs'>
+
+/** The refusals that a transaction gets when it is sent again after its execution. */
+const MAY_FOLLOW_EXECUTION = new Set(['NONCE_USED', 'EXPIRED'])
 
 /** What a list shows of a transaction. */
 export function summaryOf(facts: TransactionFacts): TransactionSummary {
@@ -72,6 +80,10 @@ export function transactionViewOf(facts: TransactionFacts, context: WaitContext)
     ...legOf('executed', { shard, block }, block.timeMs, block.confirmedAtMs),
   ]
   const sentence = `Block ${block.height} of shard ${shard} executed it with the result ${result}.`
+  if (!execution.isDecisive) {
+    const doubt = 'That had no effect, but the index may lack a block that executed it too.'
+    return { ...view, state: 'unknown', sentence: `${sentence} ${doubt}`, legs }
+  }
   const isGood = result === 'OK' || result === 'LOCKED'
   if (!isGood) return { ...view, state: 'failed', sentence, legs }
   const payees = summary.payees.map((payee) => payee.shard)
@@ -92,15 +104,22 @@ type Step = Pick<TagMention, 'shard' | 'block'>
 function beforeExecution(shard: number, fromMs: number, context: WaitContext): Way {
   const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
   if (taggedAtHeight === null && refusal !== null) {
-    const sentence = `No block has it, and the last validator refused it with ${refusal}.`
-    return { state: 'failed', sentence, legs: [] }
+    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !context.hasGap(shard, fromMs)
+    const absence = isFailed ? 'No block has it' : 'The index has no block with it'
+    const sentence = `${absence}, and the last validator refused it with ${refusal}.`
+    return { state: isFailed ? 'failed' : 'unknown', sentence, legs: [] }
   }
   if (context.submission?.isLeftOut === true) {
-    const sentence = `Block ${taggedAtHeight} of shard ${shard} has it, but the index has left that out under heavy load.`
+    const sentence = `Block ${taggedAtHeight} of shard ${shard} has it, but the index has left that out.`
     return { state: 'unknown', sentence, legs: [] }
   }
   if (context.isResharded) {
     const sentence = 'Its network was resharded, and the index has no block with it.'
+    return { state: 'unknown', sentence, legs: [] }
+  }
+  // mutant: waiting-after-gap
+  if (context.hasGap(shard, fromMs)) {
+    const sentence = `The index has no block with it, but has missed some of shard ${shard}.`
     return { state: 'unknown', sentence, legs: [] }
   }
   const awaited =
@@ -157,11 +176,13 @@ function afterDebit(debit: Step, payees: readonly number[], context: WaitContext
 /** A step that the index lacks. It is still to come, unless the index may have missed it. */
 function outstanding(name: Leg['name'], after: Step, what: string, context: WaitContext): Way {
   const { shard, block } = after
-  if (!context.isResharded && !context.hasGap(shard, block.timeMs))
+  // The proposer's clock may be ahead of ours, by which gaps are dated.
+  const sinceMs = Math.min(block.timeMs, block.confirmedAtMs ?? 0)
+  if (!context.isResharded && !context.hasGap(shard, sinceMs))
     return waiting({ name, shard, fromMs: endOf(block) }, what, context)
   const sentence = context.isResharded
     ? `The index lacks ${what}, which the resharding has waited for.`
-    : `The index lacks ${what}, and may have missed it under heavy load.`
+    : `The index lacks ${what}, and may have missed it.`
   return { state: 'unknown', sentence, legs: [] }
 }
 

@@ -83,30 +83,29 @@ export const isRouteSettled = ({ calls }) =>
  * Continues the searches of a route, with one request at a time. It adds each log to its call, by
  * the event's name, and notes in `progress` how far each search has come: null if it failed.
  */
-export async function followRoute({ calls, progress }, post) {
+export async function followRoute({ calls, progress }, chains, post) {
   for (const [name, search] of Object.entries(SEARCHES)) {
     if (!calls.some(search.isNeeded)) continue
+    const { index } = calls[0][search.side]
     const ask = async (method, ...params) => {
       const request = { jsonrpc: '2.0', id: 0, method, params }
-      const reply = await post(`evm/${calls[0][search.side].index}`, request)
+      const reply = await post(`evm/${index}`, request)
       if (!reply?.result) throw new Error(reply?.error?.message ?? 'no answer')
       return reply.result
     }
-    progress[name] = await continueSearch(search, calls, progress[name]?.next, ask).catch(
-      () => null,
-    )
+    const from = { next: progress[name]?.next, oldest: chains[index].oldest }
+    progress[name] = await continueSearch(search, calls, from, ask).catch(() => null)
   }
 }
 
-async function continueSearch({ other, word, topics }, calls, next, ask) {
+async function continueSearch({ other, word, topics }, calls, { next, oldest }, ask) {
   const data = SELECTORS.pairs + calls[0][other].chainId.toString(16).padStart(64, '0')
   const countAt = async (block) =>
     wordOf(await ask('eth_call', { to: GATEWAY, data }, quantityOf(block)), word)
   const head = Number(await ask('eth_blockNumber'))
   const count = await countAt(head)
   if (count <= calls[0].number) return { count, next: head + 1, isCurrent: true }
-  const oldest = next ?? Number((await ask('eth_getBlockByNumber', 'earliest', false)).number)
-  let [first, last] = [oldest, next ?? head]
+  let [first, last] = [next ?? oldest, next ?? head]
   while (first < last) {
     const middle = Math.floor((first + last) / 2)
     if ((await countAt(middle)) > calls[0].number) last = middle

@@ -7,6 +7,8 @@ import { countText, etherText, factView, linkTo, numberText } from './words.js'
 
 /** The first topic of `Transfer(address,address,uint256)`. */
 const TRANSFER = '0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef'
+/** The error for a hash that is not in a history which lacks blocks. */
+const PRUNED = 4444
 const LOGS_MAX = 100
 const DIGITS_MAX = 2048
 
@@ -22,7 +24,7 @@ export async function searchChains({ text, result }, chains, post) {
   const asked = result?.isFinal ? result : await askChains(text, chains, post)
   const executed = asked.isAddress ? [] : asked.found.filter(({ answers }) => answers[1] !== null)
   const routes = executed.flatMap((each) => (each.routes ??= routesOf(each, chains)))
-  for (const route of routes) await followRoute(route, post)
+  for (const route of routes) await followRoute(route, chains, post)
   return { ...asked, isSettled: asked.isFinal && routes.every(isRouteSettled) }
 }
 
@@ -37,8 +39,9 @@ async function askChains(text, chains, post) {
   const calls = methods.map((method, id) => ({ jsonrpc: '2.0', id, method, params }))
   const ask = async ({ index }) => {
     const replies = await post(`evm/${index}`, calls)
-    const isWhole = Array.isArray(replies) && replies.every((reply) => 'result' in reply)
-    return { index, answers: isWhole ? replies.map(({ result }) => result) : null }
+    const isAnswer = (reply) => 'result' in reply || reply.error.code === PRUNED
+    const isWhole = Array.isArray(replies) && replies.every(isAnswer)
+    return { index, answers: isWhole ? replies.map(({ result = null }) => result) : null }
   }
   const all = await Promise.all(chains.map(ask))
   const found = isAddress ? all : all.filter(({ answers }) => answers?.[0])
@@ -53,7 +56,7 @@ export function chainResultView(text, { isAddress, found, silent }, overview) {
   const silence = `There is no answer from chain ${silent.join(', ')}. This page keeps trying.`
   const absence = html`<p>
     ${silent.length > 0 ? 'No other' : 'No'} chain has this transaction. It was never accepted, was
-    dropped without a block, or is older than the history.
+    dropped without a block, or is in a block that the history lacks.
   </p>`
   return html`<h2>${isAddress ? 'Ethereum address' : 'Not found'}</h2>
     <p><code>${text}</code></p>

@@ -26,6 +26,11 @@ export class EthError extends Error {
   }
 }
 
+/** The error for a call that needs blocks which the history lacks. */
+export function prunedError(detail: string, data?: string): EthError {
+  return new EthError(`pruned history unavailable: ${detail}`, errorCode.pruned, data)
+}
+
 /** A Buffer that shares its memory with the bytes. */
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)

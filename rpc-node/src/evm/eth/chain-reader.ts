@@ -1,8 +1,9 @@
 import type { ReadCell } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { TransactionPool } from '../pool.ts'
-import type { ChainHistory, StoredBlock } from '../ports.ts'
-import { errorCode, EthError } from './answers.ts'
+import type { Clock } from '../../ports.ts'
+import type { ChainContext, ChainHistory, StoredBlock } from '../ports.ts'
+import { EthError, prunedError } from './answers.ts'
 import { BlockView } from './block-view.ts'
 import { decodeTransaction } from './decoding.ts'
 import type { BlockName } from './params.ts'
@@ -12,16 +13,19 @@ const NOT_IN_A_BLOCK = { blockHash: null, blockNumber: null, transactionIndex: n
 
 /**
  * Finds blocks, states and transactions by the names that requests use, and caches the blocks that
- * were used last. Reading something that is pruned throws an {@link EthError} that says so.
+ * were used last. Reading something that is pruned, or may be, throws an {@link EthError} that
+ * says so.
  */
 export class ChainReader {
   readonly history: ChainHistory
+  readonly clock: Clock
   readonly #pool: TransactionPool
   /** Views by block number, the least recently used first. */
   readonly #views = new Map<number, BlockView>()
   #cachedBytes = 0
 
-  constructor(history: ChainHistory, pool: TransactionPool) {
+  constructor({ history, clock }: ChainContext, pool: TransactionPool) {
+    this.clock = clock
     this.history = history
     this.#pool = pool
   }
@@ -29,7 +33,8 @@ export class ChainReader {
   /** The number that a tag or number stands for, which may be above the head. */
   numberOf(name: Exclude<BlockName, object>): number {
     if (typeof name === 'number') return name
-    return name === 'earliest' ? this.history.oldest : this.history.head.number
+    // mutant: earliest-after-gap
+    return name === 'earliest' ? 0 : this.history.head.number
   }
 
   /** The number of a block that has to exist. */
@@ -67,6 +72,11 @@ export class ChainReader {
 
   /** The transaction in a block or in the pool; null if it is in neither. */
   transaction(hash: Hash): object | null {
+    return this.knownTransaction(hash) ?? this.#absent('transaction')
+  }
+
+  /** The same, but null also if it may be in a block that the history lacks. */
+  knownTransaction(hash: Hash): object | null {
     const place = this.history.placeOfTransaction(hash)
     if (place !== null) return this.blockAt(place.number).transactionAt(place.index)
     const waiting = this.#pool.find(hash)
@@ -75,9 +85,16 @@ export class ChainReader {
     return { ...json, gasPrice: json.maxFeePerGas ?? json.gasPrice, ...NOT_IN_A_BLOCK }
   }
 
+  /** The receipt of a transaction; null if it is in no block. */
   receipt(hash: Hash): object | null {
     const place = this.history.placeOfTransaction(hash)
-    return place === null ? null : this.blockAt(place.number).receiptAt(place.index)
+    if (place !== null) return this.blockAt(place.number).receiptAt(place.index)
+    return this.#pool.find(hash) === null ? this.#absent('transaction') : null
+  }
+
+  /** The number of the block with this hash; null if the chain has none. */
+  numberOfHash(hash: Hash): number | null {
+    return this.history.numberOfBlock(hash) ?? this.#absent('block')
   }
 
   /** Puts a block into the cache, and returns its view. */
@@ -94,13 +111,21 @@ export class ChainReader {
   }
 
   #find(name: BlockName): number | null {
-    if (typeof name === 'object') return this.history.numberOfBlock(name.hash)
+    if (typeof name === 'object') return this.numberOfHash(name.hash)
     const number = this.numberOf(name)
     return number > this.history.head.number ? null : number
   }
 
+  /** Only a complete history can tell that a hash is in no block. */
+  #absent(what: 'block' | 'transaction'): null {
+    const { oldest } = this.history
+    // mutant: absent-in-gap
+    if (oldest <= 1) return null
+    throw prunedError(`no ${what} has this hash from block ${oldest} on, where the history starts`)
+  }
+
   #pruned(number: number): never {
-    throw new EthError(`pruned history unavailable: ${this.#whyPruned(number)}`, errorCode.pruned)
+    throw prunedError(this.#whyPruned(number))
   }
 
   #whyPruned(number: number): string {

@@ -30,10 +30,10 @@ export interface EthApi extends ChainListener {
 }
 
 /** Creates the methods of a chain. */
-export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'follower'>): EthApi {
+export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'confirmed'>): EthApi {
   const { context, pool } = parts
-  const reader = new ChainReader(context.history, pool)
-  const submitter = new Submitter(reader, pool)
+  const reader = new ChainReader(context, pool)
+  const submitter = new Submitter(reader, pool, context.clock)
   const watches = new Watches(reader, context.log)
   const methods = createMethods({ ...parts, reader, submitter, watches, searches: new Searches() })
   return {
@@ -65,6 +65,6 @@ export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'foll
       watches.notify()
     },
     onAccepted: ({ hash }) => watches.onAccepted(hash),
-    onDropped: (hash, reason) => submitter.onDropped(hash, reason),
+    onDropped: (hash, why) => submitter.onDropped(hash, why),
   }
 }

@@ -94,7 +94,7 @@ export function* searchLogs(
   first: number,
   last: number,
 ): Steps<Found> {
-  const deadlineMs = performance.now() + SEARCH_MS_MAX
+  const deadlineMs = reader.clock.nowMs() + SEARCH_MS_MAX
   const logs: LogJson[] = []
   let characters = 0
   for (let next = first; next <= last; next++) {
@@ -107,7 +107,7 @@ export function* searchLogs(
       }
       if (characters > RESULT_DATA_CHARACTERS_MAX) return stop('log response size exceeded')
     }
-    if (next > first && performance.now() > deadlineMs) return stop('query timeout exceeded')
+    if (next > first && reader.clock.nowMs() > deadlineMs) return stop('query timeout exceeded')
     for (const log of found) logs.push(log)
     yield
   }
@@ -130,7 +130,7 @@ function logsAt(reader: ChainReader, { address, topics }: LogFilter, number: num
 
 function rangeOf(reader: ChainReader, filter: LogFilter): [first: number, last: number] {
   if (filter.blockHash !== undefined) {
-    const number = reader.history.numberOfBlock(filter.blockHash)
+    const number = reader.numberOfHash(filter.blockHash)
     if (number === null) throw new EthError('unknown block')
     return [number, number]
   }

@@ -1,7 +1,6 @@
 import { evmKeyOf, readAccount, readCode } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, evmCellKind } from '@shardnet/protocol/evm'
 import manifest from '../../../package.json' with { type: 'json' }
-import type { ChainFollower } from '../follower.ts'
 import type { TransactionPool } from '../pool.ts'
 import type { ChainContext } from '../ports.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
@@ -40,7 +39,8 @@ const SYNCED_LAG_MAX = 32
 export interface MethodParts {
   readonly context: ChainContext
   readonly pool: TransactionPool
-  readonly follower: Pick<ChainFollower, 'confirmed'>
+  /** The highest block number that the validators have confirmed. */
+  readonly confirmed: () => number
   readonly reader: ChainReader
   readonly submitter: Submitter
   readonly searches: Searches
@@ -64,10 +64,9 @@ function withoutParams(answer: () => unknown): Method {
   }
 }
 
-function chainMethods({ context, follower, reader }: MethodParts): Methods {
+function chainMethods({ context, confirmed, reader }: MethodParts): Methods {
   const { history } = context
   const chainId = context.parameters.chainId + context.chain
-  const startingBlock = quantityOf(history.head.number)
   return {
     web3_clientVersion: withoutParams(() => `shardnet/v${manifest.version}`),
     net_version: withoutParams(() => String(chainId)),
@@ -76,9 +75,10 @@ function chainMethods({ context, follower, reader }: MethodParts): Methods {
     eth_accounts: withoutParams(() => []),
     eth_blockNumber: withoutParams(() => quantityOf(history.head.number)),
     eth_syncing: withoutParams(() => {
-      const [current, highest] = [history.head.number, follower.confirmed]
+      const [current, highest] = [history.head.number, confirmed()]
       if (highest - current <= SYNCED_LAG_MAX) return false
-      return { startingBlock, currentBlock: quantityOf(current), highestBlock: quantityOf(highest) }
+      const [currentBlock, highestBlock] = [quantityOf(current), quantityOf(highest)]
+      return { startingBlock: '0x0', currentBlock, highestBlock }
     }),
     eth_gasPrice: withoutParams(() => quantityOf(EVM_BASE_FEE)),
     eth_maxPriorityFeePerGas: withoutParams(() => '0x0'),

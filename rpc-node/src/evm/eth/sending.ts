@@ -2,7 +2,9 @@ import type { EvmTransaction } from '@shardnet/node/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { Budget } from '../budget.ts'
 import type { TransactionPool } from '../pool.ts'
-import { errorCode, EthError } from './answers.ts'
+import type { Clock } from '../../ports.ts'
+import type { PoolRefusal } from '../ports.ts'
+import { errorCode, EthError, prunedError } from './answers.ts'
 import type { BlockView } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { type EthSession, resultInTurn, takeOrRefuse } from './session.ts'
@@ -26,11 +28,13 @@ interface Wait {
 export class Submitter {
   readonly #reader: ChainReader
   readonly #pool: TransactionPool
+  readonly #clock: Clock
   readonly #budget = new Budget(WAITS_MAX)
   /** The waiting calls by their transaction's hash. */
   readonly #waits = new Map<string, Set<Wait>>()
 
-  constructor(reader: ChainReader, pool: TransactionPool) {
+  constructor(reader: ChainReader, pool: TransactionPool, clock: Clock) {
+    this.#clock = clock
     this.#reader = reader
     this.#pool = pool
   }
@@ -42,7 +46,7 @@ export class Submitter {
   /** Adds a transaction to the pool, or throws the pool's refusal as an {@link EthError}. */
   send(raw: Uint8Array, session: EthSession): EvmTransaction {
     const outcome = this.#pool.add(raw, session.client)
-    if ('refusal' in outcome) throw new EthError(outcome.refusal)
+    if ('refusal' in outcome) throw errorOf(outcome, errorCode.refused)
     return outcome
   }
 
@@ -57,7 +61,7 @@ export class Submitter {
       if (known !== null) return known
       const outcome = await new Promise<Outcome>((settle) => {
         const waits = this.#waits.get(transaction.hash) ?? new Set()
-        waits.add({ transaction, session, startedMs: Date.now(), timeoutMs, settle })
+        waits.add({ transaction, session, startedMs: this.#clock.nowMs(), timeoutMs, settle })
         this.#waits.set(transaction.hash, waits)
       })
       if (outcome instanceof EthError) throw outcome
@@ -75,10 +79,9 @@ export class Submitter {
     }
   }
 
-  onDropped(hash: Hash, reason: string): void {
-    for (const wait of this.#waits.get(hash) ?? []) {
-      this.#end(wait, new EthError(reason, errorCode.dropped, `0x${hash}`))
-    }
+  onDropped(hash: Hash, why: PoolRefusal): void {
+    for (const wait of this.#waits.get(hash) ?? [])
+      this.#end(wait, errorOf(why, errorCode.dropped, `0x${hash}`))
   }
 
   endSession(session: EthSession): void {
@@ -87,7 +90,7 @@ export class Submitter {
 
   /** Ends the calls whose time is up. Their transactions stay in the pool. */
   expire(): void {
-    const nowMs = Date.now()
+    const nowMs = this.#clock.nowMs()
     this.#timeOut(({ startedMs, timeoutMs }) => nowMs - startedMs >= timeoutMs)
   }
 
@@ -98,7 +101,7 @@ export class Submitter {
   }
 
   #timeoutOf({ transaction, timeoutMs }: Wait): EthError {
-    const missing = this.#pool.nextNonceOf(transaction.sender)
+    const missing = this.#pool.missingNonceOf(transaction.sender)
     const message =
       "The transaction was added to the transaction pool but wasn't processed in " +
       `${timeoutMs / 1_000}s${missing < transaction.nonce ? `: it waits for nonce ${missing}` : ''}`
@@ -112,4 +115,8 @@ export class Submitter {
     if (waits?.size === 0) this.#waits.delete(hash)
     wait.settle(outcome)
   }
+}
+
+function errorOf({ refusal, isUnknown }: PoolRefusal, code: number, data?: string): EthError {
+  return isUnknown ? prunedError(refusal, data) : new EthError(refusal, code, data)
 }

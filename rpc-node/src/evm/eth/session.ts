@@ -1,3 +1,4 @@
+import type { Clock } from '../../ports.ts'
 import type { Budget } from '../budget.ts'
 import { errorCode, EthError } from './answers.ts'
 
@@ -5,8 +6,10 @@ import { errorCode, EthError } from './answers.ts'
 export interface EthSession {
   /** The client's IP address, by which limits are counted. */
   readonly client: string
-  /** Sends a whole JSON-RPC notification; null over HTTP. */
-  readonly push: ((notification: object) => void) | null
+  /** Null over HTTP. `push` sends a whole JSON-RPC notification. */
+  readonly socket: { push(notification: object): void; close(): void } | null
+  /** The clock by which its work is cut into slices. */
+  readonly clock: Pick<Clock, 'nowMs'>
   /** Runs further work of a call in the client's next turn. It skips it if the client has left. */
   readonly inTurn: (work: () => void) => Promise<void>
 }
@@ -22,9 +25,9 @@ const SLICE_MS = 10
  */
 export async function runInSlices<T>(steps: Steps<T>, session: EthSession): Promise<T> {
   const runSlice = () => {
-    const endMs = performance.now() + SLICE_MS
+    const endMs = session.clock.nowMs() + SLICE_MS
     let step = steps.next()
-    while (!step.done && performance.now() < endMs) step = steps.next()
+    while (!step.done && session.clock.nowMs() < endMs) step = steps.next()
     return step
   }
   let step = runSlice()

@@ -147,7 +147,7 @@ function environmentOf(reader: ChainReader, number: number, isNext: boolean): Ev
   if (!isNext) return { number, timestamp, random }
   // The head of an idle chain can be old. And a contract that stores the time needs more gas in a
   // new second, so the estimate assumes one.
-  const next = Math.max(timestamp + 1, Math.floor(Date.now() / 1_000))
+  const next = Math.max(timestamp + 1, Math.floor(reader.clock.wallMs() / 1_000))
   return { number: number + 1, timestamp: next, random: keccak(random) }
 }
 

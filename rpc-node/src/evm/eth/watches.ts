@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { keccak } from '@shardnet/node/evm'
 import { type Hash, must } from '@shardnet/protocol/primitives'
+import { StoreError } from '../../ports.ts'
 import { Budget } from '../budget.ts'
-import { dataOf, errorCode, EthError } from './answers.ts'
+import { dataOf, errorCode, EthError, prunedError } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { getLogs, type LogFilter, searchLogs } from './logs.ts'
 import { refuseParams } from './params.ts'
@@ -81,7 +82,7 @@ export class Watches {
 
   /** Starts a subscription, and returns its id. */
   subscribe(interest: Interest, session: EthSession): string {
-    if (session.push !== null) return this.#add(this.#subscriptions, interest, session)
+    if (session.socket !== null) return this.#add(this.#subscriptions, interest, session)
     throw new EthError('notifications not supported', errorCode.unknownMethod)
   }
 
@@ -93,7 +94,7 @@ export class Watches {
   }
 
   endSession(session: EthSession): void {
-    if (session.push === null) return
+    if (session.socket === null) return
     for (const [id, watch] of this.#subscriptions) {
       if (watch.session === session) this.#remove(this.#subscriptions, id)
     }
@@ -106,7 +107,7 @@ export class Watches {
 
   /** Removes the filters that nobody polls. */
   expire(): void {
-    const oldestMs = Date.now() - FILTER_IDLE_MS_MAX
+    const oldestMs = this.#reader.clock.nowMs() - FILTER_IDLE_MS_MAX
     for (const [id, { polledMs }] of this.#filters) if (polledMs < oldestMs) this.uninstall(id)
   }
 
@@ -115,7 +116,10 @@ export class Watches {
     for (const [id, watch] of this.#subscriptions) {
       if (watch.isNotifying || !this.#isBehind(watch)) continue
       this.#catchUp(id, watch).catch((error) => {
-        if (!(error instanceof EthError)) this.#log(`A subscription failed: ${String(error)}`)
+        if (!(error instanceof EthError || error instanceof StoreError))
+          this.#log(`A subscription failed: ${String(error)}`)
+        // A notification cannot carry an error, and a client must not miss blocks unawares.
+        if (this.#remove(this.#subscriptions, id)) watch.session.socket?.close()
       })
     }
   }
@@ -137,7 +141,7 @@ export class Watches {
     for (const result of yield* this.#advance(watch, steps)) {
       if (!this.#subscriptions.has(subscription)) return
       const params = { subscription, result }
-      watch.session.push?.({ jsonrpc: '2.0', method: 'eth_subscription', params })
+      watch.session.socket?.push({ jsonrpc: '2.0', method: 'eth_subscription', params })
       yield
     }
   }
@@ -151,14 +155,20 @@ export class Watches {
     const { interest } = watch
     const span = this.#spanOf(interest)
     const start = Math.max(watch.next, span.start)
-    const end = Math.min(span.end, start + steps)
-    watch.next = end
+    // mutant: filter-over-gap
+    const isGap = interest.kind !== 'transactions' && start > watch.next
+    if (isGap) {
+      const missed = `${watch.next} to ${start - 1}`
+      watch.next = start
+      throw prunedError(`this filter has missed the blocks ${missed}, and continues after them`)
+    }
+    const end = Math.max(start, Math.min(span.end, start + steps))
     if (interest.kind === 'logs') {
       const { fromBlock, toBlock } = interest.filter
       const first = typeof fromBlock === 'number' ? Math.max(start, fromBlock) : start
       const last = typeof toBlock === 'number' ? Math.min(end - 1, toBlock) : end - 1
       const { logs, next, limit } = yield* searchLogs(this.#reader, interest.filter, first, last)
-      if (limit !== null) watch.next = Math.min(watch.next, next)
+      watch.next = limit === null ? end : next
       return logs
     }
     const results: unknown[] = []
@@ -167,6 +177,7 @@ export class Watches {
       if (result !== null) results.push(result)
       yield
     }
+    watch.next = end
     return results
   }
 
@@ -177,7 +188,7 @@ export class Watches {
       return isFull ? reader.blockAt(number).header() : dataOf(keccak(reader.headerAt(number)))
     }
     const hash = must(this.#accepted[number % ACCEPTED_KEPT], 'the cursor is within the ring')
-    return isFull ? reader.transaction(hash) : `0x${hash}`
+    return isFull ? reader.knownTransaction(hash) : `0x${hash}`
   }
 
   /** The numbers that a cursor can still read: from `start` up to, but without, `end`. */
@@ -196,7 +207,13 @@ export class Watches {
     // An id is a QUANTITY, so it must not begin with a zero.
     const id = `0x1${randomBytes(16).toString('hex').slice(1)}`
     const next = this.#spanOf(interest).end
-    watches.set(id, { interest, session, next, polledMs: Date.now(), isNotifying: false })
+    watches.set(id, {
+      interest,
+      session,
+      next,
+      polledMs: this.#reader.clock.nowMs(),
+      isNotifying: false,
+    })
     return id
   }
 
@@ -209,7 +226,7 @@ export class Watches {
   #use(id: string): Watch {
     const watch = this.#filters.get(id)
     if (watch === undefined) throw new EthError('filter not found')
-    watch.polledMs = Date.now()
+    watch.polledMs = this.#reader.clock.nowMs()
     return watch
   }
 }

@@ -83,7 +83,7 @@ export const TROUBLED_CHAINS: Overview = {
   chains: CHAIN_STATES.map((state, index) => ({
     ...{ index, chainId: 176_726_880_000_100 + index, shard: index, failure: null, isFull: false },
     ...{ head: { number: 1_200, timeMs: NOW_MS }, confirmed: 1_200, pool: 0, newest: [] },
-    gasPerSecond: 12_345_678,
+    ...{ oldest: 0, gap: null, gasPerSecond: 12_345_678 },
     ...state,
   })),
 }

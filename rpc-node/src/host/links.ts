@@ -1,33 +1,10 @@
-import { type RefusalName, refusalNameOf } from '@shardnet/client/rpc'
+import { refusalNameOf } from '@shardnet/client/rpc'
 import { StreamClient } from '@shardnet/node/client'
-import type { ChainShard } from '../ports.ts'
+import type { Link, LinkListener, Links, ShardAddresses } from '../ports.ts'
 
 /** The maximum number of a shard's validators that one pool connects to. */
 const LINKS_MAX = 16
 const RECONNECT_MS = 500
-
-/** A stream to one validator. */
-export interface Link {
-  /** Until this time it is used only if all others are avoided for longer. */
-  avoidedUntilMs: number
-  /** Sends envelopes; the validator's answers name the i-th as `firstReference + i`. */
-  submit(firstReference: number, envelopes: Uint8Array): void
-}
-
-/** Receives what happens to the links. None of it is trusted. */
-export interface LinkListener {
-  onOpen(): void
-  onRefused(link: Link, reference: number, reason: RefusalName | null): void
-  onBusy(link: Link, firstReference: number, count: number): void
-  onClose(link: Link): void
-}
-
-/** The streams of a pool to the validators of its shard. */
-export interface Links {
-  /** The open links. It connects to further members of the shard, and leaves all others. */
-  openTo(shard: ChainShard): Link[]
-  close(): void
-}
 
 interface Slot {
   readonly abort: AbortController
@@ -62,7 +39,11 @@ export function createLinks(listener: LinkListener): Links {
   }
 }
 
-function connect(address: string, { networkId, shard }: ChainShard, listener: LinkListener): Slot {
+function connect(
+  address: string,
+  { networkId, shard }: ShardAddresses,
+  listener: LinkListener,
+): Slot {
   const slot: Slot = { abort: new AbortController(), link: null, endedAtMs: null }
   const { signal } = slot.abort
   const end = () => {

@@ -1,0 +1,58 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { TestnetDescription } from '../description.ts'
+import type { Ports } from '../ports.ts'
+import { type BlockListener, Network } from './network.ts'
+
+/** The generations whose validators run, as the description has them. */
+export class Networks {
+  /** Oldest first. */
+  all: readonly Network[] = []
+  /** The generation that serves; undefined before the testnet has one. */
+  serving: Network | undefined
+  readonly #listener: BlockListener
+  readonly #ports: Ports
+  #description: TestnetDescription | null = null
+
+  constructor(listener: BlockListener, ports: Ports) {
+    this.#listener = listener
+    this.#ports = ports
+  }
+
+  /**
+   * The ids of the networks that are known to have the serving one's ledger: its running successor,
+   * itself and its predecessors. Other networks have a ledger that was discarded, or may have.
+   */
+  get ledger(): string[] {
+    const predecessorOf = (id: string) => this.#ports.archive.get(id)?.genesis.predecessor
+    const { serving } = this
+    if (serving === undefined) return []
+    const ids: string[] = this.all.flatMap(({ id }) => (predecessorOf(id) === serving.id ? id : []))
+    for (let id: string | undefined = serving.id; id !== undefined; id = predecessorOf(id))
+      ids.push(id)
+    return ids
+  }
+
+  /** Takes the present description, and keeps following the blocks. */
+  tick(description: TestnetDescription): void {
+    if (description !== this.#description) this.#update(description)
+    for (const network of this.all) network.tick()
+  }
+
+  close(): void {
+    for (const network of this.all) network.close()
+  }
+
+  #update(description: TestnetDescription): void {
+    const before = this.all
+    this.#description = description
+    this.all = description.networks
+      .toSorted((a, b) => a.generation - b.generation)
+      .map(
+        (each) =>
+          before.find((network) => isDeepStrictEqual(each, network.description)) ??
+          new Network(each, this.#listener, this.#ports),
+      )
+    for (const network of before) if (!this.all.includes(network)) network.close()
+    this.serving = this.all.find((each) => each.description.generation === description.serving)
+  }
+}

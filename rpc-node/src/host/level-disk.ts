@@ -1,0 +1,82 @@
+import { readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { ClassicLevel } from 'classic-level'
+import { folderBytes } from '@shardnet/node/folder-size'
+import { type Database, type Disk, StoreError } from '../ports.ts'
+
+/** LevelDB passes on the system's text for an error, and not its code. */
+const DAMAGE = /Corruption|does not exist|No such file|Is a directory|Not a directory/i
+const OPTIONS = { keyEncoding: 'buffer', valueEncoding: 'buffer', maxOpenFiles: 100 }
+
+/** The settings in which the databases of the index and of the histories differ. */
+interface LevelOptions {
+  readonly compression: boolean
+  /** The cache of each database, in bytes. */
+  readonly cacheSize: number
+}
+
+/** The LevelDB databases below a data folder. */
+export function levelDiskOf(root: string, options: LevelOptions): Disk {
+  const list = (folder: string) => {
+    const path = join(root, folder)
+    return attempt(path, () => (statSync(path, { throwIfNoEntry: false }) ? readdirSync(path) : []))
+  }
+  const remove = (path: string) =>
+    attempt(join(root, path), () => rmSync(join(root, path), { recursive: true, force: true }))
+  return {
+    list,
+    remove,
+    rename: (path, to) =>
+      attempt(join(root, path), () => renameSync(join(root, path), join(root, to))),
+    async open(path) {
+      // Without its file CURRENT, LevelDB would create a database and adopt the old log.
+      const isNew = list(path).length === 0
+      const settings = { ...OPTIONS, ...options, createIfMissing: isNew }
+      const level = new ClassicLevel<Buffer, Buffer>(join(root, path), settings)
+      await level.open().catch((error: unknown) => {
+        const problem = storeErrorOf(level.location, error)
+        // What a full disk leaves of a new database would count as damage at the next attempt.
+        if (isNew && problem.code !== 'inUse') remove(path)
+        throw problem
+      })
+      return databaseOf(level)
+    },
+  }
+}
+
+function databaseOf(level: ClassicLevel<Buffer, Buffer>): Database {
+  const { location } = level
+  const fail = (error: unknown) => Promise.reject(storeErrorOf(location, error))
+  return {
+    bytes: folderBytes(location),
+    get: (key) => attempt(location, () => level.getSync(key)),
+    entries: (range) => level.iterator(range).all().catch(fail),
+    write(changes) {
+      // A chained batch would keep its native memory until a full garbage collection.
+      const operations = changes.map(([key, value]) =>
+        value === null ? ({ type: 'del', key } as const) : ({ type: 'put', key, value } as const),
+      )
+      return level.batch(operations).catch(fail)
+    },
+    compact: async (from, to) =>
+      level.status === 'open' ? level.compactRange(from, to) : undefined,
+    close: () => level.close(),
+  }
+}
+
+function attempt<T>(path: string, work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    throw storeErrorOf(path, error)
+  }
+}
+
+/** Only what shows damage counts as such. Every other failure may pass, and costs no data. */
+function storeErrorOf(path: string, error: unknown): StoreError {
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error
+  if (Reflect.get(Object(cause), 'code') === 'LEVEL_LOCKED')
+    return new StoreError('inUse', `another process uses ${path}`, { cause })
+  const text = cause instanceof Error ? cause.message : String(cause)
+  return new StoreError(DAMAGE.test(text) ? 'damaged' : 'unavailable', text, { cause })
+}

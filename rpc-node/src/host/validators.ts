@@ -1,0 +1,29 @@
+import { RpcClient } from '@shardnet/client/rpc'
+import { ConnectionPool, openWebSocketStream } from '@shardnet/load-generator/following'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { addressOfValidator } from '../description.ts'
+import type { Validators } from '../ports.ts'
+import { createLinks } from './links.ts'
+import { Waker } from './waker.ts'
+
+/** Reaches validators by HTTP and by their streams. */
+export function createValidators(): Validators {
+  const waker = new Waker()
+  return {
+    clientOf: (address) => new RpcClient(address),
+    createLinks,
+    keepAwake: (addresses) => waker.subscribeTo(addresses),
+    createFeed(network, onConfirmed) {
+      const { shards, validatorsPerShard: size } = network
+      const targets = Array.from({ length: shards * size }).flatMap((_, number) => {
+        const id = { shard: Math.floor(number / size), validator: number % size }
+        const address = addressOfValidator(network, id)
+        // A passive stream lets an idle shard sleep.
+        return address === null ? [] : [{ ...id, httpAddress: `http://${address}/?passive` }]
+      })
+      const layout = { networkId: network.networkId as Hash, shards, validatorsPerShard: size }
+      const listener = { onConfirmed, onAnswer: () => undefined, onLost: () => undefined }
+      return new ConnectionPool(layout, targets, openWebSocketStream, listener)
+    },
+  }
+}

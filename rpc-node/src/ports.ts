@@ -1,0 +1,168 @@
+/**
+ * What the RPC node's logic needs of its machine: a clock, a disk and the validators. A process
+ * supplies them from `host/`, and the simulator from its event queue.
+ */
+import type { Genesis } from '@shardnet/client/genesis'
+import type { GenesisTrust } from '@shardnet/client/proofs'
+import type { RefusalName, RpcClient } from '@shardnet/client/rpc'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { CommitEvent } from '@shardnet/protocol/wire'
+import type { NetworkDescription } from './description.ts'
+
+/** The time between two calls of `tick`, of the core and of each chain's service. */
+export const TICK_MS = 250
+
+/** Time and timers, in milliseconds. */
+export interface Clock {
+  /** Monotonic time since an arbitrary moment. */
+  nowMs(): number
+  /** Unix time. */
+  wallMs(): number
+  /** Resolves after that time, or as soon as `signal` aborts. */
+  pause(ms: number, signal?: AbortSignal): Promise<void>
+  /** Runs work after the input that is waiting. */
+  defer(work: () => void): void
+}
+
+/** Why stored data cannot be used. */
+export class StoreError extends Error {
+  override readonly name = 'StoreError'
+  /**
+   * `damaged`: it is not what was written. `unavailable`: it is intact, but the machine lacks
+   * space, files or memory. `inUse`: another process has it open.
+   */
+  readonly code: 'damaged' | 'unavailable' | 'inUse'
+
+  constructor(code: StoreError['code'], message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.code = code
+  }
+}
+
+/** A key with its value. */
+export type Entry = readonly [key: Buffer, value: Buffer]
+
+/** The first `limit` keys from `gte` and below `lt`, or with `reverse` the last ones, descending. */
+export interface KeyRange {
+  readonly gte: Buffer
+  readonly lt: Buffer
+  readonly limit: number
+  readonly reverse?: boolean
+}
+
+/**
+ * An ordered key-value database. It may return damaged bytes, and may have lost writes when it is
+ * opened again. Its methods fail with {@link StoreError}.
+ */
+export interface Database {
+  /** The size of its files when it was opened. */
+  readonly bytes: number
+  get(key: Buffer): Buffer | undefined
+  entries(range: KeyRange): Promise<Entry[]>
+  /** Applies all changes or none, without a sync. A null value deletes its entry. */
+  write(changes: readonly (readonly [key: Buffer, value: Buffer | null])[]): Promise<void>
+  /** Frees the disk space of deleted entries between two keys. */
+  compact(from: Buffer, to: Buffer): Promise<void>
+  close(): Promise<void>
+}
+
+/** The databases of the data folder, by paths such as `evm/0`. It fails with {@link StoreError}. */
+export interface Disk {
+  /** The names in a folder; none if it does not exist. */
+  list(folder: string): string[]
+  /** Opens a database, or creates it if nothing has that path. */
+  open(path: string): Promise<Database>
+  rename(path: string, to: string): void
+  remove(path: string): void
+}
+
+/** The JSON-RPC of one validator, which is not trusted. */
+export type ValidatorClient = Pick<RpcClient, 'call'>
+
+/** A stream on which transactions are sent to one validator. */
+export interface Link {
+  /** Until this time it is used only if all others are avoided for longer. */
+  avoidedUntilMs: number
+  /** Sends envelopes; the validator's answers name the i-th as `firstReference + i`. */
+  submit(firstReference: number, envelopes: Uint8Array): void
+}
+
+/** Receives what happens to the links. None of it is trusted. */
+export interface LinkListener {
+  onOpen(): void
+  onRefused(link: Link, reference: number, reason: RefusalName | null): void
+  onBusy(link: Link, firstReference: number, count: number): void
+  onClose(link: Link): void
+}
+
+/** The validators of one shard of one network. */
+export interface ShardAddresses {
+  readonly networkId: Hash
+  readonly shard: number
+  /** The `host:port` of each present member that has an address. */
+  readonly addresses: readonly string[]
+}
+
+/** The streams of a pool to the validators of its shard. */
+export interface Links {
+  /** The open links. It connects to further members of the shard, and leaves all others. */
+  openTo(shard: ShardAddresses): Link[]
+  close(): void
+}
+
+/** The commit events of a network that f + 1 validators confirm, in the order of each shard. */
+export interface Feed {
+  readonly seating: {
+    /** The newest configuration that was proved. */
+    readonly newest: number
+    /** By seat, each member's `shard * validatorsPerShard + validator` of the genesis. */
+    membersOf(shard: number, configuration: number): readonly number[] | null
+  }
+  /** Confirms a shard's blocks above `height`. The first calls come in the order of the shards. */
+  followFrom(shard: number, height: number): void
+  /** The confirmed height of each shard. */
+  heights(): number[]
+  /**
+   * The heights that f + 1 connected members of a shard had when they connected, and that they
+   * have named since; null while fewer are connected.
+   */
+  reachedBy(shard: number): { readonly atWelcome: number; readonly now: number } | null
+  open(): void
+  tick(nowMs: number): void
+  close(): void
+}
+
+/** The ways to reach validators. */
+export interface Validators {
+  clientOf(address: string): ValidatorClient
+  createLinks(listener: LinkListener): Links
+  createFeed(network: NetworkDescription, onConfirmed: (event: CommitEvent) => void): Feed
+  /** Keeps the shards of the validators at these addresses from sleeping, and no others. */
+  keepAwake(addresses: ReadonlySet<string>): void
+}
+
+/** What the RPC node has verified of one generation. */
+export interface KnownNetwork {
+  readonly generation: number
+  readonly genesis: Pick<Genesis, 'shards' | 'predecessor' | 'evm'> & {
+    readonly protocol: Pick<Genesis['protocol'], 'viewTimeoutMs' | 'payloadBytesMax'>
+  }
+  /** Set once it has handed its ledger on. */
+  readonly end?: object
+}
+
+/** The generations whose genesis the RPC node has, by network id. */
+export interface KnownNetworks {
+  get(networkId: string | undefined): KnownNetwork | undefined
+  /** What verifies a network's certificates; undefined while its genesis is unknown. */
+  trustOf(networkId: string): GenesisTrust | undefined
+}
+
+/** The ports that all parts of the RPC node share. */
+export interface Ports {
+  readonly clock: Clock
+  readonly disk: Disk
+  readonly validators: Validators
+  readonly archive: KnownNetworks
+  readonly log: (line: string) => void
+}

@@ -1,0 +1,141 @@
+/**
+ * A database that gives what was written, or an error.
+ *
+ * LevelDB does neither on a bad disk. Its Node binding verifies no checksums of tables, and a
+ * damaged part of its log is skipped while the writes after it are kept. So each value carries a
+ * checksum over key and value, and each write replaces a marker with the write's number: a lost
+ * write leaves its predecessor's marker behind. Losing the last writes, as a power cut does, leaves
+ * an earlier state, which is no damage. A damaged key only looks absent, until `verify` reads it.
+ */
+import { openEntry, sealEntry } from '@shardnet/node/sealed-entry'
+import { type Database, type Disk, type Entry, type KeyRange, StoreError } from './ports.ts'
+
+/** A key with its new value, which is null to delete the entry. */
+export type Change = readonly [key: Buffer, value: Uint8Array | null]
+
+/** The marker of the first write, which stays. Other keys must not begin with this byte. */
+const FIRST_MARKER = Buffer.of(0xff)
+const END = Buffer.of(0xff, 0xff)
+const NUMBER_BYTES = 6
+const NO_BYTES = Buffer.alloc(0)
+const VERIFIED_AT_ONCE = 512
+
+/** One database of the data folder. After a failure, every method throws until it is opened. */
+export class Store {
+  readonly path: string
+  /** Why it cannot be used; null while it can. */
+  problem: StoreError | null
+  /** The number of writes that it has had since it was created. */
+  writes = 0
+  readonly #disk: Disk
+  #database: Database | null = null
+
+  constructor(disk: Disk, path: string) {
+    this.#disk = disk
+    this.path = path
+    this.problem = new StoreError('unavailable', `${path} is being opened`)
+  }
+
+  /**
+   * Opens or creates the database, also after a failure.
+   * @returns the size of its files in bytes.
+   * @throws StoreError
+   */
+  async open(): Promise<number> {
+    await this.close()
+    try {
+      const database = (this.#database = await this.#disk.open(this.path))
+      const markers = await database.entries({ gte: FIRST_MARKER, lt: END, limit: 3 })
+      const [any] = await database.entries({ gte: NO_BYTES, lt: END, limit: 1 })
+      const [first, last] = markers.map((entry) => this.#checked(entry)[0])
+      // mutant: lost-write
+      if (any !== undefined && (markers.length !== 2 || first?.length !== 1))
+        throw new StoreError('damaged', `${this.path} has lost a write`)
+      this.writes = last?.readUIntBE(1, NUMBER_BYTES) ?? 0
+      this.problem = null
+      return database.bytes
+    } catch (error) {
+      throw error instanceof StoreError ? (this.problem = error) : error
+    }
+  }
+
+  /** Reads every entry once. @throws StoreError */
+  async verify(): Promise<void> {
+    for (let gte: Buffer = NO_BYTES; ;) {
+      const [key] = (await this.entries({ gte, lt: END, limit: VERIFIED_AT_ONCE })).at(-1) ?? []
+      if (key === undefined) return
+      gte = Buffer.concat([key, Buffer.of(0)])
+    }
+  }
+
+  /** @throws StoreError */
+  get(key: Buffer): Buffer | null {
+    const database = this.#usable()
+    try {
+      const stored = database.get(key)
+      return stored === undefined ? null : this.#checked([key, stored])[1]
+    } catch (error) {
+      throw this.#failed(database, error)
+    }
+  }
+
+  /** @throws StoreError */
+  async entries(range: KeyRange): Promise<Entry[]> {
+    const database = this.#usable()
+    try {
+      return (await database.entries(range)).map((entry) => this.#checked(entry))
+    } catch (error) {
+      throw this.#failed(database, error)
+    }
+  }
+
+  /** Applies all changes or none. Only one write may be under way. @throws StoreError */
+  async write(changes: readonly Change[]): Promise<void> {
+    const database = this.#usable()
+    const before: Change =
+      this.writes === 0 ? [FIRST_MARKER, NO_BYTES] : [markerOf(this.writes), null]
+    const all = [...changes, before, [markerOf(this.writes + 1), NO_BYTES] as const]
+    try {
+      await database.write(all.map(([key, value]) => [key, value && sealEntry(key, value)]))
+      this.writes++
+    } catch (error) {
+      // After a failed write, LevelDB refuses later ones or loses them at its next start.
+      throw this.#failed(database, error)
+    }
+  }
+
+  /** Frees the disk space of deleted entries between two keys, unless the store has failed. */
+  async compact(from: Buffer, to: Buffer): Promise<void> {
+    if (this.problem === null) await this.#database?.compact(from, to)
+  }
+
+  async close(): Promise<void> {
+    const database = this.#database
+    this.#database = null
+    this.problem ??= new StoreError('unavailable', `${this.path} is closed`)
+    await database?.close()
+  }
+
+  #usable(): Database {
+    if (this.problem === null && this.#database !== null) return this.#database
+    throw this.problem ?? new StoreError('unavailable', `${this.path} is closed`)
+  }
+
+  #checked([key, stored]: Entry): Entry {
+    const value = openEntry(key, stored)
+    if (value !== null) return [key, value]
+    throw new StoreError('damaged', `${this.path} has an entry with a wrong checksum`)
+  }
+
+  /** A read that fails because its database was closed meanwhile says nothing about the data. */
+  #failed(database: Database, error: unknown): unknown {
+    if (error instanceof StoreError && database === this.#database) this.problem ??= error
+    return error
+  }
+}
+
+function markerOf(writes: number): Buffer {
+  const key = Buffer.alloc(1 + NUMBER_BYTES, FIRST_MARKER)
+  key.writeUIntBE(writes, 1, NUMBER_BYTES)
+  return key
+}
