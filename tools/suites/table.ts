@@ -73,6 +73,10 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     'contracts-reshard': simulation('--contracts --reshard --seeds', 250, 5_000),
     'contracts-reconfigure': simulation('--contracts --reconfigure --seeds', 250, 5_000),
+    'rpc-node': {
+      ...simulation('--rpc-node --seeds', 500, 10_000),
+      short: { command: 'npm run sim -- --rpc-node --seeds 32' },
+    },
     twins: simulation('--twins', 20_000, 250_000),
   },
   mutants: {

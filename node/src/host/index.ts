@@ -3,9 +3,12 @@
  * the runtime, and the audit's tests use them too.
  */
 
+export { ChainReader } from './chain/chain-reader.ts'
 export { EvmHistory } from './chain/evm-history.ts'
 export { LogReplay } from './chain/log-replay.ts'
+export { ReceiptCache } from './chain/receipt-cache.ts'
 export { RelayPusher } from './chain/relay-pusher.ts'
+export { ResultHistory } from './chain/result-history.ts'
 export { RootsHistory } from './chain/roots-history.ts'
 export { createCrypto, createCryptoVerifier } from './crypto/crypto.ts'
 export { erasureCoder } from './crypto/erasure-coder.ts'
@@ -14,6 +17,7 @@ export { WriteAheadLog } from './storage/write-ahead-log.ts'
 export { assignmentOf, Mover, MOVER_TICK_MS } from './membership/mover.ts'
 export { FOREIGN_LIMITS } from './network/foreign-link-slots.ts'
 export { SuccessorOffers } from './snapshot/successor-offers.ts'
+export { evmLookups } from './rpc/evm-lookups.ts'
 export { REQUEST_DEPTH_MAX } from './rpc/request-json.ts'
 export { tableHash } from './crypto/table-hash.ts'
 export { stateSourcesOf } from './chain/state-sources.ts'

@@ -8,7 +8,7 @@ import { applyEdit, marksOf } from '../src/mutants/mutate-source.ts'
 
 const root = join(import.meta.dirname, '..', '..', '..')
 /** The marks of the product, each with the source that has it. */
-const marked = globSync('{protocol,client,node}/src/**/*.ts', { cwd: root })
+const marked = globSync('{protocol,client,node,rpc-node}/src/**/*.ts', { cwd: root })
   .map((path) => readFileSync(join(root, path), 'utf8'))
   .flatMap((source) => marksOf(source).map((mark) => ({ mark, source })))
 

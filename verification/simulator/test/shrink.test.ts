@@ -7,7 +7,7 @@ import { twinsPlanWithout, twinsFaultsOf } from '../src/run/twins-faults.ts'
 
 const broken = (invariant: string) => ({ invariant, message: '', atMs: 0 })
 
-test('shrink removes a fault only if the same invariant still fails, in no more events', () => {
+test('shrink removes a fault only if the same invariant still fails, in no more events', async () => {
   const run = (without: readonly string[]) => {
     const isOut = (name: string) => without.includes(name)
     const events = 100 + (isOut('drop') ? 50 : 0) - (isOut('pause') ? 30 : 0)
@@ -15,14 +15,14 @@ test('shrink removes a fault only if the same invariant still fails, in no more 
   }
   const start = { invariant: 'I9', without: ['reorder'] }
   const candidates = ['drop', 'reorder', 'bit flip', 'pause', 'slow disk']
-  const shrunk = shrink(start, candidates, run)
+  const shrunk = await shrink(start, candidates, run)
   assert.deepEqual(shrunk?.without, ['reorder', 'pause', 'slow disk'])
   assert.deepEqual([shrunk?.result.events, shrunk?.runs], [70, 5])
 })
 
-test('a failure that does not come again is not shrunk', () => {
+test('a failure that does not come again is not shrunk', async () => {
   const run = () => ({ events: 1, violation: null })
-  assert.equal(shrink({ invariant: 'I9', without: [] }, ['drop'], run), null)
+  assert.equal(await shrink({ invariant: 'I9', without: [] }, ['drop'], run), null)
 })
 
 test('planWithout can remove all faults, the other shards and most of the fault phase of a world', () => {

@@ -85,7 +85,8 @@ export class ReceiptCache {
   }
 
   /** Takes over an executed block. */
-  add({ proposal, executed: { height, event, roots } }: Execution): void {
+  add({ proposal, executed }: Pick<Execution, 'proposal' | 'executed'>): void {
+    const { height, event, roots } = executed
     const batches = event.batches.map(({ results, reads }, at) => {
       const { digest, length } = must(proposal.body.batches[at], 'an outcome per named batch')
       return { digest, length, results, reads }

@@ -5,7 +5,10 @@ import type { EvmHistory } from '../chain/evm-history.ts'
 import type { Lookups } from './validator-api.ts'
 
 /** The lookup of Ethereum blocks. `history` is null in a testnet without Ethereum chains. */
-export function evmLookups(ledger: Pick<Ledger, 'cellOf'>, history: EvmHistory | null) {
+export function evmLookups(
+  ledger: Pick<Ledger, 'cellOf'>,
+  history: Pick<EvmHistory, 'oldestOf' | 'read'> | null,
+) {
   return {
     shardnet_getEvmBlocks: async ({ chain, first, count, headers }) => {
       const head = history && readEvmHead(chain, (key) => ledger.cellOf(key) ?? new Uint8Array(0))

@@ -79,6 +79,8 @@ export class Checkers implements MachineWatch {
   /** Honest machines whose disk was made to rot: they may find out and stop. */
   readonly rotten = new Set<Machine>()
   readonly blame: Blame
+  /** Sees each execution of a block by an honest machine. */
+  overhear: ((shard: number, execution: MachineExecution) => void) | null = null
 
   constructor(
     verdict: Verdict,
@@ -303,6 +305,7 @@ export class Checkers implements MachineWatch {
     this.moves.onExecuted(execution, must(this.reExecution.replays[shard], 'the shard exists'))
     if (this.verdict.isClean) this.chains.take(shard, execution)
     this.clients.take(shard, execution)
+    this.overhear?.(shard, execution)
   }
 
   onSubmitted(machine: Machine, submitted: Submitted): void {

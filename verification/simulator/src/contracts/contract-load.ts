@@ -49,6 +49,8 @@ interface ContractWorld extends OwnerWorld {
  * its nonce is used, in a successor too. One that can never run is replaced by a cancellation.
  */
 export class ContractLoad {
+  /** Returns true if it takes a transaction, which then goes to no validator directly. */
+  sendElsewhere = (_: Call): boolean => false
   readonly #world: ContractWorld
   readonly #evm: EvmParameters
   readonly #byzantine: readonly Actor[]
@@ -202,9 +204,9 @@ export class ContractLoad {
       call.results.clear()
       this.#sent.set(call, { atMs: queue.nowMs, timeouts })
     }
-    const envelopes = calls.map(({ chain, signed }) => this.#wrap(chain, signed))
-    const { shard } = must(envelopes[0], 'something is sent')
-    this.#random.pick(machines[shard] ?? []).submit(envelopes)
+    const direct = calls.filter((call) => !this.sendElsewhere(call))
+    const envelopes = direct.map(({ chain, signed }) => this.#wrap(chain, signed))
+    if (envelopes[0]) this.#random.pick(machines[envelopes[0].shard] ?? []).submit(envelopes)
   }
 
   /** A stranger changes one claim of an envelope. A Byzantine member may put it into a batch. */

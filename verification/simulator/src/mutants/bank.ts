@@ -10,6 +10,7 @@ import { LIE_MUTANTS } from './lie-mutants.ts'
 import { MOVE_MUTANTS } from './move-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { RESHARD_MUTANTS } from './reshard-mutants.ts'
+import { RPC_NODE_MUTANTS } from './rpc-node-mutants.ts'
 import { RULE_MUTANTS } from './rule-mutants.ts'
 import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 
@@ -26,6 +27,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIE_MUTANTS,
   ...MOVE_MUTANTS,
   ...RESHARD_MUTANTS,
+  ...RPC_NODE_MUTANTS,
   ...RULE_MUTANTS,
   ...STANDSTILL_MUTANTS,
 ]

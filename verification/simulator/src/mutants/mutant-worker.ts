@@ -18,6 +18,8 @@ const { reconfiguring } = await import('../reconfigure/reconfiguring-plans.ts')
 const { withContracts } = await import('../contracts/contract-plan.ts')
 const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
 const { runGenerations } = await import('../reshard/generations.ts')
+const { drawRpcNodeWorld } = await import('../rpc-node/rpc-plans.ts')
+const { runWithRpcNode } = await import('../rpc-node/rpc-node-run.ts')
 const { runScript } = await import('../reconfigure/director.ts')
 const { MOVE_SCENARIOS } = await import('../reconfigure/move-scenarios.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
@@ -40,7 +42,8 @@ function inTwins(seed: number): Violation | null {
   return null
 }
 
-function inTestnets(seed: number): Violation | null {
+async function inTestnets(seed: number): Promise<Violation | null> {
+  if (mutant.hasRpcNode) return (await runWithRpcNode(drawRpcNodeWorld(seed))).violation
   if (mutant.evm) {
     const { reshard, changes } = mutant
     const plan = reshard ? drawDirectedWorld(seed, reshard) : drawWorldPlan(seed, changes)
@@ -63,12 +66,12 @@ function inLoneVoter(seed: number, rule: string): Violation | null {
   return violations.find(({ message }) => message.includes(rule)) ?? null
 }
 
-function search(): Omit<MutantResult, 'seconds'> {
+async function search(): Promise<Omit<MutantResult, 'seconds'>> {
   const [first] = missed()
   if (first !== undefined) throw new RangeError(`no module that was loaded has the mark ${first}`)
   const { name, rule } = mutant
   for (let seed = 1; seed <= seedsMax; seed++) {
-    const found = rule === undefined ? inTestnets(seed) : inLoneVoter(seed, rule)
+    const found = rule === undefined ? await inTestnets(seed) : inLoneVoter(seed, rule)
     report({ kind: 'seed', seed })
     if (found === null) continue
     const { invariant: caughtBy, message } = found
@@ -82,4 +85,4 @@ function report(message: SearchMessage): void {
   parentPort?.postMessage(message, [])
 }
 
-report({ kind: 'end', result: search() })
+report({ kind: 'end', result: await search() })

@@ -37,6 +37,8 @@ export interface Mutant {
   readonly changes?: PlanChanges
   /** Or in such worlds that reconfigure every second. */
   readonly drawing?: PlanChanges
+  /** Or in the drawn worlds that have an RPC node. */
+  readonly hasRpcNode?: boolean
   /** The worlds of `reshard` or `changes` have Ethereum chains, with these settings. */
   readonly evm?: Partial<EvmParameters>
   /** Takes hundreds of seeds, so `--quick` leaves it out. */

@@ -33,19 +33,27 @@ export function runGenerations(
     const result = world.run()
     total = total === null ? result : sumOf(total, result, generation)
     if (total.violation !== null || plan.reshard === undefined) return total
-    const servers = new PredecessorServers(world)
-    const decided = must(world.checkers.drains.of(0), 'the world has decided').successor
-    const { successors } = must(world.resharding, 'the world reshards').owner
-    const heir = must(
-      successors.find(({ networkId }) => networkId === decided),
-      'the owner has named it',
-    )
-    const violation = rivalViolation(world, servers, heir, successors)
-    if (violation !== null) return { ...total, violation }
-    stamp?.(`generation ${generation + 1} begins with ${heir.shards} shards of ${heir.size}`)
-    predecessor = predecessorOf(world, servers)
-    plan = successorPlanOf(plan, heir)
+    const next = successionOf(world)
+    if ('invariant' in next) return { ...total, violation: next }
+    ;({ plan, predecessor } = next)
+    stamp?.(`generation ${generation + 1} begins with ${plan.shards} shards of ${plan.size}`)
   }
+}
+
+/** What a world that has decided hands to which successor, unless a second one could inherit too. */
+export function successionOf(
+  world: World,
+): { readonly plan: WorldPlan; readonly predecessor: Predecessor } | Violation {
+  const servers = new PredecessorServers(world)
+  const decided = must(world.checkers.drains.of(0), 'the world has decided').successor
+  const { successors } = must(world.resharding, 'the world reshards').owner
+  const heir = must(
+    successors.find(({ networkId }) => networkId === decided),
+    'the owner has named it',
+  )
+  const violation = rivalViolation(world, servers, heir, successors)
+  if (violation !== null) return violation
+  return { predecessor: predecessorOf(world, servers), plan: successorPlanOf(world.plan, heir) }
 }
 
 function predecessorOf(world: World, servers: PredecessorServers): Predecessor {
@@ -89,7 +97,8 @@ function rivalViolation(
   return null
 }
 
-function sumOf(before: RunResult, more: RunResult, generation: number): RunResult {
+/** The result of the worlds so far and of one more generation. */
+export function sumOf(before: RunResult, more: RunResult, generation: number): RunResult {
   const counts = new FaultCounts()
   for (const [name, times] of [before, more].flatMap(({ faults }) => Object.entries(faults)))
     counts.add(name, times)

@@ -18,7 +18,7 @@ export interface JobResult {
 export interface JobRunner<Result> {
   /** URL of the module that exports `run` under its own name. */
   readonly filename: string
-  readonly run: (job: Job) => Result
+  readonly run: (job: Job) => Result | Promise<Result>
   readonly perJob: number
 }
 

@@ -33,12 +33,13 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       return { code: CLEAN, result: null }
     case 'seed': {
       const { seed, isTraced, without } = task
-      const result = runOne(seed, task, log)
+      const result = await runOne(seed, task, log)
       const { violation } = result
       log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
       // A fork has been described while it ran.
-      if (!isTraced && result.kind !== 'fork') describeFailure({ seed, violation }, without, log)
+      if (!isTraced && result.kind !== 'fork')
+        await describeFailure({ seed, violation }, without, log)
       return { code: VIOLATED, result }
     }
     case 'seeds': {
@@ -51,7 +52,7 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       const { violation } = result
       log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
-      if (!isTraced) describeTwinsFailure({ index, violation }, without, log)
+      if (!isTraced) await describeTwinsFailure({ index, violation }, without, log)
       return { code: VIOLATED, result }
     }
     case 'twins': {

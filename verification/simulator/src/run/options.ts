@@ -13,6 +13,7 @@ import {
   contractsSeedOf,
   reconfigureSeedAt,
   reshardSeedAt,
+  rpcNodeSeedAt,
 } from './seed-rule.ts'
 
 /** What the command line asks the simulator to do. */
@@ -44,6 +45,7 @@ interface Options extends LargeScaleOptions {
   readonly reshard?: true
   readonly reconfigure?: true
   readonly contracts?: true
+  readonly rpcNode?: true
   readonly trace?: true
   readonly without?: string
   readonly mutants?: true
@@ -118,6 +120,9 @@ function createCommand(): Command {
   const contracts =
     'give the worlds of those seeds Ethereum chains, and clients that call contracts'
   command.addOption(new Option('--contracts', contracts).conflicts(['twins', ...notRanges]))
+  const rpcNode = 'run seeds whose testnets have an RPC node; --first counts among these'
+  const otherKinds = ['reshard', 'reconfigure', 'contracts', 'twins', ...notRanges]
+  command.addOption(new Option('--rpc-node', rpcNode).conflicts(otherKinds))
   add('--seed <n>', 'run one seed; with --size, its seed (default 1)', integerIn(0), ['twin'])
   add('--twin <n>', 'run one Twins scenario', integerIn(0), ['size'])
   command.addOption(
@@ -140,7 +145,8 @@ function createCommand(): Command {
 }
 
 /** The first seed of a range, or with `--reshard` its number among the seeds that reshard. */
-function firstOf({ first = 1, reshard, reconfigure, contracts }: Options): number {
+function firstOf({ first = 1, reshard, reconfigure, contracts, rpcNode }: Options): number {
+  if (rpcNode) return rpcNodeSeedAt(first)
   if (reshard) return contracts ? contractsReshardNumberOf(first) : first
   const seed = reconfigure ? reconfigureSeedAt(first) : first
   return contracts ? contractsSeedOf(seed) : seed

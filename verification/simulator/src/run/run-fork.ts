@@ -10,13 +10,17 @@ export interface ForkRun extends ForkResult {
 }
 
 /** Runs and describes the world of a fork seed; `isTraced` also prints its trace. */
-export function runFork(seed: number, isTraced: boolean, log: (line: string) => void): ForkRun {
+export async function runFork(
+  seed: number,
+  isTraced: boolean,
+  log: (line: string) => void,
+): Promise<ForkRun> {
   const stops: string[] = []
   const result = runForkWorld(seed, (line) => {
     if (isTraced) log(line)
     if (line.includes(' stops: ')) stops.push(line)
   })
-  const violation = runSeedJob({ first: seed, count: 1 }).failure?.violation ?? null
+  const violation = (await runSeedJob({ first: seed, count: 1 })).failure?.violation ?? null
   log(forkText(result, stops))
   log(
     violation === null

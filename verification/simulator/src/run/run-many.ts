@@ -35,7 +35,7 @@ export async function runMany(
   )
   if (run.failure !== null) {
     log(failureText(run.failure))
-    describeFailure(run.failure, [], log)
+    await describeFailure(run.failure, [], log)
   }
   return { format: 'shardnet-simulator-result/2', firstSeed: range.first, ...run }
 }

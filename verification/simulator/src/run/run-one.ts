@@ -1,8 +1,8 @@
 import { InputError } from '@shardnet/node/config'
-import { runGenerations } from '../reshard/generations.ts'
 import type { RunResult } from '../world/run-result.ts'
 import { number } from './report.ts'
 import { runFork, type ForkRun } from './run-fork.ts'
+import { runPlan } from './run-plan.ts'
 import { runSeedJob, type Failure } from './seed-job.ts'
 import { isForkSeed, isRepeatedSeed } from './seed-rule.ts'
 import { namesOf, partsOf, planWithout, faultsOf } from './seed-faults.ts'
@@ -22,14 +22,20 @@ type Log = (line: string) => void
  * Runs one seed as `--seeds` does, and prints its verdict.
  * @throws InputError when `without` names a fault that the seed does not have.
  */
-export function runOne(seed: number, options: ReplayOptions, log: Log): RunResult | ForkRun {
+export async function runOne(
+  seed: number,
+  options: ReplayOptions,
+  log: Log,
+): Promise<RunResult | ForkRun> {
   const { isTraced, without } = options
   mustHave(seed, without)
   if (isForkSeed(seed)) return runFork(seed, isTraced, log)
-  const result = runWorld(seed, without, isTraced ? log : null)
+  const result = await runWorld(seed, without, isTraced ? log : null)
   const isRepeated = isRepeatedSeed(seed) && without.length === 0
   const failure =
-    isRepeated && result.violation === null ? runSeedJob({ first: seed, count: 1 }).failure : null
+    isRepeated && result.violation === null
+      ? (await runSeedJob({ first: seed, count: 1 })).failure
+      : null
   const violation = result.violation ?? failure?.violation ?? null
   const clean = `seed ${seed} is clean${isRepeated ? ', and left the same trace when it was run again' : ''}`
   log(violation === null ? clean : failureText({ seed, violation }))
@@ -42,19 +48,23 @@ export function failureText({ seed, violation }: Failure): string {
 }
 
 /** Shrinks a failure, and prints the end of its trace and the command that replays it. */
-export function describeFailure(failure: Failure, without: readonly string[], log: Log): void {
+export async function describeFailure(
+  failure: Failure,
+  without: readonly string[],
+  log: Log,
+): Promise<void> {
   const { seed, violation } = failure
   // A world of too many Byzantine validators is what it is, and two traces are not of one run:
   // nothing can be left out.
-  if (isForkSeed(seed)) void runFork(seed, false, log)
+  if (isForkSeed(seed)) await runFork(seed, false, log)
   else if (violation.invariant !== 'I14 replayable') return describeShrunk(failure, without, log)
   log(`repeat: npm run sim -- --seed ${seed}`)
 }
 
-function describeShrunk(failure: Failure, start: readonly string[], log: Log): void {
+async function describeShrunk(failure: Failure, start: readonly string[], log: Log): Promise<void> {
   const { seed, violation } = failure
   const plan = planWithout(seed, start)
-  const shrunk = shrink(
+  const shrunk = await shrink(
     { invariant: violation.invariant, without: start },
     [...partsOf(plan), ...faultsOf(plan)],
     (without) => runWorld(seed, without, null),
@@ -63,7 +73,7 @@ function describeShrunk(failure: Failure, start: readonly string[], log: Log): v
     return log(`seed ${seed} does not break it again: this run cannot be repeated`)
   const { without, result, runs } = shrunk
   const end = new TraceEnd()
-  runWorld(seed, without, end.add)
+  await runWorld(seed, without, end.add)
   const left = faultsOf(planWithout(seed, without)).join(', ')
   log(
     `after ${runs} runs: ${number(result.events)} events with ${left || 'no faults at all'} are enough: ${result.violation?.message ?? ''}`,
@@ -83,8 +93,8 @@ function mustHave(seed: number, without: readonly string[]): void {
   ])
 }
 
-function runWorld(seed: number, without: readonly string[], print: Log | null): RunResult {
+function runWorld(seed: number, without: readonly string[], print: Log | null): Promise<RunResult> {
   const stamp = (line: string, atMs: number) =>
     print?.(`${(atMs / 1_000).toFixed(6).padStart(12)} ${line}`)
-  return runGenerations(planWithout(seed, without), print === null ? null : stamp)
+  return runPlan(planWithout(seed, without), print === null ? null : stamp)
 }

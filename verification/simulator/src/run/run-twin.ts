@@ -40,12 +40,12 @@ export function twinsFailureText({ index, violation }: TwinsFailure): string {
 }
 
 /** Shrinks a failure, and prints the end of its trace and the command that replays it. */
-export function describeTwinsFailure(
+export async function describeTwinsFailure(
   { index, violation }: TwinsFailure,
   start: readonly string[],
   log: Log,
-): void {
-  const shrunk = shrink(
+): Promise<void> {
+  const shrunk = await shrink(
     { invariant: violation.invariant, without: start },
     twinsFaultsOf(twinsPlanWithout(index, [])),
     (without) => new TwinsWorld(twinsPlanWithout(index, without)).run(),

@@ -28,7 +28,7 @@ export async function runManyTwins(
   const run = await runRange<TwinsTotals, TwinsJobResult>(range, SCENARIOS, log)
   if (run.failure !== null) {
     log(twinsFailureText(run.failure))
-    describeTwinsFailure(run.failure, [], log)
+    await describeTwinsFailure(run.failure, [], log)
   }
   return { format: 'shardnet-simulator-twins/2', firstScenario: range.first, ...run }
 }

@@ -47,6 +47,7 @@ export function faultsOf(plan: WorldPlan): string[] {
     ...cross,
     ...deals,
     ...byzantine,
+    ...(plan.rpcNode?.faults ?? []),
   ]
 }
 
@@ -62,10 +63,11 @@ export function planWithout(seed: number, without: readonly string[]): WorldPlan
   const healthy = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare
   const crossShare = isOut('cross-shard transfers') ? 0 : plan.load.crossShare
-  const { lasting, ...healing } = plan
+  const { lasting, rpcNode, ...healing } = plan
   return {
     ...healing,
     ...(lasting && !isOut(LASTING_LINKS) && { lasting }),
+    ...(rpcNode && { rpcNode: { ...rpcNode, faults: rpcNode.faults.filter((it) => !isOut(it)) } }),
     shards: isOut(OTHER_SHARDS) ? 1 : plan.shards,
     faultPhaseMs: plan.faultPhaseMs / 2 ** FAULT_PHASE_PARTS.filter(isOut).length,
     faults: new Map([...plan.faults].filter(([kind]) => !isOut(kind))),

@@ -1,7 +1,7 @@
 import { runForkWorld } from '../adversary/fork-world.ts'
 import type { Violation } from '../checkers/verdict.ts'
-import { runGenerations } from '../reshard/generations.ts'
 import type { Job, JobResult } from './job.ts'
+import { runPlan } from './run-plan.ts'
 import { isForkSeed, isRepeatedSeed, planOfSeed, reshardSeedAt } from './seed-rule.ts'
 import { addRun, emptyTotals, type Totals } from './totals.ts'
 
@@ -25,27 +25,27 @@ export const RESHARD_JOBS = { filename: import.meta.url, run: runReshardJob, per
 /**
  * Runs the seeds of a job, in order. @throws with the seed when the simulator itself has a defect
  */
-export function runSeedJob(job: Job): SeedJobResult {
+export function runSeedJob(job: Job): Promise<SeedJobResult> {
   return runSeeds(job, (seed) => seed)
 }
 
-export function runReshardJob(job: Job): SeedJobResult {
+export function runReshardJob(job: Job): Promise<SeedJobResult> {
   return runSeeds(job, reshardSeedAt)
 }
 
-function runSeeds(job: Job, seedAt: (n: number) => number): SeedJobResult {
+async function runSeeds(job: Job, seedAt: (n: number) => number): Promise<SeedJobResult> {
   const totals = emptyTotals()
   for (let n = job.first; n < job.first + job.count; n++) {
     const seed = seedAt(n)
-    const violation = runSeed(seed, totals)
+    const violation = await runSeed(seed, totals)
     if (violation !== null) return { job, totals, failure: { seed, violation } }
   }
   return { job, totals, failure: null }
 }
 
-function runSeed(seed: number, totals: Totals): Violation | null {
+async function runSeed(seed: number, totals: Totals): Promise<Violation | null> {
   try {
-    return isForkSeed(seed) ? runFork(seed, totals) : runOne(seed, totals)
+    return isForkSeed(seed) ? runFork(seed, totals) : await runOne(seed, totals)
   } catch (error) {
     // A violation is a value: an exception is a mistake of the simulator itself.
     throw new Error(`seed ${seed} met a defect of the simulator: npm run sim -- --seed ${seed}`, {
@@ -54,12 +54,12 @@ function runSeed(seed: number, totals: Totals): Violation | null {
   }
 }
 
-function runOne(seed: number, totals: Totals): Violation | null {
+async function runOne(seed: number, totals: Totals): Promise<Violation | null> {
   const plan = planOfSeed(seed)
-  const result = runGenerations(plan)
+  const result = await runPlan(plan)
   addRun(totals, result)
   if (result.violation !== null || !isRepeatedSeed(seed)) return result.violation
-  const again = runGenerations({ ...plan, isDecodingApart: !plan.isDecodingApart })
+  const again = await runPlan({ ...plan, isDecodingApart: !plan.isDecodingApart })
   totals.repeated++
   return again.traceHash === result.traceHash
     ? null

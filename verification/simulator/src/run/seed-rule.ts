@@ -1,6 +1,7 @@
 import { withContracts } from '../contracts/contract-plan.ts'
 import { drawDyingWorld, drawReconfiguringWorld } from '../reconfigure/reconfiguring-plans.ts'
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
+import { drawRpcNodeWorld } from '../rpc-node/rpc-plans.ts'
 import { withLastingLinks } from '../world/lasting-plan.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
 
@@ -17,6 +18,8 @@ const DYING_FIRST = 26
 const RECONFIGURE_BASE = 4_000_000_000
 /** This plus a seed is the world of that seed with contracts. Each period above divides it. */
 const CONTRACTS_BASE = 600_000_000_000
+/** The seeds above this one have an RPC node. */
+const RPC_NODE_BASE = 1_000_000_000_000
 
 /** The seed stands for the world with too many Byzantine validators. */
 export function isForkSeed(seed: number): boolean {
@@ -48,6 +51,11 @@ export function contractsSeedOf(seed: number): number {
   return CONTRACTS_BASE + seed
 }
 
+/** The n-th seed with an RPC node, from 1. */
+export function rpcNodeSeedAt(n: number): number {
+  return RPC_NODE_BASE + n
+}
+
 /** The same for the number of a seed among those that reshard. */
 export function contractsReshardNumberOf(n: number): number {
   return CONTRACTS_BASE / RESHARD_ONE_IN + n
@@ -55,6 +63,7 @@ export function contractsReshardNumberOf(n: number): number {
 
 /** The world that a seed stands for, unless it forks. */
 export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
+  if (seed >= RPC_NODE_BASE) return { ...drawRpcNodeWorld(seed - RPC_NODE_BASE), ...changes }
   if (seed >= CONTRACTS_BASE) return withContracts(planOfSeed(seed - CONTRACTS_BASE, changes))
   if (seed > RECONFIGURE_BASE)
     return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })

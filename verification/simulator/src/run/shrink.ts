@@ -17,19 +17,19 @@ export interface Shrunk<Result> {
  * Minimises a failure greedily: leaves out each candidate if the same invariant is still violated
  * and the run takes no more events. Null when the violation cannot be reproduced at all.
  */
-export function shrink<Result extends Outcome>(
+export async function shrink<Result extends Outcome>(
   start: { readonly invariant: string; readonly without: readonly string[] },
   candidates: readonly string[],
-  run: (without: readonly string[]) => Result,
-): Shrunk<Result> | null {
+  run: (without: readonly string[]) => Result | Promise<Result>,
+): Promise<Shrunk<Result> | null> {
   let { without } = start
-  let result = run(without)
+  let result = await run(without)
   let runs = 1
   if (result.violation?.invariant !== start.invariant) return null
   for (const candidate of candidates) {
     if (without.includes(candidate)) continue
     const fewer = [...without, candidate]
-    const attempt = run(fewer)
+    const attempt = await run(fewer)
     runs++
     if (attempt.violation?.invariant !== start.invariant || attempt.events > result.events) continue
     without = fewer

@@ -1,3 +1,5 @@
+import type { RefusalName } from '@shardnet/client/rpc'
+
 /** A transaction of any kind, as its client remembers it. */
 export interface ClientTransfer {
   /** First 8 bytes of its signature as text; unique in a world. */
@@ -6,6 +8,8 @@ export interface ClientTransfer {
   readonly bytes: Uint8Array
   /** No honest validator may put it into a batch, for whatever reason it refuses it. */
   readonly isForged?: boolean
+  /** Tells the RPC node that sent it of a validator's refusal. */
+  readonly onRefused?: (name: RefusalName | null) => void
 }
 
 /** A client's account. */

@@ -145,6 +145,7 @@ export class MachineClients {
   #onRefused(transfer: ClientTransfer, code: RefusalCode): void {
     if (!this.#isUp) return
     const name = refusalNameOf(code)
+    transfer.onRefused?.(name)
     this.#machine.world.counts.add(`admission: ${name}`)
     if (ORDERED_ANYWAY.has(name) && transfer.isForged !== true) this.packUnchecked([transfer])
   }

@@ -69,6 +69,8 @@ export class Machine implements Actor, MachineHost {
   isLogChecked = true
   /** Sees each frame before the process does. */
   overhear: ((from: Seat, frame: Frame) => void) | null = null
+  /** What a client's transfer passes through on its way here, such as an RPC node. */
+  forward = (transfer: ClientTransfer): ClientTransfer => transfer
   state: MachineState = 'off'
   /** What runs; null unless the state is `up`. */
   process: ValidatorProcess | null = null
@@ -195,7 +197,8 @@ export class Machine implements Actor, MachineHost {
 
   /** Clients hand in transfers. */
   submit(transfers: readonly ClientTransfer[]): void {
-    this.serve((clients) => clients.submit(transfers))
+    const forwarded = transfers.map(this.forward)
+    this.serve((clients) => clients.submit(forwarded))
   }
 
   /** Lets the clients of the process act when its thread is free; never if no process runs. */

@@ -103,6 +103,10 @@ export class ValidatorProcess {
     return isSuccessor && source === 'peers' && index.first.epoch === 0 && index.moved === null
   }
 
+  get log(): OpenedFolder['log'] {
+    return this.#opened.log
+  }
+
   /** Null unless it fetches a state. */
   get join(): Join | null {
     return this.#join?.join ?? null

@@ -7,6 +7,7 @@ import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
 import { drawNetworkPlan, type LastingPlan, type NetworkPlan } from './network-plan.ts'
 import type { ReshardPlan } from './reshard-plan.ts'
+import type { RpcNodePlan } from './rpc-node-plan.ts'
 import { Random } from '@shardnet/protocol/primitives'
 
 /**
@@ -48,6 +49,8 @@ export interface WorldPlan {
   readonly deals: DealPlan
   /** The Ethereum chains, on which clients call contracts beside their payments. */
   readonly evm?: EvmParameters
+  /** An RPC node follows the world, and clients use it. */
+  readonly rpcNode?: RpcNodePlan
   /** The world hands its ledger to a successor. */
   readonly reshard?: ReshardPlan
   /**

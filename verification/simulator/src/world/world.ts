@@ -68,9 +68,9 @@ export class World {
   readonly resharding: Resharding | null
   /** What its composers have met. */
   readonly pool: Pool
+  readonly contracts: ContractLoad | null
   readonly #link: PredecessorLink | null
   readonly #intruder: Intruder | null
-  readonly #contracts: ContractLoad | null
   readonly #actors: (Actor | null)[]
   readonly #adversarySeats: ReadonlySet<string>
   #isLoadOver = false
@@ -119,11 +119,26 @@ export class World {
     this.resharding = plan.reshard ? new Resharding(parts, plan.reshard) : null
     this.#link = predecessor && new PredecessorLink(predecessor, parts)
     this.#intruder = plan.reshard || predecessor ? new Intruder(parts, byzantine, old) : null
-    this.#contracts = plan.evm ? new ContractLoad(parts, plan.evm, byzantine) : null
+    this.contracts = plan.evm ? new ContractLoad(parts, plan.evm, byzantine) : null
   }
 
   /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
   run(isFaultPhaseOver = () => this.resharding?.isFaultPhaseOver() === true): RunResult {
+    const { plan } = this
+    const injector = this.start()
+    this.#runUntil(plan.faultPhaseMs, isFaultPhaseOver)
+    injector.stop()
+    if (plan.kind === 'liveness') {
+      if (this.#verdict.isClean) this.#endFaults()
+      if (this.#verdict.isClean) this.#recover()
+      if (this.#verdict.isClean) this.contracts?.demandIdle()
+      if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
+    }
+    return this.result()
+  }
+
+  /** Starts validators, clients and faults, which last until their injector is stopped. */
+  start(): Injector {
     const { plan } = this
     if (plan.hasRogueKey) this.#offerRogueKey()
     for (const actor of this.#actors) actor?.start()
@@ -137,15 +152,11 @@ export class World {
     this.resharding?.owner.start()
     if (plan.reshard?.hasManyEscrows === true)
       this.queue.at(MANY_ESCROWS_AT_MS, () => this.#load.openManyEscrows(this.machines))
-    this.#runUntil(plan.faultPhaseMs, isFaultPhaseOver)
-    injector.stop()
-    if (plan.kind === 'liveness') {
-      if (this.#verdict.isClean) this.#endFaults()
-      if (this.#verdict.isClean) this.#recover()
-      if (this.#verdict.isClean) this.#contracts?.demandIdle()
-      if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
-    }
-    return this.#result()
+    return injector
+  }
+
+  endLoad(): void {
+    this.#isLoadOver = true
   }
 
   clientMemory(): ClientMemory {
@@ -252,7 +263,7 @@ export class World {
       const isTaken = !isStopped(drains.of(shard)) || this.#stopped++ % STOPPED_ONE_IN === 0
       if (isTaken && this.queue.nowMs >= this.#idleUntilMs) {
         this.#load.arrive(shard, this.machines[shard] ?? [], agreement.heightOf(shard))
-        this.#contracts?.arrive(shard)
+        this.contracts?.arrive(shard)
       }
       this.#arriveLater(shard)
     })
@@ -286,7 +297,7 @@ export class World {
     const frozen = plan.isFrozen ? freezeMachines(this.#targets(), random) : new Set<Machine>()
     if (frozen.size === 0 && resharding === null) return
     const isExcused = (machine: Machine) => frozen.has(machine)
-    this.#heal(isExcused)
+    this.heal(isExcused)
     this.trace.line(() => `frozen: ${[...frozen].map(({ name }) => name).join(', ') || 'nobody'}`)
     if (resharding !== null) return resharding.finish(frozen)
     const obligations = currentObligations(checkers, machines, { heights: plan.size, isExcused })
@@ -297,7 +308,7 @@ export class World {
   #recover(): void {
     const { machines, plan } = this
     const { agreement, clients, reExecution, moves, drains } = this.checkers
-    this.#heal(() => false)
+    this.heal()
     this.trace.line(() => 'the faults are over')
     const obligations: Obligations = {
       heights: machines.map(
@@ -305,12 +316,12 @@ export class World {
       ),
       configuration: moves.targetAfter(1),
       sentOf: (shard, other) => moves.clientMessagesOf(shard, other),
-      transfers: () => [...clients.openOf(({ isUp }) => isUp), ...(this.#contracts?.open() ?? [])],
+      transfers: () => [...clients.openOf(({ isUp }) => isUp), ...(this.contracts?.open() ?? [])],
       escrowsOf: (shard) => reExecution.openEscrowsOf(shard),
       // A network that has handed its ledger on seats no further key.
       isExcused: ({ process }) => drains.isDecided && process?.membership?.isWaiting === true,
     }
-    this.#demand(obligations, 'after the faults', () => (this.#isLoadOver = true))
+    this.#demand(obligations, 'after the faults', () => this.endLoad())
     if (this.#verdict.isClean) this.checkers.deals.checkAtRest()
   }
 
@@ -339,7 +350,7 @@ export class World {
   }
 
   /** Where the links stay slow, an idle spell follows. */
-  #heal(stays: (machine: Machine) => boolean): void {
+  heal(stays = (_: Machine) => false): void {
     const { lasting } = this.plan
     const machines = this.machines.flat()
     const left = new Set(machines.filter(stays).map(({ name }) => name))
@@ -372,7 +383,7 @@ export class World {
     if (problem !== null) this.#verdict.report('I11 liveness', `${problem} ${when}`)
   }
 
-  #result(): RunResult {
+  result(): RunResult {
     const { plan, checkers, queue } = this
     const heights = this.machines.map((_, shard) => checkers.agreement.heightOf(shard))
     for (const value of [queue.count, ...heights]) this.trace.mix(value)

@@ -1,0 +1,38 @@
+import type { Mutant } from './mutant.ts'
+
+const BUGS: readonly Mutant[] = [
+  {
+    name: 'an answer from an unconfirmed history',
+    edits: { 'unconfirmed-history': 'return null' },
+  },
+  { name: 'an old block that counts as the head', edits: { 'old-head': ['isPresent && ', ''] } },
+  { name: 'the history of another ledger before a gap', edits: { 'foreign-history': '' } },
+  {
+    name: '"dropped" for a transaction in a gap',
+    edits: { 'dropped-in-gap': 'const isUnknown = false' },
+  },
+  { name: 'no receipt for a transaction in a gap', edits: { 'absent-in-gap': 'return null' } },
+  {
+    name: 'logs from "earliest" that begin after a gap',
+    edits: { 'earliest-after-gap': ['? 0', '? this.history.oldest'] },
+  },
+  { name: 'a filter that skips a gap', edits: { 'filter-over-gap': 'const isGap = false' } },
+  { name: 'a lost write that goes unnoticed', edits: { 'lost-write': '' } },
+  { name: 'a payment that waits after a gap', edits: { 'waiting-after-gap': '' } },
+  {
+    name: 'a batch that is given up when validators do not answer',
+    edits: {
+      'unserved-batch': [
+        'receipts[at] !== null || batch.height >= provenBelow',
+        'receipts.length > 0',
+      ],
+    },
+  },
+]
+
+/** Bugs of the RPC node. They are searched for in the drawn worlds of `--rpc-node`. */
+export const RPC_NODE_MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({
+  ...bug,
+  hasRpcNode: true,
+  name: `RPC node: ${bug.name}`,
+}))
