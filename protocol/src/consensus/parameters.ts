@@ -42,7 +42,7 @@ export interface Timing {
 export interface EpochLimits {
   /** Blocks after which an epoch closes; 0 means that the first epoch never ends. */
   readonly epochBlocks: number
-  /** Bytes of ordered batches and imports after which an epoch closes. */
+  /** Bytes of ordered batches and imports, and of stated losses, after which an epoch closes. */
   readonly epochBytes: number
 }
 

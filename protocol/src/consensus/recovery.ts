@@ -181,7 +181,7 @@ export class Recovery {
       const entry = entryOf(hash, proposal, 0)
       entry.onDurable()
       replica.tree.add(entry)
-      if (view > replica.tip.view) replica.diskShares.chargeProposer(proposer, proposal.body)
+      if (view > replica.tip.view) replica.diskShares.chargeProposer(proposal.header, proposal.body)
     }
     if (view <= replica.committedView) return
     // mutant: forgotten-vote-2

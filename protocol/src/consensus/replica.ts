@@ -321,7 +321,7 @@ export class Replica {
       }
     }
     if (proposal === null || !entry.startLogging()) return
-    this.diskShares.chargeProposer(proposal.header.proposer, body)
+    this.diskShares.chargeProposer(proposal.header, body)
     this.log({ kind: 'proposal', proposal }, { kind: 'proposal', hash })
   }
 

@@ -45,6 +45,7 @@ export type BlockViolation =
   | 'wrongRoots'
   | 'overQuota'
   | 'overAllowance'
+  | 'overstatedLoss'
   | 'secondBatch'
   | 'badBatch'
   | 'wrongReference'

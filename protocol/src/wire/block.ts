@@ -144,6 +144,11 @@ interface ClosingMark {
 export interface BlockBody {
   readonly imports: readonly ImportReference[]
   readonly batches: readonly BatchReference[]
+  /**
+   * Bytes that the proposer's earlier blocks of this epoch named in vain; absent for 0. They count
+   * towards the end of the epoch, and return to its disk allowance when this block is final.
+   */
+  readonly lostBytes?: number
   /** Marks one of the empty blocks that end an epoch; absent on all others. */
   readonly mark?: ClosingMark | EpochEndMark | FillerMark
   /** The block's step in the randomness draw. Only in shard 0, and never with a `mark`. */
@@ -219,7 +224,8 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   writer.list(body.batches, (to, item) =>
     to.u16(item.author).u64(item.sequence).u32(item.length).hash(item.digest),
   )
-  const { mark, draw, proof } = body
+  const { lostBytes, mark, draw, proof } = body
+  if (lostBytes !== undefined) writer.u8(6).u32(lostBytes)
   if (mark === undefined && draw !== undefined) writeDrawStep(writer.u8(4), draw)
   else if (mark === undefined && proof !== undefined) writeCertifiedHeader(writer.u8(5), proof)
   else if (mark === undefined) writer.u8(0)
@@ -230,7 +236,7 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
 
 /** Reads a block body; use with `decodeWith`. All empty bodies are the one `EMPTY_BODY`. */
 export function readBlockBody(reader: ByteReader): BlockBody {
-  const body = {
+  let body: BlockBody = {
     imports: reader.list(IMPORTS_PER_BLOCK_MAX, readImportReference),
     batches: reader.list(BATCHES_PER_BLOCK_MAX, (from) => ({
       author: from.u16(),
@@ -239,14 +245,20 @@ export function readBlockBody(reader: ByteReader): BlockBody {
       digest: from.hash(),
     })),
   }
-  const mark = reader.u8()
+  let mark = reader.u8()
+  if (mark === 6) {
+    body = { ...body, lostBytes: reader.u32() }
+    if (body.lostBytes === 0) throw new FormatError('a loss of 0 bytes')
+    mark = reader.u8()
+  }
   if (mark === 1) return { ...body, mark: { kind: 'end', previous: reader.hash() } }
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
   if (mark === 3) return { ...body, mark: { kind: 'closing' } }
   if (mark === 4) return { ...body, draw: readDrawStep(reader) }
   if (mark === 5) return { ...body, proof: readCertifiedHeader(reader) }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)
-  return body.imports.length + body.batches.length === 0 ? EMPTY_BODY : body
+  const isEmpty = body.imports.length + body.batches.length === 0 && body.lostBytes === undefined
+  return isEmpty ? EMPTY_BODY : body
 }
 
 /** Canonical bytes of a header. */

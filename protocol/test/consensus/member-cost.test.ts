@@ -128,12 +128,17 @@ test('a proposer whose valid blocks reach one member only has one block of bundl
 
 test('a proposer with little allowance left proposes only as many batches as voters accept', () => {
   const cluster = new Cluster(4, 62)
-  // A batch counts as its length + 256 bytes: two short ones fit beside the lost one.
+  cluster.run(5_000)
+  // A batch counts as its length + 256 bytes: two short ones fit beside the lost one, whose view
+  // is too high for a refund.
   const length = proposerAllowanceOf(BATCH_BYTES) - 256 - 2 * 336
   const lost = { author: 0, sequence: 99, length, digest: ZERO_HASH }
   for (const { replica } of cluster.machines)
     for (const seat of range(4))
-      replica.diskShares.chargeProposer(seat, { imports: [], batches: [lost] })
+      replica.diskShares.chargeProposer(
+        { proposer: seat, view: 999 },
+        { imports: [], batches: [lost] },
+      )
   for (const at of range(12)) assert(cluster.pack(at % 4, `batch ${at}`))
   cluster.run(1_000)
   const { replica, disk, notes } = cluster.machine(0)

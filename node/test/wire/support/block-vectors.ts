@@ -189,6 +189,7 @@ export function blockVectors(): VectorFile {
       vectorOf('header of the first block', 'blockHeader', firstHeader),
       vectorOf('body of the first block', 'blockBody', fullBody),
       vectorOf('an empty body', 'blockBody', EMPTY_BODY),
+      vectorOf('a body that states a loss', 'blockBody', { ...fullBody, lostBytes: 3_264 }),
       vectorOf('proposal of the first block', 'proposal', firstProposal),
       vectorOf('proposal of the second block', 'proposal', secondProposal),
     ],
@@ -212,6 +213,12 @@ export function blockVectors(): VectorFile {
     refused: [
       refusedOf('a presence byte of 2', 'proposal', withByte(bytes, bytes.length - 68, 2)),
       refusedOf('a byte over', 'proposal', joinBytes([bytes, Uint8Array.of(0)])),
+      refusedOf('a loss of 0', 'blockBody', Uint8Array.of(0, 0, 0, 0, 6, 0, 0, 0, 0, 0)),
+      refusedOf(
+        'two losses',
+        'blockBody',
+        Uint8Array.of(0, 0, 0, 0, 6, 0, 0, 0, 1, 6, 0, 0, 0, 1, 0),
+      ),
       refusedOf('33 imports', 'blockBody', joinBytes([Uint8Array.of(0, 33), new Uint8Array(1785)])),
     ],
   }

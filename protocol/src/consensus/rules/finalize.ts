@@ -40,7 +40,10 @@ export function connectCommitted(
   for (const entry of path.toReversed()) {
     must(orderingOf(replica, entry), 'a certified block follows its parent in order')
     replica.logBlock(entry)
-    replica.diskShares.onFinal(entry.body, entry.height)
+    replica.diskShares.onFinal(
+      must(entry.proposal, 'only the base has no proposal').header,
+      entry.body,
+    )
     entry.certify(certificateFor(replica, entry))
     replica.final.extend({ hash: entry.hash, view: entry.view, height: entry.height })
   }

@@ -157,6 +157,7 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
  */
 function checkBody(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
   const { header, body } = proposal
+  if (!replica.diskShares.isLossPossible(header.view, body)) return 'overstatedLoss'
   for (const batch of body.batches) {
     if (!isInWindow(replica, batch.author, batch.sequence)) return 'overQuota'
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'

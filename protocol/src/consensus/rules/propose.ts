@@ -64,7 +64,9 @@ export function tryPropose(replica: Replica): void {
   const isPressed = replica.diskLevel !== 'ample' && replica.parameters.epochLimits.epochBlocks > 0
   // Not work that voters count on: they may have the proof before the proposer does.
   const hasProof = ordering.epoch.kind === 'open' && nextProofOf(replica) !== null
-  const isNeeded = isPressed || hasProof || isCommitInDoubt(replica, parent, ordering)
+  // Our loss may be all that keeps us from the work that voters wait for.
+  const hasLoss = withLoss(replica, parent, draft.body).lostBytes !== undefined
+  const isNeeded = isPressed || hasProof || hasLoss || isCommitInDoubt(replica, parent, ordering)
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
     parent.height === 0 || draft.hasWork || isNeeded || hasParcels(replica)
@@ -305,11 +307,25 @@ function withParcels(replica: Replica, { parent, body, executed }: Draft): Block
   return replica.diskShares.fitting(batch.author, { ...body, batches: [...body.batches, batch] })
 }
 
+/** A body with the bytes that our earlier blocks named in vain, while the epoch is open. */
+function withLoss(replica: Replica, parent: BlockEntry, body: BlockBody): BlockBody {
+  if (body.mark !== undefined) return body
+  const { diskShares, parameters } = replica
+  const lostBytes = diskShares.lostBytesOf(parameters.self, body, bodiesAboveTip(replica, parent))
+  return lostBytes === 0 ? body : { ...body, lostBytes }
+}
+
+function* bodiesAboveTip({ blocks, tip }: Replica, newest: BlockEntry): Generator<BlockBody> {
+  let block: BlockEntry | undefined = newest
+  for (; block !== undefined && block.height > tip.height; block = blocks.get(block.parentHash))
+    yield block.body
+}
+
 /** Signs and writes down the proposal; it is sent when it is on disk. */
 function propose(replica: Replica, draft: Draft): void {
   const { parameters, view } = replica
   const { parent, executed } = draft
-  const ordered = withParcels(replica, draft)
+  const ordered = withLoss(replica, parent, withParcels(replica, draft))
   const isOpen = ordered.mark === undefined && mayOrder(replica, parent, executed.height)
   const draw = isOpen ? chooseDrawStep(replica) : null
   const proof = ordered.mark === undefined ? nextProofOf(replica) : null

@@ -1,7 +1,20 @@
+/**
+ * Who pays for each byte in this epoch's part of the log until a final block accounts for it. An
+ * epoch closes by the bytes that its final blocks account for, so the allowances bound the rest.
+ *
+ * A final block accounts for what it orders, and for its `lostBytes`: what earlier blocks of its
+ * proposer named in vain, such as a bundle that the relay has since sent under another digest.
+ * Voters cannot check that number, because each has logged other skipped blocks. A false one gains
+ * nothing: it refunds only what was charged, and counts towards the epoch in full.
+ *
+ * A proposer pays for all that its block names, also for what was on our disk before. So its own
+ * charges include those of every voter: an honest one never exceeds its allowance, and the loss
+ * that it states clears its account everywhere.
+ */
 import type { Hash } from '../../primitives/hash.ts'
-import type { BatchReference, BlockBody, ImportReference } from '../../wire/block.ts'
+import type { BatchReference, BlockBody, BlockHeader, ImportReference } from '../../wire/block.ts'
 import { BLOCK_BYTES_TARGET, type ReplicaParameters, UNORDERED_BATCHES_MAX } from '../parameters.ts'
-import { loggedBytesOf } from './epoch-progress.ts'
+import { loggedBytesOf, namedBytesOf } from './epoch-progress.ts'
 
 /** What the records of a full block take beside their transactions and messages. */
 const BLOCK_OVERHEAD_BYTES = 131_072
@@ -24,52 +37,88 @@ export function proposerAllowanceOf(batchBytesMax: number): number {
 
 type Item = BatchReference | ImportReference
 
-/** Unordered bytes by the member that is charged for them; several may be charged for one item. */
+/** A view with its proposer. */
+type Turn = Pick<BlockHeader, 'proposer' | 'view'>
+
+/** One member's unordered bytes. */
+class Account {
+  /** `view` is that of the member's newest block that names the item. */
+  readonly #charges = new Map<Hash, { readonly bytes: number; readonly view: number }>()
+  #total = 0
+
+  get total(): number {
+    return this.#total
+  }
+
+  has(digest: Hash): boolean {
+    return this.#charges.has(digest)
+  }
+
+  charge(item: Item, view: number): void {
+    const known = this.#charges.get(item.digest)
+    const bytes = known?.bytes ?? loggedBytesOf(item)
+    if (known === undefined) this.#total += bytes
+    this.#charges.set(item.digest, { bytes, view: Math.max(view, known?.view ?? 0) })
+  }
+
+  refund(digest: Hash): void {
+    this.#total -= this.#charges.get(digest)?.bytes ?? 0
+    this.#charges.delete(digest)
+  }
+
+  /** Refunds what no block from a view on names, up to `bytesMax`. */
+  refundBefore(view: number, bytesMax: number): void {
+    const totalMin = this.#total - bytesMax
+    for (const [digest, charge] of this.#charges)
+      if (charge.view < view && this.#total - charge.bytes >= totalMin) this.refund(digest)
+  }
+}
+
+/** The accounts of the members that have charges; several may be charged for one item. */
 class Accounts {
-  readonly #payers = new Map<Hash, { readonly member: number; readonly bytes: number }[]>()
-  readonly #totals = new Map<number, number>()
+  readonly #byMember = new Map<number, Account>()
 
   totalOf(member: number): number {
-    return this.#totals.get(member) ?? 0
+    return this.#byMember.get(member)?.total ?? 0
   }
 
   /** What a charge would add. */
   dueOf(member: number, item: Item): number {
-    const isPaid = this.#payers.get(item.digest)?.some((payer) => payer.member === member)
-    return isPaid === true ? 0 : loggedBytesOf(item)
+    return this.#byMember.get(member)?.has(item.digest) === true ? 0 : loggedBytesOf(item)
   }
 
-  charge(member: number, item: Item): void {
-    const bytes = this.dueOf(member, item)
-    if (bytes === 0) return
-    this.#payers.set(item.digest, [...(this.#payers.get(item.digest) ?? []), { member, bytes }])
-    this.#totals.set(member, this.totalOf(member) + bytes)
+  charge(member: number, item: Item, view: number): void {
+    const account = this.#byMember.get(member) ?? new Account()
+    this.#byMember.set(member, account)
+    account.charge(item, view)
   }
 
-  refund(digest: Hash): void {
-    for (const { member, bytes } of this.#payers.get(digest) ?? []) {
-      const total = this.totalOf(member) - bytes
-      if (total === 0) this.#totals.delete(member)
-      else this.#totals.set(member, total)
-    }
-    this.#payers.delete(digest)
+  /** Applies a refund to a member's account, if it has one. */
+  refund(member: number, apply: (account: Account) => void): void {
+    const account = this.#byMember.get(member)
+    if (account === undefined) return
+    apply(account)
+    if (account.total === 0) this.#byMember.delete(member)
+  }
+
+  get members(): Iterable<number> {
+    return this.#byMember.keys()
   }
 }
 
-/**
- * Who pays for each byte in this epoch's part of the log until a final block orders it. An epoch
- * closes by ordered bytes, so these allowances bound the rest of the part.
- *
- * A proposer pays for all that its block names, also for what was on our disk before. So it knows
- * the most that any voter has charged it, and an honest one never exceeds its allowance.
- */
+/** The allowances of all members in one epoch. */
 export class DiskShares {
   readonly #authors = new Accounts()
-  #proposers = new Accounts()
+  readonly #proposers = new Accounts()
   readonly #parameters: ReplicaParameters
 
   constructor(parameters: ReplicaParameters) {
     this.#parameters = parameters
+  }
+
+  /** The bytes of a member's two allowances that are in use. */
+  chargedTo(member: number): { readonly asAuthor: number; readonly asProposer: number } {
+    return { asAuthor: this.#authors.totalOf(member), asProposer: this.#proposers.totalOf(member) }
   }
 
   /** Whether the allowance of an author has space for one more batch. */
@@ -80,14 +129,12 @@ export class DiskShares {
   }
 
   chargeAuthor(batch: BatchReference): void {
-    this.#authors.charge(batch.author, batch)
+    this.#authors.charge(batch.author, batch, 0)
   }
 
   /** Whether the allowance of a proposer has space for all that a body names. */
   hasSpaceForProposer(proposer: number, body: BlockBody): boolean {
-    let bytes = 0
-    for (const item of itemsOf(body)) bytes += this.#proposers.dueOf(proposer, item)
-    return bytes <= this.#spaceOf(proposer)
+    return this.#dueOf(proposer, body) <= this.#spaceOf(proposer)
   }
 
   /** What fits a proposer's allowance of a body: of each source and author, a first part. */
@@ -108,25 +155,55 @@ export class DiskShares {
     }
   }
 
-  chargeProposer(proposer: number, body: BlockBody): void {
-    for (const item of itemsOf(body)) this.#proposers.charge(proposer, item)
+  chargeProposer({ proposer, view }: Turn, body: BlockBody): void {
+    for (const item of itemsOf(body)) this.#proposers.charge(proposer, item, view)
   }
 
-  /** A block is final: the epoch counts what it names. */
-  onFinal(body: BlockBody, height: number): void {
-    for (const { digest } of itemsOf(body)) {
-      this.#authors.refund(digest)
-      this.#proposers.refund(digest)
-    }
-    // Honest proposers lose bytes in skipped views too, and no new epoch would give them back.
-    if (this.#parameters.epochLimits.epochBlocks === 0 && height % 4_096 === 0)
-      this.#proposers = new Accounts()
+  /**
+   * The loss that a proposer states in a block: its charges for all that neither the block's body
+   * nor those of its ancestors name. `ancestors` has those that are not final yet.
+   */
+  lostBytesOf(proposer: number, body: BlockBody, ancestors: Iterable<BlockBody>): number {
+    let bytes = this.#proposers.totalOf(proposer)
+    if (bytes === 0) return 0
+    for (const item of [body, ...ancestors].flatMap(itemsOf))
+      bytes -= loggedBytesOf(item) - this.#proposers.dueOf(proposer, item)
+    return bytes
+  }
+
+  /**
+   * Whether an honest proposer could state the loss of this block. With it the block counts for no
+   * more than a full one, and its proposer has had a turn in this epoch, and so has everybody else.
+   */
+  isLossPossible(view: number, body: BlockBody): boolean {
+    if (body.lostBytes === undefined) return true
+    const { base, size } = this.#parameters
+    return view - size > base.view && body.lostBytes + namedBytesOf(body) <= this.#allowance
+  }
+
+  /** A block is final: the epoch counts what it names, and the loss that it states. */
+  onFinal({ proposer, view }: Turn, body: BlockBody): void {
+    for (const { author, digest } of body.batches)
+      this.#authors.refund(author, (account) => account.refund(digest))
+    for (const member of this.#proposers.members)
+      this.#proposers.refund(member, (account) => {
+        for (const { digest } of itemsOf(body)) account.refund(digest)
+      })
+    const { lostBytes } = body
+    if (lostBytes !== undefined)
+      this.#proposers.refund(proposer, (account) => account.refundBefore(view, lostBytes))
+  }
+
+  #dueOf(proposer: number, body: BlockBody): number {
+    return itemsOf(body).reduce((sum, item) => sum + this.#proposers.dueOf(proposer, item), 0)
+  }
+
+  get #allowance(): number {
+    return proposerAllowanceOf(this.#parameters.batchBytesMax)
   }
 
   #spaceOf(proposer: number): number {
-    const { faultyMax, batchBytesMax } = this.#parameters
-    if (faultyMax === 0) return Infinity
-    return Math.max(0, proposerAllowanceOf(batchBytesMax) - this.#proposers.totalOf(proposer))
+    return Math.max(0, this.#allowance - this.#proposers.totalOf(proposer))
   }
 }
 

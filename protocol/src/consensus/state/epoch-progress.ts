@@ -64,8 +64,7 @@ export function applyProgress(
   if (epochBlocks === 0) return parent
   const isNextShown = configurationAfter({ executed }) > parameters.configuration
   if (isNextShown || body.proof !== undefined) return { kind: 'closed', height }
-  let bytes = parent.bytes + drawBytesOf(body.draw)
-  for (const item of [...body.batches, ...body.imports]) bytes += loggedBytesOf(item)
+  const bytes = parent.bytes + drawBytesOf(body.draw) + namedBytesOf(body) + (body.lostBytes ?? 0)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
   // mutant: no-early-close
   const isDue = isFull || needsSnapshot(executed.roots.drain, parameters)
@@ -87,6 +86,11 @@ export function startProgressOf({ base, isSuccessor }: ReplicaParameters): Epoch
   // mutant: open-first-epoch
   const isInherited = isSuccessor === true && base.height === 0
   return isInherited ? { kind: 'closed', height: 0 } : { kind: 'open', bytes: 0 }
+}
+
+/** The most that all batches and bundles of a body take in the log. */
+export function namedBytesOf({ imports, batches }: BlockBody): number {
+  return [...imports, ...batches].reduce((sum, item) => sum + loggedBytesOf(item), 0)
 }
 
 /** The most that the record of a batch or a bundle takes in the log. */

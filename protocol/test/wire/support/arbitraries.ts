@@ -90,6 +90,7 @@ const blockBody: Arbitrary<BlockBody> = fc.record(
     batches: fc.array(fc.record({ author: u16, sequence: u64, length: u32, digest: hash }), {
       maxLength: 5,
     }),
+    lostBytes: u32.filter((bytes) => bytes > 0),
     mark: fc.oneof(
       fc.record({ kind: fc.constant('closing') }),
       endMark,

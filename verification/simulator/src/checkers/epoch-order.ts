@@ -44,7 +44,7 @@ export class EpochOrder {
   onFinal({ hash, proposal }: CommitEffect): void {
     const { height, shard, executed } = proposal.header
     const finished = finishedAttemptOf(executed.roots.drain, shard)
-    const { batches, imports, mark, draw, proof } = proposal.body
+    const { batches, imports, mark, draw, proof, lostBytes = 0 } = proposal.body
     const fault = this.#faultOf(proposal)
     this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
     if (mark?.kind === 'end') {
@@ -68,6 +68,7 @@ export class EpochOrder {
       return this.#counts.add('epoch end: by a configuration')
     }
     if (draw) this.#bytes += 512 * (draw.kind === 'void' ? draw.shares.length : 1)
+    this.#bytes += lostBytes
     for (const { length } of batches) this.#bytes += length + 256
     for (const { count } of imports) this.#bytes += 96 * count + 3_072
     const isLong = height === (this.#ends.at(-1)?.height ?? 0) + epochBlocks
