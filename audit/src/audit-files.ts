@@ -139,6 +139,7 @@ async function loadFacts(
       ? genesis.protocol.reconfigureEveryMs
       : undefined,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
+    batchBytesMax: genesis.protocol.batchBytesMax,
     evm: ledgerEvmOf(genesis.evm),
     balance: BigInt(balanceOf(genesis)),
     accounts: table === null ? [] : committees.map((_, at) => accountsOfShard(table, perShard, at)),

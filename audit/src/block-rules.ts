@@ -6,6 +6,7 @@ import {
   type Certificate,
   proposerOf,
 } from '@shardnet/protocol/wire'
+import { lossProblem } from './allowances.ts'
 import { blockAt, type Chain } from './chain.ts'
 import { ClosingCheck } from './epoch-rules.ts'
 import type { FindingSink } from './finding-log.ts'
@@ -51,6 +52,8 @@ export function checkBlocks(records: EpochRecords, chain: Chain, findings: Findi
     }
     const misplaced = closing.take(block)
     if (misplaced !== null) report('epochEndWrong', `block ${block.hash}: ${misplaced}`)
+    const overstated = lossProblem(block, chain, records.rules)
+    if (overstated !== null) report('lossOverstated', `block ${block.hash}: ${overstated}`)
     if (!chain.isPruned) checkSkips(block.header, records, report)
     checkLag(block, report)
     checkExecuted(block, { records, chain, report })

@@ -17,6 +17,16 @@ import { finishedAttemptOf } from './system-cells.ts'
  */
 const BYTES_PER = { batch: 256, import: 3_072, message: 96, share: 512 }
 
+/** The bytes that each bundle and batch of a body counts for, with its digest. */
+export function namedBytesOf({ imports, batches }: BlockBody): (readonly [Hash, number])[] {
+  return [
+    ...imports.map(
+      ({ digest, count }) => [digest, BYTES_PER.import + count * BYTES_PER.message] as const,
+    ),
+    ...batches.map(({ digest, length }) => [digest, BYTES_PER.batch + length] as const),
+  ]
+}
+
 /** How far a branch has come in its epoch. */
 interface BranchState {
   readonly bytes: number
@@ -60,6 +70,7 @@ export class ClosingCheck {
         : `it has the mark ${mark.kind} although the epoch is still open`
     if (body.batches.length + body.imports.length > 0)
       return `it orders something above the closing height ${closedAt}`
+    if (body.lostBytes !== undefined) return `it states a loss above the closing height ${closedAt}`
     if (header.executed.height < closedAt)
       return mark?.kind === 'closing'
         ? null
@@ -74,9 +85,8 @@ export class ClosingCheck {
     if (body.mark?.kind === 'end') return { ...state, end: state.end ?? hash }
     const { epochBlocks, epochBytes, shard, configuration } = this.#rules
     if (state.closedAt !== null || epochBlocks === 0) return state
-    let { bytes } = state
-    for (const { length } of body.batches) bytes += BYTES_PER.batch + length
-    for (const { count } of body.imports) bytes += BYTES_PER.import + count * BYTES_PER.message
+    let bytes = state.bytes + (body.lostBytes ?? 0)
+    for (const [, named] of namedBytesOf(body)) bytes += named
     const { draw } = body
     if (draw) bytes += BYTES_PER.share * (draw.kind === 'void' ? draw.shares.length : 1)
     const isFull = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes

@@ -1,5 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, configurationAfter } from '@shardnet/protocol/wire'
+import { checkAllowances } from './allowances.ts'
 import { checkBlocks } from './block-rules.ts'
 import { committedChain, provedLinks, type Chain, type ChainStart } from './chain.ts'
 import type { EpochRecords } from './epoch-records.ts'
@@ -58,6 +59,7 @@ export function checkHistory(
       shard.isRunning || isLeft || folders.some((folder) => hasDropped(folder, epoch))
     const chain = committedChain(records, { base: baseOf(first, genesisHash), isPruned }, findings)
     checkBlocks(records, chain, sink)
+    checkAllowances(parts, records, chain)
     const ordered = orderChain(records, chain, start, sink)
     checkImportAges(ordered, findings)
     return {

@@ -53,6 +53,7 @@ export interface NetworkFacts {
    */
   readonly reconfigureEveryMs?: number | undefined
   readonly payloadBytesMax: number
+  readonly batchBytesMax: number
   /** The settings of the Ethereum chains and the engine that replays them, if there are any. */
   readonly evm?: EvmSetup | undefined
   /** The initial balance of each funded account. */
@@ -85,6 +86,7 @@ export interface ShardRules {
   readonly slotFirst: number
   readonly slotEnd: number
   readonly payloadBytesMax: number
+  readonly batchBytesMax: number
   readonly outboxWindow: number
   readonly epochBlocks: number
   readonly epochBytes: number
@@ -135,6 +137,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       slotFirst: slots.first,
       slotEnd: slots.end,
       payloadBytesMax: facts.payloadBytesMax,
+      batchBytesMax: facts.batchBytesMax,
       outboxWindow: facts.outboxWindow,
       epochBlocks: facts.epochBlocks,
       epochBytes: facts.epochBytes,

@@ -48,6 +48,8 @@ type VoteCode =
   | 'voteUnsupported'
   /** The vote breaks a rule of the safety proof; the message names it. */
   | 'voteRuleBroken'
+  /** It voted for more unordered bytes of one proposer than its allowance and refunds cover. */
+  | 'allowanceExceeded'
   /**
    * Others hold a signature of this validator on what its own log, which is whole, does not have.
    */
@@ -81,6 +83,8 @@ type ChainCode =
   | 'lastCommittedUnproved'
   | 'executedHeightWrong'
   | 'orderedWhileLagging'
+  /** A block states more lost bytes than its proposer can have. */
+  | 'lossOverstated'
 
 /** What leads from one epoch to the next, and what stands for pruned ones. */
 type EpochCode =
