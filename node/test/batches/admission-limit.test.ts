@@ -156,3 +156,13 @@ test('several connections of one host are together granted no more than the pace
   const expected = round().map((waitMs) => waitMs + 1_500)
   assert.deepEqual(round(), expected)
 })
+
+test('the low throughput of an earlier overload does not lengthen the retry delay of the next', () => {
+  const limit = new AdmissionLimit(8_192)
+  for (let i = 1; i <= 300; i++) {
+    limit.turnAway(client, 1, 2_048, i * 100)
+    limit.onLeft(2, i * 100)
+  }
+  assert.ok(limit.turnAway(client, 1, 2_048, 60_000) > 25_000, 'a retry is of the same overload')
+  assert.ok(limit.turnAway(client, 1, 2_048, 121_000) < 500)
+})

@@ -20,6 +20,8 @@ const CAPACITY_MS = 1_000
 const CAPACITY_GUESSED = COUNT_MIN / WORK_MS
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 30_000
+/** An overload is over when nobody was turned away for so long, in which all have come back. */
+const OVERLOAD_GAP_MS = 2 * RETRY_MS_MAX
 
 /**
  * The capacity of the admission queue: as many transactions as leave it in a second and a half at
@@ -32,10 +34,11 @@ export class AdmissionLimit {
   readonly #countMax: number
   /** Transactions per millisecond. */
   #pace = 0
-  /** The rate while more came than could be taken; null before the first such time. */
+  /** The rate while more came than could be taken; null until this overload has shown it. */
   #capacity: number | null = null
   #atMs: number | null = null
   #left = 0
+  #turnedAwayAtMs = -Infinity
   #hasTurnedAway = false
   #hasRunEmpty = false
   readonly #retries = new RetrySchedule()
@@ -80,6 +83,8 @@ export class AdmissionLimit {
    * overload worse.
    */
   turnAway(client: ClientConnection, count: number, pending: number, nowMs: number): number {
+    if (nowMs - this.#turnedAwayAtMs > OVERLOAD_GAP_MS) this.#capacity = null
+    this.#turnedAwayAtMs = nowMs
     this.#hasTurnedAway = true
     const perMs = this.#capacity ?? Math.max(this.#pace, CAPACITY_GUESSED)
     const capacityMs =
