@@ -91,6 +91,11 @@ export interface TestingOptions {
    * signatures, few delivered blocks and no signers.
    */
   readonly isLean?: boolean
+  /**
+   * Small budgets, which a short run uses up: a proposer's allowance in bytes, and the share that
+   * is left of each burst of work and of the queues of fetches.
+   */
+  readonly budgets?: { readonly proposerBytes: number; readonly share: number }
 }
 
 /** The options with what follows from them in one epoch. */

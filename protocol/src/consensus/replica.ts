@@ -80,10 +80,10 @@ export class Replica {
     this.checks = new SignatureChecks(options.crypto, options.testing?.isLean === true)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
-    this.budgets = new PeerBudgets(parameters.size, this.checks)
+    this.budgets = new PeerBudgets(parameters.size, this.checks, options.testing?.budgets?.share)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
     this.proposerStats = new ProposerStats(parameters.size, parameters.faultyMax)
-    this.importQueue = new ImportQueue(parameters.size)
+    this.importQueue = new ImportQueue(parameters.size, options.testing?.budgets?.share)
   }
 
   /** Begins the epoch after the given epoch end. Voting in it needs a new activation record. */
@@ -332,7 +332,7 @@ export class Replica {
 
 /** The parts that begin anew with each epoch. */
 function createEpochParts(parameters: ReplicaParameters, carried: Partial<Ordering>) {
-  const { base, size, committees } = parameters
+  const { base, size, committees, testing } = parameters
   const epoch = startProgressOf(parameters)
   return {
     parameters,
@@ -349,8 +349,8 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     transit: new BatchTransit(),
     diskShares: new DiskShares(parameters),
     heldAcks: new HeldAcks(),
-    fetches: new FetchQueue(),
-    hints: new FetchQueue(size),
+    fetches: new FetchQueue(1, testing?.budgets?.share),
+    hints: new FetchQueue(size, testing?.budgets?.share),
     evidence: new EvidencePool(),
     catchUp: new CatchUp(),
     handover: new Handover(),

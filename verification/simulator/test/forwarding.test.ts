@@ -20,7 +20,7 @@ test('forwarded messages all arrive under loss, past a Byzantine validator in ev
   const { violation, faults } = createWorld({
     ...plan,
     isForwarding: true,
-    faultPhaseMs: 6_000,
+    faultPhaseMs: 12_000,
     network: { ...plan.network, dropRate: 0.1 },
     load: { ...plan.load, pauseMs: 2_000, crossShare: 0.9, silentFromMs: null },
   }).run()

@@ -31,10 +31,7 @@ import {
 } from './unchecked.ts'
 import { UnderWay } from './under-way.ts'
 
-/**
- * The factor by which a batch's wait before it is sent grows, for each own batch that is not
- * executed yet.
- */
+/** The factor by which a batch waits longer, for each own batch that is not executed yet. */
 export const AGE_GROWTH = 1.5
 
 /**
@@ -105,6 +102,11 @@ export class AdmissionQueue {
   get pending(): number {
     const { waiting, checking } = this.#check.queue
     return waiting + checking + this.#checked
+  }
+
+  /** The places and nonces that checked transactions hold; 0 once all of them are executed. */
+  get held(): number {
+    return this.#placesChecked + this.#nonces.size
   }
 
   /** Batches of ours that no executed block has ordered. */

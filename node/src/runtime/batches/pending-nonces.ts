@@ -48,6 +48,7 @@ export class PendingNonces {
   release(view: DataView, offset: number): void {
     const mask = this.#mask
     let hole = this.#slotOf(view, offset, this.#hashOf(view, offset))
+    // mutant: kept-nonce
     if (this.#hashAt(hole) === 0) return
     // Entries that had to pass the hole move into it (Knuth, TAOCP 6.4, algorithm R).
     for (let slot = (hole + 1) & mask; this.#hashAt(slot) !== 0; slot = (slot + 1) & mask) {

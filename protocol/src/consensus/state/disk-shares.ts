@@ -178,6 +178,7 @@ export class DiskShares {
   isLossPossible(view: number, body: BlockBody): boolean {
     if (body.lostBytes === undefined) return true
     const { base, size } = this.#parameters
+    // mutant: boundless-loss
     return view - size > base.view && body.lostBytes + namedBytesOf(body) <= this.#allowance
   }
 
@@ -190,6 +191,7 @@ export class DiskShares {
         for (const { digest } of itemsOf(body)) account.refund(digest)
       })
     const { lostBytes } = body
+    // mutant: spent-allowance
     if (lostBytes !== undefined)
       this.#proposers.refund(proposer, (account) => account.refundBefore(view, lostBytes))
   }
@@ -199,7 +201,8 @@ export class DiskShares {
   }
 
   get #allowance(): number {
-    return proposerAllowanceOf(this.#parameters.batchBytesMax)
+    const { testing, batchBytesMax } = this.#parameters
+    return testing?.budgets?.proposerBytes ?? proposerAllowanceOf(batchBytesMax)
   }
 
   #spaceOf(proposer: number): number {

@@ -64,6 +64,7 @@ export function applyProgress(
   if (epochBlocks === 0) return parent
   const isNextShown = configurationAfter({ executed }) > parameters.configuration
   if (isNextShown || body.proof !== undefined) return { kind: 'closed', height }
+  // mutant: uncounted-loss
   const bytes = parent.bytes + drawBytesOf(body.draw) + namedBytesOf(body) + (body.lostBytes ?? 0)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
   // mutant: no-early-close

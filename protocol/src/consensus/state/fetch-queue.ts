@@ -69,6 +69,7 @@ export class FetchQueue {
   readonly #byDigest = new Map<Hash, readonly Want[]>()
   /** By member: how many items are wanted on its claim alone. */
   readonly #brought = new Map<number, number>()
+  readonly #wantsMax: number
   readonly #perMemberMax: number
   /** The time before which `due` has nothing to do, so that most steps need not scan the list. */
   #quietUntilMs = Number.NEGATIVE_INFINITY
@@ -76,9 +77,11 @@ export class FetchQueue {
   /**
    * Where any member may claim to have something, `members` share the capacity, so that false
    * claims displace nobody else's.
+   * @param share of the usual capacity.
    */
-  constructor(members = 1) {
-    this.#perMemberMax = Math.floor(WANTS_MAX / members)
+  constructor(members = 1, share = 1) {
+    this.#wantsMax = share * WANTS_MAX
+    this.#perMemberMax = Math.floor(this.#wantsMax / members)
   }
 
   isWanted(reference: Reference): boolean {
@@ -184,7 +187,7 @@ export class FetchQueue {
   }
 
   #add(reference: Reference, holders: readonly number[], isNamed: boolean): void {
-    if (this.#wants.size >= WANTS_MAX) return
+    if (this.#wants.size >= this.#wantsMax) return
     const broughtBy = holders.find((holder) => this.#broughtBy(holder) < this.#perMemberMax)
     if (broughtBy === undefined && holders.length > 0) return
     if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) + 1)

@@ -47,7 +47,8 @@ class Turns {
  * first. So the sum does not depend on the numbers of shards and of faulty members.
  */
 export class ImportQueue {
-  readonly #spent = new LeakyBuckets<'all'>(SHARE)
+  readonly #burst: number
+  readonly #spent: LeakyBuckets<'all'>
   /** The waiting bundles of each source shard that has any, oldest first. */
   readonly #bySource = new Map<number, { waiting: readonly Waiting[]; readonly senders: Turns }>()
   readonly #committeeSize: number
@@ -55,8 +56,11 @@ export class ImportQueue {
   /** Monotonic time for which the timer `imports` is set. */
   #timerAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(committeeSize: number) {
+  /** @param share of the usual burst. */
+  constructor(committeeSize: number, share = 1) {
     this.#committeeSize = committeeSize
+    this.#burst = share * SHARE.burst
+    this.#spent = new LeakyBuckets({ ...SHARE, burst: this.#burst })
   }
 
   waitingOf(source: number): readonly Waiting[] {
@@ -91,6 +95,11 @@ export class ImportQueue {
     }
   }
 
+  /** How much of the burst is in use, in checks. */
+  spent(nowMs: number): number {
+    return this.#spent.levelOf('all', nowMs)
+  }
+
   /** True while the share is used up. */
   isOver(nowMs: number): boolean {
     return this.#spent.isOver('all', nowMs)
@@ -119,7 +128,7 @@ export class ImportQueue {
       for (const one of waiting) dueAtMs = Math.min(dueAtMs, one.dueAtMs ?? 0)
       if (dueAtMs <= nowMs) break
     }
-    const excess = this.#spent.levelOf('all', nowMs) - SHARE.burst
+    const excess = this.spent(nowMs) - this.#burst
     const atMs = Math.max(dueAtMs, nowMs + 1, nowMs + Math.ceil((1_000 * excess) / SHARE.perSecond))
     const isSet = this.#timerAtMs > nowMs && this.#timerAtMs <= atMs
     if (isSet || atMs === Number.POSITIVE_INFINITY) return null

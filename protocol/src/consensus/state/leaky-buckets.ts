@@ -14,6 +14,11 @@ export class LeakyBuckets<Key> {
     return this.levelOf(key, nowMs) > this.#burst
   }
 
+  /** The keys whose buckets may hold something. */
+  keys(): Iterable<Key> {
+    return this.#levels.keys()
+  }
+
   levelOf(key: Key, nowMs: number): number {
     const level = this.#levels.get(key)
     return level === undefined ? 0 : Math.max(0, level.cost - (nowMs - level.atMs) * this.#perMs)

@@ -65,7 +65,7 @@ export class PeerBudgets {
   readonly #checks: SignatureChecks
   readonly #buckets: LeakyBuckets<number>
   /** The budgets for answers; separate, since an honest member on a bad link asks often. */
-  readonly #answers = new LeakyBuckets<`${number} ${PeerMessage['kind']}`>(ANSWERS)
+  readonly #answers: LeakyBuckets<`${number} ${PeerMessage['kind']}`>
   /** By member: what filled its bucket since that was empty. */
   readonly #causes = new Map<number, Set<Cause>>()
   /** By member: the cost of reading what we requested of it. */
@@ -73,9 +73,22 @@ export class PeerBudgets {
   /** Checks up to this total cost are charged or waived. */
   #settled = 0
 
-  constructor(members: number, checks: SignatureChecks) {
+  /** @param share of the usual bursts. */
+  constructor(members: number, checks: SignatureChecks, share = 1) {
     this.#checks = checks
-    this.#buckets = new LeakyBuckets({ perSecond: COST_PER_SECOND / members, burst: BURST })
+    this.#buckets = new LeakyBuckets({ perSecond: COST_PER_SECOND / members, burst: share * BURST })
+    this.#answers = new LeakyBuckets({ ...ANSWERS, burst: share * ANSWERS.burst })
+  }
+
+  /** How much of a member's bursts is in use. */
+  spentBy(
+    member: number,
+    nowMs: number,
+  ): { readonly checks: number; readonly answerBytes: number } {
+    let answerBytes = 0
+    for (const key of this.#answers.keys())
+      if (key.startsWith(`${member} `)) answerBytes += this.#answers.levelOf(key, nowMs)
+    return { checks: this.#buckets.levelOf(member, nowMs), answerBytes }
   }
 
   isOver(member: number, kind: Cause, nowMs: number): boolean {

@@ -38,6 +38,7 @@ import { ChunkForger } from './chunk-forger.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { WrongResponder, type BatchMessage } from './wrong-responder.ts'
 import { spoilDealing } from './lying-dealer.ts'
+import { falsifyLosses } from './lying-proposer.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
 import { UNWATCHED } from './unwatched.ts'
 
@@ -121,6 +122,7 @@ export class Forger implements Actor {
     const replica = this.#machine.process?.replica
     if (replica !== undefined) replica.own.onActivation(true)
     spoilDealing(replica)
+    falsifyLosses(replica, this.#world.plan)
     this.#machine.onFrame(from, frame)
   }
 

@@ -39,6 +39,7 @@ export const FAULT_OF = {
   'isolated proposer': 'partition',
   'flapping link': 'partition',
   'slow link': 'delay',
+  'slow shard': 'delay',
   'gray node': 'delay',
   'crash of one': 'kill',
   'crash of f': 'kill',
@@ -83,6 +84,8 @@ export function drawFaultPlan(random: Random, kind: RunKind, epochs: EpochPlan):
   const share = random.pick([0.1, 0.25, 0.4])
   for (const fault of Object.keys(FAULT_OF) as FaultKind[]) {
     if (isEpochFault(fault) && epochs.epochBlocks === 0) continue
+    // It takes most of a fault phase, so only worlds with small budgets have it.
+    if (fault === 'slow shard') continue
     const pauseMs = random.pick(PAUSES_MS)
     const usual = LIKELY.has(fault) ? Math.max(share, 0.35) : share
     const focused = isEpochFault(fault) ? 0.5 : usual / 4

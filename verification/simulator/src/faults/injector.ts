@@ -135,6 +135,8 @@ export class Injector {
         return this.#network.flap(shard, random)
       case 'slow link':
         return this.#network.slowLink(shard, random)
+      case 'slow shard':
+        return this.#network.slowShard(shard, random)
       case 'crash of one':
         return this.#machine.crash({ kind, shard, count: 1 }, random)
       case 'crash of f':

@@ -81,6 +81,16 @@ export class NetworkFaults {
     this.#imposeFor(fault, random.exponential(SLOW_MEAN_MS))
   }
 
+  /** All links of a committee take about a view timeout, so blocks come and get too few votes. */
+  slowShard(shard: number, random: Random): void {
+    const { timing, network } = this.#targets.plan
+    const ids = this.#idsOf(shard)
+    const links = ids.flatMap((id, at) => linksBetween(id, ids.slice(0, at)))
+    const delayMs = random.between(0.5, 1.5) * timing.viewTimeoutMs
+    const factor = delayMs / (network.delayMinMs + network.delayMeanMs)
+    this.#imposeFor(new LinkFault('slow shard', links, factor), random.exponential(SLOW_MEAN_MS))
+  }
+
   /** Slow in all that it does and says. */
   slowDown(machine: Machine, random: Random): void {
     const factor = 10

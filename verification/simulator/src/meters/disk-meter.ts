@@ -2,18 +2,22 @@ import { recordBytes } from '@shardnet/protocol/log'
 import type { Hash } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
+  blockHashOf,
   encodeLogRecord,
   importDigestOf,
   type BlockBody,
   type LogRecord,
+  type Proposal,
 } from '@shardnet/protocol/wire'
+import { proposerBytesOf } from '../world/tight-plan.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import type { Peaks } from './peaks.ts'
 
 /** The figures of docs/reference/resource-limits.md#disk. */
 const BATCHES_PER_AUTHOR = 8
 const BATCH_OVERHEAD_BYTES = 256
-const BLOCK_BYTES = 4 * 2 ** 20 + 128 * 1_024
+const BUNDLE_OVERHEAD_BYTES = 3_072
+const MESSAGE_BYTES = 96
 const VIEW_BYTES = 4_096
 const VIEW_BYTES_PER_MEMBER = 512
 const EVIDENCE_BYTES_PER_MEMBER = 25 * 1_024
@@ -25,7 +29,10 @@ interface Body {
   readonly author: number | null
 }
 
-/** I25 for the part of one epoch in one log: every byte is ordered, or within an allowance. */
+/**
+ * I25 for the part of one epoch in one log: every byte is ordered, stated as lost by a final block,
+ * or within an allowance.
+ */
 export class DiskMeter {
   readonly #plan: WorldPlan
   /** What the shard's final blocks name. */
@@ -34,6 +41,14 @@ export class DiskMeter {
   readonly #paid = new Set<Hash>()
   /** The proposer of the first logged block that names a body. */
   readonly #proposers = new Map<Hash, number>()
+  /** The logged blocks that this log has not shown to be final. */
+  readonly #open = new Map<Hash, Proposal>()
+  /** Blocks that are final, and not logged yet. */
+  readonly #awaited = new Set<Hash>()
+  /** What final blocks of this log name; nobody may have delivered them yet. */
+  readonly #final = new Set<Hash>()
+  /** By proposer: the losses that its final blocks state. */
+  readonly #refunds = new Map<number, number>()
   #unordered: Body[] = []
   #baseView = 0
   #view = 0
@@ -56,7 +71,13 @@ export class DiskMeter {
     else this.#viewBytes += bytes
     if (record.kind === 'epochStart') this.#baseView = record.link.header.view
     this.#view = Math.max(this.#view, viewOf(record))
+    if (record.kind === 'certificate' && record.certificate.kind === 'commit')
+      this.#finalize(record.certificate.value)
+    if (record.kind === 'link') this.#finalize(blockHashOf(record.link.header))
     if (record.kind !== 'proposal') return
+    const hash = blockHashOf(record.proposal.header)
+    this.#open.set(hash, record.proposal)
+    if (this.#awaited.has(hash)) this.#finalize(hash)
     for (const digest of digestsOf(record.proposal.body))
       if (!this.#proposers.has(digest)) this.#proposers.set(digest, record.proposal.header.proposer)
   }
@@ -88,19 +109,60 @@ export class DiskMeter {
     return null
   }
 
+  #finalize(newest: Hash): void {
+    let hash = newest
+    for (let block = this.#open.get(hash); block !== undefined; block = this.#open.get(hash)) {
+      const { proposer, parentHash } = block.header
+      this.#refunds.set(proposer, (this.#refunds.get(proposer) ?? 0) + (block.body.lostBytes ?? 0))
+      for (const digest of digestsOf(block.body)) this.#final.add(digest)
+      this.#open.delete(hash)
+      hash = parentHash
+    }
+    this.#awaited.add(hash)
+  }
+
   #pay(digest: Hash): boolean {
-    if (!this.#ordered.has(digest) || this.#paid.has(digest)) return false
+    const isOrdered = this.#ordered.has(digest) || this.#final.has(digest)
+    if (!isOrdered || this.#paid.has(digest)) return false
     this.#paid.add(digest)
     return true
   }
 
   #payerOf({ digest, author }: Body): readonly [payer: string, allowance: number] {
-    const { batchBytesMax } = this.#plan
-    const batchBytes = batchBytesMax + BATCH_OVERHEAD_BYTES
+    const batchBytes = this.#plan.batchBytesMax + BATCH_OVERHEAD_BYTES
     const proposer = this.#proposers.get(digest)
-    if (proposer !== undefined) return [`proposer ${proposer}`, BLOCK_BYTES + batchBytesMax]
+    if (proposer !== undefined)
+      return [
+        `proposer ${proposer}`,
+        proposerBytesOf(this.#plan) + (this.#refunds.get(proposer) ?? 0),
+      ]
     return author === null ? ['nobody', 0] : [`author ${author}`, BATCHES_PER_AUTHOR * batchBytes]
   }
+}
+
+/** What the batches and bundles of a block count for, in bytes. */
+export function namedBytesOf({ imports, batches }: BlockBody): number {
+  let bytes = 0
+  for (const { count } of imports) bytes += BUNDLE_OVERHEAD_BYTES + count * MESSAGE_BYTES
+  for (const { length } of batches) bytes += BATCH_OVERHEAD_BYTES + length
+  return bytes
+}
+
+/**
+ * I25: how a final block would end its epoch faster than a full one, by the loss that it states;
+ * null if it would not. `baseView` is that of the block that its epoch began with.
+ */
+export function lossExcessOf(
+  { header, body }: Proposal,
+  baseView: number,
+  plan: WorldPlan,
+): string | null {
+  if (body.lostBytes === undefined) return null
+  if (header.view <= baseView + plan.size) return "a loss in its proposer's first turn of the epoch"
+  const bytes = body.lostBytes + namedBytesOf(body)
+  return bytes > proposerBytesOf(plan)
+    ? `a block that counts for ${bytes} bytes with its loss`
+    : null
 }
 
 /** Of all that a block names. */

@@ -6,7 +6,7 @@ import type { Frame } from '../world/frame.ts'
 import type { Machine } from '../world/machine.ts'
 import type { FolderEvent } from '../world/machine-watch.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
-import { digestsOf, DiskMeter } from './disk-meter.ts'
+import { digestsOf, DiskMeter, lossExcessOf } from './disk-meter.ts'
 import { heapExcessOf } from './heap-meter.ts'
 import { ParcelMeter } from './parcel-meter.ts'
 import { Peaks } from './peaks.ts'
@@ -33,6 +33,8 @@ interface Metered {
 interface Shard {
   readonly machines: Set<Machine>
   readonly ordered: Set<Hash>
+  /** By epoch: the view of the end before it. */
+  readonly baseViews: number[]
   view: number
   height: number
   snapshotBytes: number
@@ -63,7 +65,14 @@ export class Meters {
     this.#plan = plan
     this.#isHonestUnder = isHonest
     this.#shards = Array.from({ length: plan.shards }, () => {
-      return { machines: new Set(), ordered: new Set(), view: 0, height: 0, snapshotBytes: 0 }
+      return {
+        machines: new Set(),
+        ordered: new Set(),
+        baseViews: [],
+        view: 0,
+        height: 0,
+        snapshotBytes: 0,
+      }
     })
   }
 
@@ -126,8 +135,13 @@ export class Meters {
     if (excess !== null) this.#verdict.report('I27 traffic', `${machine.name} ${excess}`)
   }
 
-  onCommit(machine: Machine, { proposal: { header, body } }: CommitEffect): void {
+  onCommit(machine: Machine, { proposal }: CommitEffect): void {
+    const { header, body } = proposal
     const shard = this.#shardOf(machine)
+    if (body.mark?.kind === 'end') shard.baseViews[header.epoch + 1] = header.view
+    if (body.lostBytes !== undefined) machine.world.counts.add('loss stated')
+    const excess = lossExcessOf(proposal, shard.baseViews[header.epoch] ?? 0, this.#plan)
+    this.#report('I25 disk', machine, 'commits', excess)
     shard.view = Math.max(shard.view, header.view)
     shard.height = Math.max(shard.height, header.height)
     for (const digest of digestsOf(body)) {

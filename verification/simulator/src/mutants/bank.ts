@@ -1,3 +1,4 @@
+import { BUDGET_MUTANTS } from './budget-mutants.ts'
 import { CONSENSUS_MUTANTS } from './consensus-mutants.ts'
 import { CONTRACT_MUTANTS } from './contract-mutants.ts'
 import { COST_MUTANTS } from './cost-mutants.ts'
@@ -16,6 +17,7 @@ import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 
 /** All seeded bugs. */
 export const MUTANTS: readonly Mutant[] = [
+  ...BUDGET_MUTANTS,
   ...CONSENSUS_MUTANTS,
   ...CONTRACT_MUTANTS,
   ...COST_MUTANTS,

@@ -11,6 +11,7 @@ const { mutant, seedsMax } = workerData as { readonly mutant: Mutant; readonly s
 const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { withLastingLinks } = await import('../world/lasting-plan.ts')
+const { withTightBudgets } = await import('../world/tight-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
@@ -57,7 +58,8 @@ async function inTestnets(seed: number): Promise<Violation | null> {
     return createWorld(reconfiguring(drawWorldPlan(seed, mutant.drawing), 1_000)).run().violation
   const plan = drawWorldPlan(seed, mutant.changes)
   return (
-    createWorld(mutant.changes ? plan : withLastingLinks(plan)).run().violation ?? inTwins(seed)
+    createWorld(mutant.changes ? plan : withTightBudgets(withLastingLinks(plan))).run().violation ??
+    inTwins(seed)
   )
 }
 

@@ -3,6 +3,7 @@ import { drawDyingWorld, drawReconfiguringWorld } from '../reconfigure/reconfigu
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
 import { drawRpcNodeWorld } from '../rpc-node/rpc-plans.ts'
 import { withLastingLinks } from '../world/lasting-plan.ts'
+import { withTightBudgets } from '../world/tight-plan.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
 
 /** One seed of so many is run twice, and one is the world with too many Byzantine validators. */
@@ -69,6 +70,6 @@ export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {
     return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })
   if (seed % DYING_ONE_IN === DYING_FIRST)
     return withLastingLinks({ ...drawDyingWorld(seed), ...changes })
-  if (!isReshardSeed(seed)) return withLastingLinks(drawWorldPlan(seed, changes))
+  if (!isReshardSeed(seed)) return withTightBudgets(withLastingLinks(drawWorldPlan(seed, changes)))
   return { ...drawReshardingWorld(seed), ...changes }
 }

@@ -39,6 +39,7 @@ import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
 import type { SimulatedAccount } from './client-transfer.ts'
 import type { Predecessor } from './predecessor.ts'
 import type { SuccessorShape } from './reshard-plan.ts'
+import { proposerBytesOf } from './tight-plan.ts'
 import type { WorldPlan } from './world-plan.ts'
 
 /** What all validators and clients of a world know. */
@@ -117,6 +118,9 @@ export function createGenesis(
     testing: {
       ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
       hasTinyChunks: plan.uplink !== undefined,
+      ...(plan.budgetShare !== undefined && {
+        budgets: { proposerBytes: proposerBytesOf(plan), share: plan.budgetShare },
+      }),
     },
     crypto: cryptoOf(seat),
   })

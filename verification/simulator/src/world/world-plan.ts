@@ -42,6 +42,8 @@ export interface WorldPlan {
   readonly batchAgeMs: number
   /** The capacity of each admission queue. */
   readonly pendingTransactionsMax: number
+  /** The budgets of replicas are small: this share of their bursts is left. */
+  readonly budgetShare?: number
   readonly segmentBytesMax: number
   /** Pause between checkpoints of the ledger; null: every restart executes from a snapshot. */
   readonly checkpointMs: number | null

@@ -2,6 +2,7 @@ import { Trace } from '@shardnet/large-scale/parts'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { BlockGaps } from '../checkers/block-gaps.ts'
+import { demandFullBudgets } from '../checkers/budgets.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
@@ -132,6 +133,7 @@ export class World {
       if (this.#verdict.isClean) this.#endFaults()
       if (this.#verdict.isClean) this.#recover()
       if (this.#verdict.isClean) this.contracts?.demandIdle()
+      demandFullBudgets(this, this.#runUntil.bind(this))
       if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
     }
     return this.result()
