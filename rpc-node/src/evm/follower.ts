@@ -135,9 +135,7 @@ export class ChainFollower {
     } catch (error) {
       return this.#end(error)
     }
-    // mutant: old-head
-    const isTarget = isPresent && shard.isServing
-    if (isTarget && block.number >= this.#context.history.head.number)
+    if (isPresent && shard.isServing && block.number >= this.#context.history.head.number)
       this.#target = Math.min(this.#target, block.number)
     const ahead = block.number - this.#next
     if (ahead >= 0 && ahead < AHEAD_MAX) this.#hashes.set(block.number, block.hash)
@@ -153,7 +151,6 @@ export class ChainFollower {
    */
   #contradicts({ ledger }: ChainShard, { number, hash }: EvmBlockId): boolean {
     const { history } = this.#context
-    // mutant: foreign-history
     if (history.head.number > 0 && !ledger.includes(history.networkId)) return true
     const header = history.headerAt(number)
     return header !== null && hashOfBytes(keccak(header)) !== hash

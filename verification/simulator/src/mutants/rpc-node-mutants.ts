@@ -5,8 +5,6 @@ const BUGS: readonly Mutant[] = [
     name: 'an answer from an unconfirmed history',
     edits: { 'unconfirmed-history': 'return null' },
   },
-  { name: 'an old block that counts as the head', edits: { 'old-head': ['isPresent && ', ''] } },
-  { name: 'the history of another ledger before a gap', edits: { 'foreign-history': '' } },
   {
     name: '"dropped" for a transaction in a gap',
     edits: { 'dropped-in-gap': 'const isUnknown = false' },

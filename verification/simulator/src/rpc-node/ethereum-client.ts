@@ -94,10 +94,11 @@ export class EthereumClient {
       ...(model.calls.size > 0 ? [random.pick([...model.calls.values()])] : []),
     ]
     const isAwaited = calls.map((call) => memory.awaited.has(call))
-    const [latest, nonce, balance, byHash, logs, ...found] = await Promise.all([
+    const [latest, nonce, balance, byNumber, byHash, logs, ...found] = await Promise.all([
       ask('eth_getBlockByNumber', 'latest', false),
       ask('eth_getTransactionCount', address, 'latest'),
       ask('eth_getBalance', address, quantityOf(past)),
+      ask('eth_getBlockByNumber', quantityOf(past), false),
       ask('eth_getBlockByHash', `0x${some.hash}`, false),
       ask('eth_getLogs', { fromBlock: 'earliest' }),
       ...calls.map(({ signed }, at) =>
@@ -118,6 +119,7 @@ export class EthereumClient {
     )
     this.#expect('a nonce', nonce, quantityOf(accountOf(blocks, address).nonce))
     const earlier = model.blocks.slice(0, past + 1)
+    this.#expect(`block ${past}`, byNumber && fieldOf(byNumber, 'hash'), `0x${earlier.at(-1)?.hash}`)
     this.#expect('a balance', balance, quantityOf(accountOf(earlier, address).balance))
     this.#expect(
       'a block by its hash',
