@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Pace } from '../../src/runtime/consensus/pace.ts'
+import type { Timing } from '@shardnet/protocol/consensus'
 import { Cluster } from '@shardnet/protocol/testing'
 
 test('the pause is that of the genesis while blocks are cheap, and grows with what they cost', () => {
@@ -63,3 +64,34 @@ test('validators that are told to go slower make fewer blocks, and order as much
   const [usual, slow] = [blocksAt(1), blocksAt(4)]
   assert(slow < usual / 2, `${slow} and ${usual} blocks`)
 })
+
+const TIMINGS: Readonly<Record<string, Partial<Timing>>> = {
+  'the default timeout': {},
+  'a timeout below its pause': { viewTimeoutMs: 200, idleBlockIntervalMs: 100, networkDelayMs: 10 },
+}
+
+for (const [name, changes] of Object.entries(TIMINGS))
+  test(`a member on a slower machine has a block in each of its turns, with ${name}`, () => {
+    const cluster = new (class extends Cluster {
+      override optionsOf(self: number) {
+        const options = super.optionsOf(self)
+        return { ...options, timing: { ...options.timing, ...changes } }
+      }
+    })(4, 5)
+    cluster.delayEvenly(5)
+    for (const [seat, costMs] of [3, 3, 100, 3].entries()) {
+      const pace = new Pace(cluster.optionsOf(seat).timing.blockIntervalMs, 1)
+      for (let block = 0; block < 200; block++) {
+        for (let member = 0; member < 4; member++) pace.spend(member, costMs / 4)
+        pace.onBlock(0)
+      }
+      cluster.feed(seat, { kind: 'paced', stretch: pace.stretch })
+    }
+    for (let i = 0; i < 400; i++) {
+      cluster.pack(i % 4, `${i}`)
+      cluster.run(20)
+    }
+    const { tip } = cluster.machine(0).replica
+    assert(tip.height > 40, `${tip.height} blocks`)
+    assert.equal(tip.view - tip.height, 0, 'views without a block')
+  })

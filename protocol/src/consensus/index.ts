@@ -25,6 +25,7 @@ export {
   type Timing,
   type EpochLimits,
   BUSY_PAUSE_MS_MIN,
+  STRETCHED_PAUSE_MS_MAX,
   UNORDERED_BATCHES_MAX,
   deriveParameters,
   trustOf,

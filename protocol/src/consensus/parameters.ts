@@ -200,6 +200,11 @@ const SMALL_SIZE_MAX = 6
 export const ALL_TO_ALL_SIZE_MAX = 16
 /** The minimum time between blocks under heavy load; more blocks would only be smaller. */
 export const BUSY_PAUSE_MS_MIN = 50
+/**
+ * The longest pause between blocks to which a slow proposer may stretch the block interval. Above
+ * it the latency would be that of the pauses.
+ */
+export const STRETCHED_PAUSE_MS_MAX = 300
 /** The most batches that one author may have sent and that no block has ordered yet. */
 export const UNORDERED_BATCHES_MAX = 8
 /** A voter refuses a block whose time is further ahead of its own clock. */

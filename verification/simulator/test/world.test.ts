@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runForkWorld } from '../src/adversary/fork-world.ts'
 import { NO_DEALS } from '../src/world/deal-plan.ts'
+import { NO_EPOCHS } from '../src/world/epoch-plan.ts'
 import { Frame } from '../src/world/frame.ts'
 import { HEALTHY_NETWORK } from '../src/world/network-plan.ts'
 import { drawWorldPlan, type PlanChanges } from '../src/world/world-plan.ts'
@@ -59,6 +60,26 @@ test('a committee commits while f members stay frozen, and takes them back when 
     for (const name of Object.keys(faults)) if (name.startsWith('frozen: ')) frozen.add(name)
   }
   assert.ok(frozen.size >= 4, [...frozen].join())
+})
+
+test('no view is skipped in a busy committee whose members have different paces', () => {
+  for (const seed of [3, 8, 20]) {
+    const plan = quietPlan(seed, { kind: 'safety', epochs: NO_EPOCHS, deals: NO_DEALS })
+    const world = new World({
+      ...plan,
+      isDirect: true,
+      faultPhaseMs: 8_000,
+      syncMs: 1,
+      executeMs: 1,
+      timing: { ...plan.timing, blockIntervalMs: 10 },
+      load: { ...plan.load, pauseMs: 40, transfersMax: 1, silentFromMs: null },
+    })
+    assert.equal(world.run().violation, null)
+    const replicas = world.machines.flat().flatMap(({ process }) => process?.replica ?? [])
+    const paces = replicas.map(({ pacemaker }) => pacemaker.stretch)
+    assert.ok(Math.max(...paces) > 3 * Math.min(...paces), `seed ${seed}: ${paces.join()}`)
+    for (const { tip } of replicas) assert.equal(tip.view, tip.height, `seed ${seed}`)
+  }
 })
 
 test('a frozen member that acknowledges already ordered data again violates no invariant', () => {

@@ -1,11 +1,9 @@
-import { BUSY_PAUSE_MS_MIN, type Input } from '@shardnet/protocol/consensus'
+import { BUSY_PAUSE_MS_MIN, type Input, STRETCHED_PAUSE_MS_MAX } from '@shardnet/protocol/consensus'
 
 /** The pause between blocks, as a multiple of the time that one block costs. */
 const REST_PER_COST = 16
 /** The number of blocks whose median processor time sets the pause at light load. */
 const SAMPLED_BLOCKS = 15
-/** Longest pause that costs lead to: above it the latency would be that of the pauses. */
-const PAUSE_MS_MAX = 300
 /**
  * Weight of the newest block: members that see the same costs should come to the same pause, or
  * batches miss their block.
@@ -85,7 +83,7 @@ export class Pace {
   /** The factor by which to lengthen the block interval of the genesis, 1 or more. */
   get stretch(): number {
     const pauseMs = Math.max(BUSY_PAUSE_MS_MIN, this.#costMs * REST_PER_COST)
-    return this.#stretchOf(Math.min(pauseMs, PAUSE_MS_MAX))
+    return this.#stretchOf(Math.min(pauseMs, STRETCHED_PAUSE_MS_MAX))
   }
 
   /**
@@ -95,7 +93,7 @@ export class Pace {
    */
   lightStretch(isCrowded: boolean): number {
     const sorted = this.#spentMs.toSorted((a, b) => a - b)
-    const longest = isCrowded ? this.#stretchOf(PAUSE_MS_MAX) : this.stretch
+    const longest = isCrowded ? this.#stretchOf(STRETCHED_PAUSE_MS_MAX) : this.stretch
     return Math.min(longest, this.#stretchOf(sorted[sorted.length >> 1] ?? 0))
   }
 

@@ -4,6 +4,7 @@
  * depend on them.
  * Coq (verification/proof/Rules.v): `R0_current_view`.
  */
+import { STRETCHED_PAUSE_MS_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 
 /** A proposer is suspected if its turns take this many usual ones, and then gets no more time. */
@@ -128,6 +129,19 @@ function viewTimeoutOf(replica: Replica): number {
 }
 
 /**
+ * Our pause before a proposal with work, in milliseconds. Voters allow a suspected proposer their
+ * own pause, which is shorter on faster machines, so one that may be suspected waits a usual turn
+ * at most. It goes by half of their limit, because every replica measures other durations.
+ */
+export function ownPauseOf({ proposerStats, view, pacemaker, parameters }: Replica): number {
+  const { blockIntervalMs } = parameters.timing
+  const { usualMs } = proposerStats
+  const pauseMs = blockIntervalMs * pacemaker.stretch
+  if (!proposerStats.isSuspected(view, (USUAL_TURNS / 2) * (usualMs ?? Infinity))) return pauseMs
+  return Math.min(pauseMs, Math.max(blockIntervalMs, usualMs ?? 0))
+}
+
+/**
  * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling
  * it for each round without a commit guarantees progress where replicas measure different things.
  */
@@ -135,10 +149,9 @@ export function fullTimeoutOf(replica: Replica): number {
   const { timing, fallbackMs } = replica.parameters
   const { votingMs } = replica.proposerStats
   // Until votes are timed the others may be starting too, on the same slow machine.
-  const baseMs =
-    votingMs === null
-      ? 2 * timing.viewTimeoutMs
-      : Math.max(timing.viewTimeoutMs, timing.idleBlockIntervalMs + VOTING_TIMES * votingMs)
+  const leastMs = votingMs === null ? 2 * timing.viewTimeoutMs : timing.viewTimeoutMs
+  const dueMs = Math.max(timing.idleBlockIntervalMs, STRETCHED_PAUSE_MS_MAX)
+  const baseMs = Math.max(leastMs, dueMs + VOTING_TIMES * (votingMs ?? 0))
   // mutant: constant-timeout
   const grownMs = baseMs * 2 ** roundsWithoutCommit(replica)
   return Math.min(grownMs, TIMEOUTS_MAX * timing.viewTimeoutMs) + fallbackMs

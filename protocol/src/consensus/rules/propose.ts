@@ -30,6 +30,7 @@ import { ImportOrder, type Ordering } from '../state/ordering.ts'
 import { orderingOf } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
 import { chooseDrawStep } from './draw.ts'
+import { ownPauseOf } from './enter-view.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { hasParcels, packParcels } from './receive-parcel.ts'
 import { nextProofOf } from './reconfigure.ts'
@@ -54,7 +55,7 @@ export function tryPropose(replica: Replica): void {
   const parent = chooseParent(replica)
   if (parent === null) return
   const ordering = must(orderingOf(replica, parent), 'chooseParent returns ordered blocks')
-  const pacedMs = parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
+  const pacedMs = parent.receivedAtMs + ownPauseOf(replica)
   const idleMs = replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
   // Hundreds of votes and acknowledgements come meanwhile, and no draft is needed for each.
   if (isLarge && replica.nowMs < Math.min(pacedMs, idleMs))
