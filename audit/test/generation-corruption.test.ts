@@ -88,7 +88,7 @@ for (const [title, [hidden, message]] of Object.entries(WRONG_CUTS)) {
 }
 
 test('a successor that was funded anew is found as cutWrong, also from inherited.json alone', async () => {
-  const [first, second] = decided({ epochLimits: { epochBlocks: 1 } })
+  const [first, second] = decided({ epochLimits: { epochBlocks: 3 } })
   startWrongly(second.shard(0), fundedAnew(second))
   assertFound(
     await run(second, { predecessors: [first] }),
@@ -96,7 +96,7 @@ test('a successor that was funded anew is found as cutWrong, also from inherited
     /lacks the account/,
     /lacks the cell/,
   )
-  step(second, 0)
+  for (let block = 0; block < 3; block++) step(second, 0)
   prune(second.shard(0), 2)
   assertFound(
     await run(second, { predecessors: [first] }),

@@ -41,7 +41,7 @@ function busyNetwork(epochBlocks = 1000): FixtureNetwork {
 /** One shard that has decided for another one, which has started. */
 function smallHistory(): [FixtureNetwork, FixtureNetwork] {
   const first = new FixtureNetwork({ shards: 1 })
-  const second = successorOf(first, { shards: 1, epochLimits: { epochBlocks: 1 } })
+  const second = successorOf(first, { shards: 1, epochLimits: { epochBlocks: 3 } })
   step(first, 0)
   drainFor(first, second)
   start(second, first)
@@ -134,7 +134,7 @@ test('a successor without blocks passes, and only its shard that has inherited i
 test('after pruning, the cut is compared with inherited.json, or reported as not checked without it', async () => {
   const [first, second] = smallHistory()
   const shard = second.shard(0)
-  step(second, 0)
+  while (linksOf(shard).length < 2) step(second, 0)
   prune(first.shard(0), 1)
   prune(shard, 2)
   const cutLine = async () => {
@@ -160,7 +160,7 @@ test('without its predecessor a successor is replayed from snapshot 1, and the r
       [],
       'supply: holds',
       "inherited by generation 1: not checked: the predecessor's files were not given",
-      'generation 1: 1 shard, 2 blocks, 1 transaction, replayed from epoch 1 at height 1 in shard 0, supply holds',
+      'generation 1: 1 shard, 1 block, 1 transaction, replayed from epoch 1 at height 1 in shard 0, supply holds',
     ],
   )
   const withGenesis = await run(second, { predecessors: [first], isGiven: () => false })

@@ -1,5 +1,6 @@
 import { durationText } from '@shardnet/load-generator/schema'
 import type { Genesis } from '@shardnet/client/genesis'
+import { successorProblems } from '@shardnet/node/config'
 import { checkOrigin, readOrigin } from '@shardnet/node/origin'
 import { describeExport } from '@shardnet/node/snapshots'
 import { defaultTestnet, evmParametersOf, type Testnet } from '@shardnet/operator/api'
@@ -110,8 +111,8 @@ function seededDocument(
       problems.push(flagProblem(`spec.genesis.${field}`, expected, got))
   }
   problems.push(...evmProblems(document, source))
-  if (document.spec.protocol.epochBlocks === 0)
-    problems.push(flagProblem('spec.protocol.epochBlocks', `above 0 with ${FLAG}`, '0'))
+  for (const { path, expected, got } of successorProblems(document.spec.protocol, 'spec.protocol'))
+    problems.push(flagProblem(path, expected, got))
   refuse(problems)
   return document
 }

@@ -10,7 +10,7 @@ import {
 } from '@shardnet/client/genesis'
 import { areAllPossessionsProven, isPossessionProven } from './possession.ts'
 import { describeValue, type Problem } from './problems.ts'
-import { contradictionsOf } from './protocol-checks.ts'
+import { contradictionsOf, successorProblems } from './protocol-checks.ts'
 
 const Committees = z.array(GenesisCommittee)
 type Committees = z.infer<typeof Committees>
@@ -39,11 +39,8 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
     }
   }
   problems.push(...allocProblems(shape.evm.safeParse(fields['evm']).data?.alloc ?? {}))
-  const hasEpochs = Reflect.get(Object(fields['protocol']), 'epochBlocks') !== 0
-  if (fields['predecessor'] !== undefined && !hasEpochs) {
-    const expected = 'above 0, because a successor begins with a snapshot'
-    problems.push({ path: 'protocol.epochBlocks', expected, got: '0' })
-  }
+  if (fields['predecessor'] !== undefined)
+    problems.push(...successorProblems(fields['protocol'], 'protocol'))
   const hasLists = Reflect.get(Object(fields['protocol']), 'certificates') === 'ed25519'
   if (hasLists && seats.success && seats.data > LISTED_VOTES_MAX) {
     const expected = `"bls" with more than ${LISTED_VOTES_MAX} validators a shard`

@@ -20,7 +20,12 @@ export {
   accountSeed,
   accountSlot,
 } from '@shardnet/client/genesis'
-export { contradictionsOf, DEFAULT_PROTOCOL, transferBytesMax } from './protocol-checks.ts'
+export {
+  contradictionsOf,
+  DEFAULT_PROTOCOL,
+  successorProblems,
+  transferBytesMax,
+} from './protocol-checks.ts'
 export {
   committeeKeysOf,
   createGenesis,

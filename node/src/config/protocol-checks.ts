@@ -7,6 +7,8 @@ import {
 } from '@shardnet/protocol/wire'
 import type { Problem } from './problems.ts'
 
+const SUCCESSOR_EPOCH_BLOCKS_MIN = 3
+
 /** The default of every protocol parameter. */
 export const DEFAULT_PROTOCOL: ProtocolParameters = ProtocolParameters.parse({})
 
@@ -24,6 +26,19 @@ export function transferBytesMax(payloadBytesMax: number): number {
  */
 export function contradictionsOf(document: unknown, path: string): Problem[] {
   return [...timeoutProblems(document, path), ...batchProblems(document, path)]
+}
+
+/**
+ * Checks the epochs of a network that inherits a ledger. It begins with a snapshot, so it needs
+ * epochs. On slow links, those of one or two blocks end before a batch has spread: such a network
+ * would order no transaction, and so no request to hand the ledger on.
+ * @param document the unparsed protocol parameters, at `path`.
+ */
+export function successorProblems(document: unknown, path: string): Problem[] {
+  const epochBlocks = fieldOf(document, 'epochBlocks')
+  if (epochBlocks === null || epochBlocks >= SUCCESSOR_EPOCH_BLOCKS_MIN) return []
+  const expected = `at least ${SUCCESSOR_EPOCH_BLOCKS_MIN} in a network that inherits a ledger`
+  return [{ path: `${path}.epochBlocks`, expected, got: String(epochBlocks) }]
 }
 
 function timeoutProblems(document: unknown, path: string): Problem[] {

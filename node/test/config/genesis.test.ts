@@ -176,6 +176,21 @@ test('all problems of a file are told at once, each with its path', () => {
   ])
 })
 
+test('a successor needs epochs of three blocks or more, and a first network does not', () => {
+  const problemsWith = (epochBlocks: number, more: object) =>
+    problemsOf({ ...genesis, protocol: { ...genesis.protocol, epochBlocks }, ...more }).filter(
+      (line) => line.startsWith('protocol'),
+    )
+  const successor = { predecessor: networkIdOf(genesis) }
+  for (const epochBlocks of [0, 1, 2]) {
+    assert.deepEqual(problemsWith(epochBlocks, {}), [])
+    assert.deepEqual(problemsWith(epochBlocks, successor), [
+      `protocol.epochBlocks: expected at least 3 in a network that inherits a ledger, got ${epochBlocks}`,
+    ])
+  }
+  assert.deepEqual(problemsWith(3, successor), [])
+})
+
 test('a genesis from before epochs, deals or resharding is refused with one sentence', () => {
   const found = problemsOf({ ...genesis, format: 1, colour: 'blue' })
   assert.equal(found.length, 1)

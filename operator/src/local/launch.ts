@@ -22,6 +22,7 @@ import {
   refuseForeignFiles,
   refuseOldData,
   refuseSharedProcess,
+  refuseShortEpochs,
   refuseSmallDisks,
 } from './refuse-change.ts'
 import { killTestnet, STOPPING } from './take-down.ts'
@@ -162,6 +163,7 @@ function preparedState(
   }
   refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
+  refuseShortEpochs(document, known.generations)
   refuseSmallDisks(document, known.generations)
   // The testnet's age counts from this launch: for its ttl, and for an attempt that is running.
   for (const { attempt } of known.generations) if (attempt !== undefined) attempt.atAgeMs = 0

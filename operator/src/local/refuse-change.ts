@@ -1,10 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
+import { successorProblems } from '@shardnet/node/config'
 import type { Testnet } from '../api/testnet.ts'
 import { problemsOfChange } from '../plan/change.ts'
 import { diskProblem } from '../plan/disk-budget.ts'
-import { NOTHING_OBSERVED } from '../plan/observed.ts'
+import { NOTHING_OBSERVED, type ObservedTestnet } from '../plan/observed.ts'
 import { planTestnet } from '../plan/plan-testnet.ts'
+import { deriveWanted, isWanted } from '../plan/wanted.ts'
 import { commandsFor } from './advice.ts'
 import { hasClaim } from './claim.ts'
 import { LocalError } from './local-error.ts'
@@ -49,13 +51,33 @@ export function refuseSmallDisks(
   known: readonly GenerationState[],
   origin?: Origin,
 ): void {
-  const generations = known.map(({ networkId, isEnding, attempt, ceremony, regions, ...state }) => {
-    const network = { testnet: document.metadata.name, ...state.network }
-    return { network, networkId, shards: [], isEnding, attempt, ceremony, regions }
-  })
-  const { disk } = planTestnet(document, { ...NOTHING_OBSERVED, generations, origin }, 'local')
+  const { disk } = planTestnet(document, { ...observedOf(document, known), origin }, 'local')
   const problem = diskProblem(disk, document.spec.storage.size, 'local')
   if (problem !== null) throw new LocalError('unsupported', problem)
+}
+
+/**
+ * @throws {LocalError} when a document needs a successor, and has epochs too short for one. A first
+ * network may have such epochs, so a return to its document is not refused.
+ */
+export function refuseShortEpochs(document: Testnet, known: readonly GenerationState[]): void {
+  const [problem] = successorProblems(document.spec.protocol, 'spec.protocol')
+  const hasLedger = known.some(({ ceremony }) => ceremony === undefined)
+  if (problem === undefined || !hasLedger || document.spec.reshard !== 'Live') return
+  const observed = observedOf(document, known)
+  const wanted = deriveWanted(document, observed, 'local')
+  if (observed.generations.some((each) => isWanted(wanted, each))) return
+  const hint =
+    'Nothing has changed. Set it in the Testnet\'s FILE, and pass that to the "up" command.'
+  throw new LocalError('unsupported', `${problemLine(problem)}\n${hint}`)
+}
+
+function observedOf({ metadata }: Testnet, known: readonly GenerationState[]): ObservedTestnet {
+  const generations = known.map(({ networkId, isEnding, attempt, ceremony, regions, ...state }) => {
+    const network = { testnet: metadata.name, ...state.network }
+    return { network, networkId, shards: [], isEnding, attempt, ceremony, regions }
+  })
+  return { ...NOTHING_OBSERVED, generations }
 }
 
 /** @throws {LocalError} when a genesis is of format 1 to 3. Validators report a damaged one. */

@@ -13,7 +13,12 @@ import { IdleWatch } from './idle-watch.ts'
 import { LocalBackend } from './local-backend.ts'
 import { LocalError } from './local-error.ts'
 import { endProcesses, ownIdentity } from './process-identity.ts'
-import { refuseChange, refuseSharedProcess, refuseSmallDisks } from './refuse-change.ts'
+import {
+  refuseChange,
+  refuseSharedProcess,
+  refuseShortEpochs,
+  refuseSmallDisks,
+} from './refuse-change.ts'
 import { replaceableIn, spareOf } from './replace-validator.ts'
 import { hasOwnerKey } from './root-secret.ts'
 import { descriptionOf, servingLedgerOf } from './rpc-description.ts'
@@ -94,6 +99,7 @@ export class Supervisor {
     if (this.#isEnding) throw new LocalError('notRunning', 'The testnet is being taken down.')
     refuseChange(this.#state.document, document)
     refuseSharedProcess(document, this.#state.mode)
+    refuseShortEpochs(document, this.#state.generations)
     refuseSmallDisks(document, this.#state.generations)
     const edit = { document, drainTimeoutMs, revision: revisionAfter(this.#state, document) }
     saveState(this.#options.folder.stateFile, { ...this.#state, ...edit })

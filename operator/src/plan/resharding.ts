@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { refusalText, successorProblems } from '@shardnet/node/config'
 import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
 import type { Action } from './action.ts'
 import { hasOutcome, isUnsettled, provedDrainOf, settled } from './drain.ts'
@@ -119,8 +120,10 @@ function planSuccessor({ observed, holder }: Situation, next: NetworkPlan): Cour
 
 function whyNot(holder: ObservedGeneration, successor: NetworkPlan): string | null {
   if (holder.cannotReshard !== undefined) return holder.cannotReshard
-  if (holder.network.protocol.epochBlocks === 0 || successor.protocol.epochBlocks === 0)
-    return 'a handover needs epochs in both generations, and protocol.epochBlocks is 0'
+  if (holder.network.protocol.epochBlocks === 0)
+    return 'a handover needs epochs, and its protocol.epochBlocks is 0'
+  const [problem] = successorProblems(successor.protocol, 'spec.protocol')
+  if (problem !== undefined) return `${problem.path}: ${refusalText(problem)}`
   const isGiven = provedDrainOf(holder, 0)?.round === 'decided'
   return isGiven ? 'it has already handed the ledger to a network that no longer exists' : null
 }

@@ -46,6 +46,28 @@ function stepsOf(spec: object, observed: ObservedTestnet): readonly string[] {
   return [...new Set(steps)]
 }
 
+test('no successor is made with epochs of one or two blocks, but a network with them has one', () => {
+  for (const epochBlocks of [1, 2]) {
+    const protocol = { epochBlocks }
+    const short = carriedOut(
+      planTestnet(testnetWith({ protocol }), NOTHING_OBSERVED),
+      NOTHING_OBSERVED,
+    )
+    for (const observed of [FIRST, short]) {
+      const { actions, resharding } = planTestnet(testnetWith({ shards: 3, protocol }), observed)
+      assert.deepEqual([actions, resharding?.problem?.reason], [[], 'CannotReshard'])
+      assert.match(
+        resharding?.problem?.message ?? '',
+        /spec.protocol.epochBlocks: expected at least 3/,
+      )
+    }
+    assert.equal(planTestnet(testnetWith({ protocol }), short).resharding, null)
+    assert.ok(
+      stepsOf({ shards: 3, protocol: { epochBlocks: 3 } }, short).includes('createNetwork 2'),
+    )
+  }
+})
+
 test('each edit leads to the expected steps in each phase of a resharding', () => {
   const standby = observedWith({ next: { standbyValidators: 3 } })
   const draining = observedWith({ attempt: RUNNING })
