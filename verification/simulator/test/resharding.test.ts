@@ -23,6 +23,14 @@ test('the seeds that --reshard runs are ordinary seeds, and all of those that re
   )
 })
 
+test('drawn worlds hand their ledger on over links that never heal', () => {
+  const plans = Array.from({ length: 40 }, (_, n) => planOfSeed(reshardSeedAt(n + 1)))
+  const slow = plans.find(({ lasting, timing }) => {
+    return (lasting?.network.linkDelayMs ?? 0) > timing.viewTimeoutMs
+  })
+  assert.equal(metIn(must(slow, 'some links are slower than the timeout'))('generation 2 ran'), 1)
+})
+
 test('the worlds that catch the seeded bugs are clean without them', () => {
   const focuses = RESHARD_MUTANTS.map(({ reshard }) => must(reshard, 'a focus'))
   for (const focus of new Set(focuses))

@@ -3,6 +3,7 @@ import { ESCROWS_MAX } from '@shardnet/protocol/ledger'
 import { must, Random } from '@shardnet/protocol/primitives'
 import { drawDealPlan } from '../world/deal-plan.ts'
 import { drawEpochPlan, NO_EPOCHS } from '../world/epoch-plan.ts'
+import { UNEVEN_EPOCH_BLOCKS_MIN } from '../world/lasting-plan.ts'
 import { HEALTHY_NETWORK } from '../world/network-plan.ts'
 import { drawReshardPlan, type ReshardPlan, type SuccessorShape } from '../world/reshard-plan.ts'
 import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
@@ -66,15 +67,20 @@ export function successorPlanOf(plan: WorldPlan, shape: SuccessorShape): WorldPl
   const { seed, shards, size } = shape
   const random = new Random(seed, 'successor')
   const next = reshard?.next
+  const timing = withIdleInterval(plan.timing, random.pick(IDLE_INTERVALS_MS))
+  const outboxWindow = random.pick(WINDOWS)
+  // A wiped validator votes again from the next epoch on.
+  const epochBlocks = plan.lasting?.network.isUneven
+    ? UNEVEN_EPOCH_BLOCKS_MIN
+    : random.pick([3, 3, 5])
   return {
     ...rest,
     seed,
     shards,
     size,
-    timing: withIdleInterval(plan.timing, random.pick(IDLE_INTERVALS_MS)),
-    outboxWindow: random.pick(WINDOWS),
-    // A wiped validator votes again from the next epoch on.
-    epochs: { ...plan.epochs, epochBlocks: random.pick([2, 3, 5]) },
+    timing,
+    outboxWindow,
+    epochs: { ...plan.epochs, epochBlocks },
     load: { ...plan.load, pauseMs: 1_000 * shards, silentFromMs: null },
     isFrozen: plan.isFrozen && random.chance(0.3),
     ...(next && { reshard: next }),

@@ -71,5 +71,5 @@ export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {
   if (seed % DYING_ONE_IN === DYING_FIRST)
     return withLastingLinks({ ...drawDyingWorld(seed), ...changes })
   if (!isReshardSeed(seed)) return withTightBudgets(withLastingLinks(drawWorldPlan(seed, changes)))
-  return { ...drawReshardingWorld(seed), ...changes }
+  return withLastingLinks({ ...drawReshardingWorld(seed), ...changes })
 }

@@ -9,11 +9,15 @@ const DELAY_TIMEOUTS_MAX = 3
 /** A block takes a few delays, and a world stays affordable with fewer blocks and clients. */
 const TARGET_HEIGHT_MAX = 15
 const CLIENT_PAUSE_DELAY_MS = 500
+/** A member far behind the others cannot take part in epochs that end before it hears of them. */
+export const UNEVEN_EPOCH_BLOCKS_MIN = 20
 
 /** Gives some of the drawn worlds links that never heal, and returns the others unchanged. */
 export function withLastingLinks(plan: WorldPlan): WorldPlan {
   const random = new Random(plan.seed, 'lasting links')
-  if (plan.kind !== 'liveness' || plan.reshard || !random.chance(LASTING_SHARE)) return plan
+  // A drain is timed on healthy links.
+  const isTimed = plan.reshard?.ending === 'timed'
+  if (plan.kind !== 'liveness' || isTimed || !random.chance(LASTING_SHARE)) return plan
   const { epochBlocks, isFocused } = plan.epochs
   const { viewTimeoutMs, idleBlockIntervalMs } = plan.timing
   // An epoch of one block closes after the idle interval, in which a batch must reach a quorum.
@@ -24,8 +28,10 @@ export function withLastingLinks(plan: WorldPlan): WorldPlan {
   const linkDelayMs = random.chance(0.5)
     ? longestMs ** random.float()
     : random.between(1, longestMs)
-  // A member far behind the others cannot take part in epochs that end before it hears of them.
-  const isUneven = !isFocused && (epochBlocks === 0 || epochBlocks >= 20) && random.chance(0.7)
+  const isUneven =
+    !isFocused &&
+    (epochBlocks === 0 || epochBlocks >= UNEVEN_EPOCH_BLOCKS_MIN) &&
+    random.chance(0.7)
   const dropRate = random.chance(0.35) ? random.pick([0.01, 0.05, 0.2]) : 0
   const links = { linkDelayMs, isUneven }
   const slowdown = 1 + linkDelayMs / CLIENT_PAUSE_DELAY_MS

@@ -9,6 +9,8 @@ const FAULTS_AFTER_DECISION_MS = 500
 /** Several resends of a relay at their longest pause, and less than a long epoch. */
 const BLOCKS_MAX = 400
 const WAIT_MS_MAX = 1_200_000
+/** Where the links stay slow, each of the blocks may also take this many of their delays. */
+const DELAYS_PER_BLOCK = 3
 
 interface ReshardingWorld extends OwnerWorld {
   /** Runs to a time, or until something is found or reached; true if it is reached. */
@@ -136,10 +138,11 @@ export class Resharding {
   }
 
   #demand(unmet: () => string | null, isExcused = () => false): void {
-    const { checkers, queue } = this.#world
+    const { checkers, queue, plan } = this.#world
+    const slowMs = BLOCKS_MAX * DELAYS_PER_BLOCK * (plan.lasting?.network.linkDelayMs ?? 0)
     const heightMax = checkers.agreement.heightOf(0) + BLOCKS_MAX
     const isOver = () => unmet() === null || checkers.agreement.heightOf(0) > heightMax
-    this.#world.runUntil(queue.nowMs + WAIT_MS_MAX, isOver)
+    this.#world.runUntil(queue.nowMs + WAIT_MS_MAX + slowMs, isOver)
     const left = unmet()
     if (left !== null && !isExcused()) this.#fail(`${left}, long after the faults`)
   }
