@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FairQueue } from '../../src/host/common/fair-queue.ts'
+import { BULK, FairQueue } from '../../src/host/common/fair-queue.ts'
 
 const RULES = { shareAt: () => 0.25, burstMs: 50 }
 
@@ -63,4 +63,45 @@ test('newcomers without end do not starve a client that was served before', () =
     if (serve(queue, nowMs, nowMs + 1).includes(steady)) turns++
   }
   assert.ok(turns >= 20, `${turns} of 1,000 turns`)
+})
+
+test('a group gains nothing by having more clients', () => {
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  for (let i = 0; i < 500; i++) queue.add({ group: 'many' }, 1)
+  const alone = { group: 'alone' }
+  for (let piece = 0; piece < 500; piece++) queue.add(alone, 1)
+  const turns = serve(queue, 0, 200).filter((client) => client === alone).length
+  assert.ok(turns >= 99, `${turns} of 200 turns`)
+})
+
+test('a bulk group gets an eighth of the time of another group', () => {
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const [bulk, other] = [{ group: `a${BULK}` }, { group: 'a' }]
+  for (let piece = 0; piece < 100; piece++) for (const each of [bulk, other]) queue.add(each, 1)
+  assert.equal(serve(queue, 0, 90).filter((client) => client === bulk).length, 10)
+})
+
+test('the work of a client keeps its order when its group changes', () => {
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const client = { group: 'large' }
+  queue.add({ group: 'large' }, 0)
+  queue.add(client, 1)
+  client.group = 'small'
+  queue.add(client, 2)
+  const works = [0, 1, 2].map(() => queue.next(0)).map((next) => next?.kind === 'turn' && next.work)
+  assert.deepEqual([works, queue.next(0)], [[0, 1, 2], null])
+})
+
+test('time that nobody waited for does not put a client behind a later crowd', () => {
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const steady = { name: 'steady' }
+  for (let piece = 0; piece < 100; piece++) queue.add(steady, 0.5)
+  serve(queue, 0, 100)
+  for (let i = 0; i < 500; i++) {
+    const greedy = { name: 'greedy' }
+    for (let piece = 0; piece < 20; piece++) queue.add(greedy, 1)
+  }
+  serve(queue, 100, 700)
+  queue.add(steady, 0.5)
+  assert.ok(serve(queue, 700, 702).includes(steady))
 })
