@@ -10,6 +10,7 @@ import {
   type HttpClient,
   limitsOf,
   listen,
+  MESSAGE_MS,
   pathOf,
   rpcErrorCode,
   sendText,
@@ -51,9 +52,9 @@ const PAGE_POLICY = "default-src 'self'; base-uri 'none'; form-action 'self'"
 /** The RPC node's port: JSON-RPC, the page with its data, and probes. No route changes anything. */
 export class Server {
   readonly #parts: ServerParts
-  readonly #connections = new Connections(LIMITS, (socket) => socket.destroy())
-  readonly #http: HttpServer = createHttpServer(LIMITS, this.#connections)
   readonly #turns = new FairScheduler(CLIENTS)
+  readonly #connections = new Connections(LIMITS, this.#turns, (socket) => socket.destroy())
+  readonly #http: HttpServer = createHttpServer(LIMITS, this.#connections)
   readonly #searches = new SearchTurns()
   readonly #files = pageFiles()
   readonly #evm: EvmRoutes
@@ -69,7 +70,7 @@ export class Server {
       headers.upgrade?.toLowerCase() === 'websocket'
     Object.assign(this.#http, { shouldUpgradeCallback })
     this.#http.on('upgrade', (request, _socket, head) => {
-      void this.#evm.upgrade(request, head, () => this.#connections.onUpgrade(request.socket))
+      void this.#evm.upgrade(request, () => this.#connections.onUpgrade(request.socket, head))
     })
   }
 
@@ -96,7 +97,11 @@ export class Server {
     // A connection may have one request at a time, which bounds its memory.
     if (client === null) return void request.socket.destroy()
     this.#turns
-      .run(client, () => (client.isOpen ? this.#serve(client, request, response) : undefined))
+      .run(
+        client,
+        () => (client.isOpen ? this.#serve(client, request, response) : undefined),
+        MESSAGE_MS,
+      )
       .catch((error: unknown) => {
         this.#logFailure(error)
         request.socket.destroy()

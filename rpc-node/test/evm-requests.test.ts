@@ -5,7 +5,7 @@ import { Budget } from '../src/evm/budget.ts'
 import { answerRequest } from '../src/evm/json-rpc.ts'
 import { Turns } from '../src/evm/turns.ts'
 
-const connectionOf = (owner: string) => ({ owner, isOpen: true })
+const connectionOf = (group: string) => ({ group, isOpen: true })
 const callOf = (id: unknown, params: unknown = []) => ({ jsonrpc: '2.0', id, method: 'm', params })
 const errorOf = (id: unknown, code: number, message: string) => ({
   jsonrpc: '2.0',
@@ -46,6 +46,12 @@ test('a batch is bounded in calls and in the size of its answers', async () => {
   const answers = (await ask(calls.slice(1), () => (count++, 'x'.repeat(2 ** 20)))) as unknown[]
   assert.deepEqual(answers[999], errorOf(1_000, -32_003, 'response too large'))
   assert.ok(count >= 16 && count < 20, `${count} calls were carried out`)
+})
+
+test('a request of too many JSON values is refused', async () => {
+  const ofValues = (count: number) => ask(callOf(1, Array(count - 5).fill(0)), () => 'done')
+  assert.deepEqual(await ofValues(65_536), { jsonrpc: '2.0', id: 1, result: 'done' })
+  assert.deepEqual(await ofValues(65_537), errorOf(null, -32_600, 'more than 65536 JSON values'))
 })
 
 test('unfinished batches hold a bounded amount of answers, and leave room for others', async () => {

@@ -44,12 +44,14 @@ export class FairSlots<Holder extends object> {
     this.#evict(loser)
   }
 
-  /** Records that a holder was active, which makes it the last of its owner's to be evicted. */
-  touch(holder: Holder): void {
-    const owner = this.#owners.get(holder)
-    if (owner === undefined) return
-    this.#owners.delete(holder)
-    this.#owners.set(holder, owner)
+  /**
+   * Records that a holder was active, which makes it the last of its owner's to be evicted.
+   * @param owner its owner from now on.
+   */
+  touch(holder: Holder, owner = this.#owners.get(holder)): void {
+    if (owner === undefined || !this.#owners.has(holder)) return
+    this.leave(holder)
+    this.take(holder, owner)
   }
 
   leave(holder: Holder): void {

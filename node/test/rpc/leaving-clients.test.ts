@@ -19,10 +19,11 @@ test('a socket error during an upgrade closes only that connection', async (t) =
   const onAccepted = (message: unknown) => accepted.resolve((message as { socket: Socket }).socket)
   subscribe('net.server.socket', onAccepted)
   t.after(() => unsubscribe('net.server.socket', onAccepted))
-  running.server.setPaused(true)
   const client = createConnection({ host: '127.0.0.1', port: running.port })
   const socket = await accepted.promise
   await untilConnections(running, 'http', 1)
+  // The upgrade is parsed, and then waits for its turn.
+  socket.once('data', () => running.server.setPaused(true))
   client.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
   await untilConnections(running, 'http', 0)
 

@@ -6,12 +6,18 @@ import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { queryObjects } from 'node:v8'
 import { WebSocket } from 'ws'
+import { FairScheduler } from '../../src/host/common/fair-scheduler.ts'
 import { readBody } from '../../src/host/common/read-body.ts'
 import { Connections, HttpClient } from '../../src/host/rpc/connections.ts'
 import { limitsOf } from '../../src/host/rpc/rpc-limits.ts'
 import { startServer } from './fixture.ts'
 
 const CALL = '{"jsonrpc":"2.0","id":1,"method":"shardnet_status"}'
+
+function createConnections(): Connections {
+  const turns = new FairScheduler({ share: { least: 1, most: 1 }, burstMs: 50 })
+  return new Connections(limitsOf(), turns, (socket) => socket.destroy())
+}
 
 test('a body is joined without keeping its chunks', async () => {
   class Chunk extends Uint8Array {}
@@ -76,19 +82,19 @@ test('each body of a connection may have 4,096 chunks', async () => {
 
 for (const kind of ['send', 'ping'] as const)
   test(`each waiting ${kind} of a WebSocket counts against the limit for all clients`, async () => {
-    const { address, server } = await startServer({ bufferBytesMax: 50_000 })
+    const { address } = await startServer({ bufferBytesMax: 50_000 })
     const socket = new WebSocket(`ws://${address}/`)
     const upgraded = once(socket, 'upgrade') as Promise<[IncomingMessage]>
     const [[{ socket: tcp }]] = await Promise.all([upgraded, once(socket, 'open')])
-    server.setPaused(true)
+    // They arrive in one read, and so all wait before the first has its turn.
     tcp.cork()
-    for (let sent = 0; sent < 100; sent++) socket[kind](CALL)
+    for (let sent = 0; sent < 4_096; sent++) socket[kind]('0')
     tcp.uncork()
     await once(socket, 'close')
   })
 
 test('the parts of all clients are bounded within one turn of the event loop', () => {
-  const connections = new Connections(limitsOf(), (socket) => socket.destroy())
+  const connections = createConnections()
   const sockets = Array.from({ length: 256 }, () => new Socket())
   for (const socket of sockets) {
     connections.open(socket)
@@ -102,11 +108,11 @@ test('an unsent write counts for more than its bytes', () => {
   const socket = new Socket()
   socket.cork()
   for (const byte of 'abc') socket.write(byte)
-  assert.equal(new HttpClient(socket).heldBytes, 3 * (1 + 256))
+  assert.equal(new HttpClient(socket, (parse) => parse()).heldBytes, 3 * (1 + 256))
 })
 
 test('a client that is disconnected loses its unread chunks at once', () => {
-  const connections = new Connections(limitsOf(), (socket) => socket.destroy())
+  const connections = createConnections()
   const message = new IncomingMessage(new Socket())
   connections.open(message.socket)
   connections.onRequest(message.socket, new ServerResponse(message))

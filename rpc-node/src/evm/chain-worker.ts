@@ -1,6 +1,7 @@
 /** The entry of a worker thread that serves some of the Ethereum chains. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { RpcClient } from '@shardnet/client/rpc'
+import { turnGroupOf } from '@shardnet/node/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { processClock } from '../host/clock.ts'
 import { levelDiskOf } from '../host/level-disk.ts'
@@ -13,11 +14,21 @@ import { answerRequest } from './json-rpc.ts'
 import type { FromWorker, ToWorker, WorkerSetup } from './messages.ts'
 import { Turns } from './turns.ts'
 
-interface Connection {
-  readonly owner: string
+class Connection {
+  readonly #owner: string
   /** Its session with each chain that it has called. */
-  readonly sessions: Map<ChainService, EthSession>
-  isOpen: boolean
+  readonly sessions = new Map<ChainService, EthSession>()
+  /** The length of its requests that are under way. */
+  bytes = 0
+  isOpen = true
+
+  constructor(owner: string) {
+    this.#owner = owner
+  }
+
+  get group(): string {
+    return turnGroupOf(this.#owner, this.bytes)
+  }
 }
 
 const port = must(parentPort, 'this is a worker thread')
@@ -45,7 +56,7 @@ function tick(): void {
 async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<void> {
   const { id, owner, isWebSocket } = request.connection
   const service = must(services.get(request.chain), 'this worker has the chain')
-  const connection: Connection = connections.get(id) ?? { owner, sessions: new Map(), isOpen: true }
+  const connection = connections.get(id) ?? new Connection(owner)
   connections.set(id, connection)
   const push = (notification: object) =>
     post({ kind: 'push', connection: id, body: encoder.encode(JSON.stringify(notification)) })
@@ -55,6 +66,7 @@ async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<v
   const socket = isWebSocket ? { push, close } : null
   const session = known ?? { client: owner, socket, clock: processClock, inTurn }
   connection.sessions.set(service, session)
+  connection.bytes += request.body.length
   const text = await answerRequest(request.body, {
     client: owner,
     answerMemory,
@@ -62,6 +74,7 @@ async function serve(request: Extract<ToWorker, { kind: 'request' }>): Promise<v
     charged: (work) => turns.charged(connection, work),
     call: (method, params) => service.call(method, params, session),
   })
+  connection.bytes -= request.body.length
   const body = text !== null && connection.isOpen ? encoder.encode(text) : null
   post({ kind: 'answer', id: request.id, body })
 }

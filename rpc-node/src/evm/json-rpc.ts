@@ -1,4 +1,5 @@
 /** JSON-RPC 2.0 with the errors and the tolerance of geth, on which Ethereum's tools rely. */
+import { isJsonWithin } from '@shardnet/node/rpc'
 import type { Budget } from './budget.ts'
 import { errorCode } from './eth/answers.ts'
 import type { EthAnswer } from './eth/index.ts'
@@ -20,6 +21,8 @@ export interface RequestHost {
 type Id = string | number | null
 
 const BATCH_CALLS_MAX = 1_000
+/** Parsing cannot be interrupted, and takes up to half a microsecond for each value. */
+const VALUES_MAX = 65_536
 /** The maximum length of the answer to one request, without the errors for what exceeds it. */
 const ANSWER_BYTES_MAX = 16 * 2 ** 20
 /** An answer of up to this length is about as small as the error that would replace it. */
@@ -71,6 +74,8 @@ export function errorText(id: Id, code: number, message: string): string {
 
 /** The calls of a request, or the answer that refuses it as a whole. */
 function parseCalls(body: Uint8Array): { calls: readonly unknown[]; isBatch: boolean } | string {
+  if (!isJsonWithin(body, Infinity, VALUES_MAX))
+    return errorText(null, errorCode.invalidRequest, `more than ${VALUES_MAX} JSON values`)
   let value: unknown
   try {
     value = JSON.parse(decoder.decode(body))

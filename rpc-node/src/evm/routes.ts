@@ -2,6 +2,7 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { type WebSocket, WebSocketServer } from 'ws'
 import {
   FairSlots,
+  turnGroupOf,
   type HttpClient,
   limitsOf,
   messageLimitsOf,
@@ -69,7 +70,7 @@ export class EvmRoutes {
       return sendText(response, 200, "POST or a WebSocket here speaks Ethereum's JSON-RPC\n")
     const answer = async (body: Uint8Array) => {
       if (!client.isOpen) return { body: null, retryAfterMs: null }
-      const reply = await this.#request(chain, this.#connectionOf(client), body)
+      const reply = await this.#request(chain, this.#connectionOf(client), body, client.group)
       if (reply === null)
         return { body: errorText(null, errorCode.limitExceeded, BUSY), retryAfterMs: 1_000 }
       if (reply.kind === 'answer') return { body: reply.body, retryAfterMs: null }
@@ -83,14 +84,14 @@ export class EvmRoutes {
   }
 
   /** Takes a connection over as a WebSocket, or refuses it. */
-  async upgrade(request: IncomingMessage, head: Buffer, take: () => HttpClient): Promise<void> {
+  async upgrade(request: IncomingMessage, take: () => HttpClient): Promise<void> {
     const { socket } = request
     socket.on('error', () => socket.destroy())
     const chain = chainOfPath(pathOf(request))
     const elsewhere = { status: 404, reason: 'only /evm/0 and so on take WebSockets' }
     const absence = chain === null ? elsewhere : await this.#chains.absenceOf(chain)
     if (chain !== null && absence === null)
-      return this.#upgrades.handleUpgrade(request, socket, head, (webSocket) =>
+      return this.#upgrades.handleUpgrade(request, socket, Buffer.alloc(0), (webSocket) =>
         this.#serveWebSocket(chain, take(), webSocket),
       )
     const { status, reason } = absence ?? elsewhere
@@ -133,7 +134,8 @@ export class EvmRoutes {
       client.onDone()
       bytesUnderWay += REQUEST_BYTES + body.length
       if (bytesUnderWay > UNDER_WAY_BYTES_MAX.webSocket) socket.pause()
-      const reply = await this.#request(chain, connection, body)
+      const group = turnGroupOf(client.owner, bytesUnderWay)
+      const reply = await this.#request(chain, connection, body, group)
       bytesUnderWay -= REQUEST_BYTES + body.length
       if (bytesUnderWay <= UNDER_WAY_BYTES_MAX.webSocket) socket.resume()
       // An error needs the call's id, which only the worker reads.
@@ -142,7 +144,7 @@ export class EvmRoutes {
       else if (reply.body !== null) push(reply.body)
     }
     const pings = setInterval(() => {
-      if (!hasAnswered && !socket.isPaused) socket.terminate()
+      if (!hasAnswered && !socket.isPaused && client.reader.heldBytes === 0) socket.terminate()
       hasAnswered = false
       socket.ping()
     }, LIMITS.pingIntervalMs)
@@ -158,14 +160,14 @@ export class EvmRoutes {
   }
 
   /** Null if too many requests are under way. A request counts until its worker has answered. */
-  async #request(chain: number, from: EvmConnection, body: Uint8Array) {
+  async #request(chain: number, from: EvmConnection, body: Uint8Array, group: string) {
     const found = this.#chains.groupOf(chain)
     if (!('group' in found)) return { kind: 'unavailable', reason: found.reason } as const
     const bytes = REQUEST_BYTES + body.length
-    if (!this.#underWay.hasRoom(from.owner, bytes)) return null
-    this.#underWay.take(from.owner, bytes)
+    if (!this.#underWay.hasRoom(group, bytes)) return null
+    this.#underWay.take(group, bytes)
     const reply = await found.group.request(chain, from, body)
-    this.#underWay.take(from.owner, -bytes)
+    this.#underWay.take(group, -bytes)
     return reply
   }
 }

@@ -37,6 +37,8 @@ export class FairScheduler {
   #underWay = 0
   /** Milliseconds that clients had in this turn of the event loop. */
   #stretchMs = 0
+  #isSkipDue = false
+  #workEndedAtMs = -Infinity
   #added = 0
   #isRunning = false
   #isPaused = false
@@ -84,12 +86,18 @@ export class FairScheduler {
     } finally {
       isInTurn = wasInTurn
       const { user, system } = process.threadCpuUsage(before)
-      const elapsedMs = unseenMs + performance.now() - startedMs
+      this.#workEndedAtMs = performance.now()
+      const elapsedMs = unseenMs + this.#workEndedAtMs - startedMs
       this.#spare.spend(elapsedMs)
       this.#queue.charge(client, { elapsedMs, processorMs: unseenMs + (user + system) / 1000 })
-      if (this.#stretchMs === 0) setImmediate(() => this.#nextStretch())
-      this.#stretchMs += elapsedMs
+      this.#addToStretch(elapsedMs)
     }
+  }
+
+  /** Begins no work until the event loop has polled again, unless work has waited for a stretch. */
+  skipStretch(): void {
+    this.#isSkipDue = true
+    this.#addToStretch(STRETCH_MS)
   }
 
   /** While it is paused, no client has a turn. */
@@ -120,9 +128,17 @@ export class FairScheduler {
     for (const work of this.#queue.takeAll(isClosed)) work()
   }
 
+  #addToStretch(ms: number): void {
+    if (this.#stretchMs === 0) setImmediate(() => this.#nextStretch())
+    this.#stretchMs += ms
+  }
+
   #nextStretch(): void {
+    const isSkipped = this.#isSkipDue && performance.now() - this.#workEndedAtMs < STRETCH_MS
+    this.#isSkipDue = false
     this.#stretchMs = 0
-    this.#next()
+    if (isSkipped) this.#addToStretch(STRETCH_MS)
+    else this.#next()
   }
 
   #restFor(ms: number): void {

@@ -1,6 +1,6 @@
 import type { WebSocket } from 'ws'
 import type { FairScheduler } from '../common/fair-scheduler.ts'
-import type { Connections, HttpClient } from './connections.ts'
+import { type Connections, type HttpClient, MESSAGE_MS } from './connections.ts'
 
 /** Why the server hung up. */
 export type DisconnectReason = 'slowReader' | 'protocol' | 'tooMany' | 'failed' | 'stopping'
@@ -73,6 +73,10 @@ export class ClientGuard {
     return this.#options.client.owner
   }
 
+  get group(): string {
+    return this.#options.client.group
+  }
+
   get isOpen(): boolean {
     return (
       !this.#isOver && this.#options.client.isOpen && this.socket.readyState === this.socket.OPEN
@@ -130,9 +134,9 @@ export class ClientGuard {
    * Does something for this client when it is its turn. What goes wrong with it is owned here, and
    * ends this connection alone.
    */
-  #inTurn(turns: FairScheduler, work: () => void | Promise<void>): void {
+  #inTurn(turns: FairScheduler, work: () => void | Promise<void>, unseenMs?: number): void {
     const begin = (): void | Promise<void> => (this.isOpen ? work() : undefined)
-    turns.run(this, begin).catch((error: unknown) => {
+    turns.run(this, begin, unseenMs).catch((error: unknown) => {
       this.#options.onError(error)
       this.disconnect('failed')
     })
@@ -155,16 +159,18 @@ export class ClientGuard {
   #takeTurn(work: () => void | Promise<void>): void {
     const { client, connections, messages } = this.#options
     if (!connections.admitPart(client.socket)) return
-    this.#inTurn(messages, () => {
+    const take = (): void | Promise<void> => {
       if (--client.parts === 0) this.socket.resume()
       return work()
-    })
+    }
+    this.#inTurn(messages, take, MESSAGE_MS)
     if (client.parts > 0) this.socket.pause()
   }
 
   #ping(): void {
     // Its answer may be among what we do not read yet.
-    if (!this.#isAlive && this.#options.client.parts === 0) {
+    const { parts, reader } = this.#options.client
+    if (!this.#isAlive && parts === 0 && reader.heldBytes === 0) {
       this.disconnect('slowReader')
       return
     }

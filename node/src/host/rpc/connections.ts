@@ -1,9 +1,12 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { must } from '@shardnet/protocol/primitives'
 import { ownerOf } from '../common/connection-limit.ts'
+import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { FairSlots } from '../../runtime/fair-slots.ts'
 import type { UnfinishedBatches } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
+import { turnGroupOf, SocketReader } from './socket-reader.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
 /**
@@ -13,22 +16,30 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 const OVERHEAD_BYTES = { part: 1_024, write: 256 }
 /** Maximum queued messages, pings or chunks per client. It fits 2 MiB in 512-byte chunks. */
 const PARTS_MAX = 4_096
+/** Estimated milliseconds for the system call of a read, which comes before its turn. */
+const READ_MS = 0.02
+/** What Node spends around a request or message besides reading and parsing it, in milliseconds. */
+export const MESSAGE_MS = 0.05
 
 /** One connection that speaks HTTP. */
 export class HttpClient implements ClientConnection {
   readonly socket: Socket
   readonly owner: string
+  readonly reader: SocketReader
   readonly batches: UnfinishedBatches = new Set()
   /** The response to its latest request. */
   response: ServerResponse | null = null
   /** The number of its queued WebSocket messages and pings, or of its request body's chunks. */
   parts = 0
+  isWebSocket = false
   /** The number of its received bytes that have been handled. */
   #doneBytes = 0
 
-  constructor(socket: Socket) {
+  /** @param inTurn runs the parsing of what the socket has received. */
+  constructor(socket: Socket, inTurn: (parse: () => void) => void) {
     this.socket = socket
     this.owner = ownerOf(socket.remoteAddress)
+    this.reader = new SocketReader(socket, inTurn)
     socket.once('close', () => {
       for (const responses of this.batches) responses.fill(null)
       this.batches.clear()
@@ -39,6 +50,13 @@ export class HttpClient implements ClientConnection {
     return !this.socket.destroyed
   }
 
+  /** The connections with which it shares turns. */
+  get group(): string {
+    const unhandled = this.socket.bytesRead - this.#doneBytes
+    // A backlog of small messages must not count as large, or it would lose its turns and grow.
+    return turnGroupOf(this.owner, unhandled - (this.isWebSocket ? this.reader.heldBytes : 0))
+  }
+
   /** The bytes held for this client: of requests that are not answered, and of unsent answers. */
   get heldBytes(): number {
     const unsent = [...this.batches].flat().reduce((sum, text) => sum + (text?.length ?? 0), 0)
@@ -47,9 +65,9 @@ export class HttpClient implements ClientConnection {
     return this.socket.bytesRead - this.#doneBytes + unsent + this.socket.writableLength + overhead
   }
 
-  /** Records that all bytes received so far have been handled. */
+  /** Records that all bytes parsed so far have been handled. */
   onDone(): void {
-    this.#doneBytes = this.socket.bytesRead
+    this.#doneBytes = this.socket.bytesRead - this.reader.heldBytes
   }
 }
 
@@ -59,15 +77,20 @@ const BUFFERS_CHECK_MS = 250
 export class Connections {
   readonly #clients = new Map<Socket, HttpClient>()
   readonly #places: FairSlots<HttpClient>
+  readonly #turns: FairScheduler
   readonly #hangUp: (socket: Socket) => void
   readonly #bufferBytesMax: number
   #partsAdmitted = 0
   /** Runs while there is a connection. */
   #timer: NodeJS.Timeout | undefined
 
-  /** @param hangUp closes a connection that has to go. */
-  constructor(limits: RpcLimits, hangUp: (socket: Socket) => void) {
+  /**
+   * @param turns is where the bytes of all connections wait to be parsed.
+   * @param hangUp closes a connection that has to go.
+   */
+  constructor(limits: RpcLimits, turns: FairScheduler, hangUp: (socket: Socket) => void) {
     const { connectionsMax, subscribersMax, streamsMax } = limits
+    this.#turns = turns
     this.#hangUp = (socket) => {
       const request = this.#clients.get(socket)?.response?.req
       hangUp(socket)
@@ -85,7 +108,12 @@ export class Connections {
   }
 
   open(socket: Socket): void {
-    const client = new HttpClient(socket)
+    // Node accepts one connection in each turn of the event loop, and hundreds more may be waiting.
+    this.#turns.skipStretch()
+    const client: HttpClient = new HttpClient(socket, (parse) => {
+      this.#places.touch(client, client.group)
+      void this.#turns.run(client, parse, READ_MS)
+    })
     this.#clients.set(socket, client)
     this.#timer ??= setInterval(() => this.#boundBuffers(), BUFFERS_CHECK_MS).unref()
     this.#places.take(client, client.owner)
@@ -98,7 +126,7 @@ export class Connections {
 
   /** Who sent a request; null when it has to wait for an answer first. */
   onRequest(socket: Socket, response: ServerResponse): HttpClient | null {
-    const client = this.#clients.get(socket) ?? new HttpClient(socket)
+    const client = this.#clientOf(socket)
     if (client.response?.writableEnded === false) return null
     client.response = response
     // A request that has been read stays in memory until it is answered.
@@ -107,7 +135,6 @@ export class Connections {
       if (client.response === response) client.parts = 0
       client.onDone()
     })
-    this.#places.touch(client)
     return client
   }
 
@@ -124,18 +151,27 @@ export class Connections {
     return client.isOpen
   }
 
-  /** A WebSocket takes over: it has a place among its own kind. */
-  onUpgrade(socket: Socket): HttpClient {
-    const client = this.#clients.get(socket) ?? new HttpClient(socket)
+  /**
+   * A WebSocket takes over: it has a place among its own kind.
+   * @param head the bytes that followed the request, which the WebSocket gets in a later turn.
+   */
+  onUpgrade(socket: Socket, head: Buffer): HttpClient {
+    const client = this.#clientOf(socket)
     this.#places.leave(client)
     client.response = null
     client.parts = 0
+    client.isWebSocket = true
+    client.reader.unshift(head)
     return client
   }
 
   stop(): void {
     clearInterval(this.#timer)
     this.#timer = undefined
+  }
+
+  #clientOf(socket: Socket): HttpClient {
+    return must(this.#clients.get(socket), 'only an open socket is parsed')
   }
 
   /**

@@ -19,7 +19,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Parses the JSON of a request. Its depth and its number of values are bounded before parsing. */
 export function parseRequest(bytes: Uint8Array): RequestJson {
-  if (!isWithinBounds(bytes)) return { kind: 'excessive' }
+  if (!isJsonWithin(bytes, REQUEST_DEPTH_MAX, REQUEST_VALUES_MAX)) return { kind: 'excessive' }
   try {
     // The envelope's schema checks it before anything uses it.
     return { kind: 'value', value: JSON.parse(decoder.decode(bytes)) as unknown }
@@ -29,8 +29,11 @@ export function parseRequest(bytes: Uint8Array): RequestJson {
   }
 }
 
-/** Whether JSON text is within both bounds. It counts brackets and commas outside of strings. */
-function isWithinBounds(bytes: Uint8Array): boolean {
+/**
+ * Whether JSON text has at most so many levels and values, which bounds the time to parse it. It
+ * counts brackets and commas outside of strings.
+ */
+export function isJsonWithin(bytes: Uint8Array, depthMax: number, valuesMax: number): boolean {
   let depth = 0
   let values = 1
   for (let at = 0; at < bytes.length; at++) {
@@ -41,20 +44,21 @@ function isWithinBounds(bytes: Uint8Array): boolean {
       depth++
       values++
     } else if (byte === CLOSE_LIST || byte === CLOSE_OBJECT) depth--
-    if (depth > REQUEST_DEPTH_MAX || values > REQUEST_VALUES_MAX) return false
+    if (depth > depthMax || values > valuesMax) return false
   }
   return true
 }
 
 /**
- * Place of the quote that ends the string which begins at `start`; the end of the bytes when none
- * does.
+ * Place of the quote that ends the string which begins at `start`; the end of the bytes or beyond
+ * when none does.
  */
 function endOfString(bytes: Uint8Array, start: number): number {
-  for (let at = bytes.indexOf(QUOTE, start + 1); at !== -1; at = bytes.indexOf(QUOTE, at + 1)) {
-    let escapes = 0
-    while (bytes[at - 1 - escapes] === BACKSLASH) escapes++
-    if (escapes % 2 === 0) return at
-  }
-  return bytes.length
+  const first = bytes.indexOf(QUOTE, start + 1)
+  if (first === -1) return bytes.length
+  if (bytes[first - 1] !== BACKSLASH) return first
+  // A search for each escaped quote would take ten times as long as this loop.
+  let at = start + 1
+  while (at < bytes.length && bytes[at] !== QUOTE) at += bytes[at] === BACKSLASH ? 2 : 1
+  return at
 }

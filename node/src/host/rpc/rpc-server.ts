@@ -5,7 +5,7 @@ import type { NodeCatalogue } from '../metrics/catalogue.ts'
 import type { Metrics } from '../metrics/create-metrics.ts'
 import { FairScheduler } from '../common/fair-scheduler.ts'
 import type { CommitteeCalls } from './committee-calls.ts'
-import { Connections } from './connections.ts'
+import { Connections, MESSAGE_MS } from './connections.ts'
 import { CachedValue } from '../common/cached-value.ts'
 import type { DataExport } from './data-export.ts'
 import { serveHttp } from './http-routes.ts'
@@ -75,7 +75,7 @@ export class RpcServer {
     this.#limits = limits
     this.#meter = rpcMeterOf(options.metrics)
     this.#scrape = new CachedValue(() => options.metrics.render())
-    this.#connections = new Connections(limits, (socket) => {
+    this.#connections = new Connections(limits, this.#messages, (socket) => {
       this.#meter.disconnected('tooMany')
       socket.destroy()
     })
@@ -104,8 +104,11 @@ export class RpcServer {
     this.#webSockets = this.#createWebSockets()
   }
 
-  /** While it is paused, it accepts connections, and begins no answer and no notice. */
+  /** While it is paused, it accepts connections, and begins no parsing, answer or notice. */
   setPaused(isPaused: boolean): void {
+    // A request that is not parsed would get a 408, which is an answer.
+    this.#http.headersTimeout = isPaused ? 0 : this.#limits.headersTimeoutMs
+    this.#http.requestTimeout = isPaused ? 0 : this.#limits.requestTimeoutMs
     for (const turns of [this.#messages, this.#lookups, this.#notices]) turns.setPaused(isPaused)
   }
 
@@ -168,8 +171,8 @@ export class RpcServer {
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     // Limits the effect of a socket error to this connection.
     socket.on('error', () => socket.destroy())
-    const client = this.#connections.onUpgrade(request.socket)
-    this.#own(client, socket, () => this.#webSockets.open(request, socket, head, client))
+    const client = this.#connections.onUpgrade(request.socket, head)
+    this.#own(client, socket, () => this.#webSockets.open(request, socket, client))
   }
 
   /**
@@ -178,7 +181,7 @@ export class RpcServer {
    */
   #own(client: ClientConnection, socket: Duplex, serve: () => void | Promise<void>): void {
     const begin = (): void | Promise<void> => (client.isOpen ? serve() : undefined)
-    this.#messages.run(client, begin).catch((error: unknown) => {
+    this.#messages.run(client, begin, MESSAGE_MS).catch((error: unknown) => {
       this.#options.onError(error)
       socket.destroy()
     })

@@ -57,14 +57,14 @@ export class WebSockets {
   }
 
   /** Takes a connection over, or refuses it. */
-  open(request: IncomingMessage, socket: Duplex, head: Buffer, connection: HttpClient): void {
+  open(request: IncomingMessage, socket: Duplex, connection: HttpClient): void {
     const path = pathOf(request)
     const endpoint = path === '/' ? this.#subscribers : path === STREAM_PATH ? this.#streams : null
     if (endpoint === null) return refuseUpgrade(socket, '404 Not Found')
     // Browsers name the page's origin, and apply no CORS to WebSockets.
     if (request.headers.origin !== undefined && !isAllowedOrigin(request, this.#parts.corsOrigins))
       return refuseUpgrade(socket, '403 Forbidden')
-    endpoint.server.handleUpgrade(request, socket, head, (client) => {
+    endpoint.server.handleUpgrade(request, socket, Buffer.alloc(0), (client) => {
       const guard = this.#guard(client, endpoint, connection)
       endpoint.places.take(guard, connection.owner)
       client.once('close', () => endpoint.places.leave(guard))
