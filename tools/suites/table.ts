@@ -134,6 +134,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     moves: chaos('moves', '--seed 1 --rate 40', ''),
     deals: chaos('deals', '--seed 1 --rate 40', ''),
     'hostile-clients': chaos('hostile-clients', '', ''),
+    flood: { files: ['verification/chaos/test/slow'] },
     'hostile-member': chaos('hostile-member', '', '--for 630s'),
     'hostile-contracts': chaos('hostile-contracts', '', ''),
     'slow-links': chaos('slow-links', '--seed 1', '--for 10m'),
