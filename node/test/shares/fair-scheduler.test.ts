@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { BULK } from '../../src/host/common/fair-queue.ts'
 import { FairScheduler } from '../../src/host/common/fair-scheduler.ts'
 
 test('work scheduled from within other work starts after it, so its time is charged once', async () => {
@@ -32,12 +33,16 @@ test('the work of closed connections does not wait for a turn, and so holds no m
   await first
 })
 
-test('work lets the event loop poll again when it is asked to, but for one stretch only', async (t) => {
-  const state = { nowMs: 0, isDone: false }
-  t.mock.method(performance, 'now', () => state.nowMs)
-  const turns = new FairScheduler({ share: { least: 1, most: 1 }, burstMs: Infinity })
-  await turns.run({}, () => turns.skipStretch())
-  void turns.run({}, () => (state.isDone = true))
-  while (!state.isDone && ++state.nowMs < 100) await nextTurn(turns.skipStretch())
-  assert.equal(state.nowMs, 5)
-})
+for (const [group, waitMs] of [
+  ['small', 5],
+  [BULK, 50],
+] as const)
+  test(`${group.trim()} work lets the event loop poll for ${waitMs} ms when it is asked to`, async (t) => {
+    const state = { nowMs: 0, isDone: false }
+    t.mock.method(performance, 'now', () => state.nowMs)
+    const turns = new FairScheduler({ share: { least: 1, most: 1 }, burstMs: Infinity })
+    await turns.run({}, () => turns.skipStretch())
+    void turns.run({ group }, () => (state.isDone = true))
+    while (!state.isDone && ++state.nowMs < 100) await nextTurn(turns.skipStretch())
+    assert.equal(state.nowMs, waitMs)
+  })

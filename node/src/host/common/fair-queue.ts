@@ -60,6 +60,11 @@ export class FairQueue<Work> {
     this.#creditMs = rules.burstMs
   }
 
+  /** Whether all waiting work is that of {@link BULK} groups. */
+  get hasOnlyBulk(): boolean {
+    return this.#turns.waiting.values().every(({ weight }) => weight === BULK_WEIGHT)
+  }
+
   add(client: object, work: Work): void {
     const waiting = this.#waiting.get(client)
     if (waiting !== undefined) waiting.pieces.push(work)

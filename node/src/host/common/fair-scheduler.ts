@@ -15,6 +15,8 @@ export interface TurnBounds {
  * no longer for them.
  */
 const STRETCH_MS = 5
+/** How long {@link FairScheduler.skipStretch} may keep work waiting, in milliseconds. */
+const SKIP_MS_MAX = { bulk: 50, other: STRETCH_MS }
 /** Estimated milliseconds that Node spends around a piece of work, which our clocks miss. */
 const UNSEEN_MS = 0.1
 /** Number of new pieces of work after which those of closed connections are removed. */
@@ -94,7 +96,7 @@ export class FairScheduler {
     }
   }
 
-  /** Begins no work until the event loop has polled again, unless work has waited for a stretch. */
+  /** Begins no work until the event loop has polled again, unless work has waited too long. */
   skipStretch(): void {
     this.#isSkipDue = true
     this.#addToStretch(STRETCH_MS)
@@ -134,7 +136,10 @@ export class FairScheduler {
   }
 
   #nextStretch(): void {
-    const isSkipped = this.#isSkipDue && performance.now() - this.#workEndedAtMs < STRETCH_MS
+    const isSkipped =
+      this.#isSkipDue &&
+      performance.now() - this.#workEndedAtMs <
+        SKIP_MS_MAX[this.#queue.hasOnlyBulk ? 'bulk' : 'other']
     this.#isSkipDue = false
     this.#stretchMs = 0
     if (isSkipped) this.#addToStretch(STRETCH_MS)
