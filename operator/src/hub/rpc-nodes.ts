@@ -87,7 +87,12 @@ export async function reconcileRpcNode(
   )
   const image = imageInCluster(desired.spec.image ?? pinned ?? defaultImage, defaultImage)
   if (image === '') return
-  const set = rpcStatefulSet(desired, { image, hasValidatorsHere: local.length > 0 }, context)
+  const found = informers.rpcSets.get(key)
+  const set = rpcStatefulSet(
+    desired,
+    { image, hasValidatorsHere: local.length > 0, found },
+    context,
+  )
   await keep(set, informers.rpcSets)
 }
 

@@ -53,8 +53,9 @@ export function claimTemplates(
   return [template]
 }
 
-function templateName(networkId: string): string {
-  return ['data', networkId.slice(0, NETWORK_CHARACTERS)].filter(Boolean).join('-')
+/** The name of a claim template, with a prefix of an id that no later testnet has. */
+export function templateName(id: string): string {
+  return ['data', id.slice(0, NETWORK_CHARACTERS)].filter(Boolean).join('-')
 }
 
 /**
@@ -71,7 +72,8 @@ export function seatOfClaim(
   return { shard: Number(seat[1]), validator: Number(seat[2]) }
 }
 
-function templatesIn(set: KubernetesObject | undefined): readonly ClaimTemplate[] {
+/** The claim templates of a StatefulSet, if it exists. */
+export function templatesIn(set: KubernetesObject | undefined): readonly ClaimTemplate[] {
   const { volumeClaimTemplates = [] } = (set?.['spec'] ?? {}) as {
     readonly volumeClaimTemplates?: readonly ClaimTemplate[]
   }

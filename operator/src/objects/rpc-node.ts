@@ -13,11 +13,12 @@ import { type RpcNodeSize, rpcNodeSizeOf } from '@shardnet/rpc-node/size'
 import type { Testnet } from '../api/testnet.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
+import { type ClaimTemplate, templateName, templatesIn } from './disk-claims.ts'
 import { READ_BY_GROUP } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
-import type { Manifest, ObjectMetadata } from './kubernetes-object.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, testnetLabels } from './labels.ts'
-import { PORTS, rpcNodeName } from './names.ts'
+import { instanceOf, PORTS, rpcNodeName } from './names.ts'
 import { clientsOf, DNS_EGRESS, gatewayEgress, type NodePorts, tcp } from './network-policy.ts'
 import { auxiliaryPodFields, podMetadata, podScheduling } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
@@ -95,18 +96,25 @@ export function rpcNetworkPolicy(
   }
 }
 
+interface RpcSetOptions {
+  readonly image: string
+  readonly hasValidatorsHere: boolean
+  /** The StatefulSet if it exists, whose claim template is immutable. */
+  readonly found?: KubernetesObject | undefined
+}
+
 /**
  * The StatefulSet of the RPC node's one pod. Its template names no generation, so a resharding
- * leaves the pod running. Its volume is deleted whatever `storage.retention` says, because it holds
- * only copies of the validators' data.
+ * leaves the pod running.
  */
 export function rpcStatefulSet(
   { metadata: { name }, spec }: Testnet,
-  { image, hasValidatorsHere }: { readonly image: string; readonly hasValidatorsHere: boolean },
+  { image, hasValidatorsHere, found }: RpcSetOptions,
   context: BuildContext,
 ): Manifest<V1StatefulSet> {
   const pod = auxiliaryPodFields(spec, hasValidatorsHere)
   const description = { name: rpcNodeName(name), defaultMode: READ_BY_GROUP }
+  const [claim = claimTemplate(spec, context)] = templatesIn(found)
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -117,7 +125,10 @@ export function rpcStatefulSet(
       // Under the default policy, a pod that never became ready is not replaced by a new template.
       podManagementPolicy: 'Parallel',
       revisionHistoryLimit: 2,
-      persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Retain' },
+      persistentVolumeClaimRetentionPolicy: {
+        whenDeleted: spec.storage.retention,
+        whenScaled: 'Retain',
+      },
       selector: { matchLabels: selectorOf(name) },
       template: {
         metadata: podMetadata(pod, labelsOf(name)),
@@ -126,25 +137,37 @@ export function rpcStatefulSet(
           enableServiceLinks: false,
           ...podScheduling(pod),
           securityContext: podSecurity(),
-          containers: [rpcContainer(image, rpcNodeSizeOf(spec.genesis.evm))],
+          containers: [rpcContainer(image, claim.metadata.name, rpcNodeSizeOf(spec.genesis.evm))],
           volumes: [{ name: 'testnet', configMap: description }],
         },
       },
-      volumeClaimTemplates: [
-        {
-          metadata: { name: 'data' },
-          spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
-            accessModes: ['ReadWriteOnce'],
-            storageClassName: spec.storage.className,
-            resources: { requests: { storage: `${rpcNodeSizeOf(spec.genesis.evm).volumeGib}Gi` } },
-          }),
-        },
-      ],
+      volumeClaimTemplates: [claim],
     },
   }
 }
 
-function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wire<V1Container> {
+/** Named after the Testnet's UID, so that a later testnet never mounts a retained volume. */
+function claimTemplate(
+  { storage, genesis }: Testnet['spec'],
+  { owner }: BuildContext,
+): ClaimTemplate {
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: templateName(instanceOf(owner?.uid ?? '', 0)) },
+    spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
+      accessModes: ['ReadWriteOnce'],
+      storageClassName: storage.className,
+      resources: { requests: { storage: `${rpcNodeSizeOf(genesis.evm).volumeGib}Gi` } },
+    }),
+  }
+}
+
+function rpcContainer(
+  image: string,
+  claim: string,
+  { millicores, memoryMib }: RpcNodeSize,
+): Wire<V1Container> {
   const probe = (path: string) => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5 })
   const variables = { NODE_OPTIONS: rpcNodeFlags.join(' '), ...allocatorEnvironment }
   return {
@@ -175,7 +198,7 @@ function rpcContainer(image: string, { millicores, memoryMib }: RpcNodeSize): Wi
     readinessProbe: { ...probe('/readyz'), periodSeconds: 2, failureThreshold: 15 },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
-      { name: 'data', mountPath: DATA_PATH },
+      { name: claim, mountPath: DATA_PATH },
       { name: 'testnet', mountPath: DESCRIPTION_PATH, readOnly: true },
     ],
   }

@@ -708,7 +708,7 @@ spec:
             failureThreshold: 15
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
-            - name: data
+            - name: data-13ff8658
               mountPath: /data
             - name: testnet
               mountPath: /etc/shardnet/testnet
@@ -719,8 +719,10 @@ spec:
             name: demo-rpc
             defaultMode: 288
   volumeClaimTemplates:
-    - metadata:
-        name: data
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data-13ff8658
       spec:
         accessModes:
           - ReadWriteOnce
