@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test'
 import { RpcClient } from '@shardnet/client/rpc'
 import { programFile } from '@shardnet/node/config'
 import { envelopeOf, loadEvmEngine } from '@shardnet/node/evm'
+import { parseMetrics } from '@shardnet/node/metrics'
 import { until } from '@shardnet/node/until'
 import { findFreePorts } from '@shardnet/operator/local'
 import { bytesOfHex, type Hash, must } from '@shardnet/protocol/primitives'
@@ -58,6 +59,18 @@ test('a predecessor waits for an RPC node that has missed its last blocks', asyn
 
   await chain.send(await chain.sign(1))
   assert.ok(!(await untilLastReceipt(chain)).includes(null))
+})
+
+test('after up every chain is served, as the report and the metrics say', async (context) => {
+  const { local } = await startTestnet(context, {})
+  const { url, rpcNode } = await local.status()
+  const chains = [0, 1].map((index) => ({ index, failure: null, gap: null }))
+  assert.partialDeepStrictEqual(rpcNode?.report, { serving: 1, isFollowing: true, chains })
+  assert.partialDeepStrictEqual(await (await fetch(`${url}/api/report`)).json(), { chains })
+  const metrics = parseMetrics(await (await fetch(`${url}/metrics`)).text())
+  assert.equal(metrics.total('shardnet_rpcnode_chain_served'), 2)
+  assert.equal(metrics.samples('shardnet_rpcnode_chain_head_height').length, 2)
+  assert.ok(metrics.total('shardnet_rpcnode_resident_bytes') > 0)
 })
 
 test('an RPC node whose blocks are pruned continues from a snapshot', async (context) => {

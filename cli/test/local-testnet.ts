@@ -23,7 +23,6 @@ import {
 import { must } from '@shardnet/protocol/primitives'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { localPlace } from '../src/place.ts'
-import { waitForChains } from '../src/run/evm-chains.ts'
 
 const MAIN = programFile('cli/src/main.ts')
 /** Attempts to reach a supervisor. Each takes up to 15 s. */
@@ -175,7 +174,7 @@ export class LocalTestnet {
     assert.equal(document.metadata.name, this.name)
     this.#launched = launchTestnet(this.place, { document, isEphemeral: true })
     const { network } = await this.#launched.waitUntilReady(signal)
-    if (network?.evm) await waitForChains(await this.#launched.waitForRpcNode(signal), signal)
+    if (network?.evm) await this.#launched.waitUntilServed(signal)
     return this.#launched
   }
 

@@ -3,9 +3,6 @@ import { FAULT_ACTIONS } from '@shardnet/node/config'
 
 const whole = z.int().min(0)
 
-/** The time that the RPC node gets to fetch the last Ethereum blocks of a predecessor. */
-export const LAST_BLOCKS_MS = 30_000
-
 const NetworkDescription = z.object({
   generation: whole,
   networkId: z.string().regex(/^[0-9a-f]{64}$/),
@@ -60,6 +57,26 @@ export const TestnetDescription = z.object({
 })
 /** What an RPC node is told about its testnet. It reads the file again whenever it changes. */
 export type TestnetDescription = z.infer<typeof TestnetDescription>
+
+/** Schema of the answer to `GET /api/report`, which is also the heartbeat to a supervisor. */
+export const RpcNodeReport = z.object({
+  /** The generation that it serves; null until a validator has given it that genesis. */
+  serving: whole.nullable(),
+  /** The generation before which it needs no more blocks from validators; 0 while unknown. */
+  generation: whole,
+  /** False if the serving generation is too large to follow, so that it only forwards calls. */
+  isFollowing: z.boolean(),
+  /** The Ethereum chains, with the fields of `ChainRow`. */
+  chains: z.array(
+    z.object({
+      index: whole,
+      failure: z.string().nullable(),
+      gap: z.object({ first: whole, last: whole }).nullable(),
+    }),
+  ),
+})
+/** What an RPC node tells its supervisor or operator of itself. It asks no validator for it. */
+export type RpcNodeReport = z.infer<typeof RpcNodeReport>
 
 /** The `host:port` of the validator with this id; null if the description has none. */
 export function addressOfValidator(

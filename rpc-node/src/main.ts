@@ -9,9 +9,9 @@ const EXIT_CODE = { defect: 1, badInput: 2, inUse: 3 }
 const EXIT_WITHIN_MS = 3_000
 /**
  * The interval of heartbeats to the supervisor. It restarts an RPC node that sends none, and learns
- * from them when a predecessor is no longer needed.
+ * from them what is served, and when a predecessor is no longer needed.
  */
-const REPORT_EVERY_MS = 500
+const REPORT_EVERY_MS = 250
 
 function fail(message: string, code: number): void {
   process.stderr.write(`${message}\n`)
@@ -55,8 +55,7 @@ else {
   const node = await RpcNode.start({ ...options, log })
   log(`The RPC node listens on port ${node.port} of ${options.host}.`)
   const report = () =>
-    process.connected &&
-    process.send?.({ kind: 'ready', generation: node.generation }, () => undefined)
+    process.connected && process.send?.({ kind: 'ready', report: node.report() }, () => undefined)
   report()
   setInterval(report, REPORT_EVERY_MS)
   await stopped

@@ -3,11 +3,13 @@ import { Archive } from './archive.ts'
 import { Calls } from './calls.ts'
 import { Core } from './core.ts'
 import { DescriptionFile } from './description-file.ts'
+import type { RpcNodeReport } from './description.ts'
 import { type ChainThread, startChainThreads } from './evm/chain-thread.ts'
 import { processClock } from './host/clock.ts'
 import { levelDiskOf } from './host/level-disk.ts'
 import { createValidators } from './host/validators.ts'
 import { Segments } from './index/segments.ts'
+import { renderMetrics } from './metrics.ts'
 import { type Ports, TICK_MS } from './ports.ts'
 import { Server } from './server.ts'
 import { Testnet } from './testnet.ts'
@@ -35,6 +37,8 @@ export class RpcNode {
   readonly #server: Server
   readonly #tick: () => void
   #timer: NodeJS.Timeout | undefined
+  /** The serving generation, once the chains have been given its genesis. */
+  #serving: number | null = null
 
   private constructor(options: RpcNodeOptions, machine: Machine, segments: Segments) {
     const { descriptionFile, dataFolder, log } = options
@@ -50,11 +54,15 @@ export class RpcNode {
     const testnet: Testnet = new Testnet(archive, networks, chains)
     const calls = new Calls({ networks, archive, submissions, search })
     this.#core = core
-    this.#server = new Server({ testnet, calls, search, chains, log })
+    const report = () => this.report()
+    const metrics = () => renderMetrics(chains.rows(), core.indexer.missed)
+    this.#server = new Server({ testnet, calls, search, chains, report, metrics, log })
     this.#tick = () => {
       const description = file.read()
       core.tick(description)
       testnet.tick(description)
+      const { serving } = networks
+      this.#serving = serving && archive.get(serving.id) ? serving.description.generation : null
       for (const network of networks.all) archive.learnFrom(network)
     }
   }
@@ -78,9 +86,15 @@ export class RpcNode {
     return this.#server.port
   }
 
-  /** The generation before which it needs nothing more from validators; 0 while that is unknown. */
-  get generation(): number {
-    return this.#core.generation
+  /** What it tells its supervisor or operator. */
+  report(): RpcNodeReport {
+    const { networks, chains, generation } = this.#core
+    return {
+      serving: this.#serving,
+      generation,
+      isFollowing: networks.serving?.isFollowed !== false,
+      chains: chains.rows().map(({ index, failure, gap }) => ({ index, failure, gap })),
+    }
   }
 
   /** Closes all connections, and writes what the index still holds in memory. */

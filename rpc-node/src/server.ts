@@ -17,6 +17,7 @@ import {
   serveRpcRoute,
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
+import type { RpcNodeReport } from './description.ts'
 import type { ChainThread } from './evm/chain-thread.ts'
 import type { Chains } from './evm/chains.ts'
 import { chainOfPath, EvmRoutes } from './evm/routes.ts'
@@ -31,6 +32,8 @@ interface ServerParts {
   readonly calls: Calls
   readonly search: Search
   readonly chains: Chains<ChainThread>
+  readonly report: () => RpcNodeReport
+  readonly metrics: () => Promise<string>
   readonly log: (line: string) => void
 }
 
@@ -47,6 +50,7 @@ const LIMITS = limitsOf({
 /** The share of the thread's time for all clients. The rest is for following the blocks. */
 const CLIENTS = { share: { least: 0.6, most: 0.6 }, burstMs: 200 }
 const JSON_TYPE = 'application/json'
+const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 const PAGE_POLICY = "default-src 'self'; base-uri 'none'; form-action 'self'"
 
 /** The RPC node's port: JSON-RPC, the page with its data, and probes. No route changes anything. */
@@ -59,6 +63,7 @@ export class Server {
   readonly #files = pageFiles()
   readonly #evm: EvmRoutes
   readonly #overview: CachedValue<Buffer>
+  readonly #metrics = new CachedValue(() => this.#parts.metrics())
 
   constructor(parts: ServerParts) {
     this.#parts = parts
@@ -121,6 +126,9 @@ export class Server {
       return serveRpcRoute(route, request, response)
     }
     if (path === '/livez' || path === '/readyz') return sendText(response, 200, 'ok\n')
+    if (path === '/metrics') return sendText(response, 200, await this.#metrics.get(), METRICS_TYPE)
+    if (path === '/api/report')
+      return sendText(response, 200, JSON.stringify(this.#parts.report()), JSON_TYPE)
     if (path === '/api/overview') {
       await testnet.refresh()
       return this.#turns.run(client, () => sendText(response, 200, this.#overview.get(), JSON_TYPE))

@@ -116,7 +116,7 @@ function meantAmong(names: readonly string[]): string {
   throw new InputError([flagProblem('--name', expected, 'nothing')])
 }
 
-/** Waits for the validators, the RPC node, and a resharding that is asked for or was begun. */
+/** Waits for the validators, and a resharding that is asked for or was begun. */
 async function bringUp(
   launched: LaunchedTestnet,
   signal: AbortSignal,
@@ -125,7 +125,6 @@ async function bringUp(
   const { tellCeremony } = await import('../view/ceremony-text.ts')
   const first = await launched.waitUntilReady(signal, tellCeremony(say))
   if (first.rpcNode?.note) say(first.rpcNode.note)
-  await launched.waitForRpcNode(signal)
   if (first.resharding === null && first.steps.length === 0) return { isDone: true, status: first }
   const { followChange } = await import('../run/follow-change.ts')
   const read = async () => (await launched.status()) ?? first
@@ -139,7 +138,7 @@ async function keep(
   prometheus: string | null,
 ): Promise<ExitCode> {
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
-  const { observeStatus } = await import('@shardnet/operator/local')
+  const { observeStatus, rpcNodeProblemOf } = await import('@shardnet/operator/local')
   const { statusJson } = await import('../run/funded-account.ts')
   const { launchText } = await import('../view/launch-text.ts')
   const stream = textStream(flags.json)
@@ -153,11 +152,12 @@ async function keep(
   try {
     say(`Starting testnet ${launched.name}`)
     const { isDone, status } = await bringUp(launched, interrupt.signal, say)
+    // A shard that cannot commit ends the launch at once, and the RPC node would wait for it.
+    if (isDone) await launched.waitUntilCommitting(interrupt.signal)
+    const served = await launched.waitForRpcNode(interrupt.signal)
     const seen = await (isDone
       ? launched.waitUntilCommitting(interrupt.signal)
-      : observeStatus(status))
-    if (seen.network?.evm)
-      await (await import('../run/evm-chains.ts')).waitForChains(seen, interrupt.signal)
+      : observeStatus(served))
     if (prometheus !== null) {
       const { startMonitor } = await import('../run/monitor.ts')
       monitor = await startMonitor(prometheus, seen, interrupt.signal)
@@ -168,7 +168,8 @@ async function keep(
     if (flags.detach === true) {
       await launched.detach()
       isDetached = true
-      return isDone && seen.commits === true ? exitCode.passed : exitCode.failed
+      const isUp = isDone && seen.commits === true && rpcNodeProblemOf(served) === null
+      return isUp ? exitCode.passed : exitCode.failed
     }
     say('')
     await watch(launched, status, { signal: interrupt.signal, say, monitor })

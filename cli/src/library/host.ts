@@ -19,7 +19,7 @@ import { describeError } from '../error-report.ts'
 import { flagProblem, InputError, refuse } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { mustFitInMemory } from '../run/change-testnet.ts'
-import { evmFactsOf, waitForChains } from '../run/evm-chains.ts'
+import { evmFactsOf } from '../run/evm-chains.ts'
 import { followChange } from '../run/follow-change.ts'
 import { parseMode } from '../typed-mode.ts'
 import { idOfName } from '../typed-validator.ts'
@@ -51,12 +51,7 @@ const methods = {
     mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
     launched = launchTestnet(place, { document, isEphemeral: true, mode, listen: FIRST_LISTEN })
     await launched.waitUntilCommitting(signal)
-    const status = await launched.waitForRpcNode(signal)
-    if (status.rpcNode?.state !== 'running') {
-      const reason = status.rpcNode?.lastEnd ?? 'it did not answer in time'
-      throw new LocalError('launchFailed', `The RPC node did not start: ${reason}`)
-    }
-    await waitForChains(status, signal)
+    const status = await launched.waitUntilServed(signal)
     const facts = evmFactsOf(status)
     // A chain's shard is left out, since `scale` changes it.
     const chains = facts?.chains.map(({ url, chainId }) => ({ url, chainId }))

@@ -14,7 +14,6 @@ import { localPlace } from '../place.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
 import { startedText } from '../view/launch-text.ts'
 import type { RunView } from '../view/run-view.ts'
-import { waitForChains } from './evm-chains.ts'
 import { factsOf } from './facts.ts'
 import { launchForRun } from './launch-for-run.ts'
 import { loadAlone } from './load-alone.ts'
@@ -87,13 +86,12 @@ async function loadAndCheck(
   )
   if (status.rpcNode?.note) view.say(status.rpcNode.note)
   view.say(startedText(status))
-  const seen = await launched.waitUntilCommitting(signal)
+  await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)
   // Its start would take processor time from the first seconds of the load.
-  await launched.waitForRpcNode(signal)
-  if (isEvmWorkload(loadInputOf(request.documents.loadTest).workload))
-    await waitForChains(seen, signal)
+  const isNeeded = isEvmWorkload(loadInputOf(request.documents.loadTest).workload)
+  await (isNeeded ? launched.waitUntilServed(signal) : launched.waitForRpcNode(signal))
   const measured = await loadFresh(request, status, signal)
   view.phase('Stopping the validators')
   await launched.stop()

@@ -69,7 +69,7 @@ export const AttemptRecord = z.strictObject({
   attempt: wholeNumber(1, NUMBER_MAX),
   /** `running` and `cancelling` have no proved outcome yet. All but `decided` ended open. */
   state: z.enum(['running', 'cancelling', 'decided', 'cancelled', 'timedOut', 'tooManyAccounts']),
-  /** The testnet's age when the attempt began, or when it ended open. */
+  /** The testnet's age when the attempt began, or when its outcome was recorded. */
   atAgeMs: z.number(),
   /** `ObservedTestnet.revision` when the attempt began. */
   revision: whole(),

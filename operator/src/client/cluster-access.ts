@@ -123,7 +123,8 @@ function authorityOf(cluster: ReturnType<KubeConfig['getCurrentCluster']>): stri
   return readFileSync(cluster.caFile).toString('base64')
 }
 
-function isInCluster(): boolean {
+/** Whether this process runs in a pod. */
+export function isInCluster(): boolean {
   return process.env['KUBERNETES_SERVICE_HOST'] !== undefined
 }
 

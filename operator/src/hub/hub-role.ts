@@ -15,6 +15,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { MemberClusters } from './member-clusters.ts'
 import { followNetworks } from './network-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
+import { RpcNodeReports } from './rpc-node-reports.ts'
 import { followRpcNodes } from './rpc-nodes.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 import { TestnetController, type TestnetControllerOptions } from './testnet-controller.ts'
@@ -37,6 +38,7 @@ export class HubRole implements Role {
   readonly #clusters: Controlled
   readonly #loadTests: Controlled
   readonly #faults: Controlled
+  readonly #rpcReports = new RpcNodeReports((key) => this.#testnets.add(key))
   readonly #logWaits: () => Disposable
   #waits: Disposable | null = null
 
@@ -93,6 +95,7 @@ export class HubRole implements Role {
       ...options,
       informers,
       members: this.#members,
+      rpcReports: this.#rpcReports,
       jobs,
       writer,
     })
@@ -141,6 +144,7 @@ export class HubRole implements Role {
     this.#waits?.[Symbol.dispose]()
     const controlled = [this.#clusters, this.#testnets, this.#loadTests, this.#faults]
     await Promise.all(controlled.map((each) => each.stop()))
+    this.#rpcReports.stop()
     await this.#members.stop()
   }
 }

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import type { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { AttemptRecord, CutRecord } from '../api/resharding.ts'
@@ -72,6 +73,8 @@ export interface TestnetSnapshot {
    */
   readonly records: ReadonlyMap<number, ObjectMetadata>
   readonly hub: HubSnapshot
+  /** What the RPC node says: null if it does not answer, and absent if the hub has not asked. */
+  readonly rpcReport?: RpcNodeReport | null | undefined
 }
 
 export interface HubSources {

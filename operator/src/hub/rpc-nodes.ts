@@ -1,6 +1,7 @@
 import type { V1StatefulSetStatus } from '@kubernetes/client-node'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import { isApiError } from '../client/api-error.ts'
+import { isInCluster } from '../client/cluster-access.ts'
 import { type ClusterSession, OURS } from '../client/cluster-session.ts'
 import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -27,11 +28,18 @@ import { isJustCreated } from './load-pods.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import { hasSameData } from './network-informers.ts'
 import { describeTestnet } from './rpc-description.ts'
+import type { RpcNodeReports } from './rpc-node-reports.ts'
 import { refreshMounts } from './validator-marks.ts'
 
 interface RpcNodeHost extends Pick<HubSources, 'informers' | 'members'> {
   readonly defaultImage: string
   readonly nodePorts: NodePorts
+}
+
+interface ReportSources extends Pick<HubSources, 'informers'> {
+  readonly rpcReports: RpcNodeReports
+  /** In place of a pod's address, for a hub that runs outside of the cluster. */
+  readonly addressOf?: ((pod: string) => string) | undefined
 }
 
 /** Creates the informers of the RPC nodes' Services and StatefulSets. */
@@ -136,6 +144,33 @@ function servingHere(
     ({ plan, member }) =>
       member.session === own.session && plan.network.generation === serving.generation,
   )
+}
+
+/**
+ * Adds the RPC node's report to a snapshot. A hub outside of the cluster cannot ask for it: no
+ * condition then depends on the RPC node, and a predecessor stays for the whole time.
+ */
+export function withRpcReport(
+  snapshot: TestnetSnapshot,
+  { informers, rpcReports, addressOf }: ReportSources,
+): TestnetSnapshot {
+  const { object, before, hub } = snapshot
+  const { name, namespace = '', uid = '' } = object.metadata
+  const key = objectKey(object)
+  if (informers.rpcServices.get(key) === undefined || before.ended !== undefined) {
+    rpcReports.forget(key)
+    return snapshot
+  }
+  const service = isInCluster() ? `${name}.${namespace}.svc:${PORTS.http}` : undefined
+  const address = addressOf?.(`${rpcNodeName(name)}-0`) ?? service
+  const said = address === undefined ? undefined : rpcReports.of(key, uid, address)
+  // A new leader leaves a testnet ready until it knows better.
+  const wasReady = before.conditions?.some(
+    (each) => each.type === 'Ready' && each.status === 'True',
+  )
+  const rpcReport = address === undefined || wasReady === true ? said : (said ?? null)
+  const observed = { ...hub.observed, rpcGeneration: said?.generation ?? 0 }
+  return { ...snapshot, rpcReport, hub: { ...hub, observed } }
 }
 
 /** The reason why the API server refuses the pod of a testnet's RPC node; undefined if none. */

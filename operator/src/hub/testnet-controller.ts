@@ -35,7 +35,8 @@ import { KeyCoordinators } from './key-coordinators.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
 import { NetworkReconciler } from './network-reconciler.ts'
 import { readRoot } from './root-secret.ts'
-import { endpointsIn, reconcileRpcNode, rpcNodeProblem } from './rpc-nodes.ts'
+import type { RpcNodeReports } from './rpc-node-reports.ts'
+import { endpointsIn, reconcileRpcNode, rpcNodeProblem, withRpcReport } from './rpc-nodes.ts'
 import { CapacityTracker } from './capacity-tracker.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
@@ -49,6 +50,7 @@ export interface TestnetControllerOptions {
   readonly defaultImage: string
   readonly cacheFolder: string
   readonly nodePorts: NodePorts
+  readonly rpcReports: RpcNodeReports
   readonly addressOf?: KeyCoordinatorOptions['addressOf']
 }
 
@@ -92,6 +94,7 @@ export class TestnetController {
       this.#throttle.forget(key)
       this.#capacity.forget(key)
       this.#keys.forget(key)
+      this.#options.rpcReports.forget(key)
       await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), splitObjectKey(key))
       return null
     }
@@ -103,7 +106,8 @@ export class TestnetController {
     if (desired?.kind !== 'Testnet') return null
     if (!areClustersKnown(object, this.#options)) return SOON_MS
     const sources = { informers, members, idle: this.#idle }
-    const snapshot = this.#keys.observe(snapshotOf(object, desired, sources, Date.now()))
+    const cached = this.#keys.observe(snapshotOf(object, desired, sources, Date.now()))
+    const snapshot = withRpcReport(cached, this.#options)
     if (!isDeleted && (await this.#setFinalizer(snapshot)) && !writer.isDry) return SOON_MS
     if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
     if (await hasOlderValidators(members.own.session.client, snapshot)) return SOON_MS
@@ -269,6 +273,7 @@ export class TestnetController {
       clusters: snapshot.clusters,
       keyProblem: this.#keys.problemOf(snapshot),
       rpcProblem: await rpcNodeProblem(object, this.#options.informers, this.#refusedSets),
+      rpcReport: snapshot.rpcReport,
       faults: activeFaults(object, this.#options.informers.faults.all()),
       networkId: networkIdOf(
         hub.plan.serving,

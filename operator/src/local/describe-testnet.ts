@@ -74,7 +74,7 @@ function generationsOf({ folder, state }: PlannedTestnet): TestnetStatus['genera
 
 /** Null when the testnet is one generation, and that is what its document asks for. */
 export function reshardingOf({ state, backend, plan }: PlannedTestnet): ReshardingStatus | null {
-  const { resharding, network, serving, conditions, ending } = plan
+  const { resharding, network, serving, conditions, ending, rpcNodeWait } = plan
   const paused = state.document.spec.paused
     ? 'The testnet has spec.paused, so the change is on hold.'
     : null
@@ -90,6 +90,7 @@ export function reshardingOf({ state, backend, plan }: PlannedTestnet): Reshardi
     .map((each) => each.state.network.generation)
     .filter((generation) => generation !== serving.generation)
   if (going.length === 0 || ending !== null) return null
-  const message = `Generation ${serving.generation} serves, and generation ${going.join(' and ')} is being stopped.`
+  const stopping = `Generation ${serving.generation} serves, and generation ${going.join(' and ')} is being stopped.`
+  const message = rpcNodeWait?.message ?? stopping
   return { phase: 'removing', progress: '', message, problem: paused }
 }

@@ -1,6 +1,7 @@
 import { starvationText } from '@shardnet/node/commit-state'
 import { seatName } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
+import { lackingSentences, unservedText } from '../plan/rpc-node.ts'
 import { commandsFor, seedAdvice } from './advice.ts'
 import type { FaultStatus } from './fault-status.ts'
 import type { Observation } from './observation.ts'
@@ -51,11 +52,23 @@ export function cpuSentences(starvation: number | null): string[] {
   return [starvationText(starvation), 'Stop other programs, lower the load, or use --mode dense.']
 }
 
-/** Why the testnet's URL does not answer; nothing while the RPC node runs. */
-export function rpcNodeSentences({ status: { rpcNode, url } }: Observation): readonly string[] {
-  if (!rpcNode?.lastEnd || rpcNode.state === 'running') return []
-  const { lastEnd, logFile } = rpcNode
-  return [`${url} does not answer: the RPC node exited (${lastEnd}; see ${logFile}) and restarts.`]
+/** Why the RPC node does not serve the testnet, as a sentence; null if it does. */
+export function rpcNodeProblemOf({ rpcNode, url, network }: TestnetStatus): string | null {
+  if (rpcNode?.report) return unservedText(rpcNode.report, network?.generation ?? 1)
+  if (!rpcNode?.lastEnd) return 'The RPC node has not started.'
+  return `${url} does not answer: the RPC node exited (${rpcNode.lastEnd}; see ${rpcNode.logFile}) and restarts.`
+}
+
+/** Like {@link rpcNodeProblemOf}, but null while the RPC node awaits its start or a genesis. */
+export function rpcNodeFailureOf(status: TestnetStatus): string | null {
+  const { report, lastEnd } = status.rpcNode ?? {}
+  const isStarting = report ? report.serving !== status.network?.generation : !lastEnd
+  return isStarting ? null : rpcNodeProblemOf(status)
+}
+
+/** What the RPC node fails to serve, and what it lacks for good. */
+export function rpcNodeSentences({ status }: Observation): readonly string[] {
+  return [rpcNodeFailureOf(status) ?? [], lackingSentences(status.rpcNode?.report)].flat()
 }
 
 /** What a resharding waits for, and why it is stalled. */

@@ -18,6 +18,7 @@ import {
   isShortOfSpace,
   NAMES_MAX,
   reshardingSentences,
+  rpcNodeFailureOf,
   rpcNodeSentences,
   secondsText,
   votersMissingText,
@@ -361,7 +362,7 @@ function committingFinding(seen: Observation): Finding {
   if (faults.length > 0) return degraded('FaultActive')
   if (ready < validators.length) return degraded(starvation ? 'CpuStarved' : 'ValidatorsNotReady')
   if (validators.some((each) => isShortOfSpace(seen, each))) return degraded('DiskLow')
-  if (rpcNodeSentences(seen).length > 0) return degraded('RpcNodeFails')
+  if (rpcNodeFailureOf(seen.status) !== null) return degraded('RpcNodeFails')
   return { state: 'Available', reason: null, message, commits: true }
 }
 

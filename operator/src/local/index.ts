@@ -2,6 +2,7 @@ export { loadTokenSecrets } from './admin-secret.ts'
 export { commandsFor, seedAdvice, shardnetCommand } from './advice.ts'
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
+export { rpcNodeProblemOf } from './health-text.ts'
 export { isStalled, PAUSED_PHASES } from './health.ts'
 export {
   type LaunchedTestnet,

@@ -10,7 +10,7 @@ import { commandsFor } from './advice.ts'
 import { claimFolder, passClaim, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
 import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
-import { startingText } from './health-text.ts'
+import { rpcNodeProblemOf, startingText } from './health-text.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
 import { type Mode, modeBySize } from './mode.ts'
@@ -67,7 +67,7 @@ const OBSERVE_EVERY_MS = 100
 const STALLS_AT_LAUNCH_MAX = 10
 /** How long a testnet that commits is given for its last validators to become ready. */
 const STRAGGLERS_MS = 5_000
-const RPC_NODE_START_MS_MAX = 60_000
+const RPC_NODE_START_MS_MAX = 120_000
 
 const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() })
 
@@ -309,19 +309,33 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Waits until the RPC node answers at the testnet's URL, keeps failing, or has taken a minute.
-   * The returned status tells which. Call it after `waitUntilReady`.
+   * Waits until the RPC node has the genesis and serves every Ethereum chain, keeps failing, or has
+   * taken two minutes. `rpcNodeProblemOf` tells which from the returned status. Call it after
+   * `waitUntilReady`.
    */
   async waitForRpcNode(signal: AbortSignal): Promise<TestnetStatus> {
     const limitMs = performance.now() + RPC_NODE_START_MS_MAX
-    using _ = printWaits('the RPC node is starting')
+    let problem: string | null = null
+    using _ = printWaits(() => problem)
     for (; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
       const status = await this.status()
       if (!status?.rpcNode) continue
       const { state, deathsInRow } = status.rpcNode
-      if (state === 'running' || deathsInRow >= CRASH_LOOP_DEATHS) return status
-      if (performance.now() >= limitMs) return status
+      const isFailing = state !== 'running' && deathsInRow >= CRASH_LOOP_DEATHS
+      problem = rpcNodeProblemOf(status)
+      if (problem === null || isFailing || performance.now() >= limitMs) return status
     }
+  }
+
+  /**
+   * Like `waitForRpcNode`, for a caller that cannot do without it.
+   * @throws {LocalError} `launchFailed` when the RPC node does not serve the testnet.
+   */
+  async waitUntilServed(signal: AbortSignal): Promise<TestnetStatus> {
+    const status = await this.waitForRpcNode(signal)
+    const problem = rpcNodeProblemOf(status)
+    if (problem !== null) throw new LocalError('launchFailed', problem)
+    return status
   }
 
   /** Lets the testnet outlive this process. */

@@ -1,5 +1,5 @@
 import { allocatorEnvironment, rpcNodeFlags, programFile } from '@shardnet/node/config'
-import { LAST_BLOCKS_MS, type TestnetDescription } from '@shardnet/rpc-node/description'
+import { RpcNodeReport, type TestnetDescription } from '@shardnet/rpc-node/description'
 import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import { errorMessage } from '../error-message.ts'
@@ -7,14 +7,14 @@ import { afterDeath, NO_DEATHS } from './back-off.ts'
 import { removeOwn } from './own-files.ts'
 import { endProcesses } from './process-identity.ts'
 import { reserveRpcAddress, type RpcAddress, urlOf } from './rpc-address.ts'
-import { RPC_NODE_FILES } from './testnet-files.ts'
+import { INDEX_FILES, RPC_NODE_FILES } from './testnet-files.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
 import { saveState, type TestnetState } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
 import { END_GRACE_MS, exitText, type StartedNode, startNode } from './validator-process.ts'
 
-const Report = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('ready'), generation: z.int() }),
+const Message = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('ready'), report: RpcNodeReport }),
   z.object({ kind: z.literal('failed'), message: z.string() }),
 ])
 
@@ -44,16 +44,12 @@ export class RpcNodeProcess {
   #address: RpcAddress | null = null
   #ledger: number | null = null
   #writtenDescription = ''
-  #run: (StartedNode & { isReady: boolean }) | null = null
+  #run: (StartedNode & { report: RpcNodeReport | null }) | null = null
   #isDue = false
   #isStopping = false
   #backOff = NO_DEATHS
   #restartTimer: NodeJS.Timeout | undefined
   #lastEnd: string | null = null
-  /** The generation before which its Ethereum chains lack no block, as it last reported. */
-  #generation = 0
-  /** The predecessor that it was last given time for, and the end of that time. */
-  #grace = { generation: 0, untilMs: 0 }
 
   constructor(folder: TestnetFolder, state: TestnetState) {
     this.#folder = folder
@@ -77,12 +73,9 @@ export class RpcNodeProcess {
     this.#startIfDue()
   }
 
-  /** Whether a predecessor must stay for its Ethereum blocks. The first call starts the wait. */
-  needsBlocksOf(generation: number): boolean {
-    const nowMs = performance.now()
-    if (this.#grace.generation !== generation)
-      this.#grace = { generation, untilMs: nowMs + LAST_BLOCKS_MS }
-    return this.#generation <= generation && nowMs < this.#grace.untilMs
+  /** The generation before which it needs no more blocks; 0 while it does not say. */
+  get generation(): number {
+    return this.#run?.report?.generation ?? 0
   }
 
   /** Ends the process for good, and removes its data if the ledger is gone. */
@@ -101,7 +94,8 @@ export class RpcNodeProcess {
       url: urlOf(this.#address.listen),
       rpcNode: {
         ...this.#address,
-        state: this.#run?.isReady ? 'running' : notRunning,
+        state: this.#run?.report ? 'running' : notRunning,
+        report: this.#run?.report ?? null,
         pid: this.#run?.identity.pid ?? null,
         deathsInRow: this.#backOff.deaths,
         lastEnd: this.#lastEnd,
@@ -116,7 +110,8 @@ export class RpcNodeProcess {
 
   #dropDataOfOtherLedger(): void {
     if (!this.#hasOtherLedger()) return
-    removeOwn(this.#folder.rpcNodeDirectory, RPC_NODE_FILES)
+    // The RPC node itself sets a history aside that the next ledger contradicts.
+    removeOwn(this.#folder.rpcNodeDirectory, this.#ledger === null ? RPC_NODE_FILES : INDEX_FILES)
     this.#state.rpcNode.ledger = this.#ledger
   }
 
@@ -141,20 +136,20 @@ export class RpcNodeProcess {
   }
 
   #watch(started: StartedNode): void {
-    const run = { ...started, isReady: false }
+    const run: StartedNode & { report: RpcNodeReport | null } = { ...started, report: null }
     const startedAtMs = performance.now()
     let lastWords: string | null = null
     let silentSeconds = 0
     const watchdog = setInterval(() => {
-      if (++silentSeconds < SILENT_SECONDS_MAX[run.isReady ? 'ready' : 'starting']) return
+      if (++silentSeconds < SILENT_SECONDS_MAX[run.report === null ? 'starting' : 'ready']) return
       lastWords = `it hung for ${silentSeconds} s`
       run.child.kill('SIGKILL')
     }, 1_000)
     run.child.on('message', (message) => {
       silentSeconds = 0
-      const report = Report.safeParse(message).data
-      if (report?.kind === 'ready') [run.isReady, this.#generation] = [true, report.generation]
-      if (report?.kind === 'failed') lastWords = report.message
+      const said = Message.safeParse(message).data
+      if (said?.kind === 'ready') run.report = said.report
+      if (said?.kind === 'failed') lastWords = said.message
     })
     run.child.once('exit', (code, signalName) => {
       clearInterval(watchdog)

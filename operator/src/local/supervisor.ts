@@ -3,7 +3,7 @@ import { durationMs } from '@shardnet/load-generator/schema'
 import { errorMessage } from '../error-message.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action } from '../plan/action.ts'
-import { type Plan, planTestnet } from '../plan/plan-testnet.ts'
+import { planTestnet } from '../plan/plan-testnet.ts'
 import type { FaultRequest } from './control.ts'
 import { describeTestnet, type PlannedTestnet, reshardingOf } from './describe-testnet.ts'
 import { FaultScheduler } from './fault-scheduler.ts'
@@ -184,7 +184,11 @@ export class Supervisor {
 
   #planned(): PlannedTestnet {
     const [state, backend] = [this.#state, this.#backend]
-    const plan = planTestnet(state.document, backend.observe(this.#idle.idleMs()), 'local')
+    const observed = {
+      ...backend.observe(this.#idle.idleMs()),
+      rpcGeneration: this.#rpcNode.generation,
+    }
+    const plan = planTestnet(state.document, observed, 'local')
     return { folder: this.#options.folder, state, backend, plan }
   }
 
@@ -212,9 +216,8 @@ export class Supervisor {
     if (plan.serving.generation !== this.#serving) void this.#faults.endActive()
     this.#serving = plan.serving.generation
     this.#directRpcNode(planned)
-    const actions = plan.actions.filter((action) => !this.#waitsForRpcNode(plan, action))
-    const isWatching = this.#backend.watch(plan.resharding) || actions.length < plan.actions.length
-    if (actions.length > 0) return this.#carryOut(actions)
+    const isWatching = this.#backend.watch(plan.resharding) || plan.rpcNodeWait !== null
+    if (plan.actions.length > 0) return this.#carryOut(plan.actions)
     if (plan.ending !== null) {
       console.error(`The testnet is taken down: ${plan.ending}.`)
       return this.end()
@@ -232,13 +235,6 @@ export class Supervisor {
       delays.push(wakeAtMs - performance.now(), this.#ttlLeftMs())
     }
     this.#wakeAfter(Math.min(...delays))
-  }
-
-  /** Whether the action would take away Ethereum blocks that the RPC node has yet to fetch. */
-  #waitsForRpcNode({ serving, ending }: Plan, action: Action): boolean {
-    if (action.kind !== 'removeShard' || serving.evm === undefined || ending !== null) return false
-    const { generation } = action.shard.network
-    return generation === serving.predecessor?.generation && this.#rpcNode.needsBlocksOf(generation)
   }
 
   #directRpcNode(planned: PlannedTestnet): void {

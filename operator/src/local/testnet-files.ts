@@ -12,12 +12,19 @@ const LEVEL_DB = {
   files: /^(?:DAMAGED|CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
 } as const satisfies OwnFiles
 
+/** The RPC node's data without the histories of its Ethereum chains. */
+export const INDEX_FILES = {
+  folders: [
+    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
+    [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
+  ],
+} as const satisfies OwnFiles
+
 /** The data folder of the RPC node. */
 export const RPC_NODE_FILES: OwnFiles = {
   folders: [
-    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
-    [/^evm$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
-    [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
+    ...INDEX_FILES.folders,
+    [/^evm$/, { folders: [[/^\d+(?:-set-aside-[\w.-]+)?$/, LEVEL_DB]] }],
   ],
 }
 
@@ -66,7 +73,7 @@ export const GENERATION_FILES: OwnFiles = {
  * the last verdict.
  */
 export const TARGET_FILES: OwnFiles = {
-  files: withTemporaryNames(/(?:validators|load|supervisor)\.json|verdict/),
+  files: withTemporaryNames(/(?:validators|rpc-node|load|supervisor)\.json|verdict/),
 }
 
 const SEGMENTS: OwnFiles = { files: /^\d{6,}(?:-v\d+)?(?:\.repair)?$/ }

@@ -1,3 +1,4 @@
+import { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { z } from 'zod'
 import { Testnet } from '../api/testnet.ts'
 import { NetworkOfShard } from '../api/shard.ts'
@@ -66,6 +67,8 @@ const RpcNodeStatus = z.strictObject({
   listen: z.string(),
   /** A sentence for the user if the default or remembered address was not available, else null. */
   note: z.string().nullable(),
+  /** What it serves and lacks; null unless it is `running`. */
+  report: RpcNodeReport.nullable(),
   pid: z.number().nullable(),
   /** The number of consecutive exits soon after a start. */
   deathsInRow: z.number(),

@@ -1,5 +1,5 @@
-import { request } from 'node:http'
 import { catalogue, parseMetrics } from '@shardnet/node/metrics'
+import { fetchText } from '../fetch-text.ts'
 import type { Reading } from '../plan/shard-figures.ts'
 
 /** What one validator's metrics tell. */
@@ -12,7 +12,6 @@ export interface Scrape extends Reading {
 
 /** The timeout of a scrape, unless the validators are short of CPU. */
 export const ANSWER_MS = 2_000
-const ANSWER_BYTES_MAX = 4 * 2 ** 20
 
 /** Scrapes a validator's metrics; null if it sends no valid answer in time. */
 export async function scrapeValidator(
@@ -21,7 +20,9 @@ export async function scrapeValidator(
   answerMs = ANSWER_MS,
 ): Promise<Scrape | null> {
   try {
-    return validatorFiguresOf(await bodyOf(host, port, answerMs))
+    return validatorFiguresOf(
+      await fetchText({ host, port, path: '/metrics' }, AbortSignal.timeout(answerMs)),
+    )
   } catch {
     // It may be starting, or out of reach from here: its figures are unknown, which is no fault.
     return null
@@ -55,22 +56,4 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const counts = { ...count('accounts'), ...count('epochStartHeight') }
   const seat = labels?.get('shard') === undefined ? {} : { shard: Number(labels.get('shard')) }
   return { ...seat, height, ...figures, orderSeconds, ...counts, ...disk }
-}
-
-function bodyOf(host: string, port: number, answerMs: number): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(answerMs)
-    const sent = request({ host, port, path: '/metrics', signal }, (response) => {
-      let text = ''
-      response.setEncoding('utf8')
-      response.on('data', (part: string) => {
-        text += part
-        if (text.length > ANSWER_BYTES_MAX) response.destroy(new Error('the answer is too long'))
-      })
-      response.once('end', () => resolve(text))
-      response.once('error', reject)
-    })
-    sent.once('error', reject)
-    sent.end()
-  })
 }

@@ -1,5 +1,4 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
-import { LAST_BLOCKS_MS } from '@shardnet/rpc-node/description'
 import type { CutRecord } from '../api/resharding.ts'
 import type { SafetyOutcome } from '../safety/safety-outcome.ts'
 import { isLiving, succeeds } from './generations.ts'
@@ -26,8 +25,6 @@ const RETRY_MS_MAX = 3_600_000
 /** Maximum length of the detail, so that a condition's message also has room for the advice. */
 const DETAIL_CHARACTERS_MAX = 500
 const LEFT_OUT_MAX = 8
-/** The detail of the first record of a testnet with Ethereum chains, which delays the Job. */
-const LAST_BLOCKS = `Before that, the RPC node has ${LAST_BLOCKS_MS / 1_000} s to fetch its last Ethereum blocks.`
 
 /**
  * Where the check of a generation's cut stands; null for a generation without a predecessor.
@@ -67,7 +64,6 @@ export function planCutCheck(
  * Milliseconds until the check of a held predecessor should run; infinite once it has an answer.
  */
 export function cutCheckDueInMs(record: CutRecord | undefined, nowMs: number): number {
-  if (record?.detail === LAST_BLOCKS) return Math.max(0, record.atMs + LAST_BLOCKS_MS - nowMs)
   if (record === undefined || record.result === 'Pending') return 0
   if (record.result !== 'NotChecked') return Number.POSITIVE_INFINITY
   const restMs = Math.min(RETRY_MS_MIN * 2 ** (record.tries - 1), RETRY_MS_MAX)
@@ -91,8 +87,7 @@ export function nextCutRecord(
     return { result, detail, tries, atMs: nowMs, ...(earlier && { earlier }) }
   }
   if (typeof step === 'string') {
-    const isHeldBack = last === undefined && to.network.evm !== undefined
-    const next = recordOf('Pending', isHeldBack ? LAST_BLOCKS : step)
+    const next = recordOf('Pending', step)
     const isNew = last === undefined || (last.result === 'Pending' && last.detail !== next.detail)
     return isNew ? next : null
   }

@@ -70,15 +70,15 @@ export function settled(
   ageMs: number,
 ): AttemptRecord | null {
   if (proved === undefined || !hasOutcome(record.attempt, proved)) return null
+  const ended = { ...record, atAgeMs: ageMs }
   const isOurs = proved.successor === networkId
   if (isOurs && proved.round === 'decided') {
     const { attempt, stoppedAtMs } = proved
     const times = stoppedAtMs === undefined ? {} : { stoppedAtMs }
-    return { ...record, attempt, state: 'decided', ...times }
+    return { ...ended, attempt, state: 'decided', ...times }
   }
   // The record is older than the proof, and a later attempt for this successor is running.
   if (isOurs && proved.round !== 'open') return null
-  const ended = { ...record, atAgeMs: ageMs }
   if (isOurs && proved.overfullShard !== undefined)
     return { ...ended, state: 'tooManyAccounts', shards: [proved.overfullShard] }
   const wasTaken = proved.attempt > record.attempt || !(isOurs || /^0+$/.test(proved.successor))

@@ -38,8 +38,5 @@ export function obstacleToLoad(testnet: AwaitedTestnet, nowMs: number): Cause | 
   if (!hasStarted) return said(problem ?? moving ?? ready)
   if (available?.status !== 'True') return said(problem ?? available ?? ready)
   if (nowMs - Date.parse(ready.lastTransitionTime) >= MISSING_FOR_MS) return null
-  return said(
-    problem ?? ready,
-    ' The load begins without validators that stay unready for a minute.',
-  )
+  return said(problem ?? ready, ' The load begins without pods that stay unready for a minute.')
 }

@@ -79,6 +79,11 @@ export interface ObservedTestnet {
   readonly revision?: number
   /** The number of a predecessor that the user allows to be removed without a passed cut check. */
   readonly discarded?: number | undefined
+  /**
+   * The generation before which the RPC node needs no more blocks: 0 while it does not say, and
+   * absent if the testnet has no RPC node.
+   */
+  readonly rpcGeneration?: number | undefined
   /** Whether the Testnet was deleted. Everything of it is then removed, even if it is paused. */
   readonly isDeleted?: boolean
   /** Milliseconds for which it has committed no transaction; 0 where nobody measures that. */

@@ -20,6 +20,7 @@ import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { survivesOneCluster } from './placement.ts'
 import type { Resharding } from './resharding-state.ts'
 import { type Course, planResharding } from './resharding.ts'
+import { planRpcNodeWait, type RpcNodeWait } from './rpc-node.ts'
 import { placementKey, shardPlansOf, type ShardPlan } from './shard-plan.ts'
 import { deriveWanted, isWanted, type Wanted } from './wanted.ts'
 
@@ -45,6 +46,8 @@ export interface Plan {
    * Null without a predecessor, and for a local testnet.
    */
   readonly cutCheck: CutCheck | null
+  /** Set while the serving generation's predecessor stays for the RPC node. */
+  readonly rpcNodeWait: RpcNodeWait | null
   /** The parameters that determine the disk space that the desired generation needs. */
   readonly disk: DiskFactors
   /**
@@ -85,17 +88,22 @@ export function planTestnet(
   const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
   const isChecked = backend === 'pods' && ending === null
   const cutCheck = isChecked ? planCutCheck(observed, serving.generation, staying) : null
+  const rpcNodeWait = ending === null ? planRpcNodeWait(observed, serving.generation) : null
+  const holds = [cutCheck?.held ? cutCheck : null, rpcNodeWait].flatMap(
+    (each) => each?.message ?? [],
+  )
   const plan = {
-    ...{ network, serving, sets, resharding, cutCheck, ending },
+    ...{ network, serving, sets, resharding, cutCheck, rpcNodeWait, ending },
     shards: sets.filter((set) => set.network.generation === network.generation),
     disk: diskOf(observed, network),
-    conditions: conditionsOf(desired, observed, course, cutCheck),
+    conditions: conditionsOf(desired, observed, course, holds),
     endsInMs: timeLimitInMs(desired, observed),
   }
   if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
   if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
+  const held = new Set([cutCheck?.held?.from, rpcNodeWait?.predecessor])
   const going = observed.generations.filter(
-    (each) => !staying.has(each.network.generation) && each !== cutCheck?.held?.from,
+    (each) => !staying.has(each.network.generation) && !held.has(each),
   )
   const creating = course.kept.flatMap((each) => creations(observed, each, sets))
   return { ...plan, actions: [...course.actions, ...creating, ...removals(desired, going)] }
@@ -241,11 +249,12 @@ function timeLimitInMs({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): n
   return ends.length === 0 ? null : Math.max(0, Math.min(...ends))
 }
 
+/** @param holds a sentence for each reason why a predecessor stays. */
 function conditionsOf(
   desired: Testnet,
   observed: ObservedTestnet,
   { network, serving, resharding }: Course,
-  cutCheck: CutCheck | null,
+  holds: readonly string[],
 ): readonly PlannedCondition[] {
   const found = findGeneration(observed, network)
   const ready = found === undefined ? 0 : readyIn(found)
@@ -273,7 +282,7 @@ function conditionsOf(
     {
       type: 'Progressing',
       status: isAll && !replaced ? 'False' : 'True',
-      ...(cutCheck?.held ? whileHeld(cause, cutCheck) : cause),
+      ...(holds.length > 0 ? whileHeld(cause, holds.join(' ')) : cause),
     },
     survivesOneCluster(desired)
       ? {
@@ -292,9 +301,8 @@ function conditionsOf(
   ]
 }
 
-/** The cause of `Progressing` while a predecessor stays for the check of its cut. */
-function whileHeld({ reason, message }: Cause, cutCheck: CutCheck): Cause {
-  if (reason === 'ReplacingGeneration')
-    return { reason: 'KeepingPredecessor', message: cutCheck.message }
-  return { reason, message: `${message.replace(/\.?$/, '.')} ${cutCheck.message}` }
+/** The cause of `Progressing` while a predecessor stays. */
+function whileHeld({ reason, message }: Cause, why: string): Cause {
+  if (reason === 'ReplacingGeneration') return { reason: 'KeepingPredecessor', message: why }
+  return { reason, message: `${message.replace(/\.?$/, '.')} ${why}` }
 }

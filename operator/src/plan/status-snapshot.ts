@@ -1,3 +1,4 @@
+import type { RpcNodeReport } from '@shardnet/rpc-node/description'
 import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Cause } from './conditions.ts'
@@ -34,6 +35,8 @@ export interface StatusSnapshot {
   readonly keyProblem?: Cause | undefined
   /** The reason why the API server refuses the RPC node's pod. */
   readonly rpcProblem?: Cause | undefined
+  /** What the RPC node says: null if it does not answer, and absent if the hub has not asked. */
+  readonly rpcReport?: RpcNodeReport | null | undefined
   readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: string | null })[]
   /** Identity of the network that serves; null while it is not made. */
   readonly networkId: string | null

@@ -10,10 +10,17 @@ import {
 import { chainlessShardsText } from './evm-chains.ts'
 import type { Blocker } from './hub-plan.ts'
 import type { PodProblem } from './pod-problem.ts'
+import { lackingSentences } from './rpc-node.ts'
 import { CPU_ADVICE } from './shard-health.ts'
 import { placementKey } from './shard-plan.ts'
 import { servingShards, type StatusSnapshot } from './status-snapshot.ts'
-import { availableCondition, EVERY_SHARD_COMMITS, obstacleOf, whyUnseen } from './testnet-health.ts'
+import {
+  availableCondition,
+  EVERY_SHARD_COMMITS,
+  obstacleOf,
+  rpcNodeCause,
+  whyUnseen,
+} from './testnet-health.ts'
 
 const STEADY_AFTER_MS = 60_000
 
@@ -40,13 +47,21 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   const available = availableCondition(snapshot)
   const obstacle = obstacleOf(snapshot, available)
   const degraded = degradedBy(obstacle)
-  const moving = progressingCondition(snapshot)
+  const rpcNode = rpcNodeCause(snapshot)
+  const ofValidators = progressingCondition(snapshot)
+  const isAwaited = ofValidators.status === 'False' && rpcNode?.reason === 'StartingRpcNode'
+  const moving = isAwaited
+    ? ({ type: 'Progressing', status: 'True', ...rpcNode } as const)
+    : ofValidators
   const progressing =
     obstacle === null ? withAwaited(snapshot, moving) : explained(moving, obstacle)
-  const ready = explained(readyCondition(snapshot, progressing, available), obstacle)
+  const ready = withRpcNode(
+    snapshot,
+    explained(readyCondition(snapshot, progressing, available), obstacle),
+  )
   const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
   // Without this a testnet whose pods are all ready would count as healthy while it stands.
-  const isOut = available.status !== 'True' && obstacle !== null
+  const out = available.status !== 'True' && obstacle !== null ? available : rpcNode
   return [
     ready,
     available,
@@ -54,10 +69,19 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
     degraded,
     steadyCondition(snapshot, [ready, progressing, degraded]),
     ...kstatusConditions({
-      moving: progressing.status === 'True' ? progressing : isOut ? available : null,
+      moving: progressing.status === 'True' ? progressing : out,
       stuck: isStuck ? obstacle : null,
     }),
   ]
+}
+
+/** Makes `Ready` wait for the RPC node once the validators are ready, and adds what it lacks. */
+function withRpcNode(snapshot: StatusSnapshot, ready: ConditionUpdate): ConditionUpdate {
+  if (ready.status !== 'True') return ready
+  const cause = rpcNodeCause(snapshot)
+  if (cause !== null) return { ...ready, status: 'False', ...cause }
+  const lacking = lackingSentences(snapshot.rpcReport)
+  return { ...ready, message: [ready.message, lacking.join(' ') || []].flat().join('. ') }
 }
 
 /** Replaces the reason `StartingValidators` by the obstacle that keeps validators from starting. */
@@ -136,6 +160,8 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
   const messages = [
     ...parts.map(({ message }) => message),
     chainlessShardsText(snapshot.hub.plan.serving) ?? [],
+    (available.status === 'True' ? rpcNodeCause(snapshot)?.message : null) ?? [],
+    lackingSentences(snapshot.rpcReport),
   ].flat()
   const sentences = [...new Set(messages.map((each) => each.replace(/\.?$/, '.')))]
   const message = shortened(
@@ -172,12 +198,14 @@ function activityOf(snapshot: StatusSnapshot, progressing: ConditionUpdate): str
   const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
     `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
-  const { cutCheck } = hub.plan
-  if (cutCheck?.held && cutCheck.result !== 'Failed') return 'Resharding: checking'
+  const { cutCheck, rpcNodeWait } = hub.plan
+  const isHeld = cutCheck?.held ? cutCheck.result !== 'Failed' : rpcNodeWait !== null
+  if (isHeld) return 'Resharding: checking'
   if (progressing.reason === 'HoldingCeremony') return 'Starting: ceremony'
   const activated = servingShards(snapshot).filter(({ status }) => status.activated === true)
   if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
   if (progressing.reason === 'RollingOut') return `Updating ${countOf('updatedValidators')}`
+  if (progressing.reason === 'StartingRpcNode') return 'Starting: RPC node'
   return endsInMs === null ? null : `Ends in ${Math.ceil(endsInMs / 60_000)}m`
 }
 

@@ -2,6 +2,7 @@ import { quorumOf } from '@shardnet/protocol/wire'
 import type { Condition } from '../api/condition.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
+import { unservedText } from './rpc-node.ts'
 import { areSeatsMixed, CPU_ADVICE, isSymptom, SYMPTOMS } from './shard-health.ts'
 import type { ShardPlan } from './shard-plan.ts'
 import {
@@ -166,8 +167,25 @@ export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle
   if (fault !== null && symptom !== null)
     return { ...fault, message: `${symptom.message} ${fault.message}` }
   const placement = plan.conditions.find(({ type }) => type === 'Degraded')
-  const rest = placement?.status === 'True' ? placement : snapshot.rpcProblem
-  return fault ?? symptom ?? unchecked ?? rest ?? null
+  const rpcNode = rpcNodeCause(snapshot)
+  const failing = rpcNode?.reason === 'RpcNodeFails' ? rpcNode : null
+  const rest = placement?.status === 'True' ? placement : null
+  return fault ?? symptom ?? unchecked ?? snapshot.rpcProblem ?? failing ?? rest
+}
+
+/**
+ * Why the RPC node does not serve the testnet; null if it does, or was not asked. That is expected
+ * at the end of a start, a rollout or a resharding, and a failure at any other time.
+ */
+export function rpcNodeCause({ rpcReport, hub, desired, before }: StatusSnapshot): Cause | null {
+  if (rpcReport === undefined) return null
+  const message =
+    rpcReport === null
+      ? `The RPC node does not answer. See: kubectl describe pod ${desired.metadata.name}-rpc-0`
+      : unservedText(rpcReport, hub.plan.serving.generation)
+  const was = before.conditions?.find(({ type }) => type === 'Progressing')
+  const reason = was?.status === 'False' ? 'RpcNodeFails' : 'StartingRpcNode'
+  return message === null ? null : { reason, message }
 }
 
 /** Combines a member's finding with a problem of the keys, which explains an unready validator. */

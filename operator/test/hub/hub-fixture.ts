@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { pino } from 'pino'
 import { until } from '@shardnet/node/until'
+import type { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { OURS } from '../../src/client/cluster-session.ts'
 import { HubRole } from '../../src/hub/hub-role.ts'
 import type { OperatorMetrics } from '../../src/client/operator-metrics.ts'
@@ -103,6 +107,19 @@ function testnet(uid: string, more: object = {}): KubernetesObject {
   const creationTimestamp = new Date().toISOString()
   const metadata = { name: 'demo', namespace: 'default', uid, creationTimestamp, generation: 1 }
   return { apiVersion, kind, metadata, spec }
+}
+
+/** An HTTP server that gives a test's report in place of an RPC node; with null it fails. */
+export async function playRpcNode(context: TestContext, report: RpcNodeReport | null) {
+  const played = { report, addressOf: () => `127.0.0.1:${(server.address() as AddressInfo).port}` }
+  const server = createServer((request, response) => {
+    if (played.report === null || request.url !== '/api/report') request.socket.destroy()
+    else response.end(JSON.stringify(played.report))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  server.unref()
+  context.after(() => server.closeAllConnections())
+  return played
 }
 
 /** Makes a server answer `/version`. */

@@ -7,7 +7,7 @@ import { type LoadTestStatus, TestnetStatus } from '../../src/api/testnet-status
 import { CUT_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { COMMITTING } from '../plan/hub-snapshot.ts'
-import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+import { MAPS, OWN, playRpcNode, setStatus, startHub, TESTNET } from './hub-fixture.ts'
 import { JOBS, PlayedJobs } from './played-jobs.ts'
 
 const OLD = `${OWN}/shards/demo-g1-shard-0`
@@ -23,6 +23,8 @@ const SERVING = {
   conditions: COMMITTING,
 }
 const PASSED = { kind: 'passed', findings: [], facts: [] }
+/** The report of an RPC node that has gone over to the successor. */
+const FOLLOWED = { serving: 2, generation: 2, isFollowing: true, chains: [] }
 const STANDING_BY = { standby: { validators: 4 } }
 
 const placedIn = (name: string) => ({ placement: { clusters: [{ name }] } })
@@ -43,9 +45,11 @@ function shows(hub: FakeApiServer, state: string) {
 /** A testnet of one shard in east; the tests report in place of the members. */
 async function serving(context: TestContext) {
   const spec = { shards: 1, ...placedIn('east') }
-  const servers = await startHub(context, { spec, only: 'east', onlyShards: [0] })
+  const rpcNode = await playRpcNode(context, FOLLOWED)
+  const { addressOf } = rpcNode
+  const servers = await startHub(context, { spec, only: 'east', onlyShards: [0], addressOf })
   setStatus(servers.east, OLD, SERVING)
-  return servers
+  return { ...servers, rpcNode }
 }
 
 async function movingWest(context: TestContext) {
@@ -96,7 +100,7 @@ test('a ledger moves to another cluster, and its old Shard goes only when the ne
 
 /** Generation 2 serves in west, and generation 1 waits in east for the check of the cut. */
 async function takenOver(context: TestContext, beforeCheck?: (hub: FakeApiServer) => void) {
-  const { hub, east, west } = await movingWest(context)
+  const { hub, east, west, rpcNode } = await movingWest(context)
   const jobs = new PlayedJobs(hub)
   setStatus(west, NEW, STANDING_BY)
   await shows(hub, 'Resharding: draining 0/1')
@@ -106,7 +110,7 @@ async function takenOver(context: TestContext, beforeCheck?: (hub: FakeApiServer
   const gateways = [0, 1, 2].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
   // The fake server gives a Shard no generation.
   setStatus(west, NEW, { ...SERVING, observedGeneration: undefined, gateways })
-  return { hub, east, jobs }
+  return { hub, east, jobs, rpcNode }
 }
 
 function conditionOf(hub: FakeApiServer, wanted: string) {
@@ -146,6 +150,21 @@ test('a LoadTest passes on a successor whose cut the operator has checked', asyn
   await jobs.complete('demo-g2-cut', PASSED)
   await shows(hub, 'Available')
   assert.match(await safetyOfLoad(jobs), /^Passed/)
+})
+
+test('a predecessor whose cut is checked stays until the RPC node has its last blocks', async (context) => {
+  const { hub, east, jobs, rpcNode } = await takenOver(context)
+  rpcNode.report = { ...FOLLOWED, generation: 1 }
+  const why = () => conditionOf(hub, 'Progressing')?.message ?? ''
+  await until('the report', () => why().includes('until the RPC node has its last blocks'))
+  await jobs.complete('demo-g2-cut', PASSED)
+  await until('the result of the check', () => statusIn(hub).cutCheck?.result === 'Passed')
+  assert.deepEqual(
+    [statusIn(hub).state, east.get(OLD) !== undefined],
+    ['Resharding: checking', true],
+  )
+  rpcNode.report = FOLLOWED
+  await until('the end of the predecessor', () => east.get(OLD) === undefined)
 })
 
 test('a check of the cut that fails keeps the predecessor and its Job, and fails later LoadTests', async (context) => {

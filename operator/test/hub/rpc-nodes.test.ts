@@ -2,8 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { TestnetDescription } from '@shardnet/rpc-node/description'
+import { TestnetStatus } from '../../src/api/testnet-status.ts'
+import { goldenObjects } from '../../src/objects/golden.ts'
+import { COMMITTING } from '../plan/hub-snapshot.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+import { MAPS, OWN, playRpcNode, setStatus, startHub, TESTNET } from './hub-fixture.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo-rpc'
@@ -156,4 +159,48 @@ test('a quota that refuses only the pod of the RPC node is named in the status',
   await until('the refusal', () => /RPC node has no pod.*exceeded quota: full/.test(status()))
   setStatus(hub, SET, { replicas: 1 })
   await until('its end', () => !status().includes('PodsRefused'))
+})
+
+test('Ready waits for the first answers of the RPC node, and the status names its failures and gaps', async (context) => {
+  const rpcNode = await playRpcNode(context, null)
+  const { hub } = await startHub(context, { ...OWN_CLUSTER, addressOf: rpcNode.addressOf })
+  const running = {
+    activated: true,
+    readyValidators: 4,
+    updatedValidators: 4,
+    conditions: COMMITTING,
+  }
+  for (const shard of [0, 1]) setStatus(hub, `${OWN}/shards/demo-g1-shard-${shard}`, running)
+  const shows = async (state: string, ready: string, words: RegExp): Promise<void> => {
+    const read = () => TestnetStatus.parse(hub.get(TESTNET)?.['status'] ?? {})
+    const status = await until(state, read, { holds: (each) => each.state === state })
+    const condition = status.conditions?.find(({ type }) => type === 'Ready')
+    assert.equal(condition?.status, ready)
+    for (const text of [status.message, condition.message]) assert.match(text ?? '', words)
+  }
+  await shows(
+    'Starting: RPC node',
+    'False',
+    /does not answer\. See: kubectl describe pod demo-rpc-0/,
+  )
+
+  const chain = { index: 0, failure: null, gap: { first: 3, last: 9 } }
+  rpcNode.report = { serving: 1, generation: 1, isFollowing: true, chains: [chain] }
+  await shows('Available', 'True', /lacks blocks 3 to 9 of chain 0/)
+  rpcNode.report = { ...rpcNode.report, chains: [{ ...chain, failure: 'its thread failed' }] }
+  await shows('Degraded: RpcNodeFails', 'False', /does not serve chain 0: its thread failed/)
+})
+
+test('the volume follows storage.retention, and a later testnet of the name gets another', async (context) => {
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  const text = () => JSON.stringify(hub.get(SET) ?? '')
+  const claim = () => /"data-[0-9a-f]{8}"/.exec(text())?.[0]
+  const first = await until('the claim', claim)
+  assert.match(text(), /"whenDeleted":"Delete"/)
+  edit(hub, { storage: { retention: 'Retain' } })
+  await until('the retention', () => text().includes('"whenDeleted":"Retain"'))
+  const other = goldenObjects().find(
+    ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'demo-rpc',
+  )
+  assert.ok(other !== undefined && !JSON.stringify(other).includes(first ?? ''))
 })

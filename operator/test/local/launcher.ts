@@ -3,6 +3,7 @@
 import { z } from 'zod'
 import { Testnet } from '../../src/api/index.ts'
 import { launchTestnet } from '../../src/local/index.ts'
+import { untilRpcNodeStarts } from './local-fixture.ts'
 
 const Order = z.object({
   place: z.object({ home: z.string(), cacheFolder: z.string(), program: z.string() }),
@@ -11,5 +12,5 @@ const Order = z.object({
 const { place, document } = Order.parse(JSON.parse(process.argv[2] ?? ''))
 const launched = launchTestnet(place, { document, isEphemeral: true })
 await launched.waitUntilReady(AbortSignal.timeout(600_000))
-await launched.waitForRpcNode(AbortSignal.timeout(600_000))
+await untilRpcNodeStarts(launched)
 process.send?.('ready')

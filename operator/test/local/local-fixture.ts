@@ -1,10 +1,18 @@
+import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
+import { until } from '@shardnet/node/until'
 import { Testnet } from '../../src/api/index.ts'
-import { listTestnets, type LocalPlace, takeDown } from '../../src/local/index.ts'
+import {
+  type LaunchedTestnet,
+  listTestnets,
+  type LocalPlace,
+  takeDown,
+  type TestnetStatus,
+} from '../../src/local/index.ts'
 
 /** A place of its own for one test, taken down and removed afterwards, whatever the test did. */
 export async function createPlace(context: TestContext): Promise<LocalPlace> {
@@ -29,4 +37,12 @@ export function smallTestnet(name: string, spec: Readonly<Record<string, unknown
     metadata: { name },
     spec: { shards: 1, genesis: { accountsPerShard: 4 }, ...spec },
   })
+}
+
+/** Waits until the RPC node runs or has failed. It never serves: stand-ins give it no genesis. */
+export async function untilRpcNodeStarts(launched: LaunchedTestnet): Promise<TestnetStatus> {
+  const status = await until('the start of the RPC node', () => launched.status(), {
+    holds: (each) => each?.rpcNode?.state === 'running' || each?.rpcNode?.state === 'waiting',
+  })
+  return status ?? assert.fail('no status')
 }

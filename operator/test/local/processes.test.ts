@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -23,7 +23,7 @@ import {
   type ProcessIdentity,
   waitForEnd,
 } from '../../src/local/process-identity.ts'
-import { smallTestnet, createPlace } from './local-fixture.ts'
+import { smallTestnet, createPlace, untilRpcNodeStarts } from './local-fixture.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
@@ -33,7 +33,7 @@ function launch(place: LocalPlace, name: string): LaunchedTestnet {
 
 async function untilAllRun(launched: LaunchedTestnet): Promise<TestnetStatus> {
   await launched.waitUntilReady(soon())
-  return launched.waitForRpcNode(soon())
+  return untilRpcNodeStarts(launched)
 }
 
 /** The running children of a supervisor: the validators, and then the RPC node. */
@@ -249,7 +249,9 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   const before = await untilAllRun(launched)
   const old = identitiesOf(before)
   const oldIndexFile = join(launched.folder.rpcNodeDirectory, 'networks', `${'0'.repeat(64)}.json`)
-  writeFileSync(oldIndexFile, '')
+  const history = join(launched.folder.rpcNodeDirectory, 'evm', '0', 'CURRENT')
+  mkdirSync(dirname(history), { recursive: true })
+  for (const file of [oldIndexFile, history]) writeFileSync(file, '')
   const wider = { shards: 2, genesis: { accountsPerShard: 4 } }
   await assert.rejects(applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Never' })), {
     code: 'unsupported',
@@ -260,6 +262,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   const after = await untilAllRun(launched)
   assert.deepEqual([after.url, after.rpcNode?.lastEnd], [before.url, null])
   assert.ok(!existsSync(oldIndexFile), 'the index goes with its ledger')
+  assert.ok(existsSync(history), 'the RPC node decides about its histories')
   assert.equal(after.network?.generation, 2)
   assert.equal(after.validators.length, 8)
   assert.notEqual(after.networkId, before.networkId)

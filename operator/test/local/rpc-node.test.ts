@@ -15,14 +15,14 @@ import {
   putFaults,
 } from '../../src/local/index.ts'
 import { reserveRpcAddress } from '../../src/local/rpc-address.ts'
-import { createPlace, smallTestnet } from './local-fixture.ts'
+import { createPlace, smallTestnet, untilRpcNodeStarts } from './local-fixture.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
 async function launch(place: LocalPlace, listen?: string) {
   const launched = launchTestnet(place, { document: smallTestnet('a'), isEphemeral: false, listen })
   await launched.waitUntilReady(soon())
-  return { launched, status: await launched.waitForRpcNode(soon()) }
+  return { launched, status: await untilRpcNodeStarts(launched) }
 }
 
 test('reservations at the same moment get different ports, before any of them listens', async () => {
@@ -60,6 +60,7 @@ test('an RPC node that cannot start is reported and retried, and is told of faul
   writeFileSync(rpcNodeDirectory, 'not a folder')
   const { launched, status } = await launch(place)
   assert.equal(status.state, 'running')
+  await assert.rejects(launched.waitUntilServed(soon()), /the RPC node exited \(EEXIST/)
   assert.match((await observeTestnet(place, 'a')).message, /the RPC node exited \(EEXIST/)
 
   const described = () =>

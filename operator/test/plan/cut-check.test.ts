@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CutRecord } from '../../src/api/resharding.ts'
 import { cutCheckDueInMs, nextCutRecord, withCutRecords } from '../../src/plan/cut-check.ts'
+import { settled } from '../../src/plan/drain.ts'
 import { NOTHING_OBSERVED, type ObservedTestnet, planTestnet } from '../../src/plan/index.ts'
 import type { SafetyOutcome } from '../../src/safety/safety-outcome.ts'
 import { carriedOut, testnetWith } from './model.ts'
@@ -62,14 +63,30 @@ test('a successor that has served keeps its clients when it loses a quorum, and 
   assert.equal(stepsOf({ idleAfter: '1m' }, idle), 'removeShard 1, removeShard 2')
 })
 
-test('with Ethereum chains the check begins 30 s after the successor has first served', () => {
-  const { evm } = planTestnet(testnetWith({ genesis: { evm: {} } }), NOTHING_OBSERVED).network
-  const to = { ...NEW, network: { ...NEW.network, evm } }
-  const cut = nextCutRecord({ from: OLD, to }, '', 1_000) ?? undefined
-  assert.deepEqual([cutCheckDueInMs(cut, 11_000), cutCheckDueInMs(cut, 31_000)], [20_000, 0])
-  const running = nextCutRecord({ from: OLD, to: { ...to, cut } }, '', 31_000) ?? undefined
-  assert.equal(cutCheckDueInMs(running, 31_000), 0)
-  assert.equal(cutCheckDueInMs(nextCutRecord({ from: OLD, to: NEW }, '', 0) ?? undefined, 0), 0)
+test('a predecessor stays until the RPC node has its last blocks, for five minutes at most', () => {
+  const waiting = { ...observedWith(recordOf('Passed')), rpcGeneration: 1, ageMs: 299_999 }
+  for (const backend of [undefined, 'local'] as const) {
+    const isRemoved = (changes: Partial<ObservedTestnet>) =>
+      stepsOf({}, { ...waiting, ...changes }, backend).includes('removeShard 1')
+    assert.deepEqual([isRemoved({}), isRemoved({ rpcGeneration: 0 })], [false, false])
+    for (const end of [
+      { rpcGeneration: 2 },
+      { ageMs: 300_000 },
+      { discarded: 1 },
+      { isDeleted: true },
+    ])
+      assert.ok(isRemoved(end), JSON.stringify(end))
+  }
+  assert.equal(stepsOf({ shards: 4 }, waiting), '', 'the next resharding waits')
+  assert.partialDeepStrictEqual(planTestnet(testnetWith({ shards: 3 }), waiting).conditions[1], {
+    reason: 'KeepingPredecessor',
+    message: 'Generation 1 stays until the RPC node has its last blocks, for at most 5 minutes.',
+  })
+})
+
+test('the time for the RPC node counts from the decision, however long the drain took', () => {
+  const proved = { attempt: 1, round: 'decided', successor: 'id' } as const
+  assert.equal(settled({ ...DECIDED, state: 'running' }, 'id', proved, 400_000)?.atAgeMs, 400_000)
 })
 
 test('a check without an answer is repeated after a growing rest, and one with an answer is not', () => {

@@ -258,6 +258,7 @@ test('the how-to lists every condition, phase and reason, and no other', () => {
     'NotObserved',
     'NoMember',
     'TooFewClusters',
+    'RpcNodeFails',
   ]
   const ofKeys = ['CeremonyWaiting', 'CeremonyRefused', 'KeyRegistering', 'KeyRefused']
   const ofCuts = ['CutNotChecked', 'CutCheckFailed']

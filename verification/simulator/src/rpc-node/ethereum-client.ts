@@ -119,7 +119,11 @@ export class EthereumClient {
     )
     this.#expect('a nonce', nonce, quantityOf(accountOf(blocks, address).nonce))
     const earlier = model.blocks.slice(0, past + 1)
-    this.#expect(`block ${past}`, byNumber && fieldOf(byNumber, 'hash'), `0x${earlier.at(-1)?.hash}`)
+    this.#expect(
+      `block ${past}`,
+      byNumber && fieldOf(byNumber, 'hash'),
+      `0x${earlier.at(-1)?.hash}`,
+    )
     this.#expect('a balance', balance, quantityOf(accountOf(earlier, address).balance))
     this.#expect(
       'a block by its hash',

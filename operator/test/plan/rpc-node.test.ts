@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { RpcNodeReport } from '@shardnet/rpc-node/description'
+import { healthOf } from '../../src/local/health.ts'
+import { lackingSentences, unservedText } from '../../src/plan/rpc-node.ts'
+import { healthy } from '../local/healthy-observation.ts'
+
+const chain = { index: 0, failure: null, gap: null }
+const SERVED: RpcNodeReport = { serving: 1, generation: 1, isFollowing: true, chains: [chain] }
+
+test('an RPC node serves a generation once it has its genesis and every chain', () => {
+  assert.equal(unservedText(SERVED, 1), null)
+  assert.equal(unservedText({ ...SERVED, chains: [] }, 1), null)
+  assert.match(unservedText(SERVED, 2) ?? '', /genesis of generation 2/)
+  const chains = [chain, ...[1, 2].map((index) => ({ ...chain, index, failure: 'why' }))]
+  const text = 'The RPC node does not serve chain 1 (and 1 more): why.'
+  assert.equal(unservedText({ ...SERVED, chains }, 1), text)
+
+  const tooLarge = { ...SERVED, chains, isFollowing: false }
+  assert.deepEqual([unservedText(tooLarge, 1), lackingSentences(tooLarge)], [null, [text]])
+})
+
+test('a chain that is not served degrades a local testnet, and a gap is named', () => {
+  const child = { state: 'running', listen: '', note: null, pid: 1, deathsInRow: 0 } as const
+  const healthWith = (failure: string | null) => {
+    const report = { ...SERVED, chains: [{ index: 0, failure, gap: { first: 3, last: 9 } }] }
+    const rpcNode = { ...child, lastEnd: null, logFile: '', report }
+    const seen = healthy()
+    return healthOf({ ...seen, status: { ...seen.status, rpcNode } })
+  }
+  assert.equal(healthWith(null).summary, 'Available')
+  assert.match(healthWith(null).message, /lacks blocks 3 to 9 of chain 0/)
+  assert.equal(healthWith('why').summary, 'Degraded: RpcNodeFails')
+  assert.match(healthWith('why').message, /does not serve chain 0: why\./)
+})
