@@ -48,6 +48,7 @@ test('a dump of a broken testnet says what it lacks, and holds no secret', async
   }
   const stalled = await dump('stalled', /^0 .*Not saved:\n.*shard-0-1\.txt: .*shard-0-2\.txt: /s)
   assert.match(read(stalled, 'metrics/local-g1-shard-0-0.txt'), /^shardnet_/m)
+  assert.match(read(stalled, 'metrics/rpc-node.txt'), /^shardnet_rpcnode_/m)
   assert.match(read(stalled, 'status.txt'), /Unavailable/)
   await testnet.expect('dump --out stalled', /^2 .*--out: expected a new or empty folder/)
 

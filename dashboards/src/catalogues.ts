@@ -2,6 +2,7 @@ import { loadCatalogue } from '@shardnet/load-generator/metrics'
 import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'
 import { operatorCatalogue, stateCatalogue } from '@shardnet/operator/metrics'
+import { rpcNodeCatalogue } from '@shardnet/rpc-node/metrics'
 
 /** A program that exports Prometheus metrics: its scrape job, its title and its list of metrics. */
 export interface Exporter {
@@ -15,6 +16,8 @@ export interface Exporter {
 
 /** The validator's metric catalogue. */
 export const validator = catalogue
+/** The RPC node's metric catalogue. */
+export const rpcNode = rpcNodeCatalogue
 /** The load generator's metric catalogue. */
 export const load = loadCatalogue
 /** The operator's metric catalogue. */
@@ -30,6 +33,13 @@ export const exporters: readonly Exporter[] = [
     text: "`GET /metrics` of a validator's HTTP port. Every series has the labels `shard` and `validator`, which are its seat. With reconfiguration they change when it moves, and `id` is its validator id.",
     pods: METRICS_PODS.validator,
     metrics: Object.values(validator),
+  },
+  {
+    job: 'shardnet-rpc-node',
+    title: 'RPC node',
+    text: "`GET /metrics` of the testnet's URL. A scrape asks no validator, so it wakes no shard.",
+    pods: METRICS_PODS.rpcNode,
+    metrics: Object.values(rpcNode),
   },
   {
     job: 'shardnet-load',

@@ -65,6 +65,15 @@ groups:
           summary: No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}
           description: Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.
           runbook_url: docs/how-to/runbooks/operator-down.md
+      - alert: ShardnetRpcNodeNotServing
+        expr: max by (namespace, testnet) (testnet:shardnet_lifecycle:phase == 1) unless on (namespace, testnet) (up{job="shardnet-rpc-node"} == 1 unless on (namespace, testnet) shardnet_rpcnode_chain_served == 0)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The RPC node of testnet {{ $labels.testnet }} is down, or does not serve a chain
+          description: Clients of the URL get errors, while the validators go on. Blocks that they prune meanwhile are missing from the history for good.
+          runbook_url: docs/how-to/runbooks/rpc-node-not-serving.md
       - alert: ShardnetSkipRateHigh
         expr: shard:shardnet_skips:ratio > 0.2
         for: 5m

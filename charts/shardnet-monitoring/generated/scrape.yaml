@@ -7,6 +7,13 @@ jobs:
     port: http
     path: /metrics
     hasSampleLimit: true
+  - name: shardnet-rpc-node
+    match:
+      app.kubernetes.io/name: shardnet
+      app.kubernetes.io/component: rpc
+    port: http
+    path: /metrics
+    hasSampleLimit: true
   - name: shardnet-load
     match:
       app.kubernetes.io/name: shardnet

@@ -2,6 +2,7 @@ import {
   isSupervised,
   LocalError,
   type LocalPlace,
+  type ObservedStatus,
   observeTestnet,
   testnetFolder,
 } from '@shardnet/operator/local'
@@ -44,7 +45,7 @@ export async function dumpLocal(place: LocalPlace, name: string, dump: DumpTarge
     dump.miss('metrics', 'no running supervisor names the validators')
   else
     await Promise.all(
-      [...status.validators, ...status.otherValidators].map((each) =>
+      exportersOf(status).map((each) =>
         dump.save(`metrics/${each.name}.txt`, () => fetchMetrics(each.httpAddress)),
       ),
     )
@@ -57,6 +58,11 @@ export async function dumpLocal(place: LocalPlace, name: string, dump: DumpTarge
   }
   for (const { name: report, result } of (await dump.attempt('results', listReports)) ?? [])
     if (result?.name === name) await dump.save(`results/${report}.json`, () => result)
+}
+
+function exportersOf({ validators, otherValidators, url }: ObservedStatus) {
+  const rpcNode = url === null ? [] : [{ name: 'rpc-node', httpAddress: new URL(url).host }]
+  return [...validators, ...otherValidators, ...rpcNode]
 }
 
 async function fetchMetrics(address: string): Promise<string> {

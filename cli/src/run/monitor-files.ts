@@ -27,6 +27,7 @@ export function prometheusConfig(rulesFolder: string): string {
     rule_files: [join(rulesFolder, 'recording-rules.yaml'), join(rulesFolder, 'alerts.yaml')],
     scrape_configs: [
       job('shardnet-validator', 'validators'),
+      job('shardnet-rpc-node', 'rpc-node'),
       job('shardnet-load', 'load'),
       job('shardnet-operator', 'supervisor'),
     ],
@@ -51,6 +52,12 @@ export function validatorTargets({
       },
     })),
   )
+}
+
+/** The target of the RPC node, whose address stays while the testnet runs. */
+export function rpcNodeTargets({ name, url }: Pick<TestnetStatus, 'name' | 'url'>): string {
+  const labels = { cluster: 'local', testnet: name, instance: 'rpc-node' }
+  return JSON.stringify(url === null ? [] : [{ targets: [new URL(url).host], labels }])
 }
 
 /**

@@ -9,7 +9,12 @@ import { writeFileDurably } from '@shardnet/node/config'
 import { removeOwn, TARGET_FILES, type ObservedStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError } from '../input-error.ts'
 import { PROJECT_ROOT } from '../place.ts'
-import { monitorFolderOf, prometheusConfig, validatorTargets } from './monitor-files.ts'
+import {
+  monitorFolderOf,
+  prometheusConfig,
+  rpcNodeTargets,
+  validatorTargets,
+} from './monitor-files.ts'
 import { startStateExporter } from './monitor-state.ts'
 
 const RULES = join(PROJECT_ROOT, 'charts', 'shardnet-monitoring', 'generated')
@@ -55,6 +60,7 @@ export async function startMonitor(
   const labels = { cluster: 'local', instance: 'supervisor' }
   const supervisor = JSON.stringify([{ targets: [exporter.address], labels }])
   await writeFile(join(folder, 'targets', 'supervisor.json'), supervisor)
+  await writeFile(join(folder, 'targets', 'rpc-node.json'), rpcNodeTargets(status))
   let written = ''
   const follow = async (now: ObservedStatus): Promise<void> => {
     exporter.follow(now)

@@ -3,6 +3,7 @@ import { PHASES } from '../rules/generation-rules.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat, states, type Steps, table } from './panel.ts'
+import { rpcNodeRow } from './rpc-node.ts'
 import { current, from, inEveryShard, raw } from './select.ts'
 
 const { shard, generation, testnet, instance } = recorded
@@ -143,6 +144,7 @@ export const overview: Board = {
         ),
       ],
     },
+    rpcNodeRow,
     {
       title: 'What does a resharding change?',
       panels: [

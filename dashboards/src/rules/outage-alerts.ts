@@ -1,4 +1,4 @@
-import { state, validator } from '../catalogues.ts'
+import { rpcNode, state, validator } from '../catalogues.ts'
 import { type Alert, type AlertPace, ofShard, ofValidator } from './alert.ts'
 import { ofCurrent } from './generation-rules.ts'
 import { byLevel } from './recording-rule.ts'
@@ -32,6 +32,21 @@ export function notCommittingAlert({ short }: AlertPace): Alert {
     description:
       'A healthy shard commits blocks even when idle, by default one every 9 s. Either the height of this one is constant, or none of its validators answers. Its transactions and all transfers to it are delayed.',
     page: 'shard-not-committing',
+  }
+}
+
+/** The warning for a started testnet whose URL does not answer, or refuses an Ethereum chain. */
+export function rpcNodeAlert({ long }: AlertPace): Alert {
+  const serving = `up{job="shardnet-rpc-node"} == 1 unless on (namespace, testnet) ${rpcNode.served.name} == 0`
+  return {
+    name: 'ShardnetRpcNodeNotServing',
+    severity: 'warning',
+    for: long,
+    expression: `max by (namespace, testnet) (${phase.record} == 1) unless on (namespace, testnet) (${serving})`,
+    summary: 'The RPC node of testnet {{ $labels.testnet }} is down, or does not serve a chain',
+    description:
+      'Clients of the URL get errors, while the validators go on. Blocks that they prune meanwhile are missing from the history for good.',
+    page: 'rpc-node-not-serving',
   }
 }
 

@@ -51,6 +51,11 @@ export const METRICS_PODS = {
     port: 'metrics',
     path: '/metrics',
   },
+  rpcNode: {
+    match: { 'app.kubernetes.io/name': 'shardnet', 'app.kubernetes.io/component': COMPONENT.rpc },
+    port: 'http',
+    path: '/metrics',
+  },
   operator: {
     match: { 'app.kubernetes.io/name': 'shardnet-operator' },
     port: 'http',

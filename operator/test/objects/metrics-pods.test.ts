@@ -84,12 +84,11 @@ function isAdmitted({ ingress }: Policy, port: number): boolean {
   )
 }
 
-test('each pod but the RPC node’s is scraped once, at a port that it has and that no policy shuts', () => {
+test('each pod is scraped once, at a port that it has and that no policy shuts', () => {
   const scraped = workloads.flatMap((object) => {
     const { metadata, spec } = (object['spec'] as Workload).template
     const found = jobs.filter(({ match }) => fits(match, metadata.labels))
-    const wanted = object.metadata.name === 'demo-rpc' ? 0 : 1
-    assert.equal(found.length, wanted, `${object.metadata.name}: ${JSON.stringify(found)}`)
+    assert.equal(found.length, 1, `${object.metadata.name}: ${JSON.stringify(found)}`)
     const [job] = found
     if (job === undefined) return []
     const ports = spec.containers.flatMap((container) => container.ports)

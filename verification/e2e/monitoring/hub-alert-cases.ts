@@ -3,6 +3,8 @@ import type { AlertCase } from './promtool-tests.ts'
 const HUB = 'cluster="hub", job="shardnet-operator", instance="hub-0"'
 const MEMBER = 'cluster="hub", job="shardnet-operator", instance="member-0"'
 const SHARD = `${HUB}, testnet="demo", generation="1", shard="0"`
+const RPC_NODE = 'cluster="hub", job="shardnet-rpc-node", testnet="demo", instance="demo-rpc-0"'
+const PHASE = `shardnet_testnet_phase{${HUB}, testnet="demo"}`
 
 /** Scenarios of the alerts that stand on what the hub reports. */
 export const hubAlertCases: readonly AlertCase[] = [
@@ -47,6 +49,34 @@ export const hubAlertCases: readonly AlertCase[] = [
       ['29m', 0],
       ['31m', 1],
       ['42m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetRpcNodeNotServing',
+    title: 'it does not answer, then one of its chains is refused, then its pod is gone',
+    series: {
+      [PHASE]: '1x240',
+      [`up{${RPC_NODE}}`]: '0x39 1x159 stale',
+      [`shardnet_rpcnode_chain_served{${RPC_NODE}, chain="0"}`]: '_x40 1x159 stale',
+      [`shardnet_rpcnode_chain_served{${RPC_NODE}, chain="1"}`]: '_x40 1x39 0x39 1x79 stale',
+    },
+    expected: [
+      ['4m', 0],
+      ['7m', 1],
+      ['19m', 0],
+      ['27m', 1],
+      ['45m', 0],
+      ['57m', 1],
+    ],
+  },
+  {
+    alert: 'ShardnetRpcNodeNotServing',
+    title: 'none for a testnet that starts, has no chains, and ends',
+    series: { [PHASE]: '0x39 1x39 2x40', [`up{${RPC_NODE}}`]: '0x39 1x39 stale' },
+    expected: [
+      ['9m', 0],
+      ['19m', 0],
+      ['29m', 0],
     ],
   },
   {

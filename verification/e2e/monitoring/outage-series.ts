@@ -51,6 +51,7 @@ const HEALTHY: Readonly<Record<string, (second: number) => number>> = {
   shardnet_ledger_supply_amount: () => 600,
   shardnet_ledger_compared_height: () => 256,
   shardnet_ledger_results_total: (second) => 10 * second,
+  shardnet_rpcnode_chain_served: () => 1,
   shardnet_load_running: () => 1,
   shardnet_load_latency_seconds: () => 0.2,
   shardnet_operator_is_leader: () => 1,
@@ -131,6 +132,7 @@ export async function outageSeries(outage: Outage): Promise<Readonly<Record<stri
       const labels = `${demo},shard="${shard}",instance="${shard}-${seat}"`
       target('shardnet-validator', labels, outage.validator?.(shard, seat))
     }
+  target('shardnet-rpc-node', 'namespace="lab",testnet="demo",instance="rpc"')
   target('shardnet-load', `${demo},instance="load"`, outage.load)
   const hub: Scrape = (second) => (second >= from ? after : before)
   target('shardnet-operator', 'instance="operator"', outage.operator, hub)

@@ -24,6 +24,7 @@ export async function startMonitored(name: string, flags: string) {
       folder: join(testnet.home, 'watching'),
       targets: {
         'shardnet-validator': join(targets, 'validators.json'),
+        'shardnet-rpc-node': join(targets, 'rpc-node.json'),
         'shardnet-load': join(targets, 'load.json'),
         'shardnet-operator': join(targets, 'supervisor.json'),
       },

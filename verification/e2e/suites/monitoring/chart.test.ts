@@ -91,7 +91,7 @@ describe('the chart of the monitoring', () => {
 
   test('beside kube-prometheus-stack it makes monitors and rules that promtool takes', async () => {
     const objects = await renderChart(renderings['beside kube-prometheus-stack'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 3, PrometheusRule: 3 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 4, PrometheusRule: 3 })
     const files = objects.flatMap(({ kind, metadata, spec }) => {
       if (kind !== 'PrometheusRule') return []
       const file = join(folder, `${metadata.name}.yaml`)

@@ -74,7 +74,7 @@ describe('a real Prometheus on a real testnet', () => {
     const load = monitored.load(STEADY_LOAD)
     // A local testnet has no price, conditions or chains, and no load has ended yet.
     const isLacking = ({ expression }: BoardQuery): boolean =>
-      /namespace:shardnet|_price_|_condition|_verdict|_load_evm_|_evm_(height|cells)/.test(
+      /namespace:shardnet|_price_|_condition|_verdict|_load_evm_|_evm_(height|cells)|_rpcnode_chain_/.test(
         expression,
       )
     const filled = (prometheus: PrometheusClient, queries: readonly BoardQuery[]) => {

@@ -1,0 +1,42 @@
+import { rpcNode } from '../catalogues.ts'
+import type { Board } from './board.ts'
+import { plot } from './panel.ts'
+import { rate, raw } from './select.ts'
+
+const CHAIN = '{{testnet}} chain {{chain}}'
+
+/** The Overview's row about the RPC node. */
+export const rpcNodeRow: Board['rows'][number] = {
+  title: 'Does the RPC node keep up?',
+  panels: [
+    plot(
+      {
+        title: 'Ethereum blocks that the RPC node lacks',
+        description: `Confirmed blocks that it has yet to execute. Gap: ${rpcNode.gap.help}`,
+        unit: 'short',
+      },
+      { expression: `${raw(rpcNode.confirmed)} - ${raw(rpcNode.head)}`, legend: `${CHAIN} behind` },
+      { expression: `${raw(rpcNode.gap)} > 0`, legend: `${CHAIN} gap` },
+    ),
+    plot(
+      { title: 'Pool of the RPC node', description: rpcNode.pool.help, unit: 'short' },
+      { expression: raw(rpcNode.pool), legend: CHAIN },
+    ),
+    plot(
+      {
+        title: 'Transactions not indexed, per second',
+        description: rpcNode.missed.help,
+        unit: 'short',
+      },
+      { expression: rate(raw(rpcNode.missed)), legend: '{{testnet}}' },
+    ),
+    plot(
+      { title: 'Memory of the RPC node', description: rpcNode.residentBytes.help, unit: 'bytes' },
+      { expression: raw(rpcNode.residentBytes), legend: '{{testnet}}' },
+    ),
+    plot(
+      { title: 'CPU of the RPC node', description: rpcNode.cpuSeconds.help, unit: 'short' },
+      { expression: rate(raw(rpcNode.cpuSeconds)), legend: '{{testnet}} cores' },
+    ),
+  ],
+}
