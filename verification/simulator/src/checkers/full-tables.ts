@@ -1,5 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { Replica } from '@shardnet/protocol/consensus'
+import type { Actor } from '../world/actor.ts'
+import type { MachineWorld } from '../world/machine-watch.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Checkers } from './checkers.ts'
 
@@ -12,11 +14,47 @@ const DIGESTS_PER_PLACE = 4
  */
 const VIEWS_MAX = 40
 const ENTRY_MS_MAX = 30_000
+/** Byzantine validators have so long to fill all tables before an honest entry comes. */
+const FILLING_MS = 2_000
+const WAIT_MS_MAX = 1_200_000
+
+interface CrowdedWorld extends Pick<MachineWorld, 'queue' | 'counts'> {
+  readonly checkers: Checkers
+  readonly machines: readonly (readonly Machine[])[]
+  payAtAll(shard: number): number
+}
+
+/**
+ * Byzantine validators fill what the honest keep for them, and go on with it. Then clients pay at
+ * each honest validator.
+ * @param runUntil runs the world to a time, or until a condition holds.
+ */
+export function demandCapacity(
+  world: CrowdedWorld,
+  actors: readonly (Actor | null)[],
+  runUntil: (endMs: number, isReached: () => boolean) => boolean,
+): void {
+  const { checkers, machines, queue, counts } = world
+  const fillers = actors.flatMap((actor) => (actor?.fillTables === undefined ? [] : actor))
+  if (fillers.length === 0) return
+  for (const filler of fillers) filler.fillTables?.()
+  runUntil(queue.nowMs + FILLING_MS, () => false)
+  for (const { seat } of fillers)
+    for (const { process } of machines[seat.shard] ?? [])
+      for (const table of process ? fullTablesOf(process.replica, seat.validator) : [])
+        counts.add(`table full: ${table}`)
+  const tables = new FullTables(checkers, machines)
+  const handed = machines.reduce((sum, _, shard) => sum + world.payAtAll(shard), 0)
+  tables.begin(handed, queue.nowMs)
+  runUntil(queue.nowMs + WAIT_MS_MAX, () => tables.firstOpen() === null || tables.isLate(queue.nowMs))
+  const open = tables.firstOpen()
+  if (open !== null && checkers.verdict.isClean) checkers.verdict.report('I16 capacity', open)
+}
 
 /**
  * I16: honest transfers and messages get through while Byzantine validators keep every table full.
  */
-export class FullTables {
+class FullTables {
   readonly #checkers: Checkers
   /** By shard. */
   readonly #machines: readonly (readonly Machine[])[]
@@ -64,7 +102,7 @@ export class FullTables {
  * The tables of an honest validator in which a Byzantine validator of its shard has all that one
  * member may have.
  */
-export function fullTablesOf(replica: Replica, member: number): string[] {
+function fullTablesOf(replica: Replica, member: number): string[] {
   const { view, parameters, batchAcks, evidence } = replica
   const next = view + ((member - (view % parameters.size) + parameters.size) % parameters.size)
   const full: Readonly<Record<string, boolean>> = {

@@ -6,7 +6,7 @@ import { demandFullBudgets } from '../checkers/budgets.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
-import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
+import { demandCapacity } from '../checkers/full-tables.ts'
 import { Verdict } from '../checkers/verdict.ts'
 import { Pool } from '../composer/pool.ts'
 import { ContractLoad } from '../contracts/contract-load.ts'
@@ -45,8 +45,6 @@ export interface Adversary {
  */
 const RECOVERY_MS_MAX = 1_200_000
 const CHECK_EVERY_MS = 250
-/** Byzantine validators have so long to fill all tables before an honest entry comes. */
-const TABLE_FILLING_MS = 2_000
 /** By then validators are up, and few clients have been there. */
 const MANY_ESCROWS_AT_MS = 150
 const STOPPED_ONE_IN = 4
@@ -125,7 +123,7 @@ export class World {
 
   /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
   run(isFaultPhaseOver = () => this.resharding?.isFaultPhaseOver() === true): RunResult {
-    const { plan } = this
+    const [{ plan }, runUntil] = [this, this.#runUntil.bind(this)]
     const injector = this.start()
     this.#runUntil(plan.faultPhaseMs, isFaultPhaseOver)
     injector.stop()
@@ -133,8 +131,8 @@ export class World {
       if (this.#verdict.isClean) this.#endFaults()
       if (this.#verdict.isClean) this.#recover()
       if (this.#verdict.isClean) this.contracts?.demandIdle()
-      demandFullBudgets(this, this.#runUntil.bind(this))
-      if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
+      demandFullBudgets(this, runUntil)
+      if (plan.hasTableFilling && this.#verdict.isClean) demandCapacity(this, this.#actors, runUntil)
     }
     return this.result()
   }
@@ -325,30 +323,6 @@ export class World {
     }
     this.#demand(obligations, 'after the faults', () => this.endLoad())
     if (this.#verdict.isClean) this.checkers.deals.checkAtRest()
-  }
-
-  /**
-   * Byzantine validators fill what the honest keep for them, and go on with it. Then clients pay at
-   * each honest validator.
-   */
-  #fillTables(): void {
-    const { checkers, machines, queue } = this
-    const fillers = this.#actors.filter((actor) => actor?.fillTables !== undefined)
-    if (fillers.length === 0) return
-    for (const filler of fillers) filler?.fillTables?.()
-    this.#runUntil(queue.nowMs + TABLE_FILLING_MS, () => false)
-    for (const { seat } of fillers.flatMap((filler) => filler ?? []))
-      for (const { process } of machines[seat.shard] ?? [])
-        for (const table of process ? fullTablesOf(process.replica, seat.validator) : [])
-          this.counts.add(`table full: ${table}`)
-    const tables = new FullTables(checkers, machines)
-    const handed = machines.reduce((sum, _, shard) => sum + this.payAtAll(shard), 0)
-    tables.begin(handed, queue.nowMs)
-    this.#runUntil(queue.nowMs + RECOVERY_MS_MAX, () => {
-      return tables.firstOpen() === null || tables.isLate(queue.nowMs)
-    })
-    const open = tables.firstOpen()
-    if (open !== null && this.#verdict.isClean) this.#verdict.report('I16 capacity', open)
   }
 
   /** Where the links stay slow, an idle spell follows. */
