@@ -43,6 +43,9 @@ for (const [group, waitMs] of [
     const turns = new FairScheduler({ share: { least: 1, most: 1 }, burstMs: Infinity })
     await turns.run({}, () => turns.skipStretch())
     void turns.run({ group }, () => (state.isDone = true))
-    while (!state.isDone && ++state.nowMs < 100) await nextTurn(turns.skipStretch())
+    while (!state.isDone && state.nowMs < 100) {
+      state.nowMs += 1
+      await nextTurn(turns.skipStretch())
+    }
     assert.equal(state.nowMs, waitMs)
   })
