@@ -42,7 +42,7 @@ export class StoreError extends Error {
 /** A key with its value. */
 export type Entry = readonly [key: Buffer, value: Buffer]
 
-/** The first `limit` keys from `gte` and below `lt`, or with `reverse` the last ones, descending. */
+/** The first `limit` keys from `gte` and below `lt`; with `reverse`, the last ones, descending. */
 export interface KeyRange {
   readonly gte: Buffer
   readonly lt: Buffer

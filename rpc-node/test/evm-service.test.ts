@@ -66,7 +66,7 @@ async function start(t: TestContext) {
     begin,
     space,
     folder: join(machine.folder, 'evm'),
-    setAll(behaviour: Partial<Behaviour>) {
+    setAll: (behaviour: Partial<Behaviour>) => {
       for (const validator of validators) Object.assign(validator, behaviour)
     },
   }

@@ -122,7 +122,7 @@ export class TransactionPool {
     return sender?.end ?? nonce
   }
 
-  /** The first nonce that keeps a sender's later transactions waiting, without reading the history. */
+  /** The nonce for which a sender's later transactions wait. It does not read the history. */
   missingNonceOf(address: Uint8Array): number {
     return this.#waiting.senderOf(address)?.end ?? Infinity
   }

@@ -46,7 +46,9 @@ export function levelDiskOf(root: string, options: LevelOptions): Disk {
 
 function databaseOf(level: ClassicLevel<Buffer, Buffer>): Database {
   const { location } = level
-  const fail = (error: unknown) => Promise.reject(storeErrorOf(location, error))
+  const fail = (error: unknown): never => {
+    throw storeErrorOf(location, error)
+  }
   return {
     bytes: folderBytes(location),
     get: (key) => attempt(location, () => level.getSync(key)),

@@ -40,7 +40,7 @@ export type Lookup =
   | { readonly kind: 'executed'; readonly result: WrittenResult<'shardnet_getTransaction'> & {} }
   /** The RPC node has forwarded it, and has missed no block since. */
   | { readonly kind: 'waiting' }
-  /** The index lacks it, and covers the blocks from a Unix time on, but for `missed` transactions. */
+  /** The index lacks it. It begins at a Unix time, and has left out `missed` transactions. */
   | {
       readonly kind: 'unknown'
       readonly fromMs: number

@@ -46,7 +46,10 @@ export function demandCapacity(
   const tables = new FullTables(checkers, machines)
   const handed = machines.reduce((sum, _, shard) => sum + world.payAtAll(shard), 0)
   tables.begin(handed, queue.nowMs)
-  runUntil(queue.nowMs + WAIT_MS_MAX, () => tables.firstOpen() === null || tables.isLate(queue.nowMs))
+  runUntil(
+    queue.nowMs + WAIT_MS_MAX,
+    () => tables.firstOpen() === null || tables.isLate(queue.nowMs),
+  )
   const open = tables.firstOpen()
   if (open !== null && checkers.verdict.isClean) checkers.verdict.report('I16 capacity', open)
 }

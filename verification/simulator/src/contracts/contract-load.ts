@@ -50,7 +50,7 @@ interface ContractWorld extends OwnerWorld {
  */
 export class ContractLoad {
   /** Returns true if it takes a transaction, which then goes to no validator directly. */
-  sendElsewhere = (_: Call): boolean => false
+  sendElsewhere: (call: Call) => boolean = () => false
   readonly #world: ContractWorld
   readonly #evm: EvmParameters
   readonly #byzantine: readonly Actor[]

@@ -40,7 +40,7 @@ export function runGenerations(
   }
 }
 
-/** What a world that has decided hands to which successor, unless a second one could inherit too. */
+/** The successor of a world that has decided; a violation if a second one could inherit too. */
 export function successionOf(
   world: World,
 ): { readonly plan: WorldPlan; readonly predecessor: Predecessor } | Violation {

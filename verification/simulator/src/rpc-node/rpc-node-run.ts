@@ -29,7 +29,7 @@ const WAIT_MS_MAX = 600_000
 /** A predecessor runs for so long after its decision, in which headers prove its last blocks. */
 const AFTER_DECISION_MS = 3_000
 const CALM_MS = 2_000
-const LOSING: readonly RpcFault[] = ['RPC node loses a folder', 'RPC node has a damaged file']
+const LOSING = new Set<RpcFault>(['RPC node loses a folder', 'RPC node has a damaged file'])
 const SEGMENT_BYTES_AMPLE = 2 ** 20
 
 type Print = ((line: string, atMs: number) => void) | null
@@ -191,7 +191,7 @@ class RpcNodeRun implements RpcMachine {
     const heights = world.machines.map((_, shard) => agreement.heightOf(shard))
     const heads = headsOf(world)
     const mayLose =
-      plan.segmentBytes < SEGMENT_BYTES_AMPLE || plan.faults.some((it) => LOSING.includes(it))
+      plan.segmentBytes < SEGMENT_BYTES_AMPLE || plan.faults.some((it) => LOSING.has(it))
     let unmet: string | null = 'it has not been asked'
     for (let waitedMs = 0; unmet !== null && verdict.isClean; waitedMs += CALM_MS) {
       if (waitedMs > WAIT_MS_MAX)

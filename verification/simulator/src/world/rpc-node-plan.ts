@@ -24,6 +24,6 @@ export interface RpcNodePlan {
   readonly predecessorMs: number
   readonly historyBytes: number
   readonly segmentBytes: number
-  /** The share of Ethereum transactions that clients send to validators though the chain is served. */
+  /** The share of Ethereum transactions that bypass the RPC node while it serves their chain. */
   readonly directShare: number
 }

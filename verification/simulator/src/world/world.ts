@@ -132,7 +132,8 @@ export class World {
       if (this.#verdict.isClean) this.#recover()
       if (this.#verdict.isClean) this.contracts?.demandIdle()
       demandFullBudgets(this, runUntil)
-      if (plan.hasTableFilling && this.#verdict.isClean) demandCapacity(this, this.#actors, runUntil)
+      if (plan.hasTableFilling && this.#verdict.isClean)
+        demandCapacity(this, this.#actors, runUntil)
     }
     return this.result()
   }
@@ -326,7 +327,7 @@ export class World {
   }
 
   /** Where the links stay slow, an idle spell follows. */
-  heal(stays = (_: Machine) => false): void {
+  heal(stays: (machine: Machine) => boolean = () => false): void {
     const { lasting } = this.plan
     const machines = this.machines.flat()
     const left = new Set(machines.filter(stays).map(({ name }) => name))
