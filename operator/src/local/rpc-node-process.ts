@@ -7,7 +7,7 @@ import { afterDeath, NO_DEATHS } from './back-off.ts'
 import { removeOwn } from './own-files.ts'
 import { endProcesses } from './process-identity.ts'
 import { reserveRpcAddress, type RpcAddress, urlOf } from './rpc-address.ts'
-import { INDEX_FILES, RPC_NODE_FILES } from './testnet-files.ts'
+import { RPC_NODE_FILES } from './testnet-files.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
 import { saveState, type TestnetState } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
@@ -27,8 +27,8 @@ const SILENT_SECONDS_MAX = { starting: 120, ready: 15 }
 /** What the supervisor wants of its RPC node at present. */
 export interface RpcNodeOrder {
   readonly description: TestnetDescription
-  /** The first generation of the ledger that it serves; null while the testnet has no ledger. */
-  readonly ledger: number | null
+  /** Whether the testnet has a ledger, without which there is nothing to serve. */
+  readonly hasLedger: boolean
   /** Whether the validators have started. Its first start waits for that, to slow none of them. */
   readonly areValidatorsUp: boolean
 }
@@ -42,7 +42,7 @@ export class RpcNodeProcess {
   readonly #folder: TestnetFolder
   readonly #state: TestnetState
   #address: RpcAddress | null = null
-  #ledger: number | null = null
+  #hasLedger = true
   #writtenDescription = ''
   #run: (StartedNode & { report: RpcNodeReport | null }) | null = null
   #isDue = false
@@ -54,7 +54,6 @@ export class RpcNodeProcess {
   constructor(folder: TestnetFolder, state: TestnetState) {
     this.#folder = folder
     this.#state = state
-    this.#ledger = state.rpcNode.ledger
   }
 
   /** Reserves its address. The state remembers it for the next launch. */
@@ -64,11 +63,9 @@ export class RpcNodeProcess {
   }
 
   /** Updates the description file, and starts the process once it is due. */
-  follow({ description, ledger, areValidatorsUp }: RpcNodeOrder): void {
+  follow({ description, hasLedger, areValidatorsUp }: RpcNodeOrder): void {
     this.#isDue ||= areValidatorsUp
-    this.#ledger = ledger
-    // Its index is of a discarded ledger, so there is nothing to shut down in good order.
-    if (this.#hasOtherLedger()) this.#run?.child.kill('SIGKILL')
+    this.#hasLedger = hasLedger
     logFailure(() => this.#writeDescription(JSON.stringify(description)))
     this.#startIfDue()
   }
@@ -83,7 +80,7 @@ export class RpcNodeProcess {
     this.#isStopping = true
     clearTimeout(this.#restartTimer)
     if (this.#run !== null) await endProcesses([this.#run.identity], END_GRACE_MS)
-    logFailure(() => this.#dropDataOfOtherLedger())
+    if (!this.#hasLedger) logFailure(() => removeOwn(this.#folder.rpcNodeDirectory, RPC_NODE_FILES))
   }
 
   /** Its part of the testnet's status. */
@@ -104,17 +101,6 @@ export class RpcNodeProcess {
     }
   }
 
-  #hasOtherLedger(): boolean {
-    return this.#state.rpcNode.ledger !== this.#ledger
-  }
-
-  #dropDataOfOtherLedger(): void {
-    if (!this.#hasOtherLedger()) return
-    // The RPC node itself sets a history aside that the next ledger contradicts.
-    removeOwn(this.#folder.rpcNodeDirectory, this.#ledger === null ? RPC_NODE_FILES : INDEX_FILES)
-    this.#state.rpcNode.ledger = this.#ledger
-  }
-
   #writeDescription(text: string): void {
     if (text === this.#writtenDescription) return
     const file = this.#folder.descriptionFile
@@ -124,11 +110,10 @@ export class RpcNodeProcess {
   }
 
   #startIfDue(): void {
-    const isWanted = this.#isDue && !this.#isStopping && this.#ledger !== null
+    const isWanted = this.#isDue && !this.#isStopping && this.#hasLedger
     const isIdle = this.#run === null && this.#restartTimer === undefined
     if (!isWanted || !isIdle || this.#address === null) return
     try {
-      this.#dropDataOfOtherLedger()
       this.#watch(startRpcNode(this.#folder, this.#address.listen))
     } catch (error) {
       this.#restartLater(errorMessage(error), 0)
@@ -155,7 +140,7 @@ export class RpcNodeProcess {
       clearInterval(watchdog)
       this.#run = null
       this.#state.rpcNode.process = null
-      if (this.#isStopping || this.#hasOtherLedger()) return this.#startIfDue()
+      if (this.#isStopping) return
       const how = exitText(code, signalName)
       const reason = lastWords === null ? how : `${lastWords} (${how})`
       this.#restartLater(reason, performance.now() - startedAtMs)

@@ -241,7 +241,7 @@ export class Supervisor {
     const sets = this.#backend.find(planned.plan.serving)?.sets ?? []
     this.#rpcNode.follow({
       description: descriptionOf(planned, this.#faults.describe()),
-      ledger: servingLedgerOf(planned),
+      hasLedger: servingLedgerOf(planned) !== null,
       areValidatorsUp: sets.length > 0 && sets.every((set) => !set.isStarting),
     })
   }

@@ -7,23 +7,16 @@ function withTemporaryNames(names: RegExp): RegExp {
 
 const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
 
-/** LevelDB's files, and the mark by which the RPC node remembers that they are damaged. */
+/** LevelDB's files. */
 const LEVEL_DB = {
-  files: /^(?:DAMAGED|CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
-} as const satisfies OwnFiles
-
-/** The RPC node's data without the histories of its Ethereum chains. */
-export const INDEX_FILES = {
-  folders: [
-    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
-    [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
-  ],
+  files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/,
 } as const satisfies OwnFiles
 
 /** The data folder of the RPC node. */
 export const RPC_NODE_FILES: OwnFiles = {
   folders: [
-    ...INDEX_FILES.folders,
+    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
+    [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
     [/^evm$/, { folders: [[/^\d+(?:-set-aside-[\w.-]+)?$/, LEVEL_DB]] }],
   ],
 }

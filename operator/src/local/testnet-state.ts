@@ -106,8 +106,6 @@ export type Origin = z.infer<typeof Origin>
 const RpcNodeState = z.strictObject({
   /** The `host:port` of its latest launch, which the next one tries first. */
   listen: Address.default(DEFAULT_LISTEN),
-  /** The first generation of the ledger that its data folder belongs to. */
-  ledger: z.int().nullable().default(null),
   /** The last process that ran it, alive or not. */
   process: ProcessIdentity.nullable().default(null),
 })
