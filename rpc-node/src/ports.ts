@@ -51,8 +51,8 @@ export interface KeyRange {
 }
 
 /**
- * An ordered key-value database. It may return damaged bytes, and may have lost writes when it is
- * opened again. Its methods fail with {@link StoreError}.
+ * An ordered key-value database. It may have lost writes when it is opened, and may return values
+ * that were damaged since. Its methods fail with {@link StoreError}.
  */
 export interface Database {
   /** The size of its files when it was opened. */

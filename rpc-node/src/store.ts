@@ -2,10 +2,10 @@
  * A database that gives what was written, or an error.
  *
  * LevelDB does neither on a bad disk. Its Node binding verifies no checksums of tables, and a
- * damaged part of its log is skipped while the writes after it are kept. So each value carries a
- * checksum over key and value, and each write replaces a marker with the write's number: a lost
- * write leaves its predecessor's marker behind. Losing the last writes, as a power cut does, leaves
- * an earlier state, which is no damage. A damaged key only looks absent, until `verify` reads it.
+ * damaged part of its log is skipped while the writes after it are kept. The disk port checks the
+ * tables when it opens them, and against later damage each value carries a checksum over key and
+ * value. Each write replaces a marker with the write's number, so a lost write leaves its
+ * predecessor's marker behind. Losing the last writes, as a power cut does, is no damage.
  */
 import { openEntry, sealEntry } from '@shardnet/node/sealed-entry'
 import { type Database, type Disk, type Entry, type KeyRange, StoreError } from './ports.ts'
@@ -18,7 +18,6 @@ const FIRST_MARKER = Buffer.of(0xff)
 const END = Buffer.of(0xff, 0xff)
 const NUMBER_BYTES = 6
 const NO_BYTES = Buffer.alloc(0)
-const VERIFIED_AT_ONCE = 512
 
 /** One database of the data folder. After a failure, every method throws until it is opened. */
 export class Store {
@@ -56,15 +55,6 @@ export class Store {
       return database.bytes
     } catch (error) {
       throw error instanceof StoreError ? (this.problem = error) : error
-    }
-  }
-
-  /** Reads every entry once. @throws StoreError */
-  async verify(): Promise<void> {
-    for (let gte: Buffer = NO_BYTES; ;) {
-      const [key] = (await this.entries({ gte, lt: END, limit: VERIFIED_AT_ONCE })).at(-1) ?? []
-      if (key === undefined) return
-      gte = Buffer.concat([key, Buffer.of(0)])
     }
   }
 

@@ -97,11 +97,12 @@ export function openSession(client = '10.0.0.1') {
   const session = {
     client,
     isOpen: true,
+    isClosedByChain: false,
     turns: 0,
     pushed: [] as { params: { subscription: string; result: unknown } }[],
     socket: {
       push: (notification: object) => void session.pushed.push(notification as never),
-      close: () => void (session.isOpen = false),
+      close: () => void (session.isClosedByChain = true),
     },
     clock: processClock,
     async inTurn(work: () => void) {

@@ -117,6 +117,21 @@ for (const [how, { had, now, ledger, ...rest }] of Object.entries(OTHER_HISTORIE
     assert.match(readdirSync(folder).join(), /^1,1-set-aside-\d{8}T[\d.]+Z$/)
   })
 
+test('a contradiction while a chain is served leaves none of the old blocks', async (t) => {
+  const { begin, setAll } = await start(t)
+  const { ask, service, tickUntil } = await begin()
+  const hashAt3 = async () => Reflect.get(Object(await ask('eth_getBlockByNumber', '0x3')), 'hash')
+  let filter: unknown
+  for (const { blocks, events } of [TRUE, DISCARDED, TRUE]) {
+    setAll({ blocks })
+    service.onEvent(FIRST, must(events[12], 'an event'), true)
+    await tickUntil('an answer', ({ failure }) => failure === null)
+    assert.equal(await hashAt3(), `0x${blocks[3]?.hash}`)
+    filter ??= await ask('eth_newBlockFilter')
+  }
+  assert.equal(await ask('eth_getFilterChanges', filter), '-32000 filter not found')
+})
+
 test('a history without its file CURRENT is set aside and fetched again', async (t) => {
   const { begin, setAll, folder } = await start(t)
   for (const number of [3, 6]) {
@@ -167,7 +182,7 @@ test('what happened in a gap is unknown, and is never said not to have happened'
     assert.match(String(await ask(method, param)), /^4444 pruned history unavailable/, method)
   assert.deepEqual(await ask('eth_getFilterChanges', filter), [])
   assert.deepEqual(await ask('eth_getLogs', { fromBlock: '0x1', toBlock: '0x3' }), [])
-  const { gap } = await tickUntil('the end of the subscription', () => !session.isOpen)
+  const { gap } = await tickUntil('the end of the subscription', () => session.isClosedByChain)
   assert.deepEqual(gap, { first: 4, last: 6 })
 })
 

@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { levelDiskOf } from '../src/host/level-disk.ts'
+import { isTableDamaged } from '../src/host/level-table.ts'
 import { Store } from '../src/store.ts'
 import { machineFor } from './machine.ts'
 
@@ -41,7 +43,10 @@ async function written(t: TestContext) {
       else writeFileSync(file, bytes)
     }
   }
-  return { store, folder, edit }
+  /** The store as another process finds it. */
+  const reopened = () =>
+    new Store(levelDiskOf(folder, { compression: true, cacheSize: 0 }), 'store')
+  return { store, folder, edit, reopened }
 }
 
 test('a lack of file descriptors is no damage', async (t) => {
@@ -82,12 +87,28 @@ test('a write that is lost between others is damage, and a lost end is none', as
   await assert.rejects(store.open(), { code: 'damaged', message: /has lost a write/ })
 })
 
-test('a damaged key looks absent until the store is verified', async (t) => {
-  const { store, edit } = await written(t)
+test('a table is refused whichever byte of its blocks has changed', async (t) => {
+  const { store, edit, reopened } = await written(t)
+  await store.open()
+  // With so many blocks, their index is compressed too.
+  await store.write(Array.from({ length: 99 }, (_, at) => [Buffer.of(at), Buffer.alloc(4_096)]))
   await store.open()
   await store.close()
-  edit('*.ldb', (bytes) => bytes.fill('b', bytes.indexOf(' key') + 2, bytes.indexOf(' key') + 3))
-  await store.open().catch(() => undefined)
-  await assert.rejects(store.verify(), { code: 'damaged' })
-  assert.throws(() => store.get(KEY), { code: 'damaged' })
+  edit('*.ldb', (table) => {
+    assert.equal(isTableDamaged(table), false)
+    const step = table.length > 1_000 ? 13 : 1
+    for (let at = 0; at < table.length - 44; at += step) {
+      const changed = Buffer.from(table).fill(table.readUInt8(at) ^ 4, at, at + 1)
+      assert.ok(isTableDamaged(changed), `byte ${at} of ${table.length}`)
+    }
+    return table.fill('b', 5, 6)
+  })
+  await assert.rejects(reopened().open(), { code: 'damaged', message: /ldb has a wrong checksum/ })
+})
+
+test('what a kill leaves of a database that was being created is no damage', async (t) => {
+  const { store, edit } = await written(t)
+  edit('{CURRENT,MANIFEST-*,*.log}', () => null)
+  await store.open()
+  assert.equal(store.writes, 0)
 })

@@ -45,7 +45,7 @@ export class ChainService {
   #problem: string | null = null
   /** When the history may be opened next; infinite while that is under way. */
   #openAtMs = -Infinity
-  /** The block at which the validators last contradicted the history. */
+  /** The block at which the validators last contradicted the history, until that is fetched. */
   #contradicted: number | null = null
   /** The confirmed block numbers at the last two ticks, the earlier one first. */
   #confirmedAtTicks: readonly [number, number] = [0, 0]
@@ -59,6 +59,7 @@ export class ChainService {
     this.#context = context
     this.#listener = {
       onBlock: (block) => {
+        if (block.number === this.#contradicted) this.#contradicted = null
         // Whoever hears of the block from the API must find the pool settled.
         if (this.failure === null) this.#pool.onBlock(block)
         this.#api.onBlock(block)
@@ -157,6 +158,7 @@ export class ChainService {
     this.#openAtMs = Infinity
     await follower?.stop()
     const contradiction = follower?.contradiction ?? null
+    if (contradiction !== null) this.#api.onContradicted()
     try {
       if (contradiction !== null || history.problem?.code === 'damaged') {
         log(`Its history is set aside as ${await history.setAside(clock.wallMs())}.`)

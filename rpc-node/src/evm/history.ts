@@ -92,13 +92,12 @@ export class History implements ChainHistory {
   }
 
   /**
-   * Opens the database and checks all its entries, also after a failure. A new one gets block 0.
+   * Opens the database, also after a failure. A new one gets block 0.
    * @throws StoreError
    */
   async open(): Promise<void> {
     const { chain, genesis } = this.#options
     await this.#store.open()
-    await this.#store.verify()
     const stored = this.#store.get(keyOf(KIND.extent))
     this.#extent = stored === null ? emptyExtentOf(this.#options) : decodeExtent(chain, stored)
     if (stored === null) await this.restart(genesis, genesis.writes, ZERO_HASH)

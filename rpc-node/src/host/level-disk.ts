@@ -1,8 +1,10 @@
 import { readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { folderBytes } from '@shardnet/node/folder-size'
 import { type Database, type Disk, StoreError } from '../ports.ts'
+import { isTableDamaged } from './level-table.ts'
 
 /** LevelDB passes on the system's text for an error, and not its code. */
 const DAMAGE = /Corruption|does not exist|No such file|Is a directory|Not a directory/i
@@ -17,6 +19,8 @@ interface LevelOptions {
 
 /** The LevelDB databases below a data folder. */
 export function levelDiskOf(root: string, options: LevelOptions): Disk {
+  /** The databases whose tables were checked, which a full disk must not repeat each second. */
+  const checked = new Set<string>()
   const list = (folder: string) => {
     const path = join(root, folder)
     return attempt(path, () => (statSync(path, { throwIfNoEntry: false }) ? readdirSync(path) : []))
@@ -30,7 +34,10 @@ export function levelDiskOf(root: string, options: LevelOptions): Disk {
       attempt(join(root, path), () => renameSync(join(root, path), join(root, to))),
     async open(path) {
       // Without its file CURRENT, LevelDB would create a database and adopt the old log.
-      const isNew = list(path).length === 0
+      const names = list(path)
+      const isNew = !names.some((name) => /\.(log|ldb)$/.test(name))
+      if (!checked.has(path)) await checkTables(join(root, path), names)
+      checked.add(path)
       const settings = { ...OPTIONS, ...options, createIfMissing: isNew }
       const level = new ClassicLevel<Buffer, Buffer>(join(root, path), settings)
       await level.open().catch((error: unknown) => {
@@ -41,6 +48,17 @@ export function levelDiskOf(root: string, options: LevelOptions): Disk {
       })
       return databaseOf(level)
     },
+  }
+}
+
+async function checkTables(folder: string, names: readonly string[]): Promise<void> {
+  for (const path of names.filter((name) => name.endsWith('.ldb')).map((it) => join(folder, it))) {
+    const file = await readFile(path).catch((error: unknown) => {
+      // Whoever has the database open may have compacted it.
+      if (Reflect.get(Object(error), 'code') !== 'ENOENT') throw storeErrorOf(path, error)
+    })
+    if (file && isTableDamaged(file))
+      throw new StoreError('damaged', `${path} has a wrong checksum`)
   }
 }
 

@@ -107,11 +107,10 @@ export class Indexer implements BlockListener {
     return gapAtMs >= Math.max(1, afterMs) || this.#segments.fromMs > fromMs
   }
 
-  /** Whether the index has every transaction that a shard executed below a height. */
-  isCompleteBelow(networkId: string, shard: number, height: number): boolean {
-    const [oldest] = this.#queues.get(keyOf.progress(networkId, shard))?.waiting ?? []
-    const isWaiting = oldest !== undefined && oldest.height <= height
-    return this.#missed === 0 && !isWaiting && !this.hasGap(networkId, shard, 0)
+  /** Whether every transaction that a shard executed up to a height can be read from the index. */
+  isCompleteUpTo(networkId: string, shard: number, height: number): boolean {
+    const written = this.#storedProgress(keyOf.progress(networkId, shard))
+    return written.height >= height && !written.hasLeftOut && !this.hasGap(networkId, shard, 0)
   }
 
   /** Whether it has indexed or given up every block that a network's validators have made. */
@@ -155,7 +154,7 @@ export class Indexer implements BlockListener {
       const hasRoom = queue.waiting.length < WAITING_BATCHES_MAX
       if (isAwaited || (hasRoom && this.#allowances.any.takeUnlessOverloaded(cost)))
         queue.waiting.push({ network, shard, height, index, outcome, timeMs, isAwaited })
-      else this.#leaveOut(outcome)
+      else this.#leaveOut(queue, outcome)
     }
   }
 
@@ -179,8 +178,8 @@ export class Indexer implements BlockListener {
     for (const [key, queue] of this.#queues) {
       if (running.has(queue)) continue
       this.#queues.delete(key)
+      for (const { outcome } of queue.waiting.splice(0)) this.#leaveOut(queue, outcome)
       this.#putProgress(key, queue)
-      for (const { outcome } of queue.waiting.splice(0)) this.#leaveOut(outcome)
     }
     if (nowMs - (this.#failedAtMs ?? -Infinity) >= UNWRITTEN.pauseMs) this.#write()
   }
@@ -196,7 +195,8 @@ export class Indexer implements BlockListener {
     return this.#allowances.awaited.take(cost, isWithinOwn ? 0 : AWAITED_RESERVE)
   }
 
-  #leaveOut({ tags, count }: BatchOutcome): void {
+  #leaveOut({ progress }: ShardQueue, { tags, count }: BatchOutcome): void {
+    progress.hasLeftOut = true
     this.#missed += count
     for (const submission of this.#submissions.among(tags, count)) submission.isLeftOut = true
   }
@@ -214,7 +214,7 @@ export class Indexer implements BlockListener {
   #storedProgress(key: string): ShardProgress {
     const stored = this.#segments.get(key)?.toString()
     if (stored !== undefined) return JSON.parse(stored) as ShardProgress
-    return { height: 0, gapAtMs: 0, sinceMs: this.#ports.clock.wallMs() }
+    return { height: 0, gapAtMs: 0, hasLeftOut: false, sinceMs: this.#ports.clock.wallMs() }
   }
 
   #indexTags(network: string, event: CommitEvent, { progress }: ShardQueue): void {
@@ -266,7 +266,7 @@ export class Indexer implements BlockListener {
         ended.set(batch, 'pruned')
     }
     for (const batch of queue.waiting)
-      if (ended.get(batch) === 'pruned') this.#leaveOut(batch.outcome)
+      if (ended.get(batch) === 'pruned') this.#leaveOut(queue, batch.outcome)
     queue.waiting = queue.waiting.filter((batch) => !ended.has(batch))
   }
 

@@ -29,6 +29,8 @@ export interface ShardProgress {
   readonly sinceMs: number
   /** When blocks or credits of the shard were last left out, in Unix milliseconds; 0 if never. */
   gapAtMs: number
+  /** Whether the transactions of some batch were left out. */
+  hasLeftOut: boolean
 }
 
 const shortId = (networkId: string) => networkId.slice(0, 12)

@@ -215,7 +215,7 @@ export class Search {
     const fields = archived && bytes && transactionFieldsOf(networkId, bytes)
     if (!archived || !batch || !block || !fields || code === undefined) return null
     const hadEffect = !isWithoutTrace(code)
-    const isDecisive = hadEffect || indexer.isCompleteBelow(networkId, place.shard, place.height)
+    const isDecisive = hadEffect || indexer.isCompleteUpTo(networkId, place.shard, place.height)
     return {
       ...{ fields, hadEffect, networkId, receipt: batch.receipt },
       network: { generation: archived.generation, shards: archived.genesis.shards },

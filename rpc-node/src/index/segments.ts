@@ -125,8 +125,6 @@ export class Segments {
     segment.bytes = await store.open()
     const named = next?.store.get(PREVIOUS)?.toString() ?? nameOf(segment)
     if (named !== nameOf(segment)) throw new StoreError('damaged', `${store.path} has lost its end`)
-    // The page must not wait for this. Damage that it finds ends the segment as any other read's.
-    void store.verify().catch(ignoreStoreError)
   }
 
   async #rotate(): Promise<void> {

@@ -110,6 +110,12 @@ export class ChainReader {
     return view
   }
 
+  /** Empties the cache. */
+  clear(): void {
+    this.#views.clear()
+    this.#cachedBytes = 0
+  }
+
   #find(name: BlockName): number | null {
     if (typeof name === 'object') return this.numberOfHash(name.hash)
     const number = this.numberOf(name)

@@ -23,6 +23,8 @@ export interface EthApi extends ChainListener {
   call(method: string, params: unknown, session: EthSession): Promise<EthAnswer>
   /** Ends the subscriptions and the waiting calls of a session whose connection has closed. */
   endSession(session: EthSession): void
+  /** Forgets the cached blocks, and ends the filters and subscriptions that have reported them. */
+  onContradicted(): void
   /** Whether a subscription or a call waits for blocks. */
   readonly isWatched: boolean
   /** Expires filters and waiting calls. It has to run about four times a second. */
@@ -52,6 +54,10 @@ export function createEthApi(parts: Pick<MethodParts, 'context' | 'pool' | 'conf
     endSession(session) {
       watches.endSession(session)
       submitter.endSession(session)
+    },
+    onContradicted() {
+      reader.clear()
+      watches.endAll()
     },
     get isWatched() {
       return watches.hasSubscriptions || submitter.isWaiting

@@ -100,6 +100,11 @@ export class Watches {
     }
   }
 
+  endAll(): void {
+    for (const id of this.#filters.keys()) this.uninstall(id)
+    for (const [id, watch] of this.#subscriptions) this.#close(id, watch)
+  }
+
   onAccepted(hash: Hash): void {
     this.#accepted[this.#acceptedCount++ % ACCEPTED_KEPT] = hash
     this.notify()
@@ -118,10 +123,14 @@ export class Watches {
       this.#catchUp(id, watch).catch((error) => {
         if (!(error instanceof EthError || error instanceof StoreError))
           this.#log(`A subscription failed: ${String(error)}`)
-        // A notification cannot carry an error, and a client must not miss blocks unawares.
-        if (this.#remove(this.#subscriptions, id)) watch.session.socket?.close()
+        this.#close(id, watch)
       })
     }
+  }
+
+  /** A notification cannot carry an error, and a client must not miss blocks unawares. */
+  #close(subscription: string, { session }: Watch): void {
+    if (this.#remove(this.#subscriptions, subscription)) session.socket?.close()
   }
 
   async #catchUp(subscription: string, watch: Watch): Promise<void> {

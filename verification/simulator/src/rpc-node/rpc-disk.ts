@@ -9,6 +9,8 @@ interface Files {
   readonly writes: Write[]
   /** The task that has it open. */
   owner: Task | null
+  /** Whether its files fail the check of the next opening. */
+  isDamaged?: true
 }
 
 const WRITE_MEAN_MS = 3
@@ -39,6 +41,7 @@ export class RpcDisk {
         await this.#writing(task)
         const files = databases.get(path) ?? { writes: [], owner: null }
         if (files.owner?.hasEnded === false) throw new StoreError('inUse', `${path} is locked`)
+        if (files.isDamaged) throw new StoreError('damaged', `${path} has a wrong checksum`)
         files.owner = task
         databases.set(path, files)
         return this.#databaseOf(files, task)
@@ -62,20 +65,21 @@ export class RpcDisk {
     if (paths.length > 0) this.#databases.delete(this.#random.pick(paths))
   }
 
-  /** Damages one write of one database. An open one can only have a value changed. */
+  /** Damages one database. An open one can only have a value changed. */
   damage(): void {
     const random = this.#random
     const paths = this.#pathsInUse()
     const files = paths.length > 0 ? this.#databases.get(random.pick(paths)) : undefined
     if (files === undefined || files.writes.length === 0) return
     const at = random.below(files.writes.length)
-    const [key, value] = random.pick(files.writes[at] ?? [])
-    const part = files.owner?.hasEnded === false ? 'value' : random.pick(['value', 'key', 'write'])
-    const bytes = part === 'key' ? key : value
-    if (part === 'write' || (part === 'key' && value === null)) files.writes.splice(at, 1)
-    else if (bytes !== null) {
-      const offset = random.below(bytes.length)
-      bytes.writeUInt8(bytes.readUInt8(offset) ^ (1 << random.below(8)), offset)
+    const [, value] = random.pick(files.writes[at] ?? [])
+    const isOpen = files.owner?.hasEnded === false
+    const part = isOpen ? 'value' : random.pick(['value', 'table', 'write'])
+    if (part === 'table') files.isDamaged = true
+    else if (part === 'write') files.writes.splice(at, 1)
+    else if (value !== null) {
+      const offset = random.below(value.length)
+      value.writeUInt8(value.readUInt8(offset) ^ (1 << random.below(8)), offset)
     }
   }
 
