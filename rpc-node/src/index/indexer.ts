@@ -16,6 +16,7 @@ import {
   decisionNameOf,
   EXECUTION_LAG_MAX,
   faultyMaxOf,
+  isWithoutTrace,
   TAG_BYTES,
   transactionTagOf,
 } from '@shardnet/protocol/wire'
@@ -326,7 +327,8 @@ export class Indexer implements BlockListener {
       const place = placeText({ ...batch, position })
       const receivedAtMs = this.#submissions.get(fields.id)?.receivedAtMs
       const received = receivedAtMs === undefined ? NO_VALUE : Buffer.from(String(receivedAtMs))
-      for (const id of idsOf(fields)) this.#unwritten.push([`${keyOf.id(id)}${place}`, received])
+      const copy = `${isWithoutTrace(batch.outcome.results[position] ?? 0) ? 0 : 1}/${place}`
+      for (const id of idsOf(fields)) this.#unwritten.push([`${keyOf.id(id)}${copy}`, received])
       for (const { address } of [fields.payer, ...fields.payees])
         this.#unwritten.push([`${keyOf.address(address)}${time}/${place}`, NO_VALUE])
     }

@@ -47,7 +47,10 @@ export const keyOf = {
   /** The transaction proof of a whole batch. */
   receipt: ({ network, shard, height, index }: BatchPlace) =>
     `r/${shortId(network)}/${shard}/${height}/${index}`,
-  /** The places of a transaction or a deal. The value is when it was forwarded, or empty. */
+  /**
+   * `EFFECT/PLACE` for each copy of a transaction or a deal's first lock, where `EFFECT` is 1 if it
+   * had one. The value is when it was forwarded, or empty.
+   */
   id: (id: string) => `i/${id.slice(0, 24)}/`,
   /** The time and place of each transaction of a payer or payee. */
   address: (address: string) => `a/${address.slice(0, 24)}/`,

@@ -53,7 +53,6 @@ export type Lookup =
 interface Indexed extends TransactionFacts {
   readonly networkId: string
   readonly execution: NonNullable<TransactionFacts['execution']>
-  readonly hadEffect: boolean
   readonly receipt: Buffer
   readonly read: Uint8Array | null
 }
@@ -118,7 +117,7 @@ export class Search {
         ? 'This testnet is too large for the index.'
         : `The index covers the blocks since ${since}, up to a second ago.`,
       missed > 0
-        ? `It has left out at least ${missed.toLocaleString('en')} transactions, as it does under heavy load.`
+        ? `It has left out at least ${missed.toLocaleString('en')} transactions, as it does under heavy load or after downtime.`
         : [],
       missed === 0 && hasGap === true ? 'It has missed some blocks or credits in that time.' : [],
     ]
@@ -149,14 +148,14 @@ export class Search {
     })
   }
 
-  /** The copy of a transaction that had an effect, or else any. */
+  /** The copy of a transaction that had an effect, whose key sorts last, or else any. */
   async #indexed(id: string, charged: Charged): Promise<Indexed | null> {
     const copies = (await this.#segments.scan(keyOf.id(id), COPIES_MAX)).flatMap(([key, value]) => {
       const found = charged(() => this.#read(placeIn(key)))
       const receivedAtMs = value.length === 0 ? null : Number(value.toString())
       return found !== null && idsOf(found.fields).includes(id) ? [{ ...found, receivedAtMs }] : []
     })
-    return copies.find(({ hadEffect }) => hadEffect) ?? copies[0] ?? null
+    return copies[0] ?? null
   }
 
   async #mentionsOf(networkId: string, tag: string): Promise<TagMention[]> {
@@ -214,10 +213,10 @@ export class Search {
     const [bytes, code] = [batch?.transactions[place.position], batch?.results[place.position]]
     const fields = archived && bytes && transactionFieldsOf(networkId, bytes)
     if (!archived || !batch || !block || !fields || code === undefined) return null
-    const hadEffect = !isWithoutTrace(code)
-    const isDecisive = hadEffect || indexer.isCompleteUpTo(networkId, place.shard, place.height)
+    const isDecisive =
+      !isWithoutTrace(code) || indexer.isCompleteUpTo(networkId, place.shard, place.height)
     return {
-      ...{ fields, hadEffect, networkId, receipt: batch.receipt },
+      ...{ fields, networkId, receipt: batch.receipt },
       network: { generation: archived.generation, shards: archived.genesis.shards },
       execution: { result: resultNameOf(code), block, isDecisive },
       read: readAt(batch.reads, place.position),

@@ -91,7 +91,7 @@ export class PaymentClient {
     ]
     for (const claim of claims)
       checkers.verdict.check(isOutcome(copies ?? [], claim), RPC_INVARIANT.answers, () => {
-        return `the index gives ${id} as ${claim.result} in block ${claim.height}`
+        return `the index gives ${id} as ${claim.result} in block ${claim.height}, of its copies ${copies?.map((it) => `${resultNameOf(it.code)} in ${it.height}`).join()}`
       })
     return [found, view] as const
   }
