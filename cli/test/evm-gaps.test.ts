@@ -99,7 +99,7 @@ test('an RPC node that outlives its ledger, as a pod does, serves the new one', 
   const genesis = { accountsPerShard: 10, evm: { chains: 1, chainId: 7 } }
   local.writeTestnet('local', { shards: 1, genesis })
   await local.expect('up local.json --mode dense --detach', /^0 /)
-  // The supervisor replaces its own RPC node, so a second one reads the same description.
+  // The supervisor knows nothing of a second RPC node that reads the same description.
   const [file = ''] = globSync(join(local.place.home, '**', 'rpc-node.json'))
   const flags = ['--testnet', file, '--data', join(local.home, 'pod'), '--listen', '127.0.0.1:0']
   const child = spawn(process.execPath, [programFile('rpc-node/src/main.ts'), ...flags])
@@ -112,6 +112,9 @@ test('an RPC node that outlives its ledger, as a pod does, serves the new one', 
   await before.send(await before.sign(2))
   await untilPaid(2)
   await local.expect('scale 2 --reshard Recreate', /^0 /)
+  const { rpcNode, network } = await local.status()
+  const { serving, chains = [] } = rpcNode?.report ?? {}
+  assert.deepEqual([serving, chains[0]?.failure], [network?.generation, null])
   await untilPaid(0)
   await after.send(await after.sign(1))
   await untilPaid(1)

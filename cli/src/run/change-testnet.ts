@@ -5,8 +5,10 @@ import {
   LocalError,
   type Mode,
   observeStatus,
+  rpcNodeProblemOf,
   statusOf,
   type TestnetStatus,
+  waitForRpcNode,
 } from '@shardnet/operator/local'
 import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
 import { totalmem } from 'node:os'
@@ -65,7 +67,11 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
     const knownSteps = before.steps.at(-1)?.number ?? 0
     const read = () => readRunning(name)
     const { signal } = interrupt
-    const { isDone, status } = await followChange({ first, knownSteps, read, say, signal })
+    const outcome = await followChange({ first, knownSteps, read, say, signal })
+    const status = outcome.isDone ? await waitForRpcNode(read, signal) : outcome.status
+    const problem = outcome.isDone ? rpcNodeProblemOf(status) : null
+    const isDone = outcome.isDone && problem === null
+    if (problem !== null) say(sentencesText(problem))
     if (isDone) say(blockText([...urlRows(status), ['Next', commandsFor(name).status]]))
     if (json !== undefined) writeJson(json, await statusJson(await observeStatus(status)))
     return isDone ? exitCode.passed : exitCode.failed

@@ -11,6 +11,7 @@ export {
   modeOfNew,
   refuseDocument,
   throwIfFailed,
+  waitForRpcNode,
 } from './launch.ts'
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'

@@ -308,23 +308,9 @@ export class LaunchedTestnet {
     }
   }
 
-  /**
-   * Waits until the RPC node has the genesis and serves every Ethereum chain, keeps failing, or has
-   * taken two minutes. `rpcNodeProblemOf` tells which from the returned status. Call it after
-   * `waitUntilReady`.
-   */
-  async waitForRpcNode(signal: AbortSignal): Promise<TestnetStatus> {
-    const limitMs = performance.now() + RPC_NODE_START_MS_MAX
-    let problem: string | null = null
-    using _ = printWaits(() => problem)
-    for (; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
-      const status = await this.status()
-      if (!status?.rpcNode) continue
-      const { state, deathsInRow } = status.rpcNode
-      const isFailing = state !== 'running' && deathsInRow >= CRASH_LOOP_DEATHS
-      problem = rpcNodeProblemOf(status)
-      if (problem === null || isFailing || performance.now() >= limitMs) return status
-    }
+  /** See {@link waitForRpcNode}. Call it after `waitUntilReady`. */
+  waitForRpcNode(signal: AbortSignal): Promise<TestnetStatus> {
+    return waitForRpcNode(() => this.status(), signal)
   }
 
   /**
@@ -377,4 +363,26 @@ export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void
   if (dying === undefined) return
   const message = `Validator ${dying.name} does not start: ${dying.lastEnd ?? 'no reason given'}. Its log: ${dying.logFile}`
   throw new LocalError('launchFailed', message)
+}
+
+/**
+ * Waits until the RPC node has the genesis and serves every Ethereum chain, keeps failing, or has
+ * taken two minutes. `rpcNodeProblemOf` tells which from the returned status.
+ * @param read gives the testnet's status, or null if its supervisor is busy.
+ */
+export async function waitForRpcNode(
+  read: () => Promise<TestnetStatus | null>,
+  signal: AbortSignal,
+): Promise<TestnetStatus> {
+  const limitMs = performance.now() + RPC_NODE_START_MS_MAX
+  let problem: string | null = null
+  using _ = printWaits(() => problem)
+  for (; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
+    const status = await read()
+    if (status === null) continue
+    const { state, deathsInRow = 0 } = status.rpcNode ?? {}
+    const isFailing = state !== 'running' && deathsInRow >= CRASH_LOOP_DEATHS
+    problem = rpcNodeProblemOf(status)
+    if (problem === null || isFailing || performance.now() >= limitMs) return status
+  }
 }
