@@ -65,7 +65,7 @@ export interface ChainRow {
   readonly head: { readonly number: number; readonly timeMs: number } | null
   /** The block from which the history has every block and state up to the head. */
   readonly oldest: number
-  /** The newest range of blocks that the history lacks because no validator had them any more. */
+  /** The newest range of blocks that the history lacks because they could not be fetched. */
   readonly gap: { readonly first: number; readonly last: number } | null
   /** The highest block number that f + 1 validators have confirmed. */
   readonly confirmed: number

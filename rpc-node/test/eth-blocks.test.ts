@@ -100,7 +100,10 @@ test('state is read at any block that is kept, and a pruned block says so', asyn
   assert.equal(await ask('eth_getCode', at.store), code.store)
   assert.equal((await ask('eth_getBlockByNumber', 'earliest'))['number'], '0x0')
   assert.equal(await refusal('eth_getBalance', ALICE, '0x9'), '-32000 header not found')
-  assert.match(await refusal('eth_getBalance', ALICE, '0x1'), /not available: block 1 is pruned/)
+  assert.match(
+    await refusal('eth_getBalance', ALICE, '0x1'),
+    /not available: states are kept from block \d on/,
+  )
   for (const [method, param] of [
     ['eth_getLogs', { fromBlock: '0x0' }],
     ['eth_getLogs', { fromBlock: 'earliest' }],

@@ -150,10 +150,10 @@ test('a second contradiction at one block is reported, and sets nothing more asi
   const { tickUntil, ask } = await begin([FIRST], { ...PARAMETERS, gasLimit: 30_000_000 })
   let reports = 0
   await tickUntil('a lasting failure', ({ failure }) => {
-    reports = failure === 'the validators contradict block 1 of its history' ? reports + 1 : 0
+    reports = failure === "its history differs from the validators' at block 1" ? reports + 1 : 0
     return reports === 20
   })
-  assert.match(String(await ask('eth_blockNumber')), /contradict block 1/)
+  assert.match(String(await ask('eth_blockNumber')), /differs .* at block 1/)
   assert.equal(readdirSync(folder).length, 2)
 })
 

@@ -15,7 +15,7 @@ import { openTarget, type TargetFlags } from './target.ts'
 const TIMEOUT_MS = 10_000
 const ASK_EVERY_MS = 1_000
 const UNSEEN = 'was not seen: it is still in flight, or older than the history that validators keep'
-const OTHERWISE = 'It may still be pending, or belong to another testnet.'
+const OTHERWISE = 'It may have run earlier, still be pending, or belong to another testnet.'
 const NOT_ETHEREUM =
   'Ethereum chains were not searched: for those, use the testnet’s page or `cast receipt`.'
 

@@ -46,7 +46,7 @@ export function lackingSentences(report: RpcNodeReport | null | undefined): read
   const [first, ...others] = report.chains.filter(({ gap }) => gap !== null)
   const gap =
     first?.gap &&
-    `The RPC node lacks blocks ${first.gap.first} to ${first.gap.last} of chain ${first.index}${moreText(others, 'blocks of ')}, which no validator has any more.`
+    `The RPC node lacks blocks ${first.gap.first} to ${first.gap.last} of chain ${first.index}${moreText(others, 'blocks of ')}, which cannot be fetched any more.`
   return [gap ?? [], (report.isFollowing ? null : failedChainText(report)) ?? []].flat()
 }
 

@@ -80,7 +80,7 @@ export class ChainService {
     const { problem, head } = this.#context.history
     if (problem !== null) return `its history cannot be used (${problem.message})`
     if (follower.contradiction !== null)
-      return `the validators contradict block ${follower.contradiction} of its history`
+      return `its history differs from the validators' at block ${follower.contradiction}`
     // mutant: unconfirmed-history
     if (follower.isConfirmed) return null
     return follower.confirmed > head.number

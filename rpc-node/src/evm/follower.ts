@@ -297,7 +297,7 @@ export class ChainFollower {
   #endAt(contradiction: number): void {
     this.contradiction = contradiction
     this.#stopping.abort()
-    this.#context.log(`The validators contradict block ${contradiction} of its history.`)
+    this.#context.log(`Its history differs from the validators' at block ${contradiction}.`)
   }
 
   /** The history remembers its failure. Any other error is a defect. */

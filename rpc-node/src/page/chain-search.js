@@ -54,11 +54,22 @@ async function askChains(text, chains, post) {
 export function chainResultView(text, { isAddress, found, silent }, overview) {
   if (!isAddress && found.length > 0) return found.map((each) => transactionView(each, overview))
   const silence = `There is no answer from chain ${silent.join(', ')}. This page keeps trying.`
-  const absence = html`<p>
-    ${silent.length > 0 ? 'No other' : 'No'} chain has this transaction. It was never accepted, was
-    dropped without a block, or is in a block that the history lacks.
-  </p>`
-  return html`<h2>${isAddress ? 'Ethereum address' : 'Not found'}</h2>
+  const lacking = overview.chains.filter(({ oldest }) => oldest > 1)
+  const lacks = lacking.map(
+    ({ index, oldest }) => `chain ${index} before block ${numberText(oldest)}`,
+  )
+  const absence =
+    lacking.length > 0
+      ? html`<p>
+          It may have run, because the RPC node lacks blocks of ${lacks.join(', and of ')}. No later
+          block has it.
+        </p>`
+      : html`<p>
+          ${silent.length > 0 ? 'No other' : 'No'} chain has this transaction. It was never
+          accepted, or was dropped without a block.
+        </p>`
+  const title = lacking.length > 0 ? 'Unknown' : 'Not found'
+  return html`<h2>${isAddress ? 'Ethereum address' : title}</h2>
     <p><code>${text}</code></p>
     ${silent.length > 0 ? html`<p class="bad">${silence}</p>` : nothing}
     ${isAddress ? accountsView(found) : absence}`

@@ -53,8 +53,8 @@ export function chainsView({ chains, shards }) {
     </section>`
 }
 
-function stateView({ head, confirmed, failure, isFull }, shard) {
-  if (failure !== null) return html`<b class="bad">failed</b>`
+function stateView({ head, confirmed, failure, isFull, gap }, shard) {
+  if (failure !== null) return html`<b class="bad">not served</b>`
   if (head === null) return html`<span class="quiet">starting</span>`
   const lag = confirmed - head.number
   const { text, tone } = SHARD_STATES[shard?.state ?? 'unknown']
@@ -62,6 +62,8 @@ function stateView({ head, confirmed, failure, isFull }, shard) {
     shard?.state !== 'committing' && html`<b class=${tone}>shard: ${text}</b>`,
     lag >= BEHIND_FROM && html`<b class="open">${numberText(lag)} blocks behind</b>`,
     isFull && html`<b class="open" title="It takes no new account, slot or code.">full</b>`,
+    gap &&
+      html`<b class="open">lacks blocks ${numberText(gap.first)} to ${numberText(gap.last)}</b>`,
   ].filter(Boolean)
   if (problems.length === 0) return html`<span class="good">up to date</span>`
   return problems.map((problem, at) => html`${at > 0 ? ', ' : ''}${problem}`)

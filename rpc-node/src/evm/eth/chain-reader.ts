@@ -67,7 +67,9 @@ export class ChainReader {
     const number = this.existingNumberOf(name)
     const read = this.history.stateAt(number)
     if (read !== null) return read
-    throw new EthError(`historical state is not available: ${this.#whyPruned(number)}`)
+    throw new EthError(
+      `historical state is not available: states are kept from block ${this.history.oldest} on`,
+    )
   }
 
   /** The transaction in a block or in the pool; null if it is in neither. */
@@ -127,14 +129,13 @@ export class ChainReader {
     const { oldest } = this.history
     // mutant: absent-in-gap
     if (oldest <= 1) return null
-    throw prunedError(`no ${what} has this hash from block ${oldest} on, where the history starts`)
+    throw prunedError(
+      `no ${what} has this hash from block ${oldest} on, and earlier blocks are missing`,
+    )
   }
 
   #pruned(number: number): never {
-    throw prunedError(this.#whyPruned(number))
-  }
-
-  #whyPruned(number: number): string {
-    return `block ${number} is pruned, and the history starts at block ${this.history.oldest}`
+    const complete = `the history is complete only from block ${this.history.oldest}`
+    throw prunedError(`block ${number} is pruned, and ${complete}`)
   }
 }

@@ -59,7 +59,12 @@ test('the page shows what an RPC node answers', async (context) => {
     overview = TROUBLED_CHAINS
     await untilShown(page, '#chains', `${BASE}evm/3`)
     const states = await page.locator('[data-name=State]').allInnerTexts()
-    assert.deepEqual(states, ['starting', '200 blocks behind, full', 'failed', 'shard: no quorum'])
+    assert.deepEqual(states, [
+      'starting',
+      '200 blocks behind, full, lacks blocks 97 to 175',
+      'not served',
+      'shard: no quorum',
+    ])
     await untilShown(page, '#newest', 'No block has had one')
     await assertReadable(page, 'chains-troubled')
     await searchFor(page, `0x${DONE.id}`)

@@ -72,7 +72,7 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
 
 const CHAIN_STATES: readonly Partial<ChainRow>[] = [
   { head: null },
-  { confirmed: 1_400, isFull: true },
+  { confirmed: 1_400, isFull: true, oldest: 176, gap: { first: 97, last: 175 } },
   { failure: 'block 1,201 has another hash here' },
   { pool: 2_500, gasPerSecond: 0 },
 ]
