@@ -85,8 +85,10 @@ export class MachineFaults {
 
   /** Whom a shard's clocks follow is wrong for a while: they agree, and all of them are wrong. */
   jumpWallClocks(machines: readonly Machine[], random: Random): void {
-    // Draws go by block time, which then stands until the true time has caught up.
-    const aheadMaxMs = this.#targets.plan.reconfigureEveryMs ? 90_000 : 3_600_000
+    // Block time then stands until the true time has caught up. Draws go by it, and so do the empty
+    // Ethereum blocks for which an RPC node waits after a gap.
+    const { reconfigureEveryMs, rpcNode } = this.#targets.plan
+    const aheadMaxMs = reconfigureEveryMs || rpcNode ? 90_000 : 3_600_000
     const offsetMs = random.between(-aheadMaxMs, aheadMaxMs)
     for (const machine of machines) machine.jumpWallClock(offsetMs)
     this.#targets.counts.add('wall clock jump of all')
