@@ -27,6 +27,8 @@ export interface RpcMachine {
 export interface ChainTask extends ChainGroup {
   readonly task: Task
   readonly service: ChainService
+  /** The generation that served when it started. */
+  readonly generation: number
   /** The lowest head that an honest validator has named to it or to its process; or infinite. */
   lowestHead: number
 }
@@ -86,8 +88,8 @@ export class RpcProcess {
   }
 
   #onHead(chain: ChainTask | undefined, { known }: Generation, head: number): void {
-    // What a predecessor says is true, but old.
-    if (chain !== undefined && known.generation >= (this.serving?.known.generation ?? 0))
+    // What a predecessor says is true, but older than the start.
+    if (chain !== undefined && known.generation >= chain.generation)
       chain.lowestHead = Math.min(chain.lowestHead, head)
   }
 
@@ -99,6 +101,7 @@ export class RpcProcess {
     const service = new ChainService({ parameters, bytesMax: plan.historyBytes }, index, host)
     const chain = {
       ...{ task, service, chains: [index], failure: null, lowestHead: Infinity },
+      generation: this.serving?.known.generation ?? 0,
       reports: [] as ChainTask['reports'],
       tell: ((news) =>
         task.defer(() => {
