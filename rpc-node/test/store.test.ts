@@ -61,13 +61,17 @@ test('a lack of file descriptors is no damage', async (t) => {
 
 for (const pattern of ['CURRENT', 'MANIFEST-*', '*.ldb'])
   test(`a database that has lost its file ${pattern} is damaged`, async (t) => {
-    const { store, edit } = await written(t)
+    const { store, edit, folder } = await written(t)
     // Opening moves the log into a table.
     await store.open()
     await store.write([[Buffer.from('later'), KEY]])
     await store.close()
     edit(pattern, () => null)
+    const tables = () => globSync(join(folder, 'store', '*.ldb'))
+    const before = tables()
     await assert.rejects(store.open(), { code: 'damaged' })
+    // A new database in that folder would have deleted the tables.
+    assert.deepEqual(tables(), before)
   })
 
 // classic-level 3.0.0 opens such a database without an error: findings/classic-level-log-hole.sh.
