@@ -59,7 +59,7 @@ export class ChainService {
     this.#context = context
     this.#listener = {
       onBlock: (block) => {
-        if (block.number === this.#contradicted) this.#contradicted = null
+        if (block.number >= (this.#contradicted ?? 0)) this.#contradicted = null
         // Whoever hears of the block from the API must find the pool settled.
         if (this.failure === null) this.#pool.onBlock(block)
         this.#api.onBlock(block)
