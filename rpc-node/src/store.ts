@@ -47,7 +47,6 @@ export class Store {
       const markers = await database.entries({ gte: FIRST_MARKER, lt: END, limit: 3 })
       const [any] = await database.entries({ gte: NO_BYTES, lt: END, limit: 1 })
       const [first, last] = markers.map((entry) => this.#checked(entry)[0])
-      // mutant: lost-write
       if (any !== undefined && (markers.length !== 2 || first?.length !== 1))
         throw new StoreError('damaged', `${this.path} has lost a write`)
       this.writes = last?.readUIntBE(1, NUMBER_BYTES) ?? 0

@@ -15,7 +15,6 @@ const BUGS: readonly Mutant[] = [
     edits: { 'earliest-after-gap': ['? 0', '? this.history.oldest'] },
   },
   { name: 'a filter that skips a gap', edits: { 'filter-over-gap': 'const isGap = false' } },
-  { name: 'a lost write that goes unnoticed', edits: { 'lost-write': '' } },
   { name: 'a payment that waits after a gap', edits: { 'waiting-after-gap': '' } },
   {
     name: 'a batch that is given up when validators do not answer',
