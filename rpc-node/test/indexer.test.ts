@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
+import type { GenesisTrust } from '@shardnet/client/proofs'
+import { RpcCallError, type RpcCallOptions } from '@shardnet/client/rpc'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { type CommitEvent, TAG_BYTES } from '@shardnet/protocol/wire'
+import type { Network } from '../src/follow/network.ts'
 import { Indexer } from '../src/index/indexer.ts'
 import { Segments } from '../src/index/segments.ts'
 import { Submissions } from '../src/index/submissions.ts'
@@ -34,4 +38,45 @@ test('under heavy load, one sender cannot crowd the transactions of others out',
   assert.equal(indexer.missed, missed)
   assert.equal(flood.filter(({ isLeftOut }) => isLeftOut).length * BATCH_COUNT, missed)
   assert.ok(missed > 0)
+})
+
+test('a batch is asked for until n − f validators have pruned it, however long they starve', async (context) => {
+  const machine = machineFor(context)
+  const [pruned, timeoutsMs] = [new Set<string>(), [] as unknown[]]
+  let nowMs = 0
+  const clientOf = (address: string) => ({
+    call: (_method: string, _params: unknown, options?: RpcCallOptions) => {
+      timeoutsMs.push(options?.timeoutMs)
+      if (pruned.has(address)) return Promise.resolve({ receipts: [null] } as never)
+      return Promise.reject(new RpcCallError('no answer in time', { kind: 'timeout' }))
+    },
+  })
+  const ports = {
+    ...{ disk: machine.disk, clock: { ...machine.clock, nowMs: () => nowMs }, log: assert.fail },
+    validators: { ...machine.validators, clientOf },
+    archive: { get: () => undefined, trustOf: () => ({}) as GenesisTrust },
+  }
+  const indexer = new Indexer(await Segments.open(ports), new Submissions(ports.clock), ports)
+  const network = {
+    ...{ ...NETWORK, isFollowed: true, shards: [0], description: { validatorsPerShard: 4 } },
+    seatedAddressesOf: () => ['a', 'b', 'c', 'd'],
+  } as unknown as Network
+  const confirm = (height: number, batches: unknown[]) => {
+    const event = { shard: 0, height, timeMs: 0, batches, credits: [], forfeits: [], decisions: [] }
+    indexer.onBlock(NETWORK, event as unknown as CommitEvent, 0)
+  }
+  const missedAfter = async (seconds: number) => {
+    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 1_000)
+      await setImmediate(indexer.tick([network]))
+    return indexer.missed
+  }
+  confirm(1, [{ tags: new Uint8Array(TAG_BYTES), count: 1 }])
+  confirm(500, [])
+  assert.equal(await missedAfter(100), 0)
+  assert.deepEqual([timeoutsMs.length, timeoutsMs[0], timeoutsMs.at(-1)], [100, 3_000, 48_000])
+  pruned.add('a').add('b')
+  assert.equal(await missedAfter(8), 0)
+  pruned.add('c')
+  assert.equal(await missedAfter(8), 1)
+  await indexer.stop()
 })

@@ -260,7 +260,6 @@ export class Indexer implements BlockListener {
     const size = network.description.validatorsPerShard
     for (const [at, batch] of asked.entries()) {
       // After its first receipt, an answer also has null for what its header does not show.
-      // mutant: unserved-batch
       if (receipts[at] !== null || batch.height >= provenBelow) break
       batch.lackedBy = (batch.lackedBy ?? new Set()).add(address)
       if (batch.lackedBy.size >= Math.min(addresses.length, size - faultyMaxOf(size)))

@@ -16,15 +16,6 @@ const BUGS: readonly Mutant[] = [
   },
   { name: 'a filter that skips a gap', edits: { 'filter-over-gap': 'const isGap = false' } },
   { name: 'a payment that waits after a gap', edits: { 'waiting-after-gap': '' } },
-  {
-    name: 'a batch that is given up when validators do not answer',
-    edits: {
-      'unserved-batch': [
-        'receipts[at] !== null || batch.height >= provenBelow',
-        'receipts.length > 0',
-      ],
-    },
-  },
 ]
 
 /** Bugs of the RPC node. They are searched for in the drawn worlds of `--rpc-node`. */
