@@ -206,10 +206,10 @@ describe('the rules fire on planted sources', () => {
     assert(isRefused(file(part, "import type { Replica } from '../replica.ts'")))
   })
 
-  test('401 lines, but not 400', () => {
-    const planted = [file('a.ts', 'x\n'.repeat(401)), file('b.ts', 'x\n'.repeat(400))]
+  test('801 lines, but not 800', () => {
+    const planted = [file('a.ts', 'x\n'.repeat(801)), file('b.ts', 'x\n'.repeat(800))]
     assert.deepEqual(lengthProblems(planted), [
-      'a.ts: 401 lines, the limit is 400; split it by noun',
+      'a.ts: 801 lines, the limit is 800; split it by noun',
     ])
   })
 

@@ -1,6 +1,6 @@
 import type { SourceFile } from './source-file.ts'
 
-const LINES_MAX = 400
+const LINES_MAX = 800
 const COLUMNS_MAX = 100
 /** Spelt with classes so that this file passes its own rule. */
 const leftover = /\b(?:TO[D]O|FIX[M]E)\b/
