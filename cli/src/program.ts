@@ -25,12 +25,12 @@ import { addTransaction } from './commands/transaction.ts'
 import { addUp } from './commands/up.ts'
 import { addValidator } from './commands/validator.ts'
 import { addVerify } from './commands/verify.ts'
-import type { AddCommand } from './command.ts'
-import { describeError } from './error-report.ts'
-import { type ExitCode, exitCode } from './exit-code.ts'
+import type { AddCommand } from './arguments/command.ts'
+import { describeError } from './process/error-report.ts'
+import { type ExitCode, exitCode } from './process/exit-code.ts'
 import { arrangeHelp } from './help.ts'
 import { helpFor, unknownOptions } from './unknown-options.ts'
-import { softwareVersion } from './place.ts'
+import { softwareVersion } from './process/place.ts'
 
 const commands: readonly AddCommand[] = [
   addStart,

@@ -1,7 +1,7 @@
 import { nearestNames } from '@shardnet/operator/api'
 import { shardnetCommand } from '@shardnet/operator/local'
 import type { Command } from 'commander'
-import { flagProblem, InputError } from './input-error.ts'
+import { flagProblem, InputError } from './process/input-error.ts'
 
 /**
  * Refuses an unknown subcommand, or every unknown flag of a command line at once; the parser alone

@@ -12,7 +12,7 @@ import {
 } from '@shardnet/load-generator'
 import { statusOf, type LocalPlace, type TestnetStatus } from '@shardnet/operator/local'
 import { until } from '@shardnet/node/until'
-import { loadNetworkOf, targetsOf } from '../src/run/load-network.ts'
+import { loadNetworkOf, targetsOf } from '../src/testnet/load-network.ts'
 import { LocalTestnet } from './local-testnet.ts'
 
 /**

@@ -10,7 +10,7 @@ import { until } from '@shardnet/node/until'
 import { statusOf } from '@shardnet/operator/local'
 import { identityOf, isRunning } from '@shardnet/operator/process-identity'
 import { launch, type LaunchOptions } from '../src/library/launch.ts'
-import { localPlace } from '../src/place.ts'
+import { localPlace } from '../src/process/place.ts'
 
 /** Only ends a test that fails. */
 const PATIENT = { timeoutMs: 300_000 }

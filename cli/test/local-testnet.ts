@@ -22,7 +22,7 @@ import {
 } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
-import { localPlace } from '../src/place.ts'
+import { localPlace } from '../src/process/place.ts'
 
 const MAIN = programFile('cli/src/main.ts')
 /** Attempts to reach a supervisor. Each takes up to 15 s. */

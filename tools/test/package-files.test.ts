@@ -48,9 +48,9 @@ const WAYS: readonly (readonly [RegExp, (named: string, source: string) => boole
 /** Sources that compute what they name. The suite `release` runs each of them. */
 const COMPUTING = [
   'cli/src/index.ts',
-  'cli/src/place.ts',
-  'cli/src/run/facts.ts',
-  'cli/src/run/machine-checks.ts',
+  'cli/src/process/place.ts',
+  'cli/src/backends/facts.ts',
+  'cli/src/backends/machine-checks.ts',
   'node/src/config/program-file.ts',
   'operator/src/api/broken-rules.ts',
 ]

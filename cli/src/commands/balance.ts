@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { jsonOption, withTargetFlags } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { BalanceFlags } from '../run/balance.ts'
+import { jsonOption, withTargetFlags } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { BalanceFlags } from '../client/balance.ts'
 
 /** `shardnet balance`: what accounts have. */
 export function addBalance(program: Command, end: (code: ExitCode) => void): void {
@@ -15,7 +15,7 @@ export function addBalance(program: Command, end: (code: ExitCode) => void): voi
     )
     .addOption(jsonOption('also write the balances to FILE'))
     .action(async (accounts: string[], flags: BalanceFlags) => {
-      const { runBalance } = await import('../run/balance.ts')
+      const { runBalance } = await import('../client/balance.ts')
       end(await runBalance(accounts, flags))
     })
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { existsSync } from 'node:fs'
-import { type ExitCode, SAFETY_EXIT_CODES } from '../exit-code.ts'
-import { flagProblem, InputError } from '../input-error.ts'
+import { type ExitCode, SAFETY_EXIT_CODES } from '../process/exit-code.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
 
 /** `shardnet check`: the safety check of a running testnet, or of disks from a cluster. */
 export function addCheck(program: Command, end: (code: ExitCode) => void): void {
@@ -21,10 +21,10 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
 
 async function runCheck(typed: string | undefined, name: string | undefined): Promise<ExitCode> {
   const { statusOf } = await import('@shardnet/operator/local')
-  const { localPlace, resolveTyped } = await import('../place.ts')
-  const { copiedFiles } = await import('../run/copied-files.ts')
-  const { checkFiles, checkRunning } = await import('../run/safety.ts')
-  const { isLocalTestnet, testnetName } = await import('../testnet-name.ts')
+  const { localPlace, resolveTyped } = await import('../process/place.ts')
+  const { copiedFiles } = await import('../testnet/copied-files.ts')
+  const { checkFiles, checkRunning } = await import('../testnet/safety.ts')
+  const { isLocalTestnet, testnetName } = await import('../arguments/testnet-name.ts')
   const { safetyText } = await import('../view/safety-text.ts')
   const place = localPlace()
   const isFolder =

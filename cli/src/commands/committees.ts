@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { jsonOption } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { CommitteeFlags } from '../run/committees.ts'
+import { jsonOption } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { CommitteeFlags } from '../client/committees.ts'
 
 /** `shardnet committees`: how large committees have to be. */
 export function addCommittees(program: Command, end: (code: ExitCode) => void): void {
@@ -17,7 +17,7 @@ export function addCommittees(program: Command, end: (code: ExitCode) => void): 
     .option('--validators <N>', 'print the probability for committees of this size instead')
     .addOption(jsonOption('also write the answer to FILE'))
     .action(async (flags: CommitteeFlags) => {
-      const { answerCommittees } = await import('../run/committees.ts')
+      const { answerCommittees } = await import('../client/committees.ts')
       end(answerCommittees(flags))
     })
 }

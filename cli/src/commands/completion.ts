@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
 
 const SHELLS = ['bash', 'zsh', 'fish'] as const
 

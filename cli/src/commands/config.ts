@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { withLoadFlags, withTestnetFlags } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { type DocumentFlags, readRun } from '../flags.ts'
+import { withLoadFlags, withTestnetFlags } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { type DocumentFlags, readRun } from '../arguments/flags.ts'
 
 /** `shardnet config print`: what would run, with every default written out and explained. */
 export function addConfig(program: Command, end: (code: ExitCode) => void): void {

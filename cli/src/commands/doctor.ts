@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { jsonOption } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { jsonOption } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
 
 /** `shardnet doctor`: what this machine has and lacks for a testnet. */
 export function addDoctor(program: Command, end: (code: ExitCode) => void): void {
@@ -12,8 +12,8 @@ export function addDoctor(program: Command, end: (code: ExitCode) => void): void
 }
 
 async function doctor(json: string | undefined): Promise<ExitCode> {
-  const { checkMachine } = await import('../run/machine-checks.ts')
-  const { writeJson } = await import('../output.ts')
+  const { checkMachine } = await import('../backends/machine-checks.ts')
+  const { writeJson } = await import('../arguments/output.ts')
   const { tableText } = await import('../view/format.ts')
   const checks = await checkMachine()
   const isWell = checks.every(({ verdict }) => verdict !== 'bad')

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { withTestnetArgument } from '../command.ts'
-import { type ExitCode, exitCode, SAFETY_EXIT_CODES } from '../exit-code.ts'
-import { flagProblem, InputError } from '../input-error.ts'
+import { withTestnetArgument } from '../arguments/command.ts'
+import { type ExitCode, exitCode, SAFETY_EXIT_CODES } from '../process/exit-code.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
 
 interface DownFlags {
   readonly name?: string
@@ -22,8 +22,8 @@ export function addDown(program: Command, end: (code: ExitCode) => void): void {
 
 async function down(argument: string | undefined, flags: DownFlags): Promise<ExitCode> {
   const { listTestnets, LocalError } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
   const place = localPlace()
   const typed = argument ?? flags.name
   const all = listTestnets(place)
@@ -51,7 +51,7 @@ async function down(argument: string | undefined, flags: DownFlags): Promise<Exi
 
 async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   const { commandsFor, takeDown, testnetFolder } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
+  const { localPlace } = await import('../process/place.ts')
   const { folderBytes } = await import('@shardnet/node/folder-size')
   const { bytesText, removedText } = await import('../view/format.ts')
   const place = localPlace()
@@ -80,8 +80,8 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
 
 async function checkStopped(name: string): Promise<ExitCode> {
   const { statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { checkSafety } = await import('../run/safety.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { checkSafety } = await import('../testnet/safety.ts')
   const { safetyText } = await import('../view/safety-text.ts')
   const safety = await checkSafety(await statusOf(localPlace(), name))
   process.stdout.write(safetyText(safety))

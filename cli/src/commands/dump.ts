@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { withDumpFlag, withTestnetArgument } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
+import { withDumpFlag, withTestnetArgument } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
 
 interface DumpFlags {
   readonly name?: string
@@ -12,10 +12,10 @@ export function addDump(program: Command, end: (code: ExitCode) => void): void {
   withDumpFlag(withTestnetArgument(program.command('dump')))
     .description('save the status, logs and metrics of a testnet, without keys')
     .action(async (typed: string | undefined, flags: DumpFlags) => {
-      const { localPlace } = await import('../place.ts')
-      const { testnetName } = await import('../testnet-name.ts')
-      const { runDump } = await import('../run/dump.ts')
-      const { dumpLocal } = await import('../run/dump-local.ts')
+      const { localPlace } = await import('../process/place.ts')
+      const { testnetName } = await import('../arguments/testnet-name.ts')
+      const { runDump } = await import('../backends/dump.ts')
+      const { dumpLocal } = await import('../backends/dump-local.ts')
       const place = localPlace()
       const name = testnetName(place, typed, flags.name)
       end(await runDump(name, flags.out, (dump) => dumpLocal(place, name, dump)))

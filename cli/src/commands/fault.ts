@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
 import type { FaultStatus } from '@shardnet/operator/local'
-import { jsonOption } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import type { FaultFlags } from '../fault-flags.ts'
-import { refuse } from '../input-error.ts'
-import { placeProblemsOf, writeJson } from '../output.ts'
+import { jsonOption } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import type { FaultFlags } from '../arguments/fault-flags.ts'
+import { refuse } from '../process/input-error.ts'
+import { placeProblemsOf, writeJson } from '../arguments/output.ts'
 
 interface NamedFlags {
   readonly name?: string
@@ -110,9 +110,9 @@ async function injectFromFlags(
   typed: readonly string[],
   flags: FaultFlags & NamedFlags,
 ): Promise<ExitCode> {
-  const { faultsOfFlags } = await import('../fault-flags.ts')
+  const { faultsOfFlags } = await import('../arguments/fault-flags.ts')
   const { commandsFor, putFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
+  const { localPlace } = await import('../process/place.ts')
   mustHaveOutput(flags)
   const { name, faults } = await faultsOfFlags(localPlace(), action, typed, flags)
   const { status, clearFaults } = commandsFor(name)
@@ -126,9 +126,9 @@ async function injectFromFlags(
 async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode> {
   const { parseFaults } = await import('@shardnet/operator/api')
   const { putFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { withTestnetName } = await import('../testnet-name.ts')
-  const { readTyped } = await import('../typed-file.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { withTestnetName } = await import('../arguments/testnet-name.ts')
+  const { readTyped } = await import('../arguments/typed-file.ts')
   mustHaveOutput(flags)
   const typed = withTestnetName(localPlace(), flags).name
   const byTestnet = Map.groupBy(
@@ -145,15 +145,15 @@ async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode
 
 async function listFaults(flags: NamedFlags): Promise<ExitCode> {
   const { faultsOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
   return printFaults(await faultsOf(localPlace(), testnetName(localPlace(), flags.name)), flags)
 }
 
 async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCode> {
   const { clearFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
   const name = testnetName(localPlace(), flags.name)
   return printFaults(await clearFaults(localPlace(), name, id ?? null), flags)
 }
@@ -175,7 +175,7 @@ async function printFaults(
   next: readonly (readonly string[])[] = [],
 ): Promise<ExitCode> {
   const { faultText } = await import('@shardnet/operator/api')
-  const { idOfName } = await import('../typed-validator.ts')
+  const { idOfName } = await import('../arguments/typed-validator.ts')
   const { clockText } = await import('../view/format.ts')
   const { blockText } = await import('../view/launch-text.ts')
   const { wrappedTable } = await import('../view/wrap.ts')

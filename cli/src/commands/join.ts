@@ -1,8 +1,8 @@
 import { checkDocument, hasProblems } from '@shardnet/operator/api'
 import type { Command } from 'commander'
-import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { flagProblem, InputError } from '../input-error.ts'
+import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../arguments/cluster-flags.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
 
 interface JoinFlags extends ClusterFlags {
   readonly hubContext?: string

@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { jsonOption, withDumpFlag } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { InputError, refuse } from '../input-error.ts'
+import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../arguments/cluster-flags.ts'
+import { jsonOption, withDumpFlag } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { InputError, refuse } from '../process/input-error.ts'
 
 interface LogFlags extends ClusterFlags {
   readonly shard?: string
@@ -53,7 +53,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
 
 async function dump(name: string, flags: ClusterFlags & { readonly out?: string }) {
   const { dumpCluster, UserCluster } = await import('@shardnet/operator/run')
-  const { runDump } = await import('../run/dump.ts')
+  const { runDump } = await import('../backends/dump.ts')
   return runDump(name, flags.out, (target) =>
     dumpCluster(new UserCluster(clusterChoiceOf(flags)), name, target),
   )
@@ -73,8 +73,8 @@ async function refuseUnseen(name: string, flags: ClusterFlags): Promise<void> {
 }
 
 async function resolveTestnetName(typed: string): Promise<string> {
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
   return testnetName(localPlace(), typed)
 }
 
@@ -117,8 +117,8 @@ async function logs(
   name: string,
   { shard, follow = false, json, ...flags }: LogFlags,
 ): Promise<ExitCode> {
-  const { logFileProblems } = await import('../run/logs.ts')
-  const { writeTyped } = await import('../typed-file.ts')
+  const { logFileProblems } = await import('../backends/logs.ts')
+  const { writeTyped } = await import('../arguments/typed-file.ts')
   const { logJson, logText, parseLogLine } = await import('../view/log-lines.ts')
   const problems = [...logFileProblems(json, follow)]
   if (shard !== undefined && !/^\d+$/.test(shard))
@@ -222,7 +222,7 @@ async function kubectl(
   flags: ClusterFlags,
   onLine?: (line: string) => void,
 ): Promise<ExitCode> {
-  const { watchInterrupts } = await import('../run/interrupt.ts')
+  const { watchInterrupts } = await import('../process/interrupt.ts')
   const child = spawn('kubectl', [...words, ...clusterArguments(flags)], {
     stdio: ['inherit', onLine === undefined ? 'inherit' : 'pipe', 'inherit'],
   })

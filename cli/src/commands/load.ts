@@ -3,19 +3,28 @@ import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
 import { isEvmWorkload, type SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { type ChainFlags, typedChainFlags, withChainFlags } from '../chain-flags.ts'
-import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { withLoadFlags, withOutputFlags, withPriceFlags, withTrialFlags } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { type DocumentFlags, isProfileFile, readLoad } from '../flags.ts'
-import { flagProblem, refuse } from '../input-error.ts'
-import { type PriceFlags, parsePrices } from '../price-flags.ts'
-import type { TestnetAccess } from '../run/testnet-access.ts'
-import type { SearchOnTestnet } from '../run/search.ts'
-import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
+import { type ChainFlags, typedChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
+import {
+  type ClusterFlags,
+  strayClusterFlags,
+  withClusterFlags,
+} from '../arguments/cluster-flags.ts'
+import {
+  withLoadFlags,
+  withOutputFlags,
+  withPriceFlags,
+  withTrialFlags,
+} from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { type DocumentFlags, isProfileFile, readLoad } from '../arguments/flags.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
+import type { TestnetAccess } from '../testnet/testnet-access.ts'
+import type { SearchOnTestnet } from '../backends/search.ts'
+import { type SearchFlags, searchOf, searchOfDocument } from '../arguments/search-flags.ts'
 import type { RunView } from '../view/run-view.ts'
-import { commandText } from '../command-text.ts'
-import { textStream, placeProblemsOf, writeJson } from '../output.ts'
+import { commandText } from '../process/command-text.ts'
+import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
 
 interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags, ClusterFlags, ChainFlags {
   readonly cluster?: boolean
@@ -48,8 +57,8 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
   withPriceFlags(withLoadFlags(withTrialFlags(command)))
   withChainFlags(withClusterFlags(withOutputFlags(command))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
-      const { localPlace } = await import('../place.ts')
-      const { fileOrTestnet } = await import('../testnet-name.ts')
+      const { localPlace } = await import('../process/place.ts')
+      const { fileOrTestnet } = await import('../arguments/testnet-name.ts')
       const { file, flags } = fileOrTestnet(localPlace(), argument, typed)
       end(await (flags.cluster === true ? loadCluster : load)(file, flags))
     },
@@ -80,7 +89,7 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   searchOfDocument(loadTest.spec.search, flags)
   const { workloadConfigMap } = loadTest.spec
   if (workloadConfigMap === undefined)
-    refuse((await import('../load-input.ts')).problemsOfInput(loadTest, flags, null))
+    refuse((await import('../arguments/load-input.ts')).problemsOfInput(loadTest, flags, null))
   else if (flags.replay !== undefined || isProfileFile(flags.profile))
     refuse([
       flagProblem(
@@ -89,19 +98,19 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
         workloadConfigMap,
       ),
     ])
-  const { loadInCluster } = await import('../run/cluster-load.ts')
+  const { loadInCluster } = await import('../backends/cluster-load.ts')
   return loadInCluster(loadTest, flags)
 }
 
 async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
   refuse(strayClusterFlags(flags, '--cluster'))
   const isChain = typedChainFlags(flags).length > 0
-  if (isChain) (await import('../chain-input.ts')).mustBeReadable(file)
+  if (isChain) (await import('../arguments/chain-input.ts')).mustBeReadable(file)
   const read =
     file !== undefined || isChain ? await baseOf(file, isChain ? { name: 'chain' } : flags) : null
   if (read !== null && (isChain || read.spec.chain !== undefined)) {
-    refuse((await import('../load-input.ts')).regionProblems(read))
-    const { loadChain } = await import('../run/chain-load.ts')
+    refuse((await import('../arguments/load-input.ts')).regionProblems(read))
+    const { loadChain } = await import('../backends/chain-load.ts')
     return loadChain(read, flags)
   }
   return loadOwn(read, flags)
@@ -118,15 +127,15 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
   const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
-  const { loadInputOf, problemsOfInput } = await import('../load-input.ts')
+  const { loadInputOf, problemsOfInput } = await import('../arguments/load-input.ts')
   refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
-  const { withoutTokens } = await import('../chain-input.ts')
-  const { factsOf } = await import('../run/facts.ts')
-  const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
-  const { loadTestnet } = await import('../run/load.ts')
-  const { loadAlone } = await import('../run/load-alone.ts')
-  const { showingVerdict } = await import('../run/monitor-files.ts')
-  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../run/results.ts')
+  const { withoutTokens } = await import('../arguments/chain-input.ts')
+  const { factsOf } = await import('../backends/facts.ts')
+  const { isInterruption, watchInterrupts } = await import('../process/interrupt.ts')
+  const { loadTestnet } = await import('../backends/load.ts')
+  const { loadAlone } = await import('../backends/load-alone.ts')
+  const { showingVerdict } = await import('../testnet/monitor-files.ts')
+  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../results/results.ts')
   const { openRunView } = await import('../view/run-view.ts')
   const { summaryText } = await import('../view/summary.ts')
   const stream = textStream(flags.json)
@@ -188,8 +197,8 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
 async function withCheck(result: LoadResult, { name }: TestnetStatus, view: RunView) {
   const { withSafety } = await import('@shardnet/load-generator')
   const { LocalError, statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { checkRunning } = await import('../run/safety.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { checkRunning } = await import('../testnet/safety.ts')
   view.phase('Checking copies of the files of all validators')
   try {
     return withSafety(result, await checkRunning(localPlace(), await statusOf(localPlace(), name)))
@@ -217,10 +226,10 @@ async function resolveTestnetAccess(
   signal: AbortSignal,
   view: RunView,
 ): Promise<{ readonly access: TestnetAccess; readonly status: TestnetStatus | null }> {
-  const { accessOfStatus, accessOfUrls } = await import('../run/testnet-access.ts')
+  const { accessOfStatus, accessOfUrls } = await import('../testnet/testnet-access.ts')
   if (target === undefined) {
     const status = await servingStatusOf(spec.testnet, signal, view)
-    const { mustServe } = await import('../run/must-serve.ts')
+    const { mustServe } = await import('../backends/must-serve.ts')
     await mustServe(status, true)
     return { access: await accessOfStatus(status), status }
   }
@@ -245,7 +254,7 @@ async function servingStatusOf(
 ): Promise<TestnetStatus> {
   const { setTimeout: delay } = await import('node:timers/promises')
   const { mustRun, PAUSED_PHASES, statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
+  const { localPlace } = await import('../process/place.ts')
   for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
     const status = await statusOf(localPlace(), name)
     mustRun(status)
@@ -261,7 +270,7 @@ async function searched(
   search: SearchRequest,
   view: RunView,
 ): Promise<LoadResult> {
-  const { searchTestnet } = await import('../run/search.ts')
+  const { searchTestnet } = await import('../backends/search.ts')
   const { trialText } = await import('../view/search-text.ts')
   return searchTestnet({
     ...request,
@@ -275,10 +284,10 @@ async function searched(
 async function baseOf(file: string | undefined, flags: LoadFlags): Promise<LoadTest> {
   const { defaultLoadTest, parseDocuments, parseLoadTest, parseRunDocuments } =
     await import('@shardnet/operator/api')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
   if (file === undefined) return defaultLoadTest(testnetName(localPlace(), flags.name))
-  const { readTyped } = await import('../typed-file.ts')
+  const { readTyped } = await import('../arguments/typed-file.ts')
   const text = readTyped(file)
   const kinds = new Set(parseDocuments(text, file).map(({ document }) => document.kind))
   const isManifest = kinds.has('Testnet') && !kinds.has('LoadTest')

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { jsonOption, withTestnetArgument } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { LogFlags } from '../run/logs.ts'
+import { jsonOption, withTestnetArgument } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { LogFlags } from '../backends/logs.ts'
 
 /** `shardnet logs`: what the validators of a testnet wrote. */
 export function addLogs(program: Command, end: (code: ExitCode) => void): void {
@@ -16,7 +16,7 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
     .option('--lines <N>', 'number of lines to print from each log', '20')
     .addOption(jsonOption('write each line with all its fields as JSON to FILE instead'))
     .action(async (first: string | undefined, second: string | undefined, flags: LogFlags) => {
-      const { runLogs } = await import('../run/logs.ts')
+      const { runLogs } = await import('../backends/logs.ts')
       end(await runLogs(first, second, flags))
     })
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import type { LocalPlace } from '@shardnet/operator/local'
-import { jsonOption } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { jsonOption } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
 
 /** `shardnet ls`: all local testnets. */
 export function addLs(program: Command, end: (code: ExitCode) => void): void {
@@ -16,9 +16,9 @@ export function addLs(program: Command, end: (code: ExitCode) => void): void {
 async function ls(json: string | undefined): Promise<ExitCode> {
   const { commandsFor, listTestnets } = await import('@shardnet/operator/local')
   const { DEFAULT_NAME } = await import('@shardnet/operator/api')
-  const { localPlace } = await import('../place.ts')
+  const { localPlace } = await import('../process/place.ts')
   const { bytesText, tableText } = await import('../view/format.ts')
-  const { writeJson } = await import('../output.ts')
+  const { writeJson } = await import('../arguments/output.ts')
   const place = localPlace()
   const rows = await Promise.all(listTestnets(place).map((name) => rowOf(place, name)))
   if (json !== undefined) writeJson(json, rows)

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { clusterChoiceOf, withClusterFlags } from '../cluster-flags.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { clusterChoiceOf, withClusterFlags } from '../arguments/cluster-flags.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
 
 /** The fields of `OperatorConfig` that have a flag. The operator parses the values. */
 const FLAGS: readonly (readonly [flag: string, description: string])[] = [
@@ -34,7 +34,7 @@ export function addOperator(program: Command, end: (code: ExitCode) => void): vo
 
 async function runOperator(flags: Readonly<Record<string, string | boolean>>): Promise<ExitCode> {
   const { operatorConfig, startOperator } = await import('@shardnet/operator/run')
-  const { watchInterrupts } = await import('../run/interrupt.ts')
+  const { watchInterrupts } = await import('../process/interrupt.ts')
   const stopped = new Promise<string>((resolve) => {
     watchInterrupts(() => resolve('a signal'))
   })

@@ -1,9 +1,13 @@
 import type { Command } from 'commander'
-import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { jsonOption } from '../command.ts'
-import { commandText } from '../command-text.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { InputError, refuse } from '../input-error.ts'
+import {
+  type ClusterFlags,
+  strayClusterFlags,
+  withClusterFlags,
+} from '../arguments/cluster-flags.ts'
+import { jsonOption } from '../arguments/command.ts'
+import { commandText } from '../process/command-text.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { InputError, refuse } from '../process/input-error.ts'
 
 /** The flags of `report` and its subcommands. Commander assigns shared ones to `report`. */
 interface ReportFlags extends ClusterFlags {
@@ -14,7 +18,7 @@ interface ReportFlags extends ClusterFlags {
   readonly json?: string
 }
 
-const inCluster = () => import('../run/cluster-report.ts')
+const inCluster = () => import('../backends/cluster-report.ts')
 
 /** `shardnet report`: the reports on this machine, and the results that a cluster keeps. */
 export function addReport(program: Command, end: (code: ExitCode) => void): void {
@@ -58,7 +62,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
       'compare two sets of runs; exits with 1 if B is worse than A, and with 2 for bad input',
     )
     .action(async (a: string, b: string, flags: { json?: string; tolerance: string }) => {
-      const { diff } = await import('../run/report-diff.ts')
+      const { diff } = await import('./report-diff.ts')
       end(await diff(a, b, flags))
     })
   withClusterFlags(report.command('rm'))
@@ -96,10 +100,10 @@ async function removeNamed(names: readonly string[], flags: ReportFlags): Promis
 }
 
 async function list(json: string | undefined): Promise<ExitCode> {
-  const { listReports } = await import('../run/stored-reports.ts')
-  const { reportsHome } = await import('../place.ts')
+  const { listReports } = await import('../results/stored-reports.ts')
+  const { reportsHome } = await import('../process/place.ts')
   const { bytesText, latencyText, tableText } = await import('../view/format.ts')
-  const { writeJson } = await import('../output.ts')
+  const { writeJson } = await import('../arguments/output.ts')
   const reports = await listReports()
   if (json !== undefined) {
     writeJson(
@@ -145,7 +149,7 @@ async function list(json: string | undefined): Promise<ExitCode> {
 }
 
 async function show(typed: string | undefined): Promise<ExitCode> {
-  const { findReport } = await import('../typed-report.ts')
+  const { findReport } = await import('../arguments/typed-report.ts')
   const { summaryText } = await import('../view/summary.ts')
   const { page, result } = await findReport(typed)
   const link = page === null ? '' : `\n${page}\n`
@@ -156,11 +160,11 @@ async function show(typed: string | undefined): Promise<ExitCode> {
 }
 
 async function remove(typed: readonly string[], isAll: boolean): Promise<ExitCode> {
-  const { listReports } = await import('../run/stored-reports.ts')
-  const { reportFolder } = await import('../typed-report.ts')
+  const { listReports } = await import('../results/stored-reports.ts')
+  const { reportFolder } = await import('../arguments/typed-report.ts')
   const { folderBytes } = await import('@shardnet/node/folder-size')
   const { removedText } = await import('../view/format.ts')
-  const { removeReport } = await import('../run/report-files.ts')
+  const { removeReport } = await import('../results/report-files.ts')
   const folders = isAll
     ? (await listReports()).map(({ folder }) => folder)
     : typed.map(reportFolder)

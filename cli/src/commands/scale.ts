@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
-import { jsonOption, withReshardFlag } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import { readChange } from '../flags.ts'
-import { flagProblem, InputError } from '../input-error.ts'
-import { placeProblemsOf } from '../output.ts'
+import { jsonOption, withReshardFlag } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import { readChange } from '../arguments/flags.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import { placeProblemsOf } from '../arguments/output.ts'
 
 interface ScaleFlags {
   readonly name?: string
@@ -41,10 +41,10 @@ export function addScale(program: Command, end: (code: ExitCode) => void): void 
 async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
   const { defaultTestnet } = await import('@shardnet/operator/api')
   const { documentOf, isSupervised, notRunning } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
-  const { changeTestnet } = await import('../run/change-testnet.ts')
-  const { parseDuration } = await import('../typed-number.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
+  const { changeTestnet } = await import('../backends/change-testnet.ts')
+  const { parseDuration } = await import('../arguments/typed-number.ts')
   const place = localPlace()
   const name = testnetName(place, flags.name)
   const known = documentOf(place, name)

@@ -1,7 +1,7 @@
 import { Argument, type Command } from 'commander'
-import { collect, jsonOption, withTargetFlags } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { SendFlags, SendKind } from '../run/send.ts'
+import { collect, jsonOption, withTargetFlags } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { SendFlags, SendKind } from '../client/send.ts'
 
 const EPILOGUE = `
 An ACCOUNT is shard/index of the first generation, such as 0/1, or an address.
@@ -67,7 +67,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     .addOption(jsonOption('also write the outcome to FILE'))
     .addHelpText('after', EPILOGUE)
     .action(async (kind: SendKind, flags: SendFlags) => {
-      const { runSend } = await import('../run/send.ts')
+      const { runSend } = await import('../client/send.ts')
       end(await runSend(kind, flags))
     })
 }

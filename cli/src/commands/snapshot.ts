@@ -1,12 +1,12 @@
 import type { Command } from 'commander'
-import { jsonOption, withGenesisFlag } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { SnapshotFlags } from '../run/snapshot.ts'
+import { jsonOption, withGenesisFlag } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { SnapshotFlags } from '../client/snapshot.ts'
 
 const VALIDATOR =
   'a validator: shard/index such as 0/1, its name, its folder or data folder, or the disk of its pod'
 const GENESIS_FILE = 'path of genesis.json; needed if the folder has no node.json'
-const load = () => import('../run/snapshot.ts')
+const load = () => import('../client/snapshot.ts')
 
 /** `shardnet snapshot`: the state of a shard as a file. */
 export function addSnapshot(program: Command, end: (code: ExitCode) => void): void {

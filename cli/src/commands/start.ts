@@ -8,18 +8,18 @@ import {
   withOutputFlags,
   withPriceFlags,
   withTestnetFlags,
-} from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { type DocumentFlags, readRun } from '../flags.ts'
-import { flagProblem, refuse } from '../input-error.ts'
-import { faultProblems } from '../load-input.ts'
+} from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { type DocumentFlags, readRun } from '../arguments/flags.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import { faultProblems } from '../arguments/load-input.ts'
 import { bytesText, shardsText } from '../view/format.ts'
-import { type PriceFlags, parsePrices } from '../price-flags.ts'
-import { commandText } from '../command-text.ts'
-import { textStream, placeProblemsOf, writeJson } from '../output.ts'
-import { softwareVersion } from '../place.ts'
-import { checkListen, refuseUnavailableListen } from '../typed-listen.ts'
-import { parseMode } from '../typed-mode.ts'
+import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
+import { commandText } from '../process/command-text.ts'
+import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
+import { softwareVersion } from '../process/place.ts'
+import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
+import { parseMode } from '../arguments/typed-mode.ts'
 
 interface StartFlags extends DocumentFlags, PriceFlags {
   readonly mode?: string
@@ -57,7 +57,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
       if (got !== undefined) problems.push(flagProblem(flag, 'none with --simulate', got))
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
   if (flags.simulate) {
-    const { startSimulated } = await import('../run/simulated-run.ts')
+    const { startSimulated } = await import('../backends/simulated-run.ts')
     return startSimulated(documents, flags)
   }
   const { testnet, loadTest } = documents
@@ -69,10 +69,10 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     `shardnet ${softwareVersion()}: ${shardsText(shards)} x ${validatorsPerShard} validators\n`,
   )
   // What follows is loaded only now: the first line should not wait for it.
-  const { startRun } = await import('../run/start-run.ts')
-  const { loadInputOf } = await import('../load-input.ts')
+  const { startRun } = await import('../backends/start-run.ts')
+  const { loadInputOf } = await import('../arguments/load-input.ts')
   const { openRunView } = await import('../view/run-view.ts')
-  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../run/results.ts')
+  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../results/results.ts')
   const { commandsFor, removeOwn } = await import('@shardnet/operator/local')
   const files = await reportFilesFor(flags.out)
   const view = await openRunView(stream, {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { jsonOption, withTestnetArgument } from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
+import { jsonOption, withTestnetArgument } from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
 
 interface StatusFlags {
   readonly name?: string
@@ -19,10 +19,10 @@ export function addStatus(program: Command, end: (code: ExitCode) => void): void
 
 async function status(typed: string | undefined, flags: StatusFlags): Promise<ExitCode> {
   const { observeTestnet } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { testnetName } = await import('../testnet-name.ts')
-  const { fundedAccount, statusJson } = await import('../run/funded-account.ts')
-  const { writeJson } = await import('../output.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { testnetName } = await import('../arguments/testnet-name.ts')
+  const { fundedAccount, statusJson } = await import('../testnet/funded-account.ts')
+  const { writeJson } = await import('../arguments/output.ts')
   const place = localPlace()
   const found = await observeTestnet(place, testnetName(place, typed, flags.name))
   if (flags.json !== undefined) {

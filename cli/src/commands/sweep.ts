@@ -1,15 +1,25 @@
 import type { Command } from 'commander'
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
-import { collect, withLoadFlags, withModeFlag, withShapeFlags, withTrialFlags } from '../command.ts'
-import { commandText } from '../command-text.ts'
-import type { ExitCode } from '../exit-code.ts'
-import { flagProblem, refuse } from '../input-error.ts'
-import { placeProblemsOf } from '../output.ts'
-import { reportsHome, resolveTyped } from '../place.ts'
+import {
+  type ClusterFlags,
+  strayClusterFlags,
+  withClusterFlags,
+} from '../arguments/cluster-flags.ts'
+import {
+  collect,
+  withLoadFlags,
+  withModeFlag,
+  withShapeFlags,
+  withTrialFlags,
+} from '../arguments/command.ts'
+import { commandText } from '../process/command-text.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import { placeProblemsOf } from '../arguments/output.ts'
+import { reportsHome, resolveTyped } from '../process/place.ts'
 import type { RunFlags } from '../sweep/plan.ts'
-import { parseWhole } from '../typed-number.ts'
+import { parseWhole } from '../arguments/typed-number.ts'
 
 interface SweepFlags extends RunFlags, ClusterFlags {
   readonly vary?: readonly string[]

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import { jsonOption, withTargetFlags } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { TargetFlags } from '../run/target.ts'
+import { jsonOption, withTargetFlags } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { TargetFlags } from '../client/target.ts'
 
 /** `shardnet transaction`: prints the outcome of a transaction or a deal. */
 export function addTransaction(program: Command, end: (code: ExitCode) => void): void {
@@ -10,7 +10,7 @@ export function addTransaction(program: Command, end: (code: ExitCode) => void):
     .argument('<ID>', 'id that `send` printed (64 hexadecimal characters)')
     .addOption(jsonOption('also write the outcome to FILE'))
     .action(async (id: string, flags: TargetFlags) => {
-      const { runTransaction } = await import('../run/transaction.ts')
+      const { runTransaction } = await import('../client/transaction.ts')
       end(await runTransaction(id, flags))
     })
 }

@@ -7,16 +7,16 @@ import {
   withModeFlag,
   withReshardFlag,
   withTestnetFlags,
-} from '../command.ts'
-import { type ExitCode, exitCode } from '../exit-code.ts'
-import { readChange, readRun } from '../flags.ts'
-import { placeProblemsOf, textStream, writeJson } from '../output.ts'
-import { checkListen, refuseUnavailableListen } from '../typed-listen.ts'
-import { parseMode } from '../typed-mode.ts'
-import { flagProblem, InputError } from '../input-error.ts'
-import type { ChangeOutcome } from '../run/follow-change.ts'
-import type { Monitor } from '../run/monitor.ts'
-import type { OriginFlags } from '../run/origin.ts'
+} from '../arguments/command.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { readChange, readRun } from '../arguments/flags.ts'
+import { placeProblemsOf, textStream, writeJson } from '../arguments/output.ts'
+import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
+import { parseMode } from '../arguments/typed-mode.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import type { ChangeOutcome } from '../backends/follow-change.ts'
+import type { Monitor } from '../testnet/monitor.ts'
+import type { OriginFlags } from '../testnet/origin.ts'
 
 interface UpFlags extends OriginFlags {
   readonly mode?: string
@@ -62,17 +62,17 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   problems.push(...placeProblemsOf(flags))
   const isSeeded = flags.snapshot !== undefined || flags.genesis !== undefined
   const seeded = isSeeded
-    ? (await import('../run/origin.ts')).readSeeded(file, flags, problems)
+    ? (await import('../testnet/origin.ts')).readSeeded(file, flags, problems)
     : null
   const testnet = seeded?.document ?? (await documentFor(file, flags, problems))
   // Look for Prometheus first, so that a missing one leaves no testnet behind.
   const prometheus =
-    flags.monitor === true ? (await import('../run/monitor.ts')).findPrometheus() : null
+    flags.monitor === true ? (await import('../testnet/monitor.ts')).findPrometheus() : null
   const { isSupervised, launchTestnet } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
+  const { localPlace } = await import('../process/place.ts')
   const place = localPlace()
   if (seeded === null && isSupervised(place, testnet.metadata.name)) {
-    const { changeTestnet } = await import('../run/change-testnet.ts')
+    const { changeTestnet } = await import('../backends/change-testnet.ts')
     return changeTestnet(testnet, { json: flags.json, mode, listen: flags.listen })
   }
   await refuseUnavailableListen(flags.listen)
@@ -96,8 +96,8 @@ async function documentFor(
   problems: string[],
 ): Promise<Testnet> {
   const { documentOf, listTestnets } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../place.ts')
-  const { fileOrTestnet } = await import('../testnet-name.ts')
+  const { localPlace } = await import('../process/place.ts')
+  const { fileOrTestnet } = await import('../arguments/testnet-name.ts')
   const place = localPlace()
   const { file, flags } = fileOrTestnet(place, argument, typed)
   const known =
@@ -126,7 +126,7 @@ async function bringUp(
   const first = await launched.waitUntilReady(signal, tellCeremony(say))
   if (first.rpcNode?.note) say(first.rpcNode.note)
   if (first.resharding === null && first.steps.length === 0) return { isDone: true, status: first }
-  const { followChange } = await import('../run/follow-change.ts')
+  const { followChange } = await import('../backends/follow-change.ts')
   const read = async () => (await launched.status()) ?? first
   const { isDone } = await followChange({ first, knownSteps: 0, read, say, signal })
   return { isDone, status: await launched.waitUntilReady(signal) }
@@ -137,9 +137,9 @@ async function keep(
   flags: UpFlags,
   prometheus: string | null,
 ): Promise<ExitCode> {
-  const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
+  const { isInterruption, watchInterrupts } = await import('../process/interrupt.ts')
   const { observeStatus, rpcNodeProblemOf } = await import('@shardnet/operator/local')
-  const { statusJson } = await import('../run/funded-account.ts')
+  const { statusJson } = await import('../testnet/funded-account.ts')
   const { launchText } = await import('../view/launch-text.ts')
   const stream = textStream(flags.json)
   const say = (text: string) => void stream.write(`${text}\n`)
@@ -159,7 +159,7 @@ async function keep(
       ? launched.waitUntilCommitting(interrupt.signal)
       : observeStatus(served))
     if (prometheus !== null) {
-      const { startMonitor } = await import('../run/monitor.ts')
+      const { startMonitor } = await import('../testnet/monitor.ts')
       monitor = await startMonitor(prometheus, seen, interrupt.signal)
     }
     const launch = { isDetached: flags.detach === true, prometheus: monitor?.address }

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { withClusterFlags } from '../cluster-flags.ts'
-import { jsonOption } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { ReplaceFlags } from '../run/replace.ts'
+import { withClusterFlags } from '../arguments/cluster-flags.ts'
+import { jsonOption } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { ReplaceFlags } from '../backends/replace.ts'
 
 const EPILOGUE = `
 The testnet must have --keys distributed. Disks are deleted in the order given, each as soon as
@@ -27,7 +27,7 @@ export function addValidator(program: Command, end: (code: ExitCode) => void): v
     .addOption(jsonOption('write the outcome to FILE'))
     .addHelpText('after', EPILOGUE)
     .action(async (validators: string[], flags: ReplaceFlags) => {
-      const { runReplace } = await import('../run/replace.ts')
+      const { runReplace } = await import('../backends/replace.ts')
       end(await runReplace(validators, flags))
     })
 }

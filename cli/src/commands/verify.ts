@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
-import { jsonOption, withTargetFlags } from '../command.ts'
-import type { ExitCode } from '../exit-code.ts'
-import type { VerifyFlags } from '../run/verify.ts'
+import { jsonOption, withTargetFlags } from '../arguments/command.ts'
+import type { ExitCode } from '../process/exit-code.ts'
+import type { VerifyFlags } from '../client/verify.ts'
 
 const MAX_AGE = 'reject a proof whose block is older than this (default: 60s)'
-const load = () => import('../run/verify.ts')
+const load = () => import('../client/verify.ts')
 
 /** `shardnet verify`: the light client. */
 export function addVerify(program: Command, end: (code: ExitCode) => void): void {

@@ -15,10 +15,10 @@ import {
   readResult,
   UserCluster,
 } from '@shardnet/operator/run'
-import { clusterChoiceOf, type ClusterFlags } from '../cluster-flags.ts'
-import { flagProblem, refuse } from '../input-error.ts'
-import { packedInputOf } from '../load-input.ts'
-import { createLoadTest } from '../run/cluster-load.ts'
+import { clusterChoiceOf, type ClusterFlags } from '../arguments/cluster-flags.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import { packedInputOf } from '../arguments/load-input.ts'
+import { createLoadTest } from '../backends/cluster-load.ts'
 import type { PlannedRun } from './plan.ts'
 import type { RunContext, Runner } from './runners.ts'
 

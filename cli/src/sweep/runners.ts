@@ -2,9 +2,9 @@
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { RunDocuments } from '@shardnet/operator/api'
-import type { ClusterFlags } from '../cluster-flags.ts'
-import { localPlace } from '../place.ts'
-import { versionFacts } from '../run/facts.ts'
+import type { ClusterFlags } from '../arguments/cluster-flags.ts'
+import { localPlace } from '../process/place.ts'
+import { versionFacts } from '../backends/facts.ts'
 import type { RunView } from '../view/run-view.ts'
 import { trialText } from '../view/search-text.ts'
 import type { PlannedRun } from './plan.ts'
@@ -58,7 +58,7 @@ async function createSimulatedRunner(): Promise<Runner> {
 
 async function createLocalRunner(): Promise<Runner> {
   const { commandsFor, takeDown } = await import('@shardnet/operator/local')
-  const { startRun } = await import('../run/start-run.ts')
+  const { startRun } = await import('../backends/start-run.ts')
   return {
     check: () => undefined,
     place: (runs) =>

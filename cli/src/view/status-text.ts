@@ -1,6 +1,6 @@
 import { commandsFor, type ObservedStatus, type ObservedValidator } from '@shardnet/operator/local'
 import { seatName } from '@shardnet/protocol/wire'
-import type { FundedAccount } from '../run/funded-account.ts'
+import type { FundedAccount } from '../testnet/funded-account.ts'
 import { tableText } from './format.ts'
 import { blockText, chainlessLines, chainRows, etherRows, urlRows } from './launch-text.ts'
 import { modeLines } from './mode-text.ts'

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { test } from 'node:test'
 import { commandsFor } from '@shardnet/operator/local'
 import { Command } from 'commander'
-import type { AddCommand } from '../../src/command.ts'
+import type { AddCommand } from '../../src/arguments/command.ts'
 import { runHere } from '../run-here.ts'
 import { sourcesIn } from './sources.ts'
 
@@ -68,7 +68,7 @@ test('no message assumes a clone, or that npx is how the command was started', (
   )
   // Both ask first how shardnet was installed.
   assert.deepEqual(lines, [
-    'cli/src/run/machine-checks.ts: npm start',
+    'cli/src/backends/machine-checks.ts: npm start',
     'operator/src/local/advice.ts: npx',
   ])
 })

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { defaultTestnet } from '@shardnet/operator/api'
 import type { FaultStatus } from '@shardnet/operator/local'
-import { unplannedMarksOf } from '../../src/run/fault-run.ts'
-import { changesBetween } from '../../src/run/testnet-changes.ts'
+import { unplannedMarksOf } from '../../src/backends/fault-run.ts'
+import { changesBetween } from '../../src/backends/testnet-changes.ts'
 
 const RUN = { startedAt: new Date(100_000).toISOString(), elapsedMs: 20_000, interrupted: false }
 const HIT: FaultStatus = {

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { evmParametersOf, TEST_ACCOUNT, TEST_MNEMONIC } from '@shardnet/operator/api'
 import * as Address from 'ox/Address'
 import * as Mnemonic from 'ox/Mnemonic'
-import { readRun } from '../../src/flags.ts'
+import { readRun } from '../../src/arguments/flags.ts'
 
 test('the default accounts are the first ten of the test mnemonic', () => {
   const { evm } = readRun(undefined, { evmChains: '8' }).testnet.spec.genesis

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readRun } from '../../src/flags.ts'
+import { readRun } from '../../src/arguments/flags.ts'
 import { commandPath, EXAMPLES } from '../../src/help.ts'
 import { allCommands, createProgram } from '../../src/program.ts'
 import { runHere } from '../run-here.ts'

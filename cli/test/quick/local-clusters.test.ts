@@ -1,7 +1,7 @@
 import { defaultTestnet, Testnet } from '@shardnet/operator/api'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type DocumentFlags, readChange } from '../../src/flags.ts'
+import { type DocumentFlags, readChange } from '../../src/arguments/flags.ts'
 import { clusterLines } from '../../src/view/mode-text.ts'
 
 const [EAST, WEST] = [{ name: 'aws-us-east-1' }, { name: 'aws-eu-west-1' }]

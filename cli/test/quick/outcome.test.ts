@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Credit, TransactionState } from '@shardnet/client'
-import { isComplete } from '../../src/run/outcome.ts'
+import { isComplete } from '../../src/client/outcome.ts'
 import { resendWarning, transactionLines } from '../../src/view/outcome-text.ts'
 
 function paymentWith(status: Credit['status'], height: number | null): TransactionState {

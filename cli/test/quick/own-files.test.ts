@@ -15,11 +15,11 @@ import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { defaultTestnet } from '@shardnet/operator/api'
 import { launchTestnet, removeOwn } from '@shardnet/operator/local'
-import { writeJson } from '../../src/output.ts'
-import { reportsHome } from '../../src/place.ts'
-import { removeReport, writeReportFile } from '../../src/run/report-files.ts'
-import { reportFilesFor } from '../../src/run/results.ts'
-import { reportFolder } from '../../src/typed-report.ts'
+import { writeJson } from '../../src/arguments/output.ts'
+import { reportsHome } from '../../src/process/place.ts'
+import { removeReport, writeReportFile } from '../../src/results/report-files.ts'
+import { reportFilesFor } from '../../src/results/results.ts'
+import { reportFolder } from '../../src/arguments/typed-report.ts'
 import { sourcesIn } from './sources.ts'
 
 function folderWith(context: TestContext, files: Readonly<Record<string, string>>): string {
@@ -46,12 +46,13 @@ test('only the modules for scratch folders remove folders recursively', () => {
 
 /** The modules of commands that may remove or replace a file, and why that file is shardnet's. */
 const WRITERS = {
-  'cli/src/run/monitor-files.ts': 'fixed names in the folder of a testnet',
-  'cli/src/run/monitor.ts': 'fixed names in the folder of a testnet',
-  'cli/src/run/report-files.ts': 'looks at what a result or page holds',
-  'cli/src/run/results.ts': 'removes only a folder that it made and that is still empty',
+  'cli/src/testnet/monitor-files.ts': 'fixed names in the folder of a testnet',
+  'cli/src/testnet/monitor.ts': 'fixed names in the folder of a testnet',
+  'cli/src/results/report-files.ts': 'looks at what a result or page holds',
+  'cli/src/results/results.ts': 'removes only a folder that it made and that is still empty',
   'cli/src/sweep/run-sweep.ts': 'the files of a sweep, unless a user has files of their names',
-  'cli/src/typed-file.ts': 'writes new files, and that of --json after a look at what it holds',
+  'cli/src/arguments/typed-file.ts':
+    'writes new files, and that of --json after a look at what it holds',
   'operator/src/local/admin-secret.ts': 'a fixed name in the folder of a testnet',
   'operator/src/local/ceremony-driver.ts': 'fixed names in the folder of a testnet',
   'operator/src/local/claim.ts': 'fixed names in the folder of a testnet',
@@ -73,7 +74,7 @@ test('only the listed modules remove or replace files', () => {
   const writers = sourcesIn('cli/src', 'operator/src/local').filter(({ code }) => calls.test(code))
   assert.deepEqual(
     writers.map(({ path }) => path),
-    Object.keys(WRITERS),
+    Object.keys(WRITERS).toSorted(),
   )
 })
 
@@ -135,7 +136,7 @@ test('a run that writes no report leaves no folder, and keeps one that the user 
   const folder = folderWith(context, {})
   mkdirSync(join(folder, 'mine'))
   const script = `
-    const { reportFilesFor } = await import('${import.meta.resolve('../../src/run/results.ts')}')
+    const { reportFilesFor } = await import('${import.meta.resolve('../../src/results/results.ts')}')
     for (const name of ['mine', 'refused', 'written']) await reportFilesFor(name)
     ;(await import('node:fs')).writeFileSync('written/result.json', '')`
   execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: folder, env: {} })

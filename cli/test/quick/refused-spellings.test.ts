@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import { readTypedTransactions } from '../../src/typed-file.ts'
+import { readTypedTransactions } from '../../src/arguments/typed-file.ts'
 import { runHere } from '../run-here.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'shardnet-spellings-'))

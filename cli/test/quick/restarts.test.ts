@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { RestartWatch } from '../../src/run/restarts.ts'
+import { RestartWatch } from '../../src/backends/restarts.ts'
 
 function statusAfter(restarts: number): TestnetStatus {
   const validators = [{ name: 'demo-0', restarts, lastEnd: 'signal SIGKILL' }]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SearchSpec } from '@shardnet/load-generator/schema'
 import { defaultLoadTest, type LoadTest } from '@shardnet/operator/api'
-import { readLoad } from '../../src/flags.ts'
+import { readLoad } from '../../src/arguments/flags.ts'
 
 const BASE = defaultLoadTest('demo')
 const loadWith = (spec: Partial<LoadTest['spec']>) => ({ ...BASE, spec: { ...BASE.spec, ...spec } })

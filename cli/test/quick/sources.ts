@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PROJECT_ROOT } from '../../src/place.ts'
+import { PROJECT_ROOT } from '../../src/process/place.ts'
 
 /** The sources below these folders, without their comments. */
 export function sourcesIn(...folders: readonly string[]) {

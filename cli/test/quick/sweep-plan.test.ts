@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { planOfDocuments } from '@shardnet/large-scale'
 import { API_VERSION } from '@shardnet/operator/api'
-import { InputError } from '../../src/input-error.ts'
+import { InputError } from '../../src/process/input-error.ts'
 import { createProgram } from '../../src/program.ts'
 import { fieldPaths, findField } from '../../src/sweep/fields.ts'
 import {

@@ -4,7 +4,7 @@ import { RpcClient } from '@shardnet/client/rpc'
 import { criteriaOf, runSaturation } from '@shardnet/load-generator'
 import { workloadOf } from '@shardnet/load-generator/schema'
 import { defaultLoadTest } from '@shardnet/operator/api'
-import { loadNetworkOf, targetsOf } from '../../src/run/load-network.ts'
+import { loadNetworkOf, targetsOf } from '../../src/testnet/load-network.ts'
 import {
   freeze,
   holdStandby,

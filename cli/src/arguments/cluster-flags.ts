@@ -1,0 +1,37 @@
+import type { Command } from 'commander'
+import { flagProblem } from '../process/input-error.ts'
+import { resolveTyped } from '../process/place.ts'
+
+/** The flags by which kubectl chooses a cluster and a namespace. */
+export interface ClusterFlags {
+  readonly kubeconfig?: string | undefined
+  readonly context?: string | undefined
+  readonly namespace?: string | undefined
+}
+
+/** Declares `--kubeconfig`, `--context` and `--namespace`. */
+export function withClusterFlags(
+  command: Command,
+  {
+    context = 'context of the kubeconfig (default: the current one)',
+    namespace = 'namespace in the cluster (default: that of the context)',
+  } = {},
+): Command {
+  return command
+    .option('--kubeconfig <PATH>', 'kubeconfig to use (default: KUBECONFIG, or ~/.kube/config)')
+    .option('--context <NAME>', context)
+    .option('-n, --namespace <NAME>', namespace)
+}
+
+/** Picks the cluster flags out of a command's flags, and makes the kubeconfig's path absolute. */
+export function clusterChoiceOf({ kubeconfig, context, namespace }: ClusterFlags): ClusterFlags {
+  return { namespace, context, kubeconfig: kubeconfig && resolveTyped(kubeconfig, '--kubeconfig') }
+}
+
+/** One problem for each cluster flag that was passed without the flag `needed`. */
+export function strayClusterFlags(flags: ClusterFlags, needed: string): readonly string[] {
+  return (['kubeconfig', 'context', 'namespace'] as const).flatMap((name) => {
+    const got = flags[name]
+    return got === undefined ? [] : flagProblem(`--${name}`, `${needed} as well`, `${got} alone`)
+  })
+}

@@ -1,0 +1,166 @@
+import type { Problem } from '@shardnet/node/config'
+import { API_VERSION, checkDocument, type FaultPlan, hasProblems } from '@shardnet/operator/api'
+import { type LocalPlace, statusOf } from '@shardnet/operator/local'
+import { problemsOfSelector } from '@shardnet/operator/plan'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import { testnetName } from './testnet-name.ts'
+import { parseValidator, VALIDATOR_EXPECTED } from './typed-validator.ts'
+
+/** The flags that describe a fault, as unparsed text. */
+export interface FaultFlags {
+  readonly name?: string
+  readonly all?: boolean
+  readonly shard?: string
+  readonly validator?: string
+  readonly role?: string
+  readonly at?: string
+  readonly for?: string
+  readonly latency?: string
+  readonly jitter?: string
+  readonly share?: string
+  readonly bytesPerSecond?: string
+  readonly direction?: string
+}
+
+/** The flag for each field of a Fault, so that errors name the flag. */
+const flagOfField: Readonly<Record<string, string>> = {
+  selector: 'VALIDATOR, --shard, --validator, --role or --all',
+  all: '--all',
+  shards: '--shard',
+  validators: '--validator',
+  role: '--role',
+  at: '--at',
+  for: '--for',
+  latency: '--latency',
+  jitter: '--jitter',
+  share: '--share',
+  bytesPerSecond: '--bytes-per-second',
+  direction: '--direction',
+}
+
+/** What errors say was expected, for flags that are spelled differently from their fields. */
+const expectationOfFlag: Readonly<Record<string, string>> = {
+  selector: 'one of them, to select the validators',
+  all: 'either --all or VALIDATOR, --shard, --validator and --role: it selects every validator',
+  role: 'one of proposer, minority',
+  direction: 'one of both, outbound, inbound',
+}
+
+/** The values of `--role` and `--direction` as a Fault spells them. */
+const valueOfWord: Readonly<Record<string, string>> = {
+  proposer: 'Proposer',
+  minority: 'FaultyMinority',
+  both: 'Both',
+  outbound: 'Outbound',
+  inbound: 'Inbound',
+}
+
+/**
+ * The faults that flags describe, and their testnet. A selector crosses shards with indexes, so
+ * validators that are named one by one take a fault for each of their shards.
+ * @param typed the VALIDATOR arguments, which add to those of `--validator`.
+ * @throws {InputError} with every problem of the flags.
+ */
+export async function faultsOfFlags(
+  place: LocalPlace,
+  action: string,
+  typed: readonly string[],
+  flags: FaultFlags,
+): Promise<{ readonly name: string; readonly faults: readonly FaultPlan[] }> {
+  const given = typed.flatMap((text) => text.split(','))
+  const parts = [...given, ...(flags.validator?.split(',') ?? [])]
+  const label = given.length > 0 ? 'VALIDATOR' : '--validator'
+  const parsed = await Promise.all(parts.map((part) => parseValidator(place, part)))
+  const wrong = given.filter((_, index) => parsed[index] === null)
+  if (wrong.length > 0)
+    throw new InputError(
+      wrong.map((text) => flagProblem(label, VALIDATOR_EXPECTED, JSON.stringify(text))),
+    )
+  const named = parsed.filter((each) => each !== null)
+  const name = testnetName(place, flags.name, ...named.map(({ testnet }) => testnet))
+  if (named.length === 0) {
+    const fault = faultOf(action, name, flags)
+    const problems = problemsOfSelector(fault, (await layoutOf(place, name)).committees)
+    if (problems.length > 0) throw flagErrorOf(problems)
+    return { name, faults: [fault] }
+  }
+  const refuse = (flag: string, expected: string, got = parts.join(',')) =>
+    new InputError([flagProblem(flag, expected, JSON.stringify(got))])
+  if (named.length < parts.length)
+    throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
+  if (flags.shard !== undefined)
+    throw refuse('--shard', `none when ${label} already names the shard`, flags.shard)
+  const { serving, committees, size } = await layoutOf(place, name)
+  if (named.some(({ generation = serving }) => generation !== serving))
+    throw refuse(label, `validators of the serving generation ${serving}`)
+  const absent = named.findIndex(
+    (each) => each.shard >= committees.length || each.validator >= size,
+  )
+  if (absent >= 0)
+    throw refuse(
+      label,
+      `a shard below ${committees.length} and an index below ${size}`,
+      parts[absent],
+    )
+  const faults = [...Map.groupBy(named, ({ shard }) => shard)].map(([shard, members]) => {
+    const indexes = new Set(members.map(({ validator }) => validator))
+    const selector = { shard: String(shard), validator: [...indexes].join(',') }
+    return faultOf(action, name, { ...flags, ...selector })
+  })
+  return { name, faults }
+}
+
+/** The serving generation of a testnet, its committees, and the size of each. */
+async function layoutOf(place: LocalPlace, name: string) {
+  const { network, document } = await statusOf(place, name)
+  const { shards, validatorsPerShard: size } = network ?? document.spec
+  const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+  return { serving: network?.generation, committees, size }
+}
+
+/** The error for problems of a Fault's fields, which names the flags that set them. */
+function flagErrorOf(problems: readonly Problem[]): InputError {
+  return new InputError(
+    problems.map(({ path, expected, got }) => {
+      const field = path.replace(/^(spec\.)?(selector\.)?/, '').replace(/\[\d+\]$/, '')
+      return flagProblem(flagOfField[field] ?? path, expectationOfFlag[field] ?? expected, got)
+    }),
+  )
+}
+
+function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan {
+  const { role, direction } = flags
+  const found = checkDocument({
+    apiVersion: API_VERSION,
+    kind: 'Fault',
+    metadata: { name: 'typed' },
+    spec: {
+      testnet,
+      action,
+      selector: {
+        ...(flags.all === true ? { all: true } : {}),
+        ...listField('shards', flags.shard),
+        ...listField('validators', flags.validator),
+        ...(role === undefined ? {} : { role: valueOfWord[role] ?? role }),
+      },
+      at: flags.at,
+      for: flags.for,
+      latency: flags.latency,
+      jitter: flags.jitter,
+      share: flags.share,
+      bytesPerSecond: flags.bytesPerSecond,
+      ...(direction === undefined ? {} : { direction: valueOfWord[direction] ?? direction }),
+    },
+  })
+  if (hasProblems(found)) throw flagErrorOf(found)
+  if (found.kind !== 'Fault') throw new InputError(['a fault was expected'])
+  const { testnet: _, ...plan } = found.spec
+  return plan
+}
+
+/** Parses a comma-separated list of numbers. Other text is kept for the schema to reject. */
+function listField(field: string, text: string | undefined): Readonly<Record<string, unknown>> {
+  if (text === undefined) return {}
+  const each = text.split(',').map((part) => (/^[0-9]{1,9}$/.test(part) ? Number(part) : part))
+  return { [field]: each }
+}

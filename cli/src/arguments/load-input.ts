@@ -1,0 +1,135 @@
+import {
+  packLoad,
+  type PlannedLoad,
+  plannedLoadOf,
+  problemsOfWorkload,
+  problemsOfLoad,
+  WorkloadError,
+} from '@shardnet/load-generator/schema'
+import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
+import { problemsOfSelector } from '@shardnet/operator/plan'
+import { availableParallelism } from 'node:os'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { typedChunks } from './typed-file.ts'
+
+/** The properties of a testnet that limit which workloads it can take. */
+export interface LoadPlace {
+  readonly shards: number
+  readonly accountsPerShard: number
+  readonly payloadBytesMax: number
+  readonly blockIntervalMs: number
+  readonly balance?: number
+  readonly hasEvm: boolean
+}
+
+/** Caches the latest result of `loadInputOf`, since a file may be long, or a pipe. */
+let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
+
+/**
+ * Workload and arrivals of a LoadTest, with the content of the files that it names.
+ * @throws {InputError} with the problems of these files.
+ */
+export function loadInputOf({ spec }: LoadTest): PlannedLoad {
+  const key = JSON.stringify([spec.workload, spec.arrivals])
+  const { profile } = spec.workload
+  const flag = profile === 'module' ? '--profile' : profile === 'signed' ? '--file' : '--replay'
+  if (lastRead?.key !== key)
+    lastRead = { key, load: asInput(() => plannedLoadOf(spec, (file) => typedChunks(file, flag))) }
+  return lastRead.load
+}
+
+/**
+ * Compresses the local files of a LoadTest's workload for its pods. Returns null if it has no
+ * files, or names a ConfigMap that holds them.
+ * @throws {InputError} when the files are invalid, or too much for a ConfigMap.
+ */
+export function packedInputOf(loadTest: LoadTest): Uint8Array | null {
+  if (loadTest.spec.workloadConfigMap !== undefined) return null
+  return asInput(() => packLoad(loadInputOf(loadTest)))
+}
+
+function asInput<T>(read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof WorkloadError)) throw error
+    throw new InputError(error.message.split('\n'))
+  }
+}
+
+/** The error lines for a load's files and, given a `place`, for what that testnet cannot run. */
+export function problemsOfInput(
+  loadTest: LoadTest,
+  { rate, search }: { readonly rate?: string; readonly search?: boolean },
+  place: LoadPlace | null,
+): readonly string[] {
+  try {
+    const input = loadInputOf(loadTest)
+    if (rate !== undefined && input.arrivals.process === 'recorded' && search !== true)
+      return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
+    return place === null ? [] : impossibleIn(input, place)
+  } catch (error) {
+    if (error instanceof InputError) return error.lines
+    throw error
+  }
+}
+
+/** Everything that makes a load impossible in a place, one line each. */
+export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly string[] {
+  const surroundings = { ...place, cores: availableParallelism() }
+  return problemsOfLoad(input.workload, input.arrivals, surroundings).map(
+    ({ path, expected, got }) => flagProblem(path, expected, got),
+  )
+}
+
+/**
+ * Reads a LoadTest's workload for a search, which ignores the LoadTest's arrivals.
+ * @throws {InputError} when its files are invalid, or do not fit the testnet.
+ */
+export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
+  const { workload } = loadInputOf(loadTest)
+  const problems = problemsOfWorkload(workload, place)
+  refuse(problems.map(({ path, expected, got }) => flagProblem(path, expected, got)))
+  return workload
+}
+
+/** An error line if a LoadTest's `region` is not among the testnet's regions, `names`. */
+export function regionProblems(
+  { spec }: LoadTest,
+  names: readonly string[] = [],
+): readonly string[] {
+  if (spec.region === undefined || names.includes(spec.region)) return []
+  const expected =
+    names.length === 0
+      ? 'none without a local testnet that has regions'
+      : `one of ${names.join(', ')}`
+  return [flagProblem('spec.region', expected, JSON.stringify(spec.region))]
+}
+
+/** The error lines for faults that select what a local testnet of this size does not have. */
+export function faultProblems(
+  faults: readonly FaultPlan[],
+  { shards, validatorsPerShard: size }: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard'>,
+): readonly string[] {
+  const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+  return faults.flatMap((fault, index) =>
+    problemsOfSelector(fault, committees).map(({ path, expected, got }) =>
+      flagProblem(`spec.faults[${index}].${path}`, expected, got),
+    ),
+  )
+}
+
+/** The limits for workloads that a Testnet document implies. */
+export function loadPlaceOfDocument({ spec }: Testnet): LoadPlace {
+  const { payloadBytesMax, blockIntervalMs } = spec.protocol
+  const { accountsPerShard, evm } = spec.genesis
+  const balance = Number(spec.genesis.balance)
+  return {
+    shards: spec.shards,
+    accountsPerShard,
+    payloadBytesMax,
+    blockIntervalMs,
+    balance,
+    hasEvm: evm !== undefined,
+  }
+}

@@ -1,0 +1,71 @@
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { resolveTyped } from '../process/place.ts'
+import { foreignFileProblems } from '../results/report-files.ts'
+import {
+  gzipNameProblems,
+  isStream,
+  isWritableFile,
+  isWritableFolder,
+  readTyped,
+  writeTyped,
+} from './typed-file.ts'
+
+const OUTPUT_BYTES_MAX = 256 * 2 ** 20
+
+/**
+ * Writes indented JSON to a FILE.
+ * @throws {InputError} when the file holds something else than earlier output.
+ */
+export function writeJson(target: string, value: unknown): void {
+  refuse(placeProblemsOf({ json: target }))
+  writeTyped(target, `${JSON.stringify(value, null, 2)}\n`, true)
+}
+
+/** Checks before a run that `--json` and `--out` can be written; creates nothing. */
+export function placeProblemsOf({
+  json,
+  out,
+}: {
+  readonly json?: string
+  readonly out?: string
+}): readonly string[] {
+  const problems = [...gzipNameProblems(json ?? '-', '--json')]
+  if (json !== undefined && json !== '-' && !isWritableFile(resolveTyped(json, '--json')))
+    problems.push(flagProblem('--json', 'a file that can be written, or -', JSON.stringify(json)))
+  else if (json !== undefined && json !== '-' && !holdsOnlyOutput(resolveTyped(json))) {
+    const got = `${JSON.stringify(json)}, which exists and has other content`
+    problems.push(flagProblem('--json', 'a new file, one that --json wrote, or -', got))
+  }
+  if (out === '-' || (out !== undefined && !isWritableFolder(resolveTyped(out, '--out'))))
+    problems.push(flagProblem('--out', 'a folder that can be written', JSON.stringify(out)))
+  else if (out !== undefined) {
+    const files = ['result.json', 'report.html'].map((name) => join(resolveTyped(out), name))
+    problems.push(...foreignFileProblems(files))
+  }
+  return problems
+}
+
+/**
+ * Whether `--json` may overwrite the file: it is missing, empty, a stream or earlier output. This
+ * protects the manifest in `up --json testnet.yaml`.
+ */
+function holdsOnlyOutput(file: string): boolean {
+  const stat = statSync(file, { throwIfNoEntry: false })
+  if (stat === undefined || stat.size === 0 || isStream(file)) return true
+  try {
+    const text = stat.size > OUTPUT_BYTES_MAX ? '' : readTyped(file)
+    const value: unknown = JSON.parse(text)
+    const isManifest = Object.hasOwn(value ?? {}, 'apiVersion')
+    return !isManifest && text === `${JSON.stringify(value, null, 2)}\n`
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof InputError) return false
+    throw error
+  }
+}
+
+/** The stream for human-readable output: standard output, unless `--json -` takes that. */
+export function textStream(json: string | undefined): NodeJS.WriteStream {
+  return json === '-' ? process.stderr : process.stdout
+}

@@ -1,0 +1,79 @@
+/** Resolves a TESTNET argument to a testnet's name. */
+
+import { DEFAULT_NAME } from '@shardnet/operator/api'
+import { isSupervised, listTestnets, type LocalPlace } from '@shardnet/operator/local'
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import { resolveTyped } from '../process/place.ts'
+
+/**
+ * The name of the testnet that is meant: the one typed, else the only one that runs, else the
+ * default name. It may be typed as its name, as `testnet/NAME` (which kubectl prints) or as its
+ * folder (which `status` prints). It need not exist.
+ * @param typed all that name it, such as an argument and `--name`.
+ * @throws {InputError} when those differ, or one is the path of something else.
+ */
+export function testnetName(place: LocalPlace, ...typed: readonly (string | undefined)[]): string {
+  const meant = new Set(
+    typed.flatMap((text) => (text === undefined ? [] : parseTestnetName(place, text))),
+  )
+  if (meant.size > 1)
+    throw new InputError([flagProblem('TESTNET', 'one testnet', [...meant].join(' and '))])
+  const [name] = meant
+  if (name !== undefined) return name
+  const names = listTestnets(place)
+  const running = names.filter((each) => isSupervised(place, each))
+  const [only] = running.length === 0 ? names : running
+  return only !== undefined && (running.length === 1 || names.length === 1) ? only : DEFAULT_NAME
+}
+
+/**
+ * For a command that takes a FILE and `--name`: a testnet of this machine may stand for the file,
+ * as it does in `status TESTNET`.
+ */
+export function fileOrTestnet<Flags extends { readonly name?: string }>(
+  place: LocalPlace,
+  file: string | undefined,
+  flags: Flags,
+): { readonly file: string | undefined; readonly flags: Flags } {
+  const isFile = file === undefined || file === '-' || isPlainFile(file)
+  if (isFile || !isLocalTestnet(place, file)) return { file, flags: withTestnetName(place, flags) }
+  return { file: undefined, flags: { ...flags, name: testnetName(place, file, flags.name) } }
+}
+
+/** The flags with `--name` resolved to a plain name, from a folder or from `testnet/NAME`. */
+export function withTestnetName<Flags extends { readonly name?: string }>(
+  place: LocalPlace,
+  flags: Flags,
+): Flags {
+  return flags.name === undefined ? flags : { ...flags, name: parseTestnetName(place, flags.name) }
+}
+
+/** Whether the text spells a testnet that exists on this machine. */
+export function isLocalTestnet(place: LocalPlace, typed: string): boolean {
+  return listTestnets(place).includes(findName(place, typed) ?? '')
+}
+
+function parseTestnetName(place: LocalPlace, typed: string): string {
+  const name = findName(place, typed)
+  if (name !== null) return name
+  const expected = 'the name or folder of a testnet'
+  throw new InputError([flagProblem('TESTNET', expected, JSON.stringify(typed))])
+}
+
+/** The name that the text spells; null for the path of something that is no testnet's folder. */
+function findName(place: LocalPlace, typed: string): string | null {
+  const names = listTestnets(place)
+  // A word that can be a name is one, whatever files lie around.
+  if (names.includes(typed) || /^[\w-]*$/.test(typed)) return typed
+  const path = resolveTyped(typed, 'TESTNET')
+  if (!existsSync(path))
+    return /^testnets?(?:\.shardnet\.dev)?\/([^/]+)$/i.exec(typed)?.[1] ?? typed
+  return names.find((name) => realpathSync(join(place.home, name)) === realpathSync(path)) ?? null
+}
+
+function isPlainFile(typed: string): boolean {
+  const path = resolveTyped(typed)
+  return existsSync(path) && statSync(path).isFile()
+}

@@ -1,0 +1,98 @@
+/** Resolves a REPORT argument to result files. */
+
+import { LoadResult, type NamedResult } from '@shardnet/load-generator'
+import { existsSync, globSync, statSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import { reportsHome, resolveTyped } from '../process/place.ts'
+import { isReport, listReports } from '../results/stored-reports.ts'
+import { readTyped } from './typed-file.ts'
+
+const EXPECTED = 'the name, folder, page or result file of a report'
+const PROBLEMS_SHOWN = 3
+
+/**
+ * Reads the result of a report, or of all reports that match a pattern. Each one that cannot be
+ * read adds a line to `problems`.
+ */
+export function parseReports(
+  label: string,
+  typed: string,
+  problems: string[],
+): readonly NamedResult[] {
+  const files = resultFilesOf(typed)
+  if (files.length === 0) problems.push(flagProblem(label, EXPECTED, JSON.stringify(typed)))
+  return files.flatMap((file) => parseResultFile(label, file, problems))
+}
+
+/**
+ * One report, or the newest; `page` is null for a result that has none beside it.
+ * @throws {InputError} when there is none.
+ */
+export async function findReport(
+  typed: string | undefined,
+): Promise<{ readonly page: string | null; readonly result: LoadResult }> {
+  const meant = typed ?? (await listReports()).findLast(({ result }) => result !== null)?.folder
+  if (meant === undefined)
+    throw new InputError([flagProblem('REPORT', 'a report', `none in ${reportsHome()}`)])
+  const problems: string[] = []
+  const [found, ...others] = parseReports('REPORT', meant, problems)
+  if (others.length > 0) problems.push(flagProblem('REPORT', 'one', String(others.length + 1)))
+  if (found === undefined || problems.length > 0) throw new InputError(problems)
+  const page = join(dirname(found.name), 'report.html')
+  const hasPage = basename(found.name) === 'result.json' && existsSync(page)
+  return { page: hasPage ? page : null, result: found.result }
+}
+
+/**
+ * The folder of a report, for its removal: a result under another name belongs to its user.
+ * @throws {InputError} when there is none.
+ */
+export function reportFolder(typed: string): string {
+  const file = resultFileOf(typed) ?? ''
+  if (basename(file) === 'result.json' && isReport(dirname(file))) return dirname(file)
+  const expected = 'a folder with a result.json that shardnet wrote'
+  throw new InputError([flagProblem('REPORT', expected, JSON.stringify(typed))])
+}
+
+/** The result files that a name or a glob pattern matches. An existing path wins. */
+function resultFilesOf(typed: string): readonly string[] {
+  const named = resultFileOf(typed)
+  if (named !== null) return [named]
+  const paths = globSync(typed, { cwd: resolveTyped('.') }).map((path) => resolveTyped(path))
+  // A pattern may match both files of one report.
+  return [...new Set(paths.flatMap((path) => resultFileAt(path) ?? []))].toSorted()
+}
+
+function resultFileOf(typed: string): string | null {
+  if (typed === '-') return typed
+  if (typed === '') return null
+  // A path such as ./run must never come to mean the report of that name.
+  const isName = !/^(?:\.{0,2}\/|\.{1,2}$)/.test(typed)
+  const stored = isName ? resultFileAt(join(reportsHome(), typed)) : null
+  return stored ?? resultFileAt(resolveTyped(typed, 'REPORT'))
+}
+
+function resultFileAt(path: string): string | null {
+  if (!existsSync(path)) return null
+  const isPage = basename(path) === 'report.html'
+  if (!isPage && !statSync(path).isDirectory()) return path
+  const file = join(isPage ? dirname(path) : path, 'result.json')
+  return existsSync(file) ? file : null
+}
+
+function parseResultFile(label: string, file: string, problems: string[]): readonly NamedResult[] {
+  try {
+    const checked = LoadResult.safeParse(JSON.parse(readTyped(file, label)))
+    if (checked.success) return [{ name: file, result: checked.data }]
+    const expected = `a result of format ${LoadResult.shape.format.value}`
+    for (const { path, message } of checked.error.issues.slice(0, PROBLEMS_SHOWN))
+      problems.push(`${label}: ${file}: ${path.join('.')}: expected ${expected}: ${message}`)
+  } catch (error) {
+    if (error instanceof InputError) problems.push(...error.lines)
+    else if (error instanceof SyntaxError)
+      problems.push(`${label}: ${file}: expected JSON, got another file`)
+    else throw error
+  }
+  return []
+}

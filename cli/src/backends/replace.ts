@@ -1,0 +1,99 @@
+import { type ObservedStatus, replaceValidators } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
+import { seatName } from '@shardnet/protocol/wire'
+import {
+  clusterChoiceOf,
+  type ClusterFlags,
+  strayClusterFlags,
+} from '../arguments/cluster-flags.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { placeProblemsOf, textStream, writeJson } from '../arguments/output.ts'
+import { localPlace } from '../process/place.ts'
+import { parseDuration } from '../arguments/typed-number.ts'
+import { findValidator, parsePodName, withIds } from '../arguments/typed-validator.ts'
+import { isInterruption } from '../process/interrupt.ts'
+
+/** The flags of `shardnet validator replace`. */
+export interface ReplaceFlags extends ClusterFlags {
+  readonly name?: string
+  readonly timeout?: string
+  readonly cluster?: boolean
+  readonly json?: string
+}
+
+type Follower = Parameters<typeof replaceValidators>[2]
+
+const TIMEOUT_MS = 300_000
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+/** Gives validators empty disks, and says each step until they vote again. */
+export async function runReplace(typed: readonly string[], flags: ReplaceFlags): Promise<ExitCode> {
+  const problems = [...placeProblemsOf(flags)]
+  if (flags.cluster !== true) problems.push(...strayClusterFlags(flags, '--cluster'))
+  const timeoutMs = parseDuration('--timeout', flags.timeout, problems) ?? TIMEOUT_MS
+  refuse(problems)
+  const startMs = performance.now()
+  const signal = AbortSignal.timeout(Math.min(timeoutMs, TIMER_MS_MAX))
+  const elapsed = (): number => Math.round((performance.now() - startMs) / 100) / 10
+  let message = 'Nothing was changed.'
+  const onState = (text: string): void => {
+    if (text !== message)
+      textStream(flags.json).write(`${elapsed().toFixed(1).padStart(5)} s  ${text}\n`)
+    message = text
+  }
+  const replace = flags.cluster === true ? replaceInCluster : replaceHere
+  const done = await replace(typed, flags, { signal, onState }).catch((error: unknown) => {
+    if (isInterruption(error, signal)) return null
+    throw error
+  })
+  for (const text of done ?? [`Timed out. ${message}`]) onState(text)
+  if (flags.json !== undefined)
+    writeJson(flags.json, { isReplaced: done !== null, seconds: elapsed(), message })
+  return done === null ? exitCode.failed : exitCode.passed
+}
+
+async function replaceHere(
+  typed: readonly string[],
+  flags: ReplaceFlags,
+  follower: Follower,
+): Promise<string[]> {
+  const place = localPlace()
+  const names = new Set<string>()
+  let found: ObservedStatus | undefined
+  for (const one of typed) {
+    const testnet = found?.name ?? flags.name
+    const { status, validator } = await findValidator(place, one, { testnet })
+    found = status
+    names.add(validator.name)
+  }
+  const status = must(found, 'a validator is given')
+  const target = { testnet: status.name, names: [...names] }
+  const onState = (text: string) => follower.onState(withIds(text, status))
+  return (await replaceValidators(place, target, { ...follower, onState })).map(
+    ({ name, seat, configuration }) =>
+      `${withIds(name, status)} votes with new keys, in seat ${seatName(seat)} of configuration ${configuration}.`,
+  )
+}
+
+async function replaceInCluster(
+  typed: readonly string[],
+  flags: ReplaceFlags,
+  follower: Follower,
+): Promise<string[]> {
+  const names = new Set<string>()
+  let testnet = flags.name
+  for (const one of typed) {
+    const pod = parsePodName(one)
+    if (pod === null || pod.testnet !== (testnet ?? pod.testnet)) {
+      const expected = `the name of a pod, such as ${testnet ?? 'demo'}-g1-shard-0-2`
+      throw new InputError([flagProblem('VALIDATOR', expected, JSON.stringify(one))])
+    }
+    testnet = pod.testnet
+    names.add(pod.name)
+  }
+  const target = { testnet: must(testnet, 'a validator is given'), names: [...names] }
+  const { replacePods, UserCluster } = await import('@shardnet/operator/run')
+  await replacePods(new UserCluster(clusterChoiceOf(flags)), target, follower)
+  return target.names.map((name) => `${name} votes with new keys.`)
+}

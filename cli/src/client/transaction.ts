@@ -1,0 +1,92 @@
+import {
+  ClientError,
+  type ProofProblem,
+  type Testnet,
+  type TransactionState,
+} from '@shardnet/client'
+import { setTimeout as delay } from 'node:timers/promises'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { textStream, writeJson } from '../arguments/output.ts'
+import { parseHash } from '../arguments/typed-hash.ts'
+import { transactionLines } from '../view/outcome-text.ts'
+import { isComplete } from './outcome.ts'
+import { openTarget, type TargetFlags } from './target.ts'
+
+const TIMEOUT_MS = 10_000
+const ASK_EVERY_MS = 1_000
+const UNSEEN = 'was not seen: it is still in flight, or older than the history that validators keep'
+const OTHERWISE = 'It may have run earlier, still be pending, or belong to another testnet.'
+const NOT_ETHEREUM =
+  'Ethereum chains were not searched: for those, use the testnet’s page or `cast receipt`.'
+
+interface Known {
+  state: TransactionState | null
+  /** Why the latest search found nothing. */
+  problem: ProofProblem | null
+  /** What the search was waiting for when its time ended. */
+  stopped: string | null
+}
+
+/** `shardnet transaction`. An id does not show whether it is of a transaction or of a deal. */
+export async function runTransaction(typed: string, flags: TargetFlags): Promise<ExitCode> {
+  const problems: string[] = []
+  const id = parseHash('ID', typed, problems)
+  const { testnet, timeoutMs = TIMEOUT_MS } = await openTarget(flags, problems)
+  const known: Known = { state: null, problem: null, stopped: null }
+  const over = new AbortController()
+  const options = { timeoutMs, signal: over.signal }
+  const found = await Promise.any([
+    testnet.decision({ id }, options),
+    pollTransaction(testnet, id, options, known),
+  ])
+    .catch(nullIfUnanswered)
+    .finally(() => over.abort())
+  const say = (text: string, fact: object, isGood: boolean): ExitCode => {
+    textStream(flags.json).write(`${text}\n`)
+    if (flags.json !== undefined) writeJson(flags.json, { id, ...fact })
+    return isGood ? exitCode.passed : exitCode.failed
+  }
+  if (found !== null && 'decision' in found) {
+    const { decision, height } = found
+    const shard = testnet.shardOf(id)
+    const text = `Deal ${id}: ${decision} in block ${height} of shard ${shard}`
+    return say(text, { shard, decision, height }, decision === 'SETTLED')
+  }
+  const state = found ?? known.state
+  if (state !== null)
+    return say(transactionLines(state, UNSEEN).join('\n'), state, isComplete(state))
+  const reason = known.problem?.reason ?? known.stopped ?? 'no validator sent a proof in time'
+  const advice = typed.startsWith('0x') ? `${OTHERWISE}\n${NOT_ETHEREUM}` : OTHERWISE
+  const text = `Transaction or deal ${id}: UNKNOWN; ${reason}.\n${advice}`
+  return say(text, { status: 'unknown', reason }, false)
+}
+
+async function pollTransaction(
+  testnet: Testnet,
+  id: string,
+  { timeoutMs, signal: over }: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  known: Known,
+): Promise<TransactionState> {
+  const signal = AbortSignal.any([over, AbortSignal.timeout(timeoutMs)])
+  const onProgress = (state: TransactionState) => void (known.state = state)
+  for (; ; await delay(ASK_EVERY_MS, undefined, { signal })) {
+    const found = await testnet
+      .find(id, { signal, timeoutMs, onProgress })
+      .catch((error: unknown) => {
+        if (error instanceof ClientError) known.stopped = error.message
+        throw error
+      })
+    if (!('kind' in found)) return found
+    known.problem = found
+  }
+}
+
+function nullIfUnanswered({ errors }: AggregateError): null {
+  const isEnd = (error: unknown) =>
+    error instanceof ClientError
+      ? error.code !== 'internal' && error.code !== 'unreachable'
+      : error instanceof Error && error.name === 'AbortError'
+  const failure: unknown = errors.find((error) => !isEnd(error))
+  if (failure instanceof Error) throw failure
+  return null
+}

@@ -1,0 +1,93 @@
+import { compare, type Comparison } from '@shardnet/load-generator'
+import { figureMarksOf, withKindWords } from '@shardnet/load-generator/schema'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { refuse } from '../process/input-error.ts'
+import { textStream, writeJson } from '../arguments/output.ts'
+import { parseReports } from '../arguments/typed-report.ts'
+import { tableText } from '../view/format.ts'
+
+const SHARE = /^(\d{1,2}(?:\.\d+)?)%$/
+
+/**
+ * Compares two sides. Each is a list of reports.
+ * @throws {InputError} with every problem of both sides.
+ */
+export async function diff(
+  a: string,
+  b: string,
+  flags: { readonly json?: string; readonly tolerance: string },
+): Promise<ExitCode> {
+  const problems: string[] = []
+  const before = parseReports('A', a, problems)
+  const after = parseReports('B', b, problems)
+  const share = SHARE.exec(flags.tolerance)?.[1]
+  if (share === undefined)
+    problems.push(
+      `--tolerance: expected a share such as 2%, got ${JSON.stringify(flags.tolerance)}`,
+    )
+  problems.push(...modeProblems([...before, ...after]))
+  refuse(problems)
+  const comparison = compare(before, after, Number(share) / 100)
+  if (flags.json !== undefined) writeJson(flags.json, comparison)
+  const signOf = (runs: typeof before) =>
+    runs.some(({ result }) => figureMarksOf(result).length > 0) ? '*' : ''
+  textStream(flags.json).write(`${comparisonText(comparison, signOf(before), signOf(after))}\n`)
+  return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
+}
+
+/** Refuses to compare dense runs with other real ones, since the mode distorts the figures. */
+function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
+  const dense = runs.find(({ result }) => result.configuration.mode === 'dense')
+  const other = runs.find(
+    ({ result }) => result.configuration.mode !== 'dense' && !result.simulated,
+  )
+  if (dense === undefined || other === undefined) return []
+  return [
+    `A and B: expected runs of one mode, got ${dense.name}, which is dense, and ${other.name}, which is not: repeat one side with --mode`,
+  ]
+}
+
+const SINGLE_RUN = 'The intervals of a single run leave out how much runs differ; use three a side'
+const OUTCOME_WORDS = {
+  better: 'better',
+  worse: 'WORSE',
+  same: 'the same',
+  cannotTell: 'cannot tell',
+} as const
+const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], string>> = {
+  committedPerSecond: 'Committed/s',
+  p50Ms: 'p50 (ms)',
+  p99Ms: 'p99 (ms)',
+  kneePerSecond: 'Knee/s',
+  perCoreSecondUsed: 'Committed per CPU second',
+}
+
+/** Formats the comparison as a table. `signA` and `signB` mark the figures that have caveats. */
+function comparisonText(comparison: Comparison, signA: string, signB: string): string {
+  const kinds = comparison.metrics.flatMap(({ kind }) => (kind === undefined ? [] : { kind }))
+  const rows = comparison.metrics.map(({ name, kind, before, after, text, outcome }) => [
+    kind === undefined ? METRIC_WORDS[name] : withKindWords(METRIC_WORDS[name], kind, kinds),
+    `${before.value.toFixed(1)}${signA}`,
+    `${after.value.toFixed(1)}${signB}`,
+    text,
+    OUTCOME_WORDS[outcome],
+  ])
+  const differences = comparison.differences.flatMap(({ name, before, after }) => [
+    `  ${name}`,
+    `    A: ${before.join(' | ')}`,
+    `    B: ${after.join(' | ')}`,
+  ])
+  const { outcome } = comparison
+  const conclusion =
+    outcome === 'cannotTell' ? 'Cannot tell which is better' : `B is ${OUTCOME_WORDS[outcome]}`
+  const runs = `${comparison.before.length} and ${comparison.after.length} runs`
+  const isSingle = comparison.before.length === 1 || comparison.after.length === 1
+  const notes = [...comparison.warnings, ...(isSingle ? [SINGLE_RUN] : [])]
+  return [
+    tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows]),
+    ...(signA + signB === '' ? [] : ['* in doubt: see the notes']),
+    ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
+    ...notes.map((note) => `Note: ${note}.`),
+    `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,
+  ].join('\n')
+}

@@ -1,0 +1,58 @@
+import { exitCode } from './exit-code.ts'
+
+/**
+ * A handler of Ctrl-C: the first signal asks for a graceful shutdown, the second forces an exit.
+ */
+export interface Interrupt {
+  /** Aborted at the first signal. */
+  readonly signal: AbortSignal
+  /** Removes the signal handlers. */
+  release(): void
+}
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+/** Signals within this time count as one, since a terminal and npm may both forward a Ctrl-C. */
+const SAME_SIGNAL_MS = 300
+
+/**
+ * Handles SIGINT, SIGTERM and SIGHUP until `release` is called.
+ * @param onFirst called just before the returned signal aborts.
+ * @param onSecond called at a later signal; it must exit without waiting for anything.
+ */
+export function watchInterrupts(
+  onFirst: () => void,
+  onSecond: () => void = () => process.exit(exitCode.interrupted),
+): Interrupt {
+  const controller = new AbortController()
+  let firstAt = 0
+  const onSignal = () => {
+    if (!controller.signal.aborted) {
+      firstAt = performance.now()
+      onFirst()
+      controller.abort(new InterruptedError())
+    } else if (performance.now() - firstAt > SAME_SIGNAL_MS) {
+      onSecond()
+    }
+  }
+  for (const name of SIGNALS) process.on(name, onSignal)
+  return {
+    signal: controller.signal,
+    release() {
+      for (const name of SIGNALS) process.off(name, onSignal)
+    },
+  }
+}
+
+/** Somebody pressed Ctrl-C. */
+class InterruptedError extends Error {
+  override readonly name = 'InterruptedError'
+}
+
+/**
+ * Whether an error was caused by Ctrl-C: an `InterruptedError`, or an `AbortError` after `signal`
+ * aborted.
+ */
+export function isInterruption(error: unknown, signal: AbortSignal): boolean {
+  if (error instanceof InterruptedError) return true
+  return signal.aborted && error instanceof Error && error.name === 'AbortError'
+}

@@ -1,0 +1,92 @@
+import { programFile } from '@shardnet/node/config'
+import { accessSync, constants, readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { LocalPlace } from '@shardnet/operator/local'
+import { flagProblem, InputError } from './input-error.ts'
+
+/** Absolute path of the clone, or of the installed package. */
+export const PROJECT_ROOT = fileURLToPath(new URL('../../../', import.meta.url))
+
+interface Manifest {
+  readonly version: string
+  /** The npm workspaces. They are absent in the published package. */
+  readonly workspaces?: readonly string[]
+  /** The commit that a package was made of. */
+  readonly gitHead?: string
+}
+
+const manifest: Manifest = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8'))
+
+/** Whether this is the npm package, which writes nothing into its own folder, and not a clone. */
+export const isInstalled = manifest.workspaces === undefined
+
+/** The commit that the npm package was made of, if it knows. */
+export const packagedCommit = manifest.gitHead
+
+/**
+ * Resolves a path against the folder in which the user ran the command, which npm leaves. The path
+ * may begin with `~/`, which shells do not expand after `--flag=`.
+ * @param field is the flag or argument that an error names.
+ * @throws {InputError} for a `file://` URL, which would otherwise create a folder named `file:`.
+ */
+export function resolveTyped(path: string, field = 'FILE'): string {
+  if (path.startsWith('file://'))
+    throw new InputError([flagProblem(field, 'a path without file://', JSON.stringify(path))])
+  if (path.startsWith('~/')) return join(homedir(), path.slice(2))
+  // A path in a script of the user's own project is meant from where that script runs.
+  return resolve((isInstalled ? undefined : process.env['INIT_CWD']) ?? process.cwd(), path)
+}
+
+/**
+ * The folder of local testnets (`SHARDNET_HOME`, or `.shardnet` in the clone or else in the user's
+ * home), their cache of account tables, and the validator program.
+ */
+export function localPlace(): LocalPlace {
+  return {
+    home: testnetsHome(),
+    cacheFolder: join(keepingFolder(), '.cache', 'accounts'),
+    program: programFile('node/src/host/main.ts'),
+  }
+}
+
+/** The folder of all reports: `reports` in a clone that may be written, else beside testnets. */
+export function reportsHome(): string {
+  const folder = keepingFolder()
+  // Beside testnets, a name that none of them can have.
+  return join(folder, folder === PROJECT_ROOT ? 'reports' : '.reports')
+}
+
+function testnetsHome(): string {
+  return typedHome() ?? join(isInstalled ? homedir() : PROJECT_ROOT, '.shardnet')
+}
+
+function typedHome(): string | undefined {
+  const home = process.env['SHARDNET_HOME']
+  return home === undefined ? undefined : resolveTyped(home, 'SHARDNET_HOME')
+}
+
+/**
+ * Where reports and tables of accounts are kept: the clone, or the folder of testnets for who has
+ * no clone to write to.
+ */
+function keepingFolder(): string {
+  if (isInstalled) return testnetsHome()
+  return mayWrite(PROJECT_ROOT) ? PROJECT_ROOT : (typedHome() ?? PROJECT_ROOT)
+}
+
+/** Whether this user may write to a file or folder that exists. */
+export function mayWrite(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** The version, as package.json says. */
+export function softwareVersion(): string {
+  return manifest.version
+}

@@ -1,0 +1,73 @@
+import type { LoadResult } from '@shardnet/load-generator'
+import { rmdirSync } from 'node:fs'
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { reportsHome, resolveTyped } from '../process/place.ts'
+import { mustBeReplaceable, writeReportFile } from './report-files.ts'
+
+/** Files of a report. */
+export interface ReportFiles {
+  readonly folder: string
+  readonly resultFile: string
+  readonly reportFile: string
+}
+
+const madeFolders: string[] = []
+
+/**
+ * Where a run's report goes: `--out`, or a folder named by the time, made at once so that two runs
+ * never share one. A folder that was made here and is still empty is removed at exit.
+ * @throws {InputError} when the report would replace a file of the user's.
+ */
+export async function reportFilesFor(out: string | undefined): Promise<ReportFiles> {
+  const folder = out === undefined ? await newFolder() : resolveTyped(out, '--out')
+  const files = reportFilesIn(folder)
+  const isNew = (await mkdir(folder, { recursive: true })) !== undefined || out === undefined
+  if (isNew && madeFolders.push(folder) === 1) process.once('exit', removeEmptyFolders)
+  return files
+}
+
+function removeEmptyFolders(): void {
+  for (const folder of madeFolders) {
+    try {
+      rmdirSync(folder)
+    } catch {
+      // It holds a report, or is gone already.
+    }
+  }
+}
+
+/** The files of a report in a folder. @throws {InputError} when one of them is the user's. */
+export function reportFilesIn(folder: string): ReportFiles {
+  const [resultFile, reportFile] = [join(folder, 'result.json'), join(folder, 'report.html')]
+  mustBeReplaceable([resultFile, reportFile])
+  return { folder, resultFile, reportFile }
+}
+
+async function newFolder(): Promise<string> {
+  await mkdir(reportsHome(), { recursive: true })
+  const time = new Date().toISOString().slice(0, 19).replace('T', '-').replaceAll(':', '')
+  for (let turn = 1; ; turn++) {
+    const folder = join(reportsHome(), turn === 1 ? time : `${time}-${turn}`)
+    try {
+      await mkdir(folder)
+      return folder
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error
+    }
+  }
+}
+
+/** Writes result.json and report.html. */
+export async function writeReport(files: ReportFiles, result: LoadResult): Promise<void> {
+  const { renderReport } = await import('@shardnet/load-generator')
+  await writeReportFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
+  await writeReportFile(files.reportFile, renderReport(result))
+}
+
+/** The exit code of a run: that of its verdict, unless Ctrl-C has cut it short. */
+export async function exitCodeOfRun({ interrupted, verdict }: LoadResult): Promise<ExitCode> {
+  const { exitCodeOf } = await import('@shardnet/load-generator')
+  return interrupted && verdict.kind === 'aborted' ? exitCode.interrupted : exitCodeOf(verdict)
+}

@@ -1,0 +1,172 @@
+import { must } from '@shardnet/protocol/primitives'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import type { LoadNetwork, LoadOptions, Target } from '@shardnet/load-generator'
+import { isEvmWorkload, type PlannedLoad } from '@shardnet/load-generator/schema'
+import { ensureAccountTable, type ProtocolParameters, SHARDS_MAX } from '@shardnet/node/config'
+import type { TestnetStatus } from '@shardnet/operator/local'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { type LoadPlace } from '../arguments/load-input.ts'
+import { localPlace } from '../process/place.ts'
+import { normalisedAddress, parseTargets } from '../arguments/typed-url.ts'
+import { loadNetworkOf, targetsOf } from './load-network.ts'
+
+/** What the load generator needs to load a testnet, local or remote. */
+export interface TestnetAccess {
+  readonly network: LoadNetwork
+  readonly targets: readonly Target[]
+  /** Addresses that were given and did not answer at first. */
+  readonly unplaced?: readonly string[]
+  readonly protocol: ProtocolParameters
+  /** As `spec.genesis.keys` of a Testnet. */
+  readonly keys: 'Dealer' | 'Distributed' | 'unknown'
+  /** The number of its Ethereum chains; 0 if it has none. */
+  readonly chains: number
+  /** The URL of its RPC node; null if that is not known. */
+  readonly url: string | null
+}
+
+/** The access to a local testnet, from its status. */
+export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAccess> {
+  const network = await loadNetworkOf(status)
+  const {
+    protocol,
+    keys = 'Dealer',
+    evm,
+  } = must(status.network, 'a testnet that takes load has a network')
+  return {
+    network,
+    targets: targetsOf(status),
+    protocol,
+    keys,
+    chains: evm?.chains ?? 0,
+    url: status.url,
+  }
+}
+
+/** The properties of a testnet that limit a workload. */
+export function loadPlaceOf({ network, protocol, chains }: TestnetAccess): LoadPlace {
+  const { payloadBytesMax, blockIntervalMs } = protocol
+  const { shards, accounts } = network
+  // A load works on a successor whose shards have fewer than two accounts each.
+  const spread = Math.floor((accounts.shards * accounts.perShard) / shards)
+  const accountsPerShard = Math.max(spread, Math.min(2, accounts.perShard))
+  return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs, hasEvm: chains > 0 }
+}
+
+/**
+ * The options by which a load reaches the testnet's Ethereum chains; none for other workloads.
+ * @throws {InputError} when it needs the RPC node, and only validators were given.
+ */
+export function evmOptionsOf(
+  { chains, url }: TestnetAccess,
+  workload: PlannedLoad['workload'],
+  say: (text: string) => void,
+): Pick<LoadOptions, 'evm'> {
+  if (!isEvmWorkload(workload)) return {}
+  if (url !== null) return { evm: { rpcNodeUrl: url, chains, say } }
+  const expected = `the URL of the testnet's page, since its RPC node takes the profile ${workload.profile}`
+  throw new InputError([flagProblem('--target', expected, 'only validators')])
+}
+
+/**
+ * A testnet of which only addresses of validators are known; one is enough.
+ * @throws {InputError} when addresses are none, or are not those of one testnet; LoadError when too
+ * few answer.
+ */
+export async function accessOfUrls(
+  urls: readonly string[],
+  signal: AbortSignal,
+): Promise<TestnetAccess> {
+  const problems: string[] = []
+  const typed = parseTargets(urls, problems)
+  refuse(problems)
+  const behind = await Promise.all(typed.map((url) => validatorsBehind(url, signal)))
+  const given = behind.flat()
+  const rpcNode = typed.find((address, index) => !behind[index]?.includes(address))
+  const addresses = [...new Set([...given, ...(await missingAddresses(given, signal))])]
+  const { discoverNetwork } = await import('@shardnet/load-generator')
+  const { SignatureKernel } = await import('@shardnet/node/signatures')
+  const found = await discoverNetwork(addresses, signal, async (plan) => {
+    const kernel = SignatureKernel.load()
+    const deriveKeys = (seeds: Uint8Array) => kernel.derivePublicKeys(seeds)
+    const { table, hash } = await ensureAccountTable(localPlace().cacheFolder, plan, deriveKeys)
+    return { table, hash }
+  })
+  if (found.kind === 'problems')
+    throw new InputError(found.problems.map((problem) => `--target: ${problem}`))
+  const { httpAddress } = must(found.targets[0], 'a validator has described the network')
+  return {
+    ...found,
+    ...(await genesisFactsAt(httpAddress, signal)),
+    url: rpcNode === undefined ? null : urlOf(rpcNode),
+  }
+}
+
+/** The validators that an RPC node names, since a load bypasses it. Any other address stays. */
+async function validatorsBehind(address: string, signal: AbortSignal): Promise<string[]> {
+  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
+  const client = new RpcClient(address)
+  const found: string[] = []
+  try {
+    for (let shard = 0; shard < SHARDS_MAX; shard++) {
+      const reply = await client.call('shardnet_getEndpoints', { shard }, { signal })
+      if (reply.shard !== null) return [address]
+      if (reply.addresses.length === 0) break
+      found.push(...reply.addresses.flatMap((each) => normalisedAddress(each ?? '') ?? []))
+    }
+  } catch (error) {
+    if (!(error instanceof RpcCallError)) throw error
+  }
+  return found.length === 0 ? [address] : found
+}
+
+function urlOf(address: string): string {
+  return (address.includes('://') ? address : `http://${address}`).replace(/\/$/, '')
+}
+
+async function genesisFactsAt(
+  address: string,
+  signal: AbortSignal,
+): Promise<Pick<TestnetAccess, 'keys' | 'chains'>> {
+  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
+  try {
+    const { ceremony, evm } = await new RpcClient(address).call(
+      'shardnet_getGenesis',
+      {},
+      { signal },
+    )
+    return { keys: ceremony === undefined ? 'Dealer' : 'Distributed', chains: evm?.chains ?? 0 }
+  } catch (error) {
+    if (error instanceof RpcCallError) return { keys: 'unknown', chains: 0 }
+    throw error
+  }
+}
+
+/**
+ * The other validators of each shard of which fewer than f + 1 were given, as one of these says.
+ * With reconfiguration all of them, since any may be needed later.
+ */
+async function missingAddresses(given: readonly string[], signal: AbortSignal): Promise<string[]> {
+  const { nullIfCallFailed, RpcClient } = await import('@shardnet/client/rpc')
+  const clients = given.map((address) => new RpcClient(address))
+  const statuses = await Promise.all(
+    clients.map((each) => each.status({ signal }).catch(nullIfCallFailed)),
+  )
+  const index = statuses.findIndex((status) => status !== null)
+  const [client, first] = [clients[index], statuses[index]]
+  if (client === undefined || !first) return []
+  const missing: string[] = []
+  for (let shard = 0; shard < first.shards; shard++) {
+    const seats = statuses.flatMap((status) =>
+      status?.id.shard === shard ? status.id.validator : [],
+    )
+    if (first.reconfiguration === null && seats.length > faultyMaxOf(first.validatorsPerShard))
+      continue
+    const reply = await client
+      .call('shardnet_getEndpoints', { shard }, { signal })
+      .catch(nullIfCallFailed)
+    const others = reply?.addresses.filter((_, validator) => !seats.includes(validator)) ?? []
+    missing.push(...others.flatMap((address) => normalisedAddress(address ?? '') ?? []))
+  }
+  return missing
+}
