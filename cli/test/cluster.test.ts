@@ -69,7 +69,7 @@ const COMMANDS = [
   'report ls --cluster',
   'report fetch',
   'report rm --cluster --all',
-  'operator --dry-run',
+  'operator',
   'join other',
   'sweep --cluster --vary shards=1',
   'validator replace demo-g1-shard-0-2 --cluster',

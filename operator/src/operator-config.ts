@@ -65,7 +65,6 @@ export const OperatorConfig = z.strictObject({
     .min(1)
     .default(join(tmpdir(), 'shardnet-operator'))
     .describe('Folder in which account tables are cached.'),
-  dryRun: toggle.describe('Print the pending writes as a diff and exit.'),
 })
 export type OperatorConfig = z.infer<typeof OperatorConfig>
 

@@ -19,17 +19,13 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
 
 /** `shardnet operator`: runs the operator on this machine, against the cluster of a kubeconfig. */
 export function addOperator(program: Command, end: (code: ExitCode) => void): void {
-  const command = program
-    .command('operator')
-    .description('run the operator against a cluster, or print what it would write')
+  const command = program.command('operator').description('run the operator against a cluster')
   for (const [flag, description] of FLAGS) command.option(flag, description)
   withClusterFlags(command, {
     namespace: 'namespace of the leader election Lease (default: that of the context)',
-  })
-    .option('--dry-run', 'print the pending writes as a diff, and exit')
-    .action(async (flags: Readonly<Record<string, string | boolean>>) =>
-      end(await runOperator(flags)),
-    )
+  }).action(async (flags: Readonly<Record<string, string | boolean>>) =>
+    end(await runOperator(flags)),
+  )
 }
 
 async function runOperator(flags: Readonly<Record<string, string | boolean>>): Promise<ExitCode> {

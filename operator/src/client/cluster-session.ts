@@ -14,7 +14,6 @@ export interface SessionOptions {
   readonly member?: string
   readonly metrics: OperatorMetrics
   readonly mayWrite: () => boolean
-  readonly instead: WriterOptions['instead']
   readonly onError: (what: string, error: ApiError) => void
 }
 
@@ -41,11 +40,11 @@ export class ClusterSession {
   }
 
   writer(manager: string): Writer {
-    const { mayWrite, instead } = this.#options
+    const { mayWrite } = this.#options
     const onStale = (object: Named): Promise<void> => this.#refresh(object)
     const onStatusRefused: WriterOptions['onStatusRefused'] = async (object, error) =>
       this.#onStatusRefused?.(object, error)
-    return new Writer({ client: this.client, manager, mayWrite, onStale, onStatusRefused, instead })
+    return new Writer({ client: this.client, manager, mayWrite, onStale, onStatusRefused })
   }
 
   /** Tells a listener of each status that the API server refuses, whichever writer sent it. */

@@ -109,11 +109,7 @@ export class Informer {
    */
   note(object: KubernetesObject): void {
     const { project = (each) => each, onChange, resource } = this.#options
-    const reported = project(completed(object, resource))
-    const known = this.#list.get(objectKey(reported))
-    const isPlanned = reported.metadata.resourceVersion === undefined
-    const kept = isPlanned && known !== undefined ? changed(known, reported) : reported
-    if (isPlanned) this.#list.remove(reported)
+    const kept = project(completed(object, resource))
     if (this.#list.put(kept)) onChange(objectKey(kept), kept)
   }
 
@@ -309,11 +305,6 @@ interface Failure {
 function completed(object: KubernetesObject, { apiVersion, kind }: Resource): KubernetesObject {
   const { managedFields: _written, ...metadata } = object.metadata as ServedMetadata
   return { ...object, apiVersion, kind, metadata }
-}
-
-/** In a dry run there is no response: merges the planned write into the cached object. */
-function changed(known: KubernetesObject, planned: KubernetesObject): KubernetesObject {
-  return { ...known, ...planned, metadata: { ...known.metadata, ...planned.metadata } }
 }
 
 interface ServedMetadata extends ObjectMetadata {

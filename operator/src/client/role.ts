@@ -17,8 +17,6 @@ export interface RoleOptions {
 export interface Role {
   /** Adds everything there is to its queues: when the lease was taken, all may have changed. */
   readonly begin: () => void
-  /** Reconciles each object once, for a dry run. */
-  readonly once: () => Promise<void>
   readonly stop: () => Promise<void>
 }
 
@@ -27,17 +25,11 @@ export interface Role {
  */
 export class Controlled implements Role {
   readonly #queue: WorkQueue
-  readonly #reconcile: (key: string) => Promise<number | null>
   readonly #keys: () => readonly string[]
   #isBegun = false
 
-  constructor(
-    queue: WorkQueue,
-    reconcile: (key: string) => Promise<number | null>,
-    keys: () => readonly string[],
-  ) {
+  constructor(queue: WorkQueue, keys: () => readonly string[]) {
     this.#queue = queue
-    this.#reconcile = reconcile
     this.#keys = keys
   }
 
@@ -55,10 +47,6 @@ export class Controlled implements Role {
   begin(): void {
     this.#isBegun = true
     this.addAll()
-  }
-
-  async once(): Promise<void> {
-    for (const key of this.#keys()) await this.#reconcile(key)
   }
 
   stop(): Promise<void> {

@@ -33,7 +33,7 @@ export class WatchedList {
     return true
   }
 
-  /** Removes an object. @param version of the deletion; absent in a dry run. */
+  /** Removes an object. @param version of the deletion, if it is known. */
   remove(object: KubernetesObject, version?: string): void {
     this.#objects.delete(objectKey(object))
     const { uid } = object.metadata

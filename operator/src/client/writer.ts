@@ -14,14 +14,6 @@ export class LeaseLostError extends Error {
   }
 }
 
-/** A write that a dry run reports instead of sending. */
-export interface PlannedWrite {
-  readonly verb: 'apply' | 'delete' | 'evict' | 'status' | 'finalizers'
-  readonly object: KubernetesObject | { readonly kind: string; readonly metadata: ObjectMetadata }
-  /** The API server that it would go to. */
-  readonly client: ApiClient
-}
-
 export interface WriterOptions {
   readonly client: ApiClient
   /** Field manager: one per controller, so that each gives up fields of its own only. */
@@ -34,8 +26,6 @@ export interface WriterOptions {
   readonly onStale: (object: Named) => Promise<void>
   /** Called before a write of a status fails because the API server finds the object invalid. */
   readonly onStatusRefused: (object: Found, error: ApiError) => Promise<void>
-  /** Set in a dry run: receives each write, which is then not sent. */
-  readonly instead?: ((write: PlannedWrite) => void) | undefined
 }
 
 /** The kind, name and namespace of an object. */
@@ -87,11 +77,6 @@ export class Writer {
     this.#options = options
   }
 
-  /** Whether this is a dry run, in which no write triggers another reconcile. */
-  get isDry(): boolean {
-    return this.#options.instead !== undefined
-  }
-
   /**
    * Server-side apply. With `found`, the write succeeds only if the object still has that version,
    * or with null if it does not exist; a late write based on stale state changes nothing. Omit
@@ -99,7 +84,6 @@ export class Writer {
    */
   async apply(object: KubernetesObject, found?: ObjectMetadata | null): Promise<KubernetesObject> {
     const body = { ...object, metadata: { ...object.metadata, ...fenceOf(found) } }
-    if (this.#isInstead({ verb: 'apply', object })) return object
     return (await this.#send(object, {
       verb: 'patch',
       path: objectPath(resourceOf(object), object.metadata),
@@ -118,7 +102,6 @@ export class Writer {
       ...fenceOf(found.metadata),
     }
     const object = { apiVersion: found.apiVersion, kind: found.kind, metadata, status }
-    if (this.#isInstead({ verb: 'status', object })) return { ...found, metadata: found.metadata }
     try {
       return (await this.#send(found, {
         verb: 'patch',
@@ -135,8 +118,6 @@ export class Writer {
 
   /** Sets the finalizers of an object that others write too. */
   async setFinalizers(found: Found, finalizers: readonly string[]): Promise<void> {
-    const { kind, metadata } = found
-    if (this.#isInstead({ verb: 'finalizers', object: { kind, metadata } })) return
     const { resourceVersion } = found.metadata
     await this.#send(found, {
       verb: 'patch',
@@ -150,8 +131,6 @@ export class Writer {
 
   /** Adds annotations to an object of somebody else, if it is as found. False if it is gone. */
   async annotate(found: Found, annotations: Readonly<Record<string, string>>): Promise<boolean> {
-    const object = { ...found, metadata: { ...found.metadata, annotations } }
-    if (this.#isInstead({ verb: 'apply', object })) return true
     return this.#ignoringGone(found, {
       verb: 'patch',
       path: objectPath(resourceOf(found), found.metadata),
@@ -162,7 +141,6 @@ export class Writer {
 
   /** Deletes an object, its dependents first if `isForeground`. A missing object is no error. */
   async remove(found: Found, isForeground = false): Promise<void> {
-    if (this.#isInstead({ verb: 'delete', object: found })) return
     await this.#ignoringGone(found, {
       verb: 'delete',
       path: objectPath(resourceOf(found), found.metadata),
@@ -184,9 +162,8 @@ export class Writer {
   /** Evicts a pod. Returns false if its disruption budget refuses that. */
   async evict(pod: Pick<ObjectMetadata, 'name' | 'namespace' | 'uid'>): Promise<boolean> {
     const metadata = withoutUndefined<ObjectMetadata>({ name: pod.name, namespace: pod.namespace })
-    if (this.#isInstead({ verb: 'evict', object: { kind: 'Pod', metadata } })) return true
     try {
-      await this.#options.client.request({
+      await this.#request({
         verb: 'create',
         path: `${objectPath(RESOURCES.pods, metadata)}/eviction`,
         body: {
@@ -210,7 +187,6 @@ export class Writer {
    */
   async kill(pod: ObjectMetadata): Promise<void> {
     const object = { apiVersion: 'v1', kind: 'Pod', metadata: pod }
-    if (this.#isInstead({ verb: 'delete', object })) return
     await this.#ignoringGone(object, {
       verb: 'delete',
       path: objectPath(resourceOf(object), pod),
@@ -225,11 +201,10 @@ export class Writer {
 
   /** Creates an object. An existing one is left as it is. */
   async create(object: KubernetesObject): Promise<void> {
-    if (this.#isInstead({ verb: 'apply', object })) return
     const path = objectPath(resourceOf(object), object.metadata).replace(/\/[^/]+$/, '')
     try {
       const query = { fieldManager: this.#options.manager }
-      await this.#options.client.request({ verb: 'create', path, query, body: object })
+      await this.#request({ verb: 'create', path, query, body: object })
     } catch (error) {
       if (!isApiError(error, 409) || error.reason !== 'AlreadyExists') throw error
     }
@@ -237,7 +212,7 @@ export class Writer {
 
   async #send(object: Named, request: ApiRequest): Promise<unknown> {
     try {
-      return await this.#options.client.request(request)
+      return await this.#request(request)
     } catch (error) {
       if (isApiError(error, 409) || isApiError(error, 404)) await this.#options.onStale(object)
       throw error
@@ -260,14 +235,8 @@ export class Writer {
     return { fieldManager: this.#options.manager, force: 'true', fieldValidation: 'Strict' }
   }
 
-  /** Reports a write and returns true in a dry run. @throws {LeaseLostError} if not the leader. */
-  #isInstead(write: Omit<PlannedWrite, 'client'>): boolean {
-    const { client, instead } = this.#options
-    if (instead !== undefined) {
-      instead({ ...write, client })
-      return true
-    }
+  async #request(request: ApiRequest): Promise<unknown> {
     if (!this.#options.mayWrite()) throw new LeaseLostError()
-    return false
+    return this.#options.client.request(request)
   }
 }

@@ -105,7 +105,7 @@ export class HubRole implements Role {
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'testnet', reconcile })
-    return new Controlled(queue, reconcile, () => informers.testnets.all().map(objectKey))
+    return new Controlled(queue, () => informers.testnets.all().map(objectKey))
   }
 
   #controlClusters(options: HubRoleOptions, informers: HubInformers): Controlled {
@@ -122,7 +122,7 @@ export class HubRole implements Role {
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'cluster', reconcile })
-    return new Controlled(queue, reconcile, () => informers.clusters.all().map(objectKey))
+    return new Controlled(queue, () => informers.clusters.all().map(objectKey))
   }
 
   begin(): void {
@@ -131,13 +131,6 @@ export class HubRole implements Role {
     this.#testnets.begin()
     this.#loadTests.begin()
     this.#faults.begin()
-  }
-
-  async once(): Promise<void> {
-    await this.#clusters.once()
-    await this.#testnets.once()
-    await this.#loadTests.once()
-    await this.#faults.once()
   }
 
   async stop(): Promise<void> {
@@ -156,7 +149,7 @@ function controlFaults(options: HubRoleOptions, sources: RunSources): Controlled
   const controller = new HubFaultController({ ...options, ...sources })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'fault', reconcile })
-  const role = new Controlled(queue, reconcile, () => controller.keys())
+  const role = new Controlled(queue, () => controller.keys())
   sources.informers.faults.onChange((key) => role.add(key))
   // A fault ends with its network and with its load test.
   for (const informer of [sources.informers.testnets, sources.loadTests])
@@ -175,7 +168,7 @@ function controlLoadTests(
   const controller = new LoadTestController({ ...options, ...sources, jobs, loadFaults, witness })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
-  const role = new Controlled(queue, reconcile, () => loadTests.all().map(objectKey))
+  const role = new Controlled(queue, () => loadTests.all().map(objectKey))
   loadTests.onChange((key) => {
     role.add(key)
     // The end of one is the beginning of the next.

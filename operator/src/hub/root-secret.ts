@@ -39,9 +39,9 @@ export async function ensureRoot(
   if (found !== null) return found
   await writer.create(rootObject(testnet, createRootSecret()))
   const made = await readRoot(client, testnet)
-  if (made !== null) return made
-  // A dry run makes nothing: what would be made is as good.
-  return { secret: createRootSecret(), metadata: { name: '' }, retired: 0 }
+  if (made === null)
+    throw new RangeError(`Secret ${rootSecretName(testnet.metadata.name)} was deleted`)
+  return made
 }
 
 /** Reads a testnet's root Secret; null when there is none. */

@@ -108,7 +108,7 @@ export class TestnetController {
     const sources = { informers, members, idle: this.#idle }
     const cached = this.#keys.observe(snapshotOf(object, desired, sources, Date.now()))
     const snapshot = withRpcReport(cached, this.#options)
-    if (!isDeleted && (await this.#setFinalizer(snapshot)) && !writer.isDry) return SOON_MS
+    if (!isDeleted && (await this.#setFinalizer(snapshot))) return SOON_MS
     if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
     if (await hasOlderValidators(members.own.session.client, snapshot)) return SOON_MS
     const attempts = new Attempts()

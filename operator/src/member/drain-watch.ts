@@ -46,7 +46,6 @@ async function download(networkId: string, client: Client): Promise<GenesisTrust
 
 export interface DrainWatchOptions {
   readonly trusts: Trusts
-  readonly isDry: boolean
   readonly wake: () => void
   /** Runs requests in the background. */
   readonly run: (work: () => Promise<void>) => void
@@ -95,7 +94,7 @@ export class DrainWatch {
     if (hasOutcome(attempt, this.#drain)) return { ...drain, drainSeen }
     const isOverdue = Date.now() - drainSeen.atMs >= drainTimeoutMs(network)
     const submission = shard === 0 ? drainSubmission(order, this.#drain, isOverdue) : null
-    if (submission !== null && !this.#options.isDry) this.#submit(order[submission], clients)
+    if (submission !== null) this.#submit(order[submission], clients)
     if (performance.now() - this.#askedMs >= pauseMs) this.#askNext(spec, clients)
     this.dueInMs = pauseMs
     return { ...drain, drainSeen }

@@ -35,7 +35,7 @@ function faultRole(options: RoleOptions, shards: KindInformers, hasHub: boolean)
   const reconcile = async (key: string) =>
     (await controller.reconcile(key)) ?? (hasHub ? null : noteUnclaimed(key, faults, options))
   const queue = controllerQueue({ ...options, name: 'fault', reconcile })
-  const role = new Controlled(queue, reconcile, () => faults.all().map(objectKey))
+  const role = new Controlled(queue, () => faults.all().map(objectKey))
   faults.onChange((key) => role.add(key))
   return role
 }
@@ -58,7 +58,7 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
   const controller = new ShardController({ ...options, informers, wake: (key) => role.add(key) })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'shard', reconcile })
-  const role: Controlled = new Controlled(queue, reconcile, () => shards.all().map(objectKey))
+  const role: Controlled = new Controlled(queue, () => shards.all().map(objectKey))
   shards.onChange((key) => role.add(key))
   for (const informer of [informers.statefulSets, informers.services, informers.budgets]) {
     informer.onChange((_key, object) => {

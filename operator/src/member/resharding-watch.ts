@@ -12,8 +12,6 @@ import { DrainWatch, type Trusts } from './drain-watch.ts'
 export interface ReshardingWatchOptions {
   readonly namespace: string
   readonly trusts: Trusts
-  /** A dry run submits nothing. */
-  readonly isDry: boolean
   /** Called when the report has changed. */
   readonly wake: () => void
   /** In place of the client of a validator's host. */

@@ -126,8 +126,7 @@ export class ShardController {
     if (before.activated === true && isActivated({ shard, set })) polling.hasKeys = true
     else if (polling.dueInMs <= 0) {
       keys = await readShardKeys(client, object)
-      // In a dry run a Shard that is not made yet has no keys either: both come together.
-      polling.hasKeys = keys !== null || (this.#writer.isDry && object.metadata.uid === undefined)
+      polling.hasKeys = keys !== null
     }
     const { namespace = '' } = object.metadata
     const pods = podsOfShard(this.#options.informers.pods, namespace, shardPlanOf(shard))
@@ -140,7 +139,7 @@ export class ShardController {
     const key = objectKey(object)
     const { namespace = '' } = object.metadata
     const wake = (): void => this.#options.wake(key)
-    const options = { namespace, trusts: this.#trusts, isDry: this.#writer.isDry, wake }
+    const options = { namespace, trusts: this.#trusts, wake }
     const watch = this.#watches.get(key) ?? new ReshardingWatch(options)
     this.#watches.set(key, watch)
     return watch

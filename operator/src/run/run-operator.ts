@@ -51,7 +51,6 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const sessionOptions: Omit<SessionOptions, 'access' | 'namespaces'> = {
     metrics,
     mayWrite,
-    instead: undefined,
     onError: (what, error) => logger.warn({ reason: error.reason }, `${what}: ${error.message}`),
   }
   const session = new ClusterSession({
@@ -163,7 +162,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
 }
 
 /** The namespaces to watch; null means all. */
-export function namespacesOf({ namespaces }: OperatorConfig): readonly string[] | null {
+function namespacesOf({ namespaces }: OperatorConfig): readonly string[] | null {
   return namespaces.length === 0 ? null : namespaces
 }
 
@@ -198,7 +197,7 @@ async function hasKinds(
  * @throws {OperatorError} when the server is too old or none, the CRDs are not installed, or
  * nothing answers.
  */
-export async function checkKinds(session: ClusterSession): Promise<void> {
+async function checkKinds(session: ClusterSession): Promise<void> {
   const [namespace = null] = session.namespaces ?? []
   try {
     const problem = await versionProblem(session.client)

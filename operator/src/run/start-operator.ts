@@ -1,12 +1,10 @@
 import { pino } from 'pino'
 import type { OperatorConfig } from '../operator-config.ts'
 import { type ClusterChoice, contextAccess } from '../client/cluster-access.ts'
-import { printPlan } from './dry-run.ts'
 import { runOperator } from './run-operator.ts'
 
 /**
- * Runs the operator until `stopped` resolves or the lease is lost. With `dryRun` it prints the
- * pending writes and returns.
+ * Runs the operator until `stopped` resolves or the lease is lost.
  * @throws {AccessError} without a usable kubeconfig.
  * @throws {OperatorError} when the cluster is unreachable, too old or lacks the CRDs.
  * @example await startOperator(operatorConfig(process.env, { role: 'both' }), stopped)
@@ -18,8 +16,7 @@ export async function startOperator(
 ): Promise<void> {
   const { access, namespace } = contextAccess({ ...choice, namespace: given.namespace })
   const config = { ...given, namespace }
-  const level = config.dryRun ? 'warn' : (process.env['SHARDNET_LOG_LEVEL'] ?? 'info')
+  const level = process.env['SHARDNET_LOG_LEVEL'] ?? 'info'
   const logger = pino({ level, base: null })
-  if (config.dryRun) process.stdout.write(await printPlan({ config, access, logger }))
-  else await runOperator({ config, access, logger, stopped })
+  await runOperator({ config, access, logger, stopped })
 }

@@ -6,7 +6,7 @@ import type { FakeApiServer } from './fake-api-server.ts'
 /** A leader's session in the namespace `default`, not yet started, and the options for others. */
 export function createSession({ access }: FakeApiServer, metrics = new OperatorMetrics()) {
   const leader = { mayWrite: () => true, onError: () => undefined }
-  const sessionOptions = { ...leader, metrics, instead: undefined }
+  const sessionOptions = { ...leader, metrics }
   const session = new ClusterSession({ ...sessionOptions, access, namespaces: ['default'] })
   const { client } = session
   const events = new EventRecorder({ ...leader, client, reporter: 'test', instance: 'test' })

@@ -14,7 +14,7 @@ async function startSessions(context: TestContext) {
   await west.stop()
   const metrics = new OperatorMetrics()
   const shared = {
-    ...{ metrics, namespaces: ['default'], instead: undefined },
+    ...{ metrics, namespaces: ['default'] },
     ...{ mayWrite: () => false, onError: () => undefined },
   }
   const away = new ClusterSession({ ...shared, access, member: 'west' })

@@ -20,7 +20,7 @@ function shardWith(spec: object): Shard {
 }
 
 /** Validators that answer `shardnet_status` as given, by their index, and nothing else. */
-function watchOf(statusOf: (validator: number) => object | null, isDry = false) {
+function watchOf(statusOf: (validator: number) => object | null) {
   const submitted: string[] = []
   const clientOf = (host: string) => {
     const call = async (method: string, { transaction }: { transaction?: string }) => {
@@ -32,7 +32,7 @@ function watchOf(statusOf: (validator: number) => object | null, isDry = false) 
     return { call } as Pick<RpcClient, 'call'>
   }
   const options = { namespace: 'demo', trusts: new Trusts(), wake: () => undefined }
-  return { watch: new ReshardingWatch({ ...options, isDry, clientOf }), submitted }
+  return { watch: new ReshardingWatch({ ...options, clientOf }), submitted }
 }
 
 test('a member submits the request to all validators of shard 0, and the cancel when it is asked to or the time is over', () => {
@@ -53,9 +53,6 @@ test('a member submits the request to all validators of shard 0, and the cancel 
     watch.advance(each, before, 4)
     assert.deepEqual(submitted, transaction === null ? [] : Array(4).fill(transaction))
   }
-  const dry = watchOf(() => null, true)
-  dry.watch.advance(shard, {}, 4)
-  assert.deepEqual(dry.submitted, [])
 })
 
 test('validators that say the drain is decided, and do not prove it, change nothing', async () => {

@@ -54,44 +54,37 @@ describe('the program of an operator that cannot begin says why in one sentence 
     return complaints
   }
 
-  for (const flags of [[], ['--dry-run']]) {
-    const how = flags.length === 0 ? 'when it is to run' : 'when it is to print its plan'
+  test('a kubeconfig that is not there', async () => {
+    assert.match(await refusal(join(folder, 'none')), /^No kubeconfig can be read: .*none/)
+  })
 
-    test(`a kubeconfig that is not there, ${how}`, async () => {
-      assert.match(
-        await refusal(join(folder, 'none'), ...flags),
-        /^No kubeconfig can be read: .*none/,
-      )
-    })
+  test('a context that the kubeconfig does not have', async () => {
+    const words = /no usable context "elsewhere": set current-context/
+    assert.match(await refusal(await kubeconfig('elsewhere')), words)
+  })
 
-    test(`a context that the kubeconfig does not have, ${how}`, async () => {
-      const words = /no usable context "elsewhere": set current-context/
-      assert.match(await refusal(await kubeconfig('elsewhere'), ...flags), words)
-    })
+  test('an API server that is too old', async () => {
+    answers({ status: 200, body: { ...VERSION, minor: '30+', gitVersion: 'v1.30.2' } }, true)
+    const words = /runs Kubernetes 1\.30: 1\.31 or newer is needed\.$/m
+    assert.match(await refusal(await kubeconfig()), words)
+  })
 
-    test(`an API server that is too old, ${how}`, async () => {
-      answers({ status: 200, body: { ...VERSION, minor: '30+', gitVersion: 'v1.30.2' } }, true)
-      const words = /runs Kubernetes 1\.30: 1\.31 or newer is needed\.$/m
-      assert.match(await refusal(await kubeconfig(), ...flags), words)
-    })
+  test('what is no API server', async () => {
+    answers({ status: 404, body: {} })
+    const words = /^The server at .* is not a Kubernetes API server/
+    assert.match(await refusal(await kubeconfig()), words)
+  })
 
-    test(`what is no API server, ${how}`, async () => {
-      answers({ status: 404, body: {} })
-      const words = /^The server at .* is not a Kubernetes API server/
-      assert.match(await refusal(await kubeconfig(), ...flags), words)
-    })
+  test('a cluster without the kinds', async () => {
+    answers({ status: 200, body: VERSION })
+    const words = /lacks the CRDs of .*: install the chart shardnet-crds first\.$/m
+    assert.match(await refusal(await kubeconfig()), words)
+  })
 
-    test(`a cluster without the kinds, ${how}`, async () => {
-      answers({ status: 200, body: VERSION })
-      const words = /lacks the CRDs of .*: install the chart shardnet-crds first\.$/m
-      assert.match(await refusal(await kubeconfig(), ...flags), words)
-    })
-
-    test(`a cluster without the kinds that tells its version to nobody, ${how}`, async () => {
-      answers({ status: 403, body: { reason: 'Forbidden', message: 'not you' } })
-      assert.match(await refusal(await kubeconfig(), ...flags), /lacks the CRDs/)
-    })
-  }
+  test('a cluster without the kinds that tells its version to nobody', async () => {
+    answers({ status: 403, body: { reason: 'Forbidden', message: 'not you' } })
+    assert.match(await refusal(await kubeconfig()), /lacks the CRDs/)
+  })
 
   test('an unknown flag', async () => {
     assert.match(await refusal(await kubeconfig(), '--rolle', 'hub'), /--rolle/)

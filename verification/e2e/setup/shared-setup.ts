@@ -68,6 +68,6 @@ async function shippedOperator(folder: string): Promise<NodeJS.ProcessEnv> {
   const program = join(application, 'operator/src/main.js')
   const compiled = join(folder, 'compiled')
   const nowhere = { NODE_COMPILE_CACHE: compiled, KUBECONFIG: join(folder, 'none') }
-  await capture(process.execPath, [program, '--dry-run'], { env: { ...process.env, ...nowhere } })
+  await capture(process.execPath, [program], { env: { ...process.env, ...nowhere } })
   return { SHARDNET_E2E_OPERATOR: program, SHARDNET_E2E_COMPILED: compiled }
 }

@@ -8,10 +8,9 @@ import { kubeconfigText } from '../../cluster/api/kubeconfig.ts'
 import { ApiProxy } from '../../cluster/api-proxy/api-proxy.ts'
 import { type Cluster, startCluster } from '../../cluster/cluster.ts'
 import { capture } from '../../cluster/process/capture.ts'
-import { dryRun } from '../../operator/dry-run.ts'
 import { FaultHandle } from '../../operator/faults.ts'
 import { installKinds, installOperator, operatorToken } from '../../operator/install.ts'
-import { OperatorProcess } from '../../operator/operator-process.ts'
+import { OPERATOR, OPERATOR_ENVIRONMENT, OperatorProcess } from '../../operator/operator-process.ts'
 import { SUITE_CLUSTER, suiteCluster } from '../../operator/suite-cluster.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 
@@ -97,7 +96,8 @@ describe('a testnet over two member clusters', () => {
   test('needs the CRDs in each member, and an operator without them names the missing chart', async () => {
     const [east] = members
     assert.ok(east !== undefined)
-    const { code, text } = await dryRun(east, 'default')
+    const env = { ...OPERATOR_ENVIRONMENT, KUBECONFIG: east.kubeconfig }
+    const { code, text } = await capture(process.execPath, [OPERATOR], { env })
     assert.equal(code, 2, text)
     assert.match(
       text,

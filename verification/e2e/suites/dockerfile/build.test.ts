@@ -62,7 +62,7 @@ describe('the Dockerfile, on stand-ins for its base images', () => {
 
   test('makes an image whose programs run', async () => {
     await assertImageRuns(node, ARCHITECTURE)
-    await assert.rejects(node('operator/src/main.js', '--dry-run'), /kubeconfig|API server/i)
+    await assert.rejects(node('operator/src/main.js'), /kubeconfig|API server/i)
   })
 
   function node(...words: readonly string[]): Promise<string> {

@@ -156,7 +156,20 @@ describe('every command, installed into a project on Node 24', () => {
     assert.match(`${unseen.code} ${unseen.text}`, /^2 .*No operator has seen .* None is installed/)
     assert.match(await user.must('kubectl shardnet dump demo'), /^Saved \d+ files/m)
     tried.add('kubectl')
-    await prints('operator --dry-run --image registry.example/shardnet:1', /Testnet default\/demo/)
+    const operator = spawn(
+      BIN,
+      line('operator --image registry.example/shardnet:1').split(' ').slice(1),
+      {
+        cwd: user.folder,
+        env: { ...user.environment, SHARDNET_HTTP_PORT: '0' },
+        stdio: ['ignore', 'ignore', 'inherit'],
+      },
+    )
+    const ended = once(operator, 'exit')
+    context.after(() => (operator.kill(), ended))
+    await until('a Shard of the Testnet', () => user.must('kubectl get shards'), {
+      holds: (text) => text.includes('demo-g1-shard-0'),
+    })
     await prints('report ls --cluster', /No results/)
     const { code, text } = await user.run(line('join east --context nowhere'))
     assert.equal(code, 2, text)
