@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util'
-import { errorMessage } from './error-message.ts'
+import { errorMessage } from './common/error-message.ts'
 import { startOperator } from './run/start-operator.ts'
-import { OperatorConfigError, OperatorConfig, operatorConfig } from './operator-config.ts'
+import { OperatorConfigError, OperatorConfig, operatorConfig } from './run/operator-config.ts'
 
 const exitCode = { ok: 0, failed: 1, badInput: 2, snapshot: 3 } as const
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { FaultPlan } from '../src/api/index.ts'
-import type { FaultStatus } from '../src/local/fault-status.ts'
+import type { FaultStatus } from '../src/local/state/fault-status.ts'
 import { waitingSentences } from '../src/local/replace-validator.ts'
 
 function killOf(id: string, targets: string[]): FaultStatus {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { modeBySize } from '../src/local/mode.ts'
-import { StartGate } from '../src/local/start-gate.ts'
+import { modeBySize } from '../src/local/state/mode.ts'
+import { StartGate } from '../src/local/processes/start-gate.ts'
 
 test('a testnet is dense above 12 validators and 4 a core', () => {
   assert.deepEqual([modeBySize(12, 1), modeBySize(32, 8)], ['processes', 'processes'])

@@ -17,8 +17,8 @@ const ENTRIES = [
   'rpc-node/src/evm/chain-worker.ts',
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
-  'operator/src/hub/genesis-worker.ts',
-  'operator/src/hub/committee-worker.ts',
+  'operator/src/hub/keys/genesis-worker.ts',
+  'operator/src/hub/keys/committee-worker.ts',
 ] as const
 
 /** Programs as files, and whose packages are in them. */

@@ -52,7 +52,7 @@ const COMPUTING = [
   'cli/src/backends/facts.ts',
   'cli/src/backends/machine-checks.ts',
   'node/src/config/program-file.ts',
-  'operator/src/api/broken-rules.ts',
+  'operator/src/api/schema/broken-rules.ts',
 ]
 
 test('the npm package has every file that a source names, and no source finds one another way', () => {

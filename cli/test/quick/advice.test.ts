@@ -34,7 +34,7 @@ function testnetOf(line: string): unknown {
 }
 
 const sources = sourcesIn('cli/src', 'operator/src/local').filter(
-  ({ path }) => path !== 'operator/src/local/advice.ts',
+  ({ path }) => path !== 'operator/src/local/state/advice.ts',
 )
 
 function found(pattern: RegExp): string[] {
@@ -69,7 +69,7 @@ test('no message assumes a clone, or that npx is how the command was started', (
   // Both ask first how shardnet was installed.
   assert.deepEqual(lines, [
     'cli/src/backends/machine-checks.ts: npm start',
-    'operator/src/local/advice.ts: npx',
+    'operator/src/local/state/advice.ts: npx',
   ])
 })
 

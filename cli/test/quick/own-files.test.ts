@@ -40,7 +40,7 @@ test('only the modules for scratch folders remove folders recursively', () => {
   assert.deepEqual(
     sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
     // The audit's copies lie in a scratch folder, or on the volume of a Job.
-    ['audit/src/copies.ts', 'operator/src/local/own-files.ts'],
+    ['audit/src/copies.ts', 'operator/src/local/state/own-files.ts'],
   )
 })
 
@@ -53,19 +53,19 @@ const WRITERS = {
   'cli/src/sweep/run-sweep.ts': 'the files of a sweep, unless a user has files of their names',
   'cli/src/arguments/typed-file.ts':
     'writes new files, and that of --json after a look at what it holds',
-  'operator/src/local/admin-secret.ts': 'a fixed name in the folder of a testnet',
-  'operator/src/local/ceremony-driver.ts': 'fixed names in the folder of a testnet',
-  'operator/src/local/claim.ts': 'fixed names in the folder of a testnet',
-  'operator/src/local/control.ts': 'the socket of a testnet',
-  'operator/src/local/create-network.ts': 'fixed names in the folder of a testnet',
+  'operator/src/local/state/admin-secret.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/network/ceremony-driver.ts': 'fixed names in the folder of a testnet',
+  'operator/src/local/state/claim.ts': 'fixed names in the folder of a testnet',
+  'operator/src/local/state/control.ts': 'the socket of a testnet',
+  'operator/src/local/network/create-network.ts': 'fixed names in the folder of a testnet',
   'operator/src/local/launch.ts': 'snapshots in a new testnet, which refuses such files before',
-  'operator/src/local/local-backend.ts': 'moves a generation aside, to a new name',
-  'operator/src/local/own-files.ts': 'removes by the names that shardnet writes',
-  'operator/src/local/root-secret.ts': 'a fixed name in the folder of a testnet',
-  'operator/src/local/rpc-node-process.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/network/local-backend.ts': 'moves a generation aside, to a new name',
+  'operator/src/local/state/own-files.ts': 'removes by the names that shardnet writes',
+  'operator/src/local/state/root-secret.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/processes/rpc-node-process.ts': 'a fixed name in the folder of a testnet',
   'operator/src/local/supervisor.ts': 'link-rules.json in the folder of a validator',
   'operator/src/local/take-down.ts': 'the socket of a testnet',
-  'operator/src/local/testnet-state.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/state/testnet-state.ts': 'a fixed name in the folder of a testnet',
 }
 
 test('only the listed modules remove or replace files', () => {

@@ -1,6 +1,6 @@
 import { pricesOf } from '../../../load-generator/src/cost/cost.ts'
 import { evmMemoryBytesOf } from '../../../node/src/config/evm-budget.ts'
-import { quantityBytes, quantityText } from '../../../operator/src/api/quantity.ts'
+import { quantityBytes, quantityText } from '../../../operator/src/api/schema/quantity.ts'
 import { rpcNodeSizeOf } from '../../../rpc-node/src/size.ts'
 import { hasHubMachine } from '../clusters/pools.ts'
 import { vcpusOf } from '../cost/estimate.ts'

@@ -2,13 +2,13 @@ import { Environment } from '@marcbachmann/cel-js'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { celValueOf, kubernetesCel } from '../../../operator/src/api/kubernetes-cel.ts'
+import { celValueOf, kubernetesCel } from '../../../operator/src/api/schema/kubernetes-cel.ts'
 import {
   type StructuralSchema,
   type Validation,
   withDefaults,
   withoutNulls,
-} from '../../../operator/src/crd/structural-schema.ts'
+} from '../../../operator/src/api/schema/structural-schema.ts'
 import { keyOf, problemsOf, type Problem } from './problem.ts'
 
 const KINDS = '../../../charts/shardnet-crds/templates'

@@ -1,5 +1,9 @@
 import { z } from 'zod'
-import { gatewaysAmong, type Placed, placementOf } from '../../../operator/src/plan/placement.ts'
+import {
+  gatewaysAmong,
+  type Placed,
+  placementOf,
+} from '../../../operator/src/plan/network/placement.ts'
 import { GATEWAY_PORTS } from '../clusters/cluster.ts'
 import { tooManyMachines, unfitType } from '../clusters/pools.ts'
 import { estimate, type Estimate } from '../cost/estimate.ts'

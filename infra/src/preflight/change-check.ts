@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { placementOf, type Placed } from '../../../operator/src/plan/placement.ts'
+import { placementOf, type Placed } from '../../../operator/src/plan/network/placement.ts'
 import { shortageOf } from '../config/fit.ts'
 import { withKindDefaults } from '../config/kind-schema.ts'
 import { type ClusterLayout, testnetSpecOf, validatorsIn } from '../config/layout.ts'

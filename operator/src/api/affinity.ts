@@ -8,7 +8,7 @@ import type {
   V1Toleration,
 } from '@kubernetes/client-node'
 import { z } from 'zod'
-import { oneOf, textLike, wholeNumber } from './field.ts'
+import { oneOf, textLike, wholeNumber } from './schema/field.ts'
 
 /** Schemas of Kubernetes 1.31's affinities and tolerations. The API server validates the rest. */
 

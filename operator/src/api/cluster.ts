@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { API_VERSION, oneOf, resourceName, textLike, wholeNumber } from './field.ts'
+import { API_VERSION, oneOf, resourceName, textLike, wholeNumber } from './schema/field.ts'
 import { Metadata } from './metadata.ts'
 
 const Spec = z.strictObject({

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { oneOf, textLike, wholeNumber } from './field.ts'
+import { oneOf, textLike, wholeNumber } from './schema/field.ts'
 
 /** Largest whole number that Kubernetes counts generations with and that is exact here. */
 const GENERATION_MAX = Number.MAX_SAFE_INTEGER

@@ -5,13 +5,13 @@ import {
   type StructuralSchema,
   withDefaults,
   withoutNulls,
-} from '../crd/structural-schema.ts'
-import { brokenRules, isWithin } from './broken-rules.ts'
+} from './schema/structural-schema.ts'
+import { brokenRules, isWithin } from './schema/broken-rules.ts'
 import { Cluster } from './cluster.ts'
 import { Fault } from './fault.ts'
-import { API_VERSION } from './field.ts'
+import { API_VERSION } from './schema/field.ts'
 import { Arrivals, LoadTest } from './load-test.ts'
-import { type FieldProblem, problemAt, problemsOfZodError } from './problem.ts'
+import { type FieldProblem, problemAt, problemsOfZodError } from './schema/problem.ts'
 import { problemsOfRegions } from './regions.ts'
 import { rulesOfKind } from './rules.ts'
 import { Shard } from './shard.ts'

@@ -7,7 +7,7 @@ import {
   type EvmParameters,
 } from '@shardnet/protocol/evm'
 import { z } from 'zod'
-import { wholeNumber } from './field.ts'
+import { wholeNumber } from './schema/field.ts'
 
 /** The public mnemonic whose first ten accounts Hardhat and anvil fund too. */
 export const TEST_MNEMONIC = 'test test test test test test test test test test test junk'

@@ -1,7 +1,7 @@
 import { SHARDS_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
-import { oneOf, wholeNumber } from './field.ts'
+import { oneOf, wholeNumber } from './schema/field.ts'
 import { Placement } from './testnet.ts'
 
 const COUNT_MAX = 1_000_000

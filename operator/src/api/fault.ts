@@ -8,7 +8,7 @@ import {
   quantityText,
   resourceName,
   wholeNumber,
-} from './field.ts'
+} from './schema/field.ts'
 import { Metadata } from './metadata.ts'
 
 const Selector = z.strictObject({

@@ -1,11 +1,11 @@
 export { Cluster } from './cluster.ts'
 export { checkDocument, type Document, hasProblems } from './document.ts'
 export { evmParametersOf, fundsTestAccount, TEST_ACCOUNT, TEST_MNEMONIC } from './evm.ts'
-export { API_VERSION } from './field.ts'
+export { API_VERSION } from './schema/field.ts'
 export { Fault, FaultPlan } from './fault.ts'
 export { faultText } from './fault-text.ts'
 export { jsonSchemaOf } from './json-schema.ts'
-export { kubectlTags } from './kubectl-yaml.ts'
+export { kubectlTags } from './schema/kubectl-yaml.ts'
 export { LoadTest } from './load-test.ts'
 export {
   DocumentError,
@@ -14,7 +14,7 @@ export {
   problemText,
   type Sourced,
 } from './parse-documents.ts'
-export { quantityBytes } from './quantity.ts'
+export { quantityBytes } from './schema/quantity.ts'
 export {
   oneWayMs,
   regionOf,

@@ -1,7 +1,7 @@
 import { ChainSpec, ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
-import { NAME_LENGTH_MAX, textLike } from './field.ts'
-import type { Rule } from './rule.ts'
+import { NAME_LENGTH_MAX, textLike } from './schema/field.ts'
+import type { Rule } from './schema/rule.ts'
 
 const URL_FORM = 'an HTTP URL without user or query; one with a token belongs in endpointsFrom'
 

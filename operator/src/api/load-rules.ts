@@ -2,7 +2,7 @@ import { TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import type { z } from 'zod'
 import { chainRules } from './load-chain.ts'
 import type { LoadTest } from './load-test.ts'
-import type { Rule } from './rule.ts'
+import type { Rule } from './schema/rule.ts'
 
 type Spec = z.input<typeof LoadTest>['spec']
 

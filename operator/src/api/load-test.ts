@@ -6,7 +6,7 @@ import {
   WorkloadSpec,
 } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
-import { API_VERSION, regionName, resourceName, wholeNumber } from './field.ts'
+import { API_VERSION, regionName, resourceName, wholeNumber } from './schema/field.ts'
 import { FaultPlan } from './fault.ts'
 import { chainNameOf, LoadChain, TARGET_EXPECTED } from './load-chain.ts'
 import { Metadata } from './metadata.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { resourceName, textLike } from './field.ts'
+import { resourceName, textLike } from './schema/field.ts'
 
 /** What people write in `metadata`; the rest of Kubernetes' metadata belongs to the API server. */
 export const Metadata = z.strictObject({

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { moment, observedGeneration } from './condition.ts'
-import { oneOf, wholeNumber } from './field.ts'
+import { oneOf, wholeNumber } from './schema/field.ts'
 
 /** Bounds of {@link Observations}, which keep a status small whatever happens to a testnet. */
 export const OBSERVED_MAX = { events: 100, facts: 128, text: 512, value: 1_024 } as const

@@ -8,10 +8,10 @@ import {
   parseAllDocuments,
   type Document as YamlDocument,
 } from 'yaml'
-import { errorMessage } from '../error-message.ts'
+import { errorMessage } from '../common/error-message.ts'
 import { checkDocument, type Document, hasProblems, isKind } from './document.ts'
-import { kubectlTags, lateMergesOf } from './kubectl-yaml.ts'
-import { valueAt } from './problem.ts'
+import { kubectlTags, lateMergesOf } from './schema/kubectl-yaml.ts'
+import { valueAt } from './schema/problem.ts'
 
 /** A validation problem with its file and line. For a missing field, the line is its parent's. */
 export interface DocumentProblem extends Problem {

@@ -1,4 +1,4 @@
-import type { Rule } from './rule.ts'
+import type { Rule } from './schema/rule.ts'
 
 /**
  * Labels by which the operator and the charts find pods; objects.test.ts compares them with those

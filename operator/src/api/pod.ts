@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Affinity, byKey, labelValue, some, Toleration } from './affinity.ts'
-import { quantity, textLike } from './field.ts'
+import { quantity, textLike } from './schema/field.ts'
 
 const ANNOTATION_CHARACTERS_MAX = 16_384
 

@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
 import { CLOUD_ROUND_TRIPS_MS, CLOUD_ROUND_TRIPS_SOURCE } from './cloud-round-trips.ts'
-import { type FieldProblem, problemAt } from './problem.ts'
+import { type FieldProblem, problemAt } from './schema/problem.ts'
 import { nearestNames, parseRoundTrips, type RoundTripTable } from './round-trip-table.ts'
 import { type Testnet, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 

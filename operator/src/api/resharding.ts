@@ -1,7 +1,7 @@
 import { SHARDS_MAX } from '@shardnet/node/config'
 import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
 import { z } from 'zod'
-import { oneOf, textLike, wholeNumber } from './field.ts'
+import { oneOf, textLike, wholeNumber } from './schema/field.ts'
 
 const NUMBER_MAX = 2_147_483_647
 const whole = () => wholeNumber(0, Number.MAX_SAFE_INTEGER)

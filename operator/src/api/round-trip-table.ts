@@ -1,6 +1,6 @@
 import { csvCells } from '@shardnet/load-generator/schema'
 import type { Problem } from '@shardnet/node/config'
-import { REGION_NAME } from './field.ts'
+import { REGION_NAME } from './schema/field.ts'
 
 /** Round trips between pairs of regions, the same in both directions. */
 export interface RoundTripTable {

@@ -1,6 +1,6 @@
 import { loadRules } from './load-rules.ts'
 import { podRules } from './pod-rules.ts'
-import { positive, type Rule } from './rule.ts'
+import { positive, type Rule } from './schema/rule.ts'
 import { testnetRules } from './testnet-rules.ts'
 
 function upTo(at: readonly string[], most: string, broken: object): Rule {

@@ -5,7 +5,7 @@ import {
   type Sourced,
 } from './parse-documents.ts'
 import type { FaultPlan } from './fault.ts'
-import { API_VERSION } from './field.ts'
+import { API_VERSION } from './schema/field.ts'
 import { LoadTest } from './load-test.ts'
 import { Testnet } from './testnet.ts'
 

@@ -2,7 +2,7 @@ import { ProtocolParameters, SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shard
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { z } from 'zod'
 import { EvmSettings } from './evm.ts'
-import { API_VERSION, resourceName, textLike, wholeNumber } from './field.ts'
+import { API_VERSION, resourceName, textLike, wholeNumber } from './schema/field.ts'
 import { Metadata } from './metadata.ts'
 import { DrainOrder } from './resharding.ts'
 import { ValidatorPod } from './testnet.ts'

@@ -1,7 +1,7 @@
 import { LISTED_VOTES_MAX } from '@shardnet/protocol/wire'
 import { CEREMONY_VALIDATORS_MAX, DEFAULT_PROTOCOL, transferBytesMax } from '@shardnet/node/config'
 import { podRules } from './pod-rules.ts'
-import { positive, type Rule } from './rule.ts'
+import { positive, type Rule } from './schema/rule.ts'
 import { type Testnet, VALIDATORS_MAX, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 
 /** Supply travels as a JavaScript number in hot loops, so all of it has to stay exact. */
@@ -23,7 +23,7 @@ function fixed(field: string, before: object, spec: object): FixedRule {
   }
 }
 
-/** The rules that make the genesis immutable. plan/change.ts applies them to local testnets. */
+/** The rules that make the genesis immutable. change.ts applies them to local testnets. */
 const genesisRules: readonly FixedRule[] = [
   fixed('seed', { seed: 'one' }, { seed: 'two' }),
   fixed('accountsPerShard', { accountsPerShard: 10 }, { accountsPerShard: 20 }),
@@ -83,7 +83,7 @@ const epochRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRu
 }))
 
 /**
- * The rules on a change that hold on this machine too, where plan/change.ts compares the fields.
+ * The rules on a change that hold on this machine too, where change.ts compares the fields.
  */
 export function changeRules(before: Testnet['spec'], after: Testnet['spec']): readonly FixedRule[] {
   if (after.reshard === 'Never') return [...genesisRules, ...neverRules]

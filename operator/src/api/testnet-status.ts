@@ -2,7 +2,7 @@ import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { EVM_CHAINS_MAX } from '@shardnet/protocol/evm'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
-import { oneOf, wholeNumber } from './field.ts'
+import { oneOf, wholeNumber } from './schema/field.ts'
 import { Observations } from './observations.ts'
 import { shardReshardingFields, testnetReshardingFields } from './resharding.ts'
 

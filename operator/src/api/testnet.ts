@@ -15,7 +15,7 @@ import {
   resourceName,
   textLike,
   wholeNumber,
-} from './field.ts'
+} from './schema/field.ts'
 import { Metadata } from './metadata.ts'
 import { objectName, PodFields } from './pod.ts'
 
@@ -143,7 +143,7 @@ const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap()
 
 /**
  * The schema of a Testnet's `spec.protocol`. It differs from that of a genesis in that `epochBytes`
- * and the two timeouts are optional (plan/disk-budget.ts and regions.ts derive them), and
+ * and the two timeouts are optional (disk-budget.ts and regions.ts derive them), and
  * `reconfiguration` replaces `reconfigureEveryMs`.
  */
 const TestnetProtocol = z

@@ -1,5 +1,5 @@
 import type { V1PolicyRule } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 
 /**
  * Who needs a permission: a hub in its own cluster, a member in its own, or a hub in a member's.

@@ -1,7 +1,7 @@
 import type { V1ClusterRole, V1PolicyRule } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 import { API_GROUP, namesOfKind } from '../crd/custom-resource.ts'
-import type { Manifest } from '../objects/kubernetes-object.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 
 const WRITTEN = (['Testnet', 'LoadTest', 'Fault'] as const).map((kind) => namesOfKind[kind].plural)
 const READ = ['get', 'list', 'watch'] as const

@@ -5,8 +5,8 @@ import { Agent, type AgentOptions, type RequestOptions } from 'node:https'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import { refusalOfKubeconfig } from '../plan/kubeconfig-refusal.ts'
-import { errorMessage } from '../error-message.ts'
+import { refusalOfKubeconfig } from '../plan/kubernetes/kubeconfig-refusal.ts'
+import { errorMessage } from '../common/error-message.ts'
 import { loadKubeconfigs } from './kubeconfig-files.ts'
 
 /** Options of one request, with certificates and tokens as they are now. */

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { errorMessage } from '../error-message.ts'
+import { errorMessage } from '../common/error-message.ts'
 import { ApiError } from './api-error.ts'
 import type { OperatorCatalogue } from './catalogue.ts'
 import type { OperatorMetrics } from './operator-metrics.ts'

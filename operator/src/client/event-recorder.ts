@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { EventsV1Event } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import type { ApiClient } from './api-client.ts'
 import { collectionPath, RESOURCES } from './resource.ts'
 

@@ -1,5 +1,5 @@
 import type { CoreV1Event } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 import type { ApiClient } from './api-client.ts'
 
 type Newest = ReadonlyMap<string, string>

@@ -1,10 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  objectKey,
-  type KubernetesObject,
-  type ObjectMetadata,
-} from '../objects/kubernetes-object.ts'
-import { errorMessage } from '../error-message.ts'
+import { objectKey, type KubernetesObject, type ObjectMetadata } from '../api/kubernetes-object.ts'
+import { errorMessage } from '../common/error-message.ts'
 import type { ApiClient } from './api-client.ts'
 import { ApiError, isApiError } from './api-error.ts'
 import { collectionPath, type Resource } from './resource.ts'

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import type { ApiClient } from './api-client.ts'
 import type { ApiError } from './api-error.ts'
 import { Informer } from './informer.ts'

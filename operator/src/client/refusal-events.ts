@@ -1,5 +1,5 @@
 import { problemsOfObject } from '../api/cluster-object.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import type { ApiError } from './api-error.ts'
 import type { EventInput } from './event-recorder.ts'
 

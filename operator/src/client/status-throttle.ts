@@ -1,4 +1,4 @@
-import { type StatusChange, writeAtMs } from '../plan/status-writing.ts'
+import { type StatusChange, writeAtMs } from '../plan/kubernetes/status-writing.ts'
 
 /** Limits how often a status is written in which only measurements changed. */
 export class StatusThrottle {

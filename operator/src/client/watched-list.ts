@@ -1,4 +1,4 @@
-import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../api/kubernetes-object.ts'
 
 /** Maximum number of remembered deletions, far more than happen during one request. */
 const DELETED_MAX = 1_024

@@ -1,6 +1,6 @@
 import type { V1DeleteOptions, V1Eviction } from '@kubernetes/client-node'
-import { type Wire, withoutUndefined } from '../api/wire.ts'
-import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
+import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import type { ApiClient, ApiRequest } from './api-client.ts'
 import { type ApiError, isApiError } from './api-error.ts'
 import { objectPath, type Resource, resourceOf, RESOURCES } from './resource.ts'

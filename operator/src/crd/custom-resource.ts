@@ -7,20 +7,20 @@ import type {
 } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { schemaOfKind, type Document } from '../api/document.ts'
-import { withEscapedFields } from '../api/kubernetes-cel.ts'
-import type { Rule } from '../api/rule.ts'
+import { withEscapedFields } from '../api/schema/kubernetes-cel.ts'
+import type { Rule } from '../api/schema/rule.ts'
 import { rulesOfKind } from '../api/rules.ts'
 import { FaultStatus } from '../api/fault-status.ts'
 import { ClusterStatus, LoadTestStatus, ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
-import { type Wire, withoutUndefined } from '../api/wire.ts'
-import type { Manifest } from '../objects/kubernetes-object.ts'
+import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 import { columnsOfKind } from './printer-columns.ts'
 import {
   type JsonSchema,
   structuralSchema,
   type StructuralSchema,
   type Validation,
-} from './structural-schema.ts'
+} from '../api/schema/structural-schema.ts'
 
 /** The Kubernetes API group of shardnet's kinds. */
 export const API_GROUP = 'shardnet.dev'

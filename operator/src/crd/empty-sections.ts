@@ -1,8 +1,8 @@
 import type { Document } from '../api/document.ts'
-import { pathText } from '../api/problem.ts'
+import { pathText } from '../api/schema/problem.ts'
 import { schemaOf } from './custom-resource.ts'
 import { documentWithField, type Path, type UncheckedDocument } from './invalid-documents.ts'
-import type { StructuralSchema } from './structural-schema.ts'
+import type { StructuralSchema } from '../api/schema/structural-schema.ts'
 
 /** A test case: a document with an empty section, and one without it, which must mean the same. */
 export interface EmptySection {

@@ -1,4 +1,4 @@
-import type { StructuralSchema } from './structural-schema.ts'
+import type { StructuralSchema } from '../api/schema/structural-schema.ts'
 
 /** Texts of which each pattern of our kinds lets at least one through. */
 const TEXTS = [

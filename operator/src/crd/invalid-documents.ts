@@ -1,10 +1,10 @@
-import { API_VERSION } from '../api/field.ts'
+import { API_VERSION } from '../api/schema/field.ts'
 import { checkDocument, type Document, hasProblems } from '../api/document.ts'
-import { pathText, valueAt } from '../api/problem.ts'
+import { pathText, valueAt } from '../api/schema/problem.ts'
 import { rulesOfKind, shardSpec } from '../api/rules.ts'
 import { schemaOf } from './custom-resource.ts'
 import { exampleOf } from './example.ts'
-import type { StructuralSchema } from './structural-schema.ts'
+import type { StructuralSchema } from '../api/schema/structural-schema.ts'
 
 /** A document of one of our kinds whose `spec` may be invalid. */
 export type UncheckedDocument = Pick<Document, 'apiVersion' | 'kind' | 'metadata'> & {

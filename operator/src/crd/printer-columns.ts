@@ -1,6 +1,6 @@
 import type { V1CustomResourceColumnDefinition } from '@kubernetes/client-node'
 import type { Document } from '../api/document.ts'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 
 /** A column of `kubectl get`. With priority 1 it shows with `-o wide` only. */
 export type PrinterColumn = Wire<V1CustomResourceColumnDefinition>

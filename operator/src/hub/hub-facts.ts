@@ -1,15 +1,15 @@
 import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import { LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import { isStale } from '../plan/testnet-health.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
+import { isStale } from '../plan/status/testnet-health.ts'
 import {
   type FoundShard,
   type HubSources,
   recordedNetworks,
   shardsEverywhere,
-} from './hub-snapshot.ts'
-import { describeFault } from './rpc-description.ts'
+} from './clusters/hub-snapshot.ts'
+import { describeFault } from './testnet/rpc-description.ts'
 
 type Sources = Omit<HubSources, 'idle'>
 

@@ -1,18 +1,18 @@
 import { tokenOf } from '@shardnet/node/config'
 import { spawn } from 'node:child_process'
-import { committeesOf } from '../plan/fault-order.ts'
+import { committeesOf } from '../plan/faults/fault-order.ts'
 import {
   type FaultStep,
   type ObservedCommittee,
   proposerAmong,
   type SeatReport,
-} from '../plan/fault-plan.ts'
-import { loadTokenSecrets } from './admin-secret.ts'
+} from '../plan/faults/fault-plan.ts'
+import { loadTokenSecrets } from './state/admin-secret.ts'
 import type { FaultPorts } from './fault-scheduler.ts'
-import { LocalError } from './local-error.ts'
-import type { TestnetFolder } from './testnet-folder.ts'
-import type { ValidatorStatus } from './testnet-status.ts'
-import type { ValidatorSet } from './validator-set.ts'
+import { LocalError } from './state/local-error.ts'
+import type { TestnetFolder } from './state/testnet-folder.ts'
+import type { ValidatorStatus } from './state/testnet-status.ts'
+import type { ValidatorSet } from './processes/validator-set.ts'
 
 const PROPOSER_MS_MAX = 2_000
 /** How long after a pause's deadline the watchdog acts, so that the supervisor comes first. */

@@ -8,12 +8,12 @@ import {
   planFault,
   problemsOfSelector,
   windowOf,
-} from '../plan/fault-plan.ts'
-import { unheardText } from '../plan/fault-words.ts'
-import { errorMessage } from '../error-message.ts'
-import { FAULTS_MAX, type FaultStatus } from './fault-status.ts'
-import { LocalError } from './local-error.ts'
-import { problemLine } from './problem-text.ts'
+} from '../plan/faults/fault-plan.ts'
+import { unheardText } from '../plan/faults/fault-words.ts'
+import { errorMessage } from '../common/error-message.ts'
+import { FAULTS_MAX, type FaultStatus } from './state/fault-status.ts'
+import { LocalError } from './state/local-error.ts'
+import { problemLine } from './state/problem-text.ts'
 
 /** How faults reach the validators of this machine. */
 export interface FaultPorts {

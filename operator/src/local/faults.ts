@@ -1,8 +1,8 @@
 import type { FaultPlan } from '../api/fault.ts'
-import { holderOf } from './claim.ts'
-import { askAboutFaults, type FaultRequest } from './control.ts'
-import type { FaultStatus } from './fault-status.ts'
-import type { LocalPlace } from './local-place.ts'
+import { holderOf } from './state/claim.ts'
+import { askAboutFaults, type FaultRequest } from './state/control.ts'
+import type { FaultStatus } from './state/fault-status.ts'
+import type { LocalPlace } from './state/local-place.ts'
 import { knownFolder, notRunning } from './take-down.ts'
 
 /**

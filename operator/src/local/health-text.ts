@@ -1,11 +1,11 @@
 import { starvationText } from '@shardnet/node/commit-state'
 import { seatName } from '@shardnet/protocol/wire'
 import { faultText } from '../api/fault-text.ts'
-import { lackingSentences, unservedText } from '../plan/rpc-node.ts'
-import { commandsFor, seedAdvice } from './advice.ts'
-import type { FaultStatus } from './fault-status.ts'
+import { lackingSentences, unservedText } from '../plan/network/rpc-node.ts'
+import { commandsFor, seedAdvice } from './state/advice.ts'
+import type { FaultStatus } from './state/fault-status.ts'
 import type { Observation } from './observation.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /** The most validators that a message names one by one. */
 export const NAMES_MAX = 4

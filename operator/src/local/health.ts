@@ -8,9 +8,9 @@ import {
   starvationOf,
   SYMPTOM_OF,
 } from '@shardnet/node/commit-state'
-import { networkPlanOf } from '../plan/network-plan.ts'
-import { commandsFor } from './advice.ts'
-import type { FaultStatus } from './fault-status.ts'
+import { networkPlanOf } from '../plan/network/network-plan.ts'
+import { commandsFor } from './state/advice.ts'
+import type { FaultStatus } from './state/fault-status.ts'
 import {
   cpuSentences,
   diskSentences,
@@ -31,7 +31,7 @@ import {
   type ReconfigurationStatus,
   type ValidatorAnswer,
 } from './observation.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /** `ready` and `notReady` are what `/readyz` says; `unknown` is a process that does not answer. */
 export type ValidatorHealth =

@@ -1,7 +1,7 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { catalogue, parseMetrics } from '@shardnet/node/metrics'
 import type { Testnet } from '../api/testnet.ts'
-import type { ValidatorStatus } from './testnet-status.ts'
+import type { ValidatorStatus } from './state/testnet-status.ts'
 
 const ANSWER_MS = 2_000
 const POLLS_PER_TIME = 5

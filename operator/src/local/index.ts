@@ -1,6 +1,6 @@
-export { loadTokenSecrets } from './admin-secret.ts'
-export { commandsFor, seedAdvice, shardnetCommand } from './advice.ts'
-export type { FaultStatus } from './fault-status.ts'
+export { loadTokenSecrets } from './state/admin-secret.ts'
+export { commandsFor, seedAdvice, shardnetCommand } from './state/advice.ts'
+export type { FaultStatus } from './state/fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
 export { rpcNodeProblemOf } from './health-text.ts'
 export { isStalled, PAUSED_PHASES } from './health.ts'
@@ -13,20 +13,20 @@ export {
   throwIfFailed,
   waitForRpcNode,
 } from './launch.ts'
-export { LocalError } from './local-error.ts'
-export type { LocalPlace } from './local-place.ts'
-export type { Mode } from './mode.ts'
+export { LocalError } from './state/local-error.ts'
+export type { LocalPlace } from './state/local-place.ts'
+export type { Mode } from './state/mode.ts'
 export {
   type ObservedStatus,
   type ObservedValidator,
   observeStatus,
   observeTestnet,
 } from './observe.ts'
-export { createScratchFolder, type OwnFiles, removeOwn } from './own-files.ts'
+export { createScratchFolder, type OwnFiles, removeOwn } from './state/own-files.ts'
 export { pingRegions } from './ping-regions.ts'
-export { findFreePorts, LOCAL_HOST } from './ports.ts'
+export { findFreePorts, LOCAL_HOST } from './state/ports.ts'
 export { replaceValidators } from './replace-validator.ts'
-export { listenProblemOf } from './rpc-address.ts'
+export { listenProblemOf } from './state/rpc-address.ts'
 export {
   applyTo,
   documentOf,
@@ -38,6 +38,6 @@ export {
   takeDown,
   type TakenDown,
 } from './take-down.ts'
-export { TARGET_FILES } from './testnet-files.ts'
-export { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
-export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+export { TARGET_FILES } from './state/testnet-files.ts'
+export { type TestnetFolder, testnetFolder } from './state/testnet-folder.ts'
+export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'

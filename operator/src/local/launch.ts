@@ -6,17 +6,22 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Testnet } from '../api/testnet.ts'
-import { commandsFor } from './advice.ts'
-import { claimFolder, passClaim, releaseClaim } from './claim.ts'
-import { askSupervisor } from './control.ts'
+import { commandsFor } from './state/advice.ts'
+import { claimFolder, passClaim, releaseClaim } from './state/claim.ts'
+import { askSupervisor } from './state/control.ts'
 import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
 import { rpcNodeProblemOf, startingText } from './health-text.ts'
-import { LocalError } from './local-error.ts'
-import type { LocalPlace } from './local-place.ts'
-import { type Mode, modeBySize } from './mode.ts'
+import { LocalError } from './state/local-error.ts'
+import type { LocalPlace } from './state/local-place.ts'
+import { type Mode, modeBySize } from './state/mode.ts'
 import { type ObservedStatus, observeStatus } from './observe.ts'
-import { removeOwn } from './own-files.ts'
-import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './process-identity.ts'
+import { removeOwn } from './state/own-files.ts'
+import {
+  identityOf,
+  isRunning,
+  type ProcessIdentity,
+  waitForEnd,
+} from './state/process-identity.ts'
 import {
   refuseChange,
   refuseForeignFiles,
@@ -26,8 +31,8 @@ import {
   refuseSmallDisks,
 } from './refuse-change.ts'
 import { killTestnet, STOPPING } from './take-down.ts'
-import { LEDGER_FILES } from './testnet-files.ts'
-import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
+import { LEDGER_FILES } from './state/testnet-files.ts'
+import { type TestnetFolder, testnetFolder } from './state/testnet-folder.ts'
 import {
   loadState,
   newState,
@@ -35,8 +40,8 @@ import {
   revisionAfter,
   saveState,
   type TestnetState,
-} from './testnet-state.ts'
-import type { TestnetStatus } from './testnet-status.ts'
+} from './state/testnet-state.ts'
+import type { TestnetStatus } from './state/testnet-status.ts'
 
 /** Options of {@link launchTestnet}. */
 export interface LaunchOptions {

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path'
-import { errorMessage } from '../error-message.ts'
-import { releaseClaim } from './claim.ts'
-import { type ControlAnswer, type ControlRequest, serveControl } from './control.ts'
-import { LocalError } from './local-error.ts'
+import { errorMessage } from '../common/error-message.ts'
+import { releaseClaim } from './state/claim.ts'
+import { type ControlAnswer, type ControlRequest, serveControl } from './state/control.ts'
+import { LocalError } from './state/local-error.ts'
 import { Supervisor } from './supervisor.ts'
-import { testnetFolder } from './testnet-folder.ts'
-import { loadState } from './testnet-state.ts'
+import { testnetFolder } from './state/testnet-folder.ts'
+import { loadState } from './state/testnet-state.ts'
 
 /** What the supervisor tells the launcher that started it, when it cannot even begin. */
 export interface SupervisorFailure {

@@ -1,5 +1,5 @@
 import type { RpcReply } from '@shardnet/client/rpc'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /** What a validator answered just now. */
 export type ValidatorAnswer = Pick<

@@ -1,14 +1,14 @@
 import type { Seat } from '@shardnet/protocol/wire'
-import { hasDrawnSeats } from '../plan/network-plan.ts'
-import { isAbandoned } from './claim.ts'
-import { stoppedStatus } from './describe-testnet.ts'
+import { hasDrawnSeats } from '../plan/network/network-plan.ts'
+import { isAbandoned } from './state/claim.ts'
+import { stoppedStatus } from './network/describe-testnet.ts'
 import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
-import { LocalError } from './local-error.ts'
-import type { LocalPlace } from './local-place.ts'
+import { LocalError } from './state/local-error.ts'
+import type { LocalPlace } from './state/local-place.ts'
 import type { Observation, ValidatorAnswer } from './observation.ts'
 import { knownFolder, statusOf } from './take-down.ts'
-import { loadState } from './testnet-state.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import { loadState } from './state/testnet-state.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /**
  * A validator's process status with its live RPC answer. The answer's fields are null if it did not

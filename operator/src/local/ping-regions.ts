@@ -1,9 +1,9 @@
 import { loadNodeConfig, tokenOf } from '@shardnet/node/config'
 import { oneWayMs, regionOf, type Regions } from '../api/regions.ts'
-import { loadTokenSecrets } from './admin-secret.ts'
-import type { LocalPlace } from './local-place.ts'
-import { type TestnetFolder, testnetFolder, validatorFiles } from './testnet-folder.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import { loadTokenSecrets } from './state/admin-secret.ts'
+import type { LocalPlace } from './state/local-place.ts'
+import { type TestnetFolder, testnetFolder, validatorFiles } from './state/testnet-folder.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /** Pings per pair of regions. The shortest counts, as one may wait for a connection or the CPU. */
 const PINGS = 3

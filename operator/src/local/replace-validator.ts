@@ -1,13 +1,13 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type ReplacementFollower, replacementRefusal } from '../plan/replacement.ts'
-import { commandsFor } from './advice.ts'
-import { askSupervisor } from './control.ts'
-import { LocalError } from './local-error.ts'
-import type { LocalPlace } from './local-place.ts'
+import { type ReplacementFollower, replacementRefusal } from '../plan/keys/replacement.ts'
+import { commandsFor } from './state/advice.ts'
+import { askSupervisor } from './state/control.ts'
+import { LocalError } from './state/local-error.ts'
+import type { LocalPlace } from './state/local-place.ts'
 import { type ObservedValidator, observeStatus } from './observe.ts'
 import { knownFolder, mustRun, statusOf } from './take-down.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 const POLL_MS = 300
 

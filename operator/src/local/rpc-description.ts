@@ -3,10 +3,10 @@ import type {
   NetworkDescription,
   TestnetDescription,
 } from '@shardnet/rpc-node/description'
-import { type PlannedTestnet, reshardingOf } from './describe-testnet.ts'
+import { type PlannedTestnet, reshardingOf } from './network/describe-testnet.ts'
 import { PAUSED_PHASES } from './health.ts'
-import { LOCAL_HOST } from './ports.ts'
-import type { GenerationState, TestnetState } from './testnet-state.ts'
+import { LOCAL_HOST } from './state/ports.ts'
+import type { GenerationState, TestnetState } from './state/testnet-state.ts'
 
 /** The number of the generation with which the serving ledger began; null without a ledger. */
 export function servingLedgerOf({ state, backend, plan }: PlannedTestnet): number | null {

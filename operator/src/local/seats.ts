@@ -4,9 +4,9 @@ import { type Configuration, seatName } from '@shardnet/protocol/wire'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { hasMoves } from '../plan/network-plan.ts'
+import { hasMoves } from '../plan/network/network-plan.ts'
 import type { Observation, Seats } from './observation.ts'
-import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /**
  * Who sits where, by the longest file of configurations in the data folders. So it knows the seat

@@ -1,18 +1,18 @@
 import { rmSync } from 'node:fs'
 import { durationMs } from '@shardnet/load-generator/schema'
-import { errorMessage } from '../error-message.ts'
+import { errorMessage } from '../common/error-message.ts'
 import type { Testnet } from '../api/testnet.ts'
-import type { Action } from '../plan/action.ts'
-import { planTestnet } from '../plan/plan-testnet.ts'
-import type { FaultRequest } from './control.ts'
-import { describeTestnet, type PlannedTestnet, reshardingOf } from './describe-testnet.ts'
+import type { Action } from '../plan/network/action.ts'
+import { planTestnet } from '../plan/testnet/plan-testnet.ts'
+import type { FaultRequest } from './state/control.ts'
+import { describeTestnet, type PlannedTestnet, reshardingOf } from './network/describe-testnet.ts'
 import { FaultScheduler } from './fault-scheduler.ts'
 import { FaultExecutor } from './fault-executor.ts'
-import type { FaultStatus } from './fault-status.ts'
+import type { FaultStatus } from './state/fault-status.ts'
 import { IdleWatch } from './idle-watch.ts'
-import { LocalBackend } from './local-backend.ts'
-import { LocalError } from './local-error.ts'
-import { endProcesses, ownIdentity } from './process-identity.ts'
+import { LocalBackend } from './network/local-backend.ts'
+import { LocalError } from './state/local-error.ts'
+import { endProcesses, ownIdentity } from './state/process-identity.ts'
 import {
   refuseChange,
   refuseSharedProcess,
@@ -20,13 +20,13 @@ import {
   refuseSmallDisks,
 } from './refuse-change.ts'
 import { replaceableIn, spareOf } from './replace-validator.ts'
-import { hasOwnerKey } from './root-secret.ts'
+import { hasOwnerKey } from './state/root-secret.ts'
 import { descriptionOf, servingLedgerOf } from './rpc-description.ts'
-import { RpcNodeProcess } from './rpc-node-process.ts'
-import { PROBE_EVERY_MS } from './status-probe.ts'
-import type { TestnetFolder } from './testnet-folder.ts'
-import { processesIn, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
-import type { ReshardingStatus, TestnetStatus } from './testnet-status.ts'
+import { RpcNodeProcess } from './processes/rpc-node-process.ts'
+import { PROBE_EVERY_MS } from './processes/status-probe.ts'
+import type { TestnetFolder } from './state/testnet-folder.ts'
+import { processesIn, revisionAfter, saveState, type TestnetState } from './state/testnet-state.ts'
+import type { ReshardingStatus, TestnetStatus } from './state/testnet-status.ts'
 
 /** Options of {@link Supervisor}. */
 export interface SupervisorOptions {

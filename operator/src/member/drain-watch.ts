@@ -7,9 +7,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ProvedDrain } from '../api/resharding.ts'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { compareDrains, drainSubmission, drainTimeoutMs, hasOutcome } from '../plan/drain.ts'
-import type { ReshardingReport } from '../plan/shard-phase.ts'
-import { drainAfter, provedDrainFrom } from '../plan/validator-reports.ts'
+import {
+  compareDrains,
+  drainSubmission,
+  drainTimeoutMs,
+  hasOutcome,
+} from '../plan/resharding/drain.ts'
+import type { ReshardingReport } from '../plan/shard/shard-phase.ts'
+import { drainAfter, provedDrainFrom } from '../plan/resharding/validator-reports.ts'
 import { StopSearch } from './stop-search.ts'
 
 type Client = Pick<RpcClient, 'call'>

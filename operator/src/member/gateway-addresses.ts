@@ -1,9 +1,9 @@
 import type { V1Node, V1ServiceSpec } from '@kubernetes/client-node'
 import type { ShardStatus } from '../api/testnet-status.ts'
-import type { Wire } from '../api/wire.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { gatewayName } from '../objects/names.ts'
-import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
+import { type ShardPlan, validatorsOf } from '../plan/network/shard-plan.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 

@@ -1,7 +1,7 @@
 import type { V1Node } from '@kubernetes/client-node'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'

@@ -3,8 +3,8 @@ import { tokenOf } from '@shardnet/node/config'
 import type { ApiClient } from '../client/api-client.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
-import { errorMessage } from '../error-message.ts'
-import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
+import { errorMessage } from '../common/error-message.ts'
+import type { KubernetesObject, ObjectMetadata } from '../api/kubernetes-object.ts'
 import { PORTS, shardSecretName, validatorHost } from '../objects/names.ts'
 import { SHARD_SECRET_KEYS } from '../objects/shard-secret.ts'
 import {
@@ -12,10 +12,10 @@ import {
   type FaultWork,
   PAUSE_MS_MAX,
   type PlacedStep,
-} from '../plan/fault-actions.ts'
-import { endOfFault, msOf } from '../plan/fault-order.ts'
-import { targetName } from '../plan/fault-plan.ts'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+} from '../plan/faults/fault-actions.ts'
+import { endOfFault, msOf } from '../plan/faults/fault-order.ts'
+import { targetName } from '../plan/faults/fault-plan.ts'
+import type { ShardPlan } from '../plan/network/shard-plan.ts'
 
 /** For how long a validator that does not answer keeps a fault from being undone. */
 const UNDO_MS_MAX = 30_000

@@ -1,6 +1,10 @@
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { type ReadinessHistory, recordReadiness, pollAtMs } from '../plan/readiness-history.ts'
-import type { PodProblem } from '../plan/pod-problem.ts'
+import {
+  type ReadinessHistory,
+  recordReadiness,
+  pollAtMs,
+} from '../plan/shard/readiness-history.ts'
+import type { PodProblem } from '../plan/kubernetes/pod-problem.ts'
 
 /** The cached gateway addresses of a Shard. */
 export interface GatewaysFound {

@@ -4,9 +4,9 @@ import type { ValidatorId } from '@shardnet/protocol/wire'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Shard } from '../api/shard.ts'
 import { PORTS, validatorHost } from '../objects/names.ts'
-import { hasDrawnSeats, hasMoves } from '../plan/network-plan.ts'
-import { shardNameOf } from '../plan/shard-plan.ts'
-import type { SeatsReport } from '../plan/shard-snapshot.ts'
+import { hasDrawnSeats, hasMoves } from '../plan/network/network-plan.ts'
+import { shardNameOf } from '../plan/network/shard-plan.ts'
+import type { SeatsReport } from '../plan/shard/shard-snapshot.ts'
 import type { Trusts } from './drain-watch.ts'
 
 const ANSWER_MS = 2_000

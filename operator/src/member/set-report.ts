@@ -4,10 +4,10 @@ import type {
   V1StatefulSetSpec,
   V1StatefulSetStatus,
 } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import type { SetReport } from '../plan/shard-snapshot.ts'
-import type { BudgetReport } from '../plan/shard-status.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
+import type { SetReport } from '../plan/shard/shard-snapshot.ts'
+import type { BudgetReport } from '../plan/shard/shard-status.ts'
 
 export function setStatus(set: KubernetesObject): Partial<Wire<V1StatefulSetStatus>> {
   return set['status'] ?? {}

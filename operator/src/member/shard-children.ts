@@ -8,18 +8,13 @@ import { isWatchedKind, type OperatorMetrics } from '../client/operator-metrics.
 import type { Writer } from '../client/writer.ts'
 import { budgetOwnerOf } from '../objects/disruption-budget.ts'
 import { driftOf } from '../objects/drift.ts'
-import {
-  isOwnedBy,
-  objectKey,
-  type KubernetesObject,
-  ownerOf,
-} from '../objects/kubernetes-object.ts'
+import { isOwnedBy, objectKey, type KubernetesObject, ownerOf } from '../api/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { budgetIn, shardChildren } from '../objects/shard-children.ts'
-import { nodePortsExhausted, podsRefused, type PodProblem } from '../plan/pod-problem.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
-import type { SetReport } from '../plan/shard-snapshot.ts'
-import { defaultImageOf, needsBudget } from '../plan/shard-status.ts'
+import { nodePortsExhausted, podsRefused, type PodProblem } from '../plan/kubernetes/pod-problem.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
+import type { SetReport } from '../plan/shard/shard-snapshot.ts'
+import { defaultImageOf, needsBudget } from '../plan/shard/shard-status.ts'
 import { statefulSetReport } from './set-report.ts'
 import { growDisks, growNewDisks } from './shard-disks.ts'
 

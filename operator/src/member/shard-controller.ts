@@ -8,25 +8,25 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import type { OperatorMetrics } from '../client/operator-metrics.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
-import { objectKey, type KubernetesObject } from '../objects/kubernetes-object.ts'
+import { objectKey, type KubernetesObject } from '../api/kubernetes-object.ts'
 import { budgetIn } from '../objects/shard-children.ts'
-import { conditionEvents } from '../plan/conditions.ts'
-import { type PodProblem, podProblemOf, podsNotCreated } from '../plan/pod-problem.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
-import type { ReshardingReport } from '../plan/shard-phase.ts'
-import { NO_FIGURES, type SeatsReport, type ShardSnapshot } from '../plan/shard-snapshot.ts'
+import { conditionEvents } from '../plan/kubernetes/conditions.ts'
+import { type PodProblem, podProblemOf, podsNotCreated } from '../plan/kubernetes/pod-problem.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
+import type { ReshardingReport } from '../plan/shard/shard-phase.ts'
+import { NO_FIGURES, type SeatsReport, type ShardSnapshot } from '../plan/shard/shard-snapshot.ts'
 import {
   isActivated,
   significantShardFields,
   shardReport,
   shardConditions,
-} from '../plan/shard-status.ts'
+} from '../plan/shard/shard-status.ts'
 import {
   nextReconcileMs,
   planShard,
   type ShardObservation,
   type ShardStep,
-} from '../plan/shard-steps.ts'
+} from '../plan/shard/shard-steps.ts'
 import { Trusts } from './drain-watch.ts'
 import { isDraining } from './machine-drains.ts'
 import { PodPolling } from './pod-polling.ts'

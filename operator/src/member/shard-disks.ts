@@ -1,4 +1,4 @@
-import { compareQuantities } from '../api/quantity.ts'
+import { compareQuantities } from '../api/schema/quantity.ts'
 import type { Shard } from '../api/shard.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -6,10 +6,10 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 import { claimNames, claimOfSize, diskSizeOf } from '../objects/disk-claims.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { shardSelector } from '../objects/labels.ts'
-import { disksCannotGrow, type PodProblem } from '../plan/pod-problem.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
+import { disksCannotGrow, type PodProblem } from '../plan/kubernetes/pod-problem.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
 
 interface Claim extends KubernetesObject {
   readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } }

@@ -1,6 +1,6 @@
 import type { V1Secret } from '@kubernetes/client-node'
 import type { Shard } from '../api/shard.ts'
-import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import { shardSecretName } from '../objects/names.ts'
 import { SHARD_SECRET_KEYS } from '../objects/shard-secret.ts'
 import type { ApiClient } from '../client/api-client.ts'

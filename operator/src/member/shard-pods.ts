@@ -1,10 +1,10 @@
 import type { V1Pod } from '@kubernetes/client-node'
-import { type Wire, withoutUndefined } from '../api/wire.ts'
+import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
-import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
-import type { PodReport } from '../plan/pod-problem.ts'
-import type { ObservedPod } from '../plan/rollout.ts'
-import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
+import type { KubernetesObject, ObjectMetadata } from '../api/kubernetes-object.ts'
+import type { PodReport } from '../plan/kubernetes/pod-problem.ts'
+import type { ObservedPod } from '../plan/shard/rollout.ts'
+import { type ShardPlan, validatorsOf } from '../plan/network/shard-plan.ts'
 
 /** The cached summary of a validator's pod. It takes a few hundred bytes for a healthy pod. */
 export interface Pod extends KubernetesObject, Pick<PodReport, 'status'> {

@@ -4,7 +4,7 @@ import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
 import { claimTemplates } from '../objects/disk-claims.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { PORTS, validatorHost } from '../objects/names.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import {
@@ -15,9 +15,9 @@ import {
   type RecoveryPhase,
   reportedPhase,
   type VotingReport,
-} from '../plan/recovery.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
-import { setsMixedWith, validatorsOf } from '../plan/shard-plan.ts'
+} from '../plan/shard/recovery.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
+import { setsMixedWith, validatorsOf } from '../plan/network/shard-plan.ts'
 import { statefulSetReport } from './set-report.ts'
 import { type Pod, podsOfShard } from './shard-pods.ts'
 

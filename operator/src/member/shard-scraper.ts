@@ -1,10 +1,14 @@
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { PORTS, validatorHost } from '../objects/names.ts'
 import { commitStateOf, patienceMsOf, reachedByAThird } from '@shardnet/node/commit-state'
-import { type CommitWatch, commitWatchAfter, observationOfWatch } from '../plan/commit-watch.ts'
-import { figuresOf, recentReadings, type ShardReading } from '../plan/shard-figures.ts'
-import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
-import { type Figures, NO_FIGURES, type SeatsReport } from '../plan/shard-snapshot.ts'
+import {
+  type CommitWatch,
+  commitWatchAfter,
+  observationOfWatch,
+} from '../plan/shard/commit-watch.ts'
+import { figuresOf, recentReadings, type ShardReading } from '../plan/shard/shard-figures.ts'
+import { type ShardPlan, validatorsOf } from '../plan/network/shard-plan.ts'
+import { type Figures, NO_FIGURES, type SeatsReport } from '../plan/shard/shard-snapshot.ts'
 import { ANSWER_MS, type Scrape, scrapeValidator } from './validator-scrape.ts'
 
 interface Memory {

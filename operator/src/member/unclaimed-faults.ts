@@ -3,7 +3,7 @@ import { FaultStatus } from '../api/fault-status.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { RoleOptions } from '../client/role.ts'
 import { FAULT_UID } from '../objects/labels.ts'
-import { type ConditionUpdate, mergeConditions } from '../plan/conditions.ts'
+import { type ConditionUpdate, mergeConditions } from '../plan/kubernetes/conditions.ts'
 
 /** A hub says something of a new Fault within a second or two. */
 const UNCLAIMED_MS = 15_000

@@ -1,6 +1,6 @@
 import { catalogue, parseMetrics } from '@shardnet/node/metrics'
-import { fetchText } from '../fetch-text.ts'
-import type { Reading } from '../plan/shard-figures.ts'
+import { fetchText } from '../common/fetch-text.ts'
+import type { Reading } from '../plan/shard/shard-figures.ts'
 
 /** What one validator's metrics tell. */
 export interface Scrape extends Reading {

@@ -1,5 +1,5 @@
-import { withoutUndefined } from '../api/wire.ts'
-import type { ObjectMetadata, OwnerReference } from './kubernetes-object.ts'
+import { withoutUndefined } from '../api/schema/wire.ts'
+import type { ObjectMetadata, OwnerReference } from '../api/kubernetes-object.ts'
 
 /** What builders need beside the plan. */
 export interface BuildContext {

@@ -1,6 +1,6 @@
 import type { V1Secret } from '@kubernetes/client-node'
 import type { Cluster } from '../api/cluster.ts'
-import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
+import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
 
 /**
  * The account that a member's chart makes for the hub (`hubAccess`), and the Secret with its token.

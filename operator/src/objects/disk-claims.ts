@@ -3,12 +3,12 @@ import type {
   V1PersistentVolumeClaimSpec,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import { compareQuantities, type Quantity } from '../api/quantity.ts'
+import { compareQuantities, type Quantity } from '../api/schema/quantity.ts'
 import type { Shard } from '../api/shard.ts'
-import { type Wire, withoutUndefined } from '../api/wire.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
-import { validatorsOf } from '../plan/shard-plan.ts'
-import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
+import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
+import { validatorsOf } from '../plan/network/shard-plan.ts'
+import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
 import { shardSelector, TESTNET_UID } from './labels.ts'
 import { instanceOf } from './names.ts'
 

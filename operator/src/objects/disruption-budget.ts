@@ -1,8 +1,8 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
-import { hasDrawnSeats } from '../plan/network-plan.ts'
-import { shardNameOf, type ShardPlan } from '../plan/shard-plan.ts'
+import { hasDrawnSeats } from '../plan/network/network-plan.ts'
+import { shardNameOf, type ShardPlan } from '../plan/network/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { Manifest } from './kubernetes-object.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 import { LABEL, shardLabels, shardSelector } from './labels.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { compareQuantities, type Quantity } from '../api/quantity.ts'
+import { compareQuantities, type Quantity } from '../api/schema/quantity.ts'
 
 /** Fields that hold a quantity. Any other text is what it is: a label `1000m` is not `1`. */
 const AMOUNT = /(?:^|\.)(?:resources\.(?:requests|limits)\.\w+|emptyDir\.sizeLimit)$/

@@ -1,8 +1,8 @@
 import type { V1Service, V1ServicePort } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { ShardPlan } from '../plan/network/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { Manifest } from './kubernetes-object.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 import { LABEL, shardLabels, shardSelector } from './labels.ts'
 import { gatewayName, PORTS } from './names.ts'
 

@@ -1,6 +1,6 @@
 import type { V1Volume, V1VolumeProjection } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
-import type { NetworkPlan } from '../plan/network-plan.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { DRAFT_KEY, GENESIS_KEY, genesisParts } from './genesis-config-map.ts'
 import { genesisName } from './names.ts'
 

@@ -1,7 +1,7 @@
 import type { V1Service } from '@kubernetes/client-node'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+import type { ShardPlan } from '../plan/network/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { Manifest } from './kubernetes-object.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 import { shardLabels, shardSelector } from './labels.ts'
 import { PORTS } from './names.ts'
 

@@ -2,8 +2,8 @@ import type { V1PodTemplateSpec, V1StatefulSet } from '@kubernetes/client-node'
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import type { ValidatorPod } from '../api/testnet.ts'
-import type { Wire } from '../api/wire.ts'
-import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
 
 /** Annotation of a StatefulSet: its pod template, and a hash of the settings that it is made of. */
 export const TEMPLATE_ANNOTATION = 'shardnet.dev/pod-template'

@@ -1,5 +1,5 @@
-import type { NetworkPlan } from '../plan/network-plan.ts'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+import type { NetworkPlan } from '../plan/network/network-plan.ts'
+import type { ShardPlan } from '../plan/network/shard-plan.ts'
 
 /** The value of the label `app.kubernetes.io/managed-by` on the operator's objects. */
 export const MANAGED_BY = 'shardnet-operator'

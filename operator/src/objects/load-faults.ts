@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import type { Fault } from '../api/fault.ts'
-import { API_VERSION } from '../api/field.ts'
+import { API_VERSION } from '../api/schema/field.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { LABEL } from './labels.ts'
 
 const NAME_CHARACTERS_MAX = 32

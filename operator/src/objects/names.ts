@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { NetworkPlan } from '../plan/network-plan.ts'
-import type { ShardPlan } from '../plan/shard-plan.ts'
+import type { NetworkPlan } from '../plan/network/network-plan.ts'
+import type { ShardPlan } from '../plan/network/shard-plan.ts'
 
 /** Where validators listen in a pod. */
 export const PORTS = { p2p: 9_000, http: 8_080, admin: 9_090 } as const

@@ -4,10 +4,10 @@ import type {
   V1NetworkPolicyPeer,
   V1NetworkPolicyPort,
 } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
-import type { NetworkPlan } from '../plan/network-plan.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { Manifest } from './kubernetes-object.ts'
+import type { Manifest } from '../api/kubernetes-object.ts'
 import { COMPONENT, LABEL, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 

@@ -1,6 +1,6 @@
 import type { V1ObjectMeta, V1PodSpec, V1ResourceRequirements } from '@kubernetes/client-node'
 import type { PodFields } from '../api/pod.ts'
-import { type Wire, withoutUndefined } from '../api/wire.ts'
+import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 
 type PodScheduling = Omit<Wire<V1PodSpec>, 'containers'>
 type Quantities = V1ResourceRequirements['limits']

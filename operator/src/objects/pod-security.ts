@@ -1,5 +1,5 @@
 import type { V1PodSecurityContext, V1SecurityContext } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 
 /** The user that all our images run as. */
 const USER = 65_532

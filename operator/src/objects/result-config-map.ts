@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { V1ConfigMap } from '@kubernetes/client-node'
 import type { LoadResult } from '@shardnet/load-generator'
-import type { Manifest, ObjectMetadata } from './kubernetes-object.ts'
+import type { Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import { LABEL } from './labels.ts'
 
 const RESULT_KEY = 'result.json.gz'

@@ -6,11 +6,11 @@ import { budgetOwnerOf, disruptionBudget } from './disruption-budget.ts'
 import { gatewayService } from './gateway-service.ts'
 import { headlessService } from './headless-service.ts'
 import { withKeptTemplate } from './kept-template.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { statefulSet } from './stateful-set.ts'
-import { imageInCluster } from '../plan/cluster-image.ts'
-import { faultyMax } from '../plan/placement.ts'
-import { shardPlanOf } from '../plan/shard-object.ts'
+import { imageInCluster } from '../plan/kubernetes/cluster-image.ts'
+import { faultyMax } from '../plan/network/placement.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
 
 /**
  * Everything that the member's controller keeps for one Shard, in the order in which it is made.

@@ -1,7 +1,7 @@
-export type { Action, PlannedCondition } from './action.ts'
-export { changesNetwork, discardsLedger, problemsOfChange } from './change.ts'
-export { chainlessShardsText, chainsOf, type PlacedChain } from './evm-chains.ts'
-export { accountOfFaults, type FaultCourse } from './fault-account.ts'
+export type { Action, PlannedCondition } from './network/action.ts'
+export { changesNetwork, discardsLedger, problemsOfChange } from './network/change.ts'
+export { chainlessShardsText, chainsOf, type PlacedChain } from './network/evm-chains.ts'
+export { accountOfFaults, type FaultCourse } from './faults/fault-account.ts'
 export {
   type FaultStep,
   type FaultSteps,
@@ -11,20 +11,20 @@ export {
   planFault,
   problemsOfSelector,
   windowOf,
-} from './fault-plan.ts'
-export { hasDrawnSeats, hasMoves, type NetworkPlan, networkPlanOf } from './network-plan.ts'
+} from './faults/fault-plan.ts'
+export { hasDrawnSeats, hasMoves, type NetworkPlan, networkPlanOf } from './network/network-plan.ts'
 export {
   NOTHING_OBSERVED,
   type ObservedGeneration,
   type ObservedShard,
   type ObservedTestnet,
-} from './observed.ts'
-export { faultyMax, survivesOneCluster } from './placement.ts'
-export { type Plan, planTestnet } from './plan-testnet.ts'
+} from './network/observed.ts'
+export { faultyMax, survivesOneCluster } from './network/placement.ts'
+export { type Plan, planTestnet } from './testnet/plan-testnet.ts'
 export {
   type ObservedValidator,
   planValidators,
   type ValidatorAction,
   type ValidatorsPlan,
-} from './plan-validators.ts'
-export { type ShardPlan, type ValidatorPlan, validatorsOf } from './shard-plan.ts'
+} from './network/plan-validators.ts'
+export { type ShardPlan, type ValidatorPlan, validatorsOf } from './network/shard-plan.ts'

@@ -1,7 +1,7 @@
 import type { V1Deployment } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import type { Wire } from '../api/schema/wire.ts'
 import { isApiError } from '../client/api-error.ts'
-import { errorMessage } from '../error-message.ts'
+import { errorMessage } from '../common/error-message.ts'
 import { METRICS_PODS } from '../objects/labels.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 

@@ -1,5 +1,5 @@
 import { pino } from 'pino'
-import type { OperatorConfig } from '../operator-config.ts'
+import type { OperatorConfig } from './operator-config.ts'
 import { type ClusterChoice, contextAccess } from '../client/cluster-access.ts'
 import { runOperator } from './run-operator.ts'
 

@@ -1,5 +1,5 @@
 import { printWaits } from '@shardnet/node/waits'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { ApiClient, type ApiRequest } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
 import { type ClusterChoice, contextAccess } from '../client/cluster-access.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { compareQuantities, quantityBytes } from '../../src/api/quantity.ts'
+import { compareQuantities, quantityBytes } from '../../src/api/schema/quantity.ts'
 
 /**
  * What kube-apiserver 1.31.4 and 1.36.1 store as a request of a StatefulSet's container. The suite

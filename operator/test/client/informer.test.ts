@@ -6,7 +6,7 @@ import type { ApiError } from '../../src/client/api-error.ts'
 import { Informer, type InformerTiming } from '../../src/client/informer.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { WatchedList } from '../../src/client/watched-list.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { serverFor } from './fake-api-server.ts'
 
 const COLLECTION = '/apis/shardnet.dev/v1alpha1/namespaces/default/shards'

@@ -5,7 +5,7 @@ import { ApiClient } from '../../src/client/api-client.ts'
 import { Lease, leaseTiming } from '../../src/client/lease.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { LeaseLostError, Writer } from '../../src/client/writer.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { type FakeApiServer, serverFor } from './fake-api-server.ts'
 import { stillClock } from '../still-clock.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { StatusThrottle } from '../../src/client/status-throttle.ts'
-import { significantShardFields } from '../../src/plan/shard-status.ts'
+import { significantShardFields } from '../../src/plan/shard/shard-status.ts'
 
 const figures = {
   before: { height: 1 },

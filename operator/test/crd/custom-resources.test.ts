@@ -5,8 +5,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { checkDocument, hasProblems } from '../../src/api/document.ts'
 import { rulesOfKind } from '../../src/api/rules.ts'
-import { problemsOfChange } from '../../src/plan/change.ts'
-import { type StructuralSchema } from '../../src/crd/structural-schema.ts'
+import { problemsOfChange } from '../../src/plan/network/change.ts'
+import { type StructuralSchema } from '../../src/api/schema/structural-schema.ts'
 import {
   customResourceOf,
   emptySections,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { z } from 'zod'
-import { structuralSchema, withDefaults } from '../../src/crd/structural-schema.ts'
+import { structuralSchema, withDefaults } from '../../src/api/schema/structural-schema.ts'
 
 function converted(schema: z.ZodType) {
   return structuralSchema(z.toJSONSchema(schema, { io: 'input', target: 'draft-2020-12' }), 'spec')

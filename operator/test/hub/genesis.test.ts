@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import { buildGenesis } from '../../src/hub/genesis.ts'
+import { buildGenesis } from '../../src/hub/keys/genesis.ts'
 
 const SECRET = '07'.repeat(32)
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, startHub, TESTNET } from './hub-fixture.ts'
 

@@ -13,7 +13,7 @@ import { OURS } from '../../src/client/cluster-session.ts'
 import { HubRole } from '../../src/hub/hub-role.ts'
 import type { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { OWN, startHub, setStatus, TESTNET } from './hub-fixture.ts'
 
 const SHARDS = { east: `${OWN}/shards/demo-g1-shard-0`, west: `${OWN}/shards/demo-g1-shard-1` }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import { mergeConditions } from '../../src/plan/conditions.ts'
+import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, POLICY, setStatus, startHub } from './hub-fixture.ts'
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import type { TestnetStatus } from '../../src/api/testnet-status.ts'
 import { NETWORK_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { GENESIS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 
 const EAST = `${OWN}/shards/demo-g1-shard-0`

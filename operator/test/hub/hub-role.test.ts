@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { TESTNET_UID, testnetLabels } from '../../src/objects/labels.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { BOOK, GENESIS, MAPS, OWN, POLICY, startHub, TESTNET } from './hub-fixture.ts'

@@ -5,7 +5,7 @@ import { exampleResult } from '@shardnet/load-generator/testing'
 import { tokenHashesOf } from '@shardnet/node/config'
 import { until } from '@shardnet/node/until'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 

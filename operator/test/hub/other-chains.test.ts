@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
-import { operatorConfig } from '../../src/operator-config.ts'
+import { operatorConfig } from '../../src/run/operator-config.ts'
 import { OWN, startHub } from './hub-fixture.ts'
 
 const JOB = '/apis/batch/v1/namespaces/default/jobs/first-load'

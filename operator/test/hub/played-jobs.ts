@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { resultLines } from '@shardnet/load-generator/pod'
 import { until } from '@shardnet/node/until'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
+import { COMPLETION_INDEX } from '../../src/plan/loads/generator-end.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { setStatus } from './hub-fixture.ts'
 

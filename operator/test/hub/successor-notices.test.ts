@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PodServer, type Successors } from '@shardnet/load-generator/pod'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
-import { SuccessorNotices } from '../../src/hub/successor-notices.ts'
+import { SuccessorNotices } from '../../src/hub/loads/successor-notices.ts'
 
 const PREDECESSOR = hashOfBytes(new Uint8Array(32).fill(1))
 

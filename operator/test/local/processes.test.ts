@@ -22,7 +22,7 @@ import {
   isRunning,
   type ProcessIdentity,
   waitForEnd,
-} from '../../src/local/process-identity.ts'
+} from '../../src/local/state/process-identity.ts'
 import { smallTestnet, createPlace, untilRpcNodeStarts } from './local-fixture.ts'
 
 const soon = () => AbortSignal.timeout(600_000)

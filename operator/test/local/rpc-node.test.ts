@@ -14,7 +14,7 @@ import {
   observeTestnet,
   putFaults,
 } from '../../src/local/index.ts'
-import { reserveRpcAddress } from '../../src/local/rpc-address.ts'
+import { reserveRpcAddress } from '../../src/local/state/rpc-address.ts'
 import { createPlace, smallTestnet, untilRpcNodeStarts } from './local-fixture.ts'
 
 const soon = () => AbortSignal.timeout(600_000)

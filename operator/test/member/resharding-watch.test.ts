@@ -7,8 +7,8 @@ import { shardSpec } from '../../src/api/rules.ts'
 import { Trusts } from '../../src/member/drain-watch.ts'
 import { ReshardingWatch } from '../../src/member/resharding-watch.ts'
 import { StopSearch } from '../../src/member/stop-search.ts'
-import { drainTimeoutMs } from '../../src/plan/drain.ts'
-import { drainAfter, inheritedOf, standbyOf } from '../../src/plan/validator-reports.ts'
+import { drainTimeoutMs } from '../../src/plan/resharding/drain.ts'
+import { drainAfter, inheritedOf, standbyOf } from '../../src/plan/resharding/validator-reports.ts'
 
 const successor = { generation: 2, networkId: 'ab', shards: 3 }
 const ORDER = { attempt: 2, successor, isCancelled: false, request: '01', cancel: '00' }

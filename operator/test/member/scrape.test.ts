@@ -6,9 +6,9 @@ import { createMetrics } from '@shardnet/node/metric-registry'
 import { catalogue } from '@shardnet/node/metrics'
 import { namesToAsk } from '../../src/member/shard-scraper.ts'
 import { validatorFiguresOf, scrapeValidator } from '../../src/member/validator-scrape.ts'
-import { commitWatchAfter } from '../../src/plan/commit-watch.ts'
-import { figuresOf } from '../../src/plan/shard-figures.ts'
-import { NO_FIGURES } from '../../src/plan/shard-snapshot.ts'
+import { commitWatchAfter } from '../../src/plan/shard/commit-watch.ts'
+import { figuresOf } from '../../src/plan/shard/shard-figures.ts'
+import { NO_FIGURES } from '../../src/plan/shard/shard-snapshot.ts'
 
 test('the figures of a validator are read from what it really exposes', async () => {
   const { handles, render } = createMetrics(catalogue, { constantLabels: { shard: '0' } })

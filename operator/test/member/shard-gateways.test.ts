@@ -7,7 +7,7 @@ import { PodPolling } from '../../src/member/pod-polling.ts'
 import { gatewaysOfShard } from '../../src/member/shard-gateways.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { gatewayName } from '../../src/objects/names.ts'
-import { hubShard } from '../../src/plan/hub-shard.ts'
+import { hubShard } from '../../src/plan/network/hub-shard.ts'
 import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { serverFor } from '../client/fake-api-server.ts'
 

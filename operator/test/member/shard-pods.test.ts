@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { podSummary } from '../../src/member/shard-pods.ts'
-import { podProblemOf } from '../../src/plan/pod-problem.ts'
+import { podProblemOf } from '../../src/plan/kubernetes/pod-problem.ts'
 
 const BULK = 'x'.repeat(5_000)
 

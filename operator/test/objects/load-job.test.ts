@@ -5,8 +5,8 @@ import { test } from 'node:test'
 import { LoadTest } from '../../src/api/load-test.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { loadObjects } from '../../src/objects/load-job.ts'
-import type { AddressBook } from '../../src/plan/address-book.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
+import type { AddressBook } from '../../src/plan/network/address-book.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
 
 const CONTEXT = {
   namespace: 'default',

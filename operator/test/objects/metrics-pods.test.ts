@@ -5,9 +5,9 @@ import { test } from 'node:test'
 import { parse } from 'yaml'
 import { LoadTest } from '../../src/api/load-test.ts'
 import { goldenObjects, goldenTestnet } from '../../src/objects/golden.ts'
-import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { loadObjects } from '../../src/objects/load-job.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
 
 const charts = join(import.meta.dirname, '../../../charts')
 const textOf = (path: string): string => readFileSync(join(charts, path), 'utf8')

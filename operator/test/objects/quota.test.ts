@@ -8,9 +8,9 @@ import { Testnet } from '../../src/api/testnet.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { loadObjects } from '../../src/objects/load-job.ts'
 import { safetyObjects } from '../../src/objects/safety-job.ts'
-import { memoryProblem } from '../../src/plan/evm-chains.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
-import { safetyBudgetOf } from '../../src/plan/safety-plan.ts'
+import { memoryProblem } from '../../src/plan/network/evm-chains.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
+import { safetyBudgetOf } from '../../src/plan/loads/safety-plan.ts'
 
 const CONTEXT = { namespace: 'default', owner: null }
 const loaded = { network: networkPlanOf(goldenTestnet(), 1), book: { local: [], gateways: [] } }

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { LoadTest } from '../../src/api/load-test.ts'
-import { quantityBytes } from '../../src/api/quantity.ts'
+import { quantityBytes } from '../../src/api/schema/quantity.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import { PORTS } from '../../src/objects/names.ts'
 import { networkPolicy } from '../../src/objects/network-policy.ts'
 import { safetyObjects } from '../../src/objects/safety-job.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
-import { safetyBudgetOf } from '../../src/plan/safety-plan.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
+import { safetyBudgetOf } from '../../src/plan/loads/safety-plan.ts'
 
 const CONTEXT = { namespace: 'default', owner: null }
 const NETWORKS = [1, 2].map((generation) => ({

@@ -10,7 +10,7 @@ import {
   registryHashOf,
 } from '@shardnet/node/config'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { planCeremony } from '../../src/plan/ceremony.ts'
+import { planCeremony } from '../../src/plan/keys/ceremony.ts'
 import { shownEntry } from './shown-entry.ts'
 
 const parameters = draftGenesis({

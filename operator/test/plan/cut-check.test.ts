@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CutRecord } from '../../src/api/resharding.ts'
-import { cutCheckDueInMs, nextCutRecord, withCutRecords } from '../../src/plan/cut-check.ts'
-import { settled } from '../../src/plan/drain.ts'
+import {
+  cutCheckDueInMs,
+  nextCutRecord,
+  withCutRecords,
+} from '../../src/plan/resharding/cut-check.ts'
+import { settled } from '../../src/plan/resharding/drain.ts'
 import { NOTHING_OBSERVED, type ObservedTestnet, planTestnet } from '../../src/plan/index.ts'
 import type { SafetyOutcome } from '../../src/safety/safety-outcome.ts'
 import { carriedOut, testnetWith } from './model.ts'

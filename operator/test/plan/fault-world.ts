@@ -1,11 +1,11 @@
 import { Fault, Testnet } from '../../src/api/index.ts'
 import { FaultStatus, type FaultReport } from '../../src/api/fault-status.ts'
-import { mergeConditions } from '../../src/plan/conditions.ts'
-import { planAfterFaultAction, planFaultAction } from '../../src/plan/fault-actions.ts'
-import { type FaultStep, targetName } from '../../src/plan/fault-plan.ts'
-import { type FaultedTestnet, planHubFault } from '../../src/plan/hub-fault.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
-import { type ShardPlan, shardPlansOf } from '../../src/plan/shard-plan.ts'
+import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
+import { planAfterFaultAction, planFaultAction } from '../../src/plan/faults/fault-actions.ts'
+import { type FaultStep, targetName } from '../../src/plan/faults/fault-plan.ts'
+import { type FaultedTestnet, planHubFault } from '../../src/plan/faults/hub-fault.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
+import { type ShardPlan, shardPlansOf } from '../../src/plan/network/shard-plan.ts'
 
 export const CREATED = Date.parse('2026-01-01T00:00:00Z')
 const apiVersion = 'shardnet.dev/v1alpha1'

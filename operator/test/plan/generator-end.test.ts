@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { COMPLETION_INDEX, endOfLoad, failedGenerators } from '../../src/plan/generator-end.ts'
+import {
+  COMPLETION_INDEX,
+  endOfLoad,
+  failedGenerators,
+} from '../../src/plan/loads/generator-end.ts'
 
 const OF_JOB = 'Job has reached the specified backoff limit.'
 

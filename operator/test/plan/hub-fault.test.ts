@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { faultName } from '../../src/objects/load-faults.ts'
-import { accountOfFaults, courseOfStatus } from '../../src/plan/fault-account.ts'
+import { accountOfFaults, courseOfStatus } from '../../src/plan/faults/fault-account.ts'
 import { CREATED, FaultWorld, testnetIn } from './fault-world.ts'
 
 const TESTNET = testnetIn('Shards', ['east', 'west'])

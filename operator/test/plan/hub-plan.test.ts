@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import type { Testnet } from '../../src/api/index.ts'
-import type { Action } from '../../src/plan/action.ts'
-import { disruptionBudgetOf, gatewaysOf } from '../../src/plan/budget.ts'
-import { type ObservedCluster, planHub } from '../../src/plan/hub-plan.ts'
+import type { Action } from '../../src/plan/network/action.ts'
+import { disruptionBudgetOf, gatewaysOf } from '../../src/plan/network/budget.ts'
+import { type ObservedCluster, planHub } from '../../src/plan/testnet/hub-plan.ts'
 import {
   faultyMax,
   NOTHING_OBSERVED,

@@ -1,8 +1,8 @@
 import type { Testnet } from '../../src/api/index.ts'
-import { mergeConditions } from '../../src/plan/conditions.ts'
-import type { HubSnapshot, ObservedCluster } from '../../src/plan/hub-plan.ts'
-import type { ObservedTestnet } from '../../src/plan/observed.ts'
-import { placementKey } from '../../src/plan/shard-plan.ts'
+import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
+import type { HubSnapshot, ObservedCluster } from '../../src/plan/testnet/hub-plan.ts'
+import type { ObservedTestnet } from '../../src/plan/network/observed.ts'
+import { placementKey } from '../../src/plan/network/shard-plan.ts'
 
 /** The conditions of a Shard that commits. */
 export const COMMITTING = [

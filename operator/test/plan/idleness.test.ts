@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Idleness, idleMsOf, idlenessAfter, type WorkReport } from '../../src/plan/idleness.ts'
+import {
+  type Idleness,
+  idleMsOf,
+  idlenessAfter,
+  type WorkReport,
+} from '../../src/plan/network/idleness.ts'
 
 const MINUTE_MS = 60_000
 const SETS = ['one', 'other']

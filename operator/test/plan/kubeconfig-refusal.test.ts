@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { refusalOfKubeconfig } from '../../src/plan/kubeconfig-refusal.ts'
+import { refusalOfKubeconfig } from '../../src/plan/kubernetes/kubeconfig-refusal.ts'
 
 const WITH_TOKEN = {
   clusters: [

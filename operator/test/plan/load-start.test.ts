@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Condition } from '../../src/api/condition.ts'
-import { momentText } from '../../src/plan/conditions.ts'
-import { MISSING_FOR_MS, obstacleToLoad } from '../../src/plan/load-start.ts'
+import { momentText } from '../../src/plan/kubernetes/conditions.ts'
+import { MISSING_FOR_MS, obstacleToLoad } from '../../src/plan/loads/load-start.ts'
 
 /** Conditions as `Type Status Reason`; how long they have held; the reason of the wait. */
 const CASES: readonly (readonly [string, 'new' | 'old' | 'first start', string | null])[] = [

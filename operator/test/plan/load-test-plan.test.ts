@@ -3,16 +3,20 @@ import { test } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { LoadTest } from '../../src/api/load-test.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
-import { addressBookOf, type PartFound, shardsOutOfReach } from '../../src/plan/address-book.ts'
-import { networkPlanOf } from '../../src/plan/network-plan.ts'
-import { shardPlansOf } from '../../src/plan/shard-plan.ts'
+import {
+  addressBookOf,
+  type PartFound,
+  shardsOutOfReach,
+} from '../../src/plan/network/address-book.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
+import { shardPlansOf } from '../../src/plan/network/shard-plan.ts'
 import {
   figuresOfResult,
   firstInLine,
   loadTestState,
   type LoadTestSnapshot,
   planLoadTest as planInLine,
-} from '../../src/plan/load-test-plan.ts'
+} from '../../src/plan/loads/load-test-plan.ts'
 
 const ready = {
   obstacle: null,

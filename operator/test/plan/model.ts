@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { Testnet } from '../../src/api/index.ts'
 import { type ObservedGeneration, type ObservedTestnet, type Plan } from '../../src/plan/index.ts'
-import { placementKey } from '../../src/plan/shard-plan.ts'
+import { placementKey } from '../../src/plan/network/shard-plan.ts'
 
 /**
  * A model without processes: does what a plan says, at once. `readyShare` is the part of validators

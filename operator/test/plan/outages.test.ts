@@ -4,12 +4,12 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { ShardStatus, type TestnetStatus } from '../../src/api/testnet-status.ts'
 import { commitStateOf } from '@shardnet/node/commit-state'
-import { commitWatchAfter, observationOfWatch } from '../../src/plan/commit-watch.ts'
-import type { Blocker } from '../../src/plan/hub-plan.ts'
-import type { PodProblem } from '../../src/plan/pod-problem.ts'
-import type { RecoveryPhase } from '../../src/plan/recovery.ts'
-import type { Resharding } from '../../src/plan/resharding-state.ts'
-import { SYMPTOMS } from '../../src/plan/shard-health.ts'
+import { commitWatchAfter, observationOfWatch } from '../../src/plan/shard/commit-watch.ts'
+import type { Blocker } from '../../src/plan/testnet/hub-plan.ts'
+import type { PodProblem } from '../../src/plan/kubernetes/pod-problem.ts'
+import type { RecoveryPhase } from '../../src/plan/shard/recovery.ts'
+import type { Resharding } from '../../src/plan/resharding/resharding-state.ts'
+import { SYMPTOMS } from '../../src/plan/shard/shard-health.ts'
 import {
   CLUSTERS,
   commits,

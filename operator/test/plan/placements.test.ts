@@ -2,11 +2,15 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { FAULT_ACTIONS } from '@shardnet/node/config'
 import type { Testnet } from '../../src/api/index.ts'
-import { addressBookOf, type AddressBook, shardsOutOfReach } from '../../src/plan/address-book.ts'
-import { planFault, targetName } from '../../src/plan/fault-plan.ts'
-import { hubShard } from '../../src/plan/hub-shard.ts'
-import { networkPlanOf, successorPlanOf } from '../../src/plan/network-plan.ts'
-import { type ShardPlan, shardPlansOf, validatorsOf } from '../../src/plan/shard-plan.ts'
+import {
+  addressBookOf,
+  type AddressBook,
+  shardsOutOfReach,
+} from '../../src/plan/network/address-book.ts'
+import { planFault, targetName } from '../../src/plan/faults/fault-plan.ts'
+import { hubShard } from '../../src/plan/network/hub-shard.ts'
+import { networkPlanOf, successorPlanOf } from '../../src/plan/network/network-plan.ts'
+import { type ShardPlan, shardPlansOf, validatorsOf } from '../../src/plan/network/shard-plan.ts'
 import { FaultWorld, testnetIn } from './fault-world.ts'
 
 /** Every kind of placement. `hub` is a Cluster that names the hub's own. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { recordReadiness, pollAtMs } from '../../src/plan/readiness-history.ts'
+import { recordReadiness, pollAtMs } from '../../src/plan/shard/readiness-history.ts'
 
 test('pods are not inspected while more validators keep becoming ready', () => {
   let history = recordReadiness(undefined, 0, 0)

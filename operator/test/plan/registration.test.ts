@@ -20,7 +20,7 @@ import {
   registerRequestAt,
   signClaim,
 } from '@shardnet/protocol/wire'
-import { Registrar, type RegistrarContext } from '../../src/registrar.ts'
+import { Registrar, type RegistrarContext } from '../../src/keys/registrar.ts'
 
 const rootSecret = createRootSecret()
 const { genesis } = createGenesis({

@@ -6,8 +6,8 @@ import type {
   DrainRequest,
   ProvedDrain,
 } from '../../src/api/resharding.ts'
-import { nextCutRecord } from '../../src/plan/cut-check.ts'
-import { drainSubmission, drainTimeoutMs } from '../../src/plan/drain.ts'
+import { nextCutRecord } from '../../src/plan/resharding/cut-check.ts'
+import { drainSubmission, drainTimeoutMs } from '../../src/plan/resharding/drain.ts'
 import type * as plans from '../../src/plan/index.ts'
 import type { Action, NetworkPlan, ObservedShard, ObservedTestnet } from '../../src/plan/index.ts'
 
@@ -176,7 +176,7 @@ export class ReshardingWorld {
     return { generations, ageMs: this.#nowMs, idleMs: 0, revision: edits, lastGeneration }
   }
 
-  /** With the preconditions of hub/hub-actions.ts. */
+  /** With the preconditions of hub-actions.ts. */
   #writeOf(
     action: Action,
     records: ReadonlyMap<number, Stored>,

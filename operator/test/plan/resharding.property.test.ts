@@ -71,7 +71,7 @@ test('under two operators, stale reads and late writes the holder of the ledger 
   assert.deepEqual(seen, new Set(['none', ...states]))
 })
 
-/** Each replaces a part of plan/resharding.ts, and has to break the assertion that is named. */
+/** Each replaces a part of resharding.ts, and has to break the assertion that is named. */
 const BUGS: readonly (readonly [
   name: string,
   part: string,
@@ -115,7 +115,7 @@ const BUGS: readonly (readonly [
 registerHooks({
   resolve(specifier, context, next) {
     const { search } = new URL(context.parentURL ?? import.meta.url)
-    return next(specifier === './resharding.ts' ? specifier + search : specifier, context)
+    return next(specifier.endsWith('/resharding.ts') ? specifier + search : specifier, context)
   },
   load(url, context, next) {
     const loaded = next(url, context)
@@ -129,7 +129,7 @@ registerHooks({
 
 for (const [index, [name, , , caught]] of BUGS.entries()) {
   test(`that test fails if ${name}`, async () => {
-    const url = new URL(`../../src/plan/plan-testnet.ts?bug=${index}`, import.meta.url)
+    const url = new URL(`../../src/plan/testnet/plan-testnet.ts?bug=${index}`, import.meta.url)
     const broken = (await import(url.href)) as { planTestnet: typeof planTestnet }
     for (let seed = 1; seed <= BUG_SEEDS_MAX; seed++) {
       try {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AttemptRecord } from '../../src/api/resharding.ts'
-import { mergeConditions } from '../../src/plan/conditions.ts'
-import { planHub } from '../../src/plan/hub-plan.ts'
+import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
+import { planHub } from '../../src/plan/testnet/hub-plan.ts'
 import {
   NOTHING_OBSERVED,
   type ObservedGeneration,
@@ -10,8 +10,8 @@ import {
   type ObservedTestnet,
   planTestnet,
 } from '../../src/plan/index.ts'
-import { reshardingFields } from '../../src/plan/resharding-status.ts'
-import { testnetConditions, testnetSummary } from '../../src/plan/testnet-conditions.ts'
+import { reshardingFields } from '../../src/plan/status/resharding-status.ts'
+import { testnetConditions, testnetSummary } from '../../src/plan/status/testnet-conditions.ts'
 import { clustersOf, COMMITTING, hubSnapshot } from './hub-snapshot.ts'
 import { carriedOut, testnetWith } from './model.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { type ObservedPod, planRollout } from '../../src/plan/rollout.ts'
+import { type ObservedPod, planRollout } from '../../src/plan/shard/rollout.ts'
 
 const anyPod = fc.record({
   isReady: fc.boolean(),

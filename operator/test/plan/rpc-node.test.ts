@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { healthOf } from '../../src/local/health.ts'
-import { lackingSentences, unservedText } from '../../src/plan/rpc-node.ts'
+import { lackingSentences, unservedText } from '../../src/plan/network/rpc-node.ts'
 import { healthy } from '../local/healthy-observation.ts'
 
 const chain = { index: 0, failure: null, gap: null }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { planSafety, type SafetySnapshot } from '../../src/plan/safety-plan.ts'
+import { planSafety, type SafetySnapshot } from '../../src/plan/loads/safety-plan.ts'
 
 const JOB = {
   ...{ isOurs: true, generation: 0, isUnderWay: false, isComplete: false, failure: null },

@@ -11,9 +11,9 @@ import {
   type Shard,
 } from '../../src/api/index.ts'
 import { launchTestnet, statusOf, testnetFolder } from '../../src/local/index.ts'
-import { loadState } from '../../src/local/testnet-state.ts'
+import { loadState } from '../../src/local/state/testnet-state.ts'
 import { NOTHING_OBSERVED, planTestnet, validatorsOf } from '../../src/plan/index.ts'
-import { shardObject, shardPlanOf } from '../../src/plan/shard-object.ts'
+import { shardObject, shardPlanOf } from '../../src/plan/network/shard-object.ts'
 import { createPlace } from '../local/local-fixture.ts'
 
 const FILE = fileURLToPath(new URL('../../examples/testnet.yaml', import.meta.url))

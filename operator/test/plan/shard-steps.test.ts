@@ -3,13 +3,13 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import { isActivated } from '../../src/plan/shard-status.ts'
+import { isActivated } from '../../src/plan/shard/shard-status.ts'
 import {
   nextReconcileMs,
   planShard,
   type ShardObservation,
   type ShardStep,
-} from '../../src/plan/shard-steps.ts'
+} from '../../src/plan/shard/shard-steps.ts'
 
 const shard = Shard.parse({
   apiVersion: 'shardnet.dev/v1alpha1',

@@ -7,9 +7,9 @@ import {
   mergeConditions,
   changedConditions,
   type ConditionUpdate,
-} from '../../src/plan/conditions.ts'
-import { type PodReport, podProblemOf } from '../../src/plan/pod-problem.ts'
-import { figuresOf, type ShardReading } from '../../src/plan/shard-figures.ts'
+} from '../../src/plan/kubernetes/conditions.ts'
+import { type PodReport, podProblemOf } from '../../src/plan/kubernetes/pod-problem.ts'
+import { figuresOf, type ShardReading } from '../../src/plan/shard/shard-figures.ts'
 import {
   defaultImageOf,
   isActivated,
@@ -18,10 +18,10 @@ import {
   significantShardFields,
   shardConditions,
   shardStatus,
-} from '../../src/plan/shard-status.ts'
-import { NO_FIGURES, type ShardSnapshot } from '../../src/plan/shard-snapshot.ts'
-import { writeAtMs } from '../../src/plan/status-writing.ts'
-import { significantTestnetFields } from '../../src/plan/testnet-status.ts'
+} from '../../src/plan/shard/shard-status.ts'
+import { NO_FIGURES, type ShardSnapshot } from '../../src/plan/shard/shard-snapshot.ts'
+import { writeAtMs } from '../../src/plan/kubernetes/status-writing.ts'
+import { significantTestnetFields } from '../../src/plan/status/testnet-status.ts'
 
 const shard = Shard.parse({
   apiVersion: 'shardnet.dev/v1alpha1',

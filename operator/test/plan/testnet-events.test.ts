@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
-import { testnetEvents } from '../../src/plan/testnet-events.ts'
+import { testnetEvents } from '../../src/plan/testnet/testnet-events.ts'
 import { testnetWith } from './model.ts'
 
 const HOUR_MS = 3_600_000

@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import { createRoles } from '../../src/run/run-operator.ts'
-import { OperatorConfig } from '../../src/operator-config.ts'
+import { OperatorConfig } from '../../src/run/operator-config.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
 

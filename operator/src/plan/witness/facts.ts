@@ -1,6 +1,6 @@
 import type { ResultFact } from '@shardnet/load-generator'
 import { type ClusterPrice, OBSERVED_MAX, type ObservedFact } from '../../api/observations.ts'
-import { exactMoment } from '../fault-order.ts'
+import { exactMoment } from '../faults/fault-order.ts'
 import {
   bounded,
   type Census,

@@ -5,10 +5,10 @@ import {
   type ObservedEvent,
   type ObservedFact,
 } from '../../api/observations.ts'
-import { quantityText } from '../../api/quantity.ts'
+import { quantityText } from '../../api/schema/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { exactMoment } from '../fault-order.ts'
-import { CPU_ADVICE } from '../shard-health.ts'
+import { exactMoment } from '../faults/fault-order.ts'
+import { CPU_ADVICE } from '../shard/shard-health.ts'
 import { DIGEST, factsAfter } from './facts.ts'
 import { outagesAfter } from './outages.ts'
 import { bounded, witnessedClusterName, type Sight, manifestValueText } from './sight.ts'

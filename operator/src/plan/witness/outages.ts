@@ -1,6 +1,6 @@
 import type { ObservedEvent } from '../../api/observations.ts'
-import { exactMoment } from '../fault-order.ts'
-import { validatorsOf } from '../shard-plan.ts'
+import { exactMoment } from '../faults/fault-order.ts'
+import { validatorsOf } from '../network/shard-plan.ts'
 import type { SeenFault, SeenPod, Sight } from './sight.ts'
 
 const OUTAGES: ReadonlySet<ObservedEvent['kind']> = new Set(['Restart', 'NotReady', 'Ordered'])

@@ -4,7 +4,7 @@ import type { ClusterPrice } from '../../api/observations.ts'
 import type { FaultStatus } from '../../api/fault-status.ts'
 import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { ShardPlan } from '../shard-plan.ts'
+import type { ShardPlan } from '../network/shard-plan.ts'
 
 /** One observation of a testnet under load. */
 export interface Sight {

@@ -12,9 +12,9 @@ import {
   priced,
 } from '@shardnet/load-generator/cost'
 import type { ClusterPrice, Observations, ObservedEvent } from '../../api/observations.ts'
-import { exactMoment } from '../fault-order.ts'
-import { partOf } from '../fault-plan.ts'
-import type { Part } from '../placement.ts'
+import { exactMoment } from '../faults/fault-order.ts'
+import { partOf } from '../faults/fault-plan.ts'
+import type { Part } from '../network/placement.ts'
 import { factsUntil } from './facts.ts'
 import { AWAY_MS } from './observe.ts'
 import { witnessedClusterName } from './sight.ts'

@@ -1,0 +1,353 @@
+import { crc32 } from 'node:zlib'
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import type { RpcNodeReport } from '@shardnet/rpc-node/description'
+import { servedDocument, servedStatus } from '../../api/cluster-object.ts'
+import { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
+import { AttemptRecord, CutRecord } from '../../api/resharding.ts'
+import type { Shard } from '../../api/shard.ts'
+import { Placement, type Testnet } from '../../api/testnet.ts'
+import {
+  ATTEMPT_ANNOTATION,
+  CUT_ANNOTATION,
+  ENDING_ANNOTATION,
+  NETWORK_ANNOTATION,
+  NETWORK_ID_ANNOTATION,
+  PLACEMENT_ANNOTATION,
+} from '../../objects/genesis-config-map.ts'
+import type { KubernetesObject, ObjectMetadata } from '../../api/kubernetes-object.ts'
+import { LABEL, TESTNET_UID } from '../../objects/labels.ts'
+import { genesisName } from '../../objects/names.ts'
+import type { PartFound } from '../../plan/network/address-book.ts'
+import { DISCARD_ANNOTATION } from '../../plan/resharding/cut-check.ts'
+import type { HubSnapshot, ObservedCluster } from '../../plan/testnet/hub-plan.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import type {
+  ObservedGeneration,
+  ObservedShard,
+  ObservedTestnet,
+} from '../../plan/network/observed.ts'
+import { shardPlanOf } from '../../plan/network/shard-object.ts'
+import { placementKey, type ShardPlan } from '../../plan/network/shard-plan.ts'
+import { placementOf } from '../../plan/network/placement.ts'
+import { placedClusters } from '../../plan/network/used-clusters.ts'
+import type { IdleWatch } from './idle-watch.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import type { MemberCluster, MemberClusters } from './member-clusters.ts'
+
+/** Clusters that a testnet may leave behind as they are when it is deleted, separated by commas. */
+const ABANDON = 'shardnet.dev/abandon-clusters'
+
+export interface HubInformers {
+  readonly testnets: KindInformers
+  readonly clusters: KindInformers
+  readonly faults: KindInformers
+  /** The Services by which clients find testnets. */
+  readonly rpcServices: KindInformers
+  /** The StatefulSets of the RPC nodes behind those Services. */
+  readonly rpcSets: KindInformers
+}
+
+/** A cluster of a testnet's namespace, with the hub's connection to it and its price. */
+export interface KnownCluster extends ObservedCluster {
+  readonly member: MemberCluster | null
+  readonly pricePerHour: string | null
+}
+
+/** A Shard of a testnet, wherever it is. */
+export interface FoundShard {
+  readonly object: KubernetesObject
+  readonly member: MemberCluster
+  readonly spec: Shard['spec']
+  readonly plan: ShardPlan
+  readonly status: ShardStatus
+}
+
+/** Everything that the hub knows of one testnet. */
+export interface TestnetSnapshot {
+  readonly object: KubernetesObject
+  readonly desired: Testnet
+  readonly before: TestnetStatus
+  readonly clusters: readonly KnownCluster[]
+  readonly shards: readonly FoundShard[]
+  /** Shards of an earlier testnet of the same name. */
+  readonly orphans: readonly FoundShard[]
+  /**
+   * The first genesis ConfigMap of each generation, as it was when this was observed: attempts and
+   * removal marks are written conditionally on these versions.
+   */
+  readonly records: ReadonlyMap<number, ObjectMetadata>
+  readonly hub: HubSnapshot
+  /** What the RPC node says: null if it does not answer, and absent if the hub has not asked. */
+  readonly rpcReport?: RpcNodeReport | null | undefined
+}
+
+export interface HubSources {
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly idle: IdleWatch
+}
+
+/** The hub's caches, and the cluster from which a testnet is looked at. */
+export type TestnetSources = Omit<HubSources, 'idle'> & Pick<MemberCluster, 'session'>
+
+/** Collects the observed state of a testnet from the informer caches of all clusters. */
+export function snapshotOf(
+  object: KubernetesObject,
+  desired: Testnet,
+  sources: HubSources,
+  nowMs: number,
+): TestnetSnapshot {
+  const before = servedStatus(TestnetStatus, object)
+  const isDeleted = object.metadata.deletionTimestamp !== undefined
+  const abandoned = abandonedBy(object)
+  const clusters = clustersOf(object, sources).filter(({ name }) => !abandoned.has(name ?? ''))
+  const all = findShards(object, clusters)
+  const uid = object.metadata.uid ?? ''
+  const shards = all.filter((each) => uidOf(each.object) === uid)
+  const plans = shards.map(({ plan }) => plan)
+  const placed = placedClusters(before, plans).difference(abandoned)
+  const createdMs = Date.parse(object.metadata.creationTimestamp ?? '')
+  const recorded = recordedNetworks(object.metadata, sources.members.own.networks.configMaps)
+  const records = new Map(recorded.map(([{ generation }, record]) => [generation, record]))
+  const networks = [...plans.map(({ network }) => network), ...recorded.map(([network]) => network)]
+  const observed = {
+    generations: observedGenerations(networks, shards, records),
+    revision: object.metadata.generation ?? 0,
+    ageMs: nowMs - createdMs,
+    // The API server counts whole seconds, and testnets of the same second need other chain ids.
+    launchedAtMs: createdMs + (crc32(object.metadata.uid ?? '') % 1_000),
+    ...idleOf({ uid, desired, shards, ended: before.ended }, sources.idle),
+    discarded: Number(object.metadata.annotations?.[DISCARD_ANNOTATION] ?? 0),
+    isDeleted,
+  }
+  return {
+    object,
+    desired,
+    before,
+    clusters,
+    shards,
+    records,
+    orphans: all.filter((each) => uidOf(each.object) !== uid),
+    hub: { observed, clusters, progress: shards.map(progressOf), placed },
+  }
+}
+
+/**
+ * How long all sets of the newest generation were idle, or what was said of the end that has begun.
+ */
+function idleOf(
+  { uid, desired, shards, ended }: IdleFacts,
+  watch: IdleWatch,
+): Pick<ObservedTestnet, 'idleMs' | 'ended'> {
+  const there = shards.filter(({ object }) => object.metadata.deletionTimestamp === undefined)
+  const newest = Math.max(0, ...shards.map(({ plan }) => plan.network.generation))
+  const wanted = placementOf(desired).map((part) => `${newest}/${placementKey(part)}`)
+  const reports = there.map(({ plan, status }) => {
+    return { set: `${plan.network.generation}/${placementKey(plan)}`, ...status }
+  })
+  const idleMs = watch.idleMs(uid, { reports, wanted })
+  const sets = new Set(reports.map(({ set }) => set))
+  return wanted.every((set) => sets.has(set)) ? { idleMs } : { idleMs, ended }
+}
+
+interface IdleFacts extends Pick<TestnetSnapshot, 'desired' | 'shards'> {
+  readonly uid: string
+  readonly ended: string | undefined
+}
+
+/**
+ * Clusters that the annotation of a deleted testnet excludes from cleanup. It is ignored before
+ * deletion.
+ */
+export function abandonedBy({ metadata }: KubernetesObject): ReadonlySet<string | null> {
+  const isGoing = metadata.deletionTimestamp !== undefined
+  const names = (isGoing ? metadata.annotations?.[ABANDON]?.split(',') : undefined) ?? []
+  return new Set(names.map((name) => name.trim()).filter((name) => name !== ''))
+}
+
+/** Uid of the testnet that an object says it belongs to. */
+export function uidOf({ metadata }: KubernetesObject): string {
+  return metadata.annotations?.[TESTNET_UID] ?? ''
+}
+
+function clustersOf(
+  { metadata }: KubernetesObject,
+  { informers, members }: { readonly informers: HubInformers; readonly members: MemberClusters },
+): readonly KnownCluster[] {
+  const own: KnownCluster = {
+    name: null,
+    isReachable: true,
+    capacity: null,
+    pricePerHour: null,
+    member: members.own,
+  }
+  const others = informers.clusters
+    .all()
+    .filter((cluster) => cluster.metadata.namespace === metadata.namespace)
+    .map((cluster): KnownCluster => {
+      const { name, namespace = '' } = cluster.metadata
+      const { capacity, pricePerHour, kubeconfigSecret } = (cluster['spec'] ?? {}) as {
+        readonly kubeconfigSecret?: object
+        readonly capacity?: { readonly validators: number }
+        readonly pricePerHour?: string
+      }
+      const member = members.get(`${namespace}/${name}`)
+      return {
+        name,
+        isReachable: member?.isReachable ?? false,
+        isAbroad: kubeconfigSecret !== undefined,
+        capacity: capacity?.validators ?? null,
+        pricePerHour: pricePerHour ?? null,
+        member,
+      }
+    })
+  return [own, ...others]
+}
+
+/** The Shards of a testnet in all clusters. */
+export function shardsEverywhere(
+  testnet: KubernetesObject,
+  sources: Omit<HubSources, 'idle'>,
+): readonly FoundShard[] {
+  const uid = testnet.metadata.uid ?? ''
+  return findShards(testnet, clustersOf(testnet, sources)).filter(
+    ({ object }) => uidOf(object) === uid,
+  )
+}
+
+/** The parts of a generation as they are found from one cluster. */
+export function partsFrom(
+  { session }: Pick<MemberCluster, 'session'>,
+  generation: number,
+  shards: readonly FoundShard[],
+): readonly PartFound[] {
+  return shards
+    .filter(({ plan }) => plan.network.generation === generation)
+    .map(({ plan, member, status: { gateways } }) => {
+      return { plan, isHere: member.session === session, gateways }
+    })
+}
+
+function findShards(
+  { metadata }: KubernetesObject,
+  clusters: readonly KnownCluster[],
+): readonly FoundShard[] {
+  return clusters.flatMap(({ name, member }) => {
+    if (member === null) return []
+    return member.shards.all().flatMap((object): readonly FoundShard[] => {
+      if (object.metadata.namespace !== metadata.namespace) return []
+      if (object.metadata.labels?.[LABEL.testnet] !== metadata.name) return []
+      const shard = servedDocument(object)
+      if (shard?.kind !== 'Shard') return []
+      const plan = shardPlanOf(shard)
+      // The hub's own cluster may have a name too; each Shard is counted where it says it is.
+      if (plan.cluster !== name) return []
+      return [{ object, member, spec: shard.spec, plan, status: servedStatus(ShardStatus, object) }]
+    })
+  })
+}
+
+/** A generation is there while its genesis or any of its Shards is. */
+function observedGenerations(
+  networks: readonly NetworkPlan[],
+  shards: readonly FoundShard[],
+  records: TestnetSnapshot['records'],
+): readonly ObservedGeneration[] {
+  return [...new Map(networks.map((network) => [network.generation, network])).values()]
+    .sort((one, other) => one.generation - other.generation)
+    .map((network) => {
+      const own = shards.filter(({ plan }) => plan.network.generation === network.generation)
+      const annotations = records.get(network.generation)?.annotations ?? {}
+      const [placement, attempt] = [PLACEMENT_ANNOTATION, ATTEMPT_ANNOTATION].map(
+        (name): unknown => JSON.parse(annotations[name] ?? 'null') ?? undefined,
+      )
+      const [told = ''] = own.flatMap(({ spec }) => spec.networkId ?? [])
+      const networkId = annotations[NETWORK_ID_ANNOTATION] ?? told
+      const isInCeremony = network.keys !== undefined && networkId === ''
+      return {
+        network,
+        networkId,
+        ceremony: isInCeremony ? 'The ceremony waits for the validators to answer.' : undefined,
+        shards: own.map(observedShard),
+        placement: Placement.optional().parse(placement),
+        attempt: AttemptRecord.optional().parse(attempt),
+        cut: cutRecordOf(records.get(network.generation)),
+        isEnding: annotations[ENDING_ANNOTATION] !== undefined,
+      }
+    })
+}
+
+/** The record of a cut's check, from the metadata of its successor's first genesis ConfigMap. */
+export function cutRecordOf(record: ObjectMetadata | undefined): CutRecord | undefined {
+  const text = record?.annotations?.[CUT_ANNOTATION]
+  return text === undefined ? undefined : CutRecord.parse(JSON.parse(text))
+}
+
+/** Whether the removal of a generation has begun. */
+export function isEnding(
+  network: NetworkPlan,
+  { namespace = '' }: KubernetesObject['metadata'],
+  configMaps: KindInformers,
+): boolean {
+  const map = configMaps.get(`${namespace}/${genesisName(network, 0)}`)
+  return map?.metadata.annotations?.[ENDING_ANNOTATION] !== undefined
+}
+
+function observedShard({ object, spec, plan, status }: FoundShard): ObservedShard {
+  const { maxUnavailable, gateways, drain: order } = spec
+  const { readyValidators = 0, draining: isDraining = false, standby, accounts, drain } = status
+  return {
+    ...{ plan, readyValidators, maxUnavailable, gateways, isDraining, accounts, drain },
+    isGoing: object.metadata.deletionTimestamp !== undefined,
+    isCommitting: status.conditions?.some(({ reason }) => reason === 'Committing') ?? false,
+    standbyValidators: standby?.validators,
+    waitsFor: standby?.waitsFor,
+    drainRequest: order && {
+      attempt: order.attempt,
+      successor: order.successor,
+      isCancelled: order.isCancelled,
+    },
+  }
+}
+
+type Recorded = readonly [NetworkPlan, ObjectMetadata]
+
+/** The generations of a testnet that have a genesis, each with the metadata of its record. */
+export function recordedNetworks(
+  { name, namespace, uid }: KubernetesObject['metadata'],
+  configMaps: KindInformers,
+): readonly Recorded[] {
+  return configMaps.all().flatMap((map): readonly Recorded[] => {
+    const { annotations, ownerReferences } = map.metadata
+    const text = annotations?.[NETWORK_ANNOTATION]
+    if (text === undefined || map.metadata.namespace !== namespace) return []
+    if (!ownerReferences?.some((owner) => owner.uid === uid)) return []
+    const recorded = JSON.parse(text) as NetworkPlan
+    // Its Testnet and Shards get the defaults of parameters that are newer than the record. Without
+    // them here it would count as another network, and be replaced.
+    const network = { ...recorded, protocol: { ...DEFAULT_PROTOCOL, ...recorded.protocol } }
+    const isFirst = map.metadata.name === genesisName(network, 0)
+    return isFirst && network.testnet === name ? [[network, map.metadata]] : []
+  })
+}
+
+/** The identity that a network's genesis came out with; null while it is not made. */
+export function networkIdOf(
+  network: NetworkPlan,
+  namespace: string,
+  configMaps: KindInformers,
+): string | null {
+  const map = configMaps.get(`${namespace}/${genesisName(network, 0)}`)
+  return map?.metadata.annotations?.[NETWORK_ID_ANNOTATION] ?? null
+}
+
+function progressOf({ object, plan, status }: FoundShard) {
+  const { count } = plan.ordinals
+  const isReported = status.observedGeneration === object.metadata.generation
+  const { readyValidators = 0, updatedValidators, activated = false } = status
+  // A successor's validators are not ready before the decision, and have no votes to take away.
+  const isWaiting = plan.network.predecessor !== undefined && !activated && readyValidators === 0
+  const isSettled =
+    isReported && (isWaiting || (updatedValidators === count && readyValidators >= count))
+  return { place: placementKey(plan), generation: plan.network.generation, isSettled }
+}

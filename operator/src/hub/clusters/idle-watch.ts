@@ -1,0 +1,30 @@
+import {
+  type Idleness,
+  idleMsOf,
+  idlenessAfter,
+  type WorkReport,
+} from '../../plan/network/idleness.ts'
+
+/** What is told of a testnet's sets, and which of them count. */
+interface Reported {
+  readonly reports: readonly WorkReport[]
+  readonly wanted: readonly string[]
+}
+
+/**
+ * Tracks how long each testnet has been idle. The state is in memory only: a new leader counts from
+ * zero, because it cannot know what happened before.
+ */
+export class IdleWatch {
+  readonly #seen = new Map<string, Idleness>()
+
+  /** Records the latest reports of a testnet, and returns its idle time on the monotonic clock. */
+  idleMs(uid: string, { reports, wanted }: Reported): number {
+    const before: Idleness = this.#seen.get(uid) ?? new Map()
+    const idleness = idlenessAfter(before, reports, performance.now())
+    // Testnets that are gone have no sets.
+    if (idleness.size === 0) this.#seen.delete(uid)
+    else this.#seen.set(uid, idleness)
+    return idleMsOf(idleness, wanted)
+  }
+}

@@ -1,0 +1,131 @@
+import type { KubernetesObject } from '../../api/kubernetes-object.ts'
+import { accessOfKubeconfig } from '../../client/cluster-access.ts'
+import { ClusterSession, OURS, type SessionOptions } from '../../client/cluster-session.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { followNetworks, type NetworkInformers } from './network-informers.ts'
+import { objectPath, RESOURCES } from '../../client/resource.ts'
+import type { Writer } from '../../client/writer.ts'
+
+/** A cluster that the hub writes Shards into. */
+export interface MemberCluster {
+  /** Null is the hub's own. */
+  readonly name: string | null
+  readonly session: ClusterSession
+  readonly shards: KindInformers
+  readonly networks: NetworkInformers
+  /** The Faults that were handed to it; null in the hub's own cluster, which needs no copies. */
+  readonly faults: KindInformers | null
+  readonly writer: Writer
+  isReachable: boolean
+  version: string | null
+  seenAtMs: number
+}
+
+export interface MemberClustersOptions {
+  readonly own: Pick<MemberCluster, 'session' | 'shards' | 'networks'>
+  readonly session: Omit<SessionOptions, 'access' | 'namespaces' | 'member'>
+  /** Told of each change of ours in another cluster. */
+  readonly onChange: (object: KubernetesObject) => void
+  /** Told of each change of a Fault that was handed to another cluster. */
+  readonly onFault: (key: string) => void
+  readonly manager: string
+}
+
+interface Joined {
+  readonly member: MemberCluster
+  /** The UID and version of the kubeconfig Secret. A change opens a new session. */
+  readonly version: string
+}
+
+interface ClusterSpec {
+  readonly kubeconfigSecret?: { readonly name: string; readonly key?: string }
+}
+
+/** The clusters of each namespace, by the Cluster objects in it. */
+export class MemberClusters {
+  readonly #options: MemberClustersOptions
+  readonly #own: MemberCluster
+  readonly #joined = new Map<string, Joined>()
+  readonly #asked = new Set<string>()
+
+  constructor(options: MemberClustersOptions) {
+    this.#options = options
+    const { session, shards, networks } = options.own
+    const writer = session.writer(options.manager)
+    const known = { isReachable: true, version: null, seenAtMs: Date.now() }
+    this.#own = { name: null, session, shards, networks, faults: null, writer, ...known }
+  }
+
+  get own(): MemberCluster {
+    return this.#own
+  }
+
+  /** The cluster of a Cluster object; null until it was joined. */
+  get(key: string): MemberCluster | null {
+    return this.#joined.get(key)?.member ?? null
+  }
+
+  /** Whether a cluster has been probed. Before that, its Shards appear to be missing. */
+  wasAsked(key: string): boolean {
+    return this.#asked.has(key)
+  }
+
+  noteAsked(key: string): void {
+    this.#asked.add(key)
+  }
+
+  /** Makes sure that a Cluster object's access is the one in use. @throws ApiError, AccessError */
+  async join(key: string, cluster: KubernetesObject): Promise<MemberCluster> {
+    const { kubeconfigSecret } = (cluster['spec'] ?? {}) as ClusterSpec
+    const { name, namespace = '' } = cluster.metadata
+    if (kubeconfigSecret === undefined) {
+      const member = { ...this.#own, name }
+      this.#joined.set(key, { member, version: 'own' })
+      return member
+    }
+    const path = objectPath(RESOURCES.secrets, { namespace, name: kubeconfigSecret.name })
+    const secret = (await this.#own.session.client.request({
+      verb: 'get',
+      path,
+    })) as KubernetesObject & { readonly data?: Readonly<Record<string, string>> }
+    const text = secret.data?.[kubeconfigSecret.key ?? 'kubeconfig'] ?? ''
+    const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`
+    const known = this.#joined.get(key)
+    if (known?.version === version) return known.member
+    await this.leave(key)
+    const member = this.#open(name, namespace, Buffer.from(text, 'base64').toString())
+    this.#joined.set(key, { member, version })
+    return member
+  }
+
+  async leave(key: string): Promise<void> {
+    const known = this.#joined.get(key)
+    this.#joined.delete(key)
+    this.#asked.delete(key)
+    if (known !== undefined && known.version !== 'own') await known.member.session.stop()
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#joined.keys()].map((key) => this.leave(key)))
+  }
+
+  #open(name: string, namespace: string, kubeconfig: string): MemberCluster {
+    const access = accessOfKubeconfig(kubeconfig)
+    const session = new ClusterSession({
+      ...this.#options.session,
+      access,
+      namespaces: [namespace],
+      member: name,
+    })
+    const shards = session.follow(RESOURCES.shards, { labelSelector: OURS })
+    const networks = followNetworks(session)
+    for (const informer of [shards, networks.configMaps, networks.networkPolicies])
+      informer.onChange((_key, object) => this.#options.onChange(object))
+    const faults = session.follow(RESOURCES.faults, { labelSelector: OURS })
+    faults.onChange((key) => this.#options.onFault(key))
+    session.start()
+    const writer = session.writer(this.#options.manager)
+    const known = { isReachable: false, version: null, seenAtMs: 0 }
+    return { name, session, shards, networks, faults, writer, ...known }
+  }
+}

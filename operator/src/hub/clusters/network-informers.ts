@@ -1,0 +1,42 @@
+import { createHash } from 'node:crypto'
+import { KEYS_ANNOTATION } from '../../objects/genesis-config-map.ts'
+import type { KubernetesObject } from '../../api/kubernetes-object.ts'
+import { type ClusterSession, OURS } from '../../client/cluster-session.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { RESOURCES } from '../../client/resource.ts'
+
+/** Informers for the objects that belong to a network and not to one Shard. */
+export interface NetworkInformers {
+  readonly configMaps: KindInformers
+  readonly networkPolicies: KindInformers
+}
+
+export function followNetworks(session: ClusterSession): NetworkInformers {
+  return {
+    configMaps: session.follow(RESOURCES.configMaps, { labelSelector: OURS, project: digested }),
+    networkPolicies: session.follow(RESOURCES.networkPolicies, { labelSelector: OURS }),
+  }
+}
+
+/** Whether a cached ConfigMap has the wanted `data`, compared by digest. */
+export function hasSameData(wanted: KubernetesObject, cached: KubernetesObject): boolean {
+  return configMapDigest(wanted) === cached['dataDigest']
+}
+
+/**
+ * Caches only a digest of a ConfigMap's data. A genesis is large and immutable, so its bytes are
+ * dropped, unless it is a ceremony's.
+ */
+function digested(object: KubernetesObject): KubernetesObject {
+  if (object.metadata.annotations?.[KEYS_ANNOTATION] !== undefined) return object
+  const { binaryData: _binary, data: _data, ...rest } = object
+  return { ...rest, dataDigest: configMapDigest(object) }
+}
+
+function configMapDigest({ data = {} }: KubernetesObject): string {
+  const texts = data as Readonly<Record<string, string>>
+  const keys = Object.keys(texts).sort()
+  return createHash('sha256')
+    .update(JSON.stringify(keys.map((key) => [key, texts[key]])))
+    .digest('hex')
+}

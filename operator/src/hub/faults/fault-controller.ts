@@ -1,0 +1,125 @@
+import { isDeepStrictEqual } from 'node:util'
+import { servedDocument, servedStatus } from '../../api/cluster-object.ts'
+import type { Fault } from '../../api/fault.ts'
+import { FaultStatus } from '../../api/fault-status.ts'
+import { LoadTestStatus } from '../../api/testnet-status.ts'
+import type { ClusterSession } from '../../client/cluster-session.ts'
+import { specRefused } from '../../client/refusal-events.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
+import { changedConditions, mergeConditions } from '../../plan/kubernetes/conditions.ts'
+import {
+  type HubFaultSnapshot,
+  type HubFaultStep,
+  planHubFault,
+} from '../../plan/faults/hub-fault.ts'
+import { areClustersKnown } from '../clusters/cluster-controller.ts'
+import { FaultHandover, isHanded } from './fault-handover.ts'
+import { askProposers, faultedTestnetOf } from './faulted-testnet.ts'
+import type { HubInformers } from '../clusters/hub-snapshot.ts'
+import type { MemberClusters } from '../clusters/member-clusters.ts'
+
+export interface HubFaultControllerOptions {
+  readonly session: ClusterSession
+  readonly loadTests: KindInformers
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly events: EventRecorder
+}
+
+const MANAGER = 'shardnet-hub'
+const SOON_MS = 1_000
+const GOOD_REASONS = new Set(['Waiting', 'Injecting', 'Active', 'Undone', 'EndedEarly'])
+
+/**
+ * Reconciles the Faults of a hub: orders each at its time, hands it to the members that have
+ * selected validators, and puts their reports together.
+ */
+export class HubFaultController {
+  readonly #options: HubFaultControllerOptions
+  readonly #handover: FaultHandover
+
+  constructor(options: HubFaultControllerOptions) {
+    this.#options = options
+    this.#handover = new FaultHandover(options.informers.clusters, options.members)
+  }
+
+  /** All Faults, and those that members still have of Faults that are gone. */
+  keys(): readonly string[] {
+    return [
+      ...new Set(
+        [...this.#options.informers.faults.all(), ...this.#handover.copies()].map(objectKey),
+      ),
+    ]
+  }
+
+  async reconcile(key: string): Promise<number | null> {
+    const object = this.#options.informers.faults.get(key)
+    const isLiving = object !== undefined && object.metadata.deletionTimestamp === undefined
+    const fault = isLiving && !isHanded(object) ? servedDocument(object) : null
+    if (isLiving && servedDocument(object) === null)
+      await this.#options.events.report(object, specRefused(object))
+    if (object === undefined || fault?.kind !== 'Fault') {
+      await this.#handover.reconcile(key, null)
+      return null
+    }
+    if (!areClustersKnown(object, this.#options)) return SOON_MS
+    const step = await this.#plan(object, fault)
+    const written = step.kind === 'report' ? await this.#report(object, step) : object
+    await this.#handover.reconcile(key, written)
+    return step.kind === 'report' ? step.againMs : null
+  }
+
+  async #plan(object: KubernetesObject, fault: Fault): Promise<HubFaultStep> {
+    const { namespace = '', creationTimestamp = '' } = object.metadata
+    const testnet = this.#options.informers.testnets.get(`${namespace}/${fault.spec.testnet}`)
+    const snapshot: HubFaultSnapshot = {
+      fault,
+      status: servedStatus(FaultStatus, object),
+      createdMs: Date.parse(creationTimestamp),
+      nowMs: Date.now(),
+      testnet: testnet === undefined ? null : faultedTestnetOf(testnet, this.#options),
+      isLoadOver: this.#isLoadOver(object),
+      proposers: null,
+      seenIn: (cluster) => this.#handover.seenIn(cluster, object),
+    }
+    const step = planHubFault(snapshot)
+    if (step.kind !== 'askProposers' || testnet === undefined) return step
+    const proposers = await askProposers(testnet, fault.spec.selector.shards, this.#options)
+    return planHubFault({ ...snapshot, proposers, nowMs: Date.now() })
+  }
+
+  #isLoadOver({ metadata: { namespace = '', ownerReferences } }: KubernetesObject): boolean {
+    const owner = ownerReferences?.find(({ kind }) => kind === 'LoadTest')
+    const loadTest = owner && this.#options.loadTests.get(`${namespace}/${owner.name}`)
+    if (loadTest === undefined || loadTest.metadata.uid !== owner?.uid) return false
+    return servedStatus(LoadTestStatus, loadTest).verdict !== undefined
+  }
+
+  /** Writes what has changed, and returns the Fault as it is then. */
+  async #report(
+    object: KubernetesObject,
+    { status, condition, warnings }: Extract<HubFaultStep, { kind: 'report' }>,
+  ): Promise<KubernetesObject> {
+    const { session, informers, events } = this.#options
+    const { generation = 0 } = object.metadata
+    const { local: _, ...before } = servedStatus(FaultStatus, object)
+    const { local: __, conditions: old = [], ...ours } = status
+    const conditions = mergeConditions(old, [condition], generation, Date.now())
+    const after = { ...ours, observedGeneration: generation, conditions }
+    if (isDeepStrictEqual(after, before)) return object
+    const written = await session.writer(MANAGER).applyStatus(object, after)
+    informers.faults.note(written)
+    const tell = (type: 'Warning' | 'Normal', reason: string, note: string): Promise<void> =>
+      events.report(object, { type, reason, action: 'Inject', note })
+    for (const { reason, message } of changedConditions(old, [condition]))
+      if (reason !== 'Injecting')
+        await tell(GOOD_REASONS.has(reason) ? 'Normal' : 'Warning', reason, message)
+    if (warnings[0] !== undefined) {
+      const more = warnings.length === 1 ? '' : `; so do ${warnings.length - 1} more shards`
+      await tell('Warning', 'NoQuorum', `${warnings[0]}${more}`)
+    }
+    return written
+  }
+}

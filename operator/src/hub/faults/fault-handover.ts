@@ -1,0 +1,122 @@
+import { isDeepStrictEqual } from 'node:util'
+import { servedStatus } from '../../api/cluster-object.ts'
+import { FaultStatus } from '../../api/fault-status.ts'
+import { isApiError } from '../../client/api-error.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { errorMessage } from '../../common/error-message.ts'
+import { objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
+import { FAULT_UID, testnetLabels } from '../../objects/labels.ts'
+import type { FaultSeen } from '../../plan/faults/fault-progress.ts'
+import type { MemberCluster, MemberClusters } from '../clusters/member-clusters.ts'
+
+/** Whether a Fault is the copy that a hub has handed to this cluster. */
+export function isHanded({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[FAULT_UID] !== undefined
+}
+
+/** A member cluster other than the hub's own. */
+type Abroad = MemberCluster & { readonly faults: KindInformers }
+
+function isAbroad(member: MemberCluster | null): member is Abroad {
+  return member !== null && member.faults !== null
+}
+
+/**
+ * Keeps a copy of a Fault, with its order, in each other cluster where it has work, and none
+ * elsewhere. The member of the hub's own cluster reads the order from the Fault itself.
+ */
+export class FaultHandover {
+  readonly #clusters: KindInformers
+  readonly #members: MemberClusters
+  /** Why members did not take a Fault, by its key and their names. */
+  readonly #refusals = new Map<string, ReadonlyMap<string | null, string>>()
+
+  constructor(clusters: KindInformers, members: MemberClusters) {
+    this.#clusters = clusters
+    this.#members = members
+  }
+
+  /** The copies in all members. */
+  copies(): readonly KubernetesObject[] {
+    return this.#abroad('').flatMap(({ faults }) => faults.all().filter(isHanded))
+  }
+
+  /** What is seen of a Fault in the cluster of a name; an empty name is the hub's own. */
+  seenIn(cluster: string, fault: KubernetesObject): FaultSeen {
+    const { namespace = '', uid } = fault.metadata
+    const member = cluster === '' ? this.#members.own : this.#members.get(`${namespace}/${cluster}`)
+    if (member?.isReachable !== true) return { kind: 'unreachable' }
+    if (!isAbroad(member)) return { kind: 'handed', report: servedStatus(FaultStatus, fault).local }
+    const copy = member.faults.get(objectKey(fault))
+    const isOurs = copy !== undefined && copy.metadata.annotations?.[FAULT_UID] === uid
+    const { order, local } = isOurs ? servedStatus(FaultStatus, copy) : ({} as FaultStatus)
+    if (order !== undefined) return { kind: 'handed', report: local }
+    return { kind: 'notHanded', problem: this.#refusals.get(objectKey(fault))?.get(cluster) }
+  }
+
+  /**
+   * Makes the members' copies match a Fault, all at once: one that hangs does not hold up another.
+   * @param fault null if it is gone, or going.
+   */
+  async reconcile(key: string, fault: KubernetesObject | null): Promise<void> {
+    const { clusters = [] } = fault === null ? {} : servedStatus(FaultStatus, fault)
+    const open = new Set(clusters.flatMap(({ name, state }) => (state === 'Ended' ? [] : name)))
+    const refusals = new Map<string | null, string>()
+    const members = this.#abroad(key.slice(0, key.indexOf('/') + 1))
+    const steps = members
+      .filter(({ isReachable }) => isReachable)
+      .map(async (member) => {
+        const wanted = open.has(member.name ?? '') ? fault : null
+        const copy = member.faults.get(key)
+        if (copy !== undefined && copy.metadata.annotations?.[FAULT_UID] !== wanted?.metadata.uid) {
+          if (isHanded(copy) && copy.metadata.deletionTimestamp === undefined)
+            await member.writer.remove(copy)
+        } else if (wanted !== null) {
+          await hand(member, wanted, copy).catch((error: unknown) => {
+            const isTaken = copy === undefined && isApiError(error, 409)
+            refusals.set(
+              member.name,
+              isTaken ? 'another Fault of the same name exists there' : errorMessage(error),
+            )
+            throw error
+          })
+        }
+      })
+    const outcomes = await Promise.allSettled(steps)
+    if (refusals.size === 0) this.#refusals.delete(key)
+    else this.#refusals.set(key, refusals)
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  }
+
+  /** The remote members whose Cluster's `namespace/name` starts with `prefix`. */
+  #abroad(prefix: string): readonly Abroad[] {
+    const keys = this.#clusters.all().map(objectKey)
+    return keys
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => this.#members.get(key))
+      .filter(isAbroad)
+  }
+}
+
+async function hand(
+  { faults, writer }: Abroad,
+  fault: KubernetesObject,
+  found: KubernetesObject | undefined,
+): Promise<void> {
+  const copy = found ?? (await writer.apply(faultCopyForMember(fault), null))
+  const { order, testnetUid } = servedStatus(FaultStatus, fault)
+  if (isDeepStrictEqual(servedStatus(FaultStatus, copy).order, order)) return
+  faults.note(await writer.applyStatus(copy, { order, testnetUid }))
+}
+
+function faultCopyForMember({
+  apiVersion,
+  kind,
+  metadata,
+  spec,
+}: KubernetesObject): KubernetesObject {
+  const { name, namespace = '', uid = '' } = metadata
+  const labels = testnetLabels((spec as { readonly testnet: string }).testnet)
+  const annotations = { [FAULT_UID]: uid }
+  return { apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec }
+}

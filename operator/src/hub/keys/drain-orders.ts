@@ -1,0 +1,56 @@
+import { AccountSigner } from '@shardnet/client'
+import { ownerSeedOf, peerKeyOfSeed, type Secret } from '@shardnet/node/config'
+import { type Hash, hexOf } from '@shardnet/protocol/primitives'
+import type { DrainOrder, DrainRequest } from '../../api/resharding.ts'
+import { OWNER_KEY_ANNOTATION } from '../../objects/genesis-config-map.ts'
+import { rootSecretName } from '../../objects/names.ts'
+import type { ObservedTestnet } from '../../plan/network/observed.ts'
+import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+
+type Known = Pick<TestnetSnapshot, 'object' | 'records'>
+
+/**
+ * Why a root secret cannot sign for a generation, as a clause; undefined if it can, or if the
+ * genesis that would say so is being restored.
+ * @param root null if there is none.
+ */
+export function ownerProblem(
+  { object, records }: Known,
+  generation: number,
+  root: Secret | null,
+): string | undefined {
+  const record = records.get(generation)
+  if (record === undefined) return undefined
+  const ownerKey = record.annotations?.[OWNER_KEY_ANNOTATION]
+  if (ownerKey === undefined) return 'its genesis has an older format, without an owner'
+  if (root !== null && hexOf(peerKeyOfSeed(ownerSeedOf(root).reveal())) === ownerKey)
+    return undefined
+  const name = rootSecretName(object.metadata.name)
+  return `the Secret ${name} with its owner's key was ${root === null ? 'deleted' : 'replaced'}, and has to be restored from a backup`
+}
+
+/** An observed testnet in which each generation says whether a root secret can sign for it. */
+export function withOwnerProblems(
+  observed: ObservedTestnet,
+  known: Known,
+  root: Secret | null,
+): ObservedTestnet {
+  const generations = observed.generations.map((each) => {
+    return { ...each, cannotReshard: ownerProblem(known, each.network.generation, root) }
+  })
+  return { ...observed, generations }
+}
+
+/** A request with its cancel, signed for the network that is to drain. */
+export function signedOrder(request: DrainRequest, networkId: string, root: Secret): DrainOrder {
+  const signer = new AccountSigner(networkId as Hash, ownerSeedOf(root).reveal(), 0)
+  const { attempt } = request
+  const { shards, networkId: id } = request.successor
+  return {
+    ...request,
+    request: hexOf(
+      signer.reshardRequest({ attempt, successor: { networkId: id as Hash, shards } }),
+    ),
+    cancel: hexOf(signer.reshardRequest({ attempt, successor: null })),
+  }
+}

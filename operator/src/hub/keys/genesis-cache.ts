@@ -1,0 +1,69 @@
+import type { NetworkGenesis } from '../../objects/genesis-config-map.ts'
+import { genesisName, instanceOf } from '../../objects/names.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import { buildGenesisInWorker } from './genesis.ts'
+import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import type { KeyCoordinators } from './key-coordinators.ts'
+import type { MemberCluster } from '../clusters/member-clusters.ts'
+import { ensureRoot } from './root-secret.ts'
+
+const CACHED_MAX = 4
+
+/** Caches the most recently built geneses. Building one is deterministic but slow. */
+export class GenesisCache {
+  readonly #own: MemberCluster
+  readonly #cacheFolder: string
+  readonly #keys: KeyCoordinators
+  readonly #cached = new Map<string, NetworkGenesis>()
+
+  /** @param cacheFolder where account tables are cached on disk */
+  constructor(own: MemberCluster, cacheFolder: string, keys: KeyCoordinators) {
+    this.#keys = keys
+    this.#own = own
+    this.#cacheFolder = cacheFolder
+  }
+
+  /**
+   * The published or cached genesis of a network, or else a newly built one.
+   * @throws RangeError if the genesis of a ceremony is lost.
+   */
+  async of(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
+    const published = this.#keys.publishedOf(network, snapshot)
+    if (!published?.networkId && hasHeldCeremony(network, snapshot)) {
+      const name = genesisName(network, 0)
+      throw new RangeError(
+        `the ConfigMap ${name} was deleted, and without a dealer it has to be restored from a backup`,
+      )
+    }
+    if (published !== undefined) return published
+    const key = genesisCacheKey(network, snapshot)
+    const known = this.#cached.get(key)
+    if (known !== undefined) return known
+    const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, snapshot.object)
+    const built = await buildGenesisInWorker({
+      network,
+      alloc: snapshot.desired.spec.genesis.evm?.alloc,
+      rootSecret: Buffer.from(secret.reveal()).toString('hex'),
+      instance: instanceOf(snapshot.object.metadata.uid ?? '', network.generation),
+      cacheFolder: this.#cacheFolder,
+    })
+    const [oldest] = this.#cached.keys()
+    if (this.#cached.size >= CACHED_MAX && oldest !== undefined) this.#cached.delete(oldest)
+    this.#cached.set(key, built)
+    return built
+  }
+
+  forget(network: NetworkPlan, snapshot: TestnetSnapshot): void {
+    this.#cached.delete(genesisCacheKey(network, snapshot))
+  }
+}
+
+function hasHeldCeremony({ keys, generation }: NetworkPlan, { shards }: TestnetSnapshot): boolean {
+  const own = shards.filter(({ spec }) => spec.network.generation === generation)
+  return keys !== undefined && own.some(({ spec }) => spec.networkId !== undefined)
+}
+
+function genesisCacheKey(network: NetworkPlan, { object }: TestnetSnapshot): string {
+  // With the plan: a generation that was never recorded may be planned anew under the same number.
+  return `${object.metadata.uid}/${JSON.stringify(network)}`
+}

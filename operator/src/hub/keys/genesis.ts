@@ -1,0 +1,85 @@
+import {
+  dataSecretOf,
+  draftGenesis,
+  type Genesis,
+  Secret,
+  type TokenSecrets,
+} from '@shardnet/node/config'
+import { createHmac } from 'node:crypto'
+import { buffer } from 'node:stream/consumers'
+import { pipeline } from 'node:stream/promises'
+import { Worker } from 'node:worker_threads'
+import { createGzip } from 'node:zlib'
+import type { Alloc } from '../../api/evm.ts'
+import { loadGenesisInputs } from '../../keys/genesis-inputs.ts'
+import { type Committee, buildCommittees, THREAD_MEMORY } from './committee-pool.ts'
+import { ceremonyDocument, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+
+/** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
+export interface GenesisJob {
+  readonly network: NetworkPlan
+  /** The Testnet's `genesis.evm.alloc`. */
+  readonly alloc?: Alloc | undefined
+  /** The root secret in hexadecimal. */
+  readonly rootSecret: string
+  readonly instance: string
+  readonly cacheFolder: string
+}
+
+/**
+ * The secrets of the tokens of one shard's validators. The cluster that runs the shard gets `admin`
+ * alone; `data` is the same for all shards.
+ */
+export function tokenSecretsOf(rootSecret: Secret, shard: number): TokenSecrets {
+  const root = rootSecret.reveal()
+  const admin = createHmac('sha256', root).update(`shardnet/admin/${shard}`).digest('hex')
+  return { admin, data: dataSecretOf(root) }
+}
+
+/**
+ * Builds a genesis in a worker thread: thousands of keys take seconds, during which the main thread
+ * has to renew the lease.
+ */
+export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
+  return new Promise((resolve, reject) => {
+    const file = new URL('genesis-worker.ts', import.meta.url)
+    const worker = new Worker(file, { workerData: job, resourceLimits: THREAD_MEMORY })
+    worker.once('message', (built: NetworkGenesis) => resolve(built))
+    worker.once('error', reject)
+    worker.once('exit', (code) => reject(new Error(`the genesis worker exited with code ${code}`)))
+  })
+}
+
+/** Builds the account table and the gzipped genesis, or without a dealer its parameters. */
+export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
+  const { network, alloc, rootSecret, instance, cacheFolder } = job
+  const { stated } = await loadGenesisInputs(network, alloc, cacheFolder)
+  const draft = draftGenesis({
+    ...stated,
+    instance,
+    rootSecret: new Secret(Buffer.from(rootSecret, 'hex')),
+  })
+  if (network.keys !== undefined) return ceremonyDocument(network, draft)
+  return buildCommittees(draft, rootSecret, async (networkId, proven) => {
+    const genesis = await pipeline(genesisText(draft, proven), createGzip(), buffer)
+    return { network, networkId, ownerKey: draft.ownerKey, genesis }
+  })
+}
+
+/**
+ * The text of a genesis, committee by committee: of the largest network it is 19 MB, and never
+ * there as a whole.
+ */
+async function* genesisText(
+  { committees: _none, ...draft }: Genesis,
+  proven: AsyncIterable<Committee>,
+): AsyncGenerator<string> {
+  yield `${JSON.stringify(draft).slice(0, -1)},"committees":[`
+  let separator = ''
+  for await (const committee of proven) {
+    yield separator + JSON.stringify(committee)
+    separator = ','
+  }
+  yield ']}\n'
+}

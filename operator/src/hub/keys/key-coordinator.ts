@@ -1,0 +1,191 @@
+import { type CeremonyReport, fetchCeremonyReport } from '@shardnet/node/client'
+import { ownerSeedOf, parseDraft } from '@shardnet/node/config'
+import { parseUnprovenGenesis } from '@shardnet/node/genesis'
+import { seatName, type ValidatorId } from '@shardnet/protocol/wire'
+import { gunzipSync } from 'node:zlib'
+import { ceremonyDocument, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
+import { PORTS, validatorHost } from '../../objects/names.ts'
+import { planCeremony } from '../../plan/keys/ceremony.ts'
+import type { Cause } from '../../plan/kubernetes/conditions.ts'
+import { shardNameOf, validatorsOf } from '../../plan/network/shard-plan.ts'
+import { Registrar } from '../../keys/registrar.ts'
+import { ownerProblem } from './drain-orders.ts'
+import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import type { MemberCluster } from '../clusters/member-clusters.ts'
+import { readRoot } from './root-secret.ts'
+import { admitKey, refreshMounts } from '../clusters/validator-marks.ts'
+
+export interface KeyCoordinatorOptions {
+  readonly own: MemberCluster
+  /** Replaces the ConfigMap of a generation, unless it has changed since the snapshot. */
+  readonly publish: (next: NetworkGenesis, snapshot: TestnetSnapshot) => Promise<void>
+  /** In place of a pod's DNS name and HTTP port. */
+  readonly addressOf?: ((pod: string) => string) | undefined
+}
+
+/** What one round works with. */
+interface Round {
+  readonly snapshot: TestnetSnapshot
+  readonly published: NetworkGenesis
+}
+
+const PAUSE_MS = 1_000
+/** The pause after a round, in multiples of its duration, which validators can prolong. */
+const PAUSE_PER_ROUND = 2
+const ASKED_AT_ONCE = 32
+/** The time without progress after which a ceremony is reported as a problem. */
+const OVERDUE_MS = 60_000
+const REFRESH_AGAIN_MS = 5_000
+
+/**
+ * The coordinator of one generation without a dealer: it holds the ceremony, and registers the keys
+ * of new disks. What it has decided is in the genesis ConfigMap and on volume claims, so a new
+ * leader goes on from there. Its rounds run in the background, and delay no reconciliation.
+ */
+export class KeyCoordinator {
+  readonly #options: KeyCoordinatorOptions
+  #registrar: Registrar | null = null
+  #notBeforeMs = 0
+  #sinceMs = performance.now()
+  #refreshed = { of: '', atMs: 0 }
+  #failure: { readonly error: unknown } | null = null
+  /** The last content of the genesis ConfigMap, which cannot be rebuilt. */
+  published: NetworkGenesis
+  /** What the ceremony waits for, once validators were asked. */
+  waitsFor: string | undefined
+  problem: Cause | null = null
+
+  constructor(published: NetworkGenesis, options: KeyCoordinatorOptions) {
+    this.published = published
+    this.#options = options
+  }
+
+  /**
+   * Starts a round if one is due. Returns after how many milliseconds to call again.
+   * @throws what the last round threw.
+   */
+  advance(snapshot: TestnetSnapshot): number {
+    const { published } = this
+    const isInCeremony = published.networkId === null
+    const ids = snapshot.shards
+      .filter(({ plan }) => plan.network.generation === published.network.generation)
+      .filter(({ plan, status }) => isInCeremony || status.readyValidators !== plan.ordinals.count)
+      .flatMap(({ plan }) => validatorsOf(plan))
+      .map(({ shard, validator }) => ({ shard, validator }))
+    if (ids.length === 0) {
+      this.problem = this.#failure = null
+      return Number.POSITIVE_INFINITY
+    }
+    if (performance.now() >= this.#notBeforeMs) void this.#run(snapshot, ids)
+    if (this.#failure !== null) throw this.#failure.error
+    return PAUSE_MS / 2
+  }
+
+  async #run(snapshot: TestnetSnapshot, ids: readonly ValidatorId[]): Promise<void> {
+    const { published } = this
+    const startMs = performance.now()
+    this.#notBeforeMs = Number.POSITIVE_INFINITY
+    try {
+      if (published.networkId === null) await this.#holdCeremony({ snapshot, published }, ids)
+      else await this.#register({ snapshot, published }, ids)
+      this.#failure = null
+    } catch (error) {
+      this.#failure = { error }
+    } finally {
+      const endMs = performance.now()
+      this.#notBeforeMs = endMs + Math.max(PAUSE_MS, PAUSE_PER_ROUND * (endMs - startMs))
+    }
+  }
+
+  async #holdCeremony(round: Round, ids: readonly ValidatorId[]): Promise<void> {
+    const reports = await this.#reportsOf(round, ids)
+    const step = planCeremony(
+      parseDraft(publishedGenesisText(round)),
+      (id) => reports.get(seatName(id)) ?? null,
+    )
+    if (step.kind !== 'wait') {
+      const document = step.kind === 'publishRegistry' ? step.draft : step.genesis
+      const published = ceremonyDocument(round.published.network, document)
+      await this.#options.publish(published, round.snapshot)
+      this.problem = null
+      return this.#refresh({ ...round, published }, ids)
+    }
+    const { message } = step
+    if (message !== this.waitsFor) this.#sinceMs = performance.now()
+    this.waitsFor = message
+    const isProblem = step.isRefused || performance.now() - this.#sinceMs >= OVERDUE_MS
+    const reason = step.isRefused ? 'CeremonyRefused' : 'CeremonyWaiting'
+    this.problem = isProblem ? { reason, message } : null
+    const unaware = ids.filter((id) => {
+      const report = reports.get(seatName(id))
+      return report?.registry === null && report.refusal === null
+    })
+    if (step.phase === 'draw') await this.#refresh(round, unaware)
+  }
+
+  async #register(round: Round, ids: readonly ValidatorId[]): Promise<void> {
+    const { own } = this.#options
+    const reports = await this.#reportsOf(round, ids)
+    const unaware = ids.filter((id) => reports.has(seatName(id)))
+    await this.#refresh(round, unaware)
+    const root = await readRoot(own.session.client, round.snapshot.object)
+    const { generation } = round.published.network
+    const isOwner = ownerProblem(round.snapshot, generation, root?.secret ?? null) === undefined
+    this.#registrar ??= new Registrar(parseUnprovenGenesis(publishedGenesisText(round)))
+    const claims = await this.#registrar.step({
+      ids,
+      addressOf: (id) => this.#addressOf(round, id),
+      ownerSeed: root && isOwner ? ownerSeedOf(root.secret).reveal() : null,
+      admit: (id, peerKey) => admitKey(own, validatorPodName(round, id), peerKey),
+    })
+    const claim = claims.find(({ isRefused }) => isRefused) ?? claims[0]
+    const reason = claim?.isRefused === true ? 'KeyRefused' : 'KeyRegistering'
+    this.problem =
+      claim === undefined
+        ? null
+        : { reason, message: `${validatorPodName(round, claim.id).name}: ${claim.message}.` }
+  }
+
+  /** Fetches the ceremony reports of the validators that give one, by validator id. */
+  async #reportsOf(round: Round, ids: readonly ValidatorId[]) {
+    const reports = new Map<string, CeremonyReport>()
+    await forEach(ids, async (id) => {
+      const report = await fetchCeremonyReport(this.#addressOf(round, id))
+      if (report !== null) reports.set(seatName(id), report)
+    })
+    return reports
+  }
+
+  /**
+   * Makes pods reload their ConfigMap. It repeats, since a kubelet may see the two out of order.
+   */
+  async #refresh(round: Round, ids: readonly ValidatorId[]): Promise<void> {
+    const [of, atMs] = [round.published.networkId ?? 'registry', performance.now()]
+    if (of === this.#refreshed.of && atMs - this.#refreshed.atMs < REFRESH_AGAIN_MS) return
+    this.#refreshed = { of, atMs }
+    await forEach(ids, (id) => refreshMounts(this.#options.own, validatorPodName(round, id)))
+  }
+
+  #addressOf(round: Round, id: ValidatorId): string {
+    const { name, namespace } = validatorPodName(round, id)
+    return this.#options.addressOf?.(name) ?? `${validatorHost(name, namespace)}:${PORTS.http}`
+  }
+}
+
+function publishedGenesisText({ published }: Round): string {
+  return gunzipSync(published.genesis).toString()
+}
+
+function validatorPodName({ snapshot, published }: Round, { shard, validator }: ValidatorId) {
+  const { namespace = '' } = snapshot.object.metadata
+  return { namespace, name: `${shardNameOf(published.network, shard)}-${validator}` }
+}
+
+async function forEach(ids: readonly ValidatorId[], work: (id: ValidatorId) => Promise<void>) {
+  const rest = ids.values()
+  await Promise.all(
+    Array.from({ length: ASKED_AT_ONCE }, async () => {
+      for (const id of rest) await work(id)
+    }),
+  )
+}

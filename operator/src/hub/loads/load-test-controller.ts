@@ -1,0 +1,169 @@
+import { servedDocument, problemsOfObject, servedStatus } from '../../api/cluster-object.ts'
+import type { LoadTest } from '../../api/load-test.ts'
+import { LoadTestStatus } from '../../api/testnet-status.ts'
+import { isOwnedBy, type KubernetesObject } from '../../api/kubernetes-object.ts'
+import { loadJobName } from '../../objects/load-job.ts'
+import {
+  firstInLine,
+  type LoadTestStep,
+  observedChain,
+  OWN_PROFILES_OFF,
+  type ObservedJob,
+  type OpenLoadTest,
+  planLoadTest,
+  RUNNING,
+} from '../../plan/loads/load-test-plan.ts'
+import { FailedCreateEvents } from '../../client/failed-create-events.ts'
+import { hasEnded, jobOf, podsOfJob, problemOfJob } from './load-pods.ts'
+import { collectResult, diagnoseFailure, endWithoutResult } from './load-test-end.ts'
+import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
+import { createJob, recordStart, withdrawJob } from './load-test-start.ts'
+import { reportProgress, reportVerdict } from './load-test-status.ts'
+import { loadedTestnetOf } from './loaded-testnet.ts'
+import { SuccessorNotices } from './successor-notices.ts'
+
+const MANAGER = 'shardnet-load-test'
+
+/** Reconciles LoadTests: runs a Job for each, and stores its result in a ConfigMap. */
+export class LoadTestController {
+  readonly #host: LoadTestHost
+  readonly #notices = new SuccessorNotices()
+
+  constructor(options: Omit<LoadTestHost, 'writer' | 'failedCreates'>) {
+    const failedCreates = new FailedCreateEvents(options.session.client, 'Job')
+    this.#host = { ...options, failedCreates, writer: options.session.writer(MANAGER) }
+  }
+
+  async reconcile(key: string): Promise<number | null> {
+    const { loadTests, informers, jobs } = this.#host
+    const object = loadTests.get(key)
+    const loadTest = object === undefined ? null : servedDocument(object)
+    if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
+      this.#forget(key)
+      return null
+    }
+    const status: LoadTestStatus = servedStatus(LoadTestStatus, object)
+    if (loadTest?.kind !== 'LoadTest') return this.#refuse(object, status)
+    const { namespace = '', name } = object.metadata
+    const { chain } = loadTest.spec
+    const testnet = chain
+      ? undefined
+      : informers.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
+    const isSeen = testnet !== undefined && status.verdict === undefined
+    const loaded = isSeen ? loadedTestnetOf(testnet, this.#host) : null
+    const job = jobs.get(`${namespace}/${loadJobName(name)}`)
+    const isRefused = loadTest.spec.workload.profile === 'module' && this.#host.ownProfiles !== true
+    const observed = chain
+      ? observedChain(this.#host.otherChains === true)
+      : (loaded?.observed ?? null)
+    const step = planLoadTest({
+      status,
+      testnet: isRefused && observed ? { ...observed, obstacle: OWN_PROFILES_OFF } : observed,
+      job: job === undefined ? null : await this.#observe(job, object, status),
+      ahead: this.#aheadOf(object, loadTest),
+    })
+    const test = await this.#witnessed(step, { object, loadTest, status, testnet, loaded, job })
+    const againMs = await this.#take(step, test)
+    if (againMs === null) this.#forget(key)
+    return againMs === null || (await this.#tellSuccessors(key, test)) ? againMs : POLL_FAST_MS
+  }
+
+  #forget(key: string): void {
+    this.#notices.forget(key)
+    this.#host.witness.forget(key)
+  }
+
+  /**
+   * Adds an observation of the testnet, except in steps that have no Job or must not be delayed.
+   */
+  async #witnessed({ kind }: LoadTestStep, test: RunningTest): Promise<RunningTest> {
+    return ['done', 'wait', 'recordStart'].includes(kind) ? test : this.#host.witness.look(test)
+  }
+
+  /** Sends the network's successors to the generators. Returns false while one has not got them. */
+  async #tellSuccessors(key: string, test: RunningTest): Promise<boolean> {
+    const { object, loadTest, loaded, job } = test
+    if (loaded === null || job === undefined || !isOwnedBy(job, object.metadata)) return true
+    const { uid: run = '' } = object.metadata
+    return this.#notices.tell(key, loaded.successorsAfter(jobOf(job, object).generation), {
+      run,
+      job: job.metadata.uid ?? '',
+      generators: loadTest.spec.generators,
+      pods: () => podsOfJob(this.#host.session.client, job.metadata),
+    })
+  }
+
+  /** Observes a Job. Its pods are listed only while it is starting. */
+  async #observe(
+    job: KubernetesObject,
+    loadTest: KubernetesObject,
+    { startTime, verdict }: LoadTestStatus,
+  ): Promise<ObservedJob> {
+    const found = jobOf(job, loadTest)
+    const isStarting = found.isOurs && !found.isUnderWay && !hasEnded(found)
+    if (!isStarting || startTime !== undefined || verdict !== undefined) return found
+    const { client } = this.#host.session
+    return {
+      ...found,
+      podProblem: await problemOfJob(client, this.#host.failedCreates, job),
+    }
+  }
+
+  /** Another load test of the same testnet, when it is not this one's turn. */
+  #aheadOf({ metadata }: KubernetesObject, { spec }: LoadTest): string | null {
+    const open = this.#host.loadTests.all().flatMap((each): OpenLoadTest[] => {
+      const { namespace, name, creationTimestamp = '', deletionTimestamp } = each.metadata
+      const document = servedDocument(each)
+      const isOurs = document?.kind === 'LoadTest' && document.spec.testnet === spec.testnet
+      if (!isOurs || namespace !== metadata.namespace || deletionTimestamp !== undefined) return []
+      const { verdict, generators } = servedStatus(LoadTestStatus, each)
+      const job = this.#host.jobs.get(`${namespace}/${loadJobName(name)}`)
+      // Its result may be long in coming: what counts is that nothing is sent or copied any more.
+      const isOver = !document.spec.safetyCheck && job !== undefined && hasEnded(jobOf(job, each))
+      if (verdict !== undefined || isOver) return []
+      const createdMs = Date.parse(creationTimestamp)
+      return [{ name, wasStarted: generators !== undefined, createdMs }]
+    })
+    const first = firstInLine(open)
+    return first === metadata.name ? null : first
+  }
+
+  /** Gives the verdict Error to a LoadTest that passed the CRD but fails the operator's schema. */
+  async #refuse(object: KubernetesObject, status: LoadTestStatus): Promise<null> {
+    if (status.verdict !== undefined) return null
+    const message = problemsOfObject(object).join('; ').slice(0, 1_000)
+    const test = { object, loadTest: null, status }
+    await reportVerdict(this.#host, test, { verdict: 'Error', message }, 'Invalid')
+    return null
+  }
+
+  async #take(step: LoadTestStep, test: RunningTest): Promise<number | null> {
+    const host = this.#host
+    switch (step.kind) {
+      case 'done':
+        return null
+      case 'wait':
+        await reportProgress(host, test, { reason: step.reason, message: step.why })
+        return POLL_MS
+      case 'createJob':
+        return createJob(host, test)
+      case 'withdrawJob':
+        return withdrawJob(host, test)
+      case 'recordStart':
+        return recordStart(host, test)
+      case 'awaitPods':
+        await reportProgress(host, test, step.cause)
+        return POLL_FAST_MS
+      case 'running':
+        await reportProgress(host, test, RUNNING)
+        return POLL_MS
+      case 'diagnoseFailure':
+        return diagnoseFailure(host, test, step.failure)
+      case 'pollResult':
+      case 'collectResult':
+        return collectResult(host, test, step.kind)
+      case 'end':
+        return endWithoutResult(host, test, step)
+    }
+  }
+}

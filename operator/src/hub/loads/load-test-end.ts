@@ -1,0 +1,108 @@
+import { LoadResult } from '@shardnet/load-generator'
+import { isOwnedBy } from '../../api/kubernetes-object.ts'
+import { resultConfigMap } from '../../objects/result-config-map.ts'
+import { type Cause, momentText } from '../../plan/kubernetes/conditions.ts'
+import { endOfLoad, failedGenerators } from '../../plan/loads/generator-end.ts'
+import { figuresOfResult, RUNNING } from '../../plan/loads/load-test-plan.ts'
+import { isApiError } from '../../client/api-error.ts'
+import { completeResult } from './load-completion.ts'
+import { podsOfJob } from './load-pods.ts'
+import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
+import { reportProgress, reportVerdict } from './load-test-status.ts'
+import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
+
+/** Reads the generators' result, completes and stores it, and gives the LoadTest its verdict. */
+export async function collectResult(
+  host: LoadTestHost,
+  test: RunningTest,
+  step: 'pollResult' | 'collectResult',
+): Promise<number | null> {
+  const { status } = test
+  const text = await readMeasured(host, test)
+  const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
+  if (text === null && step === 'pollResult') {
+    await reportProgress(host, test, RUNNING)
+    return POLL_FAST_MS
+  }
+  if (text === null || parsed?.success !== true) {
+    const why = 'The load generator exited without a complete result in its log.'
+    return endWithoutResult(host, test, { verdict: 'Error', why })
+  }
+  const completion = await completeResult(host, test, parsed.data)
+  if ('waitsFor' in completion) {
+    const isNew = status.loadEndTime === undefined
+    if (isNew) await keepMeasured(host, test, text)
+    const ended = isNew ? { ...status, loadEndTime: momentText(Date.now()) } : status
+    await reportProgress(host, test, completion.waitsFor, ended)
+    return POLL_FAST_MS
+  }
+  const { result } = completion
+  const stored = await storeResult(host, test, result)
+  if ('reason' in stored) {
+    await reportProgress(host, test, stored)
+    return POLL_MS
+  }
+  await reportVerdict(host, test, {
+    verdict: 'Error',
+    ...figuresOfResult(result),
+    startTime: status.startTime ?? momentText(Date.parse(result.startedAt)),
+    ...stored,
+  })
+  await dropMeasured(host, test)
+  return null
+}
+
+/**
+ * Puts the result where it outlives the LoadTest. One that is too large leaves its figures in the
+ * status; one that the API server refuses, as over a quota, is tried again.
+ */
+async function storeResult(
+  host: LoadTestHost,
+  { object }: RunningTest,
+  result: LoadResult,
+): Promise<{ readonly result?: string } | Cause> {
+  try {
+    const { metadata } = await host.writer.apply(resultConfigMap(object.metadata, result))
+    return { result: metadata.name }
+  } catch (error) {
+    if (isApiError(error, 403)) {
+      const message = `The result cannot be stored, and may be lost in an hour: ${error.message}`
+      return { reason: 'ResultRefused', message }
+    }
+    if (!(error instanceof RangeError)) throw error
+    const note = `${error.message}: the result is only in the log of the load generator`
+    await host.events.report(object, {
+      type: 'Warning',
+      reason: 'ResultTooLarge',
+      action: 'Load',
+      note,
+    })
+    return {}
+  }
+}
+
+/** Ends a LoadTest whose Job failed, with the reason that its pods give. */
+export async function diagnoseFailure(
+  host: LoadTestHost,
+  test: RunningTest,
+  failure: string,
+): Promise<null> {
+  const { job, loadTest } = test
+  const { client } = host.session
+  const pods = job === undefined ? [] : await podsOfJob(client, job.metadata)
+  const end = endOfLoad(failedGenerators(pods), loadTest.spec.generators, failure)
+  return endWithoutResult(host, test, end)
+}
+
+/** Gives a LoadTest a verdict without a result. An abort also deletes its Job, to stop the load. */
+export async function endWithoutResult(
+  host: LoadTestHost,
+  test: RunningTest,
+  { verdict, why }: { readonly verdict: 'Aborted' | 'Error'; readonly why: string },
+): Promise<null> {
+  const { object, job } = test
+  const isOurs = job !== undefined && isOwnedBy(job, object.metadata)
+  if (isOurs && verdict === 'Aborted') await host.writer.remove(job)
+  await reportVerdict(host, test, { verdict, message: why })
+  return null
+}

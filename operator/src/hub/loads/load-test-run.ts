@@ -1,0 +1,59 @@
+import type { LoadTest } from '../../api/load-test.ts'
+import type { LoadTestStatus } from '../../api/testnet-status.ts'
+import type { BuildContext } from '../../objects/build-context.ts'
+import type { KubernetesObject } from '../../api/kubernetes-object.ts'
+import type { ClusterSession } from '../../client/cluster-session.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
+import type { FailedCreateEvents } from '../../client/failed-create-events.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import type { Writer } from '../../client/writer.ts'
+import type { HubInformers } from '../clusters/hub-snapshot.ts'
+import type { LoadWitness } from './load-witness.ts'
+import type { LoadFaults } from './load-marks.ts'
+import type { LoadedTestnet } from './loaded-testnet.ts'
+import type { MemberClusters } from '../clusters/member-clusters.ts'
+
+/** What the steps of a LoadTest read and write the clusters with. */
+export interface LoadTestHost {
+  readonly session: ClusterSession
+  readonly writer: Writer
+  readonly loadTests: KindInformers
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly jobs: KindInformers
+  readonly loadFaults: LoadFaults
+  readonly events: EventRecorder
+  readonly witness: LoadWitness
+  readonly failedCreates: FailedCreateEvents
+  readonly defaultImage: string
+  /** Whether a LoadTest may have `spec.chain`. */
+  readonly otherChains?: boolean
+  /** Whether a LoadTest may have the profile `module`. */
+  readonly ownProfiles?: boolean
+}
+
+/** When a LoadTest is reconciled again if nothing changes. */
+export const POLL_MS = 10_000
+/** The requeue delay while generators start or finish, or are too busy to report readiness. */
+export const POLL_FAST_MS = 2_000
+
+export interface ReportedTest {
+  readonly object: KubernetesObject
+  /** The parsed document; null if the object is invalid. */
+  readonly loadTest: LoadTest | null
+  readonly status: LoadTestStatus
+}
+
+export interface RunningTest extends ReportedTest {
+  readonly loadTest: LoadTest
+  readonly testnet: KubernetesObject | undefined
+  readonly loaded: LoadedTestnet | null
+  /** The Job of its name, which may be an earlier load test's. */
+  readonly job: KubernetesObject | undefined
+}
+
+/** Namespace and owner of the objects that are deleted with a LoadTest, or with another owner. */
+export function ownedBuildContext({ apiVersion, kind, metadata }: KubernetesObject): BuildContext {
+  const { name, namespace = '', uid = '' } = metadata
+  return { namespace, owner: { apiVersion, kind, name, uid, controller: true } }
+}

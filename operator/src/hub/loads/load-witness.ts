@@ -1,0 +1,164 @@
+import type { LoadResult } from '@shardnet/load-generator'
+import type { V1JobSpec } from '@kubernetes/client-node'
+import { randomUUID } from 'node:crypto'
+import type { Logger } from 'pino'
+import { servedDocument, servedStatus } from '../../api/cluster-object.ts'
+import type { LoadTest } from '../../api/load-test.ts'
+import type { ClusterPrice, Observations } from '../../api/observations.ts'
+import { FaultStatus } from '../../api/fault-status.ts'
+import { type LoadTestStatus, TestnetStatus } from '../../api/testnet-status.ts'
+import type { Wire } from '../../api/schema/wire.ts'
+import { isOwnedBy, objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
+import { observe } from '../../plan/witness/observe.ts'
+import { type Census, type SeenFault, manifestValueText } from '../../plan/witness/sight.ts'
+import { witnessed } from '../../plan/witness/witnessed-result.ts'
+import type { ClusterSession } from '../../client/cluster-session.ts'
+import { type FoundShard, type HubInformers, shardsEverywhere } from '../clusters/hub-snapshot.ts'
+import type { MemberClusters } from '../clusters/member-clusters.ts'
+import { PodCensus } from './pod-census.ts'
+
+export interface WitnessSources {
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly logger: Logger
+}
+
+/** A LoadTest with the objects of its run. */
+interface Watched {
+  readonly object: KubernetesObject
+  readonly loadTest: LoadTest
+  readonly status: LoadTestStatus
+  readonly testnet: KubernetesObject | undefined
+  readonly job: KubernetesObject | undefined
+}
+
+/** A little less than the time between two reconciles of a running LoadTest. */
+const LOOK_EVERY_MS = 8_000
+/**
+ * The interval of pod listings for each validator, so that large testnets are listed less often.
+ */
+const CENSUS_MS_PER_VALIDATOR = 50
+
+/** Watches the testnets of running LoadTests. What it has seen is kept in their status. */
+export class LoadWitness {
+  readonly #sources: WitnessSources
+  readonly #observer = randomUUID()
+  /** By the key of a LoadTest. */
+  readonly #censuses = new Map<string, Map<ClusterSession, PodCensus>>()
+
+  constructor(sources: WitnessSources) {
+    this.#sources = sources
+  }
+
+  /** The LoadTest with a new observation in its status, if one is due. Writes nothing. */
+  async look<Test extends Watched>(test: Test): Promise<Test> {
+    const observations = await this.#observe(test, false)
+    if (observations === undefined || observations === test.status.observations) return test
+    return { ...test, status: { ...test.status, observations } }
+  }
+
+  /** Observes the testnet a last time, and adds all observations to the result. */
+  async complete(test: Watched, result: LoadResult): Promise<LoadResult> {
+    const { testnet, job, loadTest } = test
+    const { template } = (job?.['spec'] ?? {}) as Partial<Wire<V1JobSpec>>
+    const facts = [
+      { name: 'generator image', value: template?.spec?.containers?.[0]?.image ?? 'unknown' },
+      { name: 'generator resources', value: manifestValueText(loadTest.spec.resources) },
+    ]
+    const parts = testnet === undefined ? [] : this.#serving(testnet).map(({ plan }) => plan)
+    return witnessed(result, await this.#observe(test, true), { facts, parts })
+  }
+
+  forget(key: string): void {
+    this.#censuses.delete(key)
+  }
+
+  async #observe(test: Watched, isLast: boolean): Promise<Observations | undefined> {
+    const { testnet, object } = test
+    const before = test.status.observations
+    const desired = testnet === undefined ? null : servedDocument(testnet)
+    if (testnet === undefined || desired?.kind !== 'Testnet') return before
+    const status = servedStatus(TestnetStatus, testnet)
+    const { generation: revision = 0 } = testnet.metadata
+    const faults = this.#faults(test)
+    const nowMs = Date.now()
+    const isPast = (time: string | undefined, ms: number) => !(nowMs - Date.parse(time ?? '') < ms)
+    const isNews =
+      before?.observer !== this.#observer ||
+      before.revision !== revision ||
+      before.generation !== (status.generation ?? 0) ||
+      faults.some((fault) => isUnrecorded(fault, before))
+    if (!isLast && !isNews && !isPast(before?.seenUntil, LOOK_EVERY_MS)) return before
+    const sets = this.#serving(testnet)
+    const censusMs = Math.max(LOOK_EVERY_MS, CENSUS_MS_PER_VALIDATOR * (status.validators ?? 0))
+    const isDue = isLast || isPast(before?.podsSeenAt, censusMs)
+    const names = [...new Set(sets.map(({ plan }) => plan.cluster ?? ''))].sort()
+    return observe(before, {
+      ...{ observer: this.#observer, nowMs, spec: desired.spec, revision, status, sets, faults },
+      clusters: names.map((name) => this.#cluster(object, name)),
+      censuses: isDue ? await this.#census(object, sets, status) : null,
+    })
+  }
+
+  #serving(testnet: KubernetesObject): readonly FoundShard[] {
+    const { generation } = servedStatus(TestnetStatus, testnet)
+    return shardsEverywhere(testnet, this.#sources)
+      .filter(({ plan }) => plan.network.generation === generation)
+      .filter(({ object }) => object.metadata.deletionTimestamp === undefined)
+  }
+
+  #cluster({ metadata }: KubernetesObject, name: string): ClusterPrice {
+    const object = this.#sources.informers.clusters.get(`${metadata.namespace}/${name}`)
+    const cluster = object === undefined ? null : servedDocument(object)
+    if (cluster?.kind !== 'Cluster') return { name, cloud: 'other', region: '' }
+    const { cloud, region = '', pricePerHour } = cluster.spec
+    return { name, cloud, region, ...(pricePerHour === undefined ? {} : { pricePerHour }) }
+  }
+
+  async #census(
+    object: KubernetesObject,
+    sets: readonly FoundShard[],
+    { clusters = [] }: TestnetStatus,
+  ): Promise<ReadonlyMap<string, Census>> {
+    const known = this.#censuses.get(objectKey(object)) ?? new Map<ClusterSession, PodCensus>()
+    this.#censuses.set(objectKey(object), known)
+    const onRefused = (message: string): void =>
+      this.#sources.logger.info(
+        { loadTest: objectKey(object) },
+        `the result will lack some facts: ${message}`,
+      )
+    const away: Census = { problem: 'its API server does not answer' }
+    const taken = [...new Map(sets.map((set) => [set.plan.cluster ?? '', set]))].map(
+      async ([name, { member, plan }]): Promise<readonly [string, Census]> => {
+        if (!member.isReachable) return [name, away]
+        const census = known.get(member.session) ?? new PodCensus(member.session.client, onRefused)
+        known.set(member.session, census)
+        const found = await census.take(object.metadata.namespace ?? '', plan.network)
+        return [name, found]
+      },
+    )
+    // A hub that starts while a cluster is away does not even know the Shards there.
+    const lost = clusters.flatMap(({ name, reachable }) =>
+      reachable ? [] : [[name, away] as const],
+    )
+    return new Map([...lost, ...(await Promise.all(taken))])
+  }
+
+  #faults({ object, loadTest }: Watched): readonly SeenFault[] {
+    return this.#sources.informers.faults.all().flatMap((each): readonly SeenFault[] => {
+      const { name, namespace, uid = name } = each.metadata
+      const fault = namespace === object.metadata.namespace ? servedDocument(each) : null
+      if (fault?.kind !== 'Fault' || fault.spec.testnet !== loadTest.spec.testnet) return []
+      const isPlanned = isOwnedBy(each, object.metadata)
+      return [{ name, uid, spec: fault.spec, status: servedStatus(FaultStatus, each), isPlanned }]
+    })
+  }
+}
+
+/** Whether a Fault that is not the load test's own has begun and is not recorded yet. */
+function isUnrecorded({ uid, status, isPlanned }: SeenFault, seen: Observations): boolean {
+  const { startTime = '', state } = status
+  const isNew = Date.parse(startTime) >= Date.parse(seen.since) && state !== 'Failed'
+  const hasRoom = seen.fullSince === undefined
+  return !isPlanned && isNew && hasRoom && !seen.events.some(({ subject }) => subject === uid)
+}

@@ -1,0 +1,125 @@
+import type { V1Node, V1Pod } from '@kubernetes/client-node'
+import type { Wire } from '../../api/schema/wire.ts'
+import { COMPONENT, LABEL } from '../../objects/labels.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import type { Census, Machine, SeenPod } from '../../plan/witness/sight.ts'
+import type { ApiClient } from '../../client/api-client.ts'
+import { isApiError } from '../../client/api-error.ts'
+import { collectionPath, objectPath, RESOURCES } from '../../client/resource.ts'
+
+/** The timeout of each request, which also delays a load test's faults and result. */
+const ANSWER_MS = 5_000
+const PAGE = '100'
+
+/** Reads the validators' pods of one cluster. Each node is asked for once. */
+export class PodCensus {
+  readonly #client: ApiClient
+  readonly #onRefused: (message: string) => void
+  readonly #machines = new Map<string, Machine | null>()
+  #mayReadNodes = true
+
+  constructor(client: ApiClient, onRefused: (message: string) => void) {
+    this.#client = client
+    this.#onRefused = onRefused
+  }
+
+  async take(
+    namespace: string,
+    network: Pick<NetworkPlan, 'testnet' | 'generation'>,
+  ): Promise<Census> {
+    try {
+      const pods = new Map<string, SeenPod>()
+      const nodes = new Set<string>()
+      for await (const pod of this.#pods(namespace, network)) {
+        pods.set(pod.metadata?.name ?? '', seenPod(pod))
+        if (pod.spec?.nodeName !== undefined) nodes.add(pod.spec.nodeName)
+      }
+      const machines: (Machine | null)[] = []
+      for (const name of nodes) machines.push(await this.#machine(name))
+      const version = await this.#get<{ readonly gitVersion?: string }>('/version')
+      return { pods, machines, version: version?.gitVersion ?? null }
+    } catch (error) {
+      if (!isApiError(error)) throw error
+      if (error.isForbidden) this.#onRefused(error.message)
+      return { problem: error.message }
+    }
+  }
+
+  async *#pods(
+    namespace: string,
+    { testnet, generation }: Pick<NetworkPlan, 'testnet' | 'generation'>,
+  ): AsyncGenerator<Wire<V1Pod>> {
+    const labelSelector = `${LABEL.testnet}=${testnet},${LABEL.generation}=${generation},app.kubernetes.io/component=${COMPONENT.validator}`
+    let next = ''
+    do {
+      const page = (await this.#client.request({
+        verb: 'list',
+        path: collectionPath(RESOURCES.pods, namespace),
+        query: { labelSelector, limit: PAGE, ...(next === '' ? {} : { continue: next }) },
+        signal: AbortSignal.timeout(ANSWER_MS),
+      })) as { readonly items?: Wire<V1Pod>[]; readonly metadata?: { readonly continue?: string } }
+      yield* page.items ?? []
+      next = page.metadata?.continue ?? ''
+    } while (next !== '')
+  }
+
+  async #machine(name: string): Promise<Machine | null> {
+    if (this.#mayReadNodes && !this.#machines.has(name)) {
+      const node = await this.#get<Wire<V1Node>>(
+        objectPath(RESOURCES.nodes, { name }),
+        (refusal) => {
+          this.#mayReadNodes = false
+          this.#onRefused(refusal)
+        },
+      )
+      this.#machines.set(name, node && machineOfNode(node))
+    }
+    return this.#machines.get(name) ?? null
+  }
+
+  /** Null for what is not there or not for us to read. */
+  async #get<Found>(path: string, onRefused?: (message: string) => void): Promise<Found | null> {
+    try {
+      const signal = AbortSignal.timeout(ANSWER_MS)
+      return (await this.#client.request({ verb: 'get', path, signal })) as Found
+    } catch (error) {
+      if (isApiError(error, 403)) onRefused?.(error.message)
+      else if (!isApiError(error, 404)) throw error
+      return null
+    }
+  }
+}
+
+function seenPod({ metadata, status }: Wire<V1Pod>): SeenPod {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+  // Other tools may add containers, and Kubernetes lists them by name.
+  const container = status?.containerStatuses?.find(({ name }) => name === COMPONENT.validator)
+  const ended = container?.state?.terminated ?? container?.lastState?.terminated
+  const isLeaving = metadata?.deletionTimestamp !== undefined
+  const isReady = ready?.status === 'True'
+  return {
+    createdMs: Date.parse(metadata?.creationTimestamp ?? ''),
+    isReady: isReady && !isLeaving,
+    changedMs: (isLeaving && isReady ? null : Date.parse(ready?.lastTransitionTime ?? '')) || null,
+    lastEnd:
+      ended?.finishedAt === undefined || isLeaving
+        ? null
+        : {
+            atMs: Date.parse(ended.finishedAt) || 0,
+            reason: `${ended.reason ?? 'no reason given'}, exit code ${ended.exitCode}`,
+          },
+    digest: /sha256:[0-9a-f]{64}/.exec(container?.imageID ?? '')?.[0] ?? null,
+  }
+}
+
+function machineOfNode({ metadata, status }: Wire<V1Node>): Machine {
+  const { labels = {} } = metadata ?? {}
+  const { cpu = '?', memory = '?' } = status?.capacity ?? {}
+  // Nodes of one type differ by a few pages of memory.
+  const size = /^\d+Ki$/.test(memory)
+    ? `${Math.round(Number.parseInt(memory, 10) / 2 ** 20)}Gi`
+    : memory
+  const type = labels['node.kubernetes.io/instance-type'] ?? 'node without an instance type'
+  const text = `${type} (${cpu} CPUs, ${size}, ${status?.nodeInfo?.architecture ?? '?'})`
+  return { text, region: labels['topology.kubernetes.io/region'] ?? null }
+}

@@ -1,0 +1,133 @@
+import type { V1PodStatus } from '@kubernetes/client-node'
+import { resultOfLog } from '@shardnet/load-generator/pod'
+import { dataSecretOf } from '@shardnet/node/config'
+import type { Wire } from '../../api/schema/wire.ts'
+import type { KubernetesObject } from '../../api/kubernetes-object.ts'
+import { type SafetyJobPlan, safetyObjects } from '../../objects/safety-job.ts'
+import { imageInCluster } from '../../plan/kubernetes/cluster-image.ts'
+import type { Cause } from '../../plan/kubernetes/conditions.ts'
+import { failedGenerators } from '../../plan/loads/generator-end.ts'
+import { CHECKING, type ObservedJob } from '../../plan/loads/load-test-plan.ts'
+import { planSafety, type SafetySnapshot } from '../../plan/loads/safety-plan.ts'
+import { SafetyOutcome } from '../../safety/safety-outcome.ts'
+import { errorMessage } from '../../common/error-message.ts'
+import { isApiError } from '../../client/api-error.ts'
+import { objectPath, RESOURCES } from '../../client/resource.ts'
+import { hasEnded, jobOf, podsOfJob, problemOfJob } from './load-pods.ts'
+import { ownedBuildContext, type LoadTestHost } from './load-test-run.ts'
+import { readRoot } from '../keys/root-secret.ts'
+
+/** What the Job of a safety check is run with. */
+export type SafetyHost = Pick<
+  LoadTestHost,
+  'session' | 'writer' | 'jobs' | 'failedCreates' | 'defaultImage'
+>
+
+/** The safety check of a load that has ended, or of a resharding's cut. */
+interface WantedCheck extends Omit<SafetySnapshot, 'job'> {
+  /** The name of its Job. */
+  readonly name: string
+  readonly owner: KubernetesObject
+  /** Describes the Job, when it is to be created; null if the testnet is gone. */
+  readonly describe: () => JobDescription | null
+}
+
+interface JobDescription extends Omit<SafetyJobPlan, 'name' | 'testnet' | 'dataSecret' | 'image'> {
+  readonly testnet: KubernetesObject
+  /** See `LoadedTestnet.image`. */
+  readonly image: string | null
+}
+
+/** Takes the next step of a safety check. Returns its outcome, or what it waits for. */
+export async function runSafetyJob(
+  host: SafetyHost,
+  check: WantedCheck,
+): Promise<SafetyOutcome | Cause> {
+  const { name, owner, testnet, loaded } = check
+  const job = host.jobs.get(`${owner.metadata.namespace ?? ''}/${name}`)
+  const observed = job === undefined ? null : await observeSafetyJob(host, job, owner)
+  const step = planSafety({ testnet, loaded, job: observed })
+  const pods = async () => (job === undefined ? [] : podsOfJob(host.session.client, job.metadata))
+  switch (step.kind) {
+    case 'createJob':
+      return createSafetyJob(host, check)
+    case 'wait':
+      return step.cause
+    case 'readOutcome':
+      return outcomeIn(host, await pods())
+    case 'diagnoseFailure':
+      return notChecked(jobFailureText(await pods(), step.failure))
+    case 'giveUp':
+      // Its pod might still start, beside the next load.
+      if (job !== undefined && observed?.isOurs === true) await host.writer.remove(job)
+      return notChecked(step.reason)
+  }
+}
+
+/** The outcome of a check that gave no answer; `reason` completes "not checked: …". */
+export function notChecked(reason: string): SafetyOutcome {
+  return { kind: 'notChecked', findings: [], facts: [], reason }
+}
+
+async function observeSafetyJob(
+  { session, failedCreates }: SafetyHost,
+  job: KubernetesObject,
+  owner: KubernetesObject,
+): Promise<ObservedJob> {
+  const found = jobOf(job, owner)
+  if (!found.isOurs || found.isUnderWay || hasEnded(found)) return found
+  return { ...found, podProblem: await problemOfJob(session.client, failedCreates, job) }
+}
+
+/** Applies the objects of a safety check. Returns what it waits for then, or why it cannot run. */
+async function createSafetyJob(
+  host: SafetyHost,
+  { name, owner, describe }: WantedCheck,
+): Promise<SafetyOutcome | Cause> {
+  const wanted = describe()
+  if (wanted === null) return notChecked('the testnet is gone')
+  const { testnet, image } = wanted
+  const root = await readRoot(host.session.client, testnet)
+  if (root === null) return notChecked('the root Secret of the testnet is gone')
+  const plan = {
+    ...wanted,
+    name,
+    testnet: testnet.metadata.name,
+    dataSecret: dataSecretOf(root.secret.reveal()),
+    image: imageInCluster(image ?? host.defaultImage, host.defaultImage),
+  }
+  try {
+    for (const each of safetyObjects(plan, ownedBuildContext(owner))) {
+      const isJob = each.kind === 'Job'
+      const written = await host.writer.apply(each, isJob ? null : undefined)
+      if (isJob) host.jobs.note(written)
+    }
+    return CHECKING
+  } catch (error) {
+    // A quota or an admission policy would refuse it again.
+    if (!isApiError(error, 403) && !isApiError(error, 422)) throw error
+    return notChecked(`its Job was refused: ${errorMessage(error)}`)
+  }
+}
+
+async function outcomeIn(
+  { session }: SafetyHost,
+  pods: readonly KubernetesObject[],
+): Promise<SafetyOutcome> {
+  const pod = pods.find(({ status }) => (status as Wire<V1PodStatus>).phase === 'Succeeded')
+  if (pod === undefined) return notChecked('its pod was removed before its log was read')
+  const path = `${objectPath(RESOURCES.pods, pod.metadata)}/log`
+  const text = resultOfLog(await session.client.text({ verb: 'get', path }))
+  const parsed = SafetyOutcome.safeParse(JSON.parse(text ?? 'null'))
+  return parsed.data ?? notChecked('its pod exited without a complete outcome in its log')
+}
+
+function jobFailureText(pods: readonly KubernetesObject[], ofJob: string): string {
+  const last = failedGenerators(pods)
+    .toSorted((one, other) => one.finishedAt.localeCompare(other.finishedAt))
+    .at(-1)
+  if (last === undefined) return `its Job failed: ${ofJob}`
+  if (last.reason === 'OOMKilled')
+    return 'its pod ran out of memory; it gets at least spec.resources.limits.memory'
+  return `its Job failed: ${ofJob} Its pod exited with ${last.reason}: ${last.message}`
+}

@@ -1,0 +1,92 @@
+import { LABEL } from '../../objects/labels.ts'
+import { auxiliaryPodFields } from '../../objects/pod-fields.ts'
+import { cutJobName } from '../../objects/safety-job.ts'
+import { cutCheckDueInMs, nextCutRecord } from '../../plan/resharding/cut-check.ts'
+import { CHECKING } from '../../plan/loads/load-test-plan.ts'
+import type { Plan } from '../../plan/testnet/plan-testnet.ts'
+import type { Pair } from '../../plan/resharding/resharding-state.ts'
+import { cutBudgetOf } from '../../plan/loads/safety-plan.ts'
+import type { PodFields } from '../../api/pod.ts'
+import type { Attempts } from '../clusters/attempts.ts'
+import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import { loadedTestnetOf } from '../loads/loaded-testnet.ts'
+import type { LoadTestHost } from '../loads/load-test-run.ts'
+import type { NetworkReconciler } from './network-reconciler.ts'
+import { notChecked, runSafetyJob, type SafetyHost } from '../loads/safety-jobs.ts'
+
+type CutHost = SafetyHost & Pick<LoadTestHost, 'informers' | 'members'>
+
+/** The poll interval of a check, since a Job does not change when its pod cannot start. */
+const STEP_MS = 5_000
+
+/** Checks a resharding's predecessor and successor together, before the predecessor is removed. */
+export class CutChecker {
+  readonly #host: CutHost
+  readonly #networks: NetworkReconciler
+
+  constructor(host: CutHost, networks: NetworkReconciler) {
+    this.#host = host
+    this.#networks = networks
+  }
+
+  /** Takes the next step of a check that is due. Returns the milliseconds until the one after. */
+  async advance(
+    snapshot: TestnetSnapshot,
+    { cutCheck }: Plan,
+    attempts: Attempts,
+  ): Promise<number> {
+    const pair = cutCheck?.held ?? null
+    if (pair === null || snapshot.desired.spec.paused) return Number.POSITIVE_INFINITY
+    const dueInMs = cutCheckDueInMs(pair.to.cut, Date.now())
+    await attempts.make(null, async () => {
+      if (dueInMs > 0) return this.#removeUnanswered(snapshot, pair)
+      // The first record also says that the successor has served, so no Job may hold it up.
+      const step = pair.to.cut === undefined ? '' : await this.#step(snapshot, pair)
+      const record = nextCutRecord(pair, step, Date.now())
+      if (record !== null) await this.#networks.recordCut(pair.to.network, record, snapshot)
+    })
+    return dueInMs > 0 ? dueInMs : STEP_MS
+  }
+
+  /** Deletes the Job of a check without an answer, to free its name. A failed check's Job stays. */
+  async #removeUnanswered({ object }: TestnetSnapshot, { to }: Pair): Promise<void> {
+    const job = this.#host.jobs.get(`${object.metadata.namespace ?? ''}/${cutJobName(to.network)}`)
+    if (job !== undefined && to.cut?.result === 'NotChecked') await this.#host.writer.remove(job)
+  }
+
+  /** The outcome of the Job, or a sentence on what keeps it from starting; empty while it runs. */
+  async #step(snapshot: TestnetSnapshot, { from, to }: Pair) {
+    const { object, desired, records, shards } = snapshot
+    const host = this.#host
+    const generations = new Set([from, to].map(({ network }) => network.generation))
+    const serving = to.network.generation
+    const metadata = records.get(from.network.generation)
+    if (metadata === undefined) return notChecked('the predecessor’s genesis ConfigMap is gone')
+    // Owned by the predecessor's genesis, the Job and its tokens go with the predecessor.
+    const owner = { apiVersion: 'v1', kind: 'ConfigMap', metadata }
+    const name = cutJobName(to.network)
+    const describe = () => {
+      const loaded = loadedTestnetOf(object, host)
+      const own = shards.filter(({ plan }) => generations.has(plan.network.generation))
+      const isHere = own.some(({ member }) => member.session === host.session)
+      const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
+      return {
+        ...{ testnet: object, image: loaded.image, serving },
+        labels: { [LABEL.cut]: String(serving) },
+        pod: cutCheckPodFields(desired.spec, isHere),
+        networks: loaded.ledger().filter(({ network }) => generations.has(network.generation)),
+        budget: cutBudgetOf(sets, from.network, desired.spec.storage.size),
+      }
+    }
+    const testnet = { generation: serving, isInherited: true }
+    const step = await runSafetyJob(host, { name, owner, testnet, loaded: serving, describe })
+    return 'kind' in step ? step : step === CHECKING ? '' : step.message
+  }
+}
+
+/** The pod fields of a cut's check. */
+function cutCheckPodFields(spec: PodFields, hasValidatorsHere: boolean): PodFields {
+  // A quota may ask for a limit. The audit has one thread, beside those of its signature checks.
+  const resources = { requests: { cpu: '100m' }, limits: { ...spec.resources.limits, cpu: '2' } }
+  return { ...auxiliaryPodFields(spec, hasValidatorsHere), resources }
+}

@@ -1,0 +1,305 @@
+import type { V1Secret } from '@kubernetes/client-node'
+import { shardSecretOf } from '@shardnet/node/config'
+import type { DrainOrder, DrainRequest } from '../../api/resharding.ts'
+import type { Shard } from '../../api/shard.ts'
+import { withoutUndefined } from '../../api/schema/wire.ts'
+import { NETWORK_ID_ANNOTATION } from '../../objects/genesis-config-map.ts'
+import {
+  type KubernetesObject,
+  type Manifest,
+  type ObjectMetadata,
+  ownerOf,
+} from '../../api/kubernetes-object.ts'
+import { TESTNET_UID } from '../../objects/labels.ts'
+import { shardSecret, withActivations } from '../../objects/shard-secret.ts'
+import type { Action } from '../../plan/network/action.ts'
+import type { ApplyShard } from '../../plan/testnet/budget-lending.ts'
+import { hubShard } from '../../plan/network/hub-shard.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import { shardObject } from '../../plan/network/shard-object.ts'
+import type { ShardPlan } from '../../plan/network/shard-plan.ts'
+import { isApiError } from '../../client/api-error.ts'
+import type { Attempts } from '../clusters/attempts.ts'
+import { ownerProblem, signedOrder } from '../keys/drain-orders.ts'
+import type { GenesisCache } from '../keys/genesis-cache.ts'
+import { tokenSecretsOf } from '../keys/genesis.ts'
+import { type FoundShard, networkIdOf, type TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import type { MemberCluster } from '../clusters/member-clusters.ts'
+import type { NetworkReconciler } from './network-reconciler.ts'
+import { ensureRoot, readRoot, retiredRoot } from '../keys/root-secret.ts'
+
+export interface HubActionsOptions {
+  readonly own: MemberCluster
+  readonly genesisCache: GenesisCache
+  readonly networks: NetworkReconciler
+}
+
+/** A deletion is repeated after this long without a change, in case its watch event was lost. */
+const ASK_AGAIN_MS = 30_000
+/**
+ * The time that a member needs to notice new keys. Until then a report of missing ones is stale.
+ */
+const KEYS_READ_WITHIN_MS = 30_000
+/**
+ * Field manager for restored keys. Applying as the original manager would remove the `activations`
+ * key that it owns.
+ */
+const KEYS_MANAGER = 'shardnet-hub-keys'
+
+/**
+ * Executes the actions of a hub plan. Each is idempotent and can be repeated after an interruption.
+ */
+export class HubActions {
+  readonly #options: HubActionsOptions
+  readonly #networks: NetworkReconciler
+  /** When each cached version of a terminating object was first seen. */
+  readonly #going = new WeakMap<KubernetesObject, number>()
+  /** When Shards were given keys lately, by their uids. */
+  readonly #keysGivenMs = new Map<string, number>()
+
+  constructor(options: HubActionsOptions) {
+    this.#options = options
+    this.#networks = options.networks
+  }
+
+  async carryOut(
+    action: Action,
+    snapshot: TestnetSnapshot,
+    parts: readonly ShardPlan[],
+    attempts: Attempts,
+  ): Promise<void> {
+    switch (action.kind) {
+      case 'createNetwork':
+        return this.#networks.record(action.network, snapshot)
+      case 'applyShard':
+        return this.#applyShard(action, snapshot, parts)
+      case 'recordAttempt':
+        return this.#networks.recordAttempt(action.network, action.record, snapshot)
+      case 'requestDrain':
+        return this.#requestDrain(action.shard, action.request, snapshot)
+      case 'removeShard':
+        return this.#removeShard(action.shard, snapshot)
+      case 'removeNetwork':
+        return this.#removeNetwork(action.network, snapshot, attempts)
+    }
+  }
+
+  /**
+   * The network's objects in every cluster that has Shards of it, with addresses as they are now.
+   */
+  async refresh(
+    network: NetworkPlan,
+    snapshot: TestnetSnapshot,
+    parts: readonly ShardPlan[],
+    attempts: Attempts,
+  ): Promise<void> {
+    const shards = snapshot.shards.filter(
+      ({ plan }) => plan.network.generation === network.generation,
+    )
+    for (const member of new Set(shards.map((shard) => shard.member))) {
+      if (!member.isReachable) continue
+      await attempts.make(member.name, () =>
+        this.#networks.reconcile(member, network, snapshot, parts),
+      )
+    }
+    // The Shards of a ceremony are older than their network id.
+    const networkId = snapshot.records.get(network.generation)?.annotations?.[NETWORK_ID_ANNOTATION]
+    if (network.keys === undefined || networkId === undefined) return
+    for (const { plan: shard, member, spec } of shards) {
+      if (spec.networkId !== undefined) continue
+      await attempts.make(member.name, async () => {
+        await this.#writeShard({ shard, member }, { ...spec, networkId }, snapshot)
+      })
+    }
+  }
+
+  async #applyShard(
+    { shard, maxUnavailable }: ApplyShard,
+    snapshot: TestnetSnapshot,
+    parts: readonly ShardPlan[],
+  ): Promise<void> {
+    const member = memberOf(snapshot, shard.cluster)
+    if (member === null) return
+    const found = foundShard(snapshot, shard)
+    if (found === undefined) await this.#networks.reconcile(member, shard.network, snapshot, parts)
+    const { metadata } = snapshot.object
+    const { configMaps } = this.#options.own.networks
+    // Recorded before any Shard is applied: a genesis takes minutes where there are many
+    // validators.
+    const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
+    const networkId =
+      recorded ?? (await this.#options.genesisCache.of(shard.network, snapshot)).networkId
+    const isAbroad = !this.#isOwn(member)
+    const { spec } = hubShard(shard, { networkId, parts, isAbroad, maxUnavailable })
+    const drain = found?.spec.drain
+    const applied = await this.#writeShard({ shard, member }, { ...spec, drain }, snapshot)
+    if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)
+  }
+
+  async #requestDrain(
+    shard: ShardPlan,
+    request: DrainRequest | null,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    const found = foundShard(snapshot, shard)
+    if (found === undefined) return
+    const drain = request === null ? undefined : await this.#orderOf(request, found, snapshot)
+    await this.#writeShard({ shard, member: found.member }, { ...found.spec, drain }, snapshot)
+  }
+
+  /**
+   * The signed order for a request. An existing one is reused, so a cancel needs no root Secret.
+   */
+  async #orderOf(
+    request: DrainRequest,
+    { plan, spec }: FoundShard,
+    snapshot: TestnetSnapshot,
+  ): Promise<DrainOrder> {
+    const signed = snapshot.shards
+      .flatMap((each) => each.spec.drain ?? [])
+      .filter(({ attempt }) => attempt === request.attempt)
+      .find(({ successor }) => successor.networkId === request.successor.networkId)
+    if (signed !== undefined) return { ...signed, ...request }
+    const { generation } = plan.network
+    const root = (await readRoot(this.#options.own.session.client, snapshot.object))?.secret ?? null
+    const problem = ownerProblem(snapshot, generation, root)
+    if (root !== null && problem === undefined)
+      return signedOrder(request, spec.networkId ?? '', root)
+    throw new RangeError(
+      `generation ${generation} cannot be asked to drain: ${problem ?? 'there is no root Secret'}`,
+    )
+  }
+
+  async #writeShard(
+    { shard, member }: { readonly shard: ShardPlan; readonly member: MemberCluster },
+    spec: Shard['spec'],
+    snapshot: TestnetSnapshot,
+  ): Promise<KubernetesObject> {
+    const { metadata } = snapshot.object
+    const wanted = shardObject(shard)
+    const object: KubernetesObject = {
+      ...wanted,
+      spec: withoutUndefined<Shard['spec']>(spec),
+      metadata: withoutUndefined<ObjectMetadata>({
+        name: wanted.metadata.name,
+        labels: wanted.metadata.labels ?? {},
+        namespace: metadata.namespace ?? '',
+        annotations: { [TESTNET_UID]: metadata.uid ?? '' },
+        ownerReferences: this.#isOwn(member) ? [ownerOf(snapshot.object)] : undefined,
+      }),
+    }
+    const observed = foundShard(snapshot, shard)?.object.metadata ?? null
+    const applied = await member.writer.apply(object, observed)
+    member.shards.note(applied)
+    return applied
+  }
+
+  /** Gives a Shard its keys again, when its member reports that they are missing. */
+  async restoreKeys(
+    { plan, member, object }: FoundShard,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    const givenMs = this.#keysGivenMs.get(object.metadata.uid ?? '') ?? Number.NEGATIVE_INFINITY
+    if (performance.now() - givenMs < KEYS_READ_WITHIN_MS) return
+    const writer = member.session.writer(KEYS_MANAGER)
+    await writer.apply(await this.#keysOf(plan, object, snapshot))
+    this.#noteKeys(object)
+  }
+
+  #noteKeys({ metadata }: KubernetesObject): void {
+    const nowMs = performance.now()
+    for (const [uid, givenMs] of this.#keysGivenMs) {
+      if (nowMs - givenMs >= KEYS_READ_WITHIN_MS) this.#keysGivenMs.delete(uid)
+    }
+    this.#keysGivenMs.set(metadata.uid ?? '', nowMs)
+  }
+
+  /** Writes the key Secret of a newly created Shard, with its activations open. */
+  async #giveKeys(
+    shard: ShardPlan,
+    member: MemberCluster,
+    owner: KubernetesObject,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    const keys = await this.#keysOf(shard, owner, snapshot)
+    try {
+      await member.writer.apply(withActivations(keys, 'open'), null)
+    } catch (error) {
+      if (!isApiError(error, 409)) throw error
+      // Left by whoever was here before: what it says of activations is for the member to decide.
+      await member.writer.apply(keys)
+    }
+    this.#noteKeys(owner)
+  }
+
+  async #keysOf(
+    shard: ShardPlan,
+    owner: KubernetesObject,
+    snapshot: TestnetSnapshot,
+  ): Promise<Manifest<V1Secret>> {
+    const { secret } = await ensureRoot(
+      this.#options.own.session.client,
+      this.#options.own.writer,
+      snapshot.object,
+    )
+    const keys = {
+      secret: shard.network.keys === undefined ? shardSecretOf(secret, shard.shard) : null,
+      tokens: tokenSecretsOf(secret, shard.shard),
+    }
+    const { apiVersion, kind, metadata } = owner
+    const reference = { apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '' }
+    const context = { namespace: metadata.namespace ?? '', owner: reference }
+    return shardSecret(shard, keys, context)
+  }
+
+  async #removeShard(shard: ShardPlan, snapshot: TestnetSnapshot): Promise<void> {
+    const found = foundShard(snapshot, shard)
+    if (found === undefined) return
+    // A testnet that was deleted does not come back.
+    if (snapshot.hub.observed.isDeleted !== true)
+      await this.#networks.noteEnding(shard.network, snapshot)
+    if (found.object.metadata.deletionTimestamp !== undefined && !this.#isOverdue(found.object))
+      return
+    // What it owns goes first, so that a Shard that is gone leaves nothing behind.
+    await found.member.writer.remove(found.object, true)
+  }
+
+  /**
+   * Whether a terminating object has been unchanged for so long that an event may have been lost.
+   */
+  #isOverdue(object: KubernetesObject): boolean {
+    const nowMs = performance.now()
+    const sinceMs = this.#going.get(object) ?? nowMs
+    const isOverdue = nowMs - sinceMs >= ASK_AGAIN_MS
+    this.#going.set(object, isOverdue ? nowMs : sinceMs)
+    return isOverdue
+  }
+
+  async #removeNetwork(
+    network: NetworkPlan,
+    snapshot: TestnetSnapshot,
+    attempts: Attempts,
+  ): Promise<void> {
+    const { own } = this.#options
+    if (snapshot.hub.observed.isDeleted !== true) await this.#networks.noteEnding(network, snapshot)
+    const root = await readRoot(own.session.client, snapshot.object)
+    if (root !== null && root.retired < network.generation) {
+      await own.writer.apply(retiredRoot(snapshot.object, network.generation), root.metadata)
+    }
+    await this.#networks.remove(network, snapshot, attempts)
+  }
+
+  #isOwn(member: MemberCluster): boolean {
+    return member.session === this.#options.own.session
+  }
+}
+
+function memberOf({ clusters }: TestnetSnapshot, name: string | null): MemberCluster | null {
+  return clusters.find((cluster) => cluster.name === name)?.member ?? null
+}
+
+function foundShard({ shards }: TestnetSnapshot, shard: ShardPlan): FoundShard | undefined {
+  return shards.find(({ plan }) => {
+    return plan.cluster === shard.cluster && plan.name === shard.name
+  })
+}

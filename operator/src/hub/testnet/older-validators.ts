@@ -1,0 +1,19 @@
+import type { ApiClient } from '../../client/api-client.ts'
+import { RESOURCES } from '../../client/resource.ts'
+import { LABEL } from '../../objects/labels.ts'
+import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+
+/**
+ * Whether validators of an earlier testnet of this name are still on their way out. Keys and disks
+ * have the same names as those of a new one, and go before the last of these pods.
+ */
+export async function hasOlderValidators(
+  client: ApiClient,
+  { object, hub }: Pick<TestnetSnapshot, 'object' | 'hub'>,
+): Promise<boolean> {
+  const { generations, isDeleted } = hub.observed
+  if (generations.length > 0 || isDeleted === true) return false
+  const { name, namespace = '' } = object.metadata
+  const labelSelector = `${LABEL.testnet}=${name},app.kubernetes.io/component=validator`
+  return (await client.list(RESOURCES.pods, namespace, { labelSelector, limit: '1' })).length > 0
+}

@@ -1,0 +1,101 @@
+import type {
+  FaultDescription,
+  NetworkDescription,
+  TestnetDescription,
+} from '@shardnet/rpc-node/description'
+import { servedDocument, servedStatus } from '../../api/cluster-object.ts'
+import { FaultStatus } from '../../api/fault-status.ts'
+import { faultText } from '../../api/fault-text.ts'
+import type { KubernetesObject, ObjectMetadata } from '../../api/kubernetes-object.ts'
+import { validatorAddressPattern } from '../../objects/names.ts'
+import { type AddressBook, addressBookOf } from '../../plan/network/address-book.ts'
+import { msOf } from '../../plan/faults/fault-order.ts'
+import { targetsOfNames, windowOf } from '../../plan/faults/fault-plan.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import type { Plan } from '../../plan/testnet/plan-testnet.ts'
+import { partsFrom, type TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import type { MemberCluster } from '../clusters/member-clusters.ts'
+
+/** Maximum number of faults in a description. Those that end last are kept. */
+const FAULTS_MAX = 32
+/** Maximum number of single addresses of one generation, so that a ConfigMap holds three. */
+const ADDRESSES_MAX = 2_048
+
+/**
+ * What the RPC node in the hub's cluster is told about its testnet. Pure, and independent of the
+ * clock, so it is written again only when the testnet changes.
+ * @param faults the Faults of all testnets.
+ */
+export function describeTestnet(
+  { object: { metadata }, desired, shards, hub }: TestnetSnapshot,
+  { serving, resharding }: Plan,
+  { own, faults }: { readonly own: MemberCluster; readonly faults: readonly KubernetesObject[] },
+): TestnetDescription {
+  const networks = hub.observed.generations
+    .filter(({ networkId, isEnding }) => networkId !== '' && isEnding !== true)
+    .map(({ network, networkId }): NetworkDescription => {
+      const { generation, shards: count, validatorsPerShard } = network
+      const book = addressBookOf(partsFrom(own, generation, shards), 'http')
+      const addresses = addressesOf(network, book, metadata.namespace ?? '')
+      return { generation, networkId, shards: count, validatorsPerShard, addresses }
+    })
+  const hasGenesis = networks.some(({ generation }) => generation === serving.generation)
+  return {
+    name: metadata.name,
+    corsOrigins: desired.spec.corsOrigins ?? [],
+    serving: hasGenesis ? serving.generation : null,
+    networks,
+    faults: faults
+      .flatMap((fault) => describeFault(fault, metadata) ?? [])
+      .sort((one, other) => one.endsAtMs - other.endsAtMs || one.id.localeCompare(other.id))
+      .slice(-FAULTS_MAX),
+    resharding: resharding && {
+      shards: resharding.to.shards,
+      isPaused: resharding.phase !== 'standby',
+      message: resharding.problem?.message ?? resharding.message,
+    },
+  }
+}
+
+/** For each shard a template if it lies wholly in this cluster, and else a list. */
+function addressesOf(
+  network: NetworkPlan,
+  { local, gateways }: AddressBook,
+  namespace: string,
+): NetworkDescription['addresses'] {
+  const { shards, validatorsPerShard } = network
+  const length = Math.min(validatorsPerShard, Math.ceil(ADDRESSES_MAX / shards))
+  const partsByShard = Map.groupBy(local, ({ shard }) => shard)
+  const remote = new Map(gateways.map((each) => [`${each.shard}/${each.validator}`, each.address]))
+  return Array.from({ length: shards }, (_, shard) => {
+    const template = validatorAddressPattern(network, namespace).replaceAll('{shard}', `${shard}`)
+    const parts = partsByShard.get(shard) ?? []
+    if (parts.some(({ count }) => count === validatorsPerShard)) return template
+    return Array.from({ length }, (_each, validator) =>
+      parts.some(({ start, count }) => validator >= start && validator < start + count)
+        ? template.replace('{validator}', `${validator}`)
+        : (remote.get(`${shard}/${validator}`) ?? null),
+    )
+  })
+}
+
+/** The targets and times of a Fault; null if it belongs to another testnet or has not started. */
+export function describeFault(
+  object: KubernetesObject,
+  testnet: ObjectMetadata,
+): FaultDescription | null {
+  if (object.metadata.namespace !== testnet.namespace) return null
+  const { testnetUid, startTime, endTime, targets = [] } = servedStatus(FaultStatus, object)
+  const startedAtMs = msOf(startTime)
+  if (testnetUid !== testnet.uid || startedAtMs === undefined) return null
+  const fault = servedDocument(object)
+  if (fault?.kind !== 'Fault') return null
+  return {
+    id: fault.metadata.name,
+    action: fault.spec.action,
+    text: faultText(fault.spec),
+    targets: [...targetsOfNames(targets)],
+    startedAtMs,
+    endsAtMs: msOf(endTime) ?? startedAtMs + windowOf(fault.spec).forMs,
+  }
+}

@@ -1,0 +1,209 @@
+import type { V1StatefulSetStatus } from '@kubernetes/client-node'
+import type { TestnetStatus } from '../../api/testnet-status.ts'
+import { isApiError } from '../../client/api-error.ts'
+import { isInCluster } from '../../client/cluster-access.ts'
+import { type ClusterSession, OURS } from '../../client/cluster-session.ts'
+import type { FailedCreateEvents } from '../../client/failed-create-events.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { RESOURCES } from '../../client/resource.ts'
+import type { Writer } from '../../client/writer.ts'
+import { driftOf } from '../../objects/drift.ts'
+import { objectKey, type KubernetesObject, ownerOf } from '../../api/kubernetes-object.ts'
+import { LABEL } from '../../objects/labels.ts'
+import { PORTS, rpcNodeName, validatorAddressPattern } from '../../objects/names.ts'
+import type { NodePorts } from '../../objects/network-policy.ts'
+import {
+  RPC_PART,
+  rpcConfigMap,
+  rpcNetworkPolicy,
+  rpcService,
+  rpcStatefulSet,
+} from '../../objects/rpc-node.ts'
+import { imageInCluster } from '../../plan/kubernetes/cluster-image.ts'
+import type { Cause } from '../../plan/kubernetes/conditions.ts'
+import type { Plan } from '../../plan/testnet/plan-testnet.ts'
+import { podsNotCreated } from '../../plan/kubernetes/pod-problem.ts'
+import type {
+  FoundShard,
+  HubInformers,
+  HubSources,
+  TestnetSnapshot,
+} from '../clusters/hub-snapshot.ts'
+import { isJustCreated } from '../loads/load-pods.ts'
+import type { MemberCluster } from '../clusters/member-clusters.ts'
+import { hasSameData } from '../clusters/network-informers.ts'
+import { describeTestnet } from './rpc-description.ts'
+import type { RpcNodeReports } from './rpc-node-reports.ts'
+import { refreshMounts } from '../clusters/validator-marks.ts'
+
+interface RpcNodeHost extends Pick<HubSources, 'informers' | 'members'> {
+  readonly defaultImage: string
+  readonly nodePorts: NodePorts
+}
+
+interface ReportSources extends Pick<HubSources, 'informers'> {
+  readonly rpcReports: RpcNodeReports
+  /** In place of a pod's address, for a hub that runs outside of the cluster. */
+  readonly addressOf?: ((pod: string) => string) | undefined
+}
+
+/** Creates the informers of the RPC nodes' Services and StatefulSets. */
+export function followRpcNodes(
+  session: ClusterSession,
+): Pick<HubInformers, 'rpcServices' | 'rpcSets'> {
+  const labelSelector = `${OURS},${LABEL.part}=${RPC_PART}`
+  return {
+    rpcServices: session.follow(RESOURCES.services, { labelSelector }),
+    rpcSets: session.follow(RESOURCES.statefulSets, { labelSelector }),
+  }
+}
+
+/**
+ * Keeps a testnet's RPC node, its description and its Service in the hub's cluster. A paused
+ * testnet's pod is left as it is, but is still told what happens.
+ */
+export async function reconcileRpcNode(
+  snapshot: TestnetSnapshot,
+  plan: Plan,
+  { informers, members: { own }, defaultImage, nodePorts }: RpcNodeHost,
+): Promise<void> {
+  const { object, desired } = snapshot
+  const { name, namespace = '' } = object.metadata
+  const { configMaps, networkPolicies } = own.networks
+  const key = `${namespace}/${rpcNodeName(name)}`
+  if (plan.ending !== null) {
+    if (desired.spec.paused) return
+    // The Service stays, because the Testnet may be given more time.
+    for (const kind of [informers.rpcSets, configMaps, networkPolicies]) {
+      const found = kind.get(key)
+      if (found !== undefined) await own.writer.remove(found)
+    }
+    return
+  }
+  const context = { namespace, owner: ownerOf(object) }
+  const keep = (wanted: KubernetesObject, kind: KindInformers) =>
+    applyUnlessForeign(wanted, kind, own.writer)
+  if ((await keep(rpcService(name, context), informers.rpcServices)) === 'foreign') return
+  const description = describeTestnet(snapshot, plan, { own, faults: informers.faults.all() })
+  const told = await keep(rpcConfigMap(description, context), configMaps)
+  if (told === 'foreign') return
+  if (told === 'written' && informers.rpcSets.get(key) !== undefined)
+    await refreshMounts(own, { namespace, name: `${rpcNodeName(name)}-0` })
+  if (desired.spec.paused) return
+  const here = snapshot.clusters.filter(({ member }) => member?.session === own.session)
+  const sets = [...plan.sets, ...snapshot.shards.map((each) => each.plan)]
+  const local = sets.filter(({ cluster }) => here.some((each) => each.name === cluster))
+  const gateways = local.length < sets.length ? nodePorts : null
+  await keep(rpcNetworkPolicy(name, gateways, context), networkPolicies)
+  const [pinned] = servingHere(snapshot, plan, own).flatMap(
+    (each) => each.status.defaultImage ?? [],
+  )
+  const image = imageInCluster(desired.spec.image ?? pinned ?? defaultImage, defaultImage)
+  if (image === '') return
+  const found = informers.rpcSets.get(key)
+  const set = rpcStatefulSet(
+    desired,
+    { image, hasValidatorsHere: local.length > 0, found },
+    context,
+  )
+  await keep(set, informers.rpcSets)
+}
+
+/** Applies an object that is missing or differs. One of that name that is not ours stays. */
+async function applyUnlessForeign(
+  wanted: KubernetesObject,
+  kind: KindInformers,
+  writer: Writer,
+): Promise<'unchanged' | 'written' | 'foreign'> {
+  const apply = async (): Promise<'unchanged' | 'written'> => {
+    const found = kind.get(objectKey(wanted))
+    if (found !== undefined && isAsWanted(wanted, found)) return 'unchanged'
+    kind.note(await writer.apply(wanted, found?.metadata ?? null))
+    return 'written'
+  }
+  try {
+    return await apply()
+  } catch (error) {
+    if (!isApiError(error, 409)) throw error
+  }
+  try {
+    // The cache was stale, and has been refreshed.
+    return await apply()
+  } catch (error) {
+    if (kind.get(objectKey(wanted)) !== undefined || !isApiError(error, 409)) throw error
+    return 'foreign'
+  }
+}
+
+function isAsWanted(wanted: KubernetesObject, found: KubernetesObject): boolean {
+  if (wanted.kind === 'ConfigMap') return hasSameData(wanted, found)
+  return driftOf(wanted, found) === null
+}
+
+function servingHere(
+  { shards }: TestnetSnapshot,
+  { serving }: Plan,
+  own: MemberCluster,
+): readonly FoundShard[] {
+  return shards.filter(
+    ({ plan, member }) =>
+      member.session === own.session && plan.network.generation === serving.generation,
+  )
+}
+
+/**
+ * Adds the RPC node's report to a snapshot. A hub outside of the cluster cannot ask for it: no
+ * condition then depends on the RPC node, and a predecessor stays for the whole time.
+ */
+export function withRpcReport(
+  snapshot: TestnetSnapshot,
+  { informers, rpcReports, addressOf }: ReportSources,
+): TestnetSnapshot {
+  const { object, before, hub } = snapshot
+  const { name, namespace = '', uid = '' } = object.metadata
+  const key = objectKey(object)
+  if (informers.rpcServices.get(key) === undefined || before.ended !== undefined) {
+    rpcReports.forget(key)
+    return snapshot
+  }
+  const service = isInCluster() ? `${name}.${namespace}.svc:${PORTS.http}` : undefined
+  const address = addressOf?.(`${rpcNodeName(name)}-0`) ?? service
+  const said = address === undefined ? undefined : rpcReports.of(key, uid, address)
+  // A new leader leaves a testnet ready until it knows better.
+  const wasReady = before.conditions?.some(
+    (each) => each.type === 'Ready' && each.status === 'True',
+  )
+  const rpcReport = address === undefined || wasReady === true ? said : (said ?? null)
+  const observed = { ...hub.observed, rpcGeneration: said?.generation ?? 0 }
+  return { ...snapshot, rpcReport, hub: { ...hub, observed } }
+}
+
+/** The reason why the API server refuses the pod of a testnet's RPC node; undefined if none. */
+export async function rpcNodeProblem(
+  { metadata: { name, namespace = '' } }: KubernetesObject,
+  { rpcSets }: HubInformers,
+  failedCreates: FailedCreateEvents,
+): Promise<Cause | undefined> {
+  const set = rpcSets.get(`${namespace}/${rpcNodeName(name)}`)
+  const { replicas } = (set?.['status'] ?? {}) as Partial<V1StatefulSetStatus>
+  if (set === undefined || replicas !== 0 || isJustCreated(set)) return undefined
+  const refusal = await failedCreates.of(namespace, rpcNodeName(name))
+  if (refusal === null) return undefined
+  const { reason, message } = podsNotCreated(refusal)
+  return { reason, message: `The RPC node has no pod, so the URL does not answer: ${message}` }
+}
+
+/** The `endpoints` of a status; absent without the Service. */
+export function endpointsIn(
+  snapshot: TestnetSnapshot,
+  plan: Plan,
+  { informers, members }: Pick<HubSources, 'informers' | 'members'>,
+): Pick<TestnetStatus, 'endpoints'> {
+  const { namespace = '', name } = snapshot.object.metadata
+  if (plan.ending !== null || informers.rpcServices.get(`${namespace}/${name}`) === undefined)
+    return {}
+  const rpc = `http://${name}.${namespace}.svc:${PORTS.http}`
+  if (servingHere(snapshot, plan, members.own).length === 0) return { endpoints: { rpc } }
+  const validators = `http://${validatorAddressPattern(plan.serving, namespace)}`
+  return { endpoints: { rpc, validators } }
+}

@@ -1,0 +1,363 @@
+import type { NodePorts } from '../../objects/network-policy.ts'
+import { servedDocument } from '../../api/cluster-object.ts'
+import type { TestnetStatus } from '../../api/testnet-status.ts'
+import { objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
+import { LABEL } from '../../objects/labels.ts'
+import { conditionEvents, mergeConditions } from '../../plan/kubernetes/conditions.ts'
+import { type HubPlan, planHub } from '../../plan/testnet/hub-plan.ts'
+import type { ObservedTestnet } from '../../plan/network/observed.ts'
+import type { ShardPlan } from '../../plan/network/shard-plan.ts'
+import { testnetConditions } from '../../plan/status/testnet-conditions.ts'
+import { testnetEvents } from '../../plan/testnet/testnet-events.ts'
+import {
+  imageOf,
+  nextPollMs,
+  significantTestnetFields,
+  testnetStatus,
+} from '../../plan/status/testnet-status.ts'
+import { usedClusters } from '../../plan/network/used-clusters.ts'
+import { activeFaults } from '../faults/active-faults.ts'
+import { areClustersKnown } from '../clusters/cluster-controller.ts'
+import { Attempts } from '../clusters/attempts.ts'
+import { withOwnerProblems } from '../keys/drain-orders.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
+import { specRefused } from '../../client/refusal-events.ts'
+import { FailedCreateEvents } from '../../client/failed-create-events.ts'
+import type { KindInformers } from '../../client/kind-informers.ts'
+import { CutChecker } from './cut-checker.ts'
+import { GenesisCache } from '../keys/genesis-cache.ts'
+import { HubActions } from './hub-actions.ts'
+import { hasOlderValidators } from './older-validators.ts'
+import {
+  type HubInformers,
+  networkIdOf,
+  type TestnetSnapshot,
+  snapshotOf,
+} from '../clusters/hub-snapshot.ts'
+import { IdleWatch } from '../clusters/idle-watch.ts'
+import type { KeyCoordinatorOptions } from '../keys/key-coordinator.ts'
+import { KeyCoordinators } from '../keys/key-coordinators.ts'
+import type { MemberCluster, MemberClusters } from '../clusters/member-clusters.ts'
+import { NetworkReconciler } from './network-reconciler.ts'
+import { readRoot } from '../keys/root-secret.ts'
+import type { RpcNodeReports } from './rpc-node-reports.ts'
+import { endpointsIn, reconcileRpcNode, rpcNodeProblem, withRpcReport } from './rpc-nodes.ts'
+import { CapacityTracker } from '../clusters/capacity-tracker.ts'
+import { StatusThrottle } from '../../client/status-throttle.ts'
+import type { Writer } from '../../client/writer.ts'
+
+export interface TestnetControllerOptions {
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly jobs: KindInformers
+  readonly writer: Writer
+  readonly events: EventRecorder
+  readonly defaultImage: string
+  readonly cacheFolder: string
+  readonly nodePorts: NodePorts
+  readonly rpcReports: RpcNodeReports
+  readonly addressOf?: KeyCoordinatorOptions['addressOf']
+}
+
+/** The finalizer that keeps a Testnet until nothing of it is left in other clusters. */
+const FINALIZER = 'shardnet.dev/testnet'
+const SOON_MS = 2_000
+
+/** Reconciles Testnets: applies their Shards to the member clusters and reports the status. */
+export class TestnetController {
+  readonly #options: TestnetControllerOptions
+  readonly #actions: HubActions
+  readonly #networks: NetworkReconciler
+  readonly #keys: KeyCoordinators
+  readonly #cuts: CutChecker
+  readonly #refusedSets: FailedCreateEvents
+  readonly #throttle = new StatusThrottle()
+  readonly #idle = new IdleWatch()
+  readonly #capacity = new CapacityTracker()
+
+  constructor(options: TestnetControllerOptions) {
+    this.#options = options
+    const { cacheFolder, nodePorts, addressOf } = options
+    const { own } = options.members
+    this.#keys = new KeyCoordinators({
+      ...{ own, addressOf },
+      publish: (next, snapshot) => this.#networks.publish(next, snapshot),
+    })
+    const genesisCache = new GenesisCache(own, cacheFolder, this.#keys)
+    this.#networks = new NetworkReconciler({ own, genesisCache, nodePorts })
+    this.#actions = new HubActions({ own, genesisCache, networks: this.#networks })
+    const { session } = own
+    const failedCreates = new FailedCreateEvents(session.client, 'Job')
+    this.#refusedSets = new FailedCreateEvents(session.client, 'StatefulSet')
+    this.#cuts = new CutChecker({ ...options, session, failedCreates }, this.#networks)
+  }
+
+  async reconcile(key: string): Promise<number | null> {
+    const { informers, members, writer } = this.#options
+    const object = informers.testnets.get(key)
+    if (object === undefined) {
+      this.#throttle.forget(key)
+      this.#capacity.forget(key)
+      this.#keys.forget(key)
+      this.#options.rpcReports.forget(key)
+      await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), splitObjectKey(key))
+      return null
+    }
+    const isDeleted = object.metadata.deletionTimestamp !== undefined
+    const finalizers = object.metadata.finalizers ?? []
+    if (isDeleted && !finalizers.includes(FINALIZER)) return null
+    const desired = servedDocument(object)
+    if (desired === null) await this.#options.events.report(object, specRefused(object))
+    if (desired?.kind !== 'Testnet') return null
+    if (!areClustersKnown(object, this.#options)) return SOON_MS
+    const sources = { informers, members, idle: this.#idle }
+    const cached = this.#keys.observe(snapshotOf(object, desired, sources, Date.now()))
+    const snapshot = withRpcReport(cached, this.#options)
+    if (!isDeleted && (await this.#setFinalizer(snapshot))) return SOON_MS
+    if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
+    if (await hasOlderValidators(members.own.session.client, snapshot)) return SOON_MS
+    const attempts = new Attempts()
+    await this.#networks.removeOrphans(snapshot, attempts)
+    const hub = await this.#plan(snapshot)
+    if (!isDeleted && hub.actions.length > 0 && isStatusOutdated(snapshot, hub.plan)) {
+      await this.#report(object, snapshot, hub)
+    }
+    // Clients go over to another network before the one that they use is removed.
+    await attempts.make(null, () => reconcileRpcNode(snapshot, hub.plan, this.#options))
+    await this.#carryOut(hub, snapshot, attempts)
+    if (hub.plan.ending === null) await this.#restore(hub, snapshot, attempts)
+    const keysMs = await this.#keys.advance(snapshot, hub.plan, attempts)
+    const cutMs = await this.#cuts.advance(snapshot, hub.plan, attempts)
+    if (attempts.blockers.length > 0) {
+      await this.#report(object, snapshot, {
+        ...hub,
+        blockers: [...attempts.blockers, ...hub.blockers],
+      })
+    }
+    attempts.throwFirst()
+    if (isDeleted && snapshot.hub.observed.generations.length === 0) {
+      await writer.setFinalizers(
+        object,
+        finalizers.filter((each) => each !== FINALIZER),
+      )
+      this.#networks.noteRemoved(object)
+      return null
+    }
+    // The next reconciliation observes what these actions changed, and reports it.
+    if (hub.actions.length === 0)
+      return Math.min(keysMs, cutMs, await this.#report(object, snapshot, hub))
+    if (isWaitingForRemovals(hub, snapshot)) await this.#report(object, snapshot, hub)
+    return SOON_MS
+  }
+
+  /**
+   * Sets the finalizer only while a testnet uses other clusters, which owner references do not
+   * reach. Without it a namespace can be deleted with no operator. Returns whether it wrote.
+   */
+  async #setFinalizer({ object, desired, hub }: TestnetSnapshot): Promise<boolean> {
+    const { finalizers = [] } = object.metadata
+    const isSet = finalizers.includes(FINALIZER)
+    const isRemote = [...usedClusters(desired, hub.placed)].some((name) => name !== null)
+    // What an older generation has in other clusters goes last.
+    if (isSet === isRemote || (isSet && hub.observed.generations.length > 1)) return false
+    const others = finalizers.filter((each) => each !== FINALIZER)
+    await this.#options.writer.setFinalizers(object, isRemote ? [...others, FINALIZER] : others)
+    return true
+  }
+
+  async #carryOut(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
+    let unrecorded: number | null = null
+    for (const action of hub.actions) {
+      // What is not recorded is never applied anywhere.
+      if (action.kind === 'applyShard' && action.shard.network.generation === unrecorded) continue
+      if (action.kind === 'createNetwork' && action.network.predecessor === undefined)
+        await this.#announce(snapshot)
+      const cluster = 'shard' in action ? action.shard.cluster : null
+      const step = (): Promise<void> =>
+        this.#actions.carryOut(action, snapshot, hub.plan.sets, attempts)
+      const isDone = await attempts.make(cluster, step)
+      if (action.kind === 'createNetwork' && !isDone) unrecorded = action.network.generation
+    }
+  }
+
+  /** The clusters that a testnet of that key may have been in. */
+  #membersOf(key: string): readonly MemberCluster[] {
+    const { informers, members } = this.#options
+    const { namespace } = splitObjectKey(key)
+    return informers.clusters
+      .all()
+      .filter(({ metadata }) => metadata.namespace === namespace)
+      .flatMap((cluster) => members.get(objectKey(cluster)) ?? [])
+  }
+
+  /**
+   * Plans a testnet. A new generation or a resharding also needs the root Secret, which has the
+   * last generation number and the owner's key.
+   */
+  async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
+    const key = objectKey(snapshot.object)
+    const planned = (observed: ObservedTestnet): HubPlan => {
+      const clusters = this.#capacity.clustersFor(key, snapshot.clusters)
+      const hub = planHub(snapshot.desired, { ...snapshot.hub, clusters, observed })
+      this.#capacity.take(key, hub, observed)
+      return hub
+    }
+    const hub = planned(snapshot.hub.observed)
+    const isCreating = hub.actions.some(({ kind }) => kind === 'createNetwork')
+    if (!isCreating && hub.plan.resharding?.phase !== 'standby') return hub
+    const root = await readRoot(this.#options.members.own.session.client, snapshot.object)
+    const observed = withOwnerProblems(snapshot.hub.observed, snapshot, root?.secret ?? null)
+    return planned({ ...observed, lastGeneration: root?.retired ?? 0 })
+  }
+
+  /** Restores keys, genesis and address books that were deleted or changed. */
+  async #restore(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
+    const { sets } = hub.plan
+    for (const network of new Set(sets.map((set) => set.network)))
+      await this.#actions.refresh(network, snapshot, sets, attempts)
+    for (const shard of snapshot.shards) {
+      const isMissing = shard.status.conditions?.some(
+        ({ type, status, reason }) =>
+          type === 'Degraded' && status === 'True' && reason === 'KeysMissing',
+      )
+      if (isMissing === true && shard.member.isReachable) {
+        await attempts.make(shard.member.name, () => this.#actions.restoreKeys(shard, snapshot))
+      }
+    }
+  }
+
+  /** Deletes the Shards that an earlier testnet of this name left in an unreachable cluster. */
+  async #removeOrphans({ orphans }: TestnetSnapshot): Promise<number> {
+    for (const { object, member } of orphans) {
+      if (object.metadata.deletionTimestamp === undefined && member.isReachable) {
+        await member.writer.remove(object, true)
+      }
+    }
+    return SOON_MS
+  }
+
+  async #announce({ object, hub }: TestnetSnapshot): Promise<void> {
+    const older = hub.observed.generations.at(-1)
+    if (older === undefined || older.ceremony !== undefined) return
+    const { generation } = older.network
+    await this.#options.events.report(object, {
+      type: 'Warning',
+      reason: 'Recreating',
+      action: 'Recreate',
+      note:
+        older.isEnding === true
+          ? `A new, empty generation of the network is being created: the removal of generation ${generation} had begun.`
+          : `A new, empty generation of the network replaces generation ${generation} once it is ready: ` +
+            'the ledger is not carried over.',
+    })
+  }
+
+  async #report(
+    object: KubernetesObject,
+    snapshot: TestnetSnapshot,
+    hub: HubPlan,
+  ): Promise<number> {
+    const { generation = 0, namespace = '' } = object.metadata
+    const nowMs = Date.now()
+    const { network } = hub.plan
+    const reports = snapshot.shards.map(({ plan, status, object: { metadata } }) => {
+      const ageMs = nowMs - Date.parse(metadata.creationTimestamp ?? '')
+      return { plan, status, isReported: status.observedGeneration === metadata.generation, ageMs }
+    })
+    const isWanted = ({ plan }: { readonly plan: ShardPlan }): boolean =>
+      plan.network.generation === network.generation
+    const seen = {
+      desired: snapshot.desired,
+      hub,
+      shards: reports.filter(isWanted),
+      before: snapshot.before,
+    }
+    const statusSnapshot = {
+      ...seen,
+      older: reports.filter((each) => !isWanted(each)),
+      clusters: snapshot.clusters,
+      keyProblem: this.#keys.problemOf(snapshot),
+      rpcProblem: await rpcNodeProblem(object, this.#options.informers, this.#refusedSets),
+      rpcReport: snapshot.rpcReport,
+      faults: activeFaults(object, this.#options.informers.faults.all()),
+      networkId: networkIdOf(
+        hub.plan.serving,
+        namespace,
+        this.#options.members.own.networks.configMaps,
+      ),
+      stoppedAtMs: snapshot.hub.observed.generations.find(
+        (each) => each.network.generation === hub.plan.serving.generation,
+      )?.attempt?.stoppedAtMs,
+      image: imageOf(seen, this.#options.defaultImage),
+      nowMs,
+    }
+    const updates = testnetConditions(statusSnapshot)
+    const old = snapshot.before.conditions ?? []
+    const conditions = mergeConditions(old, updates, generation, nowMs)
+    const status: TestnetStatus = {
+      observedGeneration: generation,
+      ...testnetStatus(statusSnapshot),
+      ...endpointsIn(snapshot, hub.plan, this.#options),
+      conditions: [...conditions],
+    }
+    const waitMs = await this.#write(object, snapshot.before, status)
+    const change = { before: snapshot.before, after: status }
+    const events = testnetEvents(snapshot.desired, snapshot.hub.observed, change)
+    for (const event of [...conditionEvents(old, updates), ...events])
+      await this.#options.events.report(object, event)
+    return Math.min(nextPollMs(snapshot.desired, conditions), waitMs)
+  }
+
+  /** Writes significant changes at once, and throttles those of measurements alone. */
+  async #write(
+    object: KubernetesObject,
+    before: TestnetStatus,
+    after: TestnetStatus,
+  ): Promise<number> {
+    const key = objectKey(object)
+    const dueMs = this.#throttle.dueInMs(key, {
+      before,
+      after,
+      significantFields: significantTestnetFields,
+    })
+    if (dueMs !== 0) return dueMs ?? Number.POSITIVE_INFINITY
+    const { informers, writer } = this.#options
+    informers.testnets.note(await writer.applyStatus(object, after))
+    this.#throttle.wrote(key)
+    return Number.POSITIVE_INFINITY
+  }
+
+  /** The `namespace/name` of the testnet that an object belongs to, or null. */
+  static keyOf({ metadata }: KubernetesObject): string | null {
+    const testnet = metadata.labels?.[LABEL.testnet]
+    return testnet === undefined ? null : `${metadata.namespace ?? ''}/${testnet}`
+  }
+}
+
+/**
+ * Whether the status describes another specification, network or ending. It is then written before
+ * acting, because a large genesis takes minutes and a removal destroys the evidence of its cause.
+ */
+function isStatusOutdated(
+  { object, before }: TestnetSnapshot,
+  { serving, ending }: HubPlan['plan'],
+): boolean {
+  return (
+    before.observedGeneration !== object.metadata.generation ||
+    (before.ended ?? null) !== ending ||
+    (ending === null && before.generation !== serving.generation)
+  )
+}
+
+/** Whether the plan only awaits deletions, which must not hold back the status. */
+function isWaitingForRemovals({ plan, actions }: HubPlan, { hub }: TestnetSnapshot): boolean {
+  const sets = hub.observed.generations.flatMap(({ shards }) => shards)
+  const going = new Set(sets.filter(({ isGoing }) => isGoing).map((set) => set.plan))
+  const isWaiting = actions.every((each) => each.kind === 'removeShard' && going.has(each.shard))
+  return plan.ending === null && isWaiting
+}
+
+function splitObjectKey(key: string): { readonly namespace: string; readonly name: string } {
+  const [namespace = '', name = ''] = key.split('/')
+  return { namespace, name }
+}

@@ -1,0 +1,168 @@
+import { AccountSigner } from '@shardnet/client'
+import { followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
+import { errorCodeOf, RpcCallError, RpcClient } from '@shardnet/client/rpc'
+import { fetchKeyClaim, nativeTrustOf } from '@shardnet/node/client'
+import type { Genesis } from '@shardnet/node/config'
+import { createCryptoVerifier } from '@shardnet/node/crypto'
+import { isSameSeat } from '@shardnet/protocol/routing'
+import { isClaimProven, quorumOf, type ValidatorId } from '@shardnet/protocol/wire'
+import {
+  planRegistration,
+  type RegistrationStep,
+  type ShownClaim,
+} from '../plan/keys/registration.ts'
+
+/** Validators that one step asks for configurations, and that it gives a request to. */
+const ASKED_MAX = 3
+const ANSWER_MS = 2_000
+
+/** What a {@link Registrar} needs of the launcher or the operator. */
+export interface RegistrarContext {
+  /** The validators that may show a claim. */
+  readonly ids: readonly ValidatorId[]
+  /** The HTTP port of any validator, as `host:port`. */
+  readonly addressOf: (id: ValidatorId) => string
+  /** Null if it is lost. */
+  readonly ownerSeed: Uint8Array | null
+  /**
+   * Whether this is the one key that the validator's disk may register. Each registration ends an
+   * epoch, so a faulty validator must not get as many as it likes.
+   */
+  readonly admit: (id: ValidatorId, peerKey: string) => Promise<boolean>
+}
+
+/** Where the new keys of a validator stand. */
+export interface Registration {
+  readonly id: ValidatorId
+  /** Whether the registration cannot succeed by waiting. */
+  readonly isRefused: boolean
+  /** A clause about the validator, such as `its new keys wait for the next configuration`. */
+  readonly message: string
+}
+
+type Outcome = Omit<Registration, 'id'>
+
+/** Registers the new keys of one network's validators. All that it keeps is a cache. */
+export class Registrar {
+  readonly #trust: GenesisTrust
+  readonly #ids: readonly ValidatorId[]
+  #turn = 0
+
+  constructor(genesis: Genesis) {
+    this.#trust = nativeTrustOf(genesis)
+    this.#ids = genesis.committees.flatMap(({ shard, members }) =>
+      members.map((_, validator) => ({ shard, validator })),
+    )
+  }
+
+  /**
+   * Fetches claims and configurations, and submits what is due. Each question may take 2 s.
+   * @returns one entry for each validator that shows a claim.
+   * @throws what `admit` throws.
+   */
+  async step(context: RegistrarContext): Promise<Registration[]> {
+    const fetched = await Promise.all(context.ids.map((id) => this.#claimOf(id, context)))
+    const shown = fetched.filter((each) => each !== null)
+    if (shown.length === 0) return []
+    this.#turn++
+    const others = this.#ids.filter((id) => !shown.some((each) => isSameSeat(each.id, id)))
+    const answers = await Promise.all(this.#inTurn(others, context).map((one) => this.#follow(one)))
+    if (others.length > 0 && !answers.includes(true))
+      return shown.map(({ id }) => ({ id, ...waitsFor('another validator to answer') }))
+    return Promise.all(
+      shown.map(async (each) => {
+        const step = planRegistration(each, shown, this.#trust.configurations)
+        return { id: each.id, ...(await this.#carryOut(step, context)) }
+      }),
+    )
+  }
+
+  async #claimOf(id: ValidatorId, { addressOf }: RegistrarContext): Promise<ShownClaim | null> {
+    const claim = await fetchKeyClaim(addressOf(id))
+    if (claim === null) return null
+    // A verifier keeps the keys that it has decoded, and a faulty validator may show ever new ones.
+    const isProven = isClaimProven(this.#trust.networkId, id, claim, createCryptoVerifier('bls'))
+    return { id, claim, isProven }
+  }
+
+  /** Whether we have all configurations of that validator now. */
+  async #follow(client: RpcClient): Promise<boolean> {
+    try {
+      return (await followConfigurations(this.#trust, { client, timeoutMs: ANSWER_MS })) === null
+    } catch (error) {
+      if (error instanceof RpcCallError) return false
+      throw error
+    }
+  }
+
+  async #carryOut(step: RegistrationStep, context: RegistrarContext): Promise<Outcome> {
+    if (step.kind === 'refuse') return refusedOutcome(step.reason)
+    if (step.kind === 'registered')
+      return {
+        isRefused: false,
+        message: `its new keys join in configuration ${step.configuration}`,
+      }
+    const { request } = step
+    if (context.ownerSeed === null)
+      return refusedOutcome("the secret with the owner's key is lost or was replaced")
+    if (!(await context.admit(request.id, request.claim.peerKey)))
+      return refusedOutcome('its disk already had other keys, and only a new disk gets new keys')
+    const { networkId, configurations } = this.#trust
+    // A request never expires, and the next member may be about to show that it has lost its keys.
+    const { shard } = configurations.seatOf(request.id, configurations.newest)
+    if (!(await this.#hasQuorum(shard, context)))
+      return waitsFor(`a quorum of shard ${shard} to answer`)
+    const transaction = new AccountSigner(networkId, context.ownerSeed, 0).registerRequest(request)
+    const codes = await Promise.all(
+      this.#inTurn(this.#membersOf(0), context).map((one) => submitRegistration(one, transaction)),
+    )
+    // Nothing proves a code, so one faulty member must not decide what the user is told.
+    const isSaid = (code: string): boolean => codes.filter((one) => one === code).length > 1
+    if (isSaid('NONCE_USED')) return waitsFor('the next configuration')
+    if (isSaid('RESHARDING')) return waitsFor('the end of a resharding')
+    if (isSaid('MALFORMED'))
+      return refusedOutcome('shard 0 says that it takes no more registrations')
+    return waitsFor('shard 0 to commit their registration')
+  }
+
+  #membersOf(shard: number): ValidatorId[] {
+    const { configurations } = this.#trust
+    return this.#ids.filter(
+      (id) => configurations.seatOf(id, configurations.newest).shard === shard,
+    )
+  }
+
+  /** Whether a quorum of a shard serves configurations, which only registered validators do. */
+  async #hasQuorum(shard: number, { addressOf }: RegistrarContext): Promise<boolean> {
+    const asked = this.#membersOf(shard).map((id) => this.#follow(new RpcClient(addressOf(id))))
+    return (await Promise.all(asked)).filter(Boolean).length >= quorumOf(asked.length)
+  }
+
+  #inTurn(ids: readonly ValidatorId[], { addressOf }: RegistrarContext): RpcClient[] {
+    return ids
+      .filter((_, at) => (at + this.#turn * ASKED_MAX) % ids.length < ASKED_MAX)
+      .map((id) => new RpcClient(addressOf(id)))
+  }
+}
+
+/** The code of a refusal, or null. */
+async function submitRegistration(
+  client: RpcClient,
+  transaction: Uint8Array,
+): Promise<string | null> {
+  try {
+    await client.sendTransaction(transaction, { timeoutMs: ANSWER_MS, answerBytesMax: 4_096 })
+    return null
+  } catch (error) {
+    if (error instanceof RpcCallError) return errorCodeOf(error)
+    throw error
+  }
+}
+
+function waitsFor(what: string): Outcome {
+  return { isRefused: false, message: `its new keys wait for ${what}` }
+}
+
+function refusedOutcome(reason: string): Outcome {
+  return { isRefused: true, message: `its new keys are not registered: ${reason}` }
+}

@@ -1,0 +1,197 @@
+import { ENTRY_POINTS_MAX } from '@shardnet/client/rpc'
+import {
+  ceremonyIdOf,
+  createGenesis,
+  draftGenesis,
+  formatAddressBook,
+  networkIdOf,
+  type NodeConfigInput,
+  saveValidatorKeys,
+  shardSecretOf,
+  tokenHashesOf,
+  validatorKeysOf,
+  writeFileDurably,
+} from '@shardnet/node/config'
+import type { Seat } from '@shardnet/protocol/wire'
+import { existsSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
+import type { Alloc } from '../../api/evm.ts'
+import { oneWayMs, regionOf, type Regions } from '../../api/regions.ts'
+import { loadGenesisInputs } from '../../keys/genesis-inputs.ts'
+import { diskBytesMaxOf } from '../../plan/network/disk-budget.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import type { ShardPlan } from '../../plan/network/shard-plan.ts'
+import { publish } from './ceremony-driver.ts'
+import { ensureAdminSecret, loadTokenSecrets } from '../state/admin-secret.ts'
+import { LOCAL_HOST } from '../state/ports.ts'
+import { ensureRootSecret, hasOwnerKey } from '../state/root-secret.ts'
+import { generationFiles, type TestnetFolder, validatorFiles } from '../state/testnet-folder.ts'
+import type { GenerationState, Origin, SetState } from '../state/testnet-state.ts'
+
+/** What a generation's genesis came out as. */
+export interface CreatedNetwork {
+  readonly networkId: string
+  readonly ownerKey: string
+  readonly accountsFile: string
+  readonly ceremony?: string
+}
+
+/**
+ * Makes genesis, account table and the keys of all validators of one generation, with an instance
+ * id of its own. Without a dealer it makes the table and the parameters of the ceremony.
+ */
+export async function createNetwork(
+  folder: TestnetFolder,
+  cacheFolder: string,
+  network: NetworkPlan,
+  { origin, alloc }: { readonly origin: Origin | undefined; readonly alloc: Alloc | undefined },
+): Promise<CreatedNetwork> {
+  const { table, stated } = await loadGenesisInputs(network, alloc, cacheFolder)
+  const options = {
+    ...stated,
+    ...(origin && { predecessor: origin.networkId, snapshots: origin.blocks }),
+    rootSecret: await ensureRootSecret(folder.secretFile),
+  }
+  const { genesisFile, ceremonyFile } = generationFiles(folder, network)
+  if (network.keys === 'Distributed') {
+    const draft = draftGenesis(options)
+    await publish(ceremonyFile, draft)
+    const ceremony = 'The ceremony waits for the validators to start.'
+    return {
+      networkId: ceremonyIdOf(draft),
+      ownerKey: draft.ownerKey,
+      accountsFile: table.file,
+      ceremony,
+    }
+  }
+  const { genesis, keys } = createGenesis(options)
+  const saves = keys.flat().map((seat) => {
+    const { keyFile } = validatorFiles(folder, network.generation, seat.shard, seat.validator)
+    return saveValidatorKeys(keyFile, seat)
+  })
+  await Promise.all([...saves, publish(genesisFile, genesis)])
+  return { networkId: networkIdOf(genesis), ownerKey: genesis.ownerKey, accountsFile: table.file }
+}
+
+/** Writes the configuration of every validator of a set. */
+export async function writeConfigurations(
+  folder: TestnetFolder,
+  {
+    accountsFile,
+    origin,
+    regions,
+  }: Pick<GenerationState, 'accountsFile' | 'regions'> & { readonly origin?: Origin | undefined },
+  plan: ShardPlan,
+  set: Pick<SetState, 'validators'>,
+): Promise<void> {
+  const { generation } = plan.network
+  const hasDealer = plan.network.keys !== 'Distributed'
+  await ensureAdminSecret(folder)
+  const secrets = loadTokenSecrets(folder)
+  const shared = generationFiles(folder, plan.network)
+  const firstStateIn = (here: string) => {
+    if (origin !== undefined) return { originDirectory: relative(here, folder.originDirectory) }
+    if (plan.network.predecessor === undefined) return { accountsFile }
+    return { predecessorFile: relative(here, shared.predecessorFile) }
+  }
+  await Promise.all(
+    set.validators.map(async (seat) => {
+      const files = validatorFiles(folder, generation, plan.shard, seat.validator)
+      const here = dirname(files.configFile)
+      const config: NodeConfigInput = {
+        format: 1,
+        shard: plan.shard,
+        validator: seat.validator,
+        dataDirectory: relative(here, files.dataDirectory),
+        genesisFile: relative(here, shared.genesisFile),
+        ...firstStateIn(here),
+        ...(hasDealer ? {} : { ceremonyFile: relative(here, shared.ceremonyFile) }),
+        keyFile: relative(here, hasDealer ? files.keyFile : files.ownKeyFile),
+        peersFile: relative(here, shared.peersFile),
+        listen: { p2p: `${LOCAL_HOST}:${seat.p2pPort}`, http: `${LOCAL_HOST}:${seat.httpPort}` },
+        ...(seat.adminPort === null
+          ? {}
+          : {
+              admin: {
+                listen: `${LOCAL_HOST}:${seat.adminPort}`,
+                tokenHashes: tokenHashesOf(secrets, { ...seat, generation, shard: plan.shard }),
+              },
+            }),
+        linkDelays: regions && linkDelaysOf(regions, { ...seat, shard: plan.shard }),
+        corsOrigins: plan.corsOrigins,
+        diskBytesMax: diskBytesMaxOf(plan.storage.size, 'local'),
+      }
+      await writeText(files.configFile, `${JSON.stringify(config, null, 2)}\n`)
+    }),
+  )
+}
+
+function linkDelaysOf(regions: Regions, id: Seat): NodeConfigInput['linkDelays'] {
+  const own = regionOf(regions, id)
+  return { by: regions.by, oneWayMs: regions.names.map((_, to) => oneWayMs(regions, own, to)) }
+}
+
+/**
+ * Writes the configuration and the dealer's key of a validator again, if they are missing. It never
+ * touches the data folder: without its log a validator has no activation record, so it does not
+ * vote in an epoch in which it may have voted. A dealer's key needs the root secret.
+ */
+export async function restoreValidatorFiles(
+  folder: TestnetFolder,
+  generation: Parameters<typeof writeConfigurations>[1] & Pick<GenerationState, 'ownerKey'>,
+  plan: ShardPlan,
+  seat: SetState['validators'][number],
+): Promise<void> {
+  const { network, shard } = plan
+  const { configFile, keyFile } = validatorFiles(folder, network.generation, shard, seat.validator)
+  if (!existsSync(configFile))
+    await writeConfigurations(folder, generation, plan, { validators: [seat] })
+  if (network.keys === 'Distributed' || existsSync(keyFile)) return
+  if (!hasOwnerKey(folder.secretFile, generation.ownerKey)) return
+  const secret = shardSecretOf(await ensureRootSecret(folder.secretFile), shard)
+  await saveValidatorKeys(keyFile, validatorKeysOf(secret, shard, seat.validator))
+}
+
+/**
+ * Writes the address book of a generation: everybody's place, before anybody starts.
+ * @param successor its sets, some of which clients are told of.
+ */
+export function writeAddressBook(
+  folder: TestnetFolder,
+  network: Pick<NetworkPlan, 'generation'>,
+  sets: readonly SetState[],
+  successor: readonly SetState[],
+): Promise<void> {
+  const peers = validatorsOfSets(sets).map(({ shard, validator, p2pPort, httpPort }) => {
+    return { shard, validator, address: `${LOCAL_HOST}:${p2pPort}`, rpcPort: httpPort }
+  })
+  const entryPoints = validatorsOfSets(successor)
+    .slice(0, ENTRY_POINTS_MAX)
+    .map(({ httpPort }) => `${LOCAL_HOST}:${httpPort}`)
+  return writeText(
+    generationFiles(folder, network).peersFile,
+    formatAddressBook(peers, entryPoints),
+  )
+}
+
+/** Tells a successor where the sets of its predecessor take clients. */
+export function writePredecessorAddressBook(
+  folder: TestnetFolder,
+  successor: Pick<NetworkPlan, 'generation'>,
+  sets: readonly SetState[],
+): Promise<void> {
+  const peers = validatorsOfSets(sets).map(({ shard, validator, httpPort }) => {
+    return { shard, validator, address: `${LOCAL_HOST}:${httpPort}` }
+  })
+  return writeText(generationFiles(folder, successor).predecessorFile, formatAddressBook(peers))
+}
+
+function validatorsOfSets(sets: readonly SetState[]) {
+  return sets.flatMap(({ object, validators }) =>
+    validators.map((seat) => ({ ...seat, shard: object.spec.shard })),
+  )
+}
+
+function writeText(file: string, text: string): Promise<void> {
+  return writeFileDurably(file, new TextEncoder().encode(text))
+}

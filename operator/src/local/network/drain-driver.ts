@@ -1,0 +1,119 @@
+import type { GenesisTrust } from '@shardnet/client/proofs'
+import { parseGenesis } from '@shardnet/node/config'
+import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { readFile } from 'node:fs/promises'
+import type { ProvedDrain } from '../../api/resharding.ts'
+import { errorMessage } from '../../common/error-message.ts'
+import { compareDrains, drainSubmission, hasOutcome } from '../../plan/resharding/drain.ts'
+import { provedDrainFrom, WAITS_FOR_MAX } from '../../plan/resharding/validator-reports.ts'
+import type { SignedRequest } from '../state/testnet-state.ts'
+import type { ValidatorSet } from '../processes/validator-set.ts'
+
+/** The genesis and the callback of a `DrainDriver`. */
+export interface DrainContext {
+  readonly genesisFile: string
+  /** Called with each later drain of shard 0 that was proved; it has to be stored. */
+  readonly onProved: (drain: ProvedDrain) => void
+}
+
+/** The request of a generation, and what became of it so far. */
+export interface DrainState {
+  readonly signed: SignedRequest
+  readonly proved: ProvedDrain | undefined
+  /** The status reports of the validators that sit in shard 0. */
+  readonly reports: ReturnType<ValidatorSet['reports']>
+  readonly timeoutMs: number
+}
+
+const SUBMIT_EVERY_MS = 2_000
+const ANSWER_MS = 5_000
+
+/**
+ * Submits a generation's request or its cancel to shard 0, and proves the outcome. It follows no
+ * plan, so an overdue drain is cancelled in a paused testnet too.
+ */
+export class DrainDriver {
+  readonly #context: DrainContext
+  #trust: GenesisTrust | undefined
+  readonly #proving = new Set<string>()
+  /** The attempt that is being driven. Its timeout restarts when the supervisor does. */
+  #known = { attempt: 0, sinceMs: 0, waitsFor: [] as readonly number[] }
+  #submitted = { transaction: '', atMs: 0 }
+
+  constructor(context: DrainContext) {
+    this.#context = context
+  }
+
+  /** Whom shard 0 waits for, or last waited for, in an attempt. */
+  waitsFor(attempt: number): number[] {
+    return attempt === this.#known.attempt ? [...this.#known.waitsFor] : []
+  }
+
+  /** Starts the submissions and proofs that are due, without waiting for them. */
+  drive({ signed, proved, reports, timeoutMs }: DrainState): void {
+    const { attempt } = signed.request
+    if (hasOutcome(attempt, proved)) return
+    const nowMs = performance.now()
+    if (this.#known.attempt !== attempt) this.#known = { attempt, sinceMs: nowMs, waitsFor: [] }
+    let furthest = proved
+    for (const { address, report } of reports) {
+      const { drain } = report
+      if (drain === null || drain.attempt < attempt) continue
+      const reported = provedOf(drain)
+      if (proved === undefined || compareDrains(reported, proved) > 0) void this.#prove(address)
+      if (furthest !== undefined && compareDrains(reported, furthest) < 0) continue
+      furthest = reported
+      if (drain.waitsFor.length > 0) this.#known.waitsFor = drain.waitsFor.slice(0, WAITS_FOR_MAX)
+    }
+    const due = drainSubmission(signed.request, proved, nowMs - this.#known.sinceMs >= timeoutMs)
+    if (due === null || reports.length === 0) return
+    const transaction = due === 'request' ? signed.transaction : signed.cancel
+    const { transaction: last, atMs } = this.#submitted
+    if (transaction === last && nowMs < atMs + SUBMIT_EVERY_MS) return
+    this.#submitted = { transaction, atMs: nowMs }
+    for (const { address } of reports) void submitDrainTransaction(address, transaction)
+  }
+
+  async #prove(address: string): Promise<void> {
+    if (this.#proving.has(address)) return
+    this.#proving.add(address)
+    try {
+      const { RpcClient } = await import('@shardnet/client/rpc')
+      const { verifyDrain } = await import('@shardnet/client/proofs')
+      const { nativeTrustOf } = await import('@shardnet/node/client')
+      const { genesisFile, onProved } = this.#context
+      this.#trust ??= nativeTrustOf(parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile))
+      // An outcome is final, however old its header is.
+      const limits = { timeoutMs: ANSWER_MS, ageMsMax: Number.POSITIVE_INFINITY }
+      const found = await verifyDrain(0, this.#trust, { client: new RpcClient(address), ...limits })
+      if (found.kind === 'invalid' || found.drain === null) return
+      const drain = provedDrainFrom(found.drain)
+      onProved({ ...drain, waitsFor: this.waitsFor(drain.attempt) })
+    } catch (error) {
+      console.error(`No proof of the drain from ${address}: ${errorMessage(error)}`)
+    } finally {
+      this.#proving.delete(address)
+    }
+  }
+}
+
+/** A drain with only the fields that the plan reads. */
+export function provedOf(
+  drain: Pick<ProvedDrain, 'attempt' | 'round' | 'successor'> & {
+    readonly overfullShard: number | null
+  },
+): ProvedDrain {
+  const { attempt, round, successor, overfullShard } = drain
+  return { attempt, round, successor, ...(overfullShard === null ? {} : { overfullShard }) }
+}
+
+async function submitDrainTransaction(address: string, transaction: string): Promise<void> {
+  try {
+    const { RpcClient } = await import('@shardnet/client/rpc')
+    await new RpcClient(address).sendTransaction(bytesOfHex(transaction), { timeoutMs: ANSWER_MS })
+  } catch (error) {
+    // It is submitted again until shard 0 proves that it took effect, so copies are refused.
+    if (/NONCE_(?:TAKEN|USED)/.test(errorMessage(error))) return
+    console.error(`The drain request was not accepted by ${address}: ${errorMessage(error)}`)
+  }
+}

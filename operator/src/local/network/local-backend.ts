@@ -1,0 +1,393 @@
+import { initialise } from '@shardnet/node/activation'
+import { splitAddress } from '@shardnet/node/config'
+import { rename } from 'node:fs/promises'
+import { must } from '@shardnet/protocol/primitives'
+import type { AttemptRecord, DrainRequest } from '../../api/resharding.ts'
+import { regionsOf } from '../../api/regions.ts'
+import { errorMessage } from '../../common/error-message.ts'
+import type { Action } from '../../plan/network/action.ts'
+import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import type { ObservedTestnet } from '../../plan/network/observed.ts'
+import type { Resharding } from '../../plan/resharding/resharding-state.ts'
+import { shardObject } from '../../plan/network/shard-object.ts'
+import { placementKey, type ShardPlan } from '../../plan/network/shard-plan.ts'
+import {
+  createNetwork,
+  restoreValidatorFiles,
+  writeAddressBook,
+  writeConfigurations,
+  writePredecessorAddressBook,
+} from './create-network.ts'
+import { Generation } from './generation.ts'
+import { LocalError } from '../state/local-error.ts'
+import { ownFilesIn, removeOwn } from '../state/own-files.ts'
+import { findFreePorts, isFree } from '../state/ports.ts'
+import { signRequest } from '../state/root-secret.ts'
+import { DATA_FILES, GENERATION_FILES } from '../state/testnet-files.ts'
+import { generationFolder } from '../state/testnet-folder.ts'
+import {
+  type GenerationState,
+  saveState,
+  type SetState,
+  type TestnetState,
+} from '../state/testnet-state.ts'
+import type { SetContext, ValidatorSet } from '../processes/validator-set.ts'
+
+/** Where a local backend works. */
+export interface LocalBackendOptions extends SetContext {
+  /** Where account tables are kept for all testnets. */
+  readonly cacheFolder: string
+}
+
+/**
+ * Carries out the actions of a plan with processes and files of this machine, and observes what
+ * became of them. The counterpart of hub/ and member/, which do the same with objects of an API
+ * server.
+ */
+export class LocalBackend {
+  readonly #options: LocalBackendOptions
+  readonly #state: TestnetState
+  readonly #generations = new WeakMap<GenerationState, Generation>()
+  #isStopping = false
+
+  constructor(options: LocalBackendOptions, state: TestnetState) {
+    this.#options = options
+    this.#state = state
+  }
+
+  /** The generations that are not removed, oldest first. */
+  get generations(): readonly Generation[] {
+    return this.#state.generations.map((state) => {
+      const generation =
+        this.#generations.get(state) ??
+        new Generation(
+          { ...this.#options, mode: this.#state.mode, save: () => this.#save() },
+          state,
+        )
+      this.#generations.set(state, generation)
+      return generation
+    })
+  }
+
+  /** The generation with this network's number. */
+  find(network: Pick<NetworkPlan, 'generation'> | undefined): Generation | undefined {
+    return this.generations.find(({ state }) => state.network.generation === network?.generation)
+  }
+
+  /** The observed state for the planner. `idleMs` is the time since the last transaction. */
+  observe(idleMs: number): ObservedTestnet {
+    const { document, createdAtMs, revision, lastGeneration, origin } = this.#state
+    const all = this.generations
+    const isPaired = ({ state: { network } }: Generation): boolean =>
+      this.find(network.predecessor) !== undefined ||
+      all.some(({ state }) => state.network.predecessor?.generation === network.generation)
+    const generations = all.map((each) => each.observe(document.metadata.name, isPaired(each)))
+    return {
+      generations,
+      ageMs: Date.now() - createdAtMs,
+      launchedAtMs: createdAtMs,
+      idleMs,
+      revision,
+      lastGeneration,
+      origin,
+    }
+  }
+
+  /** Does one action; doing it again does no harm. */
+  async carryOut(action: Action): Promise<void> {
+    console.log(
+      `${new Date().toISOString()} ${action.kind} ${'shard' in action ? action.shard.name : action.network.testnet}`,
+    )
+    switch (action.kind) {
+      case 'createNetwork':
+        return this.#createNetwork(action.network)
+      case 'applyShard':
+        return this.#applyShard(action.shard)
+      case 'recordAttempt':
+        return this.#recordAttempt(action.network, action.record)
+      case 'requestDrain':
+        return this.#requestDrain(action.shard.network, action.request)
+      case 'removeShard':
+        return this.#removeShard(action.shard)
+      case 'removeNetwork':
+        return this.#removeNetwork(action.network, action.data)
+    }
+  }
+
+  /** Initialises and starts every validator that should run. Returns when the next start is due. */
+  async driveValidators(): Promise<number> {
+    const sets = this.generations.flatMap(({ state, sets: own }) => (state.isEnding ? [] : own))
+    const nowMs = performance.now()
+    const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
+    const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
+    const starts = steps.filter(({ action }) => action.kind === 'startValidator')
+    await Promise.all(starts.map(({ set, action }) => this.#restore(set, action.validator)))
+    const activations = steps.filter(({ action }) => action.kind === 'initialiseValidator')
+    // A dense process loads its code meanwhile.
+    if (!this.#isStopping) for (const { set } of activations) set.warmUp()
+    if (activations.length > 0)
+      await this.#initialise(
+        activations.map(({ set, action }) => ({ set, seat: action.validator })),
+      )
+    for (const { set, action } of starts) {
+      if (!this.#isStopping) set.start(action.validator.validator)
+    }
+    if (starts.length > 0) this.#save()
+    for (const { action } of starts)
+      console.log(`${new Date().toISOString()} started ${action.validator.name}`)
+    return Math.min(...plans.map(({ plan }) => plan.wakeAtMs))
+  }
+
+  /**
+   * Asks the validators whose status matters now, and drives a ceremony or a drain. It waits for no
+   * answer.
+   * @returns whether to come back soon.
+   */
+  watch(resharding: Resharding | null): boolean {
+    let isWatching = resharding !== null
+    for (const generation of this.generations) {
+      const { network, isEnding } = generation.state
+      if (isEnding) continue
+      // A predecessor that has decided has nothing more to tell.
+      const isDone =
+        resharding?.phase === 'starting' && resharding.from.generation === network.generation
+      const isAwaited = resharding !== null && !isDone
+      for (const set of generation.sets) isWatching = set.probe(isAwaited) || isWatching
+      isWatching = generation.driveCeremony() || isWatching
+      isWatching = generation.driveRegistrations() || isWatching
+      generation.driveDrain(this.#state.drainTimeoutMs)
+    }
+    return isWatching
+  }
+
+  /** Notes the pause and the inheritance of a successor, when it first serves. */
+  noteServing(network: NetworkPlan): void {
+    const serving = this.find(network)
+    if (network.predecessor === undefined || serving === undefined) return
+    if (serving.state.handover !== undefined) return
+    serving.state.handover = serving.handover()
+    this.#save()
+  }
+
+  /**
+   * Replaces each port of a validator that another program has bound while the testnet was stopped.
+   * It must be called before any validator starts.
+   */
+  async replaceTakenPorts(): Promise<void> {
+    const moved = []
+    for (const set of this.generations.flatMap(({ sets }) => sets)) {
+      const before = JSON.stringify(set.state.validators)
+      for (const seat of set.state.validators) await this.#replaceTakenPortsOf(seat)
+      if (JSON.stringify(set.state.validators) !== before) moved.push(set)
+    }
+    if (moved.length === 0) return
+    for (const { state } of this.generations) {
+      const predecessor = this.find(state.network.predecessor)?.state
+      if (predecessor !== undefined)
+        await writePredecessorAddressBook(this.#options.folder, state.network, predecessor.sets)
+    }
+    for (const set of moved) await this.#applyShard(set.plan)
+  }
+
+  /** Ends all validators. None is started afterwards. */
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    await Promise.all(this.generations.flatMap(({ sets }) => sets).map((set) => set.stop()))
+    this.#save()
+  }
+
+  async #createNetwork(network: NetworkPlan): Promise<void> {
+    const { folder, cacheFolder } = this.#options
+    const { genesis, placement } = this.#state.document.spec
+    const regions = regionsOf(placement)
+    const root = generationFolder(folder, network)
+    // A generation that was kept or half-made, and that nobody remembers: never mixed with a new
+    // one.
+    if (ownFilesIn(root, GENERATION_FILES).length > 0)
+      await rename(root, `${root}.kept-${Date.now()}`)
+    const first = { origin: this.#originOf(network), alloc: genesis.evm?.alloc }
+    const created = await createNetwork(folder, cacheFolder, network, first)
+    const predecessor = this.find(network.predecessor)
+    if (predecessor !== undefined)
+      await writePredecessorAddressBook(folder, network, predecessor.state.sets)
+    const { testnet: _, ...shared } = network
+    this.#state.generations.push({
+      network: shared,
+      ...(regions && { regions }),
+      ...created,
+      sets: [],
+      isEnding: false,
+    })
+    this.#state.lastGeneration = network.generation
+    this.#save()
+  }
+
+  async #applyShard(shard: ShardPlan): Promise<void> {
+    const { state: generation, sets } = this.#generationOf(shard.network)
+    const known = sets.find((each) => placementKey(each.plan) === placementKey(shard))?.state
+    const object = shardObject(shard)
+    const validators = known?.validators ?? (await this.#newSeats(shard))
+    const set = { object, validators }
+    const all = [...generation.sets.filter((each) => each !== known), set]
+    // The files come first: a set that is remembered is started, and not applied again.
+    const first = { ...generation, origin: this.#originOf(shard.network) }
+    await writeConfigurations(this.#options.folder, first, shard, set)
+    const successor = this.#state.generations.findLast(
+      ({ network }) => network.predecessor?.generation === shard.network.generation,
+    )
+    await writeAddressBook(this.#options.folder, shard.network, all, successor?.sets ?? [])
+    const before = this.find(shard.network.predecessor)?.state
+    if (before !== undefined)
+      await writeAddressBook(this.#options.folder, before.network, before.sets, all)
+    if (known === undefined) generation.sets.push(set)
+    else known.object = object
+    this.#save()
+  }
+
+  #recordAttempt(network: NetworkPlan, record: AttemptRecord): void {
+    const { state } = this.#generationOf(network)
+    const { attempt, attemptAtMs } = state
+    if (record.attempt !== attempt?.attempt) state.attemptAtMs = Date.now()
+    state.attempt = record
+    try {
+      this.#save()
+    } catch (error) {
+      // The next plan would have a request signed for a record that is not on the disk.
+      Object.assign(state, { attempt, attemptAtMs })
+      throw error
+    }
+  }
+
+  async #requestDrain(network: NetworkPlan, request: DrainRequest | null): Promise<void> {
+    const { state } = this.#generationOf(network)
+    const { signed } = state
+    if (request === null) state.signed = undefined
+    else if (signed?.request.attempt === request.attempt) state.signed = { ...signed, request }
+    else state.signed = await signRequest(this.#options.folder.secretFile, state, request)
+    this.#save()
+  }
+
+  async #newSeats(shard: ShardPlan): Promise<SetState['validators']> {
+    const { start, count } = shard.ordinals
+    const ports = await this.#newPorts(3 * count)
+    const portAt = (index: number) => must(ports[index], 'each validator has three ports')
+    return Array.from({ length: count }, (_, index) => ({
+      validator: start + index,
+      p2pPort: portAt(2 * index),
+      httpPort: portAt(2 * index + 1),
+      adminPort: portAt(2 * count + index),
+      isActivated: shard.network.keys === 'Distributed',
+      process: null,
+      restarts: 0,
+    }))
+  }
+
+  async #replaceTakenPortsOf(seat: SetState['validators'][number]): Promise<void> {
+    for (const kind of ['p2pPort', 'httpPort', 'adminPort'] as const) {
+      const port = seat[kind]
+      if (port === null || (await isFree(port))) continue
+      seat[kind] = must((await this.#newPorts(1))[0], 'one port was asked for')
+    }
+  }
+
+  #newPorts(count: number): Promise<number[]> {
+    const rpcPort = splitAddress(this.#state.rpcNode.listen)?.port ?? 0
+    const taken = new Set([...portsIn(this.#state), rpcPort])
+    return findFreePorts(count, this.#options.folder.root, taken)
+  }
+
+  /** A failure is only logged: the validator then names its missing file, and others start. */
+  async #restore({ plan, state }: ValidatorSet, id: { validator: number }): Promise<void> {
+    const seat = must(
+      state.validators.find(({ validator }) => validator === id.validator),
+      'a set has the validators of its plan',
+    )
+    const generation = {
+      ...this.#generationOf(plan.network).state,
+      origin: this.#originOf(plan.network),
+    }
+    await restoreValidatorFiles(this.#options.folder, generation, plan, seat).catch(console.error)
+  }
+
+  async #initialise(
+    activations: readonly { set: ValidatorSet; seat: { validator: number } }[],
+  ): Promise<void> {
+    const files = activations.map(({ set, seat }) => set.filesOf(seat.validator))
+    // Left by an attempt that failed half-way. No validator ever ran on it: that is saved before a
+    // first start.
+    for (const { dataDirectory } of files) removeOwn(dataDirectory, DATA_FILES)
+    try {
+      await initialise(files.map(({ configFile }) => configFile))
+    } catch (error) {
+      const reason = errorMessage(error)
+      throw new LocalError('launchFailed', `The validators could not be initialised: ${reason}`)
+    }
+    for (const { set, seat } of activations) set.markActivated(seat.validator)
+    this.#save()
+  }
+
+  async #removeShard(shard: ShardPlan): Promise<void> {
+    const { state: generation, sets } = this.#generationOf(shard.network)
+    const set = sets.find((each) => placementKey(each.plan) === placementKey(shard))
+    if (set === undefined) return
+    generation.isEnding = true
+    this.#save()
+    await set.stop()
+    generation.sets.splice(generation.sets.indexOf(set.state), 1)
+    this.#save()
+  }
+
+  /** The files of a generation stay while another descends from it: the audit reads them all. */
+  async #removeNetwork(network: NetworkPlan, data: 'Delete' | 'Retain'): Promise<void> {
+    const { folder } = this.#options
+    const { state: removed, ceremonyStep } = this.#generationOf(network)
+    await ceremonyStep
+    const staying = this.#state.generations.filter((each) => each !== removed)
+    const successors = staying.filter(
+      (each) => each.network.predecessor?.generation === network.generation,
+    )
+    // Its ports are free for a later generation.
+    for (const each of successors) await writePredecessorAddressBook(folder, each.network, [])
+    const needed = new Set(staying.map((each) => each.network.predecessor?.generation))
+    const predecessors: TestnetState['predecessors'] = []
+    const past = [...this.#state.predecessors, removed]
+    for (const each of past.toSorted((a, b) => b.network.generation - a.network.generation)) {
+      if (needed.has(each.network.generation)) {
+        needed.add(each.network.predecessor?.generation)
+        predecessors.unshift({ network: each.network, networkId: each.networkId })
+      } else if (data === 'Delete') {
+        removeOwn(generationFolder(folder, each.network), GENERATION_FILES)
+      }
+    }
+    Object.assign(this.#state, { generations: staying, predecessors })
+    this.#save()
+  }
+
+  /** The snapshots that a generation begins with. Only the first can have any. */
+  #originOf({ generation }: NetworkPlan): TestnetState['origin'] {
+    return generation === 1 ? this.#state.origin : undefined
+  }
+
+  #generationOf(network: NetworkPlan): Generation {
+    const found = this.find(network)
+    if (found !== undefined) return found
+    throw new LocalError(
+      'damagedState',
+      `There is no generation ${network.generation} of ${network.testnet}.`,
+    )
+  }
+
+  #save(): void {
+    saveState(this.#options.folder.stateFile, this.#state)
+  }
+}
+
+/** Every port that a testnet has, running or not. */
+function portsIn(state: TestnetState): readonly number[] {
+  const seats = state.generations.flatMap((each) => each.sets).flatMap((set) => set.validators)
+  return seats.flatMap(({ p2pPort, httpPort, adminPort }) => [
+    p2pPort,
+    httpPort,
+    ...(adminPort === null ? [] : [adminPort]),
+  ])
+}

@@ -1,0 +1,187 @@
+import { allocatorEnvironment, rpcNodeFlags, programFile } from '@shardnet/node/config'
+import { RpcNodeReport, type TestnetDescription } from '@shardnet/rpc-node/description'
+import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs'
+import { z } from 'zod'
+import { errorMessage } from '../../common/error-message.ts'
+import { afterDeath, NO_DEATHS } from './back-off.ts'
+import { removeOwn } from '../state/own-files.ts'
+import { endProcesses } from '../state/process-identity.ts'
+import { reserveRpcAddress, type RpcAddress, urlOf } from '../state/rpc-address.ts'
+import { RPC_NODE_FILES } from '../state/testnet-files.ts'
+import type { TestnetFolder } from '../state/testnet-folder.ts'
+import { saveState, type TestnetState } from '../state/testnet-state.ts'
+import type { TestnetStatus } from '../state/testnet-status.ts'
+import { END_GRACE_MS, exitText, type StartedNode, startNode } from './validator-process.ts'
+
+const Message = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('ready'), report: RpcNodeReport }),
+  z.object({ kind: z.literal('failed'), message: z.string() }),
+])
+
+/**
+ * The seconds without a heartbeat after which the RPC node is killed. Timer ticks are counted
+ * instead of clock time, so that a suspended machine does not look like a hang.
+ */
+const SILENT_SECONDS_MAX = { starting: 120, ready: 15 }
+
+/** What the supervisor wants of its RPC node at present. */
+export interface RpcNodeOrder {
+  readonly description: TestnetDescription
+  /** Whether the testnet has a ledger, without which there is nothing to serve. */
+  readonly hasLedger: boolean
+  /** Whether the validators have started. Its first start waits for that, to slow none of them. */
+  readonly areValidatorsUp: boolean
+}
+
+/**
+ * Runs the RPC node of a local testnet as a child process, and restarts it with a back-off when it
+ * exits or hangs. No method throws: a failure shows in the status and the log, and leaves the
+ * validators alone.
+ */
+export class RpcNodeProcess {
+  readonly #folder: TestnetFolder
+  readonly #state: TestnetState
+  #address: RpcAddress | null = null
+  #hasLedger = true
+  #writtenDescription = ''
+  #run: (StartedNode & { report: RpcNodeReport | null }) | null = null
+  #isDue = false
+  #isStopping = false
+  #backOff = NO_DEATHS
+  #restartTimer: NodeJS.Timeout | undefined
+  #lastEnd: string | null = null
+
+  constructor(folder: TestnetFolder, state: TestnetState) {
+    this.#folder = folder
+    this.#state = state
+  }
+
+  /** Reserves its address. The state remembers it for the next launch. */
+  async reserveAddress(): Promise<void> {
+    this.#address = await reserveRpcAddress(this.#state.rpcNode.listen)
+    this.#state.rpcNode.listen = this.#address.listen
+  }
+
+  /** Updates the description file, and starts the process once it is due. */
+  follow({ description, hasLedger, areValidatorsUp }: RpcNodeOrder): void {
+    this.#isDue ||= areValidatorsUp
+    this.#hasLedger = hasLedger
+    logFailure(() => this.#writeDescription(JSON.stringify(description)))
+    this.#startIfDue()
+  }
+
+  /** The generation before which it needs no more blocks; 0 while it does not say. */
+  get generation(): number {
+    return this.#run?.report?.generation ?? 0
+  }
+
+  /** Ends the process for good, and removes its data if the ledger is gone. */
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    clearTimeout(this.#restartTimer)
+    if (this.#run !== null) await endProcesses([this.#run.identity], END_GRACE_MS)
+    if (!this.#hasLedger) logFailure(() => removeOwn(this.#folder.rpcNodeDirectory, RPC_NODE_FILES))
+  }
+
+  /** Its part of the testnet's status. */
+  status(): Pick<TestnetStatus, 'url' | 'rpcNode'> {
+    if (this.#address === null) return { url: null, rpcNode: null }
+    const notRunning = this.#restartTimer === undefined ? 'starting' : 'waiting'
+    return {
+      url: urlOf(this.#address.listen),
+      rpcNode: {
+        ...this.#address,
+        state: this.#run?.report ? 'running' : notRunning,
+        report: this.#run?.report ?? null,
+        pid: this.#run?.identity.pid ?? null,
+        deathsInRow: this.#backOff.deaths,
+        lastEnd: this.#lastEnd,
+        logFile: this.#folder.rpcNodeLog,
+      },
+    }
+  }
+
+  #writeDescription(text: string): void {
+    if (text === this.#writtenDescription) return
+    const file = this.#folder.descriptionFile
+    writeFileSync(`${file}.new`, text)
+    renameSync(`${file}.new`, file)
+    this.#writtenDescription = text
+  }
+
+  #startIfDue(): void {
+    const isWanted = this.#isDue && !this.#isStopping && this.#hasLedger
+    const isIdle = this.#run === null && this.#restartTimer === undefined
+    if (!isWanted || !isIdle || this.#address === null) return
+    try {
+      this.#watch(startRpcNode(this.#folder, this.#address.listen))
+    } catch (error) {
+      this.#restartLater(errorMessage(error), 0)
+    }
+  }
+
+  #watch(started: StartedNode): void {
+    const run: StartedNode & { report: RpcNodeReport | null } = { ...started, report: null }
+    const startedAtMs = performance.now()
+    let lastWords: string | null = null
+    let silentSeconds = 0
+    const watchdog = setInterval(() => {
+      if (++silentSeconds < SILENT_SECONDS_MAX[run.report === null ? 'starting' : 'ready']) return
+      lastWords = `it hung for ${silentSeconds} s`
+      run.child.kill('SIGKILL')
+    }, 1_000)
+    run.child.on('message', (message) => {
+      silentSeconds = 0
+      const said = Message.safeParse(message).data
+      if (said?.kind === 'ready') run.report = said.report
+      if (said?.kind === 'failed') lastWords = said.message
+    })
+    run.child.once('exit', (code, signalName) => {
+      clearInterval(watchdog)
+      this.#run = null
+      this.#state.rpcNode.process = null
+      if (this.#isStopping) return
+      const how = exitText(code, signalName)
+      const reason = lastWords === null ? how : `${lastWords} (${how})`
+      this.#restartLater(reason, performance.now() - startedAtMs)
+    })
+    this.#run = run
+    this.#state.rpcNode.process = run.identity
+    logFailure(() => saveState(this.#folder.stateFile, this.#state))
+  }
+
+  #restartLater(reason: string, ranForMs: number): void {
+    console.error(`${new Date().toISOString()} the RPC node failed: ${reason}`)
+    this.#lastEnd = reason
+    this.#backOff = afterDeath(this.#backOff, ranForMs)
+    this.#restartTimer = setTimeout(() => {
+      this.#restartTimer = undefined
+      this.#startIfDue()
+    }, this.#backOff.delayMs)
+  }
+}
+
+/** The process exits when its IPC channel closes, so it never outlives the supervisor. */
+function startRpcNode(folder: TestnetFolder, listen: string): StartedNode {
+  const { descriptionFile, rpcNodeDirectory, rpcNodeLog, logs } = folder
+  for (const each of [logs, rpcNodeDirectory]) mkdirSync(each, { recursive: true })
+  const flags = ['--testnet', descriptionFile, '--data', rpcNodeDirectory, '--listen', listen]
+  const log = openSync(rpcNodeLog, 'a')
+  try {
+    const stdio = ['ignore', log, log, 'ipc'] as const
+    return startNode([...rpcNodeFlags, programFile('rpc-node/src/main.ts'), ...flags], {
+      env: { ...allocatorEnvironment, ...process.env },
+      stdio: [...stdio],
+    })
+  } finally {
+    closeSync(log)
+  }
+}
+
+function logFailure(work: () => void): void {
+  try {
+    work()
+  } catch (error) {
+    console.error(error)
+  }
+}

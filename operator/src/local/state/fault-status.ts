@@ -1,0 +1,27 @@
+import { z } from 'zod'
+import { FaultPlan } from '../../api/fault.ts'
+
+/** Most faults that one request may ask for, and that a supervisor remembers. */
+export const FAULTS_MAX = 1_000
+
+/** The state of one fault of a local testnet. Times are Unix milliseconds. */
+export const FaultStatus = z.strictObject({
+  id: z.string(),
+  fault: FaultPlan,
+  /** The fault's progress. `failed` means that it hit no validator before its deadline. */
+  state: z.enum(['scheduled', 'active', 'over', 'cleared', 'failed']),
+  /** How many validators its selector chose; absent before its time. */
+  selected: z.number().optional(),
+  /** Names of the validators that it hit. */
+  targets: z.array(z.string()),
+  startsAtMs: z.number(),
+  endsAtMs: z.number(),
+  /** When the fault first hit a validator; null before that. */
+  appliedAtMs: z.number().nullable(),
+  endedAtMs: z.number().nullable(),
+  /** Warnings for the user, such as that the fault stops a shard or missed some validators. */
+  notes: z.array(z.string()),
+})
+
+/** The state, targets and times of one fault of a local testnet. */
+export type FaultStatus = z.infer<typeof FaultStatus>

@@ -1,0 +1,142 @@
+import { RpcNodeReport } from '@shardnet/rpc-node/description'
+import { z } from 'zod'
+import { Testnet } from '../../api/testnet.ts'
+import { NetworkOfShard } from '../../api/shard.ts'
+import { FaultStatus } from './fault-status.ts'
+import { Mode } from './mode.ts'
+import { ProcessIdentity } from './process-identity.ts'
+import { Handover, StoredRegions } from './testnet-state.ts'
+
+const ValidatorStatus = z.strictObject({
+  /** The validator's name, such as `demo-g1-shard-0-2`. */
+  name: z.string(),
+  generation: z.number(),
+  shard: z.number(),
+  validator: z.number(),
+  /**
+   * The state of its process. `running`: it accepts clients, but may not be ready. `standby`: it
+   * belongs to a successor and has no state yet. `waiting`: it exited and will be restarted.
+   * `paused` and `down` are caused by a fault.
+   */
+  state: z.enum(['starting', 'standby', 'running', 'waiting', 'stopped', 'paused', 'down']),
+  /** Its process id, or null. In dense mode all validators of a generation share one. */
+  pid: z.number().nullable(),
+  /** The `host:port` of its RPC and metrics. */
+  httpAddress: z.string(),
+  /** The `host:port` at which other validators reach it. */
+  p2pAddress: z.string(),
+  restarts: z.number(),
+  /** The number of consecutive exits soon after a start. A kill by a fault does not count. */
+  deathsInRow: z.number(),
+  /** When its process began to take clients, in Unix milliseconds; null while it does not. */
+  upAtMs: z.number().nullable(),
+  /** When it will be restarted, in Unix milliseconds; null unless it is `waiting` or `down`. */
+  startsAtMs: z.number().nullable(),
+  /** How its last process exited, as text for the user; null if none has. */
+  lastEnd: z.string().nullable(),
+  /** Set while its new keys are not registered: what they wait for, or why they are refused. */
+  registration: z.strictObject({ isRefused: z.boolean(), message: z.string() }).optional(),
+  dataDirectory: z.string(),
+  logFile: z.string(),
+})
+/**
+ * The process state, addresses and files of one local validator, as its supervisor reports them.
+ */
+export type ValidatorStatus = z.infer<typeof ValidatorStatus>
+
+const ReshardingStatus = z.strictObject({
+  /**
+   * The phase, as in docs/explanation/resharding.md. In `recreating` an empty network starts, and
+   * in `removing` a generation that is no longer needed is stopped.
+   */
+  phase: z.enum(['standby', 'draining', 'cancelling', 'starting', 'recreating', 'removing']),
+  /** A count such as `3/8`, of new validators or of drained old shards. It may be empty. */
+  progress: z.string(),
+  /** A sentence for the user that says what the resharding is waiting for. */
+  message: z.string(),
+  /** Why the resharding is stalled; null while it makes progress. */
+  problem: z.string().nullable(),
+})
+/** The phase and progress of a local testnet's pending or running change to a new generation. */
+export type ReshardingStatus = z.infer<typeof ReshardingStatus>
+
+const RpcNodeStatus = z.strictObject({
+  /** In `running` it answers at the URL. In `waiting` it has exited and will be restarted. */
+  state: z.enum(['starting', 'running', 'waiting']),
+  /** The `host:port` on which it listens. */
+  listen: z.string(),
+  /** A sentence for the user if the default or remembered address was not available, else null. */
+  note: z.string().nullable(),
+  /** What it serves and lacks; null unless it is `running`. */
+  report: RpcNodeReport.nullable(),
+  pid: z.number().nullable(),
+  /** The number of consecutive exits soon after a start. */
+  deathsInRow: z.number(),
+  /** How its last process exited, as text for the user; null if none has. */
+  lastEnd: z.string().nullable(),
+  logFile: z.string(),
+})
+
+const GenerationFiles = z.strictObject({
+  network: NetworkOfShard,
+  networkId: z.string(),
+  genesisFile: z.string(),
+  validators: z.array(
+    ValidatorStatus.pick({
+      name: true,
+      shard: true,
+      validator: true,
+      dataDirectory: true,
+      logFile: true,
+    }),
+  ),
+})
+
+/** One testnet of this machine as its supervisor knows it; `observeStatus` adds its health. */
+export const TestnetStatus = z.strictObject({
+  name: z.string(),
+  /** The state of its processes. In `running` all accept clients; in `ending` they are stopping. */
+  state: z.enum(['starting', 'running', 'resharding', 'ending', 'stopped']),
+  /** Whether its latest launch runs one process for each validator, or one for all. */
+  mode: Mode,
+  folder: z.string(),
+  /** The time of its latest launch, in Unix milliseconds; `ttl` counts from then. */
+  createdAtMs: z.number(),
+  supervisor: ProcessIdentity.nullable(),
+  /** The URL of its page and JSON-RPC, such as `http://127.0.0.1:7400`; null when stopped. */
+  url: z.string().nullable(),
+  /** The process that serves `url`; null while the testnet is stopped. */
+  rpcNode: RpcNodeStatus.nullable(),
+  document: Testnet,
+  /**
+   * The generation that serves; null before its genesis exists. In a resharding it is the
+   * predecessor, until each new shard has a quorum of ready validators.
+   */
+  network: NetworkOfShard.nullable(),
+  networkId: z.string().nullable(),
+  /** The regions that the serving generation emulates; absent without any. */
+  regions: StoredRegions.optional(),
+  /** What its genesis ceremony waits for; meanwhile it has no network id and no genesis file. */
+  ceremony: z.string().optional(),
+  genesisFile: z.string().nullable(),
+  accountsFile: z.string().nullable(),
+  /** The network with whose snapshots generation 1 began, and their folder; absent without any. */
+  origin: z.strictObject({ networkId: z.string(), directory: z.string() }).optional(),
+  validators: z.array(ValidatorStatus),
+  /** The pause and the inherited ledger of the resharding that began the serving generation. */
+  handover: Handover.nullable(),
+  /** The validators of generations that do not serve yet or no longer serve. */
+  otherValidators: z.array(ValidatorStatus),
+  /** All generations that have files, including removed predecessors; oldest first. */
+  generations: z.array(GenerationFiles),
+  resharding: ReshardingStatus.nullable(),
+  /** The recent distinct values of `resharding`, numbered, so that a poller misses no phase. */
+  steps: z.array(ReshardingStatus.extend({ number: z.number(), atMs: z.number() })),
+  /** The faults that are active now. */
+  faults: z.array(FaultStatus),
+  /** The error of the supervisor's last reconcile, for the user; null if it succeeded. */
+  problem: z.string().nullable(),
+})
+
+/** The status of a local testnet as its supervisor reports it, without its health. */
+export type TestnetStatus = z.infer<typeof TestnetStatus>

@@ -1,0 +1,271 @@
+import { durationMs } from '@shardnet/load-generator/schema'
+import type { LinkRuleOrder } from '@shardnet/node/client'
+import type { Problem } from '@shardnet/node/config'
+import { proposerOf } from '@shardnet/protocol/wire'
+import type { FaultPlan } from '../../api/fault.ts'
+import { quantityBytes } from '../../api/schema/quantity.ts'
+import { faultyMax, type Part } from '../network/placement.ts'
+
+/**
+ * What fault planning needs to know of one shard: its size, its current proposer and its placement.
+ */
+export interface ObservedCommittee {
+  readonly shard: number
+  /** The number of validators in the committee, running or not. */
+  readonly size: number
+  /** The proposer of the current view; null if it is unknown. */
+  readonly proposer: FaultTarget | null
+  /** Whether seats are drawn at random, so that a validator's id need not be its seat. */
+  readonly hasDrawnSeats?: boolean
+  /** Which of its validators run in which cluster; absent for a local testnet. */
+  readonly parts?: readonly Part[]
+}
+
+/** A validator that a fault affects, by its id: its shard and index in the genesis. */
+export interface FaultTarget {
+  readonly shard: number
+  readonly validator: number
+}
+
+/**
+ * A link rule of the validator's admin API without `forMs`, which is set on injection to the
+ * fault's remaining time.
+ */
+export type LinkRuleShape = Omit<LinkRuleOrder, 'forMs'>
+
+/** A fault's action on one validator: kill it, pause it, or shape its links by rules. */
+export type FaultStep =
+  | { readonly kind: 'kill'; readonly target: FaultTarget }
+  | { readonly kind: 'pause'; readonly target: FaultTarget }
+  | {
+      readonly kind: 'shape'
+      readonly target: FaultTarget
+      readonly rules: readonly LinkRuleShape[]
+    }
+
+/** The steps of one fault, with a warning for each shard that it leaves without a quorum. */
+export interface FaultSteps {
+  readonly steps: readonly FaultStep[]
+  /** A sentence for each shard that cannot commit while the fault lasts. */
+  readonly warnings: readonly string[]
+  /** The selected shards whose proposer is unknown, so that the fault misses it. */
+  readonly unheard: readonly number[]
+}
+
+/** Start offset and duration of a fault in milliseconds; each is 0 if its field is unset. */
+export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly forMs: number } {
+  return {
+    atMs: fault.at === undefined ? 0 : durationMs(fault.at),
+    forMs: fault.for === undefined ? 0 : durationMs(fault.for),
+  }
+}
+
+/**
+ * One problem for each cluster, shard or validator that a fault's selector names and the testnet
+ * lacks.
+ */
+export function problemsOfSelector(
+  { selector }: Pick<FaultPlan, 'selector'>,
+  committees: readonly ObservedCommittee[],
+): readonly Problem[] {
+  const size = Math.max(0, ...committees.map((committee) => committee.size))
+  const beyond = (field: 'shards' | 'validators', count: number, noun: string) =>
+    (selector[field] ?? []).flatMap((each, index) => {
+      if (each < count) return []
+      const expected = `below ${count} (${noun} of the testnet)`
+      return [{ path: `selector.${field}[${index}]`, expected, got: String(each) }]
+    })
+  return [
+    ...problemsOfClusters(selector.clusters ?? [], committees),
+    ...beyond('shards', committees.length, 'shards'),
+    ...beyond('validators', size, 'validators of each shard'),
+  ]
+}
+
+function problemsOfClusters(
+  clusters: readonly string[],
+  committees: readonly ObservedCommittee[],
+): readonly Problem[] {
+  const parts = committees.flatMap((committee) => committee.parts ?? [])
+  const known = new Set(parts.flatMap(({ cluster }) => cluster ?? []))
+  const none = parts.length === 0 ? 'runs on this machine' : 'has no placement.clusters'
+  const expected =
+    known.size === 0
+      ? `no cluster, because the testnet ${none} (select shards or validators)`
+      : `a cluster with validators of the testnet (${[...known].join(', ')})`
+  return clusters.flatMap((name, index) =>
+    known.has(name) ? [] : [{ path: `selector.clusters[${index}]`, expected, got: `"${name}"` }],
+  )
+}
+
+/** The part of a shard that has a validator. */
+export function partOf<Found extends Part>(
+  parts: readonly Found[],
+  { shard, validator }: FaultTarget,
+): Found | undefined {
+  return parts.find(({ shard: index, ordinals: { start, count } }) => {
+    return index === shard && validator >= start && validator < start + count
+  })
+}
+
+/** A validator as a status names it, such as `0/2`. */
+export function targetName({ shard, validator }: FaultTarget): string {
+  return `${shard}/${validator}`
+}
+
+/** The validators of such names, in order. */
+export function targetsOfNames(names: Iterable<string>): readonly FaultTarget[] {
+  return [...new Set(names)]
+    .flatMap((name) => {
+      const match = /^([0-9]{1,4})\/([0-9]{1,4})$/.exec(name)
+      return match === null ? [] : [{ shard: Number(match[1]), validator: Number(match[2]) }]
+    })
+    .sort((one, other) => one.shard - other.shard || one.validator - other.validator)
+}
+
+/**
+ * Selects the targets of a fault and the step for each. Pure and deterministic. Link rules go only
+ * to the targets, which shape both directions.
+ * @param id prefix of the link rules' ids, by which they are undone.
+ */
+export function planFault(
+  id: string,
+  fault: FaultPlan,
+  committees: readonly ObservedCommittee[],
+): FaultSteps {
+  const targets = selectTargets(fault, committees)
+  const rules = rulesOf(id, fault, othersOf(targets, committees))
+  const steps = targets.map((target): FaultStep => {
+    if (fault.action === 'kill' || fault.action === 'pause') return { kind: fault.action, target }
+    return { kind: 'shape', target, rules }
+  })
+  const { role, shards } = fault.selector
+  const unheard = committees
+    .filter(({ proposer }) => role === 'Proposer' && proposer === null)
+    .flatMap(({ shard }) => ((shards?.includes(shard) ?? true) ? [shard] : []))
+  return { steps, warnings: warningsOf(fault, targets, committees), unheard }
+}
+
+function selectTargets(
+  { selector }: FaultPlan,
+  committees: readonly ObservedCommittee[],
+): readonly FaultTarget[] {
+  const isChosen = (target: FaultTarget, parts: readonly Part[] = []): boolean =>
+    (selector.validators?.includes(target.validator) ?? true) &&
+    (selector.clusters?.includes(partOf(parts, target)?.cluster ?? '') ?? true)
+  const selected = committees.filter(({ shard }) => selector.shards?.includes(shard) ?? true)
+  if (selector.role === 'Proposer') {
+    const proposers = selected.flatMap(({ proposer }) => proposer ?? [])
+    return proposers.filter((target) => isChosen(target, committees[target.shard]?.parts))
+  }
+  const [first] = committees
+  const most = selector.role === 'FaultyMinority' ? faultyMax(first?.size ?? 1) : Infinity
+  const targets = selected.flatMap(({ shard, size, parts }) =>
+    Array.from({ length: size }, (_, validator) => ({ shard, validator }))
+      .filter((target) => isChosen(target, parts))
+      .slice(0, most),
+  )
+  // Any of them may be drawn into one committee.
+  return first?.hasDrawnSeats === true ? targets.slice(0, most) : targets
+}
+
+/** What a validator says of its seat in `shardnet_status`. */
+export interface SeatReport {
+  readonly id: FaultTarget
+  readonly shard: number
+  readonly validator: number
+  readonly view: number
+}
+
+/** Who may propose in the newest view that a member of a shard tells; null if nobody can tell. */
+export function proposerAmong(
+  reports: readonly SeatReport[],
+  { shard, size, hasDrawnSeats }: Omit<ObservedCommittee, 'proposer'>,
+): FaultTarget | null {
+  const members = reports.filter((each) => each.shard === shard)
+  const view = Math.max(0, ...members.map((each) => each.view))
+  if (view === 0) return null
+  const validator = proposerOf(view, size)
+  if (hasDrawnSeats !== true) return { shard, validator }
+  return members.find((each) => each.validator === validator)?.id ?? null
+}
+
+/**
+ * A partition cuts the hit validators off together: they still reach each other. Other faults are
+ * on every link of a hit validator, and once on a link between two of them: the receiving end
+ * leaves it to the sending one.
+ */
+function rulesOf(id: string, fault: FaultPlan, others: FaultTarget[]): readonly LinkRuleShape[] {
+  const outbound = fault.direction !== 'Inbound'
+  const inbound = fault.direction !== 'Outbound'
+  const effect = effectOf(fault)
+  const out = fault.action === 'partition' ? others : 'all'
+  const rule = (direction: 'outbound' | 'inbound', peers: LinkRuleShape['peers']) =>
+    peers.length === 0 ? [] : [{ id: `${id}-${direction}`, direction, peers, ...effect }]
+  return [
+    ...(outbound ? rule('outbound', out) : []),
+    ...(inbound ? rule('inbound', outbound ? others : out) : []),
+  ]
+}
+
+function effectOf(fault: FaultPlan): Partial<LinkRuleShape> {
+  switch (fault.action) {
+    case 'partition':
+      return { isPartitioned: true }
+    case 'delay':
+      return {
+        latencyMs: durationMs(fault.latency ?? ''),
+        jitterMs: durationMs(fault.jitter ?? ''),
+      }
+    case 'loss':
+      return { loss: Number.parseFloat(fault.share ?? '0') / 100 }
+    case 'bandwidth':
+      return { bytesPerSecond: quantityBytes(fault.bytesPerSecond ?? '1') }
+    case 'kill':
+    case 'pause':
+      return {}
+  }
+}
+
+/** The validators that are no targets. */
+function othersOf(
+  targets: readonly FaultTarget[],
+  committees: readonly ObservedCommittee[],
+): FaultTarget[] {
+  const hit = new Set(targets.map(targetName))
+  return committees
+    .flatMap(({ shard, size }) =>
+      Array.from({ length: size }, (_, validator) => ({ shard, validator })),
+    )
+    .filter((peer) => !hit.has(targetName(peer)))
+}
+
+/**
+ * Faults that leave no quorum in a shard stop it: allowed, and said. A partition may leave the
+ * quorum on its far side.
+ */
+function warningsOf(
+  { action }: FaultPlan,
+  targets: readonly FaultTarget[],
+  committees: readonly ObservedCommittee[],
+): readonly string[] {
+  if (action !== 'kill' && action !== 'pause' && action !== 'partition') return []
+  const [first] = committees
+  if (first?.hasDrawnSeats === true) {
+    const f = faultyMax(first.size)
+    if (targets.length <= f) return []
+    return [
+      `${targets.length} validators are hit, and their seats are drawn at random: a committee with more than ${f} of them may commit nothing meanwhile`,
+    ]
+  }
+  const byShard = Map.groupBy(targets, ({ shard }) => shard)
+  return committees.flatMap(({ shard, size }) => {
+    const hit = byShard.get(shard)?.length ?? 0
+    const quorum = size - faultyMax(size)
+    const together = action === 'partition' ? Math.max(hit, size - hit) : size - hit
+    if (together >= quorum) return []
+    return [
+      `${hit} of ${size} validators of shard ${shard} are hit, which leaves no quorum of ${quorum}: it commits nothing meanwhile`,
+    ]
+  })
+}

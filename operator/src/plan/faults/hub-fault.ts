@@ -1,0 +1,155 @@
+import type { Fault } from '../../api/fault.ts'
+import type { FaultInCluster, FaultOrder, FaultStatus } from '../../api/fault-status.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { ConditionUpdate } from '../kubernetes/conditions.ts'
+import { committeesOf, exactMoment } from './fault-order.ts'
+import { partOf, planFault, problemsOfSelector, windowOf } from './fault-plan.ts'
+import { type FaultSeen, type FaultUpdate, faultProgress } from './fault-progress.ts'
+import { unheardText } from './fault-words.ts'
+import type { NetworkPlan } from '../network/network-plan.ts'
+
+/** The Testnet that a Fault names, as the hub sees it. */
+export interface FaultedTestnet {
+  readonly uid: string
+  readonly createdMs: number
+  /** The generation that serves. */
+  readonly generation: number
+  /** Its network; null while none of its Shards is known. */
+  readonly network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'protocol'> | null
+  readonly placement: Testnet['spec']['placement']
+}
+
+/** What the hub knows of a Fault. */
+export interface HubFaultSnapshot {
+  readonly fault: Fault
+  readonly status: FaultStatus
+  readonly createdMs: number
+  readonly nowMs: number
+  readonly testnet: FaultedTestnet | null
+  /** It belongs to a LoadTest that has its verdict. */
+  readonly isLoadOver: boolean
+  /** Who may propose at the moment, as `shard/validator`; null while nobody was asked. */
+  readonly proposers: readonly string[] | null
+  /** The fault in a cluster, by the name that a status has for it. */
+  readonly seenIn: (cluster: string) => FaultSeen
+}
+
+/** What the hub does next about a Fault. */
+export type HubFaultStep =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'askProposers' }
+  | ({ readonly kind: 'report'; readonly warnings: readonly string[] } & FaultUpdate)
+
+const NOBODY = 'The selector chooses no validator.'
+/** How long after a fault's start time the hub keeps asking for an unknown proposer. */
+const PROPOSERS_WITHIN_MS = 8_000
+const ASK_AGAIN_MS = 250
+const RETRY_MS = 5_000
+/** Maximum wait of a Fault for its testnet to be created. */
+const TESTNET_WITHIN_MS = 600_000
+
+/** Whether nothing more happens to a Fault. */
+function isFaultOver({ state }: FaultStatus): boolean {
+  return state === 'Undone' || state === 'Failed'
+}
+
+/**
+ * Decides the hub's next step for a Fault. Pure. The targets are chosen once, for the whole
+ * network, and written into the order before any member hears of it.
+ */
+export function planHubFault(snapshot: HubFaultSnapshot): HubFaultStep {
+  const { fault, status, createdMs, nowMs, testnet, seenIn } = snapshot
+  if (isFaultOver(status)) return { kind: 'done' }
+  const obstacle = faultObstacle(snapshot)
+  if (status.order !== undefined) {
+    const withdrawn = status.order.withdrawn ?? obstacle
+    const order = withdrawn === null ? status.order : { ...status.order, withdrawn }
+    const progress = faultProgress(fault.spec, { ...status, order }, seenIn, nowMs)
+    return { kind: 'report', warnings: [], ...progress }
+  }
+  if (obstacle !== null)
+    return failedFaultStep(status, `The fault never began, because ${obstacle}.`)
+  const restMs = createdMs + windowOf(fault.spec).atMs - nowMs
+  if (testnet === null)
+    return waitingFaultStep(status, `There is no testnet "${fault.spec.testnet}" yet.`)
+  const bound = { ...status, testnetUid: testnet.uid }
+  if (restMs > 0)
+    return waitingFaultStep(
+      bound,
+      `The fault begins ${fault.spec.at ?? 'soon'} after it was created.`,
+      restMs,
+    )
+  return begin({ ...snapshot, status: bound }, testnet)
+}
+
+/** Why a fault cannot begin or go on. */
+function faultObstacle(snapshot: HubFaultSnapshot): string | null {
+  const { fault, status, createdMs, nowMs, testnet } = snapshot
+  const name = `testnet "${fault.spec.testnet}"`
+  if (snapshot.isLoadOver) return 'its load test has ended'
+  if (status.testnetUid === undefined) {
+    const isForgotten = (testnet?.createdMs ?? nowMs) - createdMs >= TESTNET_WITHIN_MS
+    return isForgotten ? `${name} did not appear within ten minutes` : null
+  }
+  if (testnet?.uid !== status.testnetUid) return `${name} was deleted`
+  const hit = status.order?.generation ?? testnet.generation
+  return hit === testnet.generation ? null : `generation ${hit} of ${name} no longer serves`
+}
+
+function begin(snapshot: HubFaultSnapshot, testnet: FaultedTestnet): HubFaultStep {
+  const { fault, status, proposers, nowMs, seenIn } = snapshot
+  const { network, generation, placement } = testnet
+  const { selector } = fault.spec
+  if (network === null)
+    return waitingFaultStep(status, 'No validators of the testnet are known yet.')
+  const committees = committeesOf(network, { placement, proposers: [...(proposers ?? [])] })
+  const [problem] = problemsOfSelector(fault.spec, committees)
+  if (problem !== undefined)
+    return failedFaultStep(
+      status,
+      `${problem.path}: expected ${problem.expected}, got ${problem.got}.`,
+    )
+  if (selector.role === 'Proposer' && proposers === null) return { kind: 'askProposers' }
+  const { steps, warnings, unheard } = planFault(fault.metadata.name, fault.spec, committees)
+  const dueMs = snapshot.createdMs + windowOf(fault.spec).atMs
+  if (unheard.length > 0 && nowMs < dueMs + PROPOSERS_WITHIN_MS)
+    return waitingFaultStep(status, unheardText(unheard.length), ASK_AGAIN_MS)
+  if (steps.length === 0)
+    return failedFaultStep(status, unheard.length > 0 ? unheardText(unheard.length) : NOBODY)
+  const order: FaultOrder = {
+    time: exactMoment(nowMs),
+    generation,
+    ...(selector.clusters === undefined ? {} : { placement }),
+    ...(proposers === null ? {} : { proposers: [...proposers] }),
+  }
+  const byCluster = Map.groupBy(steps, ({ target }) => {
+    return partOf(committees[target.shard]?.parts ?? [], target)?.cluster ?? ''
+  })
+  const clusters = [...byCluster].map(([name, { length }]): FaultInCluster => {
+    return { name, state: 'Injecting', selected: length, hit: 0 }
+  })
+  const ordered = { ...status, order, selected: steps.length + unheard.length, clusters }
+  return { kind: 'report', warnings, ...faultProgress(fault.spec, ordered, seenIn, nowMs) }
+}
+
+function waitingFaultStep(status: FaultStatus, message: string, againMs = RETRY_MS): HubFaultStep {
+  const condition: ConditionUpdate = {
+    type: 'Succeeded',
+    status: 'Unknown',
+    reason: 'Waiting',
+    message,
+  }
+  const waits = { ...status, state: 'Waiting' }
+  return { kind: 'report', status: waits, condition, warnings: [], againMs }
+}
+
+function failedFaultStep(status: FaultStatus, message: string): HubFaultStep {
+  const condition: ConditionUpdate = {
+    type: 'Succeeded',
+    status: 'False',
+    reason: 'CannotBegin',
+    message,
+  }
+  const failed = { ...status, state: 'Failed', count: 0 }
+  return { kind: 'report', status: failed, condition, warnings: [], againMs: null }
+}

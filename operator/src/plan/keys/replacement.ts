@@ -1,0 +1,22 @@
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import type { Testnet } from '../../api/testnet.ts'
+
+/** The abort signal and the progress callback of a validator's replacement. */
+export interface ReplacementFollower {
+  readonly signal: AbortSignal
+  /** Called with a sentence on what the replacement waits for, possibly the same one repeatedly. */
+  readonly onState: (text: string) => void
+}
+
+/** Why no validator of a testnet may give up its keys now, as a clause about it; or null. */
+export function replacementRefusal(
+  { genesis, validatorsPerShard, paused }: Testnet['spec'],
+  isSettled: boolean,
+): string | null {
+  if (genesis.keys !== 'Distributed')
+    return 'has its keys from a dealer; expected spec.genesis.keys: Distributed, or --keys distributed'
+  if (faultyMaxOf(validatorsPerShard) === 0)
+    return `has committees of ${validatorsPerShard}, which can spare no member; expected at least 4`
+  if (paused) return 'is paused'
+  return isSettled ? null : 'is being created or resharded'
+}

@@ -1,0 +1,130 @@
+import type { Condition } from '../../api/condition.ts'
+
+/** A condition without its generation and transition time, which `mergeConditions` adds. */
+export interface ConditionUpdate {
+  readonly type: string
+  readonly status: 'True' | 'False' | 'Unknown'
+  readonly reason: string
+  readonly message: string
+}
+
+/** The reason and message of a condition. */
+export type Cause = Pick<ConditionUpdate, 'reason' | 'message'>
+
+const MESSAGE_CHARACTERS_MAX = 1_024
+
+/** The condition `Degraded`, for what is wrong or for null. */
+export function degradedBy(problem: Cause | null): ConditionUpdate {
+  const { reason, message } = problem ?? { reason: 'AsExpected', message: 'No problem was found.' }
+  return { type: 'Degraded', status: problem === null ? 'False' : 'True', reason, message }
+}
+
+/**
+ * Combines the condition `Ready` from pod counts with `Available`. The result is not True while the
+ * shard commits no transactions, or its validators have stopped answering.
+ */
+export function readyIfAvailable(
+  ofPods: ConditionUpdate,
+  available: ConditionUpdate,
+): ConditionUpdate {
+  // An operator outside of the cluster never sees a block, and can only count pods.
+  const isOut = available.status !== 'True' && available.reason !== 'NotObserved'
+  return ofPods.status === 'True' && isOut ? { ...available, type: 'Ready' } : ofPods
+}
+
+/** Whether a shard has lost its quorum: a count of ready validators then must not lag. */
+export function lacksQuorum(conditions: readonly Condition[]): boolean {
+  return conditions.some(({ type, reason }) => type === 'Available' && reason === 'QuorumMissing')
+}
+
+/**
+ * The two conditions by which kstatus, and with it Flux, reads a kind that it does not know:
+ * `Reconciling` while waiting helps, `Stalled` when somebody has to do something. Never both.
+ */
+export function kstatusConditions({
+  moving,
+  stuck,
+}: {
+  readonly moving: Cause | null
+  readonly stuck: Cause | null
+}): readonly ConditionUpdate[] {
+  const cause = stuck ??
+    moving ?? { reason: 'UpToDate', message: 'The object matches its specification.' }
+  const { reason, message } = cause
+  const isMoving = stuck === null && moving !== null
+  return [
+    { type: 'Reconciling', status: isMoving ? 'True' : 'False', reason, message },
+    { type: 'Stalled', status: stuck === null ? 'False' : 'True', reason, message },
+  ]
+}
+
+/**
+ * Applies updates to a list of conditions. `lastTransitionTime` changes only with `status`, and
+ * conditions without an update stay.
+ */
+export function mergeConditions(
+  before: readonly Condition[],
+  updates: readonly ConditionUpdate[],
+  generation: number,
+  nowMs: number,
+): readonly Condition[] {
+  const now = momentText(nowMs)
+  const updated = new Set(updates.map(({ type }) => type))
+  const kept = before.filter(({ type }) => !updated.has(type))
+  const made = updates.map(({ type, status, reason, message }): Condition => {
+    const old = before.find((each) => each.type === type)
+    return {
+      type,
+      status,
+      observedGeneration: generation,
+      lastTransitionTime: old?.status === status ? old.lastTransitionTime : now,
+      reason,
+      message: shortened(message),
+    }
+  })
+  return [...kept, ...made]
+}
+
+/** The updates that change the status or reason of a condition; each merits an Event. */
+export function changedConditions(
+  before: readonly Condition[],
+  updates: readonly ConditionUpdate[],
+): readonly ConditionUpdate[] {
+  return updates.filter(({ type, status, reason }) => {
+    const old = before.find((each) => each.type === type)
+    return old?.status !== status || old.reason !== reason
+  })
+}
+
+/**
+ * The Events for a Testnet's or Shard's changed conditions: readiness, each new problem, and when
+ * commits stop or resume for another reason than a start or a resharding.
+ */
+export function conditionEvents(before: readonly Condition[], updates: readonly ConditionUpdate[]) {
+  const isOutage = ({ reason }: Cause): boolean =>
+    reason === 'QuorumMissing' || reason === 'NotCommitting'
+  const problem = updates.find(({ type, status }) => type === 'Degraded' && status === 'True')
+  const available = updates.find(({ type }) => type === 'Available')
+  const wasOut = before.some((each) => each.type === 'Available' && isOutage(each))
+  return changedConditions(before, updates).flatMap((update) => {
+    const { type, status, reason, message: note } = update
+    const isNew = reason !== problem?.reason
+    const isBad = update === problem || (type === 'Available' && isOutage(update) && isNew)
+    const isResumed = type === 'Available' && status === 'True' && wasOut
+    const isReadiness = type === 'Ready' && isNew && update.message !== available?.message
+    if (!isBad && !isResumed && !isReadiness) return []
+    return [{ type: isBad ? 'Warning' : 'Normal', reason, action: 'Reconcile', note } as const]
+  })
+}
+
+/** A moment as the API server writes it: whole seconds. */
+export function momentText(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 19)}Z`
+}
+
+/** A text that fits the message of a condition. */
+export function shortened(text: string): string {
+  return text.length <= MESSAGE_CHARACTERS_MAX
+    ? text
+    : `${text.slice(0, MESSAGE_CHARACTERS_MAX - 1)}…`
+}

@@ -1,0 +1,201 @@
+import type { Shard } from '../../api/shard.ts'
+
+/** The part of a pod, as an API server tells it, in which troubles show. */
+export interface PodReport {
+  readonly metadata: { readonly name: string }
+  readonly status?: {
+    readonly conditions?: readonly {
+      readonly type: string
+      readonly status: string
+      readonly reason?: string
+      readonly message?: string
+      readonly lastTransitionTime?: string
+    }[]
+    readonly containerStatuses?: readonly ContainerReport[]
+  }
+}
+
+interface ContainerReport {
+  readonly state?: {
+    readonly waiting?: { readonly reason?: string; readonly message?: string }
+  }
+  readonly lastState?: {
+    readonly terminated?: {
+      readonly exitCode?: number
+      readonly reason?: string
+      readonly message?: string
+    }
+  }
+}
+
+/** Why validators or load generators do not come up, with what to do about it. */
+export interface PodProblem {
+  readonly reason:
+    | 'ImageCannotStart'
+    | 'VolumeUnbound'
+    | 'Unschedulable'
+    | 'ValidatorFails'
+    | 'PodsRefused'
+    | 'KeysMissing'
+    | 'ImageMissing'
+    | 'GatewaysUnknown'
+    | 'NodePortsExhausted'
+    | 'DisksCannotGrow'
+  readonly message: string
+}
+
+const IMAGE_REASONS = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'InvalidImageName',
+  'ErrImageNeverPull',
+  'ImageInspectError',
+])
+const START_REASONS = new Set([
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
+])
+const WORDS_MAX = 300
+
+/** How long a pod may be unscheduled before that is reported, since its volume takes time. */
+const SCHEDULED_WITHIN_MS = 15_000
+/** Unscheduled pods are also not reported within this time after another one became ready. */
+const OTHERS_WITHIN_MS = 30_000
+
+/**
+ * The worst problem among the pods of a set; null when they are only starting. `calmMs` is the time
+ * since more of them became ready.
+ */
+export function podProblemOf(
+  pods: readonly PodReport[],
+  nowMs: number,
+  calmMs = Number.POSITIVE_INFINITY,
+): PodProblem | null {
+  const problems = pods.flatMap((pod) => {
+    return waitingPod(pod, nowMs, calmMs) ?? problemOfPod(pod) ?? []
+  })
+  const order: readonly PodProblem['reason'][] = [
+    'ImageCannotStart',
+    'ValidatorFails',
+    'VolumeUnbound',
+    'Unschedulable',
+  ]
+  return (
+    problems.sort((one, other) => order.indexOf(one.reason) - order.indexOf(other.reason))[0] ??
+    null
+  )
+}
+
+function waitingPod(
+  { metadata, status }: PodReport,
+  nowMs: number,
+  calmMs: number,
+): PodProblem | null {
+  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled')
+  if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return null
+  const sinceMs = nowMs - Date.parse(scheduled.lastTransitionTime ?? '')
+  if (sinceMs < SCHEDULED_WITHIN_MS || calmMs < OTHERS_WITHIN_MS) return null
+  return unscheduled(metadata.name, scheduled.message ?? '')
+}
+
+function problemOfPod({ metadata, status }: PodReport): PodProblem | null {
+  for (const container of status?.containerStatuses ?? []) {
+    const podProblem = problemOfContainer(metadata.name, container)
+    if (podProblem !== null) return podProblem
+  }
+  return null
+}
+
+function unscheduled(pod: string, message: string): PodProblem {
+  if (/PersistentVolumeClaim/i.test(message)) {
+    return {
+      reason: 'VolumeUnbound',
+      message: `The volume of ${pod} is not bound: ${short(message)} Check spec.storage.className and \`kubectl get storageclass\`.`,
+    }
+  }
+  const advice = /volume('s)? node affinity/i.test(message)
+    ? 'Its volume is tied to a node or zone: uncordon that node, or make room there.'
+    : 'Add nodes, or ask for less in spec.resources.'
+  return {
+    reason: 'Unschedulable',
+    message: `${pod} cannot be scheduled: ${short(message)} ${advice}`,
+  }
+}
+
+function problemOfContainer(pod: string, container: ContainerReport): PodProblem | null {
+  const { reason = '', message = '' } = container.state?.waiting ?? {}
+  if (IMAGE_REASONS.has(reason)) {
+    return {
+      reason: 'ImageCannotStart',
+      message: `The image of ${pod} cannot be pulled (${reason}): ${short(message)} Check spec.image of the Testnet.`,
+    }
+  }
+  if (START_REASONS.has(reason)) {
+    return {
+      reason: 'ImageCannotStart',
+      message: `${pod} cannot be started (${reason}): ${short(message)} Check spec.image of the Testnet.`,
+    }
+  }
+  const last = container.lastState?.terminated
+  if (reason !== 'CrashLoopBackOff' || last === undefined) return null
+  const words = short(last.message ?? last.reason ?? '')
+  return {
+    reason: 'ValidatorFails',
+    message: `${pod} exited with code ${last.exitCode ?? 0}: ${words} See: kubectl logs ${pod} --previous`,
+  }
+}
+
+/** The problem that the API server has no NodePort left for a gateway. @param words its message. */
+export function nodePortsExhausted({ spec }: Shard, words: string): PodProblem {
+  return {
+    reason: 'NodePortsExhausted',
+    message:
+      `Not every one of the ${spec.gateways ?? 0} gateways of this shard has a port, so other clusters may not reach it: ` +
+      `${short(words)} Widen --service-node-port-range of the cluster's API server (and nodePorts of the hub's chart), spread the shards over more clusters, ` +
+      'or remove Services of type NodePort.',
+  }
+}
+
+/** The problem that a set's disks may not grow. @param words the API server's message. */
+export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
+  const { size, className } = spec.storage
+  const which =
+    className === undefined ? 'The StorageClass of the disks' : `StorageClass ${className}`
+  return {
+    reason: 'DisksCannotGrow',
+    message:
+      `The disks of this shard cannot grow to ${size}, so its validators keep their current ` +
+      `size: ${short(words)} ${which} needs allowVolumeExpansion: true, and a provisioner ` +
+      'that can do it. Otherwise reshard, which moves the ledger to new disks.',
+  }
+}
+
+/** The problem that the API server refuses a pod template. @param words its message. */
+export function podsRefused(words: string): PodProblem {
+  return {
+    reason: 'PodsRefused',
+    message: `The API server refuses what the Testnet specifies for its pods: ${short(words)}`,
+  }
+}
+
+/**
+ * The problem that a StatefulSet or Job cannot create its pods, with advice if a quota is the
+ * cause.
+ * @param words the message of the `FailedCreate` Event.
+ */
+export function podsNotCreated(words: string): PodProblem {
+  const advice = /quota: \S+ must specify/.test(words)
+    ? ' Set these in spec.resources.'
+    : words.includes('exceeded quota')
+      ? ' Beside the validators, the quota has to cover the RPC node (one more pod and volume claim in the cluster of the Testnet), the Jobs of load tests, and in a resharding both generations.'
+      : ''
+  return { reason: 'PodsRefused', message: `${words.replace(/\.?$/, '.')}${advice}` }
+}
+
+/** The last line of a message, shortened and ended as a sentence. */
+function short(text: string): string {
+  const line = text.trim().split('\n').at(-1) ?? ''
+  const cut = line.length <= WORDS_MAX ? line : `${line.slice(0, WORDS_MAX - 1)}…`
+  return cut === '' || /[.!?…]$/.test(cut) ? cut : `${cut}.`
+}

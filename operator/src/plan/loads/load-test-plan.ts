@@ -1,0 +1,252 @@
+import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'
+import { arrivalsOf, LoadResult, scheduleMs } from '@shardnet/load-generator'
+import { z } from 'zod'
+import type { LoadTest } from '../../api/load-test.ts'
+import type { LoadTestStatus } from '../../api/testnet-status.ts'
+import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
+
+/** The observed state from which the next step of a LoadTest is decided. */
+export interface LoadTestSnapshot {
+  readonly status: LoadTestStatus
+  readonly testnet: {
+    /** What keeps a load from beginning on it. */
+    readonly obstacle: Cause | null
+    /** The number of the serving generation. */
+    readonly generation: number
+    /** That generation has the ledger of the one before. */
+    readonly isInherited: boolean
+    /** That generation has a successor. */
+    readonly isResharding: boolean
+    /** Shards that load generators would not reach. */
+    readonly outOfReach: readonly number[]
+  } | null
+  readonly job: ObservedJob | null
+  /** Name of the load test of the same testnet whose turn it is; null when it is this one's. */
+  readonly ahead: string | null
+}
+
+/**
+ * A stand-in for the testnet when a LoadTest targets another chain, which the operator cannot see.
+ */
+export function observedChain(isAllowed: boolean): LoadTestSnapshot['testnet'] {
+  const message =
+    'spec.chain is turned off, because it lets a LoadTest use Secrets and reach any address. The chart value otherChains=true of the operator turns it on.'
+  const obstacle = isAllowed ? null : { reason: 'OtherChainsOff', message }
+  return { obstacle, generation: 0, isInherited: false, isResharding: false, outOfReach: [] }
+}
+
+/** The reason shown for a LoadTest that waits because the operator forbids the profile `module`. */
+export const OWN_PROFILES_OFF: Cause = {
+  reason: 'OwnProfilesOff',
+  message:
+    'The profile module is turned off, because it runs code of the author of a LoadTest in pods that reach the validators. The chart value ownProfiles=true of the operator turns it on.',
+}
+
+/** A load test of one testnet that has no verdict yet. */
+export interface OpenLoadTest {
+  readonly name: string
+  readonly wasStarted: boolean
+  readonly createdMs: number
+}
+
+/** The load test whose turn it is: one that has started, or else the oldest. Pure. */
+export function firstInLine(tests: readonly OpenLoadTest[]): string | null {
+  const [first] = tests.toSorted(
+    (one, other) =>
+      Number(other.wasStarted) - Number(one.wasStarted) ||
+      one.createdMs - other.createdMs ||
+      (one.name < other.name ? -1 : 1),
+  )
+  return first?.name ?? null
+}
+
+/** A Job of a load generator as it was found. */
+export interface ObservedJob {
+  /**
+   * It was made for this load test, and not for an earlier one of its name, whose garbage is not
+   * collected yet.
+   */
+  readonly isOurs: boolean
+  readonly generation: number
+  /** The load has started in all of its pods. */
+  readonly isUnderWay: boolean
+  readonly isComplete: boolean
+  /** Why it failed; null while it did not. */
+  readonly failure: string | null
+  /** What keeps its pods from starting, as far as anybody looked; null where nothing does. */
+  readonly podProblem: Cause | null
+  readonly ageMs: number
+}
+
+/** The next step of a load test. */
+export type LoadTestStep =
+  | { readonly kind: 'wait'; readonly reason: string; readonly why: string }
+  | { readonly kind: 'createJob' }
+  /** Its network was resharded before its load began: it waits for a Job of the successor. */
+  | { readonly kind: 'withdrawJob' }
+  /** Its generators are on their way, or kept from it. */
+  | { readonly kind: 'awaitPods'; readonly cause: Cause }
+  | { readonly kind: 'running' }
+  /** The load has begun: what is timed by it begins too. */
+  | { readonly kind: 'recordStart' }
+  | { readonly kind: 'collectResult' }
+  /**
+   * Its generators end: the result may be there before the cluster has noted the end of its Job,
+   * which takes seconds.
+   */
+  | { readonly kind: 'pollResult' }
+  /** It ended without a result: the pods say why. */
+  | { readonly kind: 'diagnoseFailure'; readonly failure: string }
+  | { readonly kind: 'end'; readonly verdict: 'Aborted' | 'Error'; readonly why: string }
+  | { readonly kind: 'done' }
+
+/**
+ * Decides the next step of a LoadTest. Pure. A load test runs once, on one ledger: it goes on
+ * with a generation that inherits it, and is aborted by one that does not.
+ */
+export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot): LoadTestStep {
+  if (status.verdict !== undefined) return { kind: 'done' }
+  // Whatever becomes of its Job or its testnet, it has a result by now.
+  if (status.loadEndTime !== undefined) return { kind: 'collectResult' }
+  const wasStarted = status.generators !== undefined
+  if (job === null || !job.isOurs) {
+    if (wasStarted) {
+      return { kind: 'end', verdict: 'Aborted', why: 'Its load generator was removed.' }
+    }
+    if (testnet === null) return waiting(NO_TESTNET, 'NoTestnet')
+    if (testnet.isResharding)
+      return waiting('The load test begins when the resharding has ended.', 'Resharding')
+    if (testnet.obstacle !== null) return waiting(testnet.obstacle.message, testnet.obstacle.reason)
+    const [first] = testnet.outOfReach
+    if (first !== undefined)
+      return { kind: 'wait', reason: 'OutOfReach', why: outOfReachText(first) }
+    if (job !== null) return waiting(LEFT_BEHIND)
+    if (ahead !== null) return waiting(afterAnother(ahead))
+    return { kind: 'createJob' }
+  }
+  // What came out before the network changed is a result of the network that it was about.
+  if (job.isComplete) return { kind: 'collectResult' }
+  if (testnet === null) return { kind: 'end', verdict: 'Aborted', why: 'The testnet is gone.' }
+  const isElsewhere = testnet.generation !== job.generation
+  if (isElsewhere && !testnet.isInherited) {
+    const why = `Generation ${testnet.generation} of the testnet replaced generation ${job.generation}, which it loaded.`
+    return { kind: 'end', verdict: 'Aborted', why }
+  }
+  const hasBegun = status.startTime !== undefined
+  if (isElsewhere && !hasBegun && !job.isUnderWay) return { kind: 'withdrawJob' }
+  if (job.failure !== null) return { kind: 'diagnoseFailure', failure: job.failure }
+  if (job.isUnderWay) return { kind: hasBegun ? 'running' : 'recordStart' }
+  return hasBegun ? { kind: 'pollResult' } : awaited(job)
+}
+
+/** Maximum wait for a Job's pods to start, which allows for new nodes. */
+export const KEPT_FROM_START_MS_MAX = 600_000
+export const RUNNING: Cause = { reason: 'Running', message: 'The load is running.' }
+export const CHECKING: Cause = {
+  reason: 'CheckingSafety',
+  message: 'The load has ended. A Job copies the logs of the validators and checks their safety.',
+}
+export const STARTING: Cause = { reason: 'Starting', message: 'The load generators are starting.' }
+
+function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
+  if (podProblem === null || ageMs < KEPT_FROM_START_MS_MAX) {
+    return { kind: 'awaitPods', cause: podProblem ?? STARTING }
+  }
+  const minutes = Math.round(KEPT_FROM_START_MS_MAX / 60_000)
+  const why = `Its load generators could not start within ${minutes} minutes. ${podProblem.message}`
+  return { kind: 'end', verdict: 'Aborted', why }
+}
+
+/** The short text of the STATUS column of a LoadTest. */
+export function loadTestState(
+  { status, reason }: ConditionUpdate,
+  { spec }: Pick<LoadTest, 'spec'>,
+  runsForMs: number,
+): string {
+  if (status !== 'Unknown') return 'Ended'
+  if (reason === CHECKING.reason) return 'Checking safety'
+  if (reason === 'Waiting' || reason === 'Starting') return reason
+  if (reason !== 'Running') return `Waiting: ${reason}`
+  // The length of a search is not known in advance, so it has no percentage.
+  if (spec.search !== undefined) return 'Running'
+  const tenths = Math.floor((runsForMs / scheduleMs(arrivalsOf(spec.arrivals))) * 10)
+  return `Running ${Math.min(10, tenths) * 10}%`
+}
+
+function waiting(why: string, reason = 'Waiting'): LoadTestStep {
+  return { kind: 'wait', reason, why }
+}
+
+function afterAnother(name: string): string {
+  return `The load test begins when LoadTest ${name} has ended: both would send from the same accounts and disturb each other.`
+}
+
+function outOfReachText(shard: number): string {
+  return (
+    `Load generators run in this cluster and find too few validators of shard ${shard}: they ` +
+    'need 2f + 1. They reach validators of other clusters through gateways, which the ' +
+    'operators there report (chart value gateways=true). The load starts as soon as enough ' +
+    'are reported.'
+  )
+}
+
+const NO_TESTNET = 'The Testnet that spec.testnet names does not exist in this namespace.'
+const LEFT_BEHIND = 'The Job of an earlier load test of this name is not gone yet.'
+
+/** What the operator reads of a result, whatever else is in it. */
+const Readable = z.looseObject({
+  verdict: z.looseObject({
+    kind: z.string(),
+    reasons: z.array(z.string()),
+    notes: z.array(z.string()).default([]),
+  }),
+  committedPerSecond: z.number().nullable(),
+  search: z.looseObject({ knee: z.looseObject({ value: z.number() }).nullable() }).nullish(),
+  latency: z.looseObject({
+    byKind: z
+      .array(
+        z.looseObject({
+          kind: z.enum(['inside', 'across', 'deal']),
+          summary: z.looseObject({ p50Ms: z.number(), p99Ms: z.number() }),
+        }),
+      )
+      .default([]),
+  }),
+})
+
+/** The figures and the verdict of a result as a status shows them; null when it is none. */
+export function figuresOfResult(
+  result: unknown,
+): (LoadTestStatus & { readonly verdict: string }) | null {
+  const parsed = Readable.safeParse(result)
+  if (!parsed.success) return null
+  const { verdict, committedPerSecond, latency, search } = parsed.data
+  const kind = verdict.kind.replace(/^./, (first) => first.toUpperCase())
+  const percentiles = latency.byKind.map(
+    ({ kind: name, summary: { p50Ms, p99Ms } }) =>
+      [name, { p50: `${Math.round(p50Ms)}ms`, p99: `${Math.round(p99Ms)}ms` }] as const,
+  )
+  // A search is one generator's.
+  const mayShare = kind === 'GeneratorLimited' && !search
+  const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
+  const knee = search?.knee
+  const whole = LoadResult.safeParse(result).data
+  const caveats = whole === undefined ? '' : caveatsOf(whole).join(', ')
+  return {
+    verdict: kind,
+    ...(caveats === '' ? {} : { caveats }),
+    message: shortened(verdictMessage({ ...verdict, reasons })),
+    committedPerSecond: Math.round(committedPerSecond ?? 0),
+    ...(knee ? { knee: Math.round(knee.value) } : {}),
+    ...(percentiles.length === 0 ? {} : { latency: Object.fromEntries(percentiles) }),
+  }
+}
+
+function shortened(message: string): string {
+  const rest = '… The report has the rest.'
+  if (message.length <= MESSAGE_CHARACTERS_MAX) return message
+  return message.slice(0, MESSAGE_CHARACTERS_MAX - rest.length) + rest
+}
+
+const MESSAGE_CHARACTERS_MAX = 1_000
+const MORE = 'Raise spec.generators to share the load'

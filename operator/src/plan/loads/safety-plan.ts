@@ -1,0 +1,138 @@
+import { evmMemoryBytesOf } from '@shardnet/node/config'
+import type { LoadResult } from '@shardnet/load-generator'
+import { type Quantity, quantityBytes } from '../../api/schema/quantity.ts'
+import type { Cause } from '../kubernetes/conditions.ts'
+import {
+  CHECKING,
+  KEPT_FROM_START_MS_MAX,
+  type LoadTestSnapshot,
+  type ObservedJob,
+} from './load-test-plan.ts'
+import type { NetworkPlan } from '../network/network-plan.ts'
+import type { ShardPlan } from '../network/shard-plan.ts'
+
+/** The observed state from which the next step of a safety check is decided. */
+export interface SafetySnapshot {
+  readonly testnet: Pick<
+    NonNullable<LoadTestSnapshot['testnet']>,
+    'generation' | 'isInherited'
+  > | null
+  /**
+   * The generation whose ledger is to be checked; null when a load's Job, which names it, is gone.
+   */
+  readonly loaded: number | null
+  /** The Job of the check's name. */
+  readonly job: ObservedJob | null
+}
+
+/** The next step of a safety check. */
+export type SafetyStep =
+  | { readonly kind: 'createJob' }
+  | { readonly kind: 'wait'; readonly cause: Cause }
+  | { readonly kind: 'readOutcome' }
+  /** The Job's pods say why. */
+  | { readonly kind: 'diagnoseFailure'; readonly failure: string }
+  /** `reason` completes "not checked: …". */
+  | { readonly kind: 'giveUp'; readonly reason: string }
+
+/** Decides the next step of a safety check. Pure. */
+export function planSafety({ testnet, loaded, job }: SafetySnapshot): SafetyStep {
+  if (job?.isOurs === true && job.isComplete) return { kind: 'readOutcome' }
+  if (job?.isOurs === true) return whileItRuns(job)
+  if (testnet === null) return giveUp('the testnet is gone')
+  if (loaded === null) return giveUp('the Jobs of the LoadTest were removed')
+  if (testnet.generation !== loaded && !testnet.isInherited)
+    return giveUp(`generation ${testnet.generation} replaced the ledger that was loaded`)
+  if (job === null) return { kind: 'createJob' }
+  return waitFor('An earlier Job of this name is not gone yet.')
+}
+
+function whileItRuns({ failure, podProblem, ageMs }: ObservedJob): SafetyStep {
+  if (failure !== null) return { kind: 'diagnoseFailure', failure }
+  if (podProblem === null) return { kind: 'wait', cause: CHECKING }
+  if (ageMs < KEPT_FROM_START_MS_MAX) return waitFor(podProblem.message)
+  const minutes = KEPT_FROM_START_MS_MAX / 60_000
+  return giveUp(`its pod could not start within ${minutes} minutes. ${podProblem.message}`)
+}
+
+function waitFor(why: string): SafetyStep {
+  return { kind: 'wait', cause: { ...CHECKING, message: `The safety check waits. ${why}` } }
+}
+
+function giveUp(reason: string): SafetyStep {
+  return { kind: 'giveUp', reason }
+}
+
+/** What the Job of a safety check gets. */
+export interface SafetyBudget {
+  readonly memoryBytes: number
+  readonly memoryBytesMax: number
+  readonly diskBytes: number
+  readonly diskBytesMax: number
+  readonly seconds: number
+}
+
+const MEBIBYTE = 2 ** 20
+const GIBIBYTE = 2 ** 30
+/** The factor from estimate to limit, since the logs also hold earlier runs. */
+const HEADROOM = 4
+
+interface CheckedWork {
+  readonly counts: { readonly sent: number }
+  readonly shards: readonly Pick<LoadResult['shards'][number], 'heightFirst' | 'heightLast'>[]
+}
+
+/**
+ * Sizes the check by the run: it copies every transaction and block from each validator of its
+ * shard, verifies a transaction's signature once, and keeps accounts and blocks in memory.
+ */
+export function safetyBudgetOf(
+  { counts, shards }: CheckedWork,
+  { validatorsPerShard, accounts, shards: count, evm }: NetworkPlan,
+): SafetyBudget {
+  const heights = shards.reduce((sum, shard) => sum + shard.heightLast - shard.heightFirst, 0)
+  const blocks = heights * validatorsPerShard
+  const held = accounts.perShard * (accounts.shards ?? count)
+  const memory =
+    256 * MEBIBYTE +
+    512 * held +
+    4_096 * blocks +
+    64 * counts.sent +
+    evmMemoryBytesOf({ shards: 1, evm })
+  const disk =
+    64 * MEBIBYTE + (256 * counts.sent + 192 * held) * validatorsPerShard + 2_048 * blocks
+  return {
+    // A larger request would find no machine, and the limit leaves room to try.
+    memoryBytes: Math.min(memory, 2 * GIBIBYTE),
+    memoryBytesMax: Math.max(HEADROOM * memory, 2 * GIBIBYTE),
+    diskBytes: Math.min(disk, 8 * GIBIBYTE),
+    diskBytesMax: Math.max(HEADROOM * disk, 16 * GIBIBYTE),
+    seconds: 1_800 + Math.ceil(counts.sent / 1_000 + blocks / 100),
+  }
+}
+
+/** Validators keep about this many epochs. */
+const EPOCHS_KEPT = 16
+/** The log may take a quarter of a disk, and a transaction takes about 256 bytes there. */
+const DISK_BYTES_PER_TRANSACTION = 4 * 256
+
+/**
+ * Sizes the check of a cut. Nobody has counted the transactions in the predecessor's logs, so the
+ * requests follow its blocks, and the limits of disk and time allow for full logs.
+ * @param sets of both generations, with the heights that they report.
+ */
+export function cutBudgetOf(
+  sets: readonly (Pick<ShardPlan, 'network' | 'shard'> & { readonly height: number })[],
+  predecessor: NetworkPlan,
+  diskSize: Quantity,
+): SafetyBudget {
+  const byShard = new Map(sets.map((set) => [`${set.network.generation}/${set.shard}`, set]))
+  const shards = [...byShard.values()].map(({ network, height }) => {
+    const heightLast = Math.min(height, EPOCHS_KEPT * network.protocol.epochBlocks)
+    return { heightFirst: 0, heightLast }
+  })
+  const sent = (predecessor.shards * quantityBytes(diskSize)) / DISK_BYTES_PER_TRANSACTION
+  const { diskBytesMax, seconds } = safetyBudgetOf({ counts: { sent }, shards }, predecessor)
+  const idle = safetyBudgetOf({ counts: { sent: 0 }, shards }, predecessor)
+  return { ...idle, diskBytesMax: Math.ceil(diskBytesMax), seconds }
+}

@@ -1,0 +1,54 @@
+import type { AttemptRecord, DrainRequest } from '../../api/resharding.ts'
+import type { NetworkPlan } from './network-plan.ts'
+import type { ShardPlan } from './shard-plan.ts'
+
+/** One idempotent step of a testnet's plan, which the local or the Kubernetes backend executes. */
+export type Action =
+  /** Make genesis and keys of a generation: a successor's, if it names a `predecessor`. */
+  | { readonly kind: 'createNetwork'; readonly network: NetworkPlan }
+  /** Create a set of validators, or update its settings that are not part of the genesis. */
+  | {
+      readonly kind: 'applyShard'
+      readonly shard: ShardPlan
+      /**
+       * The set's disruption budget: how many validators may be down at once. By default its part
+       * of f.
+       */
+      readonly maxUnavailable?: number
+    }
+  /**
+   * Store an attempt durably with the successor `network`; it is observed as its `attempt`. This
+   * has to fail if record or removal mark of that generation changed since they were observed.
+   */
+  | {
+      readonly kind: 'recordAttempt'
+      readonly network: NetworkPlan
+      readonly record: AttemptRecord
+    }
+  /**
+   * Sign a request and its cancel, and give both to a set of the predecessor; it is observed as its
+   * `drainRequest`. The set then proves its shard's drain and, in shard 0, submits what
+   * `drainSubmission` says. Null withdraws a request that is over.
+   */
+  | {
+      readonly kind: 'requestDrain'
+      readonly shard: ShardPlan
+      readonly request: DrainRequest | null
+    }
+  /** Stop a set of validators; afterwards keep its data or not. */
+  | { readonly kind: 'removeShard'; readonly shard: ShardPlan; readonly data: 'Delete' | 'Retain' }
+  /** Remove a generation that has no sets left. */
+  | {
+      readonly kind: 'removeNetwork'
+      readonly network: NetworkPlan
+      readonly data: 'Delete' | 'Retain'
+    }
+
+/** A Kubernetes-style condition of a testnet that the planner derives, without timestamps. */
+export interface PlannedCondition {
+  readonly type: 'Ready' | 'Progressing' | 'Degraded'
+  readonly status: 'True' | 'False'
+  /** The machine-readable cause, in CamelCase. */
+  readonly reason: string
+  readonly message: string
+}

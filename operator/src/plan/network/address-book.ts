@@ -1,0 +1,69 @@
+import type { Testnet } from '../../api/testnet.ts'
+import type { ShardStatus } from '../../api/testnet-status.ts'
+import { faultyMax } from './placement.ts'
+import type { ShardPlan } from './shard-plan.ts'
+
+/** Where those who are in one cluster find the validators of all. */
+export interface AddressBook {
+  /** Parts of shards in the same cluster, which are found by name. */
+  readonly local: readonly {
+    readonly shard: number
+    readonly start: number
+    readonly count: number
+  }[]
+  /** Validators of other clusters that can be reached. */
+  readonly gateways: readonly {
+    readonly shard: number
+    readonly validator: number
+    readonly address: string
+    /** In a book for validators: the port for clients, on the same machine. */
+    readonly rpcPort?: number
+  }[]
+}
+
+/** A part of a shard, as it is found from one cluster. */
+export interface PartFound {
+  readonly plan: ShardPlan
+  readonly isHere: boolean
+  readonly gateways: ShardStatus['gateways']
+}
+
+/**
+ * Builds an address book.
+ * @param port `address` for the gateways' peer ports, `http` for their RPC.
+ */
+export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'http'): AddressBook {
+  const remote = parts.filter(({ isHere }) => !isHere)
+  return {
+    local: parts
+      .filter(({ isHere }) => isHere)
+      .map(({ plan }) => ({ shard: plan.shard, ...plan.ordinals })),
+    gateways: remote.flatMap(({ plan: { shard }, gateways = [] }) =>
+      gateways.flatMap(({ validator, [port]: address, http }) => {
+        if (address === undefined) return []
+        if (port === 'http' || http === undefined) return [{ shard, validator, address }]
+        return [{ shard, validator, address, rpcPort: Number(http.split(':').at(-1)) }]
+      }),
+    ),
+  }
+}
+
+/**
+ * Shards of which a client finds too few validators. A commit is confirmed by f + 1, and f may
+ * fail, so it needs 2f + 1. Validators that are down already count among these f: they may have no
+ * address.
+ * @param downOf how many validators of a shard are not ready.
+ */
+export function shardsOutOfReach(
+  { spec: { shards, validatorsPerShard } }: Testnet,
+  { local, gateways }: AddressBook,
+  downOf: (shard: number) => number = () => 0,
+): readonly number[] {
+  const f = faultyMax(validatorsPerShard)
+  const found = [...local, ...gateways.map(({ shard }) => ({ shard, count: 1 }))]
+  const countOf = (shard: number): number =>
+    found.reduce((sum, part) => sum + (part.shard === shard ? part.count : 0), 0)
+  return Array.from({ length: shards }, (_, shard) => shard).filter(
+    (shard) => countOf(shard) + Math.min(f, downOf(shard)) <= 2 * f,
+  )
+}

@@ -1,0 +1,55 @@
+import {
+  DEFAULT_PROTOCOL,
+  DISK_BYTES_MIN,
+  type DiskFactors,
+  diskBytesNeeded,
+  EPOCH_BYTES_MIN,
+  epochBytesFitting,
+} from '@shardnet/node/config'
+import { type Quantity, quantityBytes } from '../../api/schema/quantity.ts'
+
+/**
+ * The part of `storage.size` that is for log and snapshots. In a pod the state folder lies on the
+ * same disk; on this machine the size is only a budget.
+ */
+const DISK_SHARE = { pods: 0.8, local: 1 } as const
+
+/** What runs the validators. */
+export type Backend = keyof typeof DISK_SHARE
+
+/**
+ * The budget's size in epochs. Three then take half of it, and the state can grow into the rest.
+ */
+const EPOCHS_PER_BUDGET = 6
+const MEBIBYTE = 2 ** 20
+
+/** The `diskBytesMax` of validators with this `storage.size`. */
+export function diskBytesMaxOf(size: Quantity, backend: Backend): number {
+  return Math.floor(quantityBytes(size) * DISK_SHARE[backend])
+}
+
+/**
+ * The default `epochBytes` for a disk budget. If nothing fits it is the minimum, and `diskProblem`
+ * refuses the disk.
+ */
+export function chooseEpochBytes(network: DiskFactors, diskBytesMax: number): number {
+  const share = Math.floor(diskBytesMax / EPOCHS_PER_BUDGET)
+  const fitting = epochBytesFitting(network, diskBytesMax)
+  return Math.max(EPOCH_BYTES_MIN, Math.min(DEFAULT_PROTOCOL.epochBytes, share, fitting))
+}
+
+/** Why validators of a network would not start on disks of this size, as a sentence; else null. */
+export function diskProblem(network: DiskFactors, size: Quantity, backend: Backend): string | null {
+  const diskBytesMax = diskBytesMaxOf(size, backend)
+  const needed = Math.max(DISK_BYTES_MIN, diskBytesNeeded(network))
+  if (diskBytesMax >= needed) return null
+  const mebibytes = Math.ceil(needed / DISK_SHARE[backend] / MEBIBYTE)
+  const problem = `spec.storage.size: expected at least ${mebibytes}Mi, got ${size}`
+  if (diskBytesMax < DISK_BYTES_MIN) return `${problem}: raise it.`
+  const fitting = epochBytesFitting(network, diskBytesMax)
+  const lower =
+    fitting >= EPOCH_BYTES_MIN
+      ? `spec.protocol.epochBytes to ${fitting}`
+      : 'epochBlocks, batchBytesMax or outboxWindow of spec.protocol'
+  return `${problem}, which cannot hold three epochs and their snapshots: raise it, or lower ${lower}.`
+}

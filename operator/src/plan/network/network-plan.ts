@@ -1,0 +1,169 @@
+import { durationMs } from '@shardnet/load-generator/schema'
+import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
+import { isDeepStrictEqual } from 'node:util'
+import { type EvmSettings, newChainId } from '../../api/evm.ts'
+import { timeoutsOf } from '../../api/regions.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
+
+/** What a successor knows of the network before it, also after that is gone. */
+export interface Predecessor {
+  readonly generation: number
+  readonly networkId: string
+  readonly shards: number
+  readonly validatorsPerShard: number
+}
+
+/** What generation 1 takes from the network with whose snapshots it begins. */
+export interface OriginFacts {
+  /** The number of shards for which that network's accounts were funded. */
+  readonly fundedShards: number
+  /** The id of its Ethereum chain 0, if it has chains. */
+  readonly chainId?: number | undefined
+}
+
+/**
+ * The inputs of the genesis of one generation of a testnet. Changing any of them makes a different
+ * network.
+ */
+export interface NetworkPlan {
+  readonly testnet: string
+  /** The number of this network among the testnet's successive networks, from 1. */
+  readonly generation: number
+  /** The public seed from which accounts and workload are derived. */
+  readonly seed: string
+  readonly shards: number
+  readonly validatorsPerShard: number
+  readonly protocol: ProtocolParameters
+  /** Absent if a dealer derives the validators' keys. */
+  readonly keys?: 'Distributed' | undefined
+  /**
+   * The Ethereum chains; absent if there are none. Their `alloc` never changes and may be large, so
+   * it stays in the Testnet.
+   */
+  readonly evm?: EvmSettings | undefined
+  /** The network whose ledger it inherits; absent if it begins with the accounts of its genesis. */
+  readonly predecessor?: Predecessor | undefined
+  readonly accounts: {
+    /** For an inherited ledger, the number of shards for which its accounts were first funded. */
+    readonly shards?: number | undefined
+    readonly perShard: number
+    /** Balance of each account in decimal digits. */
+    readonly balance: string
+  }
+}
+
+/**
+ * The network of a Testnet as a new generation. Unless the Testnet sets `epochBytes`, it is chosen
+ * to fit the backend's disk budget.
+ * @param launchedAtMs as in `ObservedTestnet`
+ */
+export function networkPlanOf(
+  testnet: Testnet,
+  generation: number,
+  backend: Backend = 'pods',
+  launchedAtMs = 0,
+): NetworkPlan {
+  const chainId = newChainId(launchedAtMs, generation)
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes, chainId)
+  const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
+  return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax), chainId)
+}
+
+/** Generation 1 of a Testnet that begins with snapshots. */
+export function seededPlanOf(testnet: Testnet, origin: OriginFacts, backend: Backend): NetworkPlan {
+  const seeded = (epochBytes: number): NetworkPlan => {
+    const network = networkWith(testnet, 1, epochBytes, origin.chainId)
+    return { ...network, accounts: { ...network.accounts, shards: origin.fundedShards } }
+  }
+  const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
+  return seeded(chooseEpochBytes(seeded(DEFAULT_PROTOCOL.epochBytes), diskBytesMax))
+}
+
+/** The network of a Testnet as the successor of `from`, with epochs sized for its accounts. */
+export function successorPlanOf(
+  testnet: Testnet,
+  generation: number,
+  from: { readonly network: NetworkPlan; readonly networkId: string; readonly accounts: number },
+  backend: Backend,
+): NetworkPlan {
+  const { network, networkId } = from
+  const { shards, validatorsPerShard } = network
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes, network.evm?.chainId)
+  const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
+  const epochBytes = chooseEpochBytes(diskFactorsOf(draft, from.accounts), diskBytesMax)
+  return {
+    ...networkWith(testnet, generation, epochBytes, network.evm?.chainId),
+    predecessor: { generation: network.generation, networkId, shards, validatorsPerShard },
+    accounts: { ...network.accounts, shards: network.accounts.shards ?? shards },
+  }
+}
+
+/** The inputs of a network's disk needs, with `accounts` spread evenly over its shards. */
+export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFactors {
+  const { shards, validatorsPerShard, protocol, evm } = network
+  const perShard = Math.ceil(accounts / shards)
+  return { shards, validatorsPerShard, protocol, evm, accounts: { perShard } }
+}
+
+/**
+ * Whether a Testnet describes the genesis of an existing network. The network's predecessor, and
+ * an `epochBytes` or chain id that was chosen for it, do not count as differences.
+ */
+export function describesNetwork(testnet: Testnet, found: NetworkPlan): boolean {
+  const asked = networkWith(
+    testnet,
+    found.generation,
+    found.protocol.epochBytes,
+    found.evm?.chainId,
+  )
+  const accounts = { ...found.accounts, ...asked.accounts }
+  return isDeepStrictEqual(found, { ...found, ...asked, accounts })
+}
+
+function networkWith(
+  testnet: Testnet,
+  generation: number,
+  chosenEpochBytes: number,
+  chosenChainId = 0,
+): NetworkPlan {
+  const { genesis, shards, validatorsPerShard } = testnet.spec
+  const { reconfiguration, ...protocol } = testnet.spec.protocol
+  const { keys, evm } = genesis
+  return {
+    testnet: testnet.metadata.name,
+    generation,
+    seed: genesis.seed,
+    shards,
+    validatorsPerShard,
+    protocol: {
+      ...protocol,
+      ...timeoutsOf(testnet.spec),
+      epochBytes: protocol.epochBytes ?? chosenEpochBytes,
+      reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
+    },
+    ...(keys === 'Distributed' && { keys }),
+    ...(evm && {
+      evm: {
+        chains: evm.chains,
+        chainId: evm.chainId ?? chosenChainId,
+        gasLimit: evm.gasLimit,
+        cellsMax: evm.cellsMax,
+      },
+    }),
+    accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
+  }
+}
+
+/**
+ * Whether a network draws its committees at random, by a ceremony or by periodic moves, so that a
+ * validator's id need not be its seat.
+ */
+export function hasDrawnSeats(network: Pick<NetworkPlan, 'protocol' | 'keys'>): boolean {
+  return network.keys === 'Distributed' || hasMoves(network)
+}
+
+/** Whether a network periodically moves validators between shards. */
+export function hasMoves({ protocol }: Pick<NetworkPlan, 'protocol'>): boolean {
+  return protocol.reconfigureEveryMs > 0
+}

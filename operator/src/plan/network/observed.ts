@@ -1,0 +1,96 @@
+import type { AttemptRecord, CutRecord, DrainRequest, ProvedDrain } from '../../api/resharding.ts'
+import type { Regions } from '../../api/regions.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { NetworkPlan, OriginFacts } from './network-plan.ts'
+import type { ShardPlan } from './shard-plan.ts'
+
+/** The observed state of one set: the validators of one shard in one cluster. */
+export interface ObservedShard {
+  /** The plan that was last applied to the set. */
+  readonly plan: ShardPlan
+  /** The number of validators that are up and have caught up. */
+  readonly readyValidators: number
+  /** Whether its shard was seen to commit; absent where nobody monitors that. */
+  readonly isCommitting?: boolean | undefined
+  /** The number of a successor's validators that stand by for the ledger. */
+  readonly standbyValidators?: number | undefined
+  /** A sentence on what keeps one of its validators from standing by. */
+  readonly waitsFor?: string | undefined
+  /** The number of accounts in its shard's state, as a validator reported it. */
+  readonly accounts?: number | undefined
+  /** The drain request that the last `requestDrain` action gave the set. */
+  readonly drainRequest?: DrainRequest | undefined
+  /** Its shard's latest proved drain. Shard 0 must keep it after the request is withdrawn. */
+  readonly drain?: ProvedDrain | undefined
+  /** Whether the set is being deleted. */
+  readonly isGoing?: boolean
+  /** The disruption budget that was last applied to the set; by default its part of f. */
+  readonly maxUnavailable?: number | undefined
+  /** The number of its validators that other clusters can reach, as last applied. */
+  readonly gateways?: number | undefined
+  /** Whether some of its validators are on nodes that are being drained. */
+  readonly isDraining?: boolean
+}
+
+/** The observed state of a network generation whose genesis exists, or is being made. */
+export interface ObservedGeneration {
+  readonly network: NetworkPlan
+  readonly networkId: string
+  /** What its genesis ceremony waits for, as sentences. Meanwhile `networkId` means nothing. */
+  readonly ceremony?: string | undefined
+  readonly shards: readonly ObservedShard[]
+  /** The placement that it was created with. Left out, its sets are those that were observed. */
+  readonly placement?: Testnet['spec']['placement'] | undefined
+  /** The regions that the generation emulates. Only a local testnet has any. */
+  readonly regions?: Regions | undefined
+  /** A successor's latest attempt to take over the ledger, as `recordAttempt` stored it. */
+  readonly attempt?: AttemptRecord | undefined
+  /**
+   * The result of the check that a successor began with its predecessor's final state. Set only in
+   * a cluster, once the successor has served.
+   */
+  readonly cut?: CutRecord | undefined
+  /**
+   * Why no resharding request can be signed for it, as a clause such as `its root Secret was
+   * replaced`.
+   */
+  readonly cannotReshard?: string | undefined
+  /**
+   * Whether its removal has begun. That is never undone, or a deleted set would be activated twice.
+   */
+  readonly isEnding?: boolean
+}
+
+/** The observed state of a testnet, as input to `planTestnet`. */
+export interface ObservedTestnet {
+  /** The generations that exist, oldest first. */
+  readonly generations: readonly ObservedGeneration[]
+  /** Set if generation 1 begins with another network's snapshots, as only a local testnet can. */
+  readonly origin?: OriginFacts | undefined
+  /** The time from which `ageMs` counts, in Unix milliseconds. New chain ids derive from it. */
+  readonly launchedAtMs?: number
+  /** Milliseconds since the testnet was created or, locally, last launched. */
+  readonly ageMs: number
+  /**
+   * The highest generation number ever used, so that none is reused; by default the newest one's.
+   */
+  readonly lastGeneration?: number
+  /** A counter of the Testnet's edits. A stalled resharding is retried when it grows. */
+  readonly revision?: number
+  /** The number of a predecessor that the user allows to be removed without a passed cut check. */
+  readonly discarded?: number | undefined
+  /**
+   * The generation before which the RPC node needs no more blocks: 0 while it does not say, and
+   * absent if the testnet has no RPC node.
+   */
+  readonly rpcGeneration?: number | undefined
+  /** Whether the Testnet was deleted. Everything of it is then removed, even if it is paused. */
+  readonly isDeleted?: boolean
+  /** Milliseconds for which it has committed no transaction; 0 where nobody measures that. */
+  readonly idleMs: number
+  /** The recorded reason for its takedown, once some sets are gone and cannot show it again. */
+  readonly ended?: string | undefined
+}
+
+/** The observed state of a new testnet, of which nothing exists yet. */
+export const NOTHING_OBSERVED: ObservedTestnet = { generations: [], ageMs: 0, idleMs: 0 }

@@ -1,0 +1,72 @@
+import { type Testnet, ValidatorPod } from '../../api/testnet.ts'
+import { hasDrawnSeats, type NetworkPlan } from './network-plan.ts'
+import { type Part, placementOf } from './placement.ts'
+
+/**
+ * A set: the validators of one shard in one cluster. On Kubernetes it becomes a Shard and its
+ * StatefulSet; locally, a group of processes.
+ */
+export interface ShardPlan extends Part, ValidatorPod {
+  /** The set's name. With an ordinal appended, it is the name of a validator and of its pod. */
+  readonly name: string
+  readonly network: NetworkPlan
+}
+
+/** The name and id of one planned validator. */
+export interface ValidatorPlan {
+  /** The validator's name, such as `demo-g1-shard-0-2`. */
+  readonly name: string
+  readonly shard: number
+  /** Its index within its shard, which is also its pod's ordinal. */
+  readonly validator: number
+}
+
+/** Name of the set of a shard, the same in every cluster that holds a part of it. */
+export function shardNameOf(
+  network: Pick<NetworkPlan, 'testnet' | 'generation'>,
+  shard: number,
+): string {
+  return `${network.testnet}-g${network.generation}-shard-${shard}`
+}
+
+/** All sets of a network. */
+export function shardPlansOf(
+  testnet: Testnet,
+  network: NetworkPlan,
+  parts: readonly Part[] = placementOf(testnet),
+): readonly ShardPlan[] {
+  const pod = ValidatorPod.parse(testnet.spec)
+  return parts.map((part) => {
+    return { ...pod, ...part, name: shardNameOf(network, part.shard), network }
+  })
+}
+
+/** The sets that belong to one generation. */
+export function setsOfNetwork(
+  sets: readonly ShardPlan[],
+  { generation }: Pick<NetworkPlan, 'generation'>,
+): readonly ShardPlan[] {
+  return sets.filter(({ network }) => network.generation === generation)
+}
+
+/** The validators of a set (one shard's part in one cluster), in the order of their indexes. */
+export function validatorsOf(plan: ShardPlan): readonly ValidatorPlan[] {
+  return Array.from({ length: plan.ordinals.count }, (_, index) => {
+    const validator = plan.ordinals.start + index
+    return { name: `${plan.name}-${validator}`, shard: plan.shard, validator }
+  })
+}
+
+/** The sets whose validators may sit in one committee with those of a set; it is among them. */
+export function setsMixedWith(plan: ShardPlan): readonly ShardPlan[] {
+  const { network } = plan
+  if (!hasDrawnSeats(network)) return [plan]
+  return Array.from({ length: network.shards }, (_, shard) => {
+    return { ...plan, shard, name: shardNameOf(network, shard) }
+  })
+}
+
+/** A key that identifies a set by shard, cluster and ordinals. Disks never move, so it is fixed. */
+export function placementKey(plan: Part): string {
+  return `${plan.shard}/${plan.cluster ?? ''}/${plan.ordinals.start}+${plan.ordinals.count}`
+}

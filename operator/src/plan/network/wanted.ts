@@ -1,0 +1,63 @@
+import { isDeepStrictEqual } from 'node:util'
+import { regionsOf } from '../../api/regions.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { Backend } from './disk-budget.ts'
+import { describesNetwork, type NetworkPlan, networkPlanOf } from './network-plan.ts'
+import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
+import { type Part, placementOf } from './placement.ts'
+import { placementKey } from './shard-plan.ts'
+
+/** What a Testnet asks for, compared with the generations that exist. A plan derives it once. */
+export interface Wanted {
+  /** The network as a new generation with an empty ledger, under the next unused number. */
+  readonly fresh: NetworkPlan
+  /** The placement of the network's sets. */
+  readonly parts: readonly Part[]
+  /**
+   * The existing generations whose genesis or placement differs from the Testnet, by number, each
+   * with the placement of its own sets.
+   */
+  readonly outdated: ReadonlyMap<number, readonly Part[]>
+}
+
+/** Derives what a Testnet asks for, and which of the observed generations provide it. */
+export function deriveWanted(
+  desired: Testnet,
+  observed: ObservedTestnet,
+  backend: Backend,
+): Wanted {
+  const parts = placementOf(desired)
+  const places = new Set(parts.map(placementKey))
+  const regions = regionsOf(desired.spec.placement)
+  const outdated = new Map<number, readonly Part[]>()
+  for (const found of observed.generations) {
+    const placed = placedParts(desired, found)
+    const isInPlace =
+      placed.every((part) => places.has(placementKey(part))) &&
+      isDeepStrictEqual(found.regions, regions)
+    if (!isInPlace || !describesNetwork(desired, found.network))
+      outdated.set(found.network.generation, placed)
+  }
+  const newest = observed.generations.at(-1)?.network.generation ?? 0
+  const generation = Math.max(newest, observed.lastGeneration ?? 0) + 1
+  const fresh = networkPlanOf(desired, generation, backend, observed.launchedAtMs)
+  return { fresh, parts, outdated }
+}
+
+/** Whether the genesis and placement of an observed generation match the Testnet. */
+export function isWanted({ outdated }: Wanted, { network }: ObservedGeneration): boolean {
+  return !outdated.has(network.generation)
+}
+
+/** The placement that a generation was created with, which the Testnet may no longer describe. */
+function placedParts(desired: Testnet, found: ObservedGeneration): readonly Part[] {
+  const { network, placement } = found
+  if (placement === undefined) {
+    return found.shards.map(({ plan: { shard, cluster, ordinals } }) => {
+      return { shard, cluster, ordinals }
+    })
+  }
+  const { shards, validatorsPerShard } = network
+  const spec = { ...desired.spec, shards, validatorsPerShard, placement }
+  return placementOf({ ...desired, spec })
+}

@@ -1,0 +1,151 @@
+import type { SafetyCheck } from '@shardnet/load-generator'
+import type { CutRecord } from '../../api/resharding.ts'
+import type { SafetyOutcome } from '../../safety/safety-outcome.ts'
+import { isLiving, succeeds } from '../network/generations.ts'
+import type { ObservedGeneration, ObservedTestnet } from '../network/observed.ts'
+import type { Pair } from './resharding-state.ts'
+
+/** Annotation of a Testnet with a predecessor that may go, although its check has not passed. */
+export const DISCARD_ANNOTATION = 'shardnet.dev/discard-generation'
+
+/** The check of the cut that the serving generation began with (docs/explanation/operator.md). */
+export interface CutCheck {
+  /** The successor. */
+  readonly generation: number
+  readonly result: CutRecord['result']
+  /** Sentences that give the result, and what the user can do about it. */
+  readonly message: string
+  /** The two generations, while the predecessor stays only for this check; else null. */
+  readonly held: Pair | null
+}
+
+const RETRY_MS_MIN = 60_000
+/** The longest retry delay. Retries are rare because clouds charge for copies between clusters. */
+const RETRY_MS_MAX = 3_600_000
+/** Maximum length of the detail, so that a condition's message also has room for the advice. */
+const DETAIL_CHARACTERS_MAX = 500
+const LEFT_OUT_MAX = 8
+
+/**
+ * Where the check of a generation's cut stands; null for a generation without a predecessor.
+ * @param staying the generations that stay for other reasons.
+ */
+export function planCutCheck(
+  observed: ObservedTestnet,
+  serving: number,
+  staying: ReadonlySet<number>,
+): CutCheck | null {
+  const to = observed.generations.find(({ network }) => network.generation === serving)
+  if (to?.network.predecessor === undefined) return null
+  const old = to.network.predecessor.generation
+  const from = observed.generations.find(
+    (each) => succeeds(to, each) && isLiving(each) && each.shards.length > 0,
+  )
+  const isKept = from !== undefined && observed.discarded !== old
+  const { result: recorded = 'Pending', detail = '', earlier } = to.cut ?? {}
+  const result = recorded === 'Pending' && !isKept ? 'NotChecked' : recorded
+  const discard = `kubectl annotate --overwrite testnet ${to.network.testnet} ${DISCARD_ANNOTATION}=${old}`
+  const cut = `the inherited state of generation ${serving}`
+  const sentences = {
+    Pending: `Generation ${old} stays until a Job has checked ${cut}. ${detail}`,
+    Passed: `The check of ${cut} passed: ${detail}.`,
+    Failed: `The check of ${cut} failed: ${detail}.${isKept ? ` Generation ${old} stays as evidence. To remove it: ${discard}` : ''}`,
+    NotChecked: isKept
+      ? `The check of ${cut} gave no result: ${detail}. It is repeated, and generation ${old} stays. To remove it unchecked: ${discard}`
+      : `Generation ${old} was removed before a check had compared ${cut}.`,
+  }
+  const before = earlier === undefined ? '' : `Earlier in this ledger, ${describeOpen(earlier)}. `
+  const isHeld = isKept && result !== 'Passed' && !staying.has(old)
+  const message = `${before}${sentences[result]}`.trim()
+  return { generation: serving, result, message, held: isHeld ? { from, to } : null }
+}
+
+/**
+ * Milliseconds until the check of a held predecessor should run; infinite once it has an answer.
+ */
+export function cutCheckDueInMs(record: CutRecord | undefined, nowMs: number): number {
+  if (record === undefined || record.result === 'Pending') return 0
+  if (record.result !== 'NotChecked') return Number.POSITIVE_INFINITY
+  const restMs = Math.min(RETRY_MS_MIN * 2 ** (record.tries - 1), RETRY_MS_MAX)
+  return Math.max(0, record.atMs + restMs - nowMs)
+}
+
+/**
+ * The record of a successor after one step of its check; null if it stays as it is.
+ * @param step the outcome of the Job, or a sentence on what that waits for.
+ */
+export function nextCutRecord(
+  { from, to }: Pair,
+  step: SafetyOutcome | string,
+  nowMs: number,
+): CutRecord | null {
+  const { cut: last } = to
+  const earlier = from.network.predecessor && openCutOf(from.network.generation, from.cut)
+  const recordOf = (result: CutRecord['result'], text: string): CutRecord => {
+    const tries = (last?.tries ?? 0) + (result === 'Pending' ? 0 : 1)
+    const detail = text.slice(0, DETAIL_CHARACTERS_MAX)
+    return { result, detail, tries, atMs: nowMs, ...(earlier && { earlier }) }
+  }
+  if (typeof step === 'string') {
+    const next = recordOf('Pending', step)
+    const isNew = last === undefined || (last.result === 'Pending' && last.detail !== next.detail)
+    return isNew ? next : null
+  }
+  const { kind, findings, facts, reason = '', uncomparedCuts } = step
+  if (kind === 'failed') return recordOf('Failed', findings[0] ?? '')
+  // The predecessor's own cut has a record of its own.
+  if (kind === 'notChecked' && uncomparedCuts?.join() !== String(from.network.generation))
+    return recordOf('NotChecked', reason.replace(/\.$/, ''))
+  const compared = facts.find(({ name }) => name === factNameOf(to.network.generation))
+  const passed = recordOf('Passed', compared?.value.replace(/^passed: /, '') ?? 'no findings')
+  // Gaps in the successor are not recorded, because each load test audits the successor again.
+  const own = (step.leftOut ?? []).filter(({ generation }) => generation < to.network.generation)
+  const leftOut = [...(from.cut?.leftOut ?? []), ...own].slice(-LEFT_OUT_MAX)
+  return leftOut.length === 0 ? passed : { ...passed, leftOut }
+}
+
+/**
+ * Completes the outcome of a later check, which could not compare the cuts of predecessors that are
+ * gone, with what the operator's checks recorded of them.
+ * @param generations of the testnet, oldest first.
+ */
+export function withCutRecords(
+  { uncomparedCuts = [], ...safety }: SafetyOutcome,
+  generations: readonly Pick<ObservedGeneration, 'network' | 'cut'>[],
+): SafetyCheck {
+  if (uncomparedCuts.length === 0) return safety
+  // The record of a generation that is gone by now lives on in that of its successor.
+  const heirOf = (generation: number) =>
+    generations.find(({ network }) => network.generation >= generation)
+  const [open] = uncomparedCuts.flatMap((generation) => {
+    const heir = heirOf(generation)
+    return openCutOf(heir?.network.generation ?? generation, heir?.cut) ?? []
+  })
+  const { findings, facts } = safety
+  if (open?.result === 'Failed') return { kind: 'failed', findings: [describeOpen(open)], facts }
+  if (open !== undefined) return { ...safety, reason: describeOpen(open) }
+  const names = new Set(uncomparedCuts.map(factNameOf))
+  const value = 'passed: the operator checked it, and audited the predecessor before removing it'
+  const completed = facts.map((fact) => (names.has(fact.name) ? { ...fact, value } : fact))
+  const recorded = heirOf(Math.max(...uncomparedCuts))?.cut?.leftOut ?? []
+  const leftOut = [...recorded, ...(safety.leftOut ?? [])]
+  return { kind: 'passed', findings, facts: completed, ...(leftOut.length > 0 && { leftOut }) }
+}
+
+type OpenCut = NonNullable<CutRecord['earlier']>
+
+/** The gravest cut of a ledger, up to that of this successor, whose check has not passed. */
+function openCutOf(generation: number, record: CutRecord | undefined): OpenCut | undefined {
+  if (record?.result === 'Failed') return { generation, result: 'Failed' }
+  if (record?.result === 'Passed') return record.earlier
+  return record?.earlier ?? { generation, result: 'NotChecked' }
+}
+
+function describeOpen({ generation, result }: OpenCut): string {
+  const cut = `the inherited state of generation ${generation}`
+  return result === 'Failed' ? `the check of ${cut} failed` : `no check has compared ${cut}`
+}
+
+function factNameOf(generation: number): string {
+  return `inherited by generation ${generation}`
+}

@@ -1,0 +1,199 @@
+import { isDeepStrictEqual } from 'node:util'
+import { refusalText, successorProblems } from '@shardnet/node/config'
+import type { AttemptRecord, DrainRequest } from '../../api/resharding.ts'
+import type { Action } from '../network/action.ts'
+import { hasOutcome, isUnsettled, provedDrainOf, settled } from './drain.ts'
+import { isLiving, shardsWithoutQuorum, succeeds } from '../network/generations.ts'
+import type { NetworkPlan } from '../network/network-plan.ts'
+import type { ObservedGeneration, ObservedTestnet } from '../network/observed.ts'
+import {
+  cannotReshard,
+  drainingState,
+  type Pair,
+  problemAfter,
+  REPEAT_AFTER_MS,
+  type Resharding,
+  standbyState,
+  standbyWait,
+  startingState,
+} from './resharding-state.ts'
+import { isWanted, type Wanted } from '../network/wanted.ts'
+
+/** Which generations stay, and what is done to hand the ledger from one to the next. */
+export interface Course {
+  /** The generation that should run. */
+  readonly network: NetworkPlan
+  readonly serving: NetworkPlan
+  /** Those that stay and follow the Testnet's pod fields. One that was not observed is created. */
+  readonly kept: readonly NetworkPlan[]
+  readonly actions: readonly Action[]
+  readonly resharding: Resharding | null
+}
+
+/** What a resharding is planned from. */
+export interface Situation {
+  readonly wanted: Wanted
+  readonly observed: ObservedTestnet
+  /** The generation that has the ledger. */
+  readonly holder: ObservedGeneration
+  /** What a new successor would be; null if none is wanted. */
+  readonly next: NetworkPlan | null
+}
+
+/**
+ * The course of the ledger's holder, its predecessor and its successor.
+ *
+ * Every decision that safety rests on is first stored in the successor's record and acted on by a
+ * later plan. Record and removal mark are written conditionally on what was observed, so of two
+ * operators with different views only one succeeds.
+ */
+export function planResharding(situation: Situation): Course {
+  const { wanted, observed, holder, next } = situation
+  const living = observed.generations.filter(isLiving)
+  const predecessor = living.find((each) => succeeds(holder, each))
+  // A successor that has served does not start again when it loses a quorum.
+  const isStarting = holder.cut === undefined && shardsWithoutQuorum(holder).length > 0
+  if (predecessor !== undefined && isStarting)
+    return courseOfPair({ from: predecessor, to: holder }, startingState)
+  const successors = living
+    .filter((each) => succeeds(each, holder))
+    .map((each) => withKnownAttempt(each, holder, observed))
+  const unsettled = successors.filter(({ attempt }) => isUnsettled(attempt))
+  const [running] = unsettled
+  if (running?.attempt !== undefined) {
+    const course = planAttempt(situation, running, running.attempt)
+    return { ...course, kept: [holder, ...unsettled].map(({ network }) => network) }
+  }
+  const { network } = holder
+  const actions = drainRequests(holder, null)
+  const alone = { network, serving: network, kept: [network], actions, resharding: null }
+  if (next === null) return alone
+  const standby = successors.findLast((each) => isWanted(wanted, each))
+  const course =
+    standby === undefined ? planSuccessor(situation, next) : planStandby(situation, standby)
+  return { ...course, actions: [...actions, ...course.actions] }
+}
+
+function courseOfPair(
+  pair: Pair,
+  stateOf: (pair: Pair) => Resharding,
+  actions: readonly Action[] = [],
+): Course {
+  const [from, to] = [pair.from.network, pair.to.network]
+  return { network: to, serving: from, kept: [from, to], actions, resharding: stateOf(pair) }
+}
+
+/** A successor with its attempt restored from the predecessor's sets, if its record is behind. */
+function withKnownAttempt(
+  successor: ObservedGeneration,
+  holder: ObservedGeneration,
+  { revision = 0 }: ObservedTestnet,
+): ObservedGeneration {
+  const proved = provedDrainOf(holder, 0)
+  const attempts = [
+    ...holder.shards.flatMap(({ drainRequest: request }) =>
+      request?.successor.networkId === successor.networkId ? [request.attempt] : [],
+    ),
+    ...(proved?.successor === successor.networkId ? [proved.attempt] : []),
+  ]
+  const attempt = Math.max(0, ...attempts)
+  if (attempt <= (successor.attempt?.attempt ?? 0)) return successor
+  const record = { attempt, state: 'cancelling', atAgeMs: 0, revision, timeouts: 0 } as const
+  return { ...successor, attempt: record }
+}
+
+/** Plans the creation of a successor, once at most one other generation is still being removed. */
+function planSuccessor({ observed, holder }: Situation, next: NetworkPlan): Course {
+  const pair = { from: holder, to: { network: next, networkId: '', shards: [] } }
+  const why = whyNot(holder, next)
+  const course = courseOfPair(pair, () =>
+    standbyState(pair, why === null ? null : cannotReshard(holder, why)),
+  )
+  const others = observed.generations.filter((each) => each !== holder)
+  if (why === null && others.length <= 1 && !others.some(isLiving)) return course
+  const alone = { ...course, network: holder.network, kept: [holder.network] }
+  if (why !== null || course.resharding === null) return alone
+  const going = others.map(({ network }) => network.generation).join(' and ')
+  const message = `Generation ${next.generation} is created once generation ${going} is removed.`
+  return { ...alone, resharding: { ...course.resharding, message } }
+}
+
+function whyNot(holder: ObservedGeneration, successor: NetworkPlan): string | null {
+  if (holder.cannotReshard !== undefined) return holder.cannotReshard
+  if (holder.network.protocol.epochBlocks === 0)
+    return 'a handover needs epochs, and its protocol.epochBlocks is 0'
+  const [problem] = successorProblems(successor.protocol, 'spec.protocol')
+  if (problem !== undefined) return `${problem.path}: ${refusalText(problem)}`
+  const isGiven = provedDrainOf(holder, 0)?.round === 'decided'
+  return isGiven ? 'it has already handed the ledger to a network that no longer exists' : null
+}
+
+/** Plans a successor that matches the Testnet and has no running attempt. */
+function planStandby({ observed, holder }: Situation, successor: ObservedGeneration): Course {
+  const { ageMs, revision = 0 } = observed
+  const pair = { from: holder, to: successor }
+  const last = successor.attempt
+  const same = last !== undefined && last.revision >= revision ? last : null
+  const why = whyNot(holder, successor.network)
+  const problem = why !== null ? cannotReshard(holder, why) : same && problemAfter(pair, same)
+  const isResting = same?.state === 'timedOut' && ageMs < same.atAgeMs + REPEAT_AFTER_MS
+  const stateOf = () => standbyState(pair, problem)
+  if (problem?.isStalled === true || isResting || standbyWait(pair) !== null)
+    return courseOfPair(pair, stateOf)
+  const attempt = Math.max(last?.attempt ?? 0, provedDrainOf(holder, 0)?.attempt ?? 0) + 1
+  const timeouts = same?.timeouts ?? 0
+  const record = { attempt, state: 'running', atAgeMs: ageMs, revision, timeouts } as const
+  return courseOfPair(pair, stateOf, [
+    { kind: 'recordAttempt', network: successor.network, record },
+  ])
+}
+
+/** Plans a resharding whose attempt is recorded without an outcome. */
+function planAttempt(
+  { wanted, observed, holder, next }: Situation,
+  successor: ObservedGeneration,
+  record: AttemptRecord,
+): Course {
+  const pair = { from: holder, to: successor }
+  const { network, networkId } = successor
+  const stateOf = () => drainingState(pair, record, observed.ageMs)
+  const store = (changed: AttemptRecord): readonly Action[] => [
+    { kind: 'recordAttempt', network, record: changed },
+  ]
+  const outcome = settled(record, networkId, provedDrainOf(holder, 0), observed.ageMs)
+  if (outcome?.state === 'decided') {
+    const course = courseOfPair(pair, startingState, store(outcome))
+    // The record is not written while the testnet is paused; clients move all the same.
+    return shardsWithoutQuorum(successor).length > 0 ? course : { ...course, serving: network }
+  }
+  if (outcome !== null) return courseOfPair(pair, () => standbyState(pair, null), store(outcome))
+  if (record.state === 'running' && (next === null || !isWanted(wanted, successor)))
+    return courseOfPair(pair, stateOf, store({ ...record, state: 'cancelling' }))
+  const request = {
+    attempt: record.attempt,
+    successor: { generation: network.generation, networkId, shards: network.shards },
+    isCancelled: record.state === 'cancelling',
+  }
+  return courseOfPair(pair, stateOf, drainRequests(holder, request))
+}
+
+/**
+ * The actions that give or withdraw a drain request. A request is replaced only by a later one or
+ * by its cancel, and withdrawn only when it is over.
+ */
+function drainRequests(
+  holder: ObservedGeneration,
+  request: DrainRequest | null,
+): readonly Action[] {
+  const proved = provedDrainOf(holder, 0)
+  const isDue = (known: DrainRequest | undefined): boolean => {
+    if (known === undefined) return request !== null
+    if (isDeepStrictEqual(known, request)) return false
+    if (hasOutcome(known.attempt, proved)) return true
+    if (request === null) return false
+    return known.attempt === request.attempt ? request.isCancelled : known.attempt < request.attempt
+  }
+  return holder.shards
+    .filter(({ isGoing = false, drainRequest }) => !isGoing && isDue(drainRequest))
+    .map(({ plan }) => ({ kind: 'requestDrain', shard: plan, request }))
+}

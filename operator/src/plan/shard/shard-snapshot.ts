@@ -1,0 +1,62 @@
+import type { Shard } from '../../api/shard.ts'
+import type { ShardStatus } from '../../api/testnet-status.ts'
+import type { CommitWatch } from './commit-watch.ts'
+import type { PodProblem } from '../kubernetes/pod-problem.ts'
+import type { RecoveryPhase } from './recovery.ts'
+import type { ReshardingReport } from './shard-phase.ts'
+
+/** What the StatefulSet of a Shard says of its pods. */
+export interface SetReport {
+  readonly ready: number
+  readonly updated: number
+  /** Whether the StatefulSet's status reflects its latest spec. */
+  readonly isCurrent: boolean
+  /** Image that it wants its pods to run. */
+  readonly image?: string | undefined
+  /** Names the specification of the pods that it wants. */
+  readonly revision?: string | undefined
+}
+
+/** A shard's figures, computed from its validators' metrics. */
+export interface Figures {
+  readonly height: number | null
+  readonly lag: number | null
+  readonly accounts?: number | undefined
+  readonly committedPerSecond: number | null
+  readonly epochStartHeight?: number | undefined
+  /** The bound of a histogram's bucket: 99 % took less, unless `isP99Above`. */
+  readonly p99Ms: number | null
+  readonly isP99Above?: boolean
+  readonly lastCommitMs: number | null
+}
+
+export const NO_FIGURES: Figures = {
+  height: null,
+  lag: null,
+  committedPerSecond: null,
+  p99Ms: null,
+  lastCommitMs: null,
+}
+
+/** Who sits in a shard with reconfiguration; empty without it, and while that is unknown. */
+export type SeatsReport = Pick<ShardStatus, 'configuration' | 'committee'>
+
+/** What a Shard's status is made from. */
+export interface ShardSnapshot {
+  readonly shard: Shard
+  /** Null while there is no StatefulSet. */
+  readonly set: SetReport | null
+  readonly podProblem: PodProblem | null
+  readonly figures: Figures
+  /** Null while no validator was asked. */
+  readonly commits: CommitWatch | null
+  /** The recovery phase of the first validator that lost its disk and does not vote again yet. */
+  readonly recovery: RecoveryPhase | null
+  readonly gateways: NonNullable<ShardStatus['gateways']>
+  readonly isDraining: boolean
+  readonly resharding?: ReshardingReport
+  readonly seats?: SeatsReport
+  readonly before: ShardStatus
+  /** The image to use if the Shard names none, from `defaultImageOf`. */
+  readonly defaultImage: string
+}

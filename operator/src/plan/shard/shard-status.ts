@@ -1,0 +1,235 @@
+import { ShardStatus } from '../../api/testnet-status.ts'
+import {
+  degradedBy,
+  lacksQuorum,
+  mergeConditions,
+  momentText,
+  readyIfAvailable,
+  type ConditionUpdate,
+} from '../kubernetes/conditions.ts'
+import { hasDrawnSeats } from '../network/network-plan.ts'
+import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
+import { phaseOf } from './shard-phase.ts'
+import type { ShardSnapshot } from './shard-snapshot.ts'
+
+/**
+ * The image of a Shard that names none. It stays fixed once a validator has worked with it, so that
+ * an upgrade of the operator restarts none of them; until then a wrong image can be put right in
+ * the operator's chart. A ledger keeps its image through a resharding.
+ * @param inherited that of the predecessor's Shards in this cluster
+ */
+export function defaultImageOf(
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
+  operatorImage: string,
+  inherited?: string,
+): string {
+  const hasWorked =
+    before.activated === true || before.lastCommitTime !== undefined || (set?.ready ?? 0) > 0
+  if (!hasWorked && shard.spec.network.predecessor === undefined) return operatorImage
+  // An operator that did not report it yet left it in the set alone.
+  const found = shard.spec.image === undefined ? set?.image : undefined
+  return before.defaultImage ?? found ?? inherited ?? operatorImage
+}
+
+/** The status of a Shard without its conditions, rounded as it is shown. */
+export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditions'> {
+  const { shard, set, figures, commits, before } = snapshot
+  const validators = shard.spec.ordinals.count
+  const ready = set?.ready ?? 0
+  const commit =
+    figures.lastCommitMs === null ? before.lastCommitTime : momentText(figures.lastCommitMs)
+  const accounts = figures.accounts ?? before.accounts
+  const lastHeight = before.height === undefined ? {} : { height: before.height }
+  const revision = revisionOf(snapshot)
+  // Where no validator was ever reached nothing is claimed that could go stale, so nothing is
+  // written.
+  const isObserved = commits !== null && wasReached(snapshot)
+  const p99 = `${figures.isP99Above === true ? '>' : '<'}${twoDigits(figures.p99Ms ?? 0)}ms`
+  const status = {
+    ...(isObserved ? { observedTime: momentText(commits.last.atMs) } : {}),
+    ...(revision === undefined ? {} : { revision }),
+    validators,
+    readyValidators: ready,
+    updatedValidators: set?.isCurrent === true ? set.updated : 0,
+    ready: `${ready}/${validators}`,
+    activated: before.activated === true || isActivated(snapshot),
+    ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
+    ...(snapshot.isDraining ? { draining: true } : {}),
+    ...(figures.height === null ? lastHeight : validStatusField('height', figures.height)),
+    ...(figures.lag === null ? {} : validStatusField('lag', figures.lag)),
+    ...(figures.committedPerSecond === null
+      ? {}
+      : validStatusField('committedPerSecond', twoDigits(figures.committedPerSecond))),
+    ...(figures.p99Ms === null ? {} : validStatusField('p99', p99)),
+    ...(commit === undefined ? {} : { lastCommitTime: commit }),
+    ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
+    ...(accounts === undefined ? {} : { accounts }),
+    ...snapshot.seats,
+    ...snapshot.resharding,
+  }
+  return { phase: phaseOf(shard, status, shardHealthOf(snapshot)), ...status }
+}
+
+/**
+ * The revision of the set once all of its pods ran it. The set alone cannot tell a rollout from a
+ * lost pod: it counts neither as updated.
+ */
+function revisionOf({ shard, set, before }: ShardSnapshot): string | undefined {
+  const isReached = set !== null && set.updated >= shard.spec.ordinals.count
+  return isReached || set?.revision === before.revision ? set?.revision : undefined
+}
+
+function shardHealthOf(snapshot: ShardSnapshot) {
+  const { shard, set, before } = snapshot
+  const isUpdated =
+    set !== null &&
+    set.isCurrent &&
+    (set.updated >= shard.spec.ordinals.count || revisionOf(snapshot) !== undefined)
+  // Before all of them were up once there is nothing to roll over.
+  const isRollOut = !isUpdated && before.activated === true
+  const isStarted = before.activated === true || isActivated(snapshot)
+  const available = shardAvailable(snapshot, isStarted)
+  const phase = isRollOut ? 'rollingOut' : isStarted ? 'running' : 'starting'
+  return { isUpdated, isRollOut, available, problem: shardProblem(snapshot, available, phase) }
+}
+
+/**
+ * Whether all validators of a set are ready. From then on each has votes that it must not forget.
+ */
+export function isActivated({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
+  return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
+}
+
+/**
+ * Whether a set's disruption budget is worth creating yet. An earlier one would make its controller
+ * recount all pods for each new one.
+ */
+export function needsBudget(
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
+  maxUnavailable: number,
+): boolean {
+  // A budget of the whole network guards the other sets too.
+  if (before.activated === true || hasDrawnSeats(shard.spec.network)) return true
+  return set !== null && set.ready + maxUnavailable >= shard.spec.ordinals.count
+}
+
+/** What the controller of a PodDisruptionBudget says of it. */
+export interface BudgetReport {
+  /** Whether its status reflects the budget that the Shard asks for. */
+  readonly isCurrent: boolean
+  /** Pods that are ready and not on their way out. */
+  readonly healthy: number
+}
+
+/**
+ * Whether a Shard's new disruption budget has taken effect. The hub lends what it took from this
+ * budget to other parts, so pods evicted under the old budget must be gone first.
+ */
+export function isInForce(
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
+  budget: BudgetReport | null,
+): boolean {
+  const { ordinals, network } = shard.spec
+  if (ordinals.count >= network.validatorsPerShard) return true
+  if (budget === null) return before.activated !== true
+  return budget.isCurrent && budget.healthy >= (set?.ready ?? 0)
+}
+
+/** The whole status of a Shard. `observedGeneration` advances only once its budget is in force. */
+export function shardReport(
+  snapshot: ShardSnapshot,
+  budget: BudgetReport | null,
+  { generation, nowMs }: { readonly generation: number; readonly nowMs: number },
+): ShardStatus {
+  const { before } = snapshot
+  const observedGeneration = isInForce(snapshot, budget) ? generation : before.observedGeneration
+  const updates = shardConditions(snapshot)
+  return {
+    ...shardStatus(snapshot),
+    ...(observedGeneration === undefined ? {} : { observedGeneration }),
+    conditions: [...mergeConditions(before.conditions ?? [], updates, generation, nowMs)],
+  }
+}
+
+/**
+ * A status field with a validator's figure, or nothing if the API server would refuse it. A refusal
+ * would block the whole status, including the outcome of a drain.
+ */
+function validStatusField<Field extends 'height' | 'lag' | 'committedPerSecond' | 'p99'>(
+  field: Field,
+  value: ShardStatus[Field],
+): Partial<Pick<ShardStatus, Field>> {
+  const entries = ShardStatus.shape[field].safeParse(value).success ? [[field, value]] : []
+  return Object.fromEntries(entries) as Partial<Pick<ShardStatus, Field>>
+}
+
+/** Rounds to two significant digits, so that noise causes no status writes. */
+function twoDigits(value: number): number {
+  return Math.round(Number(value.toPrecision(2)))
+}
+
+/** What a Shard's conditions say. */
+export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpdate[] {
+  const { shard, set } = snapshot
+  const { isUpdated, isRollOut, available, problem } = shardHealthOf(snapshot)
+  const wanted = shard.spec.ordinals.count
+  const isReady = isActivated(snapshot)
+  const isStandby = shardStatus(snapshot).phase === 'Standby'
+  const waiting = isStandby ? 'Standby' : (problem?.reason ?? 'StartingValidators')
+  const count = isStandby
+    ? `All ${wanted} validators stand by until the predecessor has drained.`
+    : `${set?.ready ?? 0} of ${wanted} validators are ready.`
+  const isExplained = problem !== null && !isSymptom(problem.reason)
+  return [
+    readyIfAvailable(
+      {
+        type: 'Ready',
+        status: isReady ? 'True' : 'False',
+        reason: isReady
+          ? 'AllValidatorsReady'
+          : (problem?.reason ?? (isRollOut ? 'RollingOut' : waiting)),
+        message: isExplained ? `${count} ${problem.message}` : count,
+      },
+      available,
+    ),
+    available,
+    {
+      type: 'Progressing',
+      status: isReady && isUpdated ? 'False' : 'True',
+      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : waiting,
+      message: isRollOut ? `${set?.updated ?? 0} of ${wanted} validators are up to date.` : count,
+    },
+    degradedBy(problem),
+  ]
+}
+
+/**
+ * The fields of a Shard's status whose changes are written at once; counts and measurements are not
+ * among them.
+ */
+export function significantShardFields(status: ShardStatus): unknown {
+  const { activated, defaultImage, draining, gateways = [], conditions = [] } = status
+  const claims = conditions
+    // The first start of a set needs no write for its quorum, only for its first block.
+    .filter(({ reason }) => reason !== 'Starting' && reason !== 'NotObserved')
+    .map(({ type, status: value, reason }) => `${type} ${value} ${reason}`)
+    .sort()
+  // The hub waits for these while clients do.
+  const { phase, standby, drain, drainSeen, inherited } = status
+  const resharding = [
+    standby && [standby.validators, status.readyValidators],
+    drain && [drain.attempt, drain.round],
+    // The first start of a set needs no write of its own for it.
+    activated === true || standby !== undefined ? phase : null,
+    drainSeen,
+    inherited,
+  ]
+  const { observedGeneration, revision } = status
+  const set = [
+    activated,
+    defaultImage,
+    activated === true ? revision : null,
+    lacksQuorum(conditions) ? status.readyValidators : null,
+  ]
+  return [set, draining, gateways, claims, observedGeneration, resharding]
+}

@@ -1,0 +1,135 @@
+import type { Shard } from '../../api/shard.ts'
+import type { ShardStatus } from '../../api/testnet-status.ts'
+import type { PodProblem } from '../kubernetes/pod-problem.ts'
+import type { SetReport } from './shard-snapshot.ts'
+import { isActivated } from './shard-status.ts'
+
+/** What a member knows of a Shard between two steps of one reconciliation. */
+export interface ShardObservation {
+  readonly shard: Shard
+  readonly before: ShardStatus
+  /** Null while there is no StatefulSet. */
+  readonly set: SetReport | null
+  /** Whether there was one when the reconciliation began. */
+  readonly hadSet: boolean
+  /** Some of its pods run what is no longer wanted. */
+  readonly hasOutdatedPods: boolean
+  /** Whether the Secret with the keys was there when it was read last. */
+  readonly hasKeys: boolean
+  /**
+   * What that Secret says of activations, null when it says nothing; undefined when it was not read
+   * this time.
+   */
+  readonly activations: string | null | undefined
+  readonly arePodsDue: boolean
+  /** The age of the Shard object. */
+  readonly ageMs: number
+  /** The image for a Shard that names none; empty if the operator has none either. */
+  readonly defaultImage: string
+  /** What this reconciliation did so far. */
+  readonly done: ReadonlySet<ShardStep['kind']>
+}
+
+/** The next step of a reconciliation. `setActivations`, `wait` and `report` end it. */
+export type ShardStep =
+  /** Nobody said yet whether a validator that finds an empty disk may be activated. */
+  | { readonly kind: 'setActivations'; readonly activations: 'open' | 'closed' }
+  | { readonly kind: 'wait'; readonly ms: number }
+  | { readonly kind: 'applyChildren' }
+  /** Replace outdated pods, as many as may be away. */
+  | { readonly kind: 'rollOut' }
+  /** Find out what keeps validators from starting. */
+  | { readonly kind: 'inspectPods' }
+  /** Replace deleted disks. Not before activations are closed: an empty disk would vote at once. */
+  | { readonly kind: 'recover' }
+  /** Apply what only a Shard needs whose validators are all ready: its disruption budget. */
+  | { readonly kind: 'completeChildren' }
+  | { readonly kind: 'closeActivations' }
+  | { readonly kind: 'report'; readonly problem: PodProblem | null }
+
+/**
+ * The hub applies keys right after their Shard: until then a Shard without keys is not reported.
+ */
+const KEYS_WITHIN_MS = 10_000
+
+const KEYS_MISSING: PodProblem = {
+  reason: 'KeysMissing',
+  message: 'The Secret with the keys is missing; the hub restores it once it reaches this cluster.',
+}
+
+const IMAGE_MISSING: PodProblem = {
+  reason: 'ImageMissing',
+  message: 'Neither the Testnet nor the operator names an image: set spec.image.',
+}
+
+/**
+ * Decides what a member does next about a Shard. Pure. That all validators were ready is reported
+ * only after the disruption budget is applied and activations are closed: whoever reads the report
+ * relies on both.
+ */
+export function planShard(observed: ShardObservation): ShardStep {
+  const { shard, before, set, done } = observed
+  const wasActivated = before.activated === true
+  const activations = missingActivations(observed)
+  if (activations !== null) return { kind: 'setActivations', activations }
+  if (!observed.hasKeys && !wasActivated && observed.ageMs < KEYS_WITHIN_MS) {
+    return { kind: 'wait', ms: PAUSE_MS_MIN }
+  }
+  const problem = observed.hasKeys ? imageProblem(observed) : KEYS_MISSING
+  const once = (kind: Intermediate, isWanted: boolean): readonly ShardStep[] =>
+    isWanted && !done.has(kind) ? [{ kind }] : []
+  const isReady = isActivated({ shard, set })
+  const isFirstTime = isReady && !(wasActivated && observed.hadSet)
+  const [step] = [
+    ...once('applyChildren', problem === null),
+    ...once('rollOut', observed.hasOutdatedPods),
+    ...once('inspectPods', set !== null && !isReady && observed.arePodsDue),
+    ...once('completeChildren', isFirstTime && problem === null),
+    ...once('closeActivations', isFirstTime),
+    ...once('recover', wasActivated && set !== null && problem === null),
+  ]
+  return step ?? { kind: 'report', problem }
+}
+
+type Intermediate = Exclude<ShardStep['kind'], 'setActivations' | 'wait' | 'report'>
+
+/**
+ * The activations to write if the Secret has none, as after restored keys, or wrong ones; else
+ * null.
+ */
+function missingActivations({
+  before,
+  set,
+  activations,
+}: ShardObservation): 'open' | 'closed' | null {
+  if (activations === undefined) return null
+  if (before.activated === true) return activations === 'closed' ? null : 'closed'
+  if (activations !== null) return null
+  return (set?.ready ?? 0) === 0 ? 'open' : 'closed'
+}
+
+function imageProblem({ shard, defaultImage }: ShardObservation): PodProblem | null {
+  return (shard.spec.image ?? defaultImage) === '' ? IMAGE_MISSING : null
+}
+
+/** The poll intervals while validators start (`SOON_MS`) and while they run (`FIGURES_MS`). */
+const SOON_MS = 5_000
+const FIGURES_MS = 30_000
+/** The poll interval during a rollout for each validator, since every poll asks all of them. */
+const ROLLOUT_MS_PER_VALIDATOR = 250
+const PAUSE_MS_MIN = 500
+
+/** After how long a Shard is reconciled again although nothing was heard of it. */
+export function nextReconcileMs(
+  { shard, set }: Pick<ShardObservation, 'shard' | 'set'>,
+  due: { readonly podsInMs: number; readonly gatewaysInMs: number | null },
+): number {
+  // Nobody reports when the validator that was replaced last has caught up, and the next one waits
+  // for that.
+  const { count } = shard.spec.ordinals
+  const rolloutMs = Math.min(SOON_MS, ROLLOUT_MS_PER_VALIDATOR * count)
+  const readyMs = (set?.updated ?? 0) < count ? rolloutMs : FIGURES_MS
+  const startingMs = set === null ? SOON_MS : Math.min(SOON_MS, due.podsInMs)
+  const podsMs = isActivated({ shard, set }) ? readyMs : startingMs
+  return Math.max(PAUSE_MS_MIN, Math.min(podsMs, due.gatewaysInMs ?? FIGURES_MS))
+}

@@ -1,0 +1,297 @@
+import { must } from '@shardnet/protocol/primitives'
+import {
+  type Cause,
+  type ConditionUpdate,
+  degradedBy,
+  kstatusConditions,
+  readyIfAvailable,
+  shortened,
+} from '../kubernetes/conditions.ts'
+import { chainlessShardsText } from '../network/evm-chains.ts'
+import type { Blocker } from '../testnet/hub-plan.ts'
+import type { PodProblem } from '../kubernetes/pod-problem.ts'
+import { lackingSentences } from '../network/rpc-node.ts'
+import { CPU_ADVICE } from '../shard/shard-health.ts'
+import { placementKey } from '../network/shard-plan.ts'
+import { servingShards, type StatusSnapshot } from './status-snapshot.ts'
+import {
+  availableCondition,
+  EVERY_SHARD_COMMITS,
+  obstacleOf,
+  rpcNodeCause,
+  whyUnseen,
+} from './testnet-health.ts'
+
+const STEADY_AFTER_MS = 60_000
+
+/** Reasons that waiting does not cure; they set the condition `Stalled`. */
+const STALLED_REASONS: ReadonlySet<string> = new Set([
+  'ClusterUnknown',
+  'DisksTooSmall',
+  'MemoryTooSmall',
+  'ImageCannotStart',
+  'ImageMissing',
+  'KeyRefused',
+  'NoMember',
+  'NodePortsExhausted',
+  'ValidatorFails',
+] satisfies (Blocker['reason'] | PodProblem['reason'] | 'NoMember' | 'KeyRefused')[])
+
+/**
+ * What the conditions say: Ready, Available, Progressing, Degraded, Steady, and the two that
+ * kstatus knows.
+ */
+export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionUpdate[] {
+  const { hub } = snapshot
+  if (hub.plan.ending !== null) return endedConditions(snapshot, hub.plan.ending)
+  const available = availableCondition(snapshot)
+  const obstacle = obstacleOf(snapshot, available)
+  const degraded = degradedBy(obstacle)
+  const rpcNode = rpcNodeCause(snapshot)
+  const ofValidators = progressingCondition(snapshot)
+  const isAwaited = ofValidators.status === 'False' && rpcNode?.reason === 'StartingRpcNode'
+  const moving = isAwaited
+    ? ({ type: 'Progressing', status: 'True', ...rpcNode } as const)
+    : ofValidators
+  const progressing =
+    obstacle === null ? withAwaited(snapshot, moving) : explained(moving, obstacle)
+  const ready = withRpcNode(
+    snapshot,
+    explained(readyCondition(snapshot, progressing, available), obstacle),
+  )
+  const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
+  // Without this a testnet whose pods are all ready would count as healthy while it stands.
+  const out = available.status !== 'True' && obstacle !== null ? available : rpcNode
+  return [
+    ready,
+    available,
+    progressing,
+    degraded,
+    steadyCondition(snapshot, [ready, progressing, degraded]),
+    ...kstatusConditions({
+      moving: progressing.status === 'True' ? progressing : out,
+      stuck: isStuck ? obstacle : null,
+    }),
+  ]
+}
+
+/** Makes `Ready` wait for the RPC node once the validators are ready, and adds what it lacks. */
+function withRpcNode(snapshot: StatusSnapshot, ready: ConditionUpdate): ConditionUpdate {
+  if (ready.status !== 'True') return ready
+  const cause = rpcNodeCause(snapshot)
+  if (cause !== null) return { ...ready, status: 'False', ...cause }
+  const lacking = lackingSentences(snapshot.rpcReport)
+  return { ...ready, message: [ready.message, lacking.join(' ') || []].flat().join('. ') }
+}
+
+/** Replaces the reason `StartingValidators` by the obstacle that keeps validators from starting. */
+function explained(condition: ConditionUpdate, obstacle: Cause | null): ConditionUpdate {
+  const isOfValidators = obstacle !== null && obstacle.reason !== 'TooFewClusters'
+  if (!isOfValidators || condition.reason !== 'StartingValidators') return condition
+  const message = `${condition.message}. ${obstacle.message}`
+  return { ...condition, reason: obstacle.reason, message }
+}
+
+/**
+ * Adds what new validators wait for. They report no CPU figures before they answer, so a lack of
+ * CPU can only be named as a likely cause.
+ */
+function withAwaited(
+  { hub, desired }: StatusSnapshot,
+  progressing: ConditionUpdate,
+): ConditionUpdate {
+  const { resharding } = hub.plan
+  const isStandingBy = progressing.reason === 'Resharding' && resharding?.phase === 'standby'
+  const isAwaited = isStandingBy
+    ? resharding.done < resharding.total
+    : progressing.status === 'True' && progressing.reason === 'StartingValidators'
+  if (!isAwaited) return progressing
+  const peers = isStandingBy ? 'the old network' : 'a quorum of their shard'
+  const awaited = `New validators have to start and connect to ${peers}, which can take minutes if they are short of CPU. See: kubectl shardnet logs ${desired.metadata.name}`
+  return { ...progressing, message: `${progressing.message.replace(/\.?$/, '.')} ${awaited}` }
+}
+
+function readyCondition(
+  snapshot: StatusSnapshot,
+  progressing: ConditionUpdate,
+  available: ConditionUpdate,
+): ConditionUpdate {
+  const { conditions } = snapshot.hub.plan
+  const planned = must(
+    conditions.find(({ type }) => type === 'Ready'),
+    'Ready',
+  )
+  const [unseen] = snapshot.shards.flatMap((shard) => whyUnseen(snapshot, shard) ?? [])
+  if (planned.status === 'True' && unseen !== undefined)
+    return { type: 'Ready', status: 'Unknown', ...unseen }
+  const was = snapshot.before.conditions?.find(({ type }) => type === 'Ready')
+  // Validators that answer will soon show a block or a stall, so Ready waits for that.
+  // A member that has reached any validator can reach the others in its cluster too.
+  const reached = [...snapshot.shards, ...(snapshot.older ?? [])].flatMap(({ plan, status }) =>
+    status.observedTime === undefined ? [] : [plan.cluster],
+  )
+  const clusters = new Set(reached)
+  const isWatched = servingShards(snapshot).every(({ plan }) => clusters.has(plan.cluster))
+  const isEarly = available.reason === 'NotObserved' && isWatched && was?.status === 'False'
+  if (planned.status === 'True' && isEarly)
+    return { ...planned, status: 'False', reason: was.reason, message: available.message }
+  const isRollOut = planned.reason === 'StartingValidators' && progressing.reason === 'RollingOut'
+  return isRollOut ? { ...planned, reason: 'RollingOut' } : readyIfAvailable(planned, available)
+}
+
+/**
+ * The STATUS column of a Testnet and the sentences behind it, both read from its conditions. If
+ * something is wrong, the first word says whether every shard commits, and what is going on follows
+ * in brackets.
+ */
+export function testnetSummary(snapshot: StatusSnapshot): { state: string; message: string } {
+  const conditions = testnetConditions(snapshot)
+  const of = (wanted: string) =>
+    must(
+      conditions.find(({ type }) => type === wanted),
+      wanted,
+    )
+  const [available, progressing, degraded] = [of('Available'), of('Progressing'), of('Degraded')]
+  const problems = degraded.status === 'True' ? [degraded] : []
+  // If `Degraded` already has the advice about CPU, the copy in `Available` is left out.
+  const isRepeated = available.status === 'True' && degraded.message.includes(CPU_ADVICE)
+  const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
+  const parts = [commits, ...(progressing.status === 'True' ? [progressing] : []), ...problems]
+  const messages = [
+    ...parts.map(({ message }) => message),
+    chainlessShardsText(snapshot.hub.plan.serving) ?? [],
+    (available.status === 'True' ? rpcNodeCause(snapshot)?.message : null) ?? [],
+    lackingSentences(snapshot.rpcReport),
+  ].flat()
+  const sentences = [...new Set(messages.map((each) => each.replace(/\.?$/, '.')))]
+  const message = shortened(
+    sentences
+      .filter((one) => !sentences.some((other) => other !== one && other.includes(one)))
+      .join(' '),
+  )
+  if (snapshot.hub.plan.ending !== null) {
+    const why = problems.map(({ reason }) => `: ${reason}`).join('')
+    return { state: `${isGone(snapshot) ? 'Ended' : 'Ending'}${why}`, message }
+  }
+  const activity = activityOf(snapshot, progressing)
+  // At these times nobody expects blocks yet.
+  const isExpected =
+    ['Starting', 'Resharding', 'NotObserved'].includes(available.reason) &&
+    /^(Starting|Resharding)/.test(activity ?? '')
+  if (problems.length === 0 && (available.status === 'True' || isExpected))
+    return { state: activity ?? 'Available', message }
+  const head = { True: 'Degraded', False: 'Unavailable', Unknown: 'Unknown' }[available.status]
+  const isSaid = available.status === 'True' || (isExpected && available.status === 'False')
+  const reasons = new Set([...(isSaid ? [] : [available]), ...problems].map(({ reason }) => reason))
+  const state = `${head}: ${[...reasons].join(', ')}${activity === null ? '' : ` (${activity})`}`
+  return { state, message }
+}
+
+/** What the operator is doing with a testnet, or is about to; null if nothing. */
+function activityOf(snapshot: StatusSnapshot, progressing: ConditionUpdate): string | null {
+  const { hub, shards, desired } = snapshot
+  const { network, serving, endsInMs, resharding } = hub.plan
+  if (desired.spec.paused) return 'Paused'
+  if (resharding !== null)
+    return `Resharding: ${resharding.phase} ${resharding.done}/${resharding.total}`
+  const wanted = network.shards * network.validatorsPerShard
+  const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
+    `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
+  if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
+  const { cutCheck, rpcNodeWait } = hub.plan
+  const isHeld = cutCheck?.held ? cutCheck.result !== 'Failed' : rpcNodeWait !== null
+  if (isHeld) return 'Resharding: checking'
+  if (progressing.reason === 'HoldingCeremony') return 'Starting: ceremony'
+  const activated = servingShards(snapshot).filter(({ status }) => status.activated === true)
+  if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
+  if (progressing.reason === 'RollingOut') return `Updating ${countOf('updatedValidators')}`
+  if (progressing.reason === 'StartingRpcNode') return 'Starting: RPC node'
+  return endsInMs === null ? null : `Ends in ${Math.ceil(endsInMs / 60_000)}m`
+}
+
+function steadyCondition(
+  { before, nowMs }: StatusSnapshot,
+  [ready, progressing, degraded]: readonly ConditionUpdate[],
+): ConditionUpdate {
+  const forMs = (type: string, status: string): number => {
+    const since = before.conditions?.find((each) => each.type === type)
+    return since?.status === status ? nowMs - Date.parse(since.lastTransitionTime) : 0
+  }
+  const calmMs = Math.min(
+    forMs('Ready', 'True'),
+    forMs('Progressing', 'False'),
+    forMs('Degraded', 'False'),
+  )
+  const isCalm = progressing?.status === 'False' && degraded?.status === 'False'
+  const isSteady = isCalm && ready?.status === 'True' && calmMs >= STEADY_AFTER_MS
+  const steady = { type: 'Steady', status: isSteady ? 'True' : 'False' } as const
+  if (isSteady) {
+    const message = 'All validators have been ready for a minute, without a rollout or a problem.'
+    return { ...steady, reason: 'Stable', message }
+  }
+  if (degraded?.status === 'True')
+    return { ...steady, reason: degraded.reason, message: degraded.message }
+  const message =
+    'The testnet becomes steady after a minute with all validators ready and no rollout.'
+  return { ...steady, reason: 'Changing', message }
+}
+
+/**
+ * The condition `Progressing`, which is also True in a rollout that leaves all validators ready.
+ */
+function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate {
+  const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
+  const creation = hub.actions.find((action) => action.kind === 'createNetwork')
+  if (creation !== undefined) {
+    const { generation, shards: count, validatorsPerShard } = creation.network
+    const what = creation.network.keys === undefined ? 'Keys and genesis' : 'The parameters'
+    const message = `${what} of generation ${generation} are being generated, for ${count * validatorsPerShard} validators.`
+    return { type: 'Progressing', status: 'True', reason: 'CreatingGenesis', message }
+  }
+  if (planned?.status === 'True' && planned.reason !== 'StartingValidators') return planned
+  const changed = new Set(
+    hub.actions.flatMap((each) => (each.kind === 'applyShard' ? [placementKey(each.shard)] : [])),
+  )
+  const rolling = shards.filter(
+    ({ plan, status, isReported }) =>
+      status.activated === true &&
+      (!isReported ||
+        changed.has(placementKey(plan)) ||
+        // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
+        status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
+        (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)),
+  )
+  if (rolling.length === 0) {
+    if (planned?.status === 'True') return planned
+    const message = planned?.message ?? 'The object matches its specification.'
+    return { type: 'Progressing', status: 'False', reason: 'UpToDate', message }
+  }
+  const [first] = rolling
+  const more = rolling.length > 1 ? ` and ${rolling.length - 1} more` : ''
+  const message = `Validators of shard ${first?.plan.shard}${more} are being replaced, a few at a time.`
+  return { type: 'Progressing', status: 'True', reason: 'RollingOut', message }
+}
+
+/** Whether a testnet is being taken down and has no Shards left. */
+export function isGone({ hub, shards, older = [] }: StatusSnapshot): boolean {
+  return hub.plan.ending !== null && shards.length + older.length === 0
+}
+
+function endedConditions(snapshot: StatusSnapshot, ending: string): readonly ConditionUpdate[] {
+  const message = `The testnet is taken down because ${ending}.`
+  const cause = { reason: isGone(snapshot) ? 'TakenDown' : 'TakingDown', message }
+  const [blocker] = snapshot.hub.blockers
+  const takenDown = { reason: 'TakenDown', message }
+  return [
+    { type: 'Ready', status: 'False', ...takenDown },
+    { type: 'Available', status: 'False', ...takenDown },
+    { type: 'Progressing', status: isGone(snapshot) ? 'False' : 'True', ...cause },
+    blocker === undefined
+      ? { type: 'Degraded', status: 'False', ...takenDown }
+      : { type: 'Degraded', status: 'True', reason: blocker.reason, message: blocker.message },
+    { type: 'Steady', status: 'False', ...takenDown },
+    ...kstatusConditions(
+      isGone(snapshot) ? { moving: null, stuck: cause } : { moving: cause, stuck: null },
+    ),
+  ]
+}

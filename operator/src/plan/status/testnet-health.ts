@@ -1,0 +1,255 @@
+import { quorumOf } from '@shardnet/protocol/wire'
+import type { Condition } from '../../api/condition.ts'
+import type { ShardStatus } from '../../api/testnet-status.ts'
+import { type Cause, type ConditionUpdate, momentText } from '../kubernetes/conditions.ts'
+import { unservedText } from '../network/rpc-node.ts'
+import { areSeatsMixed, CPU_ADVICE, isSymptom, SYMPTOMS } from '../shard/shard-health.ts'
+import type { ShardPlan } from '../network/shard-plan.ts'
+import {
+  type ActiveFault,
+  type ReportedShard,
+  servingShards,
+  type StatusSnapshot,
+} from './status-snapshot.ts'
+
+/** The age from which a Shard without a status shows that no member runs in its cluster. */
+const UNCLAIMED_MS = 60_000
+/**
+ * The age from which a status is stale. A member renews it every 30 to 40 seconds, and a change of
+ * leader takes 15 more.
+ */
+const STALE_AFTER_MS = 90_000
+
+/** Whether the member that wrote this status has stopped observing. */
+export function isStale({ observedTime = '' }: ShardStatus, nowMs: number): boolean {
+  return nowMs - Date.parse(observedTime) >= STALE_AFTER_MS
+}
+
+/** Why the status of a Shard may no longer be true; null where it is current. */
+export function whyUnseen(
+  { clusters, nowMs }: StatusSnapshot,
+  { plan, status }: ReportedShard,
+): Cause | null {
+  if (clusters.find(({ name }) => name === plan.cluster)?.isReachable === false)
+    return { reason: 'ClusterUnreachable', message: `${clusterSubject(plan)} cannot be reached.` }
+  if (!isStale(status, nowMs)) return null
+  const message = `${clusterSubject(plan)} has not reported since ${status.observedTime}. Check its operator.`
+  return { reason: 'StatusStale', message }
+}
+
+function clusterSubject({ cluster }: ShardPlan): string {
+  return cluster === null ? "The hub's own cluster" : `Cluster "${cluster}"`
+}
+
+function findShardCondition({ status }: ReportedShard, wanted: string): Condition | undefined {
+  return status.conditions?.find(({ type }) => type === wanted)
+}
+
+/** The reasons of a shard's `Available`, in the order in which they decide the Testnet's. */
+const AVAILABILITY = {
+  QuorumMissing: 'False',
+  NotCommitting: 'False',
+  Starting: 'False',
+  ClusterUnreachable: 'Unknown',
+  StatusStale: 'Unknown',
+  NoAnswer: 'Unknown',
+  NotObserved: 'Unknown',
+  Committing: 'True',
+} as const
+const ORDER: readonly string[] = Object.keys(AVAILABILITY)
+
+/** The first sentence of a Testnet's condition `Available` while that is True. */
+export const EVERY_SHARD_COMMITS = 'Every shard commits blocks.'
+
+/** Whether every shard of the network that serves commits: what users of a testnet ask. */
+export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
+  const { serving, resharding } = snapshot.hub.plan
+  if (resharding?.phase !== 'standby' && resharding?.from.generation === serving.generation) {
+    const message = `Neither generation takes transactions. ${resharding.message}`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
+  const sets = servingShards(snapshot)
+  const stopped = sets.find(({ status }) => (status.drain?.round ?? 'open') !== 'open')
+  if (stopped !== undefined) {
+    const message = `Shard ${stopped.plan.shard} was stopped for a resharding, and has not resumed.`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
+  const parts = Map.groupBy(sets, ({ plan }) => plan.shard)
+  const shards = Array.from({ length: serving.shards }, (_, shard) => {
+    return { shard, ...shardAvailability(snapshot, parts.get(shard) ?? []) }
+  })
+  const [first, ...others] = shards
+    .filter(({ reason }) => reason !== 'Committing')
+    .sort((one, other) => ORDER.indexOf(one.reason) - ORDER.indexOf(other.reason))
+  if (first === undefined) {
+    const starved = shards.find(({ message }) => message.endsWith(CPU_ADVICE))
+    const note = starved?.message.replace(/^[^.]*\./, ` Shard ${starved.shard} is slow.`) ?? ''
+    const message = `${EVERY_SHARD_COMMITS}${note}`
+    return { type: 'Available', status: 'True', reason: 'Committing', message }
+  }
+  const { shard, reason } = first
+  const status = AVAILABILITY[reason as keyof typeof AVAILABILITY]
+  const message = `Shard ${shard}${othersText(first, others)}: ${first.message}`
+  return { type: 'Available', status, reason, message }
+}
+
+/** The text that counts the other affected shards, with the same reason and with another. */
+function othersText(first: Cause, others: readonly Cause[]): string {
+  const alike = others.filter(({ reason }) => reason === first.reason).length
+  const counts = [
+    ...(alike > 0 ? [`and ${alike} more`] : []),
+    ...(alike < others.length ? [`and ${others.length - alike} for another reason`] : []),
+  ]
+  return counts.length === 0 ? '' : ` (${counts.join(', ')})`
+}
+
+/** The availability of one shard, from its parts in all clusters. */
+function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedShard[]): Cause {
+  const { validatorsPerShard, predecessor } = snapshot.hub.plan.serving
+  const seen = parts.filter((part) => whyUnseen(snapshot, part) === null)
+  const [unseen] = parts.flatMap((part) => whyUnseen(snapshot, part) ?? [])
+  const said = (wanted: string): Cause | undefined =>
+    seen
+      .map((part) => findShardCondition(part, 'Available'))
+      .find((each) => each?.reason === wanted)
+  const committing = said('Committing')
+  // A whole shard's member has weighed its ready pods already.
+  if (committing !== undefined && parts.length === 1) return committing
+  const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
+  const uncounted = parts
+    .filter((part) => !seen.includes(part))
+    .reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
+  const quorum = quorumOf(validatorsPerShard)
+  const isMixed = parts.some(({ plan, status }) => areSeatsMixed(plan.network, status))
+  if (ready + uncounted < quorum && !isMixed) {
+    const hasStarted = parts.length > 0 && parts.every(({ status }) => status.activated === true)
+    return {
+      reason: hasStarted || predecessor !== undefined ? 'QuorumMissing' : 'Starting',
+      message: `${ready} of ${validatorsPerShard} validators are ready; the shard needs ${quorum}.`,
+    }
+  }
+  const unknown = { reason: 'NotObserved', message: 'No block was seen yet.' }
+  return (
+    committing ??
+    unseen ??
+    said('NotCommitting') ??
+    said('NoAnswer') ??
+    said('NotObserved') ??
+    unknown
+  )
+}
+
+export interface Obstacle extends Cause {
+  /** Whether it needs a person; if absent, the reason decides. */
+  readonly isStalled?: boolean
+}
+
+/**
+ * The most specific thing that is wrong with a testnet: a failed check of a cut, what blocks the
+ * hub, a cause that a member found, an active Fault, a symptom, an unchecked cut, in this order.
+ * Null if nothing is.
+ */
+export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle | null {
+  const { blockers, plan } = snapshot.hub
+  const blocker = blockers.find(({ reason }) => reason !== 'RollingOut') ?? plan.resharding?.problem
+  const cut = plan.cutCheck?.held ? plan.cutCheck : null
+  if (cut?.result === 'Failed')
+    return { reason: 'CutCheckFailed', message: cut.message, isStalled: true }
+  const unchecked =
+    cut?.result === 'NotChecked' ? { reason: 'CutNotChecked', message: cut.message } : null
+  const found = blocker ?? withKeyProblem(shardObstacle(snapshot), snapshot.keyProblem)
+  const fault = faultCause(snapshot.faults ?? [])
+  if (found?.reason === 'CpuStarved' && fault !== null)
+    return { ...fault, message: `${found.message} ${fault.message}` }
+  if (found !== null && !isSymptom(found.reason))
+    return fault === null ? found : { ...found, message: `${found.message} ${fault.message}` }
+  const symptom = isSymptom(available.reason) ? available : found
+  if (fault !== null && symptom !== null)
+    return { ...fault, message: `${symptom.message} ${fault.message}` }
+  const placement = plan.conditions.find(({ type }) => type === 'Degraded')
+  const rpcNode = rpcNodeCause(snapshot)
+  const failing = rpcNode?.reason === 'RpcNodeFails' ? rpcNode : null
+  const rest = placement?.status === 'True' ? placement : null
+  return fault ?? symptom ?? unchecked ?? snapshot.rpcProblem ?? failing ?? rest
+}
+
+/**
+ * Why the RPC node does not serve the testnet; null if it does, or was not asked. That is expected
+ * at the end of a start, a rollout or a resharding, and a failure at any other time.
+ */
+export function rpcNodeCause({ rpcReport, hub, desired, before }: StatusSnapshot): Cause | null {
+  if (rpcReport === undefined) return null
+  const message =
+    rpcReport === null
+      ? `The RPC node does not answer. See: kubectl describe pod ${desired.metadata.name}-rpc-0`
+      : unservedText(rpcReport, hub.plan.serving.generation)
+  const was = before.conditions?.find(({ type }) => type === 'Progressing')
+  const reason = was?.status === 'False' ? 'RpcNodeFails' : 'StartingRpcNode'
+  return message === null ? null : { reason, message }
+}
+
+/** Combines a member's finding with a problem of the keys, which explains an unready validator. */
+function withKeyProblem(found: Cause | null, ofKeys: Cause | undefined): Cause | null {
+  if (ofKeys === undefined) return found
+  if (found === null || isSymptom(found.reason) || found.reason === 'ValidatorJoining')
+    return ofKeys
+  return { ...found, message: `${found.message} ${ofKeys.message}` }
+}
+
+function faultCause(faults: readonly ActiveFault[]): Cause | null {
+  const [last] = faults.toSorted((one, other) => other.endMs - one.endMs)
+  if (last === undefined) return null
+  const more = faults.length > 1 ? `, and ${faults.length - 1} more` : ''
+  const message = `Fault ${last.name} (${last.action}) is active until ${momentText(last.endMs)}${more}.`
+  return { reason: 'FaultActive', message }
+}
+
+function shardObstacle(snapshot: StatusSnapshot): Cause | null {
+  const { hub, shards, older = [] } = snapshot
+  const { resharding, sets, serving } = hub.plan
+  const kept = new Set([serving, ...sets.map(({ network }) => network)].map((n) => n.generation))
+  const others = older.filter(({ plan }) => kept.has(plan.network.generation))
+  // A lack of CPU ranks before the symptoms that it explains, and after every other cause.
+  const rank = ({ reason }: Cause): number => ['CpuStarved', ...SYMPTOMS].indexOf(reason)
+  const [first, ...more] = [...shards, ...others]
+    .flatMap((shard) => {
+      const bad = reportedShardProblem(snapshot, shard)
+      return bad === null ? [] : [{ plan: shard.plan, bad }]
+    })
+    .sort((one, other) => rank(one.bad) - rank(other.bad))
+  if (first === undefined) return null
+  const { shard, network } = first.plan
+  const of = kept.size === 1 ? '' : ` of generation ${network.generation}`
+  const isSpared =
+    resharding?.phase === 'standby' && network.generation !== resharding.from.generation
+  const meanwhile = isSpared
+    ? ` Generation ${resharding.from.generation} keeps the ledger meanwhile.`
+    : ''
+  const causes = more.map(({ bad }) => bad)
+  const message = `Shard ${shard}${of}${othersText(first.bad, causes)}: ${first.bad.message}${meanwhile}`
+  return { reason: first.bad.reason, message }
+}
+
+function reportedShardProblem(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null {
+  const { plan, status, ageMs } = shard
+  const unseen = whyUnseen(snapshot, shard)
+  if (unseen !== null) return unseen
+  if (status.conditions === undefined && ageMs >= UNCLAIMED_MS) return noMember(plan)
+  const degraded = findShardCondition(shard, 'Degraded')
+  if (degraded?.status !== 'True') return null
+  // Whether the whole shard has a quorum and commits, its other parts decide as well.
+  const isPart = plan.ordinals.count < plan.network.validatorsPerShard
+  const ofPart: Readonly<Record<string, string>> = {
+    QuorumMissing: 'ValidatorsNotReady',
+    NotCommitting: 'ValidatorsBehind',
+  }
+  const { reason, message } = degraded
+  if (!isPart) return { reason, message }
+  return { reason: ofPart[reason] ?? reason, message: `In ${plan.cluster}: ${message}` }
+}
+
+function noMember(plan: ShardPlan): Cause {
+  const role = plan.cluster === null ? 'both' : 'member'
+  const message = `${clusterSubject(plan)} has no operator with the member role: install or upgrade the chart there with --set role=${role}.`
+  return { reason: 'NoMember', message }
+}

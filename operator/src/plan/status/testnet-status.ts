@@ -1,0 +1,201 @@
+import type { Condition } from '../../api/condition.ts'
+import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
+import { RATE_MAX, STATUS_NAMES_MAX } from '../../api/testnet-status.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { lacksQuorum } from '../kubernetes/conditions.ts'
+import { chainsOf } from '../network/evm-chains.ts'
+import { reshardingFields } from './resharding-status.ts'
+import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
+import { isGone, testnetSummary } from './testnet-conditions.ts'
+import { whyUnseen } from './testnet-health.ts'
+
+/** The validators' image: `spec.image`, else the default that their Shards have pinned. */
+export function imageOf(
+  { desired, hub, shards, before }: Pick<StatusSnapshot, 'desired' | 'hub' | 'shards' | 'before'>,
+  operatorImage: string,
+): string {
+  const known = before.generation === hub.plan.network.generation ? before.image : undefined
+  if (desired.spec.paused && known !== undefined) return known
+  const activated = shards.flatMap(({ status }) => status.defaultImage ?? []).at(0)
+  return desired.spec.image ?? activated ?? known ?? operatorImage
+}
+
+/**
+ * A status without its conditions, which `testnetConditions` has. Its figures are those of the
+ * network that serves, as far as anybody measured them.
+ */
+export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'conditions'> {
+  const { hub, networkId, before } = snapshot
+  const shards = servingShards(snapshot)
+  const statuses = shards.map(({ status }) => status)
+  const { testnet, generation, ...network } = hub.plan.serving
+  const validators = network.shards * network.validatorsPerShard
+  const ready = sumOf(statuses.map(({ readyValidators = 0 }) => readyValidators))
+  const selector = `shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`
+  const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
+  const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
+  const [observedTime] = statuses.flatMap((status) => status.observedTime ?? []).sort()
+  const seen = shards.filter((shard) => whyUnseen(snapshot, shard) === null)
+  const configurations = statuses.flatMap(({ configuration }) => configuration ?? [])
+  return {
+    ...testnetSummary(snapshot),
+    ...(observedTime === undefined ? {} : { observedTime }),
+    ...(isGone(snapshot) ? {} : { generation, ready: `${ready}/${validators}` }),
+    ...(networkId === null ? {} : { networkId }),
+    ...(networkId !== null && network.evm && { chains: chainsOf(network) }),
+    image: snapshot.image,
+    shards: new Set(shards.map(({ plan }) => plan.shard)).size,
+    validators: isGone(snapshot) ? 0 : validators,
+    readyValidators: ready,
+    selector,
+    ...workOf(shards, seen),
+    ...p99Of(seen.map(({ status }) => status)),
+    ...costPerHour(snapshot),
+    ...(lastCommitTime === '' ? {} : { lastCommitTime }),
+    ...(hub.plan.ending === null ? {} : { ended: hub.plan.ending }),
+    ...(configurations.length === 0 ? {} : { configuration: Math.max(...configurations) }),
+    ...reshardingFields(snapshot, shards),
+    ...clusterParts(snapshot),
+    worstShards: worstOf(shards),
+  }
+}
+
+/** The lowest height of all shards, and the summed rate of those with a current status. */
+function workOf(
+  shards: readonly ReportedShard[],
+  seen: readonly ReportedShard[],
+): Pick<TestnetStatus, 'height' | 'committedPerSecond'> {
+  const newest = (field: 'height' | 'committedPerSecond'): readonly number[] => {
+    const known = new Map<number, number>()
+    for (const { plan, status } of field === 'height' ? shards : seen) {
+      const value = status[field]
+      if (value !== undefined) known.set(plan.shard, Math.max(known.get(plan.shard) ?? 0, value))
+    }
+    return [...known.values()]
+  }
+  const heights = newest('height')
+  const rates = newest('committedPerSecond')
+  // Faulty validators can report rates whose sum the API server would refuse.
+  const isRate = rates.length > 0 && sumOf(rates) <= RATE_MAX
+  return {
+    ...(heights.length === 0 ? {} : { height: Math.min(...heights) }),
+    ...(isRate ? { committedPerSecond: sumOf(rates) } : {}),
+  }
+}
+
+function p99Of(statuses: readonly ShardStatus[]): { p99?: string } {
+  const rank = (p99: string) => Number.parseInt(p99.slice(1), 10) + (p99.startsWith('>') ? 1 : 0)
+  const slowest = statuses
+    .flatMap(({ p99 }) => p99 ?? [])
+    .sort((one, other) => rank(one) - rank(other))
+    .at(-1)
+  return slowest === undefined ? {} : { p99: slowest }
+}
+
+/**
+ * Each cluster costs its price while it runs validators of this testnet, whether they serve or not.
+ */
+function costPerHour({ clusters, shards, older = [] }: StatusSnapshot): { costPerHour?: string } {
+  const used = new Set([...shards, ...older].map(({ plan }) => plan.cluster))
+  const prices = clusters
+    .filter(({ name }) => used.has(name))
+    .flatMap(({ pricePerHour }) => pricePerHour ?? [])
+  return prices.length === 0 ? {} : { costPerHour: sumOf(prices.map(Number)).toFixed(2) }
+}
+
+function clusterParts(snapshot: StatusSnapshot): Pick<TestnetStatus, 'clusters'> {
+  const { clusters, shards, older = [], before } = snapshot
+  const parts = clusters.flatMap(({ name, isReachable }) => {
+    const here = [...shards, ...older].filter(({ plan }) => plan.cluster === name)
+    if (here.length === 0) return []
+    return [
+      {
+        name: name ?? '',
+        validators: sumOf(here.map(({ plan }) => plan.ordinals.count)),
+        readyValidators: sumOf(here.map(({ status }) => status.readyValidators ?? 0)),
+        reachable: isReachable,
+      },
+    ]
+  })
+  const listed = new Set(parts.map(({ name }) => name))
+  const reachable = new Set(
+    clusters.filter((each) => each.isReachable).map(({ name }) => name ?? ''),
+  )
+  // What cannot be looked at is not known to be gone: a hub that begins meanwhile has it from here.
+  const kept = (before.clusters ?? [])
+    .filter(({ name }) => !listed.has(name) && !reachable.has(name))
+    .map((each) => ({ ...each, readyValidators: 0, reachable: false }))
+  return { clusters: [...parts, ...kept] }
+}
+
+function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards'] {
+  const missing = shards.map(({ plan, status }) => {
+    const missing = plan.ordinals.count - (status.readyValidators ?? 0)
+    return { plan, status, missing }
+  })
+  return missing
+    .filter(({ missing }) => missing > 0)
+    .sort((one, other) => other.missing - one.missing || one.plan.shard - other.plan.shard)
+    .slice(0, STATUS_NAMES_MAX)
+    .map(({ plan, status }) => {
+      const ready = status.conditions?.find(({ type }) => type === 'Ready')
+      return {
+        shard: plan.shard,
+        readyValidators: status.readyValidators ?? 0,
+        message: (ready?.message ?? 'The Shard has no status yet.').slice(0, 512),
+      }
+    })
+}
+
+/**
+ * A Testnet's status without counts, measurements and messages: changes to the rest are written at
+ * once.
+ */
+export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
+  const {
+    height: _height,
+    configuration: _configuration,
+    committedPerSecond: _rate,
+    p99: _p99,
+    lastCommitTime: _commit,
+    observedTime: _observed,
+    message: _message,
+    worstShards: _worst,
+    readyValidators: _count,
+    ready = '',
+    state = '',
+    clusters = [],
+    conditions = [],
+    ...rest
+  } = status
+  // It names the shard that holds up the drain.
+  const isMessageUrgent = rest.resharding?.phase === 'Draining'
+  return {
+    ...rest,
+    ...(lacksQuorum(conditions) ? { ready } : {}),
+    // People watch a resharding, which is over before the next write would be due.
+    state: rest.resharding === undefined ? state.replaceAll(/\d+/g, '') : state,
+    clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),
+    conditions: conditions.map((each) => ({
+      ...each,
+      message: isMessageUrgent ? each.message : '',
+      lastTransitionTime: '',
+    })),
+  }
+}
+
+/**
+ * The delay until a testnet is reconciled again without an event, for time limits and staleness.
+ */
+export function nextPollMs(desired: Testnet, conditions: readonly Condition[]): number {
+  const isSteady = conditions.some(({ type, status }) => type === 'Steady' && status === 'True')
+  const hasClock = desired.spec.ttl !== undefined || desired.spec.idleAfter !== undefined
+  if (!isSteady) return 20_000
+  // A member that stops reporting causes no event.
+  const canGoStale = conditions.some(({ reason }) => reason === 'Committing')
+  return hasClock || canGoStale ? 30_000 : 300_000
+}
+
+function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((sum, number) => sum + number, 0)
+}

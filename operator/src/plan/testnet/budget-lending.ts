@@ -1,0 +1,180 @@
+import type { Action } from '../network/action.ts'
+import { disruptionBudgetOf } from '../network/budget.ts'
+import type { ObservedShard, ObservedTestnet } from '../network/observed.ts'
+import { faultyMax } from '../network/placement.ts'
+import type { Plan } from './plan-testnet.ts'
+import { placementKey, type ShardPlan } from '../network/shard-plan.ts'
+
+export type ApplyShard = Extract<Action, { readonly kind: 'applyShard' }>
+
+/** One set, as far as a rollout over several clusters has to know it. */
+export interface SetProgress {
+  readonly place: string
+  readonly generation: number
+  /** All of its validators run what they were last told to, and are ready. */
+  readonly isSettled: boolean
+}
+
+/** One part of a shard that lies in several clusters. */
+interface Part {
+  readonly shard: ShardPlan
+  readonly found: ObservedShard | undefined
+  /** Its disruption budget outside a rollout. */
+  readonly rest: number
+  /** Budget that its cluster was told last; 0 where there is none yet. */
+  readonly reported: number
+  readonly isSettled: boolean
+  readonly isOutdated: boolean
+  readonly isDraining: boolean
+}
+
+/**
+ * Adds disruption budgets to the actions of a plan, and actions that only move a budget. A shard
+ * spread over more than f clusters has parts with a budget of zero; such a part borrows one for a
+ * rollout or drain and returns it afterwards.
+ */
+export function withLending(
+  plan: Plan,
+  observed: ObservedTestnet,
+  progress: readonly SetProgress[],
+): readonly Action[] {
+  const generations = Map.groupBy(plan.sets, ({ network }) => network.generation)
+  return [...generations].reduce(
+    (actions, [generation, sets]) => lendWithin({ generation, sets, actions }, observed, progress),
+    plan.actions,
+  )
+}
+
+function lendWithin(
+  plan: { readonly generation: number } & Pick<Plan, 'sets' | 'actions'>,
+  observed: ObservedTestnet,
+  progress: readonly SetProgress[],
+): readonly Action[] {
+  const { generation } = plan
+  const isOwn = (action: Action): action is ApplyShard =>
+    action.kind === 'applyShard' && action.shard.network.generation === generation
+  const found = observed.generations.find(({ network }) => network.generation === generation)
+  const known = new Map(found?.shards.map((each) => [placementKey(each.plan), each]))
+  const settled = new Set(
+    progress
+      .filter((each) => each.generation === generation && each.isSettled)
+      .map(({ place }) => place),
+  )
+  const outdated = new Set(plan.actions.filter(isOwn).map(({ shard }) => placementKey(shard)))
+  const spread = [...Map.groupBy(plan.sets, ({ shard }) => shard).values()].filter(
+    (shards) => shards.length > 1,
+  )
+  const lent = spread.flatMap((shards) => {
+    const parts = shards.map((shard): Part => {
+      const place = placementKey(shard)
+      const here = known.get(place)
+      const rest = disruptionBudgetOf(shard, shards)
+      const reported = here === undefined ? 0 : (here.maxUnavailable ?? rest)
+      return {
+        ...{ shard, found: here, rest, reported },
+        isSettled: settled.has(place),
+        isOutdated: outdated.has(place),
+        isDraining: here?.isDraining === true,
+      }
+    })
+    return actionsOf(parts)
+  })
+  const places = new Set(spread.flat().map(placementKey))
+  const others = plan.actions.filter(
+    (action) => !isOwn(action) || !places.has(placementKey(action.shard)),
+  )
+  return [...others, ...lent]
+}
+
+function actionsOf(parts: readonly Part[]): readonly ApplyShard[] {
+  const borrower = borrowerOf(parts)
+  const lender = parts.find(({ rest }) => rest > 0)
+  return parts.flatMap((part): readonly ApplyShard[] => {
+    const { shard, found, rest, reported, isOutdated } = part
+    const loan = borrower === undefined ? 0 : part === borrower ? 1 : part === lender ? -1 : 0
+    const budget = rest + loan
+    if (found === undefined) return [applied(shard, Math.min(budget, capacityBeside(part, parts)))]
+    // What it runs changes in its own turn only.
+    if (reported > budget) return [applied(found.plan, budget)]
+    return isOutdated || reported < budget ? [applied(shard, budget)] : []
+  })
+}
+
+/**
+ * The part without a budget of its own whose turn it is. One that has borrowed keeps the budget
+ * until it is done; what was taken for a turn goes to the next one; and no turn begins while
+ * another part is not as it should be.
+ */
+function borrowerOf(parts: readonly Part[]): Part | undefined {
+  const borrower = parts.find(({ reported, rest, isSettled }) => reported > rest && !isSettled)
+  if (borrower !== undefined) return borrower
+  const waiting = parts.filter(({ found, isOutdated }) => found !== undefined && isOutdated)
+  if (waiting.length === 0) return drainedOf(parts)
+  if (isLent(parts)) return waiting.find(({ rest }) => rest === 0)
+  const next = waiting.find((part) => parts.every((each) => each === part || each.isSettled))
+  return next?.rest === 0 ? next : undefined
+}
+
+/** Whether a part has given up budget, which its borrower may not have received yet. */
+function isLent(parts: readonly Part[]): boolean {
+  return parts.some(({ found, reported, rest }) => found !== undefined && reported < rest)
+}
+
+/**
+ * Of parts without a budget of their own, the one whose machines are emptied now: else their drain
+ * would wait for ever. A rollout comes first, and so do drains beside the lender: a machine may
+ * stay cordoned for as long as it likes.
+ */
+function drainedOf(parts: readonly Part[]): Part | undefined {
+  const lender = parts.find(({ rest }) => rest > 0)
+  if (lender === undefined || lender.isDraining) return undefined
+  const drained = parts.filter(({ rest, isDraining }) => rest === 0 && isDraining)
+  const borrower = drained.find(({ reported, rest }) => reported > rest)
+  // What was taken for it is not given back because its lender has not heard of it yet.
+  if (borrower !== undefined || isLent(parts)) return borrower ?? drained[0]
+  return drained.find((part) => parts.every((each) => each === part || each.isSettled))
+}
+
+function capacityBeside(part: Part, parts: readonly Part[]): number {
+  const others = parts.filter((each) => each !== part)
+  const f = faultyMax(part.shard.network.validatorsPerShard)
+  return Math.max(0, f - others.reduce((sum, { reported }) => sum + reported, 0))
+}
+
+function applied(shard: ShardPlan, maxUnavailable: number): ApplyShard {
+  return { kind: 'applyShard', shard, maxUnavailable }
+}
+
+/** Whether an action only lowers a disruption budget, and so need not wait for its turn. */
+export function isLowering(
+  { shard, maxUnavailable }: ApplyShard,
+  observed: ObservedTestnet,
+): boolean {
+  const reported = reportedBudget(shard, observed)
+  return maxUnavailable !== undefined && reported !== undefined && maxUnavailable < reported
+}
+
+/** Whether the budget of an action and those of the shard's other parts add up to at most f. */
+export function hasBudgetFor(
+  { shard, maxUnavailable }: ApplyShard,
+  parts: readonly ShardPlan[],
+  observed: ObservedTestnet,
+): boolean {
+  if (maxUnavailable === undefined) return true
+  const others = parts
+    .filter((part) => part.shard === shard.shard && placementKey(part) !== placementKey(shard))
+    .reduce(
+      (sum, part) => sum + (reportedBudget(part, observed) ?? disruptionBudgetOf(part, parts)),
+      0,
+    )
+  return (
+    maxUnavailable > 0 && others + maxUnavailable <= faultyMax(shard.network.validatorsPerShard)
+  )
+}
+
+function reportedBudget(shard: ShardPlan, observed: ObservedTestnet): number | undefined {
+  const { generation } = shard.network
+  return observed.generations
+    .find(({ network }) => network.generation === generation)
+    ?.shards.find(({ plan }) => placementKey(plan) === placementKey(shard))?.maxUnavailable
+}

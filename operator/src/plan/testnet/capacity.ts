@@ -1,0 +1,77 @@
+import type { ObservedTestnet } from '../network/observed.ts'
+import type { Plan } from './plan-testnet.ts'
+import { placementKey, type ShardPlan } from '../network/shard-plan.ts'
+
+/** How many validators a cluster takes. */
+export interface ClusterCapacity {
+  /** Null is the hub's own. */
+  readonly name: string | null
+  /** Maximum number of validators that may be placed there; null for no limit. */
+  readonly capacity: number | null
+  /** Validators that other testnets have there, or are being given. */
+  readonly others?: number
+}
+
+/** A cluster has too little capacity for the plan. */
+interface CapacityBlocker {
+  readonly reason: 'InsufficientCapacity'
+  readonly message: string
+}
+
+/**
+ * Validators of a testnet in each cluster while its plan is carried out: older ones serve until the
+ * wanted ones are ready.
+ */
+export function capacityTaken(
+  plan: Plan,
+  observed: ObservedTestnet,
+): ReadonlyMap<string | null, number> {
+  const all = [...plan.shards, ...olderShards(plan, observed)]
+  const names = new Set(all.map(({ cluster }) => cluster))
+  return new Map([...names].map((name) => [name, countIn(name, all)]))
+}
+
+/**
+ * Clusters in which the wanted sets that are not there yet do not fit beside what is, or is on its
+ * way.
+ */
+export function capacityBlockers(
+  plan: Plan,
+  { clusters, observed }: { clusters: readonly ClusterCapacity[]; observed: ObservedTestnet },
+): readonly CapacityBlocker[] {
+  const older = olderShards(plan, observed)
+  return clusters.flatMap(({ name, capacity, others = 0 }): readonly CapacityBlocker[] => {
+    if (capacity === null || !isAnyNew(name, plan, observed)) return []
+    const wanted = countIn(name, plan.shards)
+    const replaced = countIn(name, older)
+    if (wanted + replaced + others <= capacity) return []
+    const beside = [
+      ...(replaced === 0 ? [] : [`${replaced} of the generation that it replaces`]),
+      ...(others === 0 ? [] : [`${others} of other testnets`]),
+    ]
+    const text = beside.length === 0 ? '' : ` beside ${beside.join(' and ')}`
+    const message =
+      `Cluster "${name ?? ''}" has capacity for ${capacity} validators, and ${wanted} are wanted${text}: ` +
+      `raise its capacity, or delete ${others === 0 ? 'the testnet first' : 'a testnet there'}.`
+    return [{ reason: 'InsufficientCapacity', message }]
+  })
+}
+
+function isAnyNew(name: string | null, plan: Plan, { generations }: ObservedTestnet): boolean {
+  const { generation } = plan.network
+  const found = generations.find(({ network }) => network.generation === generation)
+  const there = new Set(found?.shards.map((shard) => placementKey(shard.plan)))
+  return plan.shards.some((shard) => shard.cluster === name && !there.has(placementKey(shard)))
+}
+
+function olderShards(plan: Plan, { generations }: ObservedTestnet): readonly ShardPlan[] {
+  return generations
+    .filter(({ network }) => network.generation !== plan.network.generation)
+    .flatMap(({ shards }) => shards.map((each) => each.plan))
+}
+
+function countIn(name: string | null, shards: readonly ShardPlan[]): number {
+  return shards
+    .filter(({ cluster }) => cluster === name)
+    .reduce((sum, { ordinals }) => sum + ordinals.count, 0)
+}

@@ -1,0 +1,202 @@
+import type { Testnet } from '../../api/testnet.ts'
+import type { Action } from '../network/action.ts'
+import {
+  type ApplyShard,
+  hasBudgetFor,
+  isLowering,
+  type SetProgress,
+  withLending,
+} from './budget-lending.ts'
+import { gatewaysOf } from '../network/budget.ts'
+import { diskProblem } from '../network/disk-budget.ts'
+import { memoryProblem } from '../network/evm-chains.ts'
+import type { ObservedTestnet } from '../network/observed.ts'
+import { type Plan, planTestnet } from './plan-testnet.ts'
+import { type ClusterCapacity, capacityBlockers } from './capacity.ts'
+import { placementKey, setsOfNetwork, type ShardPlan } from '../network/shard-plan.ts'
+import { usedClusters } from '../network/used-clusters.ts'
+
+/** What the hub knows of a member cluster. */
+export interface ObservedCluster extends ClusterCapacity {
+  readonly isReachable: boolean
+  /** Whether it is another cluster than the one that the hub runs in. */
+  readonly isAbroad?: boolean
+}
+
+/** All that the hub decides from. */
+export interface HubSnapshot {
+  readonly observed: ObservedTestnet
+  readonly clusters: readonly ObservedCluster[]
+  readonly progress: readonly SetProgress[]
+  /** Clusters in which sets of the testnet are, as far as anybody knows. */
+  readonly placed: ReadonlySet<string | null>
+}
+
+/** Why a planned action has to wait. The action is taken as soon as the cause is gone. */
+export interface Blocker {
+  readonly reason:
+    | 'ClusterUnknown'
+    | 'ClusterUnreachable'
+    | 'DisksTooSmall'
+    | 'MemoryTooSmall'
+    | 'InsufficientCapacity'
+    | 'RollingOut'
+    | 'StepFailed'
+  readonly message: string
+}
+
+/** A plan with the actions that can be taken now, and the blockers of the others. */
+export interface HubPlan {
+  readonly plan: Plan
+  readonly actions: readonly Action[]
+  readonly blockers: readonly Blocker[]
+}
+
+/**
+ * Filters the actions of `planTestnet` by cluster reachability, capacity, disk size and rollout
+ * order. Pure.
+ */
+export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
+  const plan = planTestnet(desired, snapshot.observed)
+  const noCapacity = plan.ending === null ? capacityBlockers(plan, snapshot) : []
+  const blockers: Blocker[] = [...noCapacity]
+  const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : sizeBlocker(desired, plan)
+  const started = new Set<string>()
+  const isChanged = plan.ending === null && !desired.spec.paused
+  const { observed, progress } = snapshot
+  const wanted = isChanged
+    ? withLending(withGateways(plan, snapshot), observed, progress)
+    : plan.actions
+  const actions = wanted.filter((action) => {
+    const turn = { creationBlocker, started, sets: plan.sets }
+    const blocker = blockerOf(action, desired, snapshot, turn)
+    if (blocker !== null && !blockers.some(({ message }) => message === blocker.message))
+      blockers.push(blocker)
+    return blocker === null
+  })
+  return { plan, actions, blockers }
+}
+
+/** A set gets gateways for a successor in another cluster, and loses them when that is removed. */
+function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSnapshot): Plan {
+  if (plan.resharding === null && generations.length <= 1) return plan
+  const keyOf = (set: ShardPlan): string => `${set.name}/${placementKey(set)}`
+  const sets = generations.flatMap(({ shards }) => shards)
+  const told = new Map(sets.map(({ plan: set, gateways }) => [keyOf(set), gateways]))
+  for (const action of plan.actions) {
+    if (action.kind === 'applyShard') told.delete(keyOf(action.shard))
+  }
+  const abroad = new Set(clusters.flatMap(({ name, isAbroad }) => (isAbroad ? [name] : [])))
+  const wanted = (set: ShardPlan): number => gatewaysOf(set, plan.sets, abroad.has(set.cluster))
+  const changed = plan.sets
+    .filter((set) => ![undefined, wanted(set)].includes(told.get(keyOf(set))))
+    .map((shard): Action => ({ kind: 'applyShard', shard }))
+  return { ...plan, actions: [...plan.actions, ...changed] }
+}
+
+/** The blocker for disks or memory that are too small for a network about to be created. */
+function sizeBlocker({ spec }: Testnet, { actions, disk, network }: Plan): Blocker | null {
+  if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
+  const message = diskProblem(disk, spec.storage.size, 'pods')
+  if (message !== null) return { reason: 'DisksTooSmall', message }
+  const memory = memoryProblem(network, spec.resources.limits?.memory)
+  return memory === null ? null : { reason: 'MemoryTooSmall', message: memory }
+}
+
+interface Turn {
+  /** What keeps a network or a set from being made. */
+  readonly creationBlocker: Blocker | null
+  /** Shards of which a part was let through in this plan. */
+  readonly started: Set<string>
+  /** All sets of the plan. */
+  readonly sets: readonly ShardPlan[]
+}
+
+function blockerOf(
+  action: Action,
+  desired: Testnet,
+  snapshot: HubSnapshot,
+  turn: Turn,
+): Blocker | null {
+  switch (action.kind) {
+    case 'createNetwork':
+      return turn.creationBlocker
+    case 'applyShard':
+      return applyBlocker(action, snapshot, turn)
+    case 'recordAttempt':
+      return null
+    case 'requestDrain':
+      return clusterBlocker(action.shard.cluster, snapshot)
+    case 'removeShard':
+      return removalBlocker(action.shard.cluster, desired, snapshot)
+    case 'removeNetwork': {
+      const used = [...usedClusters(desired, snapshot.placed)]
+      const blocker = used.map((name) => removalBlocker(name, desired, snapshot)).find(Boolean)
+      // What it holds of the network could not be removed, and nobody would come back for it.
+      return blocker ?? null
+    }
+  }
+}
+
+/** A cluster that never had Shards blocks no removal; one that had some must be reachable. */
+function removalBlocker(
+  name: string | null,
+  desired: Testnet,
+  snapshot: HubSnapshot,
+): Blocker | null {
+  const found = snapshot.clusters.find((cluster) => cluster.name === name)
+  if (found?.isReachable === true || (found === undefined && !snapshot.placed.has(name)))
+    return null
+  if (snapshot.observed.isDeleted !== true) return clusterBlocker(name, snapshot)
+  const reason = found === undefined ? 'ClusterUnknown' : 'ClusterUnreachable'
+  const why = found === undefined ? 'There is no' : 'Deletion is waiting:'
+  const away = found === undefined ? ' any more, and validators were there' : ' cannot be reached'
+  const message =
+    `${why} Cluster "${name ?? ''}"${away}. Deletion continues when the cluster is back. To leave behind what is there: ` +
+    `kubectl annotate testnet ${desired.metadata.name} shardnet.dev/abandon-clusters=${name ?? ''}`
+  return { reason, message }
+}
+
+const NO_CAPACITY: Blocker = {
+  reason: 'InsufficientCapacity',
+  message: 'The clusters lack capacity for the network.',
+}
+
+function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Blocker | null {
+  const { shard } = action
+  const blocker = clusterBlocker(shard.cluster, snapshot)
+  if (blocker !== null) return blocker
+  const { generation } = shard.network
+  const isNew = !snapshot.progress.some(
+    (each) => each.generation === generation && each.place === placementKey(shard),
+  )
+  if (isNew) return turn.creationBlocker
+  if (isLowering(action, snapshot.observed)) return null
+  // A set that exists changes what it runs: one part of a shard at a time, because clusters cannot
+  // ask each other.
+  const key = `${generation}/${shard.shard}`
+  const isBusy = snapshot.progress.some((each) => {
+    const isPart = each.generation === generation && each.place.startsWith(`${shard.shard}/`)
+    return isPart && each.place !== placementKey(shard) && !each.isSettled
+  })
+  const hasBudget = hasBudgetFor(action, setsOfNetwork(turn.sets, shard.network), snapshot.observed)
+  if (isBusy || turn.started.has(key) || !hasBudget) {
+    const message = `Shard ${shard.shard} is being rolled out in another cluster first.`
+    return { reason: 'RollingOut', message }
+  }
+  turn.started.add(key)
+  return null
+}
+
+function clusterBlocker(name: string | null, { clusters }: HubSnapshot): Blocker | null {
+  const found = clusters.find((cluster) => cluster.name === name)
+  if (found === undefined) {
+    const message = `There is no Cluster "${name ?? ''}": make one, or change placement.clusters.`
+    return { reason: 'ClusterUnknown', message }
+  }
+  if (found.isReachable) return null
+  const message =
+    `Cluster "${name ?? ''}" cannot be reached: changes there wait, and the other clusters ` +
+    'continue.'
+  return { reason: 'ClusterUnreachable', message }
+}

@@ -1,0 +1,313 @@
+import type { DiskFactors } from '@shardnet/node/config'
+import { isDeepStrictEqual } from 'node:util'
+import { durationMs } from '@shardnet/load-generator/schema'
+import type { Testnet } from '../../api/testnet.ts'
+import type { Action, PlannedCondition } from '../network/action.ts'
+import type { Cause } from '../kubernetes/conditions.ts'
+import { type CutCheck, planCutCheck } from '../resharding/cut-check.ts'
+import type { Backend } from '../network/disk-budget.ts'
+import {
+  accountsIn,
+  isAllReady,
+  isLiving,
+  ledgersOf,
+  readyIn,
+  succeeds,
+  validatorsIn,
+} from '../network/generations.ts'
+import {
+  diskFactorsOf,
+  type NetworkPlan,
+  seededPlanOf,
+  successorPlanOf,
+} from '../network/network-plan.ts'
+import type { ObservedGeneration, ObservedTestnet } from '../network/observed.ts'
+import { survivesOneCluster } from '../network/placement.ts'
+import type { Resharding } from '../resharding/resharding-state.ts'
+import { type Course, planResharding } from '../resharding/resharding.ts'
+import { planRpcNodeWait, type RpcNodeWait } from '../network/rpc-node.ts'
+import { placementKey, shardPlansOf, type ShardPlan } from '../network/shard-plan.ts'
+import { deriveWanted, isWanted, type Wanted } from '../network/wanted.ts'
+
+/** The desired network of a testnet, the next actions towards it, and its conditions. */
+export interface Plan {
+  /** The generation that should run. An edit that has to wait does not change it. */
+  readonly network: NetworkPlan
+  /**
+   * The generation for clients. A successor takes over when each of its shards has a quorum of
+   * ready validators, and a recreated network when all of them are ready.
+   */
+  readonly serving: NetworkPlan
+  /** All sets of validators of the generation that should run, one for each shard and cluster. */
+  readonly shards: readonly ShardPlan[]
+  /**
+   * All sets to keep up to date: `shards`, and during a resharding those of the other generation.
+   */
+  readonly sets: readonly ShardPlan[]
+  /** The state of a pending or running resharding; null if there is none. */
+  readonly resharding: Resharding | null
+  /**
+   * The state of the check that the serving successor began with its predecessor's final state.
+   * Null without a predecessor, and for a local testnet.
+   */
+  readonly cutCheck: CutCheck | null
+  /** Set while the serving generation's predecessor stays for the RPC node. */
+  readonly rpcNodeWait: RpcNodeWait | null
+  /** The parameters that determine the disk space that the desired generation needs. */
+  readonly disk: DiskFactors
+  /**
+   * The actions to execute now. Empty when nothing needs to change, or when the next step waits for
+   * validators or for time to pass.
+   */
+  readonly actions: readonly Action[]
+  readonly conditions: readonly PlannedCondition[]
+  /** Why the testnet is being taken down, or null. */
+  readonly ending: string | null
+  /** Milliseconds until `ttl` or `idleAfter` takes the testnet down, if that is soon; else null. */
+  readonly endsInMs: number | null
+}
+
+/**
+ * Compares a Testnet with its observed state and returns the next actions. Pure and
+ * level-triggered: executing the actions and planning again converges to a plan without actions.
+ * Both backends use it.
+ * @example const { actions } = planTestnet(testnet, NOTHING_OBSERVED) // createNetwork, applyShard…
+ */
+export function planTestnet(
+  desired: Testnet,
+  found: ObservedTestnet,
+  backend: Backend = 'pods',
+): Plan {
+  // A pause is no idleness, and a successor in standby cannot commit.
+  const observed = hasSuccessor(found) ? { ...found, idleMs: 0 } : found
+  const ending = endingOf(desired, observed)
+  const wanted = deriveWanted(desired, observed, backend)
+  const course =
+    ending === null ? planCourse(desired, observed, wanted, backend) : lastCourse(observed, wanted)
+  const { network, serving, resharding } = course
+  const sets = course.kept.flatMap((each) => {
+    const isCurrent = each === network && resharding === null
+    const ownParts = isCurrent ? undefined : wanted.outdated.get(each.generation)
+    return shardPlansOf(desired, each, ownParts ?? wanted.parts)
+  })
+  const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
+  const isChecked = backend === 'pods' && ending === null
+  const cutCheck = isChecked ? planCutCheck(observed, serving.generation, staying) : null
+  const rpcNodeWait = ending === null ? planRpcNodeWait(observed, serving.generation) : null
+  const holds = [cutCheck?.held ? cutCheck : null, rpcNodeWait].flatMap(
+    (each) => each?.message ?? [],
+  )
+  const plan = {
+    ...{ network, serving, sets, resharding, cutCheck, rpcNodeWait, ending },
+    shards: sets.filter((set) => set.network.generation === network.generation),
+    disk: diskOf(observed, network),
+    conditions: conditionsOf(desired, observed, course, holds),
+    endsInMs: timeLimitInMs(desired, observed),
+  }
+  if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
+  if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
+  const held = new Set([cutCheck?.held?.from, rpcNodeWait?.predecessor])
+  const going = observed.generations.filter(
+    (each) => !staying.has(each.network.generation) && !held.has(each),
+  )
+  const creating = course.kept.flatMap((each) => creations(observed, each, sets))
+  return { ...plan, actions: [...course.actions, ...creating, ...removals(desired, going)] }
+}
+
+/** Whether a successor has yet to take over from its predecessor. */
+function hasSuccessor({ generations }: ObservedTestnet): boolean {
+  const living = generations.filter(isLiving)
+  return living.some(
+    (each) => each.cut === undefined && living.some((other) => succeeds(each, other)),
+  )
+}
+
+function alone(network: NetworkPlan, serving = network): Course {
+  return { network, serving, kept: [network], actions: [], resharding: null }
+}
+
+/** The course of a testnet that is being taken down: only the network that its status names. */
+function lastCourse(observed: ObservedTestnet, wanted: Wanted): Course {
+  const last = ledgersOf(observed.generations).at(0) ?? observed.generations.at(-1)
+  return alone(last?.network ?? wanted.fresh)
+}
+
+function planCourse(
+  desired: Testnet,
+  observed: ObservedTestnet,
+  wanted: Wanted,
+  backend: Backend,
+): Course {
+  const { generation } = wanted.fresh
+  const ledgers = ledgersOf(observed.generations)
+  // A genesis without sets beside a newer ledger is a late write of a former leader.
+  const holder = ledgers.find(({ shards }) => shards.length > 0) ?? ledgers.at(0)
+  if (generation === 1 && observed.origin !== undefined)
+    return alone(seededPlanOf(desired, observed.origin, backend))
+  if (holder === undefined) return alone(wanted.fresh)
+  // It has no ledger to keep yet, and the edit may be what ends the wait.
+  if (holder.ceremony !== undefined && observed.origin === undefined && !isWanted(wanted, holder)) {
+    const made = ledgers.findLast((each) => isWanted(wanted, each))
+    return alone(made?.network ?? wanted.fresh)
+  }
+  const situation = { wanted, observed, holder, next: null }
+  if (desired.spec.reshard !== 'Recreate') {
+    if (isWanted(wanted, holder) || holder.ceremony !== undefined) return planResharding(situation)
+    const from = { ...holder, accounts: accountsIn(holder) }
+    return planResharding({
+      ...situation,
+      next: successorPlanOf(desired, generation, from, backend),
+    })
+  }
+  const target = recreationTarget(wanted, holder, ledgers.at(-1) ?? holder)
+  if (target === holder) return planResharding(situation)
+  if (target !== null && isAllReady(target)) return alone(target.network)
+  // Until the empty network is ready the edit can be taken back, so the ledger stays safe.
+  const network = target?.network ?? wanted.fresh
+  const course = planResharding(situation)
+  if (course.resharding === null)
+    return { ...alone(network, course.serving), actions: course.actions }
+  return { ...course, network, kept: [...course.kept, network], resharding: null }
+}
+
+/**
+ * The newest ledger where it is what is wanted; else the holder, where it is wanted again before
+ * the newest could take its place; else null. The holder has to be whole, because a set that is
+ * gone would be activated a second time.
+ */
+function recreationTarget(
+  wanted: Wanted,
+  holder: ObservedGeneration,
+  newest: ObservedGeneration,
+): ObservedGeneration | null {
+  if (isWanted(wanted, newest)) return newest
+  if (isAllReady(newest) || !isWanted(wanted, holder)) return null
+  const there = holder.shards.filter(({ isGoing = false }) => !isGoing)
+  return there.length === wanted.parts.length ? holder : null
+}
+
+function diskOf(observed: ObservedTestnet, network: NetworkPlan): DiskFactors {
+  const self = findGeneration(observed, network) ?? { network, networkId: '', shards: [] }
+  const sources = [self, ...observed.generations.filter((each) => succeeds(self, each))]
+  return network.predecessor === undefined
+    ? network
+    : diskFactorsOf(network, Math.max(...sources.map(accountsIn)))
+}
+
+function creations(
+  observed: ObservedTestnet,
+  network: NetworkPlan,
+  sets: readonly ShardPlan[],
+): readonly Action[] {
+  const found = findGeneration(observed, network)
+  const create: readonly Action[] = found === undefined ? [{ kind: 'createNetwork', network }] : []
+  const known = new Map(found?.shards.map(({ plan }) => [placementKey(plan), plan]))
+  const apply = sets
+    .filter((shard) => shard.network.generation === network.generation)
+    .filter((shard) => !isDeepStrictEqual(known.get(placementKey(shard)), shard))
+    .map((shard): Action => ({ kind: 'applyShard', shard }))
+  return [...create, ...apply]
+}
+
+function removals(desired: Testnet, generations: readonly ObservedGeneration[]): readonly Action[] {
+  const data = desired.spec.storage.retention
+  return generations.flatMap(({ network, shards }): readonly Action[] => {
+    if (shards.length === 0) return [{ kind: 'removeNetwork', network, data }]
+    return shards.map(({ plan }): Action => ({ kind: 'removeShard', shard: plan, data }))
+  })
+}
+
+function findGeneration(
+  observed: ObservedTestnet,
+  network: NetworkPlan,
+): ObservedGeneration | undefined {
+  return observed.generations.find((each) => each.network.generation === network.generation)
+}
+
+function endingOf(desired: Testnet, observed: ObservedTestnet): string | null {
+  if (observed.isDeleted === true) return 'it was deleted'
+  const { ttl, idleAfter } = desired.spec
+  if (ttl !== undefined && observed.ageMs >= durationMs(ttl))
+    return `it is older than its ttl of ${ttl}`
+  if (idleAfter === undefined) return null
+  const idle = `it committed nothing for its idleAfter of ${idleAfter}`
+  const isIdle = observed.idleMs >= durationMs(idleAfter) || observed.ended === idle
+  return isIdle ? idle : null
+}
+
+const END_ANNOUNCED_MS = 30 * 60_000
+
+/**
+ * Milliseconds until a time limit ends the testnet, within its last quarter and half hour; else
+ * null.
+ */
+function timeLimitInMs({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | null {
+  const clocks = [
+    { limit: spec.ttl, passedMs: ageMs },
+    { limit: spec.idleAfter, passedMs: idleMs },
+  ]
+  const ends = clocks.flatMap(({ limit, passedMs }) => {
+    if (limit === undefined) return []
+    const leftMs = durationMs(limit) - passedMs
+    return leftMs <= Math.min(durationMs(limit) / 4, END_ANNOUNCED_MS) ? [leftMs] : []
+  })
+  return ends.length === 0 ? null : Math.max(0, Math.min(...ends))
+}
+
+/** @param holds a sentence for each reason why a predecessor stays. */
+function conditionsOf(
+  desired: Testnet,
+  observed: ObservedTestnet,
+  { network, serving, resharding }: Course,
+  holds: readonly string[],
+): readonly PlannedCondition[] {
+  const found = findGeneration(observed, network)
+  const ready = found === undefined ? 0 : readyIn(found)
+  const count = `${ready} of ${validatorsIn(network)} validators`
+  const message =
+    resharding?.message ??
+    found?.ceremony ??
+    (serving.generation === network.generation
+      ? `${count} are ready`
+      : `${count} of generation ${network.generation} are ready; until all are, generation ${serving.generation} serves`)
+  const isAll =
+    resharding === null && found?.ceremony === undefined && ready >= validatorsIn(network)
+  const replaced = observed.generations.some((each) => each !== found)
+  const starting = found?.ceremony === undefined ? 'StartingValidators' : 'HoldingCeremony'
+  const moving = replaced ? 'ReplacingGeneration' : starting
+  const progress = desired.spec.paused ? 'Paused' : resharding === null ? moving : 'Resharding'
+  const cause = { reason: progress, message }
+  return [
+    {
+      type: 'Ready',
+      status: isAll ? 'True' : 'False',
+      reason: isAll ? 'AllValidatorsReady' : progress,
+      message,
+    },
+    {
+      type: 'Progressing',
+      status: isAll && !replaced ? 'False' : 'True',
+      ...(holds.length > 0 ? whileHeld(cause, holds.join(' ')) : cause),
+    },
+    survivesOneCluster(desired)
+      ? {
+          type: 'Degraded',
+          status: 'False',
+          reason: 'AsExpected',
+          message: 'No problem was found.',
+        }
+      : {
+          type: 'Degraded',
+          status: 'True',
+          reason: 'TooFewClusters',
+          message:
+            'The loss of one cluster can stop a shard: more clusters are needed to have at most f of its validators in each.',
+        },
+  ]
+}
+
+/** The cause of `Progressing` while a predecessor stays. */
+function whileHeld({ reason, message }: Cause, why: string): Cause {
+  if (reason === 'ReplacingGeneration') return { reason: 'KeepingPredecessor', message: why }
+  return { reason, message: `${message.replace(/\.?$/, '.')} ${why}` }
+}
