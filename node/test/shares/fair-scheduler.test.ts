@@ -33,6 +33,7 @@ test('the work of closed connections does not wait for a turn, and so holds no m
   await first
 })
 
+const SLOW_POLL_MS = 100
 for (const [group, waitMs] of [
   ['small', 5],
   [BULK, 50],
@@ -43,9 +44,12 @@ for (const [group, waitMs] of [
     const turns = new FairScheduler({ share: { least: 1, most: 1 }, burstMs: Infinity })
     await turns.run({}, () => turns.skipStretch())
     void turns.run({ group }, () => (state.isDone = true))
-    while (!state.isDone && state.nowMs < 100) {
+    // The first poll is slow, as when it reads hundreds of sockets.
+    state.nowMs = SLOW_POLL_MS
+    await nextTurn()
+    while (!state.isDone && state.nowMs < 2 * SLOW_POLL_MS) {
       state.nowMs += 1
       await nextTurn(turns.skipStretch())
     }
-    assert.equal(state.nowMs, waitMs)
+    assert.equal(state.nowMs, SLOW_POLL_MS + waitMs)
   })

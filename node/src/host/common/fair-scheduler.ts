@@ -40,7 +40,8 @@ export class FairScheduler {
   /** Milliseconds that clients had in this turn of the event loop. */
   #stretchMs = 0
   #isSkipDue = false
-  #workEndedAtMs = -Infinity
+  /** When the first of the stretches was skipped that have been skipped in a row. */
+  #skippingSinceMs: number | null = null
   #added = 0
   #isRunning = false
   #isPaused = false
@@ -88,8 +89,7 @@ export class FairScheduler {
     } finally {
       isInTurn = wasInTurn
       const { user, system } = process.threadCpuUsage(before)
-      this.#workEndedAtMs = performance.now()
-      const elapsedMs = unseenMs + this.#workEndedAtMs - startedMs
+      const elapsedMs = unseenMs + performance.now() - startedMs
       this.#spare.spend(elapsedMs)
       this.#queue.charge(client, { elapsedMs, processorMs: unseenMs + (user + system) / 1000 })
       this.#addToStretch(elapsedMs)
@@ -136,10 +136,12 @@ export class FairScheduler {
   }
 
   #nextStretch(): void {
+    // The wait counts from here, since the reads that the last stretch allowed may take longer.
+    const nowMs = performance.now()
+    const sinceMs = this.#skippingSinceMs ?? nowMs
     const isSkipped =
-      this.#isSkipDue &&
-      performance.now() - this.#workEndedAtMs <
-        SKIP_MS_MAX[this.#queue.hasOnlyBulk ? 'bulk' : 'other']
+      this.#isSkipDue && nowMs - sinceMs < SKIP_MS_MAX[this.#queue.hasOnlyBulk ? 'bulk' : 'other']
+    this.#skippingSinceMs = isSkipped ? sinceMs : null
     this.#isSkipDue = false
     this.#stretchMs = 0
     if (isSkipped) this.#addToStretch(STRETCH_MS)

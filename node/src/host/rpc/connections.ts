@@ -16,8 +16,8 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 const OVERHEAD_BYTES = { part: 1_024, write: 256 }
 /** Maximum queued messages, pings or chunks per client. It fits 2 MiB in 512-byte chunks. */
 const PARTS_MAX = 4_096
-/** Estimated milliseconds for the system call of a read, which comes before its turn. */
-const READ_MS = 0.02
+/** Estimated milliseconds of a read, which comes before its turn: the system call, and the copy. */
+const READ_MS = { call: 0.02, byte: 0.15 / 2 ** 16 }
 /** What Node spends around a request or message besides reading and parsing it, in milliseconds. */
 export const MESSAGE_MS = 0.05
 
@@ -112,7 +112,7 @@ export class Connections {
     this.#turns.skipStretch()
     const client: HttpClient = new HttpClient(socket, (parse) => {
       this.#places.touch(client, client.group)
-      void this.#turns.run(client, parse, READ_MS)
+      void this.#turns.run(client, parse, READ_MS.call + READ_MS.byte * client.reader.heldBytes)
     })
     this.#clients.set(socket, client)
     this.#timer ??= setInterval(() => this.#boundBuffers(), BUFFERS_CHECK_MS).unref()
