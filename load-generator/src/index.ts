@@ -21,7 +21,6 @@ export {
 export { compare, Comparison, type NamedResult } from './analysis/compare.ts'
 export { Duration, durationText } from './duration.ts'
 export { delayedStreams } from './drivers/shardnet/delayed-stream.ts'
-export { NO_ROW } from './drivers/shardnet/flight-table.ts'
 export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'
 export { LoadError, type FindSuccessor, type LoadNetwork, type Target } from './network.ts'
@@ -50,7 +49,5 @@ export {
   searchPlanOf,
   searchRequestOf,
 } from './search/search-spec.ts'
-export { ValidatorLink } from './drivers/shardnet/validator-link.ts'
 export { exitCodeOf, withDeviations, withMarks, withSafety } from './result/verdict.ts'
-export { openWebSocketStream } from './drivers/shardnet/websocket-stream.ts'
 export { WorkloadSpec, workloadOf, type Workload } from './workload/workload.ts'

@@ -1,13 +1,8 @@
 import type { ProtocolParameters } from '@shardnet/client/genesis'
+import type { Target } from '@shardnet/node/follow'
 import type { Hash } from '@shardnet/protocol/primitives'
 
-/** One validator that a load can connect to: its id (its place in the genesis) and its address. */
-export interface Target {
-  readonly shard: number
-  readonly validator: number
-  /** `host:port` or URL of its HTTP server, which also has the stream; empty if it is not known. */
-  readonly httpAddress: string
-}
+export { originOf, type Target } from '@shardnet/node/follow'
 
 /** The identity and size of a testnet, as a result reports them. */
 export interface NetworkFacts {
@@ -64,9 +59,4 @@ export interface LoadProblem {
   readonly path: string
   readonly expected: string
   readonly got: string
-}
-
-/** Returns an address without its path and query, which may hold a token. */
-export function originOf(address: string): string {
-  return /^https?:\/\//i.test(address) ? new URL(address).origin : address
 }

@@ -1,7 +1,7 @@
+import type { StreamHandlers } from '@shardnet/node/follow'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { delayedStreams } from '../src/drivers/shardnet/delayed-stream.ts'
-import type { StreamHandlers } from '../src/drivers/shardnet/stream.ts'
 
 const FRAME = { kind: 'eventMissing', height: 1, lowestHeight: 2 } as const
 

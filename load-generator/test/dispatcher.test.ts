@@ -1,12 +1,11 @@
+import type { ValidatorAnswer, ValidatorLink } from '@shardnet/node/follow'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
-import type { ValidatorAnswer } from '../src/drivers/shardnet/connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
-import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
 /**
  * How a validator treats a transaction: it orders it after a delay in ms, refuses or ignores it,

@@ -1,3 +1,4 @@
+import { ConfirmationTracker } from '@shardnet/node/follow'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hash } from 'node:crypto'
@@ -8,7 +9,6 @@ import {
   writeCommitEvent,
   type CommitEvent,
 } from '@shardnet/protocol/wire'
-import { ConfirmationTracker } from '../src/drivers/shardnet/confirmation-tracker.ts'
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { FinalStatusTracker } from '../src/drivers/shardnet/final-status-tracker.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'

@@ -1,11 +1,10 @@
+import type { ValidatorAnswer, ValidatorLink } from '@shardnet/node/follow'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
-import type { ValidatorAnswer } from '../src/drivers/shardnet/connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
-import type { ValidatorLink } from '../src/drivers/shardnet/validator-link.ts'
 
 const TICK_MS = 100
 const LOAD_MS = 15_000

@@ -24,7 +24,8 @@ export async function prepareRegions(
 ): Promise<LoadRegions> {
   refuse(regionProblems(loadTest, status?.regions?.names))
   if (status?.regions === undefined) return { options: {}, result: {} }
-  const { delayedStreams, openWebSocketStream } = await import('@shardnet/load-generator')
+  const { delayedStreams } = await import('@shardnet/load-generator')
+  const { openWebSocketStream } = await import('@shardnet/node/follow')
   const { pingRegions } = await import('@shardnet/operator/local')
   const { regions, validators } = status
   const generator = loadTest.spec.region ?? must(regions.names[0], 'there is a region')

@@ -1,5 +1,5 @@
 import { RpcClient } from '@shardnet/client/rpc'
-import { ConnectionPool, openWebSocketStream } from '@shardnet/load-generator/following'
+import { ConnectionPool, openWebSocketStream } from '@shardnet/node/follow'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { addressOfValidator } from '../description.ts'
 import type { Validators } from '../ports.ts'

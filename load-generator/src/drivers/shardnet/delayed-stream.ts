@@ -1,5 +1,5 @@
+import type { OpenStream } from '@shardnet/node/follow'
 import type { Target } from '../../network.ts'
-import type { OpenStream } from './stream.ts'
 
 /**
  * Wraps `open` so that each frame is delayed by `oneWayMsTo(target)` in either direction, rounded

@@ -1,14 +1,13 @@
+import type { ValidatorAnswer, ConnectionPool, ValidatorLink } from '@shardnet/node/follow'
 import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FinalStatusTracker } from './final-status-tracker.ts'
-import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { OrderingTimes } from './ordering-times.ts'
 import { heldMaxOf, SendWindow } from './send-window.ts'
 import { entrySeatsOf } from '../../counting/entries.ts'
 import type { Tally } from '../../counting/tally.ts'
-import type { ValidatorLink } from './validator-link.ts'
 
 /** The shortest pauses before the same bytes are sent again, in milliseconds. */
 export interface RetryPauses {

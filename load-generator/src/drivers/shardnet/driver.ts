@@ -1,3 +1,9 @@
+import {
+  ConnectError,
+  ConnectionPool,
+  type OpenStream,
+  openWebSocketStream,
+} from '@shardnet/node/follow'
 import { must } from '@shardnet/protocol/primitives'
 import type { CommitEvent, Drain } from '@shardnet/protocol/wire'
 import { busyMsOf } from '../../analysis/block-count.ts'
@@ -14,12 +20,12 @@ import {
 import {
   ACCOUNT_ROW_BYTES,
   type FindSuccessor,
+  LoadError,
   type LoadNetwork,
   type Target,
 } from '../../network.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { readNonces } from './account-nonces.ts'
-import { ConnectionPool } from './connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
 import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
@@ -27,11 +33,9 @@ import { flightRole, flightState, FlightTable, NO_ROW } from './flight-table.ts'
 import { NonceTracker } from './nonces.ts'
 import { ReconfigurationLog } from './reconfiguration-log.ts'
 import { payingAccountsOf, SIGNED_BYTES_MAX, windowsOf } from './signing-plan.ts'
-import type { OpenStream } from './stream.ts'
 import { type Connected, SuccessorSearch } from './successor-search.ts'
 import { Supplier } from './supplier.ts'
 import { transactionBytesMaxOf } from './transaction-bytes.ts'
-import { openWebSocketStream } from './websocket-stream.ts'
 
 /** f + 1 validators of each shard must be connected within this time. */
 const CONNECT_MS = 15_000
@@ -125,7 +129,9 @@ class ShardnetDriver implements Driver {
     const { network, targets, nonces, readsNonces } = this.#setup
     const { signal } = this.#context
     if (readsNonces) await readNonces(network, targets, nonces, signal)
-    await this.#current.connections.connect(CONNECT_MS, signal)
+    await this.#current.connections.connect(CONNECT_MS, signal).catch((error: unknown) => {
+      throw error instanceof ConnectError ? new LoadError(error.code, error.message) : error
+    })
     for (const address of this.#setup.unplaced ?? []) this.#current.connections.place(address)
     this.#heightsFirst = this.heights()
     await this.#supplier.supply.whenReady(signal)

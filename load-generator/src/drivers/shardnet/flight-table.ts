@@ -1,3 +1,4 @@
+import { NO_ROW } from '@shardnet/node/follow'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { LegEnds } from '../../counting/kind-latencies.ts'
@@ -12,8 +13,7 @@ export const flightState = { free: 0, pending: 1, debited: 2, locked: 3 } as con
  */
 export const flightRole = { single: 0, deal: 1, secondLock: 2 } as const
 
-/** The row number that means "no such transaction in flight". */
-export const NO_ROW = -1
+export { NO_ROW }
 
 /** The value of `heldSinceMs` for a transaction that no validator is known to have. */
 export const NOT_HELD = -1

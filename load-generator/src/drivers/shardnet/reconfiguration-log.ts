@@ -1,6 +1,6 @@
+import type { Seating } from '@shardnet/node/follow'
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import { type Reconfiguration, RECONFIGURATIONS_MAX } from '../../result/reconfiguration-shape.ts'
-import type { Seating } from './seating.ts'
 
 type Event = Pick<CommitEvent, 'shard' | 'configuration' | 'batches'>
 

@@ -1,4 +1,4 @@
-import { NO_ROW, openWebSocketStream, type Target, ValidatorLink } from '@shardnet/load-generator'
+import { NO_ROW, openWebSocketStream, type Target, ValidatorLink } from '@shardnet/node/follow'
 import { type RefusalName, refusalNameOf } from '@shardnet/client/rpc'
 import type { ServerFrame } from '@shardnet/node/client'
 import { decodeWith, hexOf, must, type Random } from '@shardnet/protocol/primitives'

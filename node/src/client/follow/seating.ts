@@ -1,12 +1,15 @@
 import { fetchGenesis, followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'
 import { RpcCallError, RpcClient } from '@shardnet/client/rpc'
-import { nativeTrustOf } from '@shardnet/node/client'
-import { must } from '@shardnet/protocol/primitives'
+import { nativeTrustOf } from '../native-trust.ts'
+import { type Hash, must } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
-import type { NetworkFacts } from '../../network.ts'
 
 /** What has to be known of a network to follow its blocks. */
-export type NetworkLayout = Pick<NetworkFacts, 'networkId' | 'shards' | 'validatorsPerShard'>
+export interface NetworkLayout {
+  readonly networkId: Hash
+  readonly shards: number
+  readonly validatorsPerShard: number
+}
 
 /** The wait before another validator is asked, while the first has not answered. */
 const STAGGER_MS = 250

@@ -1,5 +1,17 @@
-import type { EventDetail, ServerFrame } from '@shardnet/node/client'
-import type { Target } from '../../network.ts'
+import type { EventDetail, ServerFrame } from '../stream-protocol.ts'
+
+/** One validator that a client can connect to: its id (its place in the genesis) and its address. */
+export interface Target {
+  readonly shard: number
+  readonly validator: number
+  /** `host:port` or URL of its HTTP server, which also has the stream; empty if it is not known. */
+  readonly httpAddress: string
+}
+
+/** Returns an address without its path and query, which may hold a token. */
+export function originOf(address: string): string {
+  return /^https?:\/\//i.test(address) ? new URL(address).origin : address
+}
 
 /**
  * An open connection to one validator. Sending after its end does nothing: `onClosed` reports the

@@ -1,6 +1,5 @@
-import { StreamClient, StreamError } from '@shardnet/node/client'
-import type { Target } from '../../network.ts'
-import type { StreamHandlers, ValidatorStream } from './stream.ts'
+import { StreamClient, StreamError } from '../stream-client.ts'
+import type { StreamHandlers, Target, ValidatorStream } from './stream.ts'
 
 /** Opens a validator's WebSocket stream. Any failure results in one call of `onClosed`. */
 export function openWebSocketStream(target: Target, handlers: StreamHandlers): ValidatorStream {

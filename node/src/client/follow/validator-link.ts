@@ -1,8 +1,10 @@
-import type { EventDetail, ServerFrame, StreamWelcome } from '@shardnet/node/client'
+import type { StreamWelcome } from '../stream-client.ts'
+import type { EventDetail, ServerFrame } from '../stream-protocol.ts'
 import type { Seat } from '@shardnet/protocol/wire'
-import { NO_ROW } from './flight-table.ts'
-import type { Target } from '../../network.ts'
-import type { OpenStream, ValidatorStream } from './stream.ts'
+import type { OpenStream, Target, ValidatorStream } from './stream.ts'
+
+/** Stands for no row of a sender's table of transactions in flight. */
+export const NO_ROW = -1
 
 const RECONNECT_MS_MIN = 100
 const RECONNECT_MS_MAX = 1_000

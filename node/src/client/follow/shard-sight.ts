@@ -1,5 +1,16 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
-import type { Unseen } from '../../result/unseen-shape.ts'
+
+/** A time in which fewer than f + 1 validators of a shard were seen to agree. */
+export interface Unseen {
+  readonly shard: number
+  readonly fromMs: number
+  /** Null while it lasts. */
+  readonly untilMs: number | null
+  /** The validators whose addresses were known, those that answered, and f + 1. */
+  readonly given: number
+  readonly answered: number
+  readonly needed: number
+}
 
 /** The polls within which a block that a validator has reported must be confirmed. */
 const LOOKS_BEHIND_MAX = 20

@@ -1,4 +1,4 @@
-import type { EventDetail } from '@shardnet/node/client'
+import type { EventDetail } from '../stream-protocol.ts'
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import { ConfirmationTracker, type MembersOf } from './confirmation-tracker.ts'
 import { ShardSight } from './shard-sight.ts'

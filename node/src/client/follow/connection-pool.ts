@@ -1,11 +1,10 @@
-import type { ServerFrame } from '@shardnet/node/client'
+import type { ServerFrame } from '../stream-protocol.ts'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
-import { LoadError, originOf, type Target } from '../../network.ts'
-import type { Unseen } from '../../result/unseen-shape.ts'
 import { type NetworkLayout, Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
-import type { OpenStream } from './stream.ts'
+import type { Unseen } from './shard-sight.ts'
+import { type OpenStream, originOf, type Target } from './stream.ts'
 import { ValidatorLink } from './validator-link.ts'
 
 /**
@@ -13,6 +12,17 @@ import { ValidatorLink } from './validator-link.ts'
  * begins.
  */
 const GRACE_MS = 500
+
+/** Too few validators of a shard answer, or one belongs to another network. */
+export class ConnectError extends Error {
+  override readonly name = 'ConnectError'
+  readonly code: 'unreachable' | 'wrongNetwork'
+
+  constructor(code: ConnectError['code'], message: string) {
+    super(message)
+    this.code = code
+  }
+}
 
 /** The answers of the validators, as the run receives them. */
 export interface PoolListener {
@@ -113,7 +123,7 @@ export class ConnectionPool {
   /**
    * Connects to all, and resolves once f + 1 validators of every shard have sent their welcome and
    * the others had a moment.
-   * @throws LoadError when that takes longer than `timeoutMs`, or when somebody there belongs to
+   * @throws ConnectError when that takes longer than `timeoutMs`, or when somebody there belongs to
    * another network.
    */
   async connect(timeoutMs: number, signal: AbortSignal): Promise<void> {
@@ -328,7 +338,7 @@ export class ConnectionPool {
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const check = (): void => {
-      if (this.#wrongNetwork !== null) reject(new LoadError('wrongNetwork', this.#wrongNetwork))
+      if (this.#wrongNetwork !== null) reject(new ConnectError('wrongNetwork', this.#wrongNetwork))
       else if (this.#shardsWithout(holds).length === 0 || signal.aborted) resolve()
     }
     const timer = setTimeout(resolve, timeoutMs)
@@ -344,13 +354,13 @@ export class ConnectionPool {
     }
   }
 
-  #unreachable(timeoutMs: number): LoadError {
+  #unreachable(timeoutMs: number): ConnectError {
     const needed = faultyMaxOf(this.#network.validatorsPerShard) + 1
     const lines = this.#shardsWithout(hasEnough).map((shard) => {
       const given = this.#committees[shard]?.filter(hasAddress).length ?? 0
       return `shard ${shard}: ${this.#welcomesOf(shard).length} of ${given} validators answered within ${timeoutMs / 1_000} s, and a load needs ${needed} (f + 1)`
     })
-    return new LoadError('unreachable', lines.join('\n'))
+    return new ConnectError('unreachable', lines.join('\n'))
   }
 }
 

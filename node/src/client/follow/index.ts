@@ -1,0 +1,11 @@
+/**
+ * Follows the confirmed blocks of all shards, for the load generator and the RPC node. A pool keeps
+ * a stream to each validator, and confirms a block once f + 1 members of its shard report the same
+ * commit event.
+ */
+export { ConfirmationTracker } from './confirmation-tracker.ts'
+export { ConnectError, ConnectionPool, type ValidatorAnswer } from './connection-pool.ts'
+export type { Seating } from './seating.ts'
+export { type OpenStream, originOf, type StreamHandlers, type Target } from './stream.ts'
+export { NO_ROW, ValidatorLink } from './validator-link.ts'
+export { openWebSocketStream } from './websocket-stream.ts'
