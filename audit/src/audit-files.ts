@@ -15,9 +15,9 @@ import { parseGenesis } from '@shardnet/node/genesis'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { FaultyValidator, Generation } from './audit-generation.ts'
 import { auditHistory, type AuditOptions } from './audit.ts'
-import type { ValidatorFolder } from './folder.ts'
-import type { NetworkFacts } from './network.ts'
-import type { AuditReport } from './report.ts'
+import type { ValidatorFolder } from './read/folder.ts'
+import type { NetworkFacts } from './formats/network.ts'
+import type { AuditReport } from './findings/report.ts'
 
 /** The files of one generation of a testnet, which is a network with its own genesis. */
 export interface GenerationFiles {

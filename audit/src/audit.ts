@@ -1,14 +1,14 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'
 import { auditGeneration, type AuditedGeneration, type Generation } from './audit-generation.ts'
-import type { DrainOutcome } from './drain-outcome.ts'
-import { EvmSample } from './evm-sample.ts'
-import { FindingLog } from './finding-log.ts'
-import { originOutcomeOf } from './origin.ts'
-import type { ExecutedDecision } from './replay-deals.ts'
-import type { ExecutedTransaction, ReplayHooks } from './replay.ts'
-import type { AuditReport, CheckedCounts, Finding } from './report.ts'
-import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
+import type { DrainOutcome } from './checks/drain-outcome.ts'
+import { EvmSample } from './replay/evm-sample.ts'
+import { FindingLog } from './findings/finding-log.ts'
+import { originOutcomeOf } from './checks/origin.ts'
+import type { ExecutedDecision } from './findings/report.ts'
+import type { ExecutedTransaction, ReplayHooks } from './replay/replay.ts'
+import type { AuditReport, CheckedCounts, Finding } from './findings/report.ts'
+import { ownVerifier, type TransactionVerifier } from './checks/signature-check.ts'
 
 /**
  * Options of an audit: the signature verifier, and callbacks from the replay. These are called

@@ -2,12 +2,12 @@ export { auditTestnet, type AuditInput, type GenerationFiles } from './audit-fil
 export { auditRunning, type RunningInput } from './running.ts'
 export type { FaultyValidator, Generation } from './audit-generation.ts'
 export { auditHistory, type AuditOptions } from './audit.ts'
-export { outcomeOf } from './outcome.ts'
-export { factsOf } from './report-facts.ts'
-export type { ValidatorFolder } from './folder.ts'
-export type { ExecutedTransaction } from './replay.ts'
-export type { ExecutedDecision } from './replay-deals.ts'
-export type { NetworkFacts } from './network.ts'
+export { outcomeOf } from './outcome/outcome.ts'
+export { factsOf } from './outcome/report-facts.ts'
+export type { ValidatorFolder } from './read/folder.ts'
+export type { ExecutedTransaction } from './replay/replay.ts'
+export type { ExecutedDecision } from './findings/report.ts'
+export type { NetworkFacts } from './formats/network.ts'
 export {
   describeFinding,
   describeReplayStart,
@@ -17,7 +17,7 @@ export {
   type FindingCode,
   type GenerationReport,
   type ShardReport,
-} from './report.ts'
+} from './findings/report.ts'
 export {
   describeBroken,
   VoteRuleChecker,
@@ -25,15 +25,15 @@ export {
   type EpochBase,
   type Lineage,
   type RuleRecord,
-} from './vote-rules.ts'
-export { messageLeafOf } from './message-tree.ts'
-export { checkBatchForm, type FormFacts } from './transaction-form.ts'
-export { Replay, type ReplayBlock, type ReplayState } from './replay.ts'
-export type { ReplayedEvmBlock } from './replay-evm.ts'
-export { executeAgain } from './evm-sample.ts'
-export { inheritedStateOf } from './inherited-state.ts'
+} from './read/vote-rules.ts'
+export { messageLeafOf } from './formats/message-tree.ts'
+export { checkBatchForm, type FormFacts } from './formats/transaction-form.ts'
+export { Replay, type ReplayBlock, type ReplayState } from './replay/replay.ts'
+export type { ReplayedEvmBlock } from './replay/evm.ts'
+export { executeAgain } from './replay/evm-sample.ts'
+export { inheritedStateOf } from './replay/inherited-state.ts'
 export {
   ownVerifier,
   type TransactionSignatures,
   type TransactionVerifier,
-} from './signature-check.ts'
+} from './checks/signature-check.ts'

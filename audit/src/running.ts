@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseGenesis } from '@shardnet/node/genesis'
 import { must } from '@shardnet/protocol/primitives'
 import { auditTestnet, type GenerationFiles } from './audit-files.ts'
-import { askSeats, type Patience, ShardCopies, shareSpace, type Source } from './copies.ts'
-import { type Copied, runningOutcomeOf, type RunningOutcome } from './running-outcome.ts'
+import { askSeats, type Patience, ShardCopies, shareSpace, type Source } from './read/copies.ts'
+import { type Copied, runningOutcomeOf, type RunningOutcome } from './outcome/running-outcome.ts'
 
 /** One generation of a testnet that runs. */
 export interface RunningGeneration {

@@ -14,7 +14,7 @@ import {
   type ImportBundle,
 } from '@shardnet/protocol/wire'
 import { checkBatchForm, Replay } from '../src/index.ts'
-import { encodeMarker } from '../src/system-cells.ts'
+import { encodeMarker } from '../src/formats/system-cells.ts'
 import { OTHER } from './support/corruption.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'
 

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, readFile, rm, unlink, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { readLog, type LogReading } from '../src/log-reader.ts'
+import { readLog, type LogReading } from '../src/read/log-reader.ts'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { WriteAheadLog } from '@shardnet/node/parts'
 import { writeLogFolder } from './support/log-writer.ts'

@@ -11,9 +11,9 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import { describeFinding } from '../src/index.ts'
-import type { ShardRules } from '../src/network.ts'
-import { revealedBy } from '../src/own-sharing.ts'
-import { Seating } from '../src/seating.ts'
+import type { ShardRules } from '../src/formats/network.ts'
+import { revealedBy } from '../src/formats/own-sharing.ts'
+import { Seating } from '../src/formats/seating.ts'
 import { accuse, OTHER, rewrite } from './support/corruption.ts'
 import { commitEnd, handOver, prune } from './support/epochs.ts'
 import { hashOf, ReconfiguredNetwork, withProof, withStep } from './support/reconfigured.ts'

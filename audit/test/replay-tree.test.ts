@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { treePositionOf, ReplayTree, type TreeEntry } from '../src/replay-tree.ts'
+import { treePositionOf, ReplayTree, type TreeEntry } from '../src/replay/tree.ts'
 
 test('an entry that comes or changes costs the audit a path, however many the tree has', () => {
   let [steps, hashes] = [0, 0]

@@ -21,7 +21,7 @@ test('a testnet without contracts loads neither the engine nor a library of Ethe
   const testnet = LocalTestnet.forTest(context, { env })
   await testnet.expect('start --shards 1 --mode dense --rate 5 --duration 5s', /Report /)
   const loads = [...new Set(readFileSync(env.LOADS_FILE, 'utf8').split('\n'))]
-  const expected = ['rpc-node/src/server.ts', 'shard-host.ts', 'audit/src/replay.ts']
+  const expected = ['rpc-node/src/server.ts', 'shard-host.ts', 'audit/src/replay/replay.ts']
   assert.deepEqual(
     expected.filter((name) => !loads.some((url) => url.endsWith(name))),
     [],

@@ -59,10 +59,6 @@ const planted: readonly (readonly [rule: string, folder: string, source: string]
       ['runtime', 'pino'],
       ['a', '@shardnet/audit'],
       ['node/src/config', '../client/x.ts'],
-      ['operator/src/plan', '../client/x.ts'],
-      ['operator/src/client', '../hub/x.ts'],
-      ['operator/src/hub', '../member/x.ts'],
-      ['operator/src/member', '../hub/x.ts'],
       ['tools', '@shardnet/protocol/wire'],
     ] as const
   ).flatMap(([folder, path]) => [

@@ -5,7 +5,6 @@ import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
 import {
   barrelProblems,
-  hostOrderProblems,
   independenceProblems,
   packageBoundaryProblems,
   packageOrderProblems,
@@ -21,6 +20,7 @@ import {
   titleProblems,
 } from '../tidy/files.ts'
 import { linkProblems } from '../tidy/links.ts'
+import { levelProblems, folderSizeProblems } from '../tidy/levels.ts'
 import { lockProblems, type Lock } from '../tidy/lock.ts'
 import { replicaPartProblems } from '../tidy/replica-parts.ts'
 import { readSourceFiles, type SourceFile } from '../tidy/source-file.ts'
@@ -41,7 +41,8 @@ describe('the project is tidy', () => {
   )
   const rules: Readonly<Record<string, () => readonly string[]>> = {
     'a package depends only on packages before it': () => packageOrderProblems(files, workspaces),
-    'a folder of the host imports only folders below it': () => hostOrderProblems(files),
+    'a folder imports only folders below it': () => levelProblems(files),
+    'no folder is too full': () => folderSizeProblems(files),
     'no path leaves its package': () => packageBoundaryProblems(files),
     'audit, clients and the load engine stay independent': () => independenceProblems(files),
     'a part of the replica alone writes its fields': () => replicaPartProblems(files),
@@ -122,18 +123,33 @@ describe('the rules fire on planted sources', () => {
     assert.equal(independenceProblems(planted).length, 2)
   })
 
-  test('a host folder that imports its own level or a higher one, or has no level', () => {
+  test('a folder that imports its own level or a higher one, or has no level', () => {
     const planted = [
       file('node/src/host/chain/a.ts', "import './b.ts'\nimport '../storage/a.ts'"),
       file('node/src/host/chain/b.ts', "import type { A } from '../rpc/a.ts'"),
       file('node/src/host/storage/a.ts', "import '../network/a.ts'"),
-      file('node/src/host/loose.ts'),
+      file('node/src/host/rpc/loose/a.ts'),
+      file('operator/src/hub/keys/a.ts', "import '../a.ts'\nimport '../../member/a.ts'"),
+      file('operator/src/member/a.ts', "import '../hub/keys/a.ts'"),
+      file('operator/src/local/a.ts', "import '../client/a.ts'"),
+      file('operator/src/plan/network/a.ts', "import '../../client/a.ts'"),
     ]
-    assert.deepEqual(hostOrderProblems(planted), [
-      'node/src/host/chain/b.ts: imports rpc, which is not below chain in HOST_LEVELS',
-      'node/src/host/storage/a.ts: imports network, which is not below storage in HOST_LEVELS',
-      'node/src/host/loose.ts: loose.ts is not in HOST_LEVELS',
+    assert.deepEqual(levelProblems(planted), [
+      'node/src/host/chain/b.ts: imports rpc, which is not below chain in LEVELS',
+      'node/src/host/storage/a.ts: imports network, which is not below storage in LEVELS',
+      'node/src/host/rpc/loose/a.ts: rpc/loose is not in LEVELS',
+      'operator/src/hub/keys/a.ts: imports member, which is not below hub in LEVELS',
+      'operator/src/member/a.ts: imports hub, which is not below member in LEVELS',
+      'operator/src/local/a.ts: imports client, which is not below local in LEVELS',
+      'operator/src/plan/network/a.ts: imports client, which is not below plan in LEVELS',
+      'operator/src/hub/keys/a.ts: imports ., which is not below keys in LEVELS',
     ])
+  })
+
+  test('a folder of 36 files, but not of 35', () => {
+    const planted = Array.from({ length: 36 }, (_, index) => file(`audit/src/read/${index}.ts`))
+    assert.equal(folderSizeProblems(planted).length, 1)
+    assert.deepEqual(folderSizeProblems(planted.slice(1)), [])
   })
 
   test('a host import in a template, by the name of the package, or after a glob', () => {
@@ -143,7 +159,7 @@ describe('the rules fire on planted sources', () => {
       "const all = 'logs/*'\nawait import('../rpc/a.ts')\n/** A docstring. */",
     ]
     for (const text of texts)
-      assert.equal(hostOrderProblems([file('node/src/host/chain/a.ts', text)]).length, 1, text)
+      assert.equal(levelProblems([file('node/src/host/chain/a.ts', text)]).length, 1, text)
   })
 
   test('a path into another package, but not one within it', () => {

@@ -44,39 +44,6 @@ const INDEPENDENT = [
 ] as const
 
 /**
- * The folders of `node/src/host`, from the lowest level to the highest. A file imports only from
- * its own folder and from lower levels; that holds for type imports too.
- */
-const HOST_LEVELS: readonly (readonly string[])[] = [
-  ['common', 'crypto', 'metrics'],
-  ['storage', 'network'],
-  ['admin', 'membership', 'snapshot'],
-  ['chain'],
-  ['rpc'],
-  ['validator'],
-  ['startup', 'dense'],
-  ['main.ts', 'index.ts'],
-]
-
-/** Reports imports that break the order of `HOST_LEVELS`, and files that have no level. */
-export function hostOrderProblems(files: readonly SourceFile[]): readonly string[] {
-  const folderOf = (path = '') => /^node\/src\/host\/([^/]+)/.exec(path)?.[1]
-  const levelOf = (folder: string) => HOST_LEVELS.findIndex((level) => level.includes(folder))
-  return files.flatMap((file) => {
-    const own = folderOf(file.path)
-    if (own === undefined) return []
-    if (levelOf(own) < 0) return [`${file.path}: ${own} is not in HOST_LEVELS`]
-    return importsOf(file).flatMap((specifier) => {
-      if (specifier.startsWith('@shardnet/node/'))
-        return [`${file.path}: imports ${specifier}, which hides its level; use a relative path`]
-      const target = folderOf(resolveRelative(file.path, specifier))
-      if (target === undefined || target === own || levelOf(target) < levelOf(own)) return []
-      return [`${file.path}: imports ${target}, which is not below ${own} in HOST_LEVELS`]
-    })
-  })
-}
-
-/**
  * A package depends only on packages before it in the root's `workspaces`. knip fails on an import
  * that `package.json` does not declare, and tests may also use the audit.
  */

@@ -1,5 +1,5 @@
 (** The reader of logs: it names the rules that a vote breaks, and names none exactly when Rules.v
-    allows the vote. audit/src/vote-rules.ts is the same in TypeScript. *)
+    allows the vote. The audit's vote-rules.ts is the same in TypeScript. *)
 From Coq Require Import List Arith Bool Btauto Extraction ExtrOcamlBasic ExtrOcamlNatInt.
 From Shardnet Require Import Rules.
 Import ListNotations.

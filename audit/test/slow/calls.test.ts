@@ -12,7 +12,7 @@ import { EVM_GATEWAY, type EvmEngine, type EvmMessage } from '@shardnet/protocol
 import type { CellWrite, EvmParameters, ExecutedEvmBlock } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { ledgerOfCut, readCut } from '@shardnet/protocol/snapshot'
-import { cellKeyOf, cellKinds } from '../../src/evm-cells.ts'
+import { cellKeyOf, cellKinds } from '../../src/formats/evm-cells.ts'
 import { describeFinding, factsOf } from '../../src/index.ts'
 import { envelopeFor, networkWith } from '../support/contracts.ts'
 import { rewrite } from '../support/corruption.ts'

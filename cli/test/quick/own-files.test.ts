@@ -40,7 +40,7 @@ test('only the modules for scratch folders remove folders recursively', () => {
   assert.deepEqual(
     sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
     // The audit's copies lie in a scratch folder, or on the volume of a Job.
-    ['audit/src/copies.ts', 'operator/src/local/state/own-files.ts'],
+    ['audit/src/read/copies.ts', 'operator/src/local/state/own-files.ts'],
   )
 })
 

@@ -1,0 +1,59 @@
+/** The disk allowances of proposers, restated from docs/explanation/denial-of-service.md. */
+import type { Chain } from '../read/chain.ts'
+import type { EpochRecords, RecordedBlock } from '../read/epoch-records.ts'
+import { namedBytesOf } from '../read/epoch-rules.ts'
+import type { PartFacts } from '../read/log-part.ts'
+import type { ShardRules } from '../formats/network.ts'
+
+/** A proposer's allowance in bytes, which is also the most that a block counts for. */
+function allowanceOf({ batchBytesMax }: ShardRules): number {
+  return 4 * 2 ** 20 + 128 * 1_024 + batchBytesMax
+}
+
+/** Why no honest proposer can have lost the bytes that a block states; null if one can. */
+export function lossProblem(
+  { header, body }: RecordedBlock,
+  { base }: Chain,
+  rules: ShardRules,
+): string | null {
+  if (body.lostBytes === undefined) return null
+  if (header.view <= base.view + rules.size)
+    return "it states a loss in its proposer's first turn of the epoch"
+  const bytes = namedBytesOf(body).reduce((sum, [, named]) => sum + named, body.lostBytes)
+  return bytes > allowanceOf(rules)
+    ? `with its loss it counts for ${bytes} bytes, and a full block for ${allowanceOf(rules)}`
+    : null
+}
+
+/**
+ * What the blocks that a validator PREPAREd name is ordered, stated as lost by their proposer, or
+ * within its allowance. The first two count towards `epochBytes`, so this bounds the log.
+ */
+export function checkAllowances(
+  parts: readonly PartFacts[],
+  { blocks, rules, findings }: EpochRecords,
+  chain: Chain,
+): void {
+  const ordered = new Set(
+    chain.blocks.flatMap(({ body }) => namedBytesOf(body).map(([digest]) => digest)),
+  )
+  const refunds = new Map<number, number>()
+  for (const { header, body } of chain.blocks)
+    refunds.set(header.proposer, (refunds.get(header.proposer) ?? 0) + (body.lostBytes ?? 0))
+  const tipView = chain.blocks.at(-1)?.header.view ?? chain.base.view
+  for (const { validator, prepared } of parts) {
+    // Where the chain lacks blocks, later votes may rest on refunds that no folder shows.
+    const voted = [...prepared]
+      .flatMap((hash) => blocks.get(hash) ?? [])
+      .filter(({ header }) => !chain.isPruned || header.view <= tipView)
+    for (const [proposer, own] of Map.groupBy(voted, ({ header }) => header.proposer)) {
+      let bytes = 0
+      for (const [digest, named] of new Map(own.flatMap(({ body }) => namedBytesOf(body))))
+        if (!ordered.has(digest)) bytes += named
+      const bytesMax = allowanceOf(rules) + (refunds.get(proposer) ?? 0)
+      if (bytes <= bytesMax) continue
+      const message = `it voted for ${bytes} unordered bytes of proposer ${proposer}, who may have ${bytesMax}`
+      findings.add({ code: 'allowanceExceeded', shard: rules.shard, validator, message })
+    }
+  }
+}

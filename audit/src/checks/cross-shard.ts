@@ -1,0 +1,193 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { PairState } from '@shardnet/protocol/wire'
+import { blockAt } from '../read/chain.ts'
+import { isAhead } from './common-end.ts'
+import type { RecordedBlock, RecordedImport } from '../read/epoch-records.ts'
+import { isFillerOf } from '../read/epoch-rules.ts'
+import type { FindingSink } from '../findings/finding-log.ts'
+import { countersOf, isCall } from '../formats/gateway-form.ts'
+import type { KeptEpoch } from './history.ts'
+import type { Replay } from '../replay/replay.ts'
+import type { SupplyReport } from '../findings/report.ts'
+import type { ShardRecords } from '../read/shard-records.ts'
+
+/** One shard after its replay. */
+export interface ReplayedShard {
+  readonly records: ShardRecords
+  readonly kept: readonly KeptEpoch[]
+  /** Those of the kept epochs that the replay executed. */
+  readonly replayed: readonly KeptEpoch[]
+  readonly replay: Replay
+  /** False when something was missing and the replay ended before the chain. */
+  readonly isWhole: boolean
+  /** A successor's shard that has ordered nothing, and whose inherited state is unknown. */
+  readonly isStateless: boolean
+}
+
+/** Every bundle that some log holds says what its source really committed and sent. */
+export function checkImports(shards: readonly ReplayedShard[]): void {
+  for (const { imports, rules, findings } of shards.flatMap(({ records }) => records.epochs)) {
+    for (const bundle of imports.values()) {
+      const source = shards[bundle.header.shard]
+      if (source !== undefined) checkImport(bundle, { source, destination: rules.shard, findings })
+    }
+  }
+}
+
+interface ImportContext {
+  readonly source: ReplayedShard
+  readonly destination: number
+  readonly findings: FindingSink
+}
+
+function checkImport(
+  bundle: RecordedImport,
+  { source, destination, findings }: ImportContext,
+): void {
+  const { header, headerHash, first, count, validator } = bundle
+  const name = `import ${first} + ${count} of shard ${header.shard}`
+  const at = { shard: destination, validator }
+  const kept = source.kept.find(({ epoch }) => epoch === header.epoch)
+  const shown = kept === undefined ? undefined : finalBlockOf(bundle, kept)
+  const isReplayed = kept !== undefined && source.replayed.includes(kept)
+  // Where the source's block is pruned, its certificate alone speaks for the header.
+  const isGone =
+    shown === undefined && !isReplayed && source.kept.some(({ epoch }) => epoch > header.epoch)
+  const isOnChain =
+    shown !== undefined && (shown.hash === headerHash || isFillerOf(header, shown.hash))
+  const isCertified = source.records
+    .at(header)
+    ?.votes.isCertified(['commit'], header.view, headerHash)
+  if (isCertified && source.records.isRunning && isAhead(header, source.kept)) return
+  if (!isCertified || !(isOnChain || isGone)) {
+    const message = `${name}: header ${headerHash} is not on the source's committed chain`
+    findings.add({ code: 'importUncommitted', ...at, message })
+  }
+  const pair = source.replay.pairAt(
+    (isOnChain ? shown.header : header).executed.height,
+    destination,
+  )
+  if (isReplayed && (pair === null || !isSamePair(pair, bundle.pair))) {
+    const message = `${name}: the source's pair at executed height ${header.executed.height} is different`
+    findings.add({ code: 'importNotSent', ...at, message })
+  }
+  const sent = source.replay.channels[destination]?.sent
+  if ((isReplayed || source.isWhole) && sent?.hasLeaves(first, bundle.leaves) !== true) {
+    findings.add({
+      code: 'importNotSent',
+      ...at,
+      message: `${name}: the source sent other messages at these sequence numbers`,
+    })
+  }
+}
+
+/** The final block at the height of a bundle's header; above the end of its epoch, that end. */
+function finalBlockOf({ header }: RecordedImport, { chain }: KeptEpoch): RecordedBlock | undefined {
+  const last = chain.blocks.at(-1)
+  return blockAt(chain, header.height) ?? (last?.body.mark?.kind === 'end' ? last : undefined)
+}
+
+function isSamePair(a: PairState, b: PairState): boolean {
+  return (
+    a.accumulator === b.accumulator &&
+    a.outSequence === b.outSequence &&
+    a.inNext === b.inNext &&
+    a.totalOut === b.totalOut &&
+    a.totalIn === b.totalIn &&
+    a.acknowledged === b.acknowledged
+  )
+}
+
+/**
+ * I7: balances (fee accounts included) + escrows + in flight = the first generation's supply,
+ * where every shard's chain ends.
+ *
+ * In flight is what the source sent and the destination's next number says is not taken: a
+ * message taken with another amount breaks the sum. A snapshot has every message that is not
+ * acknowledged, so the sum is exact wherever each replay began.
+ */
+export function checkSupply(
+  shards: readonly ReplayedShard[],
+  genesis: bigint,
+  findings: FindingSink,
+): SupplyReport {
+  let balances = 0n
+  let escrows = 0n
+  let inFlight = 0n
+  const isRunning = shards.some(({ records }) => records.isRunning)
+  // Of copies, one shard's oldest snapshot may be newer than all that another shard's hold.
+  let isApart = false
+  for (const { replay } of shards) {
+    const { rules } = replay
+    balances += replay.accounts.balances()
+    escrows += replay.deals.escrows.total()
+    for (const [other, { replay: destination }] of shards.entries()) {
+      if (other === rules.shard) continue
+      inFlight += inFlightOf(replay, destination)
+      const channel = must(replay.channels[other], 'a channel to each shard')
+      const taken = destination.channels[rules.shard]?.taken ?? 0
+      if (isRunning) isApart ||= taken > channel.sent.size || taken < channel.sent.first
+      else if (taken > channel.sent.size) {
+        const message =
+          `${taken} messages were imported from shard ${rules.shard}, which sent ` +
+          `only ${channel.sent.size}`
+        findings.add({ code: 'importedMoreThanSent', shard: other, message })
+      }
+    }
+  }
+  const isKnown = !isApart && shards.every(({ isWhole }) => isWhole)
+  const isExcused =
+    !isKnown && shards.every(({ isWhole, isStateless }) => isRunning || isWhole || isStateless)
+  const holds = isExcused ? null : isKnown && balances + escrows + inFlight === genesis
+  if (holds === false) {
+    const message = isKnown
+      ? `balances ${balances} + escrows ${escrows} + in flight ${inFlight} are not the genesis supply ${genesis}`
+      : 'the supply is not proved: the replay of a shard ended before its chain'
+    findings.add({ code: 'supplyBroken', shard: 0, message })
+  }
+  return {
+    genesis: String(genesis),
+    balances: String(balances),
+    escrows: String(escrows),
+    inFlight: String(inFlight),
+    holds,
+  }
+}
+
+/**
+ * Returns the number of calls between chains that have not had their first attempt, and checks that
+ * each is in an inbox or may be in an outbox. The replays must end at a common moment.
+ */
+export function checkCallsUnderWay(replays: readonly Replay[], findings: FindingSink): number {
+  let total = 0
+  for (const target of replays) {
+    const { evm, rules } = target
+    const chainId = rules.evm?.parameters.chainId ?? 0
+    for (const { source, destination } of evm.pairs) {
+      const origin = must(replays[evm.shardOf(source)], 'a chain has a shard')
+      const { sent } = countersOf(origin.evm.read, source, chainId + destination)
+      const { taken } = countersOf(evm.read, destination, chainId + source)
+      const arrived =
+        taken + [...evm.inboxes.messagesOf({ source, destination })].filter(isCall).length
+      total += Math.max(0, sent - taken)
+      if (arrived === sent || (arrived < sent && hasFragmentsInFlight(origin, target))) continue
+      const message = `chain ${source} has posted ${sent} calls to chain ${destination}, but ${arrived} were delivered or are under way`
+      findings.add({ code: 'callWrong', shard: rules.shard, message })
+    }
+  }
+  return total
+}
+
+/** Whether one shard has sent fragments that the other has not taken. */
+export function hasFragmentsInFlight(source: Replay, destination: Replay): boolean {
+  const { fragmentsEnd } = must(source.channels[destination.rules.shard], 'a channel')
+  return must(destination.channels[source.rules.shard], 'a channel').taken < fragmentsEnd
+}
+
+/** The money that one shard has sent and the other has not taken. */
+export function inFlightOf(source: Replay, destination: Replay): bigint {
+  const { amounts, sent } = must(source.channels[destination.rules.shard], 'a channel')
+  const { taken } = must(destination.channels[source.rules.shard], 'a channel')
+  const open = amounts.slice(Math.max(0, taken - sent.first))
+  return open.reduce((sum, amount) => sum + BigInt(amount), 0n)
+}

@@ -1,0 +1,223 @@
+import type { Roots } from '@shardnet/protocol/wire'
+import { provedLinks } from '../read/chain.ts'
+import type { DrainOutcome } from './drain-outcome.ts'
+import type { FindingLog } from '../findings/finding-log.ts'
+import type { FolderFacts } from '../read/folder.ts'
+import { inheritedStateOf, sourcesOf } from '../replay/inherited-state.ts'
+import type { InheritedNote } from '../read/inherited-note.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { hexOfText } from '../formats/message.ts'
+import { Replay, type ReplayHooks, type ReplayState } from '../replay/replay.ts'
+import type { CutEvidence, ShardCut } from '../findings/report.ts'
+import type { ShardRecords } from '../read/shard-records.ts'
+import { loadSnapshot } from '../read/snapshot-reader.ts'
+import { describeRound, isSystemKey } from '../formats/system-cells.ts'
+
+/** Maximum number of differing rows that are reported. One usually comes with many others. */
+const DIFFERENCES_MAX = 10
+
+/** A shard at height 0. */
+export interface ShardStart {
+  /** What its chain builds on. */
+  readonly roots: Roots
+  /** The state with these roots; null where the audit cannot compute it. */
+  readonly replay: Replay | null
+}
+
+/** What somebody says that a shard of a successor began with. */
+interface Claim {
+  readonly evidence: CutEvidence
+  readonly roots: InheritedNote['roots'] & Pick<Roots, 'drain'>
+  readonly validator?: number
+}
+
+/** What a successor may inherit: nothing, if the decision is not for it. */
+export function inheritableOf(
+  outcome: DrainOutcome,
+  { networkId, shards }: ShardRules,
+): Exclude<DrainOutcome, { kind: 'undecided' }> | { kind: 'refused'; reason: string } {
+  if (outcome.kind === 'unknown' || outcome.kind === 'settled') return outcome
+  if (outcome.kind === 'undecided') {
+    const reason = `the predecessor has not decided: its shard 0 is ${describeRound(outcome.drain)}`
+    return { kind: 'refused', reason }
+  }
+  const { successor, shards: named } = outcome.drain
+  if (successor === networkId && named === shards) return outcome
+  const reason = `the predecessor decided for network ${successor} with ${named} shards`
+  return { kind: 'refused', reason }
+}
+
+/** Compares one shard of a successor with the audit's own cut of the predecessor's final state. */
+export class CutCheck {
+  readonly #records: ShardRecords
+  readonly #folders: readonly FolderFacts[]
+  readonly #findings: FindingLog
+
+  constructor(records: ShardRecords, folders: readonly FolderFacts[], findings: FindingLog) {
+    this.#records = records
+    this.#folders = folders
+    this.#findings = findings
+  }
+
+  /**
+   * Compares the cut. The returned start is the one that the shard really had, so that a wrong cut
+   * hides no later fault.
+   */
+  run(
+    source: ReturnType<typeof inheritableOf>,
+    hooks: ReplayHooks,
+  ): { readonly start: ShardStart; readonly cut: ShardCut } {
+    const { rules } = this.#records
+    const { shard, shards } = rules
+    const claims = this.#claims()
+    const claimed = claims[0]?.roots as Roots | undefined
+    const unchecked = (reason: string) => ({ kind: 'notChecked', shard, reason }) as const
+    const withoutCut = (reason: string) => {
+      this.#checkAlone(claims)
+      const roots = claimed ?? new Replay(rules).roots()
+      return { start: { roots, replay: null }, cut: unchecked(reason) }
+    }
+    if (source.kind === 'unknown' || source.kind === 'refused') return withoutCut(source.reason)
+    if (source.kind === 'decided') {
+      this.#checkAttempt(source.drain.attempt)
+      const { replays, final } = source
+      const lacking = sourcesOf(replays, shard, shards).find((one) => !final.has(one))
+      if (lacking !== undefined)
+        return withoutCut(`the predecessor's shard ${lacking.rules.shard} shows no final state`)
+    }
+    const replay = new Replay(rules, hooks, inheritedStateOf(source.replays, shard, shards))
+    const own = replay.roots()
+    if (claimed === undefined) {
+      const reason = this.#folders.some((folder) => folder.hasStarted)
+        ? 'no validator has its first epoch link, snapshot 1 or inherited.json'
+        : 'no validator has inherited the predecessor’s state'
+      return { start: { roots: own, replay }, cut: unchecked(reason) }
+    }
+    this.#compare(claims, replay)
+    const against = [...new Set(claims.map(({ evidence }) => evidence))]
+    return {
+      start: { roots: claimed, replay: differingRoot(claimed, own) === null ? replay : null },
+      cut: { kind: 'compared', shard, against, ...sizeOf(replay) },
+    }
+  }
+
+  /** Collects all claims about the shard's first state, those that a quorum signed first. */
+  #claims(): Claim[] {
+    const { first } = this.#records
+    const certified = [...first.votes.certified('commit'), ...first.votes.certified('prepare')]
+    const headers = [
+      ...provedLinks(first).map(({ header }) => header),
+      ...certified.flatMap(({ value }) => first.blocks.get(value)?.header ?? []),
+    ].filter(({ executed }) => executed.height === 0)
+    const claims: Claim[] = headers.map(({ executed: { roots } }) => ({ evidence: 'link', roots }))
+    for (const { link } of this.#firstSnapshots())
+      claims.push({ evidence: 'snapshot', roots: link.header.executed.roots })
+    for (const { validator, inherited } of this.#folders)
+      if (inherited !== null) claims.push({ evidence: 'note', roots: inherited.roots, validator })
+    return claims
+  }
+
+  #firstSnapshots(): FolderFacts['snapshots'] {
+    const snapshots = this.#folders.flatMap((folder) => folder.snapshots)
+    return snapshots.filter(({ link }) => link.header.epoch === 0)
+  }
+
+  #checkAttempt(decided: number): void {
+    const { shard } = this.#records.rules
+    for (const { validator, inherited } of this.#folders) {
+      if (inherited === null || inherited.attempt === decided) continue
+      const message = `it inherited from attempt ${inherited.attempt}, but the decided attempt is ${decided}`
+      this.#findings.add({ code: 'attemptWrong', shard, validator, message })
+    }
+  }
+
+  /** Without a predecessor: all must say the same, and a cut must leave snapshot 1 as it is. */
+  #checkAlone(claims: readonly Claim[]): void {
+    const { rules } = this.#records
+    const [snapshot] = this.#firstSnapshots()
+    if (snapshot !== undefined) {
+      const loaded = new Replay(rules, {}, loadSnapshot(snapshot.file, rules))
+      const state = inheritedStateOf([loaded], rules.shard, rules.shards)
+      this.#compare(claims, new Replay(rules, {}, state))
+    } else if (claims[0] !== undefined) {
+      const { state } = claims[0].roots
+      this.#compareRoots(claims, { ...new Replay(rules).roots(), state })
+    }
+  }
+
+  #compare(claims: readonly Claim[], expected: Replay): void {
+    const own = expected.roots()
+    this.#compareRoots(claims, own)
+    const wrong = this.#firstSnapshots().find(
+      ({ link }) => link.header.executed.roots.state !== own.state,
+    )
+    if (wrong !== undefined) {
+      const rows = loadSnapshot(wrong.file, this.#records.rules)
+      for (const message of differencesOf(rows, expected).take(DIFFERENCES_MAX))
+        this.#report(`snapshot 1 ${message}`)
+    }
+    const size = describeSize(sizeOf(expected))
+    for (const { validator, inherited } of this.#folders) {
+      if (inherited !== null && describeSize(inherited) !== size)
+        this.#report(
+          `inherited.json has ${describeSize(inherited)}, but the predecessor's final state ` +
+            `gives ${size}`,
+          validator,
+        )
+    }
+  }
+
+  #compareRoots(claims: readonly Claim[], own: Claim['roots']): void {
+    for (const { roots, validator } of claims) {
+      const difference = differingRoot(roots, own)
+      if (difference !== null) this.#report(`it began with ${difference}`, validator)
+    }
+  }
+
+  #report(message: string, validator?: number): void {
+    const who = validator === undefined ? {} : { validator }
+    this.#findings.add({ code: 'cutWrong', shard: this.#records.rules.shard, ...who, message })
+  }
+}
+
+function differingRoot(claimed: Claim['roots'], own: Claim['roots']): string | null {
+  const name = (['state', 'outbox', 'result'] as const).find((one) => claimed[one] !== own[one])
+  if (name !== undefined) return `the ${name} root ${claimed[name]} in place of ${own[name]}`
+  return claimed.drain === undefined ? null : `a drain: ${describeRound(claimed.drain)}`
+}
+
+type Size = Pick<InheritedNote, 'accounts' | 'cells' | 'balance'>
+
+function sizeOf({ accounts, cells }: Replay): Size {
+  return { accounts: accounts.count, cells: cells.count, balance: String(accounts.balances()) }
+}
+
+function describeSize({ accounts, cells, balance }: Size): string {
+  return `${accounts} accounts with a balance of ${balance} and ${cells} cells`
+}
+
+function* differencesOf(found: ReplayState, { accounts, cells }: Replay): Generator<string> {
+  const lackedAccounts = new Set(accounts.keys())
+  for (const row of found.accounts) {
+    const key = row.toString('latin1', 0, 32)
+    const own = lackedAccounts.delete(key) ? accounts.rowOf(key) : null
+    if (own === null) yield `has the account ${hexOfText(key)}, which it should not have inherited`
+    else if (!own.equals(row))
+      yield `has the account ${hexOfText(key)} with ${describeAccount(row)} in place of ${describeAccount(own)}`
+  }
+  for (const key of lackedAccounts) yield `lacks the account ${hexOfText(key)}`
+  const lackedCells = new Set(cells.clientKeys())
+  for (const row of found.cells) {
+    const key = row.toString('latin1', 0, 32)
+    if (isSystemKey(key)) yield `has the system cell ${hexOfText(key)}`
+    else if (!lackedCells.delete(key))
+      yield `has the cell ${hexOfText(key)}, which it should not have inherited`
+    else if (!cells.rowOf(key).equals(row)) yield `has another value in the cell ${hexOfText(key)}`
+  }
+  for (const key of lackedCells) yield `lacks the cell ${hexOfText(key)}`
+}
+
+function describeAccount(row: Buffer): string {
+  const [balance, base, bitmap] = [32, 40, 48].map((at) => row.readBigUInt64BE(at))
+  return `balance ${balance} and nonce window ${base}/${bitmap?.toString(2)}`
+}

@@ -1,0 +1,79 @@
+import type { Drain } from '@shardnet/protocol/wire'
+import { hasFragmentsInFlight, inFlightOf, type ReplayedShard } from './cross-shard.ts'
+import type { FindingLog } from '../findings/finding-log.ts'
+import type { Replay } from '../replay/replay.ts'
+import { describeRound, finishedAttemptOf } from '../formats/system-cells.ts'
+
+/** What a generation leaves to a successor. */
+export type DrainOutcome =
+  /** `reason` completes "not checked: …". */
+  | { readonly kind: 'unknown'; readonly reason: string }
+  /** Snapshots by shard, with the money that was in no account paid out. */
+  | { readonly kind: 'settled'; readonly replays: readonly Replay[] }
+  | { readonly kind: 'undecided'; readonly drain: Drain | undefined }
+  | {
+      readonly kind: 'decided'
+      readonly drain: Drain
+      /** The replay of each shard. */
+      readonly replays: readonly Replay[]
+      /** The replays that reached the last round of the decided attempt. */
+      readonly final: ReadonlySet<Replay>
+    }
+
+/**
+ * Whether shard 0 has decided; if so, checks that nothing was left under way. These checks know no
+ * rule of the rounds, so they find a wrong one that the ledger and the replay share.
+ */
+export function drainOutcomeOf(
+  shards: readonly ReplayedShard[],
+  findings: FindingLog,
+): DrainOutcome {
+  const [zero] = shards
+  const drain = zero?.isWhole === true ? zero.replay.drain.current : undefined
+  if (drain === undefined || finishedAttemptOf(drain, 0) === null) {
+    if (zero !== undefined && showsItsEnd(zero)) return { kind: 'undecided', drain }
+    return { kind: 'unknown', reason: "the predecessor's folders may lack the end of shard 0" }
+  }
+  const final = new Set<Replay>()
+  for (const one of shards) {
+    const { rules, drain: own } = one.replay
+    if (one.isWhole && finishedAttemptOf(own.current, rules.shard) === drain.attempt)
+      final.add(one.replay)
+    else if (showsItsEnd(one)) {
+      const message = `attempt ${drain.attempt} is decided, but this shard is ${describeRound(own.current)}`
+      findings.add({ code: 'cutUnsettled', shard: rules.shard, message })
+    }
+  }
+  for (const replay of final) {
+    for (const message of unsettledIn(replay, final))
+      findings.add({ code: 'cutUnsettled', shard: replay.rules.shard, message })
+  }
+  return { kind: 'decided', drain, replays: shards.map(({ replay }) => replay), final }
+}
+
+/**
+ * Whether the folders are sure to show the shard's last state. A quorum has executed what a
+ * certified header shows, so they do if every quorum has a member among them; fewer folders may all
+ * be of validators that were behind. Copies of running validators never do.
+ */
+function showsItsEnd({ isWhole, kept, records }: ReplayedShard): boolean {
+  const parts = kept.flatMap((epoch) => epoch.parts)
+  const newest = new Map(parts.map((part) => [part.validator, part]))
+  const voters = [...newest.values()].filter((part) => part.isWhole)
+  return isWhole && !records.isRunning && voters.length > records.rules.size - records.rules.quorum
+}
+
+function* unsettledIn(replay: Replay, final: ReadonlySet<Replay>): Iterable<string> {
+  const { deals, drain } = replay
+  if (deals.escrows.count > 0)
+    yield `${deals.escrows.count} escrows hold ${deals.escrows.total()} after the decision`
+  if (drain.lateAmount > 0n)
+    yield `an amount of ${drain.lateAmount} arrived after the shard had drained`
+  for (const other of final) {
+    const amount = inFlightOf(replay, other)
+    if (amount > 0n)
+      yield `an amount of ${amount} is in flight to shard ${other.rules.shard} after the decision`
+    if (hasFragmentsInFlight(replay, other))
+      yield `fragments are in flight to shard ${other.rules.shard} after the decision`
+  }
+}

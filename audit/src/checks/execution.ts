@@ -1,0 +1,195 @@
+import type { Roots } from '@shardnet/protocol/wire'
+import type { EvmSample } from '../replay/evm-sample.ts'
+import type { FindingLog } from '../findings/finding-log.ts'
+import type { KeptEpoch } from './history.ts'
+import type { OrderedBlock } from './ordering.ts'
+import type { RecordReader } from '../read/record-reader.ts'
+import type { ReplayedEvmBlock } from '../replay/evm.ts'
+import { MESSAGE_BYTES } from '../formats/message.ts'
+import type { Replay, ReplayBlock } from '../replay/replay.ts'
+import type { FindingCode } from '../findings/report.ts'
+import { describeDrain, describeNext, describeRound } from '../formats/system-cells.ts'
+
+/** What the replay of one shard's chain came to. */
+export interface Execution {
+  readonly roots: Roots
+  /** Greatest height whose roots a header named and the replay confirmed. */
+  readonly confirmedTo: number
+}
+
+/** Executes epochs from the replay's state on, and compares the roots that headers name. */
+export async function executeEpochs(
+  replay: Replay,
+  epochs: readonly KeptEpoch[],
+  tools: ExecutionTools,
+): Promise<Execution> {
+  const named = namedRoots(epochs)
+  const comparison = new RootComparison(replay, tools.findings)
+  comparison.compare(named.get(replay.height), replay.roots())
+  const work = epochs.flatMap(({ ordered }) => ordered).reduce((sum, one) => sum + workOf(one), 0)
+  let done = 0
+  for (const epoch of epochs) {
+    checkStarts(epoch, replay, tools.findings)
+    for (const block of epoch.ordered) {
+      const { evmBlocks } = replay.execute(loaded(block, tools.reader))
+      done += workOf(block)
+      for (const made of evmBlocks) await checkEvmBlock(made, replay, done / work, tools)
+      const namers = named.get(replay.height)
+      // Roots that nobody names need not be computed.
+      if (namers !== undefined) comparison.compare(namers, replay.roots())
+    }
+    // Each epoch has files of its own, and there may be thousands.
+    tools.reader.close()
+  }
+  const broken = replay.accounts.firstBrokenWindow()
+  if (broken !== null) {
+    const { shard } = replay.rules
+    const message = `account ${broken.address.toString('hex')}: its ${broken.noncesUsed} transactions do not match its nonce window at ${broken.nonceBase}`
+    tools.findings.add({ code: 'executedTwice', shard, message })
+  }
+  for (const message of replay.deals.problems())
+    tools.findings.add({ code: 'dealBroken', shard: replay.rules.shard, message })
+  for (const problem of replay.evm.problems) tools.findings.add(problem)
+  for (const name of ['callsSent', 'callsDelivered', 'callsFailed', 'callsRetried'] as const)
+    tools.findings.checked[name] += replay.evm.calls[name]
+  return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
+}
+
+/** A rough measure of the time that a block takes: its transactions, and one for itself. */
+function workOf({ batches }: OrderedBlock): number {
+  return batches.reduce((sum, { rows }) => sum + (rows?.length ?? 0) / 2, 1)
+}
+
+async function checkEvmBlock(
+  block: ReplayedEvmBlock,
+  { rules: { shard }, height }: Replay,
+  progress: number,
+  { findings, evmSample }: ExecutionTools,
+): Promise<void> {
+  findings.checked.evmBlocks += 1
+  const opinion = await evmSample.offer(block, progress)
+  if (opinion === null || opinion.kind === 'outOfTime') return
+  findings.checked.evmBlocksExecutedAgain += 1
+  if (opinion.kind === 'different')
+    findings.add({ code: 'evmBlockWrong', shard, height, message: opinion.difference })
+}
+
+/**
+ * Compares the message counts that each validator logged at an epoch's start with the replay's. No
+ * certificate covers them.
+ */
+function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: FindingLog): void {
+  const { channels, rules } = replay
+  const describe = (taken: readonly number[], acknowledged: readonly number[]) =>
+    `[${taken.join(', ')}] taken and [${acknowledged.join(', ')}] acknowledged`
+  const own = describe(
+    channels.map((one) => one.taken),
+    channels.map((one) => one.acknowledged),
+  )
+  for (const { validator, id, start } of parts) {
+    const logged = start === null ? own : describe(start.inNext, start.acknowledged)
+    if (logged === own) continue
+    const message = `epoch ${epoch} starts with messages ${logged}, but the replay has ${own}`
+    findings.add({ code: 'epochStartWrong', shard: rules.shard, validator, id, message })
+  }
+}
+
+/** Reads what a block names from the folders in which it was found. */
+function loaded({ block, imports, batches }: OrderedBlock, reader: RecordReader): ReplayBlock {
+  return {
+    height: block.header.height,
+    hasMark: block.body.mark !== undefined,
+    header: block.header,
+    draw: block.body.draw,
+    next: block.body.proof?.header.executed.roots.next,
+    imports: imports.map(({ header, pair, place, first, count, bytesBehindMessages }) => {
+      const record = reader.read(place)
+      const end = record.length - bytesBehindMessages
+      const messages = record.subarray(end - count * MESSAGE_BYTES, end)
+      return { source: header.shard, acknowledged: pair.inNext, first, messages }
+    }),
+    batches: batches.map(({ digest, place, rows }) => ({
+      digest,
+      body: rows === null ? Buffer.alloc(0) : reader.read(place),
+      rows,
+    })),
+  }
+}
+
+/** What the execution of every shard shares. */
+interface ExecutionTools {
+  readonly reader: RecordReader
+  readonly findings: FindingLog
+  readonly evmSample: EvmSample
+}
+
+/** Which block says which roots of an executed height. */
+interface NamedRoots {
+  readonly height: number
+  readonly roots: Roots
+}
+
+function namedRoots(epochs: readonly KeptEpoch[]): Map<number, NamedRoots[]> {
+  const named = new Map<number, NamedRoots[]>()
+  for (const { header } of epochs.flatMap(({ chain }) => chain.blocks)) {
+    const { height, roots } = header.executed
+    const namers = named.get(height) ?? []
+    named.set(height, namers)
+    namers.push({ height: header.height, roots })
+  }
+  return named
+}
+
+class RootComparison {
+  readonly #replay: Replay
+  readonly #findings: FindingLog
+  confirmedTo = 0
+  /** Results up to the latest comparison; null if that found a difference. */
+  #agreed: Replay['results'] | null = null
+
+  constructor(replay: Replay, findings: FindingLog) {
+    this.#replay = replay
+    this.#findings = findings
+  }
+
+  compare(namers: readonly NamedRoots[] | undefined, own: Roots): void {
+    for (const { height, roots } of namers ?? []) {
+      this.#findings.checked.rootsCompared += 1
+      const isState = this.#equal('stateRootWrong', height, roots.state, own.state)
+      const isOutbox = this.#equal('outboxRootWrong', height, roots.outbox, own.outbox)
+      const isResult = this.#equal('resultRootWrong', height, roots.result, own.result)
+      const drains = [describeDrain(roots.drain), describeDrain(own.drain)] as const
+      const isDrawn = this.#equal('randomnessWrong', height, describeNext(roots), describeNext(own))
+      const isSame =
+        this.#equal('drainWrong', height, ...drains) && isState && isOutbox && isResult && isDrawn
+      if (isSame) this.confirmedTo = Math.max(this.confirmedTo, this.#replay.height)
+      if (!isState && !isResult) this.#checkStopped(height)
+      this.#agreed = isSame ? { ...this.#replay.results } : null
+      if (!isResult && roots.result === this.#replay.resultRootWithoutNonces()) {
+        const { shard } = this.#replay.rules
+        const message = `height ${this.#replay.height} executed transactions whose nonces were used before`
+        this.#findings.add({ code: 'executedTwice', shard, height, message })
+      }
+    }
+  }
+
+  /** Names the cause of other results and another state, where only STOPPED was due. */
+  #checkStopped(height: number): void {
+    const { results, rules, drain } = this.#replay
+    const before: Readonly<Record<string, number>> = this.#agreed ?? results
+    const added = Object.entries(results).filter(([name, count]) => count !== before[name])
+    if (added.map(([name]) => name).join() !== 'STOPPED') return
+    const message = `a transaction had an effect by height ${this.#replay.height}, in a shard that is ${describeRound(drain.current)}`
+    this.#findings.add({ code: 'executedWhileStopped', shard: rules.shard, height, message })
+  }
+
+  #equal(code: FindingCode, height: number, named: string, own: string): boolean {
+    if (named === own) return true
+    const { shard } = this.#replay.rules
+    const message =
+      `the header has ${named} for executed height ${this.#replay.height}, but the replay ` +
+      `has ${own}`
+    this.#findings.add({ code, shard, height, message })
+    return false
+  }
+}

@@ -1,0 +1,43 @@
+import type { FolderFacts } from '../read/folder.ts'
+import type { Gap, GenerationReport } from '../findings/report.ts'
+import type { NetworkFacts } from '../formats/network.ts'
+
+/**
+ * What the audit could not check of a generation that ran. A shard that has not inherited yet has
+ * no state, so there is nothing to compare.
+ * @param folders by shard.
+ */
+export function gapsOf(
+  { generation, cut, supply }: GenerationReport,
+  { committees }: NetworkFacts,
+  folders: readonly (readonly FolderFacts[])[],
+): Gap[] {
+  const gaps: Gap[] = []
+  const uncompared = cut?.perShard
+    .filter((one) => one.kind === 'notChecked')
+    .find(({ shard }) => folders[shard]?.some(({ hasStarted }) => hasStarted))
+  if (uncompared !== undefined) {
+    const reason = `the inherited state of generation ${generation} was not compared: ${uncompared.reason}`
+    gaps.push({ generation, isCut: true, reason })
+  }
+  for (const [shard, { members }] of committees.entries()) {
+    // Fewer folders may all be of faulty validators, and show one side of a fork.
+    const [given, needed] = [folders[shard]?.length ?? 0, Math.floor((members.length - 1) / 3) + 1]
+    const reason = `shard ${shard} of generation ${generation} needs the files of ${needed} validators, and has those of ${given}`
+    if (given < needed) gaps.push({ generation, isCut: false, reason })
+  }
+  if (supply.holds === null) {
+    const reason = `the supply of generation ${generation} is unknown: the files show no state of all shards at one moment`
+    gaps.push({ generation, isCut: false, reason })
+  }
+  return gaps
+}
+
+/**
+ * The reason of a `notChecked` verdict: the first cut that was not compared, and the first other
+ * gap. It is empty without gaps.
+ */
+export function describeGaps(gaps: readonly Gap[]): string {
+  const firsts = [gaps.find(({ isCut }) => isCut), gaps.find(({ isCut }) => !isCut)]
+  return firsts.flatMap((gap) => gap?.reason ?? []).join('; ')
+}

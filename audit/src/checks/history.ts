@@ -1,0 +1,179 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf, configurationAfter } from '@shardnet/protocol/wire'
+import { checkAllowances } from './allowances.ts'
+import { checkBlocks } from './block-rules.ts'
+import { committedChain, provedLinks, type Chain, type ChainStart } from '../read/chain.ts'
+import type { EpochRecords } from '../read/epoch-records.ts'
+import type { FindingLog } from '../findings/finding-log.ts'
+import type { FolderFacts } from '../read/folder.ts'
+import { checkVoteRules, type PartFacts } from '../read/log-part.ts'
+import { orderChain, type OrderedBlock } from './ordering.ts'
+import { ownHeightOf } from './own-height.ts'
+import { checkWritten } from './own-signatures.ts'
+import type { ShardRecords } from '../read/shard-records.ts'
+
+/** An epoch of which some log has a part, checked in everything but its execution. */
+export interface KeptEpoch {
+  readonly epoch: number
+  readonly chain: Chain
+  /** The chain as far as its bodies are there. */
+  readonly ordered: readonly OrderedBlock[]
+  /**
+   * The parts of logs for this epoch, each with the height up to which it holds the whole chain.
+   */
+  readonly parts: readonly (PartFacts & { readonly height: number })[]
+}
+
+/** Checks the links of a shard, and votes, forks and blocks in all kept epochs; ascending. */
+export function checkHistory(
+  shard: ShardRecords,
+  folders: readonly FolderFacts[],
+  genesisHash: Hash,
+  findings: FindingLog,
+): readonly KeptEpoch[] {
+  checkLinks(shard, genesisHash, findings)
+  checkConfigurations(shard, findings)
+  const partsByEpoch = Map.groupBy(
+    folders.flatMap(({ parts }) => parts),
+    (part) => shard.at(part),
+  )
+  return shard.epochs.flatMap((records) => {
+    const { epoch, configuration } = records.rules
+    const sink = records.findings
+    // A start with a forged link is a finding against its holder. It must not pass for a fork.
+    const parts = (partsByEpoch.get(records) ?? []).filter(
+      (part) => !shard.isRunning || hasProvedStart(part, shard),
+    )
+    const agreeing = withCommonStart(parts)
+    const [first] = agreeing
+    if (first === undefined) return []
+    for (const part of parts) checkVoteRules(part, records, baseOf(part, genesisHash), sink)
+    const growing = shard.isRunning ? folders.flatMap((folder) => folder.parts.at(-1) ?? []) : []
+    checkWritten(records, parts, growing, sink)
+    const { size, quorum } = records.rules
+    const isVouched = first.start === null || agreeing.length > size - quorum
+    const start = { logged: first.start, validator: isVouched ? undefined : first.validator }
+    // A member that has left keeps nothing of its former shard.
+    const isLeft = configuration < shard.seating.newest && parts.length < size
+    const isPruned =
+      shard.isRunning || isLeft || folders.some((folder) => hasDropped(folder, epoch))
+    const chain = committedChain(records, { base: baseOf(first, genesisHash), isPruned }, findings)
+    checkBlocks(records, chain, sink)
+    checkAllowances(parts, records, chain)
+    const ordered = orderChain(records, chain, start, sink)
+    checkImportAges(ordered, findings)
+    return {
+      epoch,
+      chain,
+      ordered,
+      parts: parts.map((part) => ({
+        ...part,
+        height: ownHeightOf(part, chain, records, sink),
+      })),
+    }
+  })
+}
+
+/** The kept epochs from `first` on, as far as each one's blocks and bodies lead to the next. */
+export function unbrokenFrom(epochs: readonly KeptEpoch[], first: number): readonly KeptEpoch[] {
+  const run: KeptEpoch[] = []
+  for (const next of epochs.filter(({ epoch }) => epoch >= first)) {
+    const last = run.at(-1)
+    if (next.epoch !== first + run.length) break
+    if (last !== undefined && last.ordered.at(-1)?.block.hash !== next.chain.base.hash) break
+    run.push(next)
+  }
+  return run
+}
+
+function hasProvedStart({ start }: PartFacts, shard: ShardRecords): boolean {
+  if (start === null) return true
+  const { header } = start.link
+  const hash = blockHashOf(header)
+  return provedLinks(shard.at(header)).some((link) => blockHashOf(link.header) === hash)
+}
+
+/** The largest group of parts that begin with the same counts, which no certificate covers. */
+function withCommonStart(parts: readonly PartFacts[]): readonly PartFacts[] {
+  const groups = Map.groupBy(parts, ({ start }) => [start?.inNext, start?.acknowledged].join(' '))
+  return [...groups.values()].toSorted((a, b) => b.length - a.length)[0] ?? []
+}
+
+function hasDropped({ parts }: FolderFacts, epoch: number): boolean {
+  const next = parts.find((part) => part.epoch >= epoch)
+  return next !== undefined && next.epoch > epoch
+}
+
+function baseOf({ start }: PartFacts, genesisHash: Hash): ChainStart['base'] {
+  if (start === null) return { hash: genesisHash, view: 0, height: 0, timeMs: 0, drain: undefined }
+  const { view, height, timeMs, executed } = start.link.header
+  return { hash: blockHashOf(start.link.header), view, height, timeMs, drain: executed.roots.drain }
+}
+
+/** Each epoch has one end, and the next end names it: also where the blocks between are gone. */
+function checkLinks(shard: ShardRecords, genesisHash: Hash, findings: FindingLog): void {
+  const ends = new Map([[-1, new Set([genesisHash])]])
+  const note = (epoch: number, hash: Hash) =>
+    ends.set(epoch, (ends.get(epoch) ?? new Set<Hash>()).add(hash))
+  for (const records of shard.epochs) {
+    const { epoch } = records.rules
+    for (const hash of committedEnds(records)) note(epoch, hash)
+    for (const { header, mark } of provedLinks(records)) {
+      note(epoch, blockHashOf(header))
+      note(epoch - 1, mark.previous)
+    }
+  }
+  for (const [epoch, hashes] of ends) {
+    if (hashes.size < 2) continue
+    const message = `epoch ${epoch + 1} begins with ${hashes.size} blocks: ${[...hashes].toSorted().join(', ')}`
+    const code = epoch < 0 ? 'genesisBlockWrong' : 'fork'
+    findings.add({ code, shard: shard.rules.shard, message })
+  }
+}
+
+/** Each epoch has one committee: that of the proved configuration which the end before it names. */
+function checkConfigurations(shard: ShardRecords, findings: FindingLog): void {
+  const report = (message: string) =>
+    findings.add({ code: 'configurationWrong', shard: shard.rules.shard, message })
+  const numbers = new Map([[0, 0]])
+  const note = (epoch: number, number: number) => {
+    const known = numbers.get(epoch) ?? number
+    if (known !== number) report(`epoch ${epoch} is under configurations ${known} and ${number}`)
+    numbers.set(epoch, known)
+  }
+  for (const records of shard.epochs) {
+    const { epoch, configuration } = records.rules
+    if (records.votes.signed().some(Boolean)) note(epoch, configuration)
+    for (const { header } of provedLinks(records)) {
+      const after = configurationAfter(header)
+      const own = header.executed.roots.next?.randomness ?? shard.rules.networkId
+      note(epoch + 1, after)
+      if (after !== configuration && after !== configuration + 1)
+        report(`epoch ${epoch} leads from configuration ${configuration} to ${after}`)
+      if (own !== (shard.seating.randomnessOf(after) ?? own))
+        report(`epoch ${epoch} ends with a configuration ${after} that shard 0 did not certify`)
+    }
+  }
+}
+
+/** A committee that was replaced twice no longer speaks for its shard. */
+function checkImportAges(ordered: readonly OrderedBlock[], findings: FindingLog): void {
+  for (const { block, imports } of ordered) {
+    const { shard, height, configuration } = block.header
+    for (const { header } of imports) {
+      if (Math.abs(header.configuration - configuration) <= 1) continue
+      const message =
+        `a block of configuration ${configuration} imports a bundle of ` +
+        `configuration ${header.configuration}`
+      findings.add({ code: 'configurationWrong', shard, height, message })
+    }
+  }
+}
+
+function committedEnds({ votes, blocks }: EpochRecords): readonly Hash[] {
+  return votes.certified('commit').flatMap(({ value }) => {
+    const mark = blocks.get(value)?.body.mark
+    if (mark === undefined || mark.kind === 'closing') return []
+    return mark.kind === 'end' ? value : mark.end
+  })
+}

@@ -1,0 +1,51 @@
+import { describeGaps } from '../checks/gaps.ts'
+import { type AuditFact, factsOf } from './report-facts.ts'
+import { type AuditReport, describeFinding } from '../findings/report.ts'
+
+/** A part of one generation that an audit did not read. `what` names that part for the user. */
+export interface LeftOut {
+  readonly generation: number
+  readonly what: string
+}
+
+/** The verdict of an audit, in the shape of a load test's `result.safety`. */
+export interface AuditOutcome {
+  /** `passed` only if nothing was found and the report has no gap. */
+  readonly kind: 'passed' | 'failed' | 'notChecked'
+  readonly findings: string[]
+  readonly facts: AuditFact[]
+  /** The data that the audit could not read and does not need to pass; absent if there is none. */
+  readonly leftOut?: LeftOut[]
+  /** With `notChecked`: what could not be checked, as a clause. */
+  readonly reason?: string
+}
+
+/**
+ * Turns an audit's report into a verdict: `failed` with any finding, `notChecked` with a gap but no
+ * finding, and otherwise `passed`.
+ */
+export function outcomeOf(report: AuditReport): AuditOutcome {
+  const seen = { findings: report.findings.map(describeFinding), facts: factsOf(report) }
+  if (seen.findings.length > 0) return { kind: 'failed', ...seen }
+  return report.gaps.length === 0
+    ? { kind: 'passed', ...seen, ...leftOutOf(report) }
+    : { kind: 'notChecked', ...seen, reason: describeGaps(report.gaps) }
+}
+
+/**
+ * Builds an outcome's field `leftOut` from the blocks of each generation that were not replayed.
+ * @param more What the report does not know of, such as files that could not be copied.
+ */
+export function leftOutOf(
+  { generations }: AuditReport,
+  more: readonly LeftOut[] = [],
+): Pick<AuditOutcome, 'leftOut'> {
+  const pruned = generations.flatMap(({ generation, perShard }) => {
+    const shards = perShard.filter(({ replayedFrom }) => replayedFrom.epoch > 0)
+    const blocks = shards.reduce((sum, { replayedFrom }) => sum + replayedFrom.height, 0)
+    const what = `the replay of ${blocks} block${blocks === 1 ? '' : 's'} before the oldest usable snapshot`
+    return shards.length === 0 ? [] : [{ generation, what }]
+  })
+  const leftOut = [...pruned, ...more]
+  return leftOut.length === 0 ? {} : { leftOut }
+}

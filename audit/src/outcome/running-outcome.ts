@@ -1,0 +1,173 @@
+import { seatName } from '@shardnet/protocol/wire'
+import type { ShardCopies } from '../read/copies.ts'
+import { describeGaps } from '../checks/gaps.ts'
+import { type AuditOutcome, type LeftOut, leftOutOf } from './outcome.ts'
+import { type AuditFact, factsOf } from './report-facts.ts'
+import {
+  type AuditReport,
+  describeFinding,
+  type Finding,
+  type FindingCode,
+  type ShardReport,
+} from '../findings/report.ts'
+
+/** What was copied of one generation. */
+export interface Copied {
+  readonly generation: number
+  readonly genesisFile: string
+  readonly shards: readonly ShardCopies[]
+}
+
+/** The verdict of an audit of a running testnet. */
+export interface RunningOutcome extends AuditOutcome {
+  /**
+   * With `notChecked`, if nothing else is missing: the generations whose cuts were not compared.
+   * An earlier check may have compared them, while their predecessors still had validators.
+   */
+  readonly uncomparedCuts?: number[]
+}
+
+/** Findings that, in copies of running validators, mean missing data and not a violation. */
+const GAP_CODES: ReadonlySet<FindingCode> = new Set([
+  'historyIncomplete',
+  'nothingCommitted',
+  'shardUncovered',
+])
+const compareNames = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true })
+const FINDINGS_MAX = 100
+const FINDING_CHARACTERS_MAX = 500
+
+/**
+ * Turns the audit of copies into a verdict. A finding fails it, whatever else is missing.
+ * @param report null when too little of `required` was copied for an audit.
+ */
+export function runningOutcomeOf(
+  all: readonly Copied[],
+  required: Copied,
+  report: AuditReport | null,
+): RunningOutcome {
+  const found = (report?.findings ?? []).filter(({ code }) => !GAP_CODES.has(code))
+  const facts = [
+    { name: 'read from', value: 'copies of running validators' },
+    ...(report === null ? [] : factsOf(report)),
+    ...namedIn(found),
+    ...all.flatMap((copied) => shardFactsOf(copied, report)),
+  ]
+  const findings = found
+    .slice(0, FINDINGS_MAX)
+    .map((finding) => describeFinding(finding).slice(0, FINDING_CHARACTERS_MAX))
+  if (findings.length > 0) return { kind: 'failed', findings, facts }
+  const unchecked = { kind: 'notChecked', findings, facts } as const
+  if (report === null) return { ...unchecked, reason: whyTooLittle(required) }
+  const inCopies = gapInCopies(all, required, report)
+  if (inCopies !== null) return { ...unchecked, reason: inCopies }
+  const { gaps } = report
+  const leftOut = leftOutOf(
+    report,
+    all.flatMap((copied) => unreadOf(copied, report)),
+  )
+  if (gaps.length === 0) return { kind: 'passed', findings, facts, ...leftOut }
+  const reason = describeGaps(gaps)
+  if (gaps.some(({ isCut }) => !isCut)) return { ...unchecked, reason }
+  const uncomparedCuts = gaps.map(({ generation }) => generation)
+  return { ...unchecked, ...leftOut, reason, uncomparedCuts }
+}
+
+/** The validators of an audited generation whose files could not be copied. */
+function unreadOf({ generation, shards }: Copied, report: AuditReport): LeftOut[] {
+  const state = report.generations.find((one) => one.generation === generation)?.state
+  const count = shards.reduce((sum, { missing }) => sum + missing.size, 0)
+  if (state !== 'ran' || count === 0) return []
+  const what = `${count} ${count === 1 ? 'validator' : 'validators'} whose files could not be read`
+  return [{ generation, what }]
+}
+
+/** Lists the validators that findings name, since the list of findings itself is truncated. */
+function namedIn(findings: readonly Finding[]): AuditFact[] {
+  const names = findings.flatMap(({ generation, id, ...seat }) => {
+    const { shard, validator } = id ?? seat
+    const of = generation === undefined ? '' : ` of generation ${generation}`
+    return validator === undefined ? [] : `validator ${validator} of shard ${shard}${of}`
+  })
+  const value = [...new Set(names)].join(', ')
+  return value === '' ? [] : [{ name: 'findings name', value }]
+}
+
+function whyTooLittle({ shards }: Copied): string {
+  const short =
+    shards.find(({ height }) => height === null) ??
+    shards.find(({ folders, needed }) => folders.length < needed)
+  if (short === undefined) return 'nothing was copied'
+  return `shard ${short.shard} needs copies of ${short.needed} validators; ${missingOf(short)}`
+}
+
+/** Where the copies of a generation end before what its validators had committed. */
+function gapInCopies(all: readonly Copied[], required: Copied, report: AuditReport): string | null {
+  const ran = report.generations.filter(({ state }) => state === 'ran')
+  const own = ran.find(({ generation }) => generation === required.generation)
+  if (own === undefined) return `no validator of generation ${required.generation} has a state`
+  const nameOf = (shard: number, generation: number | undefined) =>
+    `shard ${shard}${report.generations.length > 1 ? ` of generation ${generation}` : ''}`
+  const [gap] = report.findings
+  if (gap !== undefined) return `${nameOf(gap.shard, gap.generation)}: ${gap.message}`
+  for (const { generation, perShard } of ran) {
+    for (const { shard, height } of all.find((one) => one.generation === generation)?.shards ??
+      []) {
+      const reached = perShard[shard]?.height ?? 0
+      if (reached < (height ?? 0))
+        return `the copies of ${nameOf(shard, generation)} lead to height ${reached}, and ${height} was committed`
+    }
+  }
+  // A successor that lacks copies of one shard is left out of the audit, with all its shards.
+  const unseen = all.find(
+    ({ generation, shards }) =>
+      generation > required.generation &&
+      !ran.some((one) => one.generation === generation) &&
+      shards.some(({ height }) => (height ?? 0) > 0),
+  )
+  if (unseen !== undefined)
+    return `generation ${unseen.generation} has committed blocks, and its inherited state was not compared: ${whyTooLittle(unseen)}`
+  // Elsewhere a shard may still wait for its state, but not in the generation that has to be seen.
+  const stateless = own.cut?.perShard.find((one) => one.kind === 'notChecked')
+  const isKnown = report.gaps.some(
+    ({ generation, isCut }) => isCut && generation === own.generation,
+  )
+  if (stateless === undefined || isKnown) return null
+  return `${nameOf(stateless.shard, own.generation)}: ${stateless.reason}`
+}
+
+function shardFactsOf({ generation, shards }: Copied, report: AuditReport | null): AuditFact[] {
+  const own = report?.generations.find((one) => one.generation === generation)
+  return shards.map((copies) => {
+    const checked = own?.perShard[copies.shard]
+    const parts = [
+      checked === undefined ? 'not checked' : describeChecked(checked),
+      ...(copies.missing.size === 0 ? [] : [missingOf(copies)]),
+    ]
+    return { name: `shard ${copies.shard} of generation ${generation}`, value: parts.join('; ') }
+  })
+}
+
+function describeChecked({ validators, replayedFrom, blocks }: ShardReport): string {
+  const { epoch, height } = replayedFrom
+  const start = epoch === 0 ? 'the first state' : `the snapshot of epoch ${epoch}`
+  const replayed = blocks === 0 ? 'no block' : `heights ${height + 1} to ${height + blocks}`
+  const read = listed(validators.map(({ id }) => seatName(id)))
+  return `${read} read, ${replayed} replayed from ${start}`
+}
+
+function missingOf({ missing }: ShardCopies): string {
+  const groups = [
+    ...Map.groupBy(
+      [...missing].toSorted(([a], [b]) => compareNames(a, b)),
+      ([, why]) => why,
+    ),
+  ]
+  const each = groups.map(([why, some]) => `${listed(some.map(([one]) => one))} (${why})`)
+  return `not read: ${each.join(', ')}`
+}
+
+function listed(validators: readonly string[]): string {
+  const noun = validators.length === 1 ? 'validator' : 'validators'
+  return `${noun} ${validators.toSorted(compareNames).join(', ')}`
+}

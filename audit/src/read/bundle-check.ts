@@ -1,0 +1,147 @@
+import { bytesOfHash, hashOfBytes } from '@shardnet/protocol/primitives'
+import { blockHashOf, pairLeafOf, type ImportBundle } from '@shardnet/protocol/wire'
+import { messageLeafOf, rootOfMessages } from '../formats/message-tree.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { rootOfBranch } from '../formats/own-hash.ts'
+import {
+  type Message,
+  MESSAGE_BYTES,
+  messageKinds,
+  readMessage,
+  shardOf,
+} from '../formats/message.ts'
+import { readMarker, rounds, SHARDS_MAX } from '../formats/system-cells.ts'
+
+const PAYERS_MAX = 16
+
+/** What a bundle breaks by its bytes alone. */
+interface BundleProblem {
+  readonly code: 'importMalformed' | 'importUnproved'
+  readonly message: string
+}
+
+/**
+ * A bundle's message leaves, and what is wrong with it. Its certificate's signature is not looked
+ * at here.
+ */
+interface BundleCheck {
+  readonly leaves: Uint8Array
+  readonly problem: BundleProblem | null
+}
+
+/** Checks form, path and range proof of a bundle; `source` is of its header's shard and epoch. */
+export function checkBundle(
+  bundle: ImportBundle,
+  destination: ShardRules,
+  source: ShardRules | undefined,
+): BundleCheck {
+  const messages = Buffer.from(bundle.messages)
+  const leaves = Array.from({ length: bundle.count }, (_, index) => {
+    return messageLeafOf(messages.subarray(index * MESSAGE_BYTES, (index + 1) * MESSAGE_BYTES))
+  })
+  const malformed =
+    headProblem(bundle, destination, source) ?? messagesProblem(messages, bundle, destination)
+  const unproved = malformed === null ? proofProblem(bundle, leaves, destination.shards) : null
+  const packed = Buffer.concat(leaves)
+  if (malformed !== null)
+    return { leaves: packed, problem: { code: 'importMalformed', message: malformed } }
+  return {
+    leaves: packed,
+    problem: unproved === null ? null : { code: 'importUnproved', message: unproved },
+  }
+}
+
+function headProblem(
+  bundle: ImportBundle,
+  destination: ShardRules,
+  source: ShardRules | undefined,
+): string | null {
+  const { header, certificate, pair, first, count } = bundle
+  if (bundle.destination !== destination.shard) return `it is meant for shard ${bundle.destination}`
+  if (source === undefined || header.shard === destination.shard)
+    return `it comes from shard ${header.shard} under configuration ${header.configuration}`
+  if (header.context !== source.context) return 'the header belongs to another committee'
+  const names =
+    certificate.kind === 'commit' &&
+    certificate.view === header.view &&
+    certificate.value === blockHashOf(header)
+  if (!names) return 'the certificate does not commit the header'
+  return first + count > pair.outSequence
+    ? `messages ${first} + ${count} go beyond the ${pair.outSequence} that were sent`
+    : null
+}
+
+function messagesProblem(
+  messages: Buffer,
+  bundle: ImportBundle,
+  destination: ShardRules,
+): string | null {
+  for (let at = 0; at < messages.length; at += MESSAGE_BYTES) {
+    const problem = messageProblem(messages.subarray(at), bundle, destination)
+    if (problem !== null) return `message ${bundle.first + at / MESSAGE_BYTES} ${problem}`
+  }
+  return null
+}
+
+function messageProblem(
+  bytes: Buffer,
+  { header }: ImportBundle,
+  { shard, shards }: ShardRules,
+): string | null {
+  const message = readMessage(bytes)
+  const { kind, index, source, deadline, from, to, amount } = message
+  if (kind < messageKinds.credit || kind > messageKinds.fragment)
+    return `has the unknown kind ${kind}`
+  if (source !== header.shard) return 'names another source'
+  if (shardOf(to, shards) !== shard) return 'pays another shard'
+  if (kind === messageKinds.fragment) return fragmentProblem(message, shards)
+  if (kind === messageKinds.report)
+    return amount === 0n && index === 0 && deadline >= 1
+      ? null
+      : 'is a report that names no configuration, or carries money'
+  const isMarker = kind === messageKinds.marker
+  if (
+    (amount === 0n) !== (isMarker || kind === messageKinds.refusal) ||
+    amount > Number.MAX_SAFE_INTEGER
+  )
+    return `has the invalid amount ${amount}`
+  if (isMarker) return markerProblem(bytes)
+  if (kind === messageKinds.credit || kind === messageKinds.return)
+    return deadline === 0 ? null : 'has a deadline, and is not meant for an escrow'
+  if (index < 1 || index >= PAYERS_MAX) return `has the invalid lock index ${index}`
+  return shardOf(from, shards) === source ? null : 'names a payer of another shard'
+}
+
+function fragmentProblem(fragment: Message, shards: number): string | null {
+  const { index, source, deadline: length, nonce, from, amount } = fragment
+  if (index !== 0 || nonce !== 0n || amount !== 0n)
+    return 'is a fragment with an index, a nonce or an amount'
+  if (length < 68 || length > 8_260) return `is a fragment of a message of ${length} bytes`
+  return shardOf(from, shards) === source ? null : 'is a fragment from a chain of another shard'
+}
+
+function markerProblem(bytes: Buffer): string | null {
+  const { round, attempt, shards } = readMarker(bytes)
+  if (round > rounds.drained || attempt < 1)
+    return `has an invalid round or attempt: round ${round} in attempt ${attempt}`
+  return shards >= 1 && shards <= SHARDS_MAX ? null : `names a successor of ${shards} shards`
+}
+
+function proofProblem(
+  bundle: ImportBundle,
+  leaves: readonly Uint8Array[],
+  shards: number,
+): string | null {
+  const { pair, pairPath, header, first, count, destination } = bundle
+  if (2 ** pairPath.length < shards || 2 ** (pairPath.length - 1) >= shards)
+    return `the pair's Merkle path has the wrong length: ${pairPath.length} hashes`
+  const root = rootOfBranch(bytesOfHash(pairLeafOf(pair)), destination, pairPath.map(bytesOfHash))
+  if (hashOfBytes(root) !== header.executed.roots.outbox)
+    return 'the pair is not under the outbox root'
+  if (count === 0)
+    return bundle.proof.length === 0 ? null : 'the bundle has a proof, but no messages'
+  const accumulator = rootOfMessages(pair.outSequence, first, leaves, bundle.proof.map(bytesOfHash))
+  if (accumulator === null || hashOfBytes(accumulator) !== pair.accumulator)
+    return 'the messages are not in the accumulator'
+  return null
+}

@@ -1,0 +1,126 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import {
+  blockHashOf,
+  bodyRootOf,
+  configurationAfter,
+  type BlockBody,
+  type BlockHeader,
+  type EpochLink,
+} from '@shardnet/protocol/wire'
+import type { ChainStart } from './chain.ts'
+import type { RecordedBlock } from './epoch-records.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { finishedAttemptOf } from '../formats/system-cells.ts'
+
+/**
+ * Bytes that each reference in a block counts towards `epochBytes` (docs/explanation/epochs.md).
+ */
+const BYTES_PER = { batch: 256, import: 3_072, message: 96, share: 512 }
+
+/** The bytes that each bundle and batch of a body counts for, with its digest. */
+export function namedBytesOf({ imports, batches }: BlockBody): (readonly [Hash, number])[] {
+  return [
+    ...imports.map(
+      ({ digest, count }) => [digest, BYTES_PER.import + count * BYTES_PER.message] as const,
+    ),
+    ...batches.map(({ digest, length }) => [digest, BYTES_PER.batch + length] as const),
+  ]
+}
+
+/** How far a branch has come in its epoch. */
+interface BranchState {
+  readonly bytes: number
+  /** The height of the last block that may order something, once it is reached. */
+  readonly closedAt: number | null
+  readonly end: Hash | null
+}
+
+/** The rules of closing blocks, the epoch end and fillers, on every branch of one epoch. */
+export class ClosingCheck {
+  readonly #rules: ShardRules
+  readonly #base: ChainStart['base']
+  readonly #states = new Map<Hash, BranchState>()
+
+  constructor(rules: ShardRules, base: ChainStart['base']) {
+    this.#rules = rules
+    this.#base = base
+    // The only block of a successor's epoch 0 is its end, which certifies the inherited state.
+    const closedAt = rules.isSuccessor && rules.epoch === 0 ? 0 : null
+    this.#states.set(base.hash, { bytes: 0, closedAt, end: null })
+  }
+
+  /**
+   * Why the block breaks the rules for ending an epoch; null if it does not, or if its parent was
+   * not taken before.
+   */
+  take(block: RecordedBlock): string | null {
+    const state = this.#states.get(block.header.parentHash)
+    if (state === undefined) return null
+    this.#states.set(block.hash, this.#after(state, block))
+    return this.#problem(state, block)
+  }
+
+  #problem({ closedAt, end }: BranchState, { header, body }: RecordedBlock): string | null {
+    const { mark } = body
+    if (end !== null)
+      return isFillerOf(header, end) ? null : `it is not a filler block of the epoch end ${end}`
+    if (closedAt === null)
+      return mark === undefined
+        ? null
+        : `it has the mark ${mark.kind} although the epoch is still open`
+    if (body.batches.length + body.imports.length > 0)
+      return `it orders something above the closing height ${closedAt}`
+    if (body.lostBytes !== undefined) return `it states a loss above the closing height ${closedAt}`
+    if (header.executed.height < closedAt)
+      return mark?.kind === 'closing'
+        ? null
+        : `${mark?.kind ?? 'no mark'} before height ${closedAt} is executed`
+    if (mark?.kind !== 'end')
+      return `it shows the closing height ${closedAt} but is not marked as the epoch end`
+    if (mark.previous !== this.#base.hash) return 'it names a wrong previous epoch end'
+    return null
+  }
+
+  #after(state: BranchState, { hash, header, body }: RecordedBlock): BranchState {
+    if (body.mark?.kind === 'end') return { ...state, end: state.end ?? hash }
+    const { epochBlocks, epochBytes, shard, configuration } = this.#rules
+    if (state.closedAt !== null || epochBlocks === 0) return state
+    let bytes = state.bytes + (body.lostBytes ?? 0)
+    for (const [, named] of namedBytesOf(body)) bytes += named
+    const { draw } = body
+    if (draw) bytes += BYTES_PER.share * (draw.kind === 'void' ? draw.shares.length : 1)
+    const isFull = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
+    const finished = finishedAttemptOf(header.executed.roots.drain, shard)
+    const hasFinished = finished !== null && finished !== finishedAttemptOf(this.#base.drain, shard)
+    const hasNext = configurationAfter(header) > configuration || body.proof !== undefined
+    return { ...state, bytes, closedAt: isFull || hasFinished || hasNext ? header.height : null }
+  }
+}
+
+/** Why a link proves no end of the epoch of `rules`, whoever signed its certificate; else null. */
+export function linkProblem(link: EpochLink, rules: ShardRules): string | null {
+  const { header, mark, filler, certificate } = link
+  const certified = filler ?? header
+  const isOurs = ({ context, shard, epoch, configuration }: BlockHeader) =>
+    context === rules.context &&
+    shard === rules.shard &&
+    epoch === rules.epoch &&
+    configuration === rules.configuration
+  if (!isOurs(header) || !isOurs(certified)) return 'it belongs to another committee'
+  if (!hasOnly(header, mark)) return 'its block is not that epoch end'
+  if (filler !== null && !isFillerOf(filler, blockHashOf(header)))
+    return 'its filler does not name the epoch end'
+  const { kind, view, value } = certificate
+  if (kind !== 'commit' || view !== certified.view || value !== blockHashOf(certified))
+    return 'its certificate does not commit its block'
+  return null
+}
+
+/** Whether the header's body orders nothing and names this epoch end. */
+export function isFillerOf(header: BlockHeader, end: Hash): boolean {
+  return hasOnly(header, { kind: 'filler', end })
+}
+
+function hasOnly(header: BlockHeader, mark: NonNullable<BlockBody['mark']>): boolean {
+  return header.bodyRoot === bodyRootOf({ imports: [], batches: [], mark })
+}

@@ -1,0 +1,77 @@
+import { verify } from 'node:crypto'
+import { decodeWith, bytesOfHash } from '@shardnet/protocol/primitives'
+import {
+  batchDigestOf,
+  readBatchHeader,
+  blockHashOf,
+  readBlockHeader,
+  votePreimage,
+  type LogRecord,
+  type VoteEvidence,
+} from '@shardnet/protocol/wire'
+import type { ShardRules } from '../formats/network.ts'
+import { areSigned } from '../formats/vote-signatures.ts'
+
+type Evidence = Extract<LogRecord, { kind: 'evidence' }>
+
+/**
+ * Why an evidence record proves nothing; null when it proves that its validator signed two things
+ * that exclude each other.
+ */
+export function evidenceProblem(evidence: Evidence, rules: ShardRules): string | null {
+  const { first, second, validator, view } = evidence
+  if (validator >= rules.size) return 'the accused validator has no seat'
+  if (!excludeEachOther(first, second)) return 'the two signatures do not exclude each other'
+  const forged = [first, second].find((side) => !isSignedBy(side, { validator, view }, rules))
+  return forged === undefined ? null : `the accused validator did not sign the ${forged.kind}`
+}
+
+function excludeEachOther(first: VoteEvidence, second: VoteEvidence): boolean {
+  if (first.kind === second.kind) return first.value !== second.value
+  const kinds = new Set([first.kind, second.kind])
+  return kinds.has('commit') && kinds.has('skip')
+}
+
+function isSignedBy(
+  side: VoteEvidence,
+  by: { validator: number; view: number },
+  rules: ShardRules,
+): boolean {
+  if (side.kind === 'proposal' || side.kind === 'batch') {
+    const key = rules.peerKeys[by.validator]
+    return (
+      key !== undefined &&
+      isHeaderOf(side, by, rules) &&
+      verify(null, bytesOfHash(side.value), key, side.signature)
+    )
+  }
+  const preimage = votePreimage(rules.context, side.kind, by.view, side.value)
+  return areSigned(rules, preimage, [{ signers: [by.validator], signature: side.signature }])
+}
+
+/**
+ * True when the hash is that of a header at the accused's own place: two honest headers at two
+ * places exclude nothing.
+ */
+function isHeaderOf(
+  { kind, value, header }: VoteEvidence,
+  { validator, view }: { validator: number; view: number },
+  rules: ShardRules,
+): boolean {
+  if (kind === 'proposal') {
+    const decoded = decodeWith(header, readBlockHeader)
+    if (decoded.kind === 'malformed' || blockHashOf(decoded.value) !== value) return false
+    const { context, proposer, view: at } = decoded.value
+    return context === rules.context && proposer === validator && at === view
+  }
+  const decoded = decodeWith(header, readBatchHeader)
+  if (decoded.kind === 'malformed' || batchDigestOf(decoded.value) !== value) return false
+  const { networkId, shard, epoch, author, sequence } = decoded.value
+  return (
+    networkId === rules.networkId &&
+    shard === rules.shard &&
+    epoch === rules.epoch &&
+    author === validator &&
+    sequence === view
+  )
+}

@@ -1,0 +1,225 @@
+import { basename } from 'node:path'
+import { decodeWith, must } from '@shardnet/protocol/primitives'
+import {
+  configurationAfter,
+  readLogRecord,
+  type EpochLink,
+  type EpochStart,
+  type LogRecord,
+  type Seat,
+  type ValidatorId,
+} from '@shardnet/protocol/wire'
+import type { Owner } from '../findings/finding-log.ts'
+import { readInheritedNote, type InheritedNote } from './inherited-note.ts'
+import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
+import { readLog, type RecordLocation } from './log-reader.ts'
+import type { FindingCode } from '../findings/report.ts'
+import type { ShardRecords } from './shard-records.ts'
+import type { SnapshotFile } from './snapshot-check.ts'
+
+/** The path of a validator's data folder, and its id: its place in the genesis. */
+export interface ValidatorFolder {
+  readonly shard: number
+  readonly validator: number
+  readonly dataDirectory: string
+}
+
+/** What one validator's folder says about its time in one shard, with its last seat there. */
+export interface FolderFacts extends Owner {
+  /** Whether the validator has since moved to another shard. */
+  readonly hasLeft: boolean
+  /** Whether the validator still lacks the state for its newest seat. */
+  readonly isMoving: boolean
+  /**
+   * The parts of its log, ascending by epoch. Pruning removes the first ones, and a join skips
+   * some.
+   */
+  readonly parts: readonly PartFacts[]
+  readonly snapshots: readonly SnapshotFile[]
+  /** Null unless it is a successor's validator that took its state from the predecessor. */
+  readonly inherited: InheritedNote | null
+  /** False while a successor's validator stands by. */
+  readonly hasStarted: boolean
+}
+
+/** Reads a folder's log once, in order, and its snapshots. It has facts for each shard in them. */
+export async function readFolder(
+  { shard, validator, dataDirectory }: ValidatorFolder,
+  sinks: FolderSinks,
+): Promise<readonly FolderFacts[]> {
+  const id = { shard, validator }
+  const reading = new FolderReading(id, sinks)
+  const { networkId, isSuccessor } = reading.records.rules
+  const log = await readLog(dataDirectory, networkId, (bytes, place) => reading.take(bytes, place))
+  const { checked } = sinks.findings
+  checked.logBytes += log.bytes
+  checked.groups += log.groups
+  checked.records += log.records
+  checked.tornBytes += log.tornBytes
+  const { owner, records, isMoving } = reading
+  const snapshots = records.snapshots.checkFolder(dataDirectory, owner, isMoving)
+  // A successor's validator has no log before it has a state.
+  const mayLackLog = isSuccessor && log.isAbsent && snapshots.length === 0
+  if (!log.isAbsent) checked.folders += 1
+  if (log.problem !== null && !mayLackLog)
+    reading.reportUnreadable(log.problem.code, log.problem.message)
+  else if (log.isPruned && reading.parts().length === 0 && !isMoving)
+    reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
+  for (const { link } of snapshots) records.addLink(link, owner)
+  const note = isSuccessor ? readInheritedNote(dataDirectory) : null
+  if (typeof note === 'string')
+    sinks.findings.add({ code: 'folderUnreadable', ...id, message: note })
+  const parts = reading.parts()
+  const hasLogged = parts.some((part) => part.epoch > 0 || part.history.length > 0)
+  const hasStarted = hasLogged || snapshots.length > 0 || note !== null
+  const inherited = typeof note === 'string' ? null : note
+  return byShard(
+    { ...owner, parts, snapshots, inherited, hasStarted, isMoving, hasLeft: false },
+    records.seating.seatOf(id, 0),
+  )
+}
+
+/**
+ * Splits a folder's facts by shard. Snapshots belong to the last seat, the inheritance to the
+ * first.
+ */
+function byShard(all: FolderFacts, first: Seat): readonly FolderFacts[] {
+  const { parts, inherited } = all
+  const seats = [...(inherited === null ? [] : [first]), ...parts, all]
+  return [...new Map(seats.map(({ shard, validator }) => [shard, validator]))].map(
+    ([shard, validator]) => ({
+      ...all,
+      shard,
+      validator,
+      parts: parts.filter((part) => part.shard === shard),
+      snapshots: shard === all.shard ? all.snapshots : [],
+      inherited: shard === first.shard ? inherited : null,
+      hasLeft: shard !== all.shard,
+    }),
+  )
+}
+
+/** Divides a log into its parts, and follows its owner from seat to seat. */
+class FolderReading {
+  owner: Owner
+  /** The last `moved` has no epoch start behind it. */
+  isMoving = false
+  readonly #sinks: FolderSinks
+  readonly #parts: PartReading[] = []
+  /** By shard, the last epoch that began. None begins twice, so one key has one part in each. */
+  readonly #epochs = new Map<number, number>()
+  #configuration = 0
+  #recordCount = 0
+  #isReadable = true
+
+  constructor(id: ValidatorId, sinks: FolderSinks) {
+    const { seating } = must(sinks.shardRecords[0], 'a network has a shard')
+    this.owner = { ...seating.seatOf(id, 0), id }
+    this.#sinks = sinks
+  }
+
+  /** The records of the shard in which the folder's owner sits at this point of the log. */
+  get records(): ShardRecords {
+    return must(this.#sinks.shardRecords[this.owner.shard], 'a seat is in a shard')
+  }
+
+  parts(): readonly PartFacts[] {
+    return this.#parts.map((part) => part.facts(this.#isReadable))
+  }
+
+  reportUnreadable(code: FindingCode, message: string): void {
+    this.#isReadable = false
+    this.#report(code, message)
+  }
+
+  take(bytes: Buffer, place: RecordLocation): Promise<void> | undefined {
+    const decoded = decodeWith(bytes, readLogRecord)
+    this.#recordCount += 1
+    if (decoded.kind === 'malformed') {
+      this.reportUnreadable('recordMalformed', `record ${this.#recordCount}: ${decoded.reason}`)
+      return undefined
+    }
+    const record = decoded.value
+    if (record.kind === 'moved') this.#takeMove(record)
+    else if (record.kind === 'epochStart') this.#takeStart(record)
+    else if (record.kind === 'link') this.#takeLink(record.link)
+    else if (!this.isMoving) {
+      // In any other segment, what lies before the first epoch start is left over from pruning.
+      if (this.#parts.length === 0 && basename(place.file) === '00000001.log') this.#begin(0, null)
+      return this.#parts.at(-1)?.take(record, bytes, place)
+    } else if (record.kind === 'vote')
+      this.#report(
+        'voteByObserver',
+        `${record.vote.kind} in view ${record.vote.view} while the validator was moving ` +
+          'between two seats',
+      )
+    return undefined
+  }
+
+  /** What is left over from pruning may be of any former seat. */
+  #takeLink(link: EpochLink): void {
+    const isOpen = this.#parts.length === 0 && this.records.seating.newest > 0
+    const named = isOpen ? this.#sinks.shardRecords[link.header.shard] : undefined
+    const records = named ?? this.records
+    records.addLink(link, this.owner)
+  }
+
+  #takeMove({ configuration, shard, validator }: Extract<LogRecord, { kind: 'moved' }>): void {
+    const move = `it moved to seat ${shard}/${validator} of configuration ${configuration}`
+    if (configuration <= this.#configuration)
+      this.#report('seatWrong', `${move} from configuration ${this.#configuration}`)
+    this.isMoving = true
+    if (!this.#enter(configuration)) return
+    if (shard !== this.owner.shard || validator !== this.owner.validator)
+      this.#report('seatWrong', `${move}, which was not drawn for it`)
+  }
+
+  #takeStart(start: EpochStart): void {
+    const { header } = start.link
+    const [epoch, configuration] = [header.epoch + 1, configurationAfter(header)]
+    if (this.isMoving ? configuration !== this.#configuration : configuration < this.#configuration)
+      this.#report(
+        'seatWrong',
+        `epoch ${epoch} of configuration ${configuration} starts under ${this.#configuration}`,
+      )
+    if (!this.#enter(configuration)) return
+    if (configuration > 0 && header.shard !== this.owner.shard)
+      this.#report('seatWrong', `it has no seat in epoch ${epoch} of shard ${header.shard}`)
+    this.isMoving = false
+    this.records.addLink(start.link, this.owner)
+    const last = this.#epochs.get(this.owner.shard) ?? 0
+    if (epoch > last) this.#begin(epoch, start)
+    // The part goes on, so that votes which the validator forgot here still count against it.
+    else
+      this.#report(
+        'epochStartWrong',
+        `epoch ${epoch} starts although the log is already in epoch ${last}`,
+      )
+  }
+
+  /** Takes the owner's seat in a configuration from the audit's own draw, whatever the log says. */
+  #enter(configuration: number): boolean {
+    const { seating } = this.records
+    if (configuration > seating.newest) {
+      this.reportUnreadable('configurationWrong', `no folder proves configuration ${configuration}`)
+      return false
+    }
+    const { id } = this.owner
+    this.owner = { ...seating.seatOf(id, configuration), id }
+    this.#configuration = configuration
+    return true
+  }
+
+  #begin(epoch: number, start: EpochStart | null): void {
+    const records = must(
+      this.records.at({ epoch, configuration: this.#configuration }),
+      'a seat is proved',
+    )
+    this.#epochs.set(this.owner.shard, epoch)
+    this.#parts.push(new PartReading(this.owner, start, records, this.#sinks))
+  }
+
+  #report(code: FindingCode, message: string): void {
+    this.#sinks.findings.add({ code, ...this.owner, message })
+  }
+}

@@ -1,0 +1,65 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { BlockHeader, EpochLink } from '@shardnet/protocol/wire'
+import { EpochRecords } from './epoch-records.ts'
+import { linkProblem } from './epoch-rules.ts'
+import type { FindingLog, Owner } from '../findings/finding-log.ts'
+import type { ShardRules } from '../formats/network.ts'
+import type { Seating } from '../formats/seating.ts'
+import { SnapshotCheck } from './snapshot-check.ts'
+
+/** What is known of one shard, by epoch: nothing that is signed in one counts in another. */
+export class ShardRecords {
+  /** The shard's rules in epoch 0. */
+  readonly rules: ShardRules
+  readonly first: EpochRecords
+  readonly seating: Seating
+  readonly snapshots: SnapshotCheck
+  /** The folders are copies of running validators: each may lack the newest of the others. */
+  readonly isRunning: boolean
+  readonly #findings: FindingLog
+  /** By epoch and configuration, so that no folder's claim decides who signs in an epoch. */
+  readonly #epochs = new Map<string, EpochRecords>()
+
+  constructor(rules: ShardRules, seating: Seating, findings: FindingLog, isRunning: boolean) {
+    this.rules = rules
+    this.seating = seating
+    this.isRunning = isRunning
+    this.#findings = findings
+    this.snapshots = new SnapshotCheck(rules, findings)
+    this.first = must(this.at(rules), 'the genesis is a configuration')
+  }
+
+  /**
+   * The records of all epochs, ascending. A pruned one may have only a link, or the certificate of
+   * a bundle.
+   */
+  get epochs(): readonly EpochRecords[] {
+    return [...this.#epochs.values()].toSorted((a, b) => a.rules.epoch - b.rules.epoch)
+  }
+
+  /** The records of an epoch, empty at first; undefined under a configuration without a proof. */
+  at({
+    epoch,
+    configuration,
+  }: Pick<BlockHeader, 'epoch' | 'configuration'>): EpochRecords | undefined {
+    const { seating } = this
+    const key = `${epoch} ${configuration}`
+    if (configuration <= seating.newest && !this.#epochs.has(key)) {
+      const findings = this.#findings.withIds((seat) => seating.idAt(seat, configuration))
+      const rules = seating.rulesOf(this.rules.shard, epoch, configuration)
+      this.#epochs.set(key, new EpochRecords(rules, findings))
+    }
+    return this.#epochs.get(key)
+  }
+
+  /** Takes a link from a validator's log or snapshot. */
+  addLink(link: EpochLink, owner: Owner): void {
+    const records = this.at(link.header)
+    const problem = records ? linkProblem(link, records.rules) : 'its configuration has no proof'
+    if (problem !== null) {
+      const message = `link of epoch ${link.header.epoch}: ${problem}`
+      this.#findings.add({ code: 'linkWrong', ...owner, message })
+    } else if (records?.votes.addCertificate(link.certificate, owner.validator, owner))
+      records.links.set(link.certificate.value, link)
+  }
+}

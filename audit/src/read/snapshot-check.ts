@@ -1,0 +1,68 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { FormatError } from '@shardnet/protocol/primitives'
+import type { EpochLink, Roots } from '@shardnet/protocol/wire'
+import type { FindingLog, Owner } from '../findings/finding-log.ts'
+import { isSystemError } from './log-reader.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { Replay } from '../replay/replay.ts'
+import { loadSnapshot, shardOfSnapshot } from './snapshot-reader.ts'
+
+/** A file whose state has the roots of its link. Whether the link holds is not known here. */
+export interface SnapshotFile {
+  readonly file: string
+  readonly link: EpochLink
+}
+
+/** Hashes the snapshots of one shard's folders against their links, each distinct state once. */
+export class SnapshotCheck {
+  readonly #rules: ShardRules
+  readonly #findings: FindingLog
+  readonly #roots = new Map<string, Roots>()
+
+  constructor(rules: ShardRules, findings: FindingLog) {
+    this.#rules = rules
+    this.#findings = findings
+  }
+
+  /**
+   * The good snapshots of a data folder; each other one is a finding.
+   * @param isMoving its owner may not have removed those of its former shard yet.
+   */
+  checkFolder(dataDirectory: string, owner: Owner, isMoving: boolean): readonly SnapshotFile[] {
+    const folder = join(dataDirectory, 'snapshot')
+    if (!existsSync(folder)) return []
+    return this.#attempt(owner, 'snapshot', () => readdirSync(folder))
+      .filter((name) => /^\d{8}\.state$/.test(name))
+      .flatMap((name) =>
+        this.#attempt(owner, `snapshot/${name}`, () => {
+          const file = join(folder, name)
+          return isMoving && shardOfSnapshot(file) !== owner.shard ? [] : [this.#check(file)]
+        }),
+      )
+  }
+
+  #check(file: string): SnapshotFile {
+    const snapshot = loadSnapshot(file, this.#rules)
+    const { link, digest } = snapshot
+    const own = this.#roots.get(digest) ?? new Replay(this.#rules, {}, snapshot).roots()
+    this.#roots.set(digest, own)
+    for (const root of ['state', 'outbox'] as const) {
+      const named = link.header.executed.roots[root]
+      if (own[root] !== named)
+        throw new FormatError(`its ${root} root is ${own[root]}, but its epoch link has ${named}`)
+    }
+    return { file, link }
+  }
+
+  #attempt<Item>(owner: Owner, name: string, read: () => Item[]): Item[] {
+    try {
+      return read()
+    } catch (error) {
+      if (!(error instanceof FormatError) && !isSystemError(error)) throw error
+      const message = `${name}: ${error.message}`
+      this.#findings.add({ code: 'snapshotWrong', ...owner, message })
+      return []
+    }
+  }
+}

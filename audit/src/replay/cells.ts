@@ -1,0 +1,114 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { ShardRules } from '../formats/network.ts'
+import { sha256Of } from '../formats/own-hash.ts'
+import { treePositionOf, ReplayTree, type TreeEntry } from './tree.ts'
+import { isSystemKey } from '../formats/system-cells.ts'
+import { kinds, transactionLayout } from '../formats/transaction-form.ts'
+
+/**
+ * The minimum fee for creating a cell, and the maximum number of clients' cells
+ * (docs/explanation/execution.md).
+ */
+const CREATION_FEE = 100n
+const CELLS_MAX = 65_536
+/** The cells that a shard keeps free for each Ethereum chain, beyond its `cellsMax`. */
+const CHAIN_RESERVE_CELLS = 65_536
+const VALUE_HASH_BYTES = 28
+const CELL_TAG = Buffer.from('cell', 'latin1')
+
+interface Cell extends TreeEntry {
+  readonly key: Buffer
+  value: Buffer
+}
+
+/** What a cell transaction came to. */
+export interface CellEffect {
+  readonly result: 'OK' | 'INSUFFICIENT' | 'CAS_MISMATCH' | 'FULL'
+  /** What a get read; null for everything else. */
+  readonly read: Buffer | null
+}
+
+/**
+ * A shard's cells in the audit's own execution. Leaf of their tree: SHA-256(key, 28 bytes of the
+ * value's SHA-256, "cell").
+ */
+export class ReplayCells {
+  readonly #cells = new Map<string, Cell>()
+  readonly #tree = new ReplayTree<Cell>(cellLeafHashOf)
+  #systemCells = 0
+
+  /** The number of clients' cells, without system cells. */
+  get count(): number {
+    return this.#cells.size - this.#systemCells
+  }
+
+  /** The keys of clients' cells, as latin1 text. */
+  clientKeys(): string[] {
+    return [...this.#cells.keys()].filter((key) => !isSystemKey(key))
+  }
+
+  find(key: string): Buffer | undefined {
+    return this.#cells.get(key)?.value
+  }
+
+  /** A cell as a snapshot's row, which `restore` reads. */
+  rowOf(name: string): Buffer {
+    const { key, value } = must(this.#cells.get(name), 'a cell of this shard')
+    return Buffer.concat([key, Buffer.of(value.length), value], 161)
+  }
+
+  /** Executes one put, compareAndSet or get whose payer paid `feePaid`. */
+  execute(transaction: Buffer, feePaid: bigint): CellEffect {
+    const { cellKey, cellKeyBytes, expectedLength, valueLength, kind } = transactionLayout
+    const key = transaction.subarray(cellKey, cellKey + cellKeyBytes)
+    const cell = this.#cells.get(key.toString('latin1'))
+    const current = cell?.value ?? Buffer.alloc(0)
+    const tag = transaction.readUInt8(kind)
+    if (tag === kinds.get) return { result: 'OK', read: current }
+    const middle = cellKey + cellKeyBytes + transaction.readUInt8(expectedLength)
+    const expected = transaction.subarray(cellKey + cellKeyBytes, middle)
+    const value = Buffer.from(
+      transaction.subarray(middle, middle + transaction.readUInt8(valueLength)),
+    )
+    if (tag === kinds.compareAndSet && !expected.equals(current))
+      return { result: 'CAS_MISMATCH', read: null }
+    if (cell === undefined && feePaid < CREATION_FEE) return { result: 'INSUFFICIENT', read: null }
+    if (cell === undefined && this.count >= CELLS_MAX) return { result: 'FULL', read: null }
+    this.write(Buffer.from(key), value)
+    return { result: 'OK', read: null }
+  }
+
+  /** Takes a snapshot's row: key, length, padded value. */
+  restore(row: Buffer): void {
+    const copy = Buffer.from(row)
+    this.write(copy.subarray(0, 32), copy.subarray(33, 33 + copy.readUInt8(32)))
+  }
+
+  root(): Uint8Array {
+    return this.#tree.root()
+  }
+
+  /** Creates or overwrites a cell. It keeps both buffers without copying them. */
+  write(key: Buffer, value: Buffer): void {
+    const name = key.toString('latin1')
+    const known = this.#cells.get(name)
+    if (known === undefined) {
+      const cell = { key, value, place: treePositionOf(key) }
+      this.#cells.set(name, cell)
+      if (isSystemKey(name)) this.#systemCells += 1
+      return this.#tree.add(cell)
+    }
+    known.value = value
+    this.#tree.touch(known)
+  }
+}
+
+/** The maximum number of cells in a shard, without its system cells. */
+export function cellLimitOf({ evm }: Pick<ShardRules, 'evm'>): number {
+  if (evm === undefined) return CELLS_MAX
+  return evm.parameters.chains * (evm.parameters.cellsMax + CHAIN_RESERVE_CELLS)
+}
+
+function cellLeafHashOf({ key, value }: Cell): Uint8Array {
+  return sha256Of(Buffer.concat([key, sha256Of(value).subarray(0, VALUE_HASH_BYTES), CELL_TAG]))
+}

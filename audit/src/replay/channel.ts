@@ -1,0 +1,64 @@
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import type { PairState } from '@shardnet/protocol/wire'
+import { messageLeafOf, MessageTree } from '../formats/message-tree.ts'
+import { messageKinds } from '../formats/message.ts'
+
+/** Messages of one direction between this shard and another. */
+export interface Channel {
+  readonly sent: MessageTree
+  /** The amounts of the sent messages from `sent.first` on; each at most 2^53 - 1. */
+  readonly amounts: number[]
+  totalSent: bigint
+  /** The number after that of the last fragment that the replay has seen sent; else 0. */
+  fragmentsEnd: number
+  /** Below this the other shard has said that it took them. */
+  acknowledged: number
+  taken: number
+  totalTaken: bigint
+}
+
+/** What a snapshot has of a channel. */
+export interface ChannelState {
+  readonly pair: PairState
+  /** The Merkle frontier over the acknowledged messages. */
+  readonly frontier: readonly Uint8Array[]
+  /** The messages that are not acknowledged yet. */
+  readonly messages: Iterable<Buffer>
+}
+
+/**
+ * Restores a channel from a snapshot, or makes an empty one for null. The pair's accumulator is not
+ * read: it is hashed again from the messages.
+ */
+export function channelOf(state: ChannelState | null): Channel {
+  const { acknowledged = 0, inNext = 0, totalOut = 0, totalIn = 0 } = state?.pair ?? {}
+  const sent = new MessageTree(acknowledged, state?.frontier)
+  const amounts: number[] = []
+  let fragmentsEnd = 0
+  for (const message of state?.messages ?? []) {
+    sent.append(messageLeafOf(message))
+    amounts.push(Number(message.readBigUInt64BE(88)))
+    if (message[0] === messageKinds.fragment) fragmentsEnd = sent.size
+  }
+  return {
+    sent,
+    amounts,
+    fragmentsEnd,
+    totalSent: BigInt(totalOut),
+    acknowledged,
+    taken: inNext,
+    totalTaken: BigInt(totalIn),
+  }
+}
+
+/** What the outbox root shows of a channel. */
+export function pairOf(channel: Channel): PairState {
+  return {
+    accumulator: hashOfBytes(channel.sent.root()),
+    outSequence: channel.sent.size,
+    inNext: channel.taken,
+    totalOut: Number(channel.totalSent % 2n ** 53n),
+    totalIn: Number(channel.totalTaken % 2n ** 53n),
+    acknowledged: channel.acknowledged,
+  }
+}

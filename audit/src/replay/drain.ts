@@ -1,0 +1,200 @@
+import { must, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
+import type { Drain } from '@shardnet/protocol/wire'
+import { messageLeafOf } from '../formats/message-tree.ts'
+import type { ShardRules } from '../formats/network.ts'
+import type { ReplayAccounts } from './accounts.ts'
+import { cellLimitOf, type ReplayCells } from './cells.ts'
+import type { Channel } from './channel.ts'
+import { MESSAGE_BYTES, shardOf, shardOfSlot } from '../formats/message.ts'
+import { feeKeyOf } from './payments.ts'
+import {
+  encodeDrain,
+  encodeMarker,
+  firstSlotOf,
+  readDrain,
+  readMarker,
+  rounds,
+  systemKeyOf,
+  type Marker,
+  type Share,
+} from '../formats/system-cells.ts'
+import { transactionLayout } from '../formats/transaction-form.ts'
+
+type DrainRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'accountsMax' | 'evm'>
+
+interface DrainedParts {
+  readonly accounts: ReplayAccounts
+  readonly cells: ReplayCells
+  readonly channels: readonly Channel[]
+}
+
+const FRESH = { escrows: 0, overfullShard: null } as const
+
+/**
+ * The rounds of docs/explanation/resharding.md in the audit's own execution of one shard. All its
+ * state is in system cells, so it goes on from a snapshot in any round.
+ */
+export class ReplayDrain {
+  readonly #rules: DrainRules
+  readonly #parts: DrainedParts
+  #current: Drain | undefined
+  /** Money that came while the shard was drained, which only a cancel of that attempt allows. */
+  lateAmount = 0n
+
+  /** Reads the shard's drain from its system cells, which must have been restored. */
+  constructor(rules: DrainRules, parts: DrainedParts) {
+    this.#rules = rules
+    this.#parts = parts
+    const stored = this.#cellAbout(rules.shard)
+    this.#current = stored === undefined ? undefined : readDrain(stored)
+  }
+
+  /** The shard's drain; undefined before the first attempt. */
+  get current(): Drain | undefined {
+    return this.#current
+  }
+
+  get round(): number {
+    return this.#current?.round ?? rounds.open
+  }
+
+  get isStopped(): boolean {
+    return this.round !== rounds.open
+  }
+
+  /** Executes the owner's request or cancel. */
+  request(transaction: Buffer, isReconfiguring: boolean): 'OK' | 'STALE' | 'AHEAD' | 'BUSY' {
+    const { nonce, successor: at, successorShards } = transactionLayout
+    const attempt = Number(transaction.readBigUInt64BE(nonce))
+    const successor = transaction.toString('hex', at, successorShards) as Hash
+    const shards = transaction.readUInt16BE(successorShards)
+    const isCancel = successor === ZERO_HASH
+    const running = this.#current
+    const latest = running?.attempt ?? 0
+    if (attempt <= latest) {
+      const canEnd = this.isStopped && this.round !== rounds.decided
+      if (running === undefined || attempt < latest || !isCancel || !canEnd) return 'STALE'
+      this.#announce({ ...running, ...FRESH, round: rounds.open })
+      return 'OK'
+    }
+    if (attempt > latest + 1 || this.isStopped) return 'AHEAD'
+    if (isReconfiguring && !isCancel) return 'BUSY'
+    const begun = { attempt, successor, shards, ...FRESH }
+    if (isCancel) this.#keep({ ...begun, round: rounds.open })
+    else this.#announce({ ...begun, round: rounds.stopped })
+    return 'OK'
+  }
+
+  /** Records the amount of each message that the shard takes, to find money that arrives late. */
+  noteArrival(amount: bigint): void {
+    if (this.round >= rounds.drained) this.lateAmount += amount
+  }
+
+  /** Takes the 96 bytes of another shard's marker. */
+  takeMarker(bytes: Buffer): void {
+    const { round, source, attempt, successor, shards } = readMarker(bytes)
+    this.#parts.cells.write(systemKeyOf(this.#rules.slotFirst, source), Buffer.from(bytes))
+    if (source !== 0) return
+    const named = { attempt, successor, shards, ...FRESH }
+    if (round === rounds.open) this.#keep({ ...named, round })
+    else if (round === rounds.stopped) this.#announce({ ...named, round })
+  }
+
+  /**
+   * Advances the rounds at the end of a block without a mark. `escrows` is the number that are left
+   * after its timeouts.
+   */
+  advance(escrows: number): void {
+    if (this.#current === undefined || !this.isStopped) return
+    const drain = { ...this.#current, escrows }
+    this.#keep(drain)
+    if (escrows === 0 && this.#allAreIn(rounds.stopped))
+      this.#announce({ ...drain, round: rounds.flushed })
+    if (this.#allAreIn(rounds.flushed)) this.#announce({ ...drain, round: rounds.drained })
+    if (this.#rules.shard !== 0 || !this.#allAreIn(rounds.drained)) return
+    const overfullShard = this.#firstWithoutRoom(drain.shards)
+    if (overfullShard === null) this.#keep({ ...drain, round: rounds.decided })
+    else this.#announce({ ...drain, round: rounds.open, escrows: 0, overfullShard })
+  }
+
+  /** This shard is in the round, and all others are known to have come at least as far. */
+  #allAreIn(round: number): boolean {
+    if (this.round !== round) return false
+    return this.#others().every((other) => {
+      const marker = this.#markerOf(other)
+      return marker !== null && marker.attempt === this.#current?.attempt && marker.round >= round
+    })
+  }
+
+  #keep(drain: Drain): void {
+    this.#current = drain
+    const { slotFirst, shard } = this.#rules
+    this.#parts.cells.write(systemKeyOf(slotFirst, shard), encodeDrain(drain))
+  }
+
+  /** Round 3 goes to shard 0 alone. No window holds a marker back. */
+  #announce(drain: Drain): void {
+    this.#keep(drain)
+    this.lateAmount = 0n
+    const isDrained = drain.round === rounds.drained
+    for (const other of this.#others().filter((one) => one === 0 || !isDrained)) {
+      const shares = isDrained ? this.#ownShares(drain.shards) : []
+      const marker = { ...drain, source: this.#rules.shard, shares }
+      const channel = must(this.#parts.channels[other], 'a channel to each shard')
+      const slot = firstSlotOf(other, this.#rules.shards)
+      channel.sent.append(messageLeafOf(encodeMarker(marker, slot)))
+      channel.amounts.push(0)
+    }
+  }
+
+  /** A new shard keeps one place for its fee account, whether that exists or not. */
+  #firstWithoutRoom(shards: number): number | null {
+    const sums = Array.from({ length: shards }, () => ({ accounts: 0, cells: 0 }))
+    for (let source = 0; source < this.#rules.shards; source++) {
+      const shares = source === 0 ? this.#ownShares(shards) : this.#markerOf(source)?.shares
+      for (const [at, heir] of [...new Set(this.#outerHeirsOf(source, shards))].entries()) {
+        const sum = must(sums[heir], 'a new shard')
+        const share = must(shares?.[at], 'a drained shard has told its shares')
+        sum.accounts += share.accounts
+        sum.cells += share.cells
+      }
+    }
+    const accountsMax = this.#rules.accountsMax - 1
+    const cellsMax = cellLimitOf(this.#rules)
+    const full = sums.findIndex((sum) => sum.accounts > accountsMax || sum.cells > cellsMax)
+    return full < 0 ? null : full
+  }
+
+  #ownShares(shards: number): Share[] {
+    const { accounts, cells } = this.#parts
+    return this.#outerHeirsOf(this.#rules.shard, shards).map((heir) => {
+      const fees = feeKeyOf(firstSlotOf(heir, shards))
+      const count = (keys: Iterable<string>) =>
+        [...keys].filter((key) => shardOf(key, shards) === heir).length
+      return {
+        accounts: count(accounts.keys()) - (accounts.find(fees) === undefined ? 0 : 1),
+        cells: count(cells.clientKeys()),
+      }
+    })
+  }
+
+  /** The new shards that get the first and the last slot of an old one. */
+  #outerHeirsOf(source: number, shards: number): number[] {
+    const old = this.#rules.shards
+    const slots = [firstSlotOf(source, old), firstSlotOf(source + 1, old) - 1]
+    return slots.map((slot) => shardOfSlot(slot, shards))
+  }
+
+  #others(): number[] {
+    return [...this.#parts.channels.keys()].filter((other) => other !== this.#rules.shard)
+  }
+
+  #markerOf(source: number): Marker | null {
+    const stored = this.#cellAbout(source)
+    return stored?.length === MESSAGE_BYTES ? readMarker(stored) : null
+  }
+
+  #cellAbout(shard: number): Buffer | undefined {
+    return this.#parts.cells.find(systemKeyOf(this.#rules.slotFirst, shard).toString('latin1'))
+  }
+}

@@ -1,0 +1,233 @@
+import { bytesOfHash, hashOfBytes, must, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
+import {
+  faultyMaxOf,
+  type BlockHeader,
+  type Configuration,
+  type DrawStep,
+} from '@shardnet/protocol/wire'
+import { messageLeafOf } from '../formats/message-tree.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { domainHashOf, u32Of } from '../formats/own-hash.ts'
+import { revealedBy } from '../formats/own-sharing.ts'
+import type { ReplayCells } from './cells.ts'
+import type { Channel } from './channel.ts'
+import { MESSAGE_BYTES, messageKinds } from '../formats/message.ts'
+import { ReplayRegistrations } from './registrations.ts'
+import { systemKeyOf } from '../formats/system-cells.ts'
+
+/** The rules that draws depend on. `networkId` is needed only with `reconfiguration`. */
+export type DrawRules = Pick<ShardRules, 'shard' | 'shards' | 'slotFirst' | 'reconfiguration'> &
+  Partial<Pick<ShardRules, 'networkId'>>
+
+/** What a reconfiguration reads of a block; a network without one needs none of it. */
+export interface DrawInput {
+  readonly header?: BlockHeader
+  readonly draw?: DrawStep | undefined
+  /** The configuration whose proof the block carries. */
+  readonly next?: Configuration | undefined
+}
+
+interface DrawParts {
+  readonly cells: ReplayCells
+  readonly channels: readonly Channel[]
+}
+
+interface Schedule {
+  readonly phase: number
+  readonly dueAtMs: number
+  readonly attempt?: number
+  readonly dealings?: number
+  readonly blocks?: number
+}
+
+const CELLS = { configuration: 1_024, schedule: 1_025, reports: 1_026, firstDealing: 1_027 }
+const PHASES = { waiting: 0, drawing: 1, applying: 2 }
+const REVEAL_BLOCKS_MAX = 3_600
+/** A dealing's cell: u16 dealer, root, and then 0, or 1 and the seed. */
+const SEED_FLAG_AT = 34
+
+/**
+ * The draws and reports of docs/explanation/reconfiguration.md in the audit's own
+ * execution of one shard. It keeps nothing outside of the system cells.
+ */
+export class ReplayDraws {
+  readonly #rules: DrawRules
+  readonly #parts: DrawParts
+  readonly #registrations: ReplayRegistrations
+
+  constructor(rules: DrawRules, parts: DrawParts) {
+    this.#rules = rules
+    this.#parts = parts
+    this.#registrations = new ReplayRegistrations(rules, parts.cells)
+  }
+
+  /** The newest configuration that the shard knows; undefined while that is the genesis. */
+  get next(): Configuration | undefined {
+    const { number, randomness, applied } = this.#known()
+    if (number === 0) return undefined
+    const replacements = applied < number ? this.#registrations.of(number) : []
+    return { number, randomness, ...(replacements.length > 0 && { replacements }) }
+  }
+
+  /** Whether this is shard 0, and waits for reports. */
+  get isApplying(): boolean {
+    return this.#read(CELLS.schedule)?.[0] === PHASES.applying
+  }
+
+  /** The owner's `register`. The configuration of a running draw takes no key. */
+  register(transaction: Buffer): ReturnType<ReplayRegistrations['request']> {
+    const isDrawing = this.#schedule()?.phase === PHASES.drawing
+    return this.#registrations.request(transaction, this.#known().number + (isDrawing ? 2 : 1))
+  }
+
+  /** A shard says that it runs under a configuration. */
+  takeReport(shard: number, number: number): void {
+    if (!this.isApplying || number !== this.#known().number) return
+    const bits = Buffer.from(must(this.#read(CELLS.reports), 'a configuration begins the reports'))
+    bits.writeUInt8(bits.readUInt8(shard >> 3) | (1 << (shard % 8)), shard >> 3)
+    this.#write(CELLS.reports, bits)
+  }
+
+  /** Advances the draw and the reconfiguration at the end of a block without a mark. */
+  advance({ header, draw, next }: DrawInput, isStopped: boolean): void {
+    const { shard, reconfiguration } = this.#rules
+    if (!reconfiguration) return
+    const { everyMs, committeeSize } = reconfiguration
+    const { timeMs, configuration, proposer } = must(header, 'a reconfiguration reads headers')
+    if (configuration > this.#known().applied) {
+      this.#keepKnown({ ...this.#known(), applied: configuration })
+      if (shard === 0) this.takeReport(0, configuration)
+      else this.#sendReport(configuration)
+    }
+    if (next !== undefined) this.#keepKnown({ ...next, applied: this.#known().applied })
+    if (shard !== 0 || isStopped) return
+    const schedule = this.#schedule()
+    const isFree = this.isApplying ? this.#haveAllReported() : schedule?.phase !== PHASES.drawing
+    if (isFree && this.#registrations.of(this.#known().number + 1).length > 0) {
+      this.#beginApplying(this.#known().randomness)
+      this.#keepSchedule({ phase: PHASES.applying, dueAtMs: schedule?.dueAtMs ?? timeMs + everyMs })
+    } else if (schedule === null)
+      this.#keepSchedule({ phase: PHASES.waiting, dueAtMs: timeMs + everyMs })
+    else if (schedule.phase === PHASES.drawing) this.#draw(schedule, draw, proposer, committeeSize)
+    else if (schedule.phase === PHASES.waiting && everyMs > 0 && timeMs >= schedule.dueAtMs)
+      this.#keepSchedule({ phase: PHASES.drawing, dueAtMs: timeMs + everyMs })
+    else if (this.isApplying && this.#haveAllReported()) {
+      const dueAtMs = Math.max(schedule.dueAtMs, timeMs + Math.floor(everyMs / 2))
+      this.#keepSchedule({ phase: PHASES.waiting, dueAtMs })
+    }
+  }
+
+  #draw(
+    schedule: Required<Schedule>,
+    step: DrawStep | undefined,
+    proposer: number,
+    size: number,
+  ): void {
+    const { phase, dueAtMs, attempt } = schedule
+    const previous = bytesOfHash(this.#known().randomness)
+    const context = domainHashOf('shardnet/draw-context/v1', [previous, u32Of(attempt)])
+    let dealings = Array.from({ length: schedule.dealings }, (_, at) =>
+      must(this.#read(CELLS.firstDealing + at), 'a dealing has a cell'),
+    )
+    if (step?.context === hashOfBytes(context)) {
+      dealings = dealingsAfter(dealings, step, proposer, size)
+      for (const [at, cell] of dealings.entries()) this.#write(CELLS.firstDealing + at, cell)
+    }
+    const isFixed = dealings.length > faultyMaxOf(size)
+    const blocks = isFixed ? schedule.blocks + 1 : 0
+    if (isFixed && dealings.every((cell) => cell[SEED_FLAG_AT] === 1)) {
+      const seeds = dealings.flatMap((cell) => [cell.subarray(0, 2), cell.subarray(-32)])
+      this.#beginApplying(hashOfBytes(domainHashOf('shardnet/randomness/v1', [context, ...seeds])))
+      this.#keepSchedule({ phase: PHASES.applying, dueAtMs })
+    } else if (blocks >= REVEAL_BLOCKS_MAX)
+      this.#keepSchedule({ phase, dueAtMs, attempt: attempt + 1 })
+    else this.#keepSchedule({ ...schedule, dealings: dealings.length, blocks })
+  }
+
+  #beginApplying(randomness: Hash): void {
+    const { shards } = this.#rules
+    const { number, applied } = this.#known()
+    this.#keepKnown({ number: number + 1, randomness, applied })
+    this.#write(CELLS.reports, Buffer.alloc(Math.ceil(shards / 8)))
+  }
+
+  #haveAllReported(): boolean {
+    const bits = this.#read(CELLS.reports)
+    return this.#parts.channels.every((_, shard) => ((bits?.[shard >> 3] ?? 0) >> (shard % 8)) & 1)
+  }
+
+  #sendReport(number: number): void {
+    const bytes = Buffer.alloc(MESSAGE_BYTES)
+    bytes.writeUInt8(messageKinds.report, 0)
+    bytes.writeUInt16BE(this.#rules.shard, 2)
+    bytes.writeUInt32BE(number, 4)
+    const channel = must(this.#parts.channels[0], 'a channel to each shard')
+    channel.sent.append(messageLeafOf(bytes))
+    channel.amounts.push(0)
+  }
+
+  #known(): Configuration & { readonly applied: number } {
+    const cell = this.#read(CELLS.configuration)
+    if (cell?.length !== 40)
+      return { number: 0, randomness: this.#rules.networkId ?? ZERO_HASH, applied: 0 }
+    const randomness = cell.toString('hex', 4, 36) as Hash
+    return { number: cell.readUInt32BE(0), randomness, applied: cell.readUInt32BE(36) }
+  }
+
+  #keepKnown({ number, randomness, applied }: Configuration & { readonly applied: number }): void {
+    const parts = [u32Of(number), bytesOfHash(randomness), u32Of(applied)]
+    this.#write(CELLS.configuration, Buffer.concat(parts))
+  }
+
+  #schedule(): Required<Schedule> | null {
+    const cell = this.#read(CELLS.schedule)
+    if (cell?.length !== 17) return null
+    return {
+      phase: cell.readUInt8(0),
+      dueAtMs: Number(cell.readBigUInt64BE(1)),
+      attempt: cell.readUInt32BE(9),
+      dealings: cell.readUInt16BE(13),
+      blocks: cell.readUInt16BE(15),
+    }
+  }
+
+  #keepSchedule({ phase, dueAtMs, attempt = 0, dealings = 0, blocks = 0 }: Schedule): void {
+    const cell = Buffer.alloc(17)
+    cell.writeUInt8(phase, 0)
+    cell.writeBigUInt64BE(BigInt(dueAtMs), 1)
+    cell.writeUInt32BE(attempt, 9)
+    cell.writeUInt16BE(dealings, 13)
+    cell.writeUInt16BE(blocks, 15)
+    this.#write(CELLS.schedule, cell)
+  }
+
+  #read(about: number): Buffer | undefined {
+    return this.#parts.cells.find(systemKeyOf(this.#rules.slotFirst, about).toString('latin1'))
+  }
+
+  #write(about: number, value: Buffer): void {
+    this.#parts.cells.write(systemKeyOf(this.#rules.slotFirst, about), value)
+  }
+}
+
+/** Up to f + 1 different members deal, and only then is anything revealed. */
+function dealingsAfter(cells: Buffer[], step: DrawStep, proposer: number, size: number): Buffer[] {
+  if (cells.length <= faultyMaxOf(size)) {
+    if (step.kind !== 'dealing' || cells.some((cell) => cell.readUInt16BE(0) === proposer))
+      return cells
+    return [...cells, Buffer.of(proposer >> 8, proposer, ...bytesOfHash(step.root), 0)]
+  }
+  return cells.map((cell) => {
+    if (cell[SEED_FLAG_AT] === 1) return cell
+    const root = cell.toString('hex', 2, SEED_FLAG_AT) as Hash
+    const seed = revealedBy(step, {
+      context: step.context,
+      size,
+      dealer: cell.readUInt16BE(0),
+      root,
+    })
+    return seed === null
+      ? cell
+      : Buffer.of(...cell.subarray(0, SEED_FLAG_AT), 1, ...bytesOfHash(seed))
+  })
+}

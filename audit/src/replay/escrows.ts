@@ -1,0 +1,127 @@
+import { FormatError, must } from '@shardnet/protocol/primitives'
+import { domainHashOf, ZERO_NODE } from '../formats/own-hash.ts'
+import { cut, PARTY_BYTES } from '../formats/lock-form.ts'
+import { encodeMessage, MESSAGE_BYTES, readMessage, type Message } from '../formats/message.ts'
+
+export const GROUP_PLACES = 32
+const START_BYTES = 8
+
+/** What has been paid for one deal. Parties have 40 bytes each, and come with lock 0. */
+export interface Escrow {
+  readonly place: number
+  /** Height x 2^32 + ordinal of its opening, or of the arrival of its terms. */
+  readonly start: bigint
+  readonly deal: string
+  readonly deadline: number
+  readonly payees: readonly Buffer[]
+  readonly payers: readonly Buffer[]
+  /** In the order of their arrival. */
+  readonly deposits: readonly Message[]
+}
+
+/**
+ * Reads an escrow of a snapshot, and keeps no view of it.
+ * @throws FormatError when its length is not that of its parties and some deposits.
+ */
+export function readEscrow(place: number, view: Buffer): Escrow {
+  const bytes = Buffer.from(view.subarray(START_BYTES))
+  const [payees = 0, payers = 0] = bytes
+  const parties = cut(bytes.subarray(2), payees + payers, PARTY_BYTES)
+  const rest = bytes.subarray(2 + parties.length * PARTY_BYTES)
+  if (rest.length === 0 || rest.length % MESSAGE_BYTES !== 0)
+    throw new FormatError(`the escrow at place ${place} has ${view.length} bytes`)
+  const { to: deal, deadline } = readMessage(rest)
+  const deposits = cut(rest, rest.length / MESSAGE_BYTES, MESSAGE_BYTES).map(readMessage)
+  const terms = { payees: parties.slice(0, payees), payers: parties.slice(payees) }
+  return { place, start: view.readBigUInt64BE(), deal, deadline, deposits, ...terms }
+}
+
+/**
+ * A shard's escrows by place, and their root as docs/reference/wire-format.md, "Escrows", describes
+ * it.
+ */
+export class ReplayEscrows {
+  readonly #byName = new Map<string, Escrow>()
+  /** The names of those without terms, and of those with terms, by start. */
+  readonly #kinds = [new Set<string>(), new Set<string>()] as const
+  /** By place; `ZERO_NODE` itself where it is free. */
+  readonly #leaves: Uint8Array[] = []
+  /** Hashes of the groups that did not change since the last root. */
+  readonly #groups = new Map<number, Uint8Array>()
+
+  get count(): number {
+    return this.#byName.size
+  }
+
+  all(): Escrow[] {
+    return [...this.#byName.values()]
+  }
+
+  /** The money in all escrows. */
+  total(): bigint {
+    const deposits = this.all().flatMap((escrow) => escrow.deposits)
+    return deposits.reduce((sum, { amount }) => sum + amount, 0n)
+  }
+
+  find(deal: string, deadline: number): Escrow | undefined {
+    return this.#byName.get(deal + deadline)
+  }
+
+  lowestFreePlace(): number {
+    const place = this.#leaves.indexOf(ZERO_NODE)
+    return place < 0 ? this.#leaves.length : place
+  }
+
+  /** The oldest escrow of the more numerous kind; of those without terms if neither is. */
+  nextDisplaced(): Escrow {
+    const [bare, agreed] = this.#kinds
+    const [name = ''] = bare.size >= agreed.size ? bare : agreed
+    return must(this.#byName.get(name), 'a full table has an escrow')
+  }
+
+  /** Adds the escrow, or replaces the one at its place. New starts have to come in order. */
+  put(escrow: Escrow): void {
+    const { payees, payers, deposits } = escrow
+    const counts = Uint8Array.of(payees.length, payers.length)
+    const start = Buffer.alloc(START_BYTES)
+    start.writeBigUInt64BE(escrow.start)
+    const parts = [start, counts, ...payees, ...payers, ...deposits.map(encodeMessage)]
+    const name = escrow.deal + escrow.deadline
+    this.#byName.set(name, escrow)
+    if (payers.length > 0) this.#kinds[0].delete(name)
+    this.#kinds[payers.length > 0 ? 1 : 0].add(name)
+    this.#setLeaf(escrow.place, domainHashOf('shardnet/escrow/v2', parts))
+  }
+
+  remove(escrow: Escrow): void {
+    for (const names of [this.#byName, ...this.#kinds]) names.delete(escrow.deal + escrow.deadline)
+    this.#setLeaf(escrow.place, ZERO_NODE)
+  }
+
+  root(): Uint8Array {
+    if (this.count === 0) return ZERO_NODE
+    const last = this.#leaves.findLastIndex((leaf) => leaf !== ZERO_NODE)
+    const length = Math.floor(last / GROUP_PLACES) + 1
+    const groups = Array.from({ length }, (_, group) => this.#hashOfGroup(group))
+    return domainHashOf('shardnet/escrows/v1', groups)
+  }
+
+  #setLeaf(place: number, leaf: Uint8Array): void {
+    while (this.#leaves.length < place) this.#leaves.push(ZERO_NODE)
+    this.#leaves[place] = leaf
+    this.#groups.delete(Math.floor(place / GROUP_PLACES))
+  }
+
+  #hashOfGroup(group: number): Uint8Array {
+    const known = this.#groups.get(group)
+    if (known !== undefined) return known
+    const leaves = Array.from(
+      { length: GROUP_PLACES },
+      (_, at) => this.#leaves[group * GROUP_PLACES + at] ?? ZERO_NODE,
+    )
+    const isFree = leaves.every((leaf) => leaf === ZERO_NODE)
+    const hash = isFree ? ZERO_NODE : domainHashOf('shardnet/escrow-group/v1', leaves)
+    this.#groups.set(group, hash)
+    return hash
+  }
+}

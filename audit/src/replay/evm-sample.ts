@@ -1,0 +1,60 @@
+import type { SecondOpinion } from './evm-second-engine.ts'
+import type { ReplayedEvmBlock } from './evm.ts'
+
+const BUDGET_MS = 10_000
+/** The share of the budget that may be used at once, so that a short run is executed in full. */
+const ADVANCE = 0.3
+/** The share of the budget that one block may take. */
+const BLOCK_SHARE = 0.5
+
+/**
+ * Executes an Ethereum block of a replay again with ethereumjs, which the first call loads. It
+ * compares the result of each transaction, the whole header and every written cell.
+ * @param limitMs the time after which it gives up.
+ * @example
+ * const blocks = committed.flatMap((block) => replay.execute(block).evmBlocks)
+ * for (const block of blocks) assert.equal((await executeAgain(block)).kind, 'same')
+ */
+export async function executeAgain(
+  block: ReplayedEvmBlock,
+  limitMs = Number.POSITIVE_INFINITY,
+): Promise<SecondOpinion & { readonly tookMs: number }> {
+  const { secondOpinionOn } = await import('./evm-second-engine.ts')
+  const startMs = performance.now()
+  const opinion = await secondOpinionOn(block, startMs + limitMs)
+  return { ...opinion, tookMs: performance.now() - startMs }
+}
+
+/** Spreads a budget of time for executing Ethereum blocks again evenly over an audit. */
+export class EvmSample {
+  readonly #budgetMs: number
+  readonly #spent: { ms: number }
+  readonly #range: readonly [from: number, length: number]
+
+  constructor(budgetMs = BUDGET_MS, spent = { ms: 0 }, range: readonly [number, number] = [0, 1]) {
+    this.#budgetMs = budgetMs
+    this.#spent = spent
+    this.#range = range
+  }
+
+  /** The sample of one of `count` equal parts, which also gets what earlier parts left over. */
+  part(index: number, count: number): EvmSample {
+    const [from, length] = this.#range
+    const range = [from + (length * index) / count, length / count] as const
+    return new EvmSample(this.#budgetMs, this.#spent, range)
+  }
+
+  /**
+   * Executes the block again if there is time for it; null if there is none. A block that destroys
+   * ether may use twice the budget, since nothing else can tell whether it was right to.
+   * @param progress the share of this part's work that the replay has done, from 0 to 1.
+   */
+  async offer(block: ReplayedEvmBlock, progress: number): Promise<SecondOpinion | null> {
+    const [from, length] = this.#range
+    const share = block.destroysEther ? 2 : ADVANCE + (1 - ADVANCE) * (from + length * progress)
+    if (this.#spent.ms >= share * this.#budgetMs) return null
+    const opinion = await executeAgain(block, BLOCK_SHARE * this.#budgetMs)
+    this.#spent.ms += opinion.tookMs
+    return opinion
+  }
+}

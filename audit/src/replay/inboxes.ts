@@ -1,0 +1,106 @@
+import type { EvmMessage } from '@shardnet/protocol/evm'
+import { cellKinds, reverseBits, slotBytesOf } from '../formats/evm-cells.ts'
+import type { ReplayCells } from './cells.ts'
+import { type Message, messageKinds } from '../formats/message.ts'
+
+/** The bytes of a gateway's message that one fragment carries, and the length of its head. */
+const FRAGMENT_BYTES = 68
+/** The place of the cell that has a ring's first place and its number of fragments. */
+const EXTENT = 65_535
+
+type Pair = Pick<EvmMessage, 'source' | 'destination'>
+
+/** The number of fragments of a message with so many bytes. */
+export function fragmentCountOf(length: number): number {
+  return Math.ceil(length / FRAGMENT_BYTES)
+}
+
+/** Cuts a gateway's message into fragments, as docs/reference/wire-format.md describes them. */
+export function cutIntoFragments({ source, destination, bytes }: EvmMessage, shard: number) {
+  const fields = { kind: messageKinds.fragment, index: 0, nonce: 0n, amount: 0n, source: shard }
+  return Array.from({ length: fragmentCountOf(bytes.length) }, (_, at): Message => {
+    const data = Buffer.concat([bytes.subarray(at * FRAGMENT_BYTES)], FRAGMENT_BYTES)
+    const from = slotBytesOf(source).toString('latin1') + data.toString('latin1', 8, 38)
+    const to = slotBytesOf(destination).toString('latin1') + data.toString('latin1', 38)
+    return { ...fields, deadline: bytes.length, tag: data.toString('latin1', 0, 8), from, to }
+  })
+}
+
+/** The rings of cells in which fragments wait for a shard's Ethereum chains. */
+export class ReplayInboxes {
+  readonly #cells: ReplayCells
+  readonly #chains: number
+  readonly #places: number
+
+  constructor(cells: ReplayCells, chains: number) {
+    this.#cells = cells
+    this.#chains = chains
+    this.#places = 16_384 / chains + 16
+  }
+
+  /** Appends a fragment, unless it names no two chains or its ring is full. */
+  append({ deadline: length, tag, from, to }: Message): void {
+    const pair = { source: chainOf(from), destination: chainOf(to) }
+    if (pair.source === pair.destination || Math.max(...Object.values(pair)) >= this.#chains) return
+    const [first, count] = this.#extentOf(pair)
+    if (count === this.#places) return
+    const data = Buffer.from(tag + from.slice(2) + to.slice(2), 'latin1')
+    const key = keyOf(pair, (first + count) % this.#places)
+    this.#cells.write(key, Buffer.concat([u16sOf(length), data]))
+    this.#cells.write(keyOf(pair, EXTENT), u16sOf(first, count + 1))
+  }
+
+  /** Yields the whole messages of an inbox, oldest first. */
+  *messagesOf(pair: Pair): Generator<EvmMessage, undefined> {
+    const [first, count] = this.#extentOf(pair)
+    const cellAt = (offset: number) => this.#read(pair, (first + offset) % this.#places)
+    for (let offset = 0, end = 0; offset < count; offset = end) {
+      const length = cellAt(offset).readUInt16BE()
+      end = offset + fragmentCountOf(length)
+      if (end > count) return
+      const cells = Array.from({ length: end - offset }, (_, at) => cellAt(offset + at).subarray(2))
+      yield { ...pair, bytes: Buffer.concat(cells, length) }
+    }
+  }
+
+  /** Yields one message of each of these inboxes in turn, from the one that the height chooses. */
+  *turnsOf(pairs: readonly Pair[], height: number): Generator<EvmMessage, undefined> {
+    const first = height % pairs.length
+    let open = [...pairs.slice(first), ...pairs.slice(0, first)].map((one) => this.messagesOf(one))
+    while (open.length > 0) {
+      const round = open.map((messages) => messages.next().value)
+      open = open.filter((_, at) => round[at] !== undefined)
+      yield* round.filter((message) => message !== undefined)
+    }
+  }
+
+  /** Removes the oldest message of its inbox. */
+  remove(message: EvmMessage): void {
+    const [first, count] = this.#extentOf(message)
+    const size = fragmentCountOf(message.bytes.length)
+    const next = count === size ? 0 : (first + size) % this.#places
+    this.#cells.write(keyOf(message, EXTENT), u16sOf(next, count - size))
+  }
+
+  #extentOf(pair: Pair): readonly [first: number, count: number] {
+    const value = this.#read(pair, EXTENT)
+    return [value.readUInt16BE(0), value.readUInt16BE(2)]
+  }
+
+  #read(pair: Pair, place: number): Buffer {
+    return this.#cells.find(keyOf(pair, place).toString('latin1')) ?? u16sOf(0, 0)
+  }
+}
+
+function keyOf({ source, destination }: Pair, place: number): Buffer {
+  const parts = [slotBytesOf(destination), Buffer.of(cellKinds.inbox, source), u16sOf(place)]
+  return Buffer.concat(parts, 32)
+}
+
+function chainOf(field: string): number {
+  return reverseBits(256 * field.charCodeAt(0) + field.charCodeAt(1))
+}
+
+function u16sOf(...values: readonly number[]): Buffer {
+  return Buffer.from(values.flatMap((value) => [value >> 8, value & 0xff]))
+}

@@ -1,0 +1,143 @@
+import { must } from '@shardnet/protocol/primitives'
+import { messageLeafOf } from '../formats/message-tree.ts'
+import type { ShardRules } from '../formats/network.ts'
+import { addressOf, amountOf, totalAmountOf } from '../formats/lock-form.ts'
+import type { ReplayAccount, ReplayAccounts } from './accounts.ts'
+import type { Channel } from './channel.ts'
+import { encodeMessage, messageKinds, shardOf, type Message } from '../formats/message.ts'
+
+/** A pair's tree has 32 levels; its last place stays free. */
+const MESSAGES_MAX = 2 ** 32 - 1
+/** Messages that the escrows of a shard can owe. */
+const OWED_MAX = 262_144
+
+export type PaymentRules = Pick<
+  ShardRules,
+  'shard' | 'shards' | 'slotFirst' | 'outboxWindow' | 'accountsMax'
+>
+
+/** What the messages of a transaction repeat of it. */
+export type Origin = Pick<Message, 'tag' | 'nonce' | 'from'>
+
+/** The fee account of the shard that begins with `slot`, as latin1 text. */
+export function feeKeyOf(slot: number): string {
+  const fee = Buffer.alloc(32)
+  fee.writeUInt16BE(slot)
+  fee.write('shardnet/fees/v1', 2, 'latin1')
+  return fee.toString('latin1')
+}
+
+/** How money reaches accounts and outboxes in the audit's own execution. */
+export class ReplayPayments {
+  readonly #rules: PaymentRules
+  readonly #accounts: ReplayAccounts
+  readonly #channels: readonly Channel[]
+  readonly #feeKey: string
+
+  constructor(rules: PaymentRules, accounts: ReplayAccounts, channels: readonly Channel[]) {
+    this.#rules = rules
+    this.#accounts = accounts
+    this.#channels = channels
+    this.#feeKey = feeKeyOf(rules.slotFirst)
+  }
+
+  /** Returns what was paid: at most the balance. */
+  payFee(payer: ReplayAccount, asked: bigint): bigint {
+    const fee = asked < payer.balance ? asked : payer.balance
+    if (fee === 0n) return fee
+    payer.balance -= fee
+    this.#credit(this.#feeKey, fee)
+    return fee
+  }
+
+  /** Executes a transfer, against the payer's balance after the fee. */
+  transfer(payer: ReplayAccount, payees: readonly Buffer[], origin: Origin) {
+    const total = totalAmountOf(payees)
+    const obstacle = total > payer.balance ? 'INSUFFICIENT' : this.obstacleTo(payees)
+    if (obstacle !== null) return obstacle
+    payer.balance -= total
+    for (const credit of this.creditsOf(payees, origin)) this.deliver(credit)
+    return 'OK'
+  }
+
+  /** Why a transaction may not send money to these payees now; null when it may. */
+  obstacleTo(payees: readonly Buffer[]): 'FULL' | 'BUSY' | null {
+    const addresses = payees.map(addressOf)
+    const created = addresses.filter(
+      (one) => this.isOwn(one) && this.#accounts.find(one) === undefined,
+    )
+    if (created.length > Math.max(0, this.#placesLeft())) return 'FULL'
+    const remote = addresses.filter((one) => !this.isOwn(one))
+    for (const [channel, { length }] of Map.groupBy(remote, (one) => this.#channelTo(one)))
+      if (!this.#fits(channel, length)) return 'BUSY'
+    return null
+  }
+
+  creditsOf(payees: readonly Buffer[], { tag, nonce, from }: Origin): Message[] {
+    const [kind, source] = [messageKinds.credit, this.#rules.shard]
+    return payees.map((payee, index) => {
+      const [to, amount] = [addressOf(payee), amountOf(payee)]
+      return { kind, index, source, deadline: 0, tag, nonce, from, to, amount }
+    })
+  }
+
+  isOwn(address: string): boolean {
+    return shardOf(address, this.#rules.shards) === this.#rules.shard
+  }
+
+  /** Whether a transaction may send one message to the shard of this address. */
+  hasCapacity(address: string): boolean {
+    return this.#fits(this.#channelTo(address), 1)
+  }
+
+  /** Whether Ethereum chains may post to those of this shard, which may be their own. */
+  takesFragments(shard: number): boolean {
+    return this.#fits(must(this.#channels[shard], 'a shard'), 1, OWED_MAX)
+  }
+
+  /** Money for a new address of a full shard goes to the fee account. */
+  arrive({ to, amount }: Message): void {
+    const hasPlace = this.#accounts.find(to) !== undefined || this.#placesLeft() > 0
+    this.#credit(hasPlace ? to : this.#feeKey, amount)
+  }
+
+  /** Pays an account of this shard, or puts the message into its outbox, whatever the window. */
+  deliver(message: Message): void {
+    const { to, amount } = message
+    if (this.isOwn(to)) return this.arrive(message)
+    const channel = this.#channelTo(to)
+    if (message.kind === messageKinds.return && this.#isFlooded(channel))
+      return this.#credit(this.#feeKey, amount)
+    channel.sent.append(messageLeafOf(encodeMessage(message)))
+    channel.amounts.push(Number(amount))
+    channel.totalSent += amount
+    if (message.kind === messageKinds.fragment) channel.fragmentsEnd = channel.sent.size
+  }
+
+  #fits({ sent, acknowledged }: Channel, messages: number, beyond = 0): boolean {
+    const end = sent.size + messages
+    return (
+      end - acknowledged <= this.#rules.outboxWindow + beyond && end <= MESSAGES_MAX - 2 * OWED_MAX
+    )
+  }
+
+  #isFlooded({ sent: { size }, acknowledged }: Channel): boolean {
+    const heldMax = this.#rules.outboxWindow + 2 * OWED_MAX
+    return size - acknowledged >= heldMax || size >= MESSAGES_MAX - OWED_MAX
+  }
+
+  #channelTo(address: string): Channel {
+    return must(this.#channels[shardOf(address, this.#rules.shards)], 'an address is in a shard')
+  }
+
+  /** Accounts that may still come into being; the last place is the fee account's. */
+  #placesLeft(): number {
+    return this.#rules.accountsMax - 1 - this.#accounts.count
+  }
+
+  #credit(key: string, amount: bigint): void {
+    const account = this.#accounts.findOrAdd(key)
+    account.balance += amount
+    this.#accounts.touch(account)
+  }
+}

@@ -1,0 +1,109 @@
+import { nodeOf, sha256Of, ZERO_NODE } from '../formats/own-hash.ts'
+
+/** What a branch takes of each child's hash. */
+const CHILD_BYTES = 28
+const BRANCH_TAG = Buffer.from('branch', 'latin1')
+
+/** What a tree holds. */
+export interface TreeEntry {
+  /** `treePositionOf` its key. */
+  readonly place: Uint8Array
+}
+
+/** An entry, or a branch over two subtrees; a hash that is null is out of date. */
+type Node<Entry> = Leaf<Entry> | Branch<Entry>
+interface Leaf<Entry> {
+  readonly entry: Entry
+  hash: Uint8Array | null
+}
+interface Branch<Entry> {
+  readonly bit: number
+  left: Node<Entry>
+  right: Node<Entry>
+  hash: Uint8Array | null
+}
+
+/** The position of a key in its tree. It is a hash, so that nobody can make a path long. */
+export function treePositionOf(key: Uint8Array): Uint8Array {
+  return nodeOf(key, ZERO_NODE)
+}
+
+/**
+ * The audit's own tree over accounts or cells, as objects: a branch over the first bit in which the
+ * places below differ is SHA-256(28 bytes of left, 28 of right, "branch", bit u16).
+ */
+export class ReplayTree<Entry extends TreeEntry> {
+  readonly #leafHashOf: (entry: Entry) => Uint8Array
+  #top: Node<Entry> | null = null
+
+  /** `leafHashOf` hashes an entry as it is by then. */
+  constructor(leafHashOf: (entry: Entry) => Uint8Array) {
+    this.#leafHashOf = leafHashOf
+  }
+
+  /** Takes an entry whose key is new. */
+  add(entry: Entry): void {
+    const leaf = { entry, hash: null }
+    const nearest = this.#markTowards(entry)
+    const top = this.#top
+    this.#top =
+      top === null || nearest === null
+        ? leaf
+        : inserted(top, leaf, firstDifference(nearest.place, entry.place))
+  }
+
+  /** The entry changed: its hash and all above it are out of date. */
+  touch(entry: Entry): void {
+    this.#markTowards(entry)
+  }
+
+  /** Zero without entries. */
+  root(): Uint8Array {
+    return this.#top === null ? ZERO_NODE : this.#hashOf(this.#top)
+  }
+
+  /** Forgets the hashes on the way to an entry's place; returns the entry at its end. */
+  #markTowards({ place }: Entry): Entry | null {
+    let node = this.#top
+    while (node !== null) {
+      node.hash = null
+      if ('entry' in node) return node.entry
+      node = bitAt(place, node.bit) === 1 ? node.right : node.left
+    }
+    return null
+  }
+
+  #hashOf(node: Node<Entry>): Uint8Array {
+    node.hash ??= 'entry' in node ? this.#leafHashOf(node.entry) : this.#branchHashOf(node)
+    return node.hash
+  }
+
+  #branchHashOf({ bit, left, right }: Branch<Entry>): Uint8Array {
+    const children = [left, right].map((child) => this.#hashOf(child).subarray(0, CHILD_BYTES))
+    return sha256Of(Buffer.concat([...children, BRANCH_TAG, Buffer.from([bit >> 8, bit & 0xff])]))
+  }
+}
+
+/** The tree with a new leaf, which differs from what lies nearest to it in `bit` first. */
+function inserted<Entry extends TreeEntry>(
+  node: Node<Entry>,
+  leaf: Leaf<Entry>,
+  bit: number,
+): Node<Entry> {
+  const isRight = bitAt(leaf.entry.place, 'entry' in node ? bit : Math.min(bit, node.bit)) === 1
+  if ('entry' in node || bit < node.bit)
+    return { bit, left: isRight ? node : leaf, right: isRight ? leaf : node, hash: null }
+  if (isRight) node.right = inserted(node.right, leaf, bit)
+  else node.left = inserted(node.left, leaf, bit)
+  return node
+}
+
+function firstDifference(a: Uint8Array, b: Uint8Array): number {
+  let bit = 0
+  while (bitAt(a, bit) === bitAt(b, bit)) bit += 1
+  return bit
+}
+
+function bitAt(place: Uint8Array, bit: number): number {
+  return ((place[bit >> 3] ?? 0) >> (7 - (bit & 7))) & 1
+}
