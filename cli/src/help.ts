@@ -12,7 +12,11 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 /** Example arguments by command. Those of the empty name are on the first help screen. */
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   '': ['start', 'up --detach', 'fault kill 0/1 --for 30s'],
-  start: ['--shards 4 --rate 1000 --duration 1m', '--simulate --shards 16'],
+  start: [
+    '--shards 4 --rate 1000 --duration 1m',
+    '--simulate --shards 16',
+    '--set genesis.keys=Distributed --set workload.deals=20%',
+  ],
   up: ['--detach --shards 3', 'testnet.yaml'],
   status: ['--verbose', '--json -'],
   scale: ['4', '2 --validators 7'],
@@ -37,6 +41,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   kubectl: ['status demo', 'logs demo', 'dump demo'],
 }
 
+const FIELDS = '\nFor the fields that --set takes, see: shardnet config print'
+
 /** Groups the commands of the program's help, and adds the examples to each help. */
 export function arrangeHelp(program: Command, all: readonly Command[]): void {
   const grouped = Object.entries(GROUPS).flatMap(([heading, names]) =>
@@ -50,6 +56,7 @@ export function arrangeHelp(program: Command, all: readonly Command[]): void {
     .addHelpText('after', `\nMore commands: ${others.map((each) => each.name()).join(', ')}`)
   for (const command of [program, ...all]) {
     const path = commandPath(command)
+    if (command.options.some(({ long }) => long === '--set')) command.addHelpText('after', FIELDS)
     const lines = EXAMPLES[path.join(' ')]?.map((rest) => ['  $ shardnet', ...path, rest].join(' '))
     if (lines !== undefined) command.addHelpText('after', `\nExamples:\n${lines.join('\n')}`)
   }

@@ -36,7 +36,6 @@ const ONLY_SHARDS = /^2 shardnet: --shards: /
 const NO_POD = /^2 shardnet: No validator of testnet one has/
 const MISSPELT = /^2 .*spec.shrads/s
 const BAD_PAYEE = /^2 .*:3: column 2 \(to\): expected an address/s
-const NO_TABLE = /^2 .*--round-trips: expected the header/s
 const SNAPSHOT = /^0 Snapshot of shard 0/
 const HAS_LOG = /^2 .*has a log/s
 const HITS_0_2 = /^0 .*"shards": \[\s*0\s*\].*"validators": \[\s*2\s*\]/s
@@ -165,14 +164,6 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'sweep --replay': ['sweep --vary shards=1 --replay %', BAD_PAYEE, 'bad.csv'],
     'config print --replay': ['config print --replay %', BAD_PAYEE, 'bad.csv'],
     'load --replay': ['load --replay %', BAD_PAYEE, 'bad.csv'],
-    'start --round-trips': ['start --regions a --round-trips %', NO_TABLE, 'bad.csv'],
-    'sweep --round-trips': [
-      'sweep --vary shards=1 --regions a --round-trips %',
-      NO_TABLE,
-      'bad.csv',
-    ],
-    'config print --round-trips': ['config print --regions a --round-trips %', NO_TABLE, 'bad.csv'],
-    'up --round-trips': ['up --name x --regions a --round-trips %', NO_TABLE, 'bad.csv'],
     'load --key-file': [`${EVM} --key-file %`, /^3 .*does not answer/, 'key'],
     'load --target-file': [`${EVM} --target-file %`, /^2 .*nor port at position 2/s, 'key'],
     'load --file': [`${EVM} --profile signed --file %`, /^2 .*invalid entry in line 1/, 'key'],

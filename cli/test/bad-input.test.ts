@@ -46,8 +46,8 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --rows 5', [/--rows: expected no rows with profile payments \(it is for .*replay/]],
   ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
-    'load search.yaml --rate 5 --slo p99=1s',
-    [/--rate: expected --search as well/, /--slo: expected --search as well/],
+    'load search.yaml --duration 5s --slo p90=1s',
+    [/--duration: expected none in a search/, /--slo: expected p99=TIME/],
   ],
   ['start small.yaml', [/spec.workload.blobBytesMax: expected at most 100/]],
   [
@@ -119,9 +119,9 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['fault kill 0/1 --shard 1', [/--shard: expected none when VALIDATOR/]],
   ['status nowhere', [/There is no testnet named nowhere on this machine/]],
   [
-    'scale 0 --name demo --validators 3 --reshard Maybe --drain-timeout 5',
+    'scale 0 --name demo --validators 3 --set reshard=Maybe --drain-timeout 5',
     [
-      ...[/ N: expected a whole number from 1 to 1024, got 0/, /--validators/, /--reshard: .*Live/],
+      ...[/ N: expected a whole number from 1 to 1024, got 0/, /--validators/, / reshard: .*Live/],
       ...[/--drain-timeout: expected a duration/, /kubectl scale testnet demo --replicas/],
     ],
   ],

@@ -16,10 +16,12 @@ import { LocalTestnet, runMeasured } from './local-testnet.ts'
 
 test('a run without a dealer passes, and flags that contradict it are refused', async (t) => {
   const local = LocalTestnet.forTest(t)
-  await local.expect('up --keys mine', /^2 .*--keys: expected dealer or distributed, got "mine"/s)
-  await local.expect('up --keys distributed --mode dense', /^2 .*--mode: expected processes/s)
+  await local.expect(
+    'up --set genesis.keys=Distributed --mode dense',
+    /^2 .*--mode: expected processes/s,
+  )
   const run = (seconds: number) =>
-    local.start(`start --keys distributed --rate 20 --duration ${seconds}s`).ended
+    local.start(`start --set genesis.keys=Distributed --rate 20 --duration ${seconds}s`).ended
   const { code, output, errors } = await runMeasured(10, run)
   assert.equal(code, 0, `${output}${errors}`)
   assert.match(output, /^Genesis ceremony/m)
@@ -30,7 +32,7 @@ test('a testnet with distributed keys', async (t) => {
   const local = LocalTestnet.forTest(t)
 
   await t.test('names silent validators, and resumes after all processes are killed', async () => {
-    const up = local.start('up --keys distributed --shards 1')
+    const up = local.start('up --set genesis.keys=Distributed --shards 1')
     const { validators, supervisor } = await local.untilStatus(
       'started',
       (status) => status.validators.filter(({ pid }) => pid !== null).length === 4,

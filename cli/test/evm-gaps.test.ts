@@ -111,7 +111,7 @@ test('an RPC node that outlives its ledger, as a pod does, serves the new one', 
   await untilPaid(0)
   await before.send(await before.sign(2))
   await untilPaid(2)
-  await local.expect('scale 2 --reshard Recreate', /^0 /)
+  await local.expect('scale 2 --set reshard=Recreate', /^0 /)
   const { rpcNode, network } = await local.status()
   const { serving, chains = [] } = rpcNode?.report ?? {}
   assert.deepEqual([serving, chains[0]?.failure], [network?.generation, null])

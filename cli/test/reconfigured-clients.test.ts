@@ -13,7 +13,7 @@ const PATIENT = { timeoutMs: 600_000 }
 test('clients and a load that knows one address join a testnet whose validators have moved', async (context) => {
   const local = LocalTestnet.forTest(context)
   const run = (line: string) => local.expect(line, /^0 /)
-  await run('up --detach --shards 2 --reconfigure-every 5s')
+  await run('up --detach --shards 2 --set protocol.reconfiguration.every=5s')
   const { validators } = await observeTestnet(local.place, 'local')
   const addresses = validators.map(({ httpAddress }) => httpAddress)
   const testnet = await connect(addresses, PATIENT)

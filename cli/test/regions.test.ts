@@ -23,7 +23,9 @@ test('regions hold through faults, a resharding, and a restart in the other mode
   const run = (line: string) => local.expect(line, /^0 /)
   writeFileSync(join(local.home, 'table.csv'), TABLE)
   await local.expect('up --regions eu-west', /^2 .*--regions: .*nearest are aws-eu-west-1/)
-  await run('up --detach --shards 2 --mode dense --regions near,far --round-trips table.csv')
+  await run(
+    'up --detach --shards 2 --mode dense --regions near,far --set placement.roundTrips=@table.csv',
+  )
   assert.equal((await local.status()).network?.protocol.viewTimeoutMs, 2_200)
   await mustTake(local, 120)
   await run('fault delay --all --latency 50ms --for 10m')

@@ -10,7 +10,7 @@ import { until } from '@shardnet/node/until'
 import { mustPassAudit, signalAll, startScale } from './reshard/steps.ts'
 import { LocalTestnet } from './local-testnet.ts'
 
-const UP = 'up --detach --keys distributed'
+const UP = 'up --detach --set genesis.keys=Distributed'
 const REPLACED = /^0 .* \d\/\d votes with new keys/s
 /** Only ends a test that fails. */
 const PATIENCE_MS = 180_000

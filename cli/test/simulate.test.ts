@@ -25,7 +25,7 @@ test('start --simulate refuses by name what the model would ignore', async (t) =
     /^2 .*--mode: expected none with --simulate/,
   )
   await testnet.expect(
-    'start --simulate --deals 20% --reconfigure-every 20s',
+    'start --simulate --set workload.deals=20% --set protocol.reconfiguration.every=20s',
     /^2 [^]*spec\.protocol\.reconfiguration: expected none[^]*spec\.workload\.deals: expected "0%"/,
   )
 })

@@ -142,7 +142,7 @@ test('commands remove all that they wrote, and keep the files of the user in the
     first,
   )
   const planted = plant(folder)
-  await mustReach(testnet, 'scale 1 --validators 4 --reshard Recreate', 3)
+  await mustReach(testnet, 'scale 1 --validators 4 --set reshard=Recreate', 3)
   await testnet.expect(
     adviceIn(await testnet.expect('down', /^0 /), 'To remove it'),
     /These other files were kept/,

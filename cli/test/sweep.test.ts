@@ -19,7 +19,9 @@ function rowsIn({ home }: LocalTestnet, folder: string): readonly Record<string,
 /** A command of the page with its first two points, one repeat, and short runs at a low rate. */
 function smallForm(command: string): string {
   const twoPoints = command.replaceAll(/(--vary [^ ,]+,[^ ,]+)\S*/g, '$1')
-  const short = command.includes('--search') ? '--rate-max 400' : '--rate 50 --duration 10s'
+  const short = command.includes('--search')
+    ? '--set search.rateMax=400'
+    : '--rate 50 --duration 10s'
   return `${twoPoints} --repeat 1 ${short}`
 }
 

@@ -135,7 +135,7 @@ test('accounts without money fail a load and a search, with that cause; a run wh
   const up = await testnet.run(['up', '--detach', 'testnet.yaml'])
   assert.equal(up.code, 0, up.errors)
 
-  for (const words of ['--rate 20 --duration 4s', '--search --trial 8s --rate 20']) {
+  for (const words of ['--rate 20 --duration 4s', '--search --set search.trial=8s --rate 20']) {
     const { code, output } = await testnet.run([
       'load',
       ...words.split(' '),
@@ -154,7 +154,12 @@ test('accounts without money fail a load and a search, with that cause; a run wh
   const faults = '[{action: pause, selector: {validators: [3]}, at: 10m, for: 1s}]'
   const spec = `arrivals: {schedule: [{rate: 20, for: 2s}]}, faults: ${faults}`
   writeFileSync(join(testnet.home, 'late.yaml'), loadTest(spec))
-  const { code, output } = await testnet.run(['load', 'late.yaml', '--failed-max', '100%'])
+  const { code, output } = await testnet.run([
+    'load',
+    'late.yaml',
+    '--set',
+    'criteria.failedMax=100%',
+  ])
   assert.equal(code, 3, output)
   assert.match(output, /INVALID: faults\[0\] \(pause for 1s\) never began/)
 })

@@ -42,6 +42,7 @@ const MODELLED = {
     'workload.seed',
     'arrivals.schedule',
     'criteria',
+    'search',
   ],
 }
 

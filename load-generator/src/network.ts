@@ -59,4 +59,6 @@ export interface LoadProblem {
   readonly path: string
   readonly expected: string
   readonly got: string
+  /** A value of the field that solves the problem, if one is known. */
+  readonly suggested?: string
 }

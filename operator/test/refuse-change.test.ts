@@ -13,6 +13,6 @@ test('a refusal suggests removing the testnet only if no resharding can make the
       /Choose another --name to keep testnet mine\. To remove it: .* down mine --remove-data/,
   })
   assert.throws(change({ shards: 3, reshard: 'Never' }), {
-    message: /^(?!.*--remove-data).*--reshard Live/s,
+    message: /^(?!.*--remove-data).*--set reshard=Live/s,
   })
 })

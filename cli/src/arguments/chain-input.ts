@@ -21,7 +21,7 @@ const FLAG_OF_PATH: Readonly<Record<string, string>> = {
   funder: '--key-file',
 }
 const NUMBERS = new Set(['confirmations', 'quorum', 'gas', 'accounts'])
-const OF_SHARDNET = ['name', 'crossShard', 'deals', 'replay', 'rows']
+const OF_SHARDNET = ['name', 'crossShard', 'replay', 'rows']
 /** Longest invalid value that an error repeats. A longer one may be a misplaced private key. */
 const SHOWN_LENGTH_MAX = 50
 
@@ -124,9 +124,10 @@ function readSecret(
 function shardnetProblems(flags: Flags, { spec }: LoadTest): string[] {
   const { workload } = defaultLoadTest('chain').spec
   const isOwn = !isDeepStrictEqual({ ...spec.workload, seed: workload.seed }, workload)
+  const typed = OF_SHARDNET.filter((name) => Object.hasOwn(flags, name)).map(flagOf)
   const names = [
-    ...OF_SHARDNET.filter((name) => Object.hasOwn(flags, name)).map(flagOf),
-    ...(isOwn ? ['spec.workload'] : []),
+    ...typed,
+    ...(isOwn && typed.length === 0 ? ['spec.workload'] : []),
     ...(spec.faults.length > 0 ? ['spec.faults'] : []),
   ]
   return names.map((name) =>

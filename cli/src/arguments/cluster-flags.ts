@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { flagProblem } from '../process/input-error.ts'
 import { resolveTyped } from '../process/place.ts'
+import { withFlags } from './command.ts'
 
 /** The flags by which kubectl chooses a cluster and a namespace. */
 export interface ClusterFlags {
@@ -17,10 +18,11 @@ export function withClusterFlags(
     namespace = 'namespace in the cluster (default: that of the context)',
   } = {},
 ): Command {
-  return command
-    .option('--kubeconfig <PATH>', 'kubeconfig to use (default: KUBECONFIG, or ~/.kube/config)')
-    .option('--context <NAME>', context)
-    .option('-n, --namespace <NAME>', namespace)
+  return withFlags(command, 'cluster', {
+    '--kubeconfig <PATH>': 'kubeconfig to use (default: KUBECONFIG, or ~/.kube/config)',
+    '--context <NAME>': context,
+    '-n, --namespace <NAME>': namespace,
+  })
 }
 
 /** Picks the cluster flags out of a command's flags, and makes the kubeconfig's path absolute. */

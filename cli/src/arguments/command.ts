@@ -22,114 +22,106 @@ export function withDumpFlag(command: Command): Command {
   return command.option('--out <DIR>', 'new folder for the files (default: dump-TESTNET-TIME)')
 }
 
-/** Declares the flags that change the documents of a testnet. */
-export function withTestnetFlags(command: Command): Command {
-  return withShapeFlags(
-    command.option(
-      '--name <TESTNET>',
-      'name of the testnet (default: the name in FILE, or "local"; up resumes the only existing testnet)',
-    ),
+/** The headings under which a command's help groups its flags, in their order. */
+export const HEADINGS = {
+  common: 'Options:',
+  testnet: 'Testnet:',
+  workload: 'Workload:',
+  output: 'Output:',
+  cluster: 'Kubernetes:',
+  price: 'Cost:',
+} as const
+
+/** Declares flags, given with their help, under a heading. */
+export function withFlags(
+  command: Command,
+  heading: keyof typeof HEADINGS,
+  flags: Readonly<Record<string, string>>,
+): Command {
+  for (const [flag, text] of Object.entries(flags))
+    command.addOption(new Option(flag, text).helpGroup(HEADINGS[heading]))
+  return command
+}
+
+/** Declares `--set`, for a command that reads manifests. */
+export function withSetFlag(command: Command, example = 'protocol.batchAgeMs=10'): Command {
+  return command.option(
+    '--set <PATH=VALUE>',
+    `set any field below spec, such as ${example}; may be repeated`,
+    collect,
   )
 }
 
-/** Declares the flags for a testnet's size, regions, reconfiguration, keys and chains. */
-export function withShapeFlags(command: Command): Command {
-  return command
+/** Declares the name of the testnet that a command launches. */
+export function withNameFlag(command: Command): Command {
+  return withFlags(command, 'testnet', {
+    '--name <TESTNET>': 'its name (default: the name in FILE, or "local")',
+  })
+}
+
+/** Declares the flags for a testnet's size, regions and chains. */
+export function withTestnetFlags(command: Command): Command {
+  command
     .option('--shards <N>', 'number of shards (default: 2)')
     .option('--validators <N>', 'number of validators per shard (default: 4)')
-    .option(
-      '--regions <NAMES>',
+  return withFlags(command, 'testnet', {
+    '--regions <NAMES>':
       'spread each shard over emulated regions, such as aws-us-east-1,aws-eu-west-1 (default: off)',
-    )
-    .option(
-      '--round-trips <FILE>',
-      'CSV with the header a,b,roundTripMs for --regions (default: a table of 15 cloud regions)',
-    )
-    .option(
-      '--reconfigure-every <TIME>',
-      'experimental: move a few validators between shards at this interval, such as 20s (default: off)',
-    )
-    .option(
-      '--keys <KIND>',
-      'dealer (default): all keys derive from one secret; distributed: each validator generates its own keys and gets a random seat',
-    )
-    .option('--evm', 'run Ethereum chains for Solidity contracts, each with its own JSON-RPC URL')
-    .option(
-      '--evm-chains <N>',
-      'number of Ethereum chains, a power of two; implies --evm (default: 4)',
-    )
+    '--evm': 'run Ethereum chains for Solidity contracts',
+    '--evm-chains <N>': 'number of Ethereum chains, a power of two; implies --evm (default: 4)',
+  })
 }
 
 /** Declares how the validators of a testnet on this machine run. */
 export function withModeFlag(command: Command): Command {
-  return command.option(
-    '--mode <MODE>',
-    'processes: one process per validator; dense: one process for all (default: dense for more than 12 validators and more than 4 per core)',
-  )
+  return withFlags(command, 'testnet', {
+    '--mode <MODE>':
+      'processes: one process per validator; dense: one process for all (default: dense for more than 12 validators and more than 4 per core)',
+  })
 }
 
 /** Declares where the RPC node of a testnet on this machine listens. */
 export function withListenFlag(command: Command): Command {
-  return command.option(
-    '--listen <HOST:PORT>',
-    'address of the page and JSON-RPC, such as 0.0.0.0:7400 in a container (default: as before, or 127.0.0.1:7400, or the next free port)',
-  )
-}
-
-/** Declares what a change that needs another network does. */
-export function withReshardFlag(command: Command): Command {
-  return command.option(
-    '--reshard <POLICY>',
-    'a change of shards, validators or protocol keeps the ledger (Live, the default), discards it (Recreate), or is refused (Never)',
-  )
+  return withFlags(command, 'testnet', {
+    '--listen <HOST:PORT>':
+      'address of the page and JSON-RPC, such as 0.0.0.0:7400 in a container (default: as before, or 127.0.0.1:7400, or the next free port)',
+  })
 }
 
 /** Declares the flags that change the documents of a load test. */
 export function withLoadFlags(command: Command): Command {
-  return command
+  command
+    .option('--rate <N>', 'transactions per second, in all (default: 500)')
     .option('--duration <TIME>', 'how long the load lasts, such as 5m (default: 30s)')
-    .option('--rate <N>', 'transactions per second, over all shards (default: 500)')
-    .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
-    .option(
-      '--failed-max <SHARE>',
-      'largest share of transactions that may fail unexpectedly (default: 0%)',
-    )
-    .option('--cross-shard <SHARE>', 'share of transactions that touch two shards (default: 30%)')
-    .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
-    .option(
-      '--profile <NAME>',
-      `type of workload: ${profileNames.join(', ')}, or, without --chain, a .js file of your own`,
-    )
-    .option('--replay <FILE...>', 'CSV files of recorded Ethereum transfers to send')
-    .option('--rows <N>', 'number of transfers to take from them (default: as many as are sent)')
-    .option('--seed <N>', 'seed of the workload; the same seed draws the same transactions')
+  return withFlags(command, 'workload', {
+    '--cross-shard <SHARE>': 'share of transactions that touch two shards (default: 30%)',
+    '--profile <NAME>': `a .js file of your own, or one of ${profileNames.join(', ')}`,
+    '--replay <FILE...>': 'CSV files of recorded Ethereum transfers to send',
+    '--rows <N>': 'number of transfers to take from them (default: as many as are sent)',
+    '--seed <N>': 'the same seed draws the same transactions',
+  })
 }
 
-/** Declares the flags that set up the trials of `--search`. */
-export function withTrialFlags(command: Command): Command {
+/** Declares `--search` and the latency limits. */
+export function withSearchFlags(command: Command): Command {
   return command
-    .option('--trial <TIME>', 'length of each trial of a search, at least 8s (default: 15s)')
-    .option('--rate-max <N>', 'highest rate that a search tries, per second (default: 1000000)')
+    .option('--search', 'find the highest sustainable rate, beginning at --rate')
+    .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
 }
 
 /** Declares the flags for the hourly price of a run's machines and for its budget. */
 export function withPriceFlags(command: Command): Command {
-  return command
-    .option('--price-per-hour <USD>', 'hourly cost of the machines of the testnet')
-    .option(
-      '--budget <USD>',
-      'stop the load when its cost reaches this amount; needs --price-per-hour',
-    )
+  return withFlags(command, 'price', {
+    '--price-per-hour <USD>': 'hourly cost of the machines of the testnet',
+    '--budget <USD>': 'stop the load when its cost reaches this amount; needs --price-per-hour',
+  })
 }
 
 /** Declares the flags that say where results go. */
 export function withOutputFlags(command: Command): Command {
-  return command
-    .option(
-      '--out <DIR>',
-      'folder for result.json and report.html (default: a new one; see report ls)',
-    )
-    .addOption(jsonOption('also write the result to FILE'))
+  return withFlags(command, 'output', {
+    '--out <DIR>': 'folder for result.json and report.html (default: a new one; see report ls)',
+  }).addOption(jsonOption('also write the result to FILE').helpGroup(HEADINGS.output))
 }
 
 /** Declares the one thing that a check trusts. */

@@ -1,10 +1,13 @@
+/**
+ * Reads the documents of a command: those of its FILE or the default ones, then the flags, then
+ * `--set`. Most flags are short names for a field (fields.ts).
+ */
+
 import { durationMs } from '@shardnet/load-generator/schema'
 import {
-  checkDocument,
   defaultLoadTest,
   defaultTestnet,
   DocumentError,
-  hasProblems,
   type LoadTest,
   parseRunDocuments,
   problemText,
@@ -13,11 +16,12 @@ import {
   type Testnet,
 } from '@shardnet/operator/api'
 import { changesNetwork } from '@shardnet/operator/plan'
+import { must } from '@shardnet/protocol/primitives'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { loadPlaceOfDocument, problemsOfInput, regionProblems } from './load-input.ts'
 import { localPlace } from '../process/place.ts'
+import { findField, parseSettings, parseValue, type Setting, withSettings } from './fields.ts'
+import { loadPlaceOfDocument, problemsOfInput, regionProblems } from './load-input.ts'
 import type { PriceFlags } from './price-flags.ts'
-import { latencyLimitsOf } from './slo.ts'
 import { withTestnetName } from './testnet-name.ts'
 import { readTyped } from './typed-file.ts'
 
@@ -26,17 +30,12 @@ export interface DocumentFlags {
   readonly name?: string
   readonly shards?: string
   readonly validators?: string
-  readonly reshard?: string
   readonly regions?: string
-  readonly roundTrips?: string
-  readonly reconfigureEvery?: string
-  readonly keys?: string
   readonly evm?: boolean
   readonly evmChains?: string
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
-  readonly deals?: string
   readonly seed?: string
   readonly profile?: string
   readonly replay?: readonly string[]
@@ -46,50 +45,12 @@ export interface DocumentFlags {
   readonly gas?: string
   readonly file?: string
   readonly slo?: string
-  readonly failedMax?: string
-  /** Whether `--search` was passed, which allows a p50 limit in `slo`. */
   readonly search?: boolean
+  /** The arguments of `--set`. */
+  readonly set?: readonly string[]
   /** Whether the documents may go to Kubernetes. `placement.clusters` is then not emulated. */
   readonly cluster?: boolean
 }
-
-/** The flag for each field of a document, so that errors name the flag. */
-const flagOfPath: Readonly<Record<string, string>> = {
-  'metadata.name': '--name',
-  'spec.shards': '--shards',
-  'spec.validatorsPerShard': '--validators',
-  'spec.reshard': '--reshard',
-  'spec.placement.regions': '--regions',
-  'spec.placement.roundTrips': '--round-trips',
-  'spec.protocol.reconfiguration.every': '--reconfigure-every',
-  'spec.genesis.keys': '--keys',
-  'spec.genesis.evm.chains': '--evm-chains',
-  'spec.arrivals.schedule[0].for': '--duration',
-  'spec.arrivals.schedule[0].rate': '--rate',
-  'spec.workload.crossShard': '--cross-shard',
-  'spec.workload.deals': '--deals',
-  'spec.workload.seed': '--seed',
-  'spec.workload.profile': '--profile',
-  'spec.criteria.failedMax': '--failed-max',
-  'spec.workload.files': '--replay',
-  'spec.workload.file': '--profile',
-  'spec.workload.rows': '--rows',
-  'spec.workload.contract': '--contract',
-  'spec.workload.data': '--data',
-  'spec.workload.gas': '--gas',
-}
-
-/** The options of `readRun`, which only a sweep sets. */
-interface RunOptions {
-  /** Whether the LoadTest may have `spec.search`. */
-  readonly maySearch?: boolean
-  /** Changes each document after the flags, and before it is checked. */
-  readonly edit?: Edit
-}
-
-type Edit = <T extends { readonly kind: string; readonly spec: object }>(document: T) => T
-
-const unchanged: Edit = (document) => document
 
 /** Whether a workload's files are on this machine. In a cluster they may be in a ConfigMap. */
 export function hasLocalFiles({ spec }: LoadTest, { cluster }: DocumentFlags): boolean {
@@ -104,12 +65,13 @@ export function readRun(
   file: string | undefined,
   flags: DocumentFlags,
   otherProblems: readonly string[] = [],
-  { maySearch = false, edit }: RunOptions = {},
+  { maySearch = false } = {},
 ): RunDocuments {
   const problems = [...otherProblems]
   const base = readFileOrDefault(file, problems)
-  const testnet = applyTestnetFlags(base.testnet, flags, problems, edit)
-  const loadTest = applyLoadFlags(base.loadTest, flags, problems, edit)
+  const settings = parseSettings(flags.set, ['Testnet', 'LoadTest'], problems)
+  const testnet = testnetWith(base.testnet, flags, settings, problems)
+  const loadTest = loadTestWith(base.loadTest, flags, settings, problems)
   if (loadTest !== null && hasLocalFiles(loadTest, flags))
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest !== null && testnet !== null)
@@ -129,6 +91,16 @@ export function readRun(
   }
 }
 
+/** The Testnet of a file, or the default one, with the flags on top; null after a problem. */
+export function readTestnet(
+  file: string | undefined,
+  flags: DocumentFlags,
+  problems: string[],
+): Testnet | null {
+  const { testnet } = readFileOrDefault(file, problems)
+  return testnetWith(testnet, flags, parseSettings(flags.set, ['Testnet'], problems), problems)
+}
+
 /**
  * The document of a testnet that exists, with the flags on top; null after a problem. An earlier
  * `Recreate` does not hold for this change: whoever wants to lose a ledger says so each time.
@@ -138,8 +110,10 @@ export function readChange(
   flags: DocumentFlags,
   problems: string[],
 ): Testnet | null {
-  const changed = applyTestnetFlags(known, flags, problems)
-  if (changed?.spec.reshard !== 'Recreate' || flags.reshard !== undefined) return changed
+  const settings = parseSettings(flags.set, ['Testnet'], problems)
+  const changed = testnetWith(known, flags, settings, problems)
+  const isAsked = settings.some(({ field }) => field.keys[0] === 'reshard')
+  if (changed?.spec.reshard !== 'Recreate' || isAsked) return changed
   const spec = { ...changed.spec, reshard: 'Live' } as const
   return changesNetwork(known, changed) ? { ...changed, spec } : changed
 }
@@ -151,14 +125,16 @@ export function readLoad(
   otherProblems: readonly string[] = [],
 ): LoadTest {
   const problems = [...otherProblems]
-  const { search, faults } = base.spec
-  if (flags.budget !== undefined && (flags.search === true || search !== undefined))
+  const loadTest = loadTestWith(
+    base,
+    flags,
+    parseSettings(flags.set, ['LoadTest'], problems),
+    problems,
+  )
+  if (flags.budget !== undefined && loadTest?.spec.search !== undefined)
     problems.push(
       flagProblem('--budget', 'none with a search, since a budget cannot stop it', flags.budget),
     )
-  if (flags.search === true && faults.length > 0)
-    problems.push(flagProblem('spec.faults', 'none with --search', String(faults.length)))
-  const loadTest = applyLoadFlags(base, flags, problems)
   if (problems.length > 0 || loadTest === null) throw new InputError(problems)
   return loadTest
 }
@@ -177,38 +153,41 @@ function readFileOrDefault(file: string | undefined, problems: string[]): RunDoc
   }
 }
 
-function applyTestnetFlags(
+/** The setting of a flag, or none if the flag was not given. Text is parsed by the field's type. */
+function flag(label: string, path: string, given: string | object | undefined): Setting[] {
+  if (given === undefined) return []
+  const field = must(findField(path), 'a flag stands for a field')
+  return [
+    { label, field, value: typeof given === 'string' ? parseValue(given, field.schema) : given },
+  ]
+}
+
+function testnetWith(
   base: Testnet,
   flags: DocumentFlags,
+  settings: readonly Setting[],
   problems: string[],
-  edit = unchanged,
 ): Testnet | null {
-  const checked = checkedWith(
-    edit({
-      ...base,
-      metadata: {
-        ...base.metadata,
-        name: withTestnetName(localPlace(), flags).name ?? base.metadata.name,
-      },
-      spec: {
-        ...base.spec,
-        shards: numberOr(flags.shards, base.spec.shards),
-        validatorsPerShard: numberOr(flags.validators, base.spec.validatorsPerShard),
-        reshard: flags.reshard ?? base.spec.reshard,
-        protocol: protocolWith(base.spec.protocol, flags.reconfigureEvery),
-        placement: placementWith(base.spec.placement, flags, problems),
-        genesis: genesisWith(base.spec.genesis, flags, problems),
-      },
-    }),
-    problems,
-  )
-  return checked?.kind === 'Testnet' ? checked : null
+  const { name = base.metadata.name } = withTestnetName(localPlace(), flags)
+  const placement = placementWith(base.spec.placement, flags)
+  const document = {
+    ...base,
+    metadata: { ...base.metadata, name },
+    spec: { ...base.spec, placement },
+  }
+  const ofFlags = [
+    ...flag('--shards', 'shards', flags.shards),
+    ...flag('--validators', 'validatorsPerShard', flags.validators),
+    ...flag('--regions', 'placement.regions', flags.regions === 'off' ? undefined : flags.regions),
+    ...flag('--evm', 'genesis.evm', flags.evm ? { ...base.spec.genesis.evm } : undefined),
+    ...flag('--evm-chains', 'genesis.evm.chains', flags.evmChains),
+  ]
+  return withSettings(document, [...ofFlags, ...settings], problems)
 }
 
 function placementWith(
   given: Testnet['spec']['placement'],
-  { regions, roundTrips, cluster }: DocumentFlags,
-  problems: string[],
+  { regions, cluster }: DocumentFlags,
 ): object {
   // On this machine, emulated regions take the place of clusters.
   const emulated = regionsForClusters(given)
@@ -217,130 +196,83 @@ function placementWith(
     ? { ...given, clusters: [], ...(emulated && { regions: emulated }) }
     : given
   const { clusters, spread } = placement
-  const names = regions?.split(',').map((name) => name.trim())
-  const placed =
-    regions === 'off'
-      ? { spread: clusters.length > 0 ? spread : 'Shards', clusters }
-      : { ...placement, ...(names && { spread: 'Validators', regions: names }) }
-  if (roundTrips === undefined) return placed
-  try {
-    return { ...placed, roundTrips: readTyped(roundTrips, '--round-trips') }
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error
-    problems.push(...error.lines)
-    return placement
-  }
+  if (regions === 'off') return { spread: clusters.length > 0 ? spread : 'Shards', clusters }
+  return regions === undefined ? placement : { ...placement, spread: 'Validators' }
 }
-
-function genesisWith(
-  genesis: Testnet['spec']['genesis'],
-  flags: DocumentFlags,
-  problems: string[],
-): object {
-  const typed = ['Dealer', 'Distributed'].find(
-    (word) => word.toLowerCase() === flags.keys?.toLowerCase(),
-  )
-  if (flags.keys !== undefined && typed === undefined)
-    problems.push(flagProblem('--keys', 'dealer or distributed', JSON.stringify(flags.keys)))
-  const chains = flags.evmChains === undefined ? {} : { chains: numberOr(flags.evmChains, 0) }
-  const hasEvm = flags.evm === true || flags.evmChains !== undefined
-  return {
-    ...genesis,
-    ...(typed !== undefined && { keys: typed }),
-    ...(hasEvm && { evm: { ...genesis.evm, ...chains } }),
-  }
-}
-
-function protocolWith(protocol: Testnet['spec']['protocol'], every: string | undefined): object {
-  if (every === undefined) return protocol
-  const { reconfiguration: _, ...others } = protocol
-  return every === 'off' ? others : { ...others, reconfiguration: { every } }
-}
-
-function applyLoadFlags(
-  base: LoadTest,
-  flags: DocumentFlags,
-  problems: string[],
-  edit = unchanged,
-): LoadTest | null {
-  const workload = workloadWith(base.spec.workload, flags)
-  const arrivals = {
-    ...base.spec.arrivals,
-    schedule: scheduleOf(base.spec.arrivals.schedule, flags),
-  }
-  const { p50MaxMs, p99MaxMs } = latencyLimitsOf(flags.slo, problems)
-  if (p50MaxMs !== null && flags.search !== true)
-    problems.push('--slo: p50: expected only with --search, since other runs check only p99')
-  const criteria = {
-    ...base.spec.criteria,
-    ...(p99MaxMs === null ? {} : { p99Max: `${p99MaxMs}ms` }),
-    ...(flags.failedMax === undefined ? {} : { failedMax: flags.failedMax }),
-  }
-  const spec = { ...base.spec, workload, arrivals, criteria }
-  const checked = checkedWith(edit({ ...base, spec }), problems)
-  return checked?.kind === 'LoadTest' ? checked : null
-}
-
-type WorkloadSpec = LoadTest['spec']['workload']
 
 /** Whether the value of `--profile` names a JavaScript file, and not a built-in profile. */
 export function isProfileFile(profile: string | undefined): boolean {
   return /\.m?js$/.test(profile ?? '')
 }
 
-/** Applies the flags to a workload. A change of profile drops the fields of the former one. */
-function workloadWith(
-  workload: WorkloadSpec,
-  { profile, replay, rows, crossShard, deals, seed, contract, data, gas, file }: DocumentFlags,
-): { readonly profile: string; readonly [field: string]: unknown } {
-  const { fee, validityHeights } = workload
-  const isFile = isProfileFile(profile)
-  const chosen =
-    (isFile ? 'module' : profile) ?? (replay === undefined ? workload.profile : 'replay')
-  const base = chosen === workload.profile ? workload : { profile: chosen, fee, validityHeights }
-  return {
-    ...base,
-    ...(crossShard === undefined ? {} : { crossShard }),
-    ...(deals === undefined ? {} : { deals }),
-    ...(isFile ? { file: profile } : {}),
-    ...(replay === undefined ? {} : { files: replay }),
-    ...(rows === undefined ? {} : { rows: numberOr(rows, 0) }),
-    ...(contract === undefined ? {} : { contract }),
-    ...(data === undefined ? {} : { data }),
-    ...(gas === undefined ? {} : { gas: numberOr(gas, 0) }),
-    ...(file === undefined ? {} : { file }),
-    seed: numberOr(seed, workload.seed),
-  }
+function loadTestWith(
+  base: LoadTest,
+  flags: DocumentFlags,
+  settings: readonly Setting[],
+  problems: string[],
+): LoadTest | null {
+  const isSearch =
+    flags.search === true ||
+    base.spec.search !== undefined ||
+    settings.some(({ field }) => field.keys[0] === 'search')
+  const all = [
+    ...workloadSettings(flags),
+    ...(isSearch ? searchSettings(base, flags, problems) : scheduleSettings(base, flags)),
+    ...limitSettings(flags.slo, isSearch, problems),
+    ...settings,
+  ]
+  // A change of profile drops the fields of the former one.
+  const { profile, fee, validityHeights, seed } = base.spec.workload
+  const chosen = all.findLast(({ field }) => field.keys.join('.') === 'workload.profile')
+  const isKept = chosen === undefined || chosen.value === profile
+  const workload = isKept ? base.spec.workload : { fee, validityHeights, seed }
+  const document = { ...base, spec: { ...base.spec, workload } }
+  return withSettings(document, all, problems)
 }
 
-interface Step {
-  readonly rate: number
-  readonly for: string
+function workloadSettings(flags: DocumentFlags): readonly Setting[] {
+  const module = isProfileFile(flags.profile) ? flags.profile : undefined
+  const profile = module ? 'module' : (flags.profile ?? (flags.replay && 'replay'))
+  return [
+    ...flag('--profile', 'workload.profile', profile),
+    ...flag('--profile', 'workload.file', module),
+    ...flag('--replay', 'workload.files', flags.replay),
+    ...flag('--cross-shard', 'workload.crossShard', flags.crossShard),
+    ...(['rows', 'seed', 'contract', 'data', 'gas', 'file'] as const).flatMap((name) =>
+      flag(`--${name}`, `workload.${name}`, flags[name]),
+    ),
+  ]
 }
 
-/** The schedule, replaced by a single step if `--rate` or `--duration` was passed. */
-function scheduleOf(
-  schedule: readonly Step[],
-  { rate, duration }: DocumentFlags,
-): readonly unknown[] {
-  if (rate === undefined && duration === undefined) return schedule
-  const totalMs = schedule.reduce((total, step) => total + durationMs(step.for), 0)
-  return [{ rate: numberOr(rate, schedule[0]?.rate ?? 0), for: duration ?? `${totalMs}ms` }]
+/** `--rate` and `--duration` replace the schedule by a single phase. */
+function scheduleSettings({ spec }: LoadTest, { rate, duration }: DocumentFlags): Setting[] {
+  if (rate === undefined && duration === undefined) return []
+  const { schedule } = spec.arrivals
+  const totalMs = schedule.reduce((total, phase) => total + durationMs(phase.for), 0)
+  return [
+    ...flag('--rate', 'arrivals.schedule', [{ rate: schedule[0]?.rate, for: `${totalMs}ms` }]),
+    ...flag('--rate', 'arrivals.schedule[0].rate', rate),
+    ...flag('--duration', 'arrivals.schedule[0].for', duration),
+  ]
 }
 
-function checkedWith(value: unknown, problems: string[]) {
-  const found = checkDocument(value)
-  if (!hasProblems(found)) return found
-  for (const { path, expected, got } of found) {
-    const isSignedFile = path === 'spec.workload.file' && expected.includes('signed')
-    const flag = isSignedFile ? '--file' : flagOfPath[path.replace(/\[\d+\]$/, '')]
-    problems.push(flagProblem(flag ?? path, expected, got))
-  }
-  return null
+function searchSettings({ spec }: LoadTest, { rate, duration }: DocumentFlags, problems: string[]) {
+  const expected = 'none in a search: for the length of a trial, use --set search.trial=TIME'
+  if (duration !== undefined) problems.push(flagProblem('--duration', expected, duration))
+  return [
+    ...flag('--search', 'search', { ...spec.search }),
+    ...flag('--rate', 'search.rateMin', rate),
+  ]
 }
 
-/** A whole number as typed; anything else stays text, for the schema to say what it expected. */
-function numberOr(text: string | undefined, otherwise: number): number | string {
-  if (text === undefined) return otherwise
-  return /^-?[0-9]{1,15}$/.test(text) ? Number(text) : text
+/** `--slo`, such as `p99=2s,p50=500ms`. Only a search has a limit for the median. */
+function limitSettings(slo: string | undefined, isSearch: boolean, problems: string[]): Setting[] {
+  return (slo?.split(',') ?? []).flatMap((part) => {
+    const [, name, limit] = /^(p50|p99)=(.*)$/.exec(part) ?? []
+    if (name === 'p99' || (name === 'p50' && isSearch))
+      return flag(`--slo ${name}`, `${isSearch ? 'search' : 'criteria'}.${name}Max`, limit)
+    const expected = 'p99=TIME or, in a search, p50=TIME'
+    problems.push(flagProblem('--slo', expected, JSON.stringify(part)))
+    return []
+  })
 }

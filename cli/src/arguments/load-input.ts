@@ -10,6 +10,7 @@ import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
 import { problemsOfSelector } from '@shardnet/operator/plan'
 import { availableParallelism } from 'node:os'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { fieldProblem } from './fields.ts'
 import { typedChunks } from './typed-file.ts'
 
 /** The properties of a testnet that limit which workloads it can take. */
@@ -60,12 +61,12 @@ function asInput<T>(read: () => T): T {
 /** The error lines for a load's files and, given a `place`, for what that testnet cannot run. */
 export function problemsOfInput(
   loadTest: LoadTest,
-  { rate, search }: { readonly rate?: string; readonly search?: boolean },
+  { rate }: { readonly rate?: string },
   place: LoadPlace | null,
 ): readonly string[] {
   try {
     const input = loadInputOf(loadTest)
-    if (rate !== undefined && input.arrivals.process === 'recorded' && search !== true)
+    if (rate !== undefined && input.arrivals.process === 'recorded' && !loadTest.spec.search)
       return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
     return place === null ? [] : impossibleIn(input, place)
   } catch (error) {
@@ -77,8 +78,8 @@ export function problemsOfInput(
 /** Everything that makes a load impossible in a place, one line each. */
 export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly string[] {
   const surroundings = { ...place, cores: availableParallelism() }
-  return problemsOfLoad(input.workload, input.arrivals, surroundings).map(
-    ({ path, expected, got }) => flagProblem(path, expected, got),
+  return problemsOfLoad(input.workload, input.arrivals, surroundings).map((problem) =>
+    fieldProblem(problem),
   )
 }
 
@@ -89,7 +90,7 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
 export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
   const { workload } = loadInputOf(loadTest)
   const problems = problemsOfWorkload(workload, place)
-  refuse(problems.map(({ path, expected, got }) => flagProblem(path, expected, got)))
+  refuse(problems.map((problem) => fieldProblem(problem)))
   return workload
 }
 

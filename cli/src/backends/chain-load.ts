@@ -5,6 +5,7 @@ import {
   hasRefundFailed,
   moneyText,
   searchDefaultsOf,
+  searchRequestOf,
 } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { ChainFlags } from '../arguments/chain-flags.ts'
@@ -15,7 +16,6 @@ import { type DocumentFlags, readLoad } from '../arguments/flags.ts'
 import { InputError } from '../process/input-error.ts'
 import { placeProblemsOf, textStream, writeJson } from '../arguments/output.ts'
 import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
-import { type SearchFlags, searchOf, searchOfDocument } from '../arguments/search-flags.ts'
 import { openRunView, type RunView } from '../view/run-view.ts'
 import { trialText } from '../view/search-text.ts'
 import { summaryText } from '../view/summary.ts'
@@ -23,7 +23,7 @@ import { factsOf } from './facts.ts'
 import { isInterruption, watchInterrupts } from '../process/interrupt.ts'
 import { exitCodeOfRun, reportFilesFor, writeReport } from '../results/results.ts'
 
-interface Flags extends ChainFlags, DocumentFlags, SearchFlags, PriceFlags {
+interface Flags extends ChainFlags, DocumentFlags, PriceFlags {
   readonly target?: readonly string[]
   readonly out?: string
   readonly json?: string
@@ -36,8 +36,11 @@ type Target = Parameters<typeof refundSenders>[0]
  * @throws {InputError} before any sender is paid; LoadError when the chain cannot be reached.
  */
 export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode> {
-  const chain = readChain(flags, base)
-  const load = loadOf(base, flags)
+  // These flags describe the chain's transactions, and not a testnet's workload.
+  const { profile: _, contract: _to, data: _data, gas: _gas, file: _file, ...others } = flags
+  const loadTest = readLoad(base, others, placeProblemsOf(flags))
+  const chain = readChain(flags, loadTest)
+  const load = loadOf(loadTest, flags)
   const view = await openRunView(textStream(flags.json), { hasShards: false })
   const money =
     chain.inputs.funder === undefined
@@ -62,22 +65,18 @@ export async function loadChain(base: LoadTest, flags: Flags): Promise<ExitCode>
   }
 }
 
-function loadOf(base: LoadTest, flags: Flags) {
-  const [typed, prices] = [searchOf(flags), parsePrices(flags)]
-  // These flags describe the chain's transactions, and not a testnet's workload.
-  const { profile: _, contract: _to, data: _data, gas: _gas, file: _file, rate, ...others } = flags
-  const rated = typed === null && rate !== undefined ? { ...others, rate } : others
-  const { spec } = readLoad(base, rated, placeProblemsOf(flags))
-  const search = typed ?? searchOfDocument(spec.search, flags)
-  const given = { limits: flags.slo, rateMin: rate, rateMax: flags.rateMax }
-  const untyped = (['limits', 'rateMin', 'rateMax'] as const).filter((name) => !given[name])
-  const defaults =
-    typed === null && spec.search !== undefined ? searchDefaultsOf(spec.search) : untyped
+function loadOf({ spec }: LoadTest, flags: Flags) {
+  const prices = parsePrices(flags)
+  const search = spec.search && {
+    ...searchRequestOf(spec.search),
+    // A first rate that was typed holds, also if it equals the default of the field.
+    defaults: searchDefaultsOf(spec.search).filter((name) => name !== 'rateMin' || !flags.rate),
+  }
   return {
     arrivals: arrivalsOf(spec.arrivals),
     criteria: criteriaOf(spec.criteria),
     seed: spec.workload.seed,
-    search: search && { ...search, defaults },
+    search: search ?? null,
     ...(prices === undefined ? {} : { prices }),
   }
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { withLoadFlags, withTestnetFlags } from '../arguments/command.ts'
+import { withLoadFlags, withNameFlag, withSetFlag, withTestnetFlags } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, readRun } from '../arguments/flags.ts'
 
@@ -12,7 +12,7 @@ export function addConfig(program: Command, end: (code: ExitCode) => void): void
     .description(
       'print the effective Testnet and LoadTest, with all defaults and a comment on each field',
     )
-  withLoadFlags(withTestnetFlags(print)).action(
+  withSetFlag(withNameFlag(withLoadFlags(withTestnetFlags(print)))).action(
     async (file: string | undefined, flags: DocumentFlags) => {
       const { explainedYaml } = await import('../view/explained-yaml.ts')
       const { testnet, loadTest } = readRun(file, { ...flags, cluster: true })

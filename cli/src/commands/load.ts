@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
-import { isEvmWorkload, type SearchRequest } from '@shardnet/load-generator/schema'
+import { isEvmWorkload, type SearchRequest, searchRequestOf } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ChainFlags, typedChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
@@ -13,20 +13,21 @@ import {
   withLoadFlags,
   withOutputFlags,
   withPriceFlags,
-  withTrialFlags,
+  withSearchFlags,
+  withSetFlag,
 } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { parseSettings } from '../arguments/fields.ts'
 import { type DocumentFlags, isProfileFile, readLoad } from '../arguments/flags.ts'
 import { flagProblem, refuse } from '../process/input-error.ts'
 import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
 import type { TestnetAccess } from '../testnet/testnet-access.ts'
 import type { SearchOnTestnet } from '../backends/search.ts'
-import { type SearchFlags, searchOf, searchOfDocument } from '../arguments/search-flags.ts'
 import type { RunView } from '../view/run-view.ts'
 import { commandText } from '../process/command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
 
-interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags, ClusterFlags, ChainFlags {
+interface LoadFlags extends DocumentFlags, PriceFlags, ClusterFlags, ChainFlags {
   readonly cluster?: boolean
   readonly out?: string
   readonly json?: string
@@ -40,6 +41,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     .argument('[FILE|TESTNET]', 'YAML file with a LoadTest, or a testnet of this machine')
     .summary('put load on a testnet or another chain, and report on it')
     .description('put load on a running testnet, or on an EVM or CometBFT chain, and report on it')
+  withSetFlag(withSearchFlags(withLoadFlags(command)), 'workload.deals=20%')
     .option(
       '--name <TESTNET>',
       'name of the testnet (default: the one named in FILE, or the running one)',
@@ -52,10 +54,7 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
       '--cluster',
       'run the load as a LoadTest in a Kubernetes cluster, and wait for its verdict',
     )
-    .option('--search', 'find the highest sustainable rate, then check recovery from an overload')
-    .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
-  withPriceFlags(withLoadFlags(withTrialFlags(command)))
-  withChainFlags(withClusterFlags(withOutputFlags(command))).action(
+  withChainFlags(withPriceFlags(withClusterFlags(withOutputFlags(command)))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
       const { localPlace } = await import('../process/place.ts')
       const { fileOrTestnet } = await import('../arguments/testnet-name.ts')
@@ -70,7 +69,6 @@ const NOT_IN_CLUSTER = [
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
   ['budget', '--budget', 'a LoadTest has no budget'],
-  ['search', '--search', 'set spec.search in FILE'],
 ] as const
 
 async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
@@ -79,14 +77,10 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
   )
   for (const flag of typedChainFlags(flags))
     problems.push(`${flag}: not allowed with --cluster: set spec.chain in FILE`)
-  if (flags.overload === false)
-    problems.push('--no-overload: not allowed with --cluster: set spec.search in FILE')
   if (file === undefined && flags.name === undefined)
     problems.push(flagProblem('FILE', 'a LoadTest, or --name with a Testnet', 'neither'))
   refuse(problems)
-  searchOf(flags)
   const loadTest = readLoad(await baseOf(file, flags), flags, placeProblemsOf(flags))
-  searchOfDocument(loadTest.spec.search, flags)
   const { workloadConfigMap } = loadTest.spec
   if (workloadConfigMap === undefined)
     refuse((await import('../arguments/load-input.ts')).problemsOfInput(loadTest, flags, null))
@@ -104,7 +98,9 @@ async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<
 
 async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
   refuse(strayClusterFlags(flags, '--cluster'))
-  const isChain = typedChainFlags(flags).length > 0
+  const settings = parseSettings(flags.set, ['LoadTest'], [])
+  const isChain =
+    typedChainFlags(flags).length > 0 || settings.some(({ field }) => field.keys[0] === 'chain')
   if (isChain) (await import('../arguments/chain-input.ts')).mustBeReadable(file)
   const read =
     file !== undefined || isChain ? await baseOf(file, isChain ? { name: 'chain' } : flags) : null
@@ -121,12 +117,10 @@ const PREPARING_SHOWN_MS = 3_000
 
 /** @param read the LoadTest of FILE, if one was given. */
 async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCode> {
-  const typed = searchOf(flags)
   const prices = parsePrices(flags)
-  const { rate: _, ...others } = flags
   const base = read ?? (await baseOf(undefined, flags))
-  const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
-  const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
+  const loadTest = readLoad(base, flags, placeProblemsOf(flags))
+  const search = loadTest.spec.search ? searchRequestOf(loadTest.spec.search) : null
   const { loadInputOf, problemsOfInput } = await import('../arguments/load-input.ts')
   refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
   const { withoutTokens } = await import('../arguments/chain-input.ts')

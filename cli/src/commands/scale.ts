@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { jsonOption, withReshardFlag } from '../arguments/command.ts'
+import { jsonOption, withSetFlag } from '../arguments/command.ts'
 import type { ExitCode } from '../process/exit-code.ts'
 import { readChange } from '../arguments/flags.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
@@ -8,7 +8,7 @@ import { placeProblemsOf } from '../arguments/output.ts'
 interface ScaleFlags {
   readonly name?: string
   readonly validators?: string
-  readonly reshard?: string
+  readonly set?: readonly string[]
   readonly drainTimeout?: string
   readonly json?: string
 }
@@ -16,7 +16,6 @@ interface ScaleFlags {
 const EPILOGUE = `
 Ctrl-C exits this command, but the resharding continues. Run scale again to change or undo it.
 The exit code is 1 if the testnet is not resharded; the last lines say why.
-To change the protocol, edit the Testnet's FILE and pass it to the "up" command.
 For a testnet in a cluster, use: kubectl scale testnet NAME --replicas=N`
 
 /** `shardnet scale`: hands the ledger of a running testnet to another number of shards. */
@@ -28,7 +27,7 @@ export function addScale(program: Command, end: (code: ExitCode) => void): void 
     .description('change the number of shards of a running testnet, and keep its ledger')
     .option('--name <TESTNET>', 'testnet of this machine (default: the running one)')
     .option('--validators <N>', 'number of validators per shard (default: unchanged)')
-  withReshardFlag(command)
+  withSetFlag(command, 'reshard=Recreate, which discards the ledger')
     .option(
       '--drain-timeout <TIME>',
       'resume the old shards if they have not drained in this time (default: 60s + 10 view timeouts + 0.5s per shard)',

@@ -6,7 +6,8 @@ import {
   withLoadFlags,
   withModeFlag,
   withOutputFlags,
-  withPriceFlags,
+  withNameFlag,
+  withSetFlag,
   withTestnetFlags,
 } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
@@ -14,14 +15,13 @@ import { type DocumentFlags, readRun } from '../arguments/flags.ts'
 import { flagProblem, refuse } from '../process/input-error.ts'
 import { faultProblems } from '../arguments/load-input.ts'
 import { bytesText, shardsText } from '../view/format.ts'
-import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
 import { commandText } from '../process/command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
 import { softwareVersion } from '../process/place.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 
-interface StartFlags extends DocumentFlags, PriceFlags {
+interface StartFlags extends DocumentFlags {
   readonly mode?: string
   readonly listen?: string
   readonly simulate?: true
@@ -35,9 +35,12 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .command('start')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
-    .option('--simulate', 'simulate the run, with a modelled machine for each validator')
-  withListenFlag(withModeFlag(withTestnetFlags(command)))
-  withOutputFlags(withPriceFlags(withLoadFlags(command))).action(
+  withLoadFlags(withTestnetFlags(command))
+  withSetFlag(command).option(
+    '--simulate',
+    'simulate the run, with a modelled machine for each validator',
+  )
+  withOutputFlags(withListenFlag(withModeFlag(withNameFlag(command)))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )
 }
@@ -51,8 +54,6 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     for (const [flag, got] of [
       ['--mode', flags.mode],
       ['--listen', flags.listen],
-      ['--price-per-hour', flags.pricePerHour],
-      ['--budget', flags.budget],
     ] as const)
       if (got !== undefined) problems.push(flagProblem(flag, 'none with --simulate', got))
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
@@ -62,7 +63,6 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   }
   const { testnet, loadTest } = documents
   refuse(faultProblems(loadTest.spec.faults, testnet.spec))
-  const prices = parsePrices(flags)
   await refuseUnavailableListen(flags.listen)
   const { shards, validatorsPerShard } = testnet.spec
   stream.write(
@@ -80,7 +80,6 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   })
   const finished = await startRun({
     documents: { testnet, loadTest },
-    prices,
     isNamed: flags.name !== undefined || file !== undefined,
     mode,
     listen: flags.listen,

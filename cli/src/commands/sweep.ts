@@ -10,8 +10,9 @@ import {
   collect,
   withLoadFlags,
   withModeFlag,
-  withShapeFlags,
-  withTrialFlags,
+  withSearchFlags,
+  withSetFlag,
+  withTestnetFlags,
 } from '../arguments/command.ts'
 import { commandText } from '../process/command-text.ts'
 import type { ExitCode } from '../process/exit-code.ts'
@@ -49,12 +50,12 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
     )
     .option('--simulate', 'simulate the runs, with a modelled machine for each validator')
     .option('--cluster', 'make the runs in a Kubernetes cluster that has the operator')
-    .option('--search', 'find the highest sustainable rate at each point')
     .option(
       '--out <DIR>',
       'folder for CSV, plots and reports; a sweep resumes from what is in it (default: one named after its points)',
     )
-  withClusterFlags(withLoadFlags(withTrialFlags(withModeFlag(withShapeFlags(command))))).action(
+  withSetFlag(withSearchFlags(withLoadFlags(withTestnetFlags(command))))
+  withClusterFlags(withModeFlag(command)).action(
     async (file: string | undefined, flags: SweepFlags) => end(await sweep(file, flags)),
   )
 }

@@ -5,11 +5,12 @@ import {
   jsonOption,
   withListenFlag,
   withModeFlag,
-  withReshardFlag,
+  withNameFlag,
+  withSetFlag,
   withTestnetFlags,
 } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
-import { readChange, readRun } from '../arguments/flags.ts'
+import { readChange, readTestnet } from '../arguments/flags.ts'
 import { placeProblemsOf, textStream, writeJson } from '../arguments/output.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
@@ -35,7 +36,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
       'YAML file with a Testnet, or a testnet to resume (default: the existing testnet, or else a new one)',
     )
     .description('launch a testnet and keep it running, or change a running one')
-  withReshardFlag(withListenFlag(withModeFlag(withTestnetFlags(command))))
+  withSetFlag(withListenFlag(withModeFlag(withNameFlag(withTestnetFlags(command)))))
     .option('--detach', 'exit once every shard commits, and leave the testnet running')
     .option(
       '--snapshot <FILE...>',
@@ -102,8 +103,8 @@ async function documentFor(
   const { file, flags } = fileOrTestnet(place, argument, typed)
   const known =
     file === undefined ? documentOf(place, flags.name ?? meantAmong(listTestnets(place))) : null
-  if (known === null) return readRun(file, flags, problems).testnet
-  const testnet = readChange(known, flags, problems)
+  const testnet =
+    known === null ? readTestnet(file, flags, problems) : readChange(known, flags, problems)
   if (testnet === null || problems.length > 0) throw new InputError(problems)
   return testnet
 }

@@ -5,7 +5,7 @@ import type { ExitCode } from '../process/exit-code.ts'
 import type { ReplaceFlags } from '../backends/replace.ts'
 
 const EPILOGUE = `
-The testnet must have --keys distributed. Disks are deleted in the order given, each as soon as
+The testnet needs genesis.keys: Distributed. Disks are deleted in the order given, each as soon as
 its committee has a quorum without it. A replacement that has begun continues if this command exits.
 The exit code is 1 if a validator does not vote in time.`
 

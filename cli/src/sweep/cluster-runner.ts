@@ -1,10 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import {
-  arrivalsOf,
-  scheduleMs,
-  type SearchRequest,
-  type SearchSpec,
-} from '@shardnet/load-generator/schema'
+import { arrivalsOf, scheduleMs } from '@shardnet/load-generator/schema'
 import type { RunDocuments } from '@shardnet/operator/api'
 import {
   ClusterError,
@@ -95,30 +90,12 @@ function documentsForCluster({
     ? TRIALS_ALLOWED * search.trialMs
     : scheduleMs(arrivalsOf(loadTest.spec.arrivals))
   const { ttl = `${Math.ceil((loadMs + TTL_MARGIN_MS) / 60_000)}m` } = testnet.spec
-  const spec = search ? { ...loadTest.spec, search: searchSpecOf(search) } : loadTest.spec
   return {
     testnet: {
       ...testnet,
       metadata: { ...testnet.metadata, name: 'sweep' },
       spec: { ...testnet.spec, ttl },
     },
-    loadTest: { ...loadTest, metadata: { ...loadTest.metadata, name: 'sweep' }, spec },
-  }
-}
-
-function searchSpecOf({
-  limits,
-  rateMin,
-  rateMax,
-  trialMs,
-  hasOverload,
-}: SearchRequest): SearchSpec {
-  return {
-    rateMin,
-    rateMax,
-    trial: `${trialMs}ms`,
-    overload: hasOverload,
-    ...(limits.p50MaxMs === null ? {} : { p50Max: `${limits.p50MaxMs}ms` }),
-    ...(limits.p99MaxMs === null ? {} : { p99Max: `${limits.p99MaxMs}ms` }),
+    loadTest: { ...loadTest, metadata: { ...loadTest.metadata, name: 'sweep' } },
   }
 }

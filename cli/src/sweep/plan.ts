@@ -5,6 +5,7 @@ import {
   durationMs,
   scheduleMs,
   type SearchRequest,
+  searchRequestOf,
 } from '@shardnet/load-generator/schema'
 import { type FaultPlan, nearestNames, type RunDocuments } from '@shardnet/operator/api'
 import { type Mode, modeOfNew, refuseDocument } from '@shardnet/operator/local'
@@ -16,21 +17,19 @@ import { type DocumentFlags, hasLocalFiles, readRun } from '../arguments/flags.t
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { faultProblems, loadInputOf } from '../arguments/load-input.ts'
 import { resolveTyped, softwareVersion } from '../process/place.ts'
-import { type SearchFlags, searchOf, searchOfDocument } from '../arguments/search-flags.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
-import { type Field, fieldPaths, findField, withField } from './fields.ts'
+import { fieldPaths, findField, parseSettings } from '../arguments/fields.ts'
 import type { Axis, SweepMode } from './sweep.ts'
 
 /** The flags that describe one run of a sweep, as unparsed text. */
-export interface RunFlags extends DocumentFlags, SearchFlags {
+export interface RunFlags extends DocumentFlags {
   readonly mode?: string
 }
 
 /** The flags that can be varied, without their dashes. */
 export const VARIABLE_FLAGS: readonly string[] = [
-  ...'shards validators regions round-trips reconfigure-every keys mode duration rate'.split(' '),
-  ...'slo failed-max cross-shard deals profile replay rows seed trial rate-max'.split(' '),
-  'evm-chains',
+  ...'shards validators regions evm-chains mode duration rate slo'.split(' '),
+  ...'cross-shard profile replay rows seed'.split(' '),
 ]
 
 /** The fields, or groups of fields, that have an effect only in a Kubernetes cluster. */
@@ -70,6 +69,7 @@ const WITHOUT_EFFECT: readonly (readonly [
     // The lengths of the phases still limit the replay.
     ({ hasRecordedTimes }, path) => hasRecordedTimes && !/\d\.for$/.test(path),
   ],
+  [['arrivals'], 'in a search', ({ search }) => search !== null],
   [
     ['criteria.p99Max'],
     'in a search with a limit of its own',
@@ -200,6 +200,9 @@ function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonl
     const expected = `a flag or a field of the manifest, such as ${nearest.join(', ')}`
     return [flagProblem('--vary', expected, JSON.stringify(name))]
   }
+  const set = parseSettings(flags.set, [field.kind], [])
+  if (set.some((each) => each.field.keys.join() === field.keys.join()))
+    return [`--set ${name}: not allowed with --vary ${name}, which sets it for each point`]
   return mode !== 'cluster' && isAmong(field.keys.join('.'), ONLY_IN_CLUSTER)
     ? [flagProblem('--vary', `--cluster with ${name}, which has no effect elsewhere`, 'none')]
     : []
@@ -238,28 +241,22 @@ function readPoints(request: SweepRequest, axes: readonly Axis[]): readonly Poin
 }
 
 function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonly string[]) {
-  const flags = { ...request.flags }
-  const fields: (readonly [Field, string])[] = []
+  const flags = { ...request.flags, set: [...(request.flags.set ?? [])] }
   for (const [index, { name }] of axes.entries()) {
     const text = values[index] ?? ''
-    const field = VARIABLE_FLAGS.includes(name) ? null : findField(name)
-    if (field === null) Reflect.set(flags, flagKey(name), name === 'replay' ? [text] : text)
-    else fields.push([field, text])
+    if (!VARIABLE_FLAGS.includes(name)) flags.set.push(`${name}=${text}`)
+    else Reflect.set(flags, flagKey(name), name === 'replay' ? [text] : text)
   }
   const problems: string[] = []
   const typedMode = parseMode(flags.mode, problems)
   if (request.mode !== 'local' && flags.mode !== undefined)
     problems.push(flagProblem('--mode', 'none with --simulate or --cluster', flags.mode))
-  const typedSearch = searchOf(flags)
-  const { rate: _, ...ofSearch } = flags
-  const ofLoad = request.file === undefined ? { duration: DEFAULT_DURATION, ...flags } : flags
-  const documents = readRun(request.file, typedSearch === null ? ofLoad : ofSearch, problems, {
-    maySearch: true,
-    edit: (document) => fields.reduce((edited, each) => withField(edited, ...each), document),
-  })
-  const search = typedSearch ?? searchOfDocument(documents.loadTest.spec.search, flags)
-  if (search !== null) refuse(problemsOfSearch(documents, fields, typedSearch !== null))
+  // It comes first, so that `--set` and `--vary` can change the schedule.
+  if (request.file === undefined && flags.duration === undefined)
+    flags.set.unshift(`arrivals.schedule[0].for=${DEFAULT_DURATION}`)
+  const documents = withoutOverload(readRun(request.file, flags, problems, { maySearch: true }))
   const { spec } = documents.loadTest
+  const search = spec.search ? searchRequestOf(spec.search) : null
   if (request.mode === 'local') {
     refuseDocument(documents.testnet, typedMode)
     refuse(faultProblems(spec.faults, documents.testnet.spec))
@@ -270,9 +267,14 @@ function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonl
   refuse(problemsOfLateFaults(spec.faults, scheduleMs(arrivals)))
   const hasRecordedTimes = arrivals.process === 'recorded'
   const stamps = isLocal ? fileStamps(spec.workload) : []
-  // A sweep skips the overload phase at the end of a search, which adds nothing to its figures.
-  const plainSearch = search && { ...search, hasOverload: false }
-  return { documents, search: plainSearch, typedMode, hasRecordedTimes, stamps }
+  return { documents, search, typedMode, hasRecordedTimes, stamps }
+}
+
+/** The overload at the end of a search adds nothing to the figures of a sweep. */
+function withoutOverload({ testnet, loadTest }: RunDocuments): RunDocuments {
+  const { search } = loadTest.spec
+  const spec = { ...loadTest.spec, ...(search && { search: { ...search, overload: false } }) }
+  return { testnet, loadTest: { ...loadTest, spec } }
 }
 
 /** An error line for each fault that would begin at or after the end of a load of `loadMs`. */
@@ -283,20 +285,6 @@ function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: number): rea
       ? flagProblem(`spec.faults[${index}].at`, expected, at)
       : [],
   )
-}
-
-function problemsOfSearch(
-  { loadTest: { spec } }: RunDocuments,
-  fields: readonly (readonly [Field, string])[],
-  isByFlag: boolean,
-): readonly string[] {
-  const ignored = fields
-    .filter(([{ keys }]) => keys[0] === 'arrivals' || (isByFlag && keys[0] === 'search'))
-    .map(([{ keys }]) =>
-      flagProblem('--vary', 'no field that the search overrides', keys.join('.')),
-    )
-  const { length } = spec.faults
-  return length === 0 ? ignored : [flagProblem('spec.faults', 'none in a search', String(length))]
 }
 
 function planRun(point: Point, repeat: number, mode: SweepMode, isDense: boolean): PlannedRun {

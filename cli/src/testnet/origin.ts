@@ -9,7 +9,8 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import { SnapshotError } from '@shardnet/protocol/snapshot'
 import type { Payee } from '@shardnet/protocol/wire'
 import { isDeepStrictEqual } from 'node:util'
-import { type DocumentFlags, readChange, readRun } from '../arguments/flags.ts'
+import { fieldProblem } from '../arguments/fields.ts'
+import { type DocumentFlags, readChange, readTestnet } from '../arguments/flags.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { readTypedBytes } from '../arguments/typed-file.ts'
 import { parseHash } from '../arguments/typed-hash.ts'
@@ -102,7 +103,9 @@ function seededDocument(
   }
   const problems: string[] = []
   const document =
-    manifest === undefined ? readChange(like, flags, problems) : readRun(manifest, flags).testnet
+    manifest === undefined
+      ? readChange(like, flags, problems)
+      : readTestnet(manifest, flags, problems)
   if (document === null) throw new InputError(problems)
   for (const [field, value] of Object.entries(genesis)) {
     const got = JSON.stringify(Reflect.get(document.spec.genesis, field))
@@ -111,8 +114,8 @@ function seededDocument(
       problems.push(flagProblem(`spec.genesis.${field}`, expected, got))
   }
   problems.push(...evmProblems(document, source))
-  for (const { path, expected, got } of successorProblems(document.spec.protocol, 'spec.protocol'))
-    problems.push(flagProblem(path, expected, got))
+  for (const problem of successorProblems(document.spec.protocol, 'spec.protocol'))
+    problems.push(fieldProblem(problem))
   refuse(problems)
   return document
 }

@@ -75,11 +75,11 @@ test('no message assumes a clone, or that npx is how the command was started', (
 
 test('every message that suggests a command which deletes a ledger says so', () => {
   const losing =
-    /.*(?:--remove-data|\$\{[^}]*removeData|--reshard Recreate|with its data|remove its folder).*/g
+    /.*(?:--remove-data|\$\{[^}]*removeData|--set reshard=Recreate|with its data|remove its folder).*/g
   const lines = found(losing)
   assert.ok(lines.length >= 3)
   const isPlain =
-    /To remove it: \$\{removeData|--reshard Recreate discards|\.option\('--remove-data/
+    /To remove it: \$\{removeData|--set reshard=Recreate discards|\.option\('--remove-data/
   assert.deepEqual(
     lines.filter((line) => !isPlain.test(line)),
     [],

@@ -21,8 +21,8 @@ test('a run is refused before it starts if its profile does not fit its chains',
     [{ profile: 'erc20' }, /no Ethereum chains \(start one with --evm/],
     [{ evm: true, profile: 'cells' }, /could overwrite the state of contracts/],
     [{ evm: true, profile: 'mix' }, /could overwrite the state of contracts/],
-    [{ evm: true, profile: 'call' }, /--contract: expected a contract/],
-    [{ evm: true, profile: 'signed' }, /--file: expected a file/],
+    [{ evm: true, profile: 'call' }, /expected a contract.* --set workload.contract=/],
+    [{ evm: true, profile: 'signed' }, /expected a file.* --set workload.file=/],
     [{ evmChains: '3' }, /--evm-chains: expected a power of two/],
   ] as const
   for (const [flags, reason] of refusals) assert.throws(() => readRun(undefined, flags), reason)

@@ -12,7 +12,7 @@ test('a search refuses a budget and faults, which it would ignore', () => {
   const searching = loadWith({ search: SearchSpec.parse({}) })
   assert.throws(() => readLoad(BASE, { search: true, budget: '4' }), /--budget: expected none/)
   assert.throws(() => readLoad(searching, { budget: '4' }), /--budget: expected none/)
-  assert.throws(() => readLoad(faulty, { search: true }), /spec.faults: expected none/)
+  assert.throws(() => readLoad(faulty, { search: true }), /spec.faults: expected no faults/)
   assert.doesNotThrow(() => readLoad(faulty, { budget: '4' }))
   assert.doesNotThrow(() => readLoad(BASE, { search: true }))
 })

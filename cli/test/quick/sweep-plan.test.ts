@@ -7,7 +7,7 @@ import { planOfDocuments } from '@shardnet/large-scale'
 import { API_VERSION } from '@shardnet/operator/api'
 import { InputError } from '../../src/process/input-error.ts'
 import { createProgram } from '../../src/program.ts'
-import { fieldPaths, findField } from '../../src/sweep/fields.ts'
+import { fieldPaths, findField } from '../../src/arguments/fields.ts'
 import {
   IGNORED_NAMES,
   planSweep,
@@ -80,7 +80,7 @@ test('every field that an error may suggest is found, and every flag of a run ca
   assert.equal(findField('resources.limits.cpu')?.kind, 'Testnet')
   assert.equal(findField('LoadTest.resources.limits.cpu')?.kind, 'LoadTest')
   const sweep = createProgram(() => undefined).commands.find((each) => each.name() === 'sweep')
-  const ofSweep = /^(?:vary|repeat|out|kubeconfig|context|namespace)$/
+  const ofSweep = /^(?:vary|set|repeat|out|kubeconfig|context|namespace)$/
   const names = sweep?.options.filter(({ required }) => required).map((each) => each.name())
   assert.deepEqual(
     names?.filter((name) => !ofSweep.test(name)).toSorted(),
@@ -98,15 +98,24 @@ test('bad input is refused for all points at once, and names the points that hav
     ['shards=1 rate=1 seed=1', {}, /one or two/],
     ['shards=1 shards=2', {}, /each name once/],
     ['shards=1', { flags: { shards: '2' } }, /^--shards: not allowed with --vary shards/],
+    [
+      'genesis.seed=a',
+      { flags: { set: ['spec.genesis.seed=b'] } },
+      /^--set genesis.seed: not allowed/,
+    ],
     ['shards=1,2 spec.shards=3', {}, /the same run at shards=1, .* and shards=2/],
     ['seed=1,2', { repeats: 2 }, /the same run at seed=2 and repeat 2 of seed=1$/],
     ['faults[0].action=kill faults[0].selector.shards=1,2', {}, /below 2 .*shards=2\)$/],
     ['generators=1,2', {}, /--cluster with generators/],
     ['storage.className=a,b', {}, /--cluster with storage.className/],
     ['faults[0].at=1s,1m', { file }, /ends at 30s, got 1m \(at .*at=1m\)$/],
-    ['keys=dealer,distributed', { flags: { mode: 'dense' } }, /--mode: .*\(at keys=distributed\)/],
-    ['arrivals.process=constant', { flags: { search: true } }, /that the search overrides/],
-    ['deals=0%,5%', { mode: 'simulated', check: planOfDocuments }, /deals: .*\(at deals=5%\)/],
+    ['genesis.keys=Dealer,Distributed', { flags: { mode: 'dense' } }, /--mode: .*=Distributed\)/],
+    ['arrivals.process=constant', { flags: { search: true } }, /none in a search/],
+    [
+      'workload.deals=0%,5%',
+      { mode: 'simulated', check: planOfDocuments },
+      /deals: .*\(at workload.deals=5%\)/,
+    ],
   ]
   for (const [vary, request, ...expected] of refused) {
     const lines = problemsOf(vary, request)

@@ -11,7 +11,7 @@ test('four shards of four lose a machine with one member of each, and all vote a
   const testnet = LocalTestnet.forTest(context)
   const spec = { shards: 4, genesis: { accountsPerShard: 100 } }
   testnet.writeTestnet('local', spec, 'testnet.json')
-  await testnet.expect('up testnet.json --detach --keys distributed', /^0 /)
+  await testnet.expect('up testnet.json --detach --set genesis.keys=Distributed', /^0 /)
   const committeesNow = async () =>
     must((await observeStatus(await testnet.status())).reconfiguration, 'seats').committees
   const committees = await committeesNow()

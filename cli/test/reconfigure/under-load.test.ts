@@ -36,7 +36,7 @@ test('two shards pass 20 configurations with one validator dead, which then rejo
 test('two shards of 16 validators pass ten configurations', async (context) => {
   const testnet = LocalTestnet.forTest(context)
   await testnet.expect(
-    'up --detach --shards 2 --validators 16 --mode dense --reconfigure-every 5s',
+    'up --detach --shards 2 --validators 16 --mode dense --set protocol.reconfiguration.every=5s',
     /^0 .*tolerates 5 faulty validators in total, not 5 in each\s+shard/s,
   )
   await pass(10, testnet, context)

@@ -6,7 +6,7 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
   const testnet = LocalTestnet.forTest(t)
   await testnet.expect('up --detach --shards 1', /^0 /)
   // It ends when it has seen both networks, however slow the machine is.
-  const load = testnet.start('load --rate 100 --deals 10% --duration 1h --out across')
+  const load = testnet.start('load --rate 100 --set workload.deals=10% --duration 1h --out across')
   await load.says(/1 shard +[1-9]\d+ committed\/s/)
   await testnet.expect('scale 2', /^0 /)
   // An interrupted run waits only ten seconds, so the backlog of the pause has to be gone.

@@ -35,7 +35,7 @@ function committing(shards: number): RegExp {
 test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the accounts', async (context) => {
   const testnet = LocalTestnet.forTest(context)
   const run = testnet.start(
-    'start --rate 20 --duration 10m --cross-shard 50% --deals 20% --out out',
+    'start --rate 20 --duration 10m --cross-shard 50% --set workload.deals=20% --out out',
   )
   await run.says(committing(2))
   for (const shards of [3, 1]) {

@@ -73,7 +73,7 @@ export function problemsOfWorkload(
   const refusal = (expected: string) => [{ path: 'spec.workload.profile', expected, got: profile }]
   if (isEvmWorkload(workload) && space.hasEvm !== true)
     return refusal(
-      'a profile of payments, since this testnet has no Ethereum chains (start one with --evm, or spec.genesis.evm)',
+      'a profile of payments, since this testnet has no Ethereum chains (start one with --evm)',
     )
   if (usesCells(workload) && space.hasEvm === true)
     return refusal(

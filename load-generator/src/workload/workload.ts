@@ -53,12 +53,15 @@ const allFields: AllFields = {
   ...evmProfiles.call.fields,
 }
 
+/** The most blocks during which a transaction of a load may execute. */
+export const VALIDITY_HEIGHTS_MAX = 36_000
+
 const commonFields = {
   fee: z.int().min(0).max(1_000_000).default(1).describe('Fee of each transaction.'),
   validityHeights: z
     .int()
     .min(20)
-    .max(36_000)
+    .max(VALIDITY_HEIGHTS_MAX)
     .default(4_800)
     .describe('Number of blocks of its shard during which a transaction may execute.'),
   seed: z

@@ -7,6 +7,8 @@ export interface Problem {
   readonly path: string
   readonly expected: string
   readonly got: string
+  /** A value of the field that solves the problem, if one is known. */
+  readonly suggested?: string
 }
 
 /**

@@ -38,7 +38,8 @@ export function successorProblems(document: unknown, path: string): Problem[] {
   const epochBlocks = fieldOf(document, 'epochBlocks')
   if (epochBlocks === null || epochBlocks >= SUCCESSOR_EPOCH_BLOCKS_MIN) return []
   const expected = `at least ${SUCCESSOR_EPOCH_BLOCKS_MIN} in a network that inherits a ledger`
-  return [{ path: `${path}.epochBlocks`, expected, got: String(epochBlocks) }]
+  const suggested = String(SUCCESSOR_EPOCH_BLOCKS_MIN)
+  return [{ path: `${path}.epochBlocks`, expected, got: String(epochBlocks), suggested }]
 }
 
 function timeoutProblems(document: unknown, path: string): Problem[] {

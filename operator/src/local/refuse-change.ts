@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { successorProblems } from '@shardnet/node/config'
+import { setFlagOf } from '../api/schema/problem.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { problemsOfChange } from '../plan/network/change.ts'
-import { diskProblem } from '../plan/network/disk-budget.ts'
+import { diskProblem, leastDiskSize } from '../plan/network/disk-budget.ts'
 import { NOTHING_OBSERVED, type ObservedTestnet } from '../plan/network/observed.ts'
 import { planTestnet } from '../plan/testnet/plan-testnet.ts'
 import { deriveWanted, isWanted } from '../plan/network/wanted.ts'
@@ -26,9 +27,9 @@ export function refuseChange(before: Testnet, after: Testnet): void {
       problemsOfChange(before, { ...after, spec: { ...after.spec, reshard } }).length === 0,
   )
   const hints = {
-    Live: 'On this machine, add --reshard Live, which keeps the ledger.',
+    Live: 'On this machine, add --set reshard=Live, which keeps the ledger.',
     Recreate:
-      'On this machine, choose another --name to keep this ledger; --reshard Recreate discards it.',
+      'On this machine, choose another --name to keep this ledger; --set reshard=Recreate discards it.',
   }
   const { name } = before.metadata
   const { up, removeData } = commandsFor(name)
@@ -53,7 +54,9 @@ export function refuseSmallDisks(
 ): void {
   const { disk } = planTestnet(document, { ...observedOf(document, known), origin }, 'local')
   const problem = diskProblem(disk, document.spec.storage.size, 'local')
-  if (problem !== null) throw new LocalError('unsupported', problem)
+  if (problem === null) return
+  const flag = setFlagOf({ path: 'spec.storage.size', suggested: leastDiskSize(disk, 'local') })
+  throw new LocalError('unsupported', `${problem} Use ${flag}`)
 }
 
 /**
@@ -67,8 +70,7 @@ export function refuseShortEpochs(document: Testnet, known: readonly GenerationS
   const observed = observedOf(document, known)
   const wanted = deriveWanted(document, observed, 'local')
   if (observed.generations.some((each) => isWanted(wanted, each))) return
-  const hint =
-    'Nothing has changed. Set it in the Testnet\'s FILE, and pass that to the "up" command.'
+  const hint = `Nothing has changed. Use ${setFlagOf(problem)}`
   throw new LocalError('unsupported', `${problemLine(problem)}\n${hint}`)
 }
 

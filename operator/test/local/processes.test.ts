@@ -255,7 +255,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   const wider = { shards: 2, genesis: { accountsPerShard: 4 } }
   await assert.rejects(applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Never' })), {
     code: 'unsupported',
-    message: /spec.shards: expected 1, got 2: .*spec.reshard is Never.*\n.*--reshard Live/,
+    message: /spec.shards: expected 1, got 2: .*spec.reshard is Never.*\n.*--set reshard=Live/,
   })
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
   await until('the old generation is gone', () => !old.some(isRunning))

@@ -14,6 +14,7 @@ import {
   dealShareOf,
   isEvmWorkload,
   payloadBytesMaxOf,
+  VALIDITY_HEIGHTS_MAX,
   type Workload,
 } from '../../workload/workload.ts'
 
@@ -44,6 +45,7 @@ export function problemsOfLoad(
       path: `spec.workload.${payloadFieldOf(workload)}`,
       expected: `at most ${environment.payloadBytesMax}, which the genesis allows`,
       got: String(payload),
+      suggested: String(environment.payloadBytesMax),
     })
   }
   if (environment.accountsPerShard < 2) {
@@ -136,6 +138,7 @@ function rateProblems(
       path: 'spec.workload.validityHeights',
       expected,
       got: String(workload.validityHeights),
+      ...(heights <= VALIDITY_HEIGHTS_MAX && { suggested: String(heights) }),
     })
   }
   return problems

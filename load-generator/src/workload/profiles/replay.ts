@@ -77,5 +77,12 @@ export function problemsOfReplay(
   const needed = Math.max(...placed(homes, shards).counts)
   if (needed <= accountsPerShard) return []
   const expected = `at least ${needed} for the addresses of ${facts.transfers} replayed transfers (or take fewer with --rows)`
-  return [{ path: 'spec.genesis.accountsPerShard', expected, got: String(accountsPerShard) }]
+  return [
+    {
+      path: 'spec.genesis.accountsPerShard',
+      expected,
+      got: String(accountsPerShard),
+      suggested: String(needed),
+    },
+  ]
 }

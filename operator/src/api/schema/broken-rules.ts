@@ -27,7 +27,8 @@ export function brokenRules(
         )
           return []
         const blamed = [...keys, ...namesIn(rule.field ?? '')]
-        return [problemIn(document, blamed, ruleExpectation(rule, self))]
+        const problem = problemIn(document, blamed, ruleExpectation(rule, self))
+        return [{ ...problem, ...nearestWithin(rule, self) }]
       }),
     )
 }
@@ -35,6 +36,12 @@ export function brokenRules(
 function ruleExpectation({ message, bound }: Rule, self: unknown): string {
   const text = typeof message === 'string' ? message : String(evaluated(message.cel, self))
   return bound === undefined ? text : `${bound[0]} ${String(evaluated(bound[1], self))}: ${text}`
+}
+
+/** The whole number next to a rule's bound that meets it. */
+function nearestWithin({ bound }: Rule, self: unknown): Pick<FieldProblem, 'suggested'> {
+  if (bound === undefined) return {}
+  return { suggested: String(Number(evaluated(bound[1], self)) + (bound[0] === 'at most' ? 0 : 1)) }
 }
 
 let environment: Environment | undefined

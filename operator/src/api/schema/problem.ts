@@ -24,6 +24,16 @@ export function problemIn(
   return problemAt(keys, expected, quotedValue(valueAt(value, keys)))
 }
 
+/** The flag of the command that changes a problem's field: to the suggested value, if any. */
+export function setFlagOf({
+  path,
+  suggested = 'VALUE',
+}: Pick<Problem, 'path' | 'suggested'>): string {
+  const setting = `${path.replace(/^spec\./, '')}=${suggested}`
+  // A shell reads brackets as a pattern of file names.
+  return `--set ${setting.includes('[') ? `'${setting}'` : setting}`
+}
+
 /** Every problem that a schema found with a value, in the words of `expected` and `got`. */
 export function problemsOfZodError(error: z.ZodError, value: unknown): readonly FieldProblem[] {
   return error.issues.flatMap((issue) => problemsOfIssue(issue, value))

@@ -14,7 +14,7 @@ export function replacementRefusal(
   isSettled: boolean,
 ): string | null {
   if (genesis.keys !== 'Distributed')
-    return 'has its keys from a dealer; expected spec.genesis.keys: Distributed, or --keys distributed'
+    return 'has its keys from a dealer; expected spec.genesis.keys: Distributed'
   if (faultyMaxOf(validatorsPerShard) === 0)
     return `has committees of ${validatorsPerShard}, which can spare no member; expected at least 4`
   if (paused) return 'is paused'

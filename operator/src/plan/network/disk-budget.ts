@@ -38,13 +38,17 @@ export function chooseEpochBytes(network: DiskFactors, diskBytesMax: number): nu
   return Math.max(EPOCH_BYTES_MIN, Math.min(DEFAULT_PROTOCOL.epochBytes, share, fitting))
 }
 
+/** The least `storage.size` on which the validators of a network start. */
+export function leastDiskSize(network: DiskFactors, backend: Backend): string {
+  const needed = Math.max(DISK_BYTES_MIN, diskBytesNeeded(network))
+  return `${Math.ceil(needed / DISK_SHARE[backend] / MEBIBYTE)}Mi`
+}
+
 /** Why validators of a network would not start on disks of this size, as a sentence; else null. */
 export function diskProblem(network: DiskFactors, size: Quantity, backend: Backend): string | null {
   const diskBytesMax = diskBytesMaxOf(size, backend)
-  const needed = Math.max(DISK_BYTES_MIN, diskBytesNeeded(network))
-  if (diskBytesMax >= needed) return null
-  const mebibytes = Math.ceil(needed / DISK_SHARE[backend] / MEBIBYTE)
-  const problem = `spec.storage.size: expected at least ${mebibytes}Mi, got ${size}`
+  if (diskBytesMax >= Math.max(DISK_BYTES_MIN, diskBytesNeeded(network))) return null
+  const problem = `spec.storage.size: expected at least ${leastDiskSize(network, backend)}, got ${size}`
   if (diskBytesMax < DISK_BYTES_MIN) return `${problem}: raise it.`
   const fitting = epochBytesFitting(network, diskBytesMax)
   const lower =

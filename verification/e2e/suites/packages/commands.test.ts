@@ -134,7 +134,7 @@ describe('every command, installed into a project on Node 24', () => {
 
   test('a testnet without a dealer replaces a validator', async (context) => {
     context.after(() => user.run(line('down keys')))
-    await user.must(line('up --name keys --detach --shards 2 --keys distributed'))
+    await user.must(line('up --name keys --detach --shards 2 --set genesis.keys=Distributed'))
     await prints('validator replace 0/1 --name keys', /votes with new keys/)
     await prints('down keys --check', /passed/)
   })

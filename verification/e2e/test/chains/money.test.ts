@@ -140,7 +140,7 @@ test('a search stops at --spend-max, even if its senders have funds from an earl
   await chain.loaded(1)
   killed.kill('SIGKILL')
   await killed.ended
-  const search = '--search --rate 20 --rate-max 21 --trial 8s --fee-cap 1gwei'
+  const search = '--search --rate 20 --set search.rateMax=21 --set search.trial=8s --fee-cap 1gwei'
   const run = await chain.load(`${search} --spend-max 0.007ether`).report()
   assert.equal(run.code, 3)
   assert.match(run.output, /The search could not go on. A sender has/)

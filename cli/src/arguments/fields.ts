@@ -1,0 +1,202 @@
+/**
+ * Sets the fields of manifests from the command line. `--set`, `--vary` and the flags that stand
+ * for a field all become a list of `Setting`s, which are applied to a document before it is
+ * checked. Paths and types come from the document's JSON Schema, so a new field needs no code here.
+ */
+
+import {
+  checkDocument,
+  type Document,
+  hasProblems,
+  jsonSchemaOf,
+  nearestNames,
+  setFlagOf,
+} from '@shardnet/operator/api'
+import type { Problem } from '@shardnet/node/config'
+import { parse as parseYaml } from 'yaml'
+import { flagProblem, InputError } from '../process/input-error.ts'
+import { readTyped } from './typed-file.ts'
+
+type Kind = Document['kind']
+const OF_RUN: readonly Kind[] = ['Testnet', 'LoadTest']
+
+/** A field below the `spec` of a document. */
+export interface Field {
+  readonly kind: Kind
+  /** The path below `spec`, such as `['faults', 0, 'latency']`. */
+  readonly keys: readonly (string | number)[]
+  readonly schema: Schema
+}
+
+/** A value for a field; undefined removes the field, which restores its default. */
+export interface Setting {
+  /** What the user typed to name the field, such as `--shards` or `protocol.batchAgeMs`. */
+  readonly label: string
+  readonly field: Field
+  readonly value: unknown
+}
+
+interface Schema {
+  readonly type?: string
+  readonly anyOf?: readonly Schema[]
+  readonly properties?: Readonly<Record<string, Schema>>
+  readonly additionalProperties?: Schema | false
+  readonly items?: Schema
+}
+
+const specs = new Map<Kind, Schema>()
+
+function specOf(kind: Kind): Schema {
+  const spec = specs.get(kind) ?? (jsonSchemaOf(kind) as Schema).properties?.['spec'] ?? {}
+  specs.set(kind, spec)
+  return spec
+}
+
+/** Whether a field holds other fields, or a list of such groups. */
+function isGroup({ type, items }: Schema): boolean {
+  return (items?.type ?? type) === 'object'
+}
+
+/** The path of every field that is no group, with `[0]` for any index or key. */
+export function fieldPaths(kinds = OF_RUN): readonly string[] {
+  const below = (path: string, schema: Schema): readonly string[] => {
+    const { properties, items, additionalProperties } = schema
+    if (properties !== undefined)
+      return Object.entries(properties).flatMap(([key, own]) => below(`${path}.${key}`, own))
+    const member = isGroup(schema) && (items ?? additionalProperties)
+    return member ? below(`${path}[0]`, member) : [path.slice(1)]
+  }
+  return [...new Set(kinds.flatMap((kind) => below('', specOf(kind))))]
+}
+
+/**
+ * The field at a path such as `protocol.batchAgeMs` or `spec.faults[0].latency`; null if there is
+ * none. It is of the first of `kinds` that has the path, unless that begins with a kind and a dot.
+ */
+export function findField(path: string, kinds = OF_RUN): Field | null {
+  const [, named, rest = ''] = /^(?:([A-Z]\w+)\.)?(?:spec\.)?(.*)$/s.exec(path) ?? []
+  const names = rest.replaceAll(/\[(\d+)\]/g, '.$1').split('.')
+  const fields = kinds.map((kind) => descend({ kind, keys: [], schema: specOf(kind) }, names))
+  return fields.find((field) => field && field.kind === (named ?? field.kind)) ?? null
+}
+
+function descend(field: Field, names: readonly string[]): Field | null {
+  const [name, ...rest] = names
+  if (name === undefined) return field
+  const { properties = {}, items, additionalProperties: member } = field.schema
+  const into = (key: string | number, schema: Schema | undefined, below = rest) =>
+    schema ? descend({ ...field, keys: [...field.keys, key], schema }, below) : null
+  if (items !== undefined) return /^\d{1,3}$/.test(name) ? into(Number(name), items) : null
+  // A key of a map of values may have dots, as `kubernetes.io/os` has.
+  if (member) return isGroup(member) ? into(name, member) : into(names.join('.'), member, [])
+  return Object.hasOwn(properties, name) ? into(name, properties[name]) : null
+}
+
+/** Parses the arguments of `--set` for documents of these kinds, and adds each problem. */
+export function parseSettings(
+  typed: readonly string[] = [],
+  kinds: readonly Kind[],
+  problems: string[],
+): Setting[] {
+  return typed.flatMap((argument) => {
+    const [, label, text = ''] = /^([^=]+)=(.*)$/s.exec(argument) ?? []
+    const field = label === undefined ? null : findField(label, kinds)
+    if (label === undefined || field === null) {
+      problems.push(
+        flagProblem('--set', expectedFor(label, kinds), JSON.stringify(label ?? argument)),
+      )
+      return []
+    }
+    try {
+      const given = text.startsWith('@') ? readTyped(text.slice(1), label).trimEnd() : text
+      return { label, field, value: text === '' ? undefined : parseValue(given, field.schema) }
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error
+      problems.push(...error.lines)
+      return []
+    }
+  })
+}
+
+function expectedFor(path: string | undefined, kinds: readonly Kind[]): string {
+  if (path === undefined) return 'PATH=VALUE, such as protocol.batchAgeMs=10'
+  const expected = `a field of a ${kinds.join(' or ')}`
+  const other = findField(path)
+  return other === null
+    ? `${expected}, such as ${nearestNames(path, fieldPaths(kinds)).join(', ')}`
+    : `${expected}: this command does not change the ${other.kind}`
+}
+
+/**
+ * Parses text by a field's type: a group is YAML, and a list of values has commas. Text that does
+ * not parse stays a string, so that validation reports what it expected.
+ */
+export function parseValue(text: string, schema: Schema): unknown {
+  const { items, anyOf = [schema] } = schema
+  if (isGroup(schema)) {
+    try {
+      return parseYaml(text, { logLevel: 'error' })
+    } catch {
+      return text
+    }
+  }
+  if (items !== undefined) return text.split(',').map((each) => parseValue(each.trim(), items))
+  const types = new Set(anyOf.map(({ type }) => type))
+  if (types.has('integer') && /^-?\d{1,15}$/.test(text)) return Number(text)
+  if (types.has('number') && /^-?\d{1,15}(\.\d+)?$/.test(text)) return Number(text)
+  return types.has('boolean') && ['true', 'false'].includes(text) ? text === 'true' : text
+}
+
+/**
+ * Applies the settings of a document's kind in order, and checks the result. After a problem it
+ * returns null; the problem names what the user typed, or else the `--set` for its field.
+ */
+export function withSettings<K extends Kind>(
+  document: { readonly kind: K },
+  settings: readonly Setting[],
+  problems: string[],
+): Extract<Document, { kind: K }> | null {
+  const own = settings.filter(({ field }) => field.kind === document.kind)
+  const found = checkDocument(
+    own.reduce<unknown>(
+      (edited, { field, value }) => withValueAt(edited, ['spec', ...field.keys], value),
+      document,
+    ),
+  )
+  if (!hasProblems(found)) return found as Extract<Document, { kind: K }>
+  for (const problem of found) {
+    // An entry of a list of values is named like the list.
+    const paths = [problem.keys.join('.'), problem.keys.join('.').replace(/\.\d+$/, '')]
+    const typed = own.findLast(({ field }) => paths.includes(`spec.${field.keys.join('.')}`))
+    const label = problem.path === 'metadata.name' ? '--name' : typed?.label
+    problems.push(
+      label === undefined
+        ? fieldProblem(problem, [document.kind])
+        : flagProblem(label, problem.expected, problem.got),
+    )
+  }
+  return null
+}
+
+function withValueAt(parent: unknown, [key, ...rest]: Field['keys'], value: unknown): unknown {
+  if (key === undefined) return value
+  const former: unknown = Reflect.get(Object(parent), key)
+  if (former === undefined && value === undefined) return parent
+  const child = withValueAt(former, rest, value)
+  if (typeof key === 'number') {
+    const list: readonly unknown[] = Array.isArray(parent) ? parent : []
+    return child === undefined ? list.toSpliced(key, 1) : Object.assign([...list], { [key]: child })
+  }
+  const { [key]: _, ...others } = Object(parent) as Record<string, unknown>
+  return child === undefined ? others : { ...others, [key]: child }
+}
+
+/** One line about a field that the user did not name, with the `--set` that changes it. */
+export function fieldProblem(problem: Problem, kinds = OF_RUN): string {
+  const line = flagProblem(problem.path, problem.expected, problem.got)
+  const field = findField(problem.path, kinds)
+  if (field === null || isGroup(field.schema)) return line
+  // A load's problem may be with a testnet that runs, and `load` does not change that.
+  const verb = field.kind === 'Testnet' && kinds.length > 1 ? 'Start the testnet with' : 'Use'
+  return `${line}. ${verb} ${setFlagOf(problem)}`
+}

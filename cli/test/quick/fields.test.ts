@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { type DocumentFlags, readChange, readLoad, readRun } from '../../src/arguments/flags.ts'
+
+const read = (set: readonly string[], flags: DocumentFlags = {}) =>
+  readRun(undefined, { ...flags, set })
+
+test('--set takes values, lists, groups and keys of maps, on top of the flags', () => {
+  const { testnet, loadTest } = read(
+    [
+      'shards=3',
+      'spec.genesis.balance=5000',
+      'corsOrigins=https://a.example,https://b.example',
+      'nodeSelector.kubernetes.io/os=linux',
+      'faults[0]={action: pause, selector: {shards: [1]}}',
+      'faults[0].for=2s',
+      'LoadTest.resources.limits.cpu=2',
+      'workload.hotShare=5%',
+      'workload.profile=hot-account',
+    ],
+    { shards: '1' },
+  )
+  assert.partialDeepStrictEqual(testnet.spec, {
+    shards: 3,
+    genesis: { balance: '5000' },
+    corsOrigins: ['https://a.example', 'https://b.example'],
+    nodeSelector: { 'kubernetes.io/os': 'linux' },
+  })
+  assert.deepEqual(testnet.spec.resources, {})
+  assert.partialDeepStrictEqual(loadTest.spec, {
+    faults: [{ action: 'pause', selector: { shards: [1] }, for: '2s' }],
+    resources: { limits: { cpu: 2 } },
+    workload: { profile: 'hot-account', hotShare: '5%' },
+  })
+})
+
+test('an empty value removes a field, and @FILE reads the value from a file', (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-fields-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'every'), '20s\n')
+  const { testnet } = read([`protocol.reconfiguration.every=@${join(folder, 'every')}`, 'shards=3'])
+  assert.deepEqual(testnet.spec.protocol.reconfiguration, { every: '20s' })
+  const set = ['protocol.reconfiguration=', 'shards=', 'genesis.evm.chains=']
+  assert.deepEqual(readChange(testnet, { set }, []), read([]).testnet)
+})
+
+test('a bad setting is refused with its field and what was expected', () => {
+  for (const [setting, expected] of [
+    ['shards', /--set: expected PATH=VALUE/],
+    ['batchAge=1', /--set: expected a field .* such as protocol.batchAgeMs, .*got "batchAge"/],
+    ['constructor=1', /--set: expected a field/],
+    ['protocol.batchAgeMs=soon', / protocol.batchAgeMs: expected a number, got "soon"$/],
+    ['genesis={', / genesis: expected a group of fields, got "\{"$/],
+    ['faults[1].action=kill', /spec.faults\[0\]: expected a group of fields, got nothing/],
+    ['genesis.seed=@nowhere', / genesis.seed: expected a readable file/],
+  ] as const)
+    assert.throws(() => read([setting]), expected)
+  assert.throws(
+    () => readLoad(read([]).loadTest, { set: ['shards=3'] }),
+    /expected a field of a LoadTest, got "shards": this command does not change the Testnet/,
+  )
+})
+
+test('the flags of a search are fields of spec.search', () => {
+  const flags = { search: true, rate: '20', slo: 'p99=2s,p50=1s', set: ['search.trial=8s'] }
+  assert.partialDeepStrictEqual(readLoad(read([]).loadTest, flags).spec.search, {
+    rateMin: 20,
+    trial: '8s',
+    p50Max: '1s',
+    p99Max: '2s',
+  })
+})
