@@ -33,10 +33,10 @@ test('token transfers on all chains outlast a killed validator and a resharding,
   await testnet.until('more blocks', async () => (await ask(url, 'eth_blockNumber')) > height + 20)
   load.child.kill('SIGINT')
   await load.ended
-  const { counts, marks } = testnet.resultIn('long')
+  const { counts, events } = testnet.resultIn('long')
   assert.deepEqual([counts.failed, counts.refused, counts.lost], [0, 0, 0])
   assert.equal(counts.committed, counts.sent - counts.unobserved)
-  assert.ok(marks.some(({ text }) => text.includes('1 → 2 shards')))
+  assert.ok(events.some(({ text }) => text.includes('1 → 2 shards')))
   await testnet.expect('status', RegExp(`Chain 1 +${url}, id ${id}, on shard 1`))
 
   const summary = await testnet.expect(

@@ -94,17 +94,19 @@ spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators
     return testnet.run(['start', 'run.yaml', '--out', 'out'])
   })
   assert.equal(code, 0, errors + output)
-  const { marks, counts, safety } = testnet.resultIn('out')
+  const { events, counts, safety } = testnet.resultIn('out')
   assert.equal(counts.lost, 0)
   assert.equal(safety.kind, 'passed')
-  const faults = marks.filter(({ kind }) => kind === 'fault')
-  assert.equal(faults.length, 3, faults.map((mark) => mark.text).join('\n'))
+  const faults = events.filter(({ kind }) => kind === 'fault')
+  assert.equal(faults.length, 3, faults.map((event) => event.text).join('\n'))
   const lasting = (text: string): void => {
-    const mark = faults.find((each) => each.text === text)
-    assert(mark?.untilMs !== undefined && mark.untilMs > mark.atMs, JSON.stringify(faults))
+    const event = faults.find((each) => each.text === text)
+    assert(event?.untilMs !== undefined && event.untilMs > event.atMs, JSON.stringify(faults))
   }
   lasting('delay 30ms for 1m on 0/0, 1/0')
   lasting('pause for 2s on 0/3')
   assert(faults.some(({ text: line }) => /^kill on 1\/[123]$/.test(line)))
-  assert(marks.some(({ kind, text: line }) => kind === 'restart' && /SIGKILL/.test(line)))
+  assert(
+    events.some(({ kind, text: line }) => kind === 'outage' && /SIGKILL.*under Fault/.test(line)),
+  )
 })

@@ -101,7 +101,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.equal(broken.verdict.kind, 'failed', JSON.stringify(broken.verdict))
   assert.match(broken.verdict.reasons.join(), /The p99 latency was .*, and has to be at most 5s/)
   assert.ok(
-    broken.marks.some(({ kind }) => kind === 'fault'),
+    broken.events.some(({ kind }) => kind === 'fault'),
     'the fault stands on the time line',
   )
   assert.equal(broken.steadyState.isDisturbed, true)

@@ -1,10 +1,10 @@
-import type { LoadResult } from '@shardnet/load-generator/counting'
+import type { LoadFigures } from '@shardnet/load-generator/counting'
 import { COSTS, FACTORS } from './costs.ts'
 import { TRANSFER_BYTES } from './entry.ts'
 import { type Resource, RESOURCES, type Usage } from './meter.ts'
 import type { LargeScalePlan } from './plan.ts'
 
-type Bottleneck = LoadResult['bottleneck']
+type Bottleneck = LoadFigures['bottleneck']
 
 /** Shares of the window, in the shard where each is highest. */
 export type Busy = Record<Resource | 'blockCapacity', number>
@@ -60,7 +60,7 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
  */
 export function bottleneckOf(
   busy: Busy,
-  { steadyState, counts }: LoadResult,
+  { steadyState, counts }: LoadFigures,
   isMissed = false,
 ): Bottleneck {
   const rank = (name: Resource) => (name === 'processor' && busy[name] >= FULL ? 2 : busy[name])

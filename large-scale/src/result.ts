@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto'
 import {
-  assembleResult,
-  withVerdict,
+  assembleFigures,
+  loadResultOf,
+  type LoadFigures,
   type LoadResult,
   type RunRequest,
   type TallyRecord,
@@ -36,6 +37,8 @@ export interface RunEnd {
 /** A simulation's load result, with the resource use that it saw in the fully simulated shards. */
 export interface LargeScaleResult {
   readonly plan: LargeScalePlan
+  /** What `load` was made of, and a search makes its own result of. */
+  readonly figures: LoadFigures
   readonly load: LoadResult
   readonly busy: Busy
   /** In the window: the load without its warm-up. */
@@ -66,7 +69,7 @@ export function resultOf(
   )
   const findings = [...end.violations, ...moneyProblemsOf(plan, shards, tally.lost)]
   tally.lost = Math.max(0, tally.lost)
-  const counted = assembleResult(
+  const counted = assembleFigures(
     requestOf(plan, must(groups[0], 'a run has a thread').networkId),
     tally,
     {
@@ -84,18 +87,20 @@ export function resultOf(
   const busy = busyOf(shards.map(({ usage }) => usage))
   const checked = { name: 'checked', value: 'one chain a shard, nobody halted, the supply' }
   const windowSeconds = (plan.loadMs - plan.warmUpMs) / 1_000
+  const figures = {
+    ...scaledToNetwork(plan, counted),
+    latency: withDebitLegs(
+      counted.latency,
+      shards.map(({ debits }) => debits),
+    ),
+    simulated: { shards: plan.shards, sampledShards: plan.wholeShards },
+    bottleneck: bottleneckOf(busy, counted),
+  }
+  const kind = findings.length > 0 ? 'failed' : 'passed'
   return {
     plan,
-    load: withVerdict({
-      ...scaledToNetwork(plan, counted),
-      latency: withDebitLegs(
-        counted.latency,
-        shards.map(({ debits }) => debits),
-      ),
-      simulated: { shards: plan.shards, sampledShards: plan.wholeShards },
-      safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },
-      bottleneck: bottleneckOf(busy, counted),
-    }),
+    figures,
+    load: loadResultOf(figures, [], { kind, findings, facts: [checked] }),
     busy,
     validator: {
       coresMean: sum(({ usage }) => usage.coresMean) / shards.length,
@@ -119,7 +124,7 @@ export function medianMsOf({ latency }: LoadResult, kind: 'inside' | 'across'): 
 }
 
 /** Scales the offered and committed rates of a sample of shards up to the whole network. */
-function scaledToNetwork(plan: LargeScalePlan, sample: LoadResult): LoadResult {
+function scaledToNetwork(plan: LargeScalePlan, sample: LoadFigures): LoadFigures {
   const scale = scaleOf(plan)
   const rate = sample.steadyState.committedPerSecond
   return {

@@ -9,7 +9,7 @@ import {
   type Trial,
   type TrialFigures,
   trialFiguresOf,
-  withVerdict,
+  loadResultOf,
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
 import { bottleneckOf, fullRateOf } from './bottleneck.ts'
@@ -66,7 +66,8 @@ async function runTrials(
   const runs = new Map<number | null, LargeScaleResult>()
   const ended = (run: LargeScaleResult, ending: Ending, bottleneck = run.load.bottleneck) => {
     const found = searchResult(state, ending, null)
-    return { ...run, load: withVerdict({ ...run.load, bottleneck, elapsedMs, search: found }) }
+    const figures = { ...run.figures, bottleneck, elapsedMs, search: found }
+    return { ...run, figures, load: loadResultOf(figures, [], run.load.safety) }
   }
   for (let rate: number | null = firstRate; rate !== null;) {
     const run = await runTrial(rate)

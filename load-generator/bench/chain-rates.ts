@@ -4,7 +4,7 @@ import { driverOf, engineOptionsOf } from '../src/chain/session.ts'
 import type { Chain } from '../src/drivers/chain/chain.ts'
 import { cometbftChain, includedIn, kvstoreSource } from '../src/drivers/cometbft/cometbft-chain.ts'
 import { type ClosedLoopOptions, runClosedLoop } from '../src/engine/run.ts'
-import type { LoadResult } from '../src/result/result.ts'
+import type { LoadFigures } from '../src/result/result.ts'
 
 /** Calls per JSON-RPC batch: enough to make HTTP cheap. The nodes must allow that many. */
 const CALLS_MAX = 250
@@ -54,7 +54,7 @@ export function saturateCometbft(
   endpoints: readonly string[],
   bytes: number,
   loop: Omit<ClosedLoopOptions, 'network' | 'targets' | 'workload' | 'transactions'>,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const load = { spec: { kind: 'cometbft' }, seed: 1 } as const
   const target: ChainTarget = { ...load, inputs: { endpoints }, signal: loop.signal, say() {} }
   const outcomes: Chain['outcomes'] = (endpoint, headers) =>

@@ -8,7 +8,7 @@ import { fileSource } from '../src/drivers/chain/signed-file.ts'
 import { evmChain } from '../src/drivers/evm/evm-chain.ts'
 import { type EngineOptions, runClosedLoop, runOpenLoop } from '../src/engine/run.ts'
 import { LoadError } from '../src/network.ts'
-import type { LoadResult } from '../src/result/result.ts'
+import type { LoadFigures } from '../src/result/result.ts'
 
 const LOAD = { spec: { kind: 'evm', profile: 'erc20' }, seed: 1 } as const
 /** The senders are funded for this load, which exceeds all runs on one chain together. */
@@ -54,14 +54,14 @@ export class Erc20Load implements Disposable {
   }
 
   /** Keeps a number of transfers in flight, and signs them as it sends. */
-  saturate(inFlightMax: number, { forMs, ...run }: Run): Promise<LoadResult> {
+  saturate(inFlightMax: number, { forMs, ...run }: Run): Promise<LoadFigures> {
     const loop = { inFlightMax, transactions: 0, signsMore: true, warmUpMs: 0, forMsMax: forMs }
     const engine = { ...engineOptionsOf(LOAD, this.#session), signal: this.#signal }
     return runClosedLoop(driverOf(LOAD, this.#session), { ...run, ...loop, ...engine })
   }
 
   /** Offers transfers that were signed before, and does not wait for those that are left over. */
-  async offer(rate: number, { forMs, ...run }: Run): Promise<LoadResult> {
+  async offer(rate: number, { forMs, ...run }: Run): Promise<LoadFigures> {
     const signed = await this.#sign(Math.ceil((rate * forMs) / 1_000) + 1)
     const session = { ...this.#session, source: fileSource(signed) }
     return runOpenLoop(driverOf(LOAD, session), {

@@ -28,8 +28,8 @@ export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
 export { renderReport } from './report/render-report.ts'
 export { bucketsBetween, quantileOf, scrape } from './resources/scrape.ts'
-export { LoadResult, resultJsonSchema, type SafetyCheck } from './result/result.ts'
-export type { ResultMark } from './result/series-shape.ts'
+export { LoadFigures, LoadResult, resultJsonSchema, type SafetyCheck } from './result/result.ts'
+export type { TestnetEvent } from './result/event-shape.ts'
 export type { ResultFact } from './result/shapes.ts'
 export type { Verdict } from './result/verdict-shape.ts'
 export {
@@ -49,5 +49,5 @@ export {
   searchPlanOf,
   searchRequestOf,
 } from './search/search-spec.ts'
-export { exitCodeOf, withDeviations, withMarks, withSafety } from './result/verdict.ts'
+export { exitCodeOf, loadResultOf } from './result/verdict.ts'
 export { WorkloadSpec, workloadOf, type Workload } from './workload/workload.ts'

@@ -14,7 +14,7 @@ import {
   runClosedLoop,
   runOpenLoop,
 } from './engine/run.ts'
-import type { LoadResult } from './result/result.ts'
+import type { LoadFigures } from './result/result.ts'
 import { findKnee, type KneeSearchOptions } from './search/run-search.ts'
 import type { Share } from './workload/share.ts'
 import { isEvmWorkload } from './workload/workload.ts'
@@ -39,10 +39,10 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
  * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
  * client observes. An aborted `signal` ends a started run early, with `interrupted` in its result.
  * With `findSuccessor` it goes on across a resharding, and has one stage for each network.
- * The result's safety is `notChecked` until the caller adds an audit with `withSafety`.
+ * `loadResultOf` turns the figures into a result with a verdict.
  * @throws {LoadError} when the testnet cannot be reached or is another one.
  * @example
- * const result = await runLoad({
+ * const figures = await runLoad({
  *   network,
  *   targets,
  *   workload: workloadOf(WorkloadSpec.parse({ crossShard: '30%' })),
@@ -50,9 +50,9 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
  *   criteria: criteriaOf(CriteriaSpec.parse({ p99Max: '2s' })),
  *   signal,
  * })
- * await writeFile('report.html', renderReport(result))
+ * await writeFile('report.html', renderReport(loadResultOf(figures)))
  */
-export async function runLoad(options: LoadOptions): Promise<LoadResult> {
+export async function runLoad(options: LoadOptions): Promise<LoadFigures> {
   if (!isEvmWorkload(options.workload)) return runOpenLoop(shardnetDriver(options), options)
   return must(await runInTeam(options, ALONE), 'the first generator has the result')
 }
@@ -64,17 +64,17 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  * @throws {LoadError} as {@link runLoad}, and when the accounts' nonce windows
  * cannot hold so many transactions.
  */
-export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
+export async function runSaturation(options: SaturationOptions): Promise<LoadFigures> {
   return runClosedLoop(oneNetworkDriver(options), options)
 }
 
-/** Sends one generator's part of a schedule of payments. `resultOfParts` merges all parts. */
+/** Sends one generator's part of a schedule of payments. `figuresOfParts` merges all parts. */
 export async function runPart(options: LoadOptions, share: Share): Promise<Measurement> {
   return measure(shardnetDriver(options), options, openPlan(options, share))
 }
 
 /** Sends one generator's part of any schedule. The first gets the result of all, others null. */
-export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadResult | null> {
+export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadFigures | null> {
   if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmPart(options, team)
   const measured = await runPart(options, team.share)
   return team.rendezvous.finish(requestOf(options, openPlan(options)), measured)
@@ -89,7 +89,7 @@ export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadR
  * const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ p99Max: '2s' })))
  * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
  */
-export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
+export async function runSearch(options: RunSearchOptions): Promise<LoadFigures> {
   if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmSearch(options)
   return findKnee(oneNetworkDriver(options), options)
 }

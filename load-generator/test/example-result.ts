@@ -1,9 +1,9 @@
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
-import { assembleResult, type RunRequest } from '../src/result/assemble.ts'
+import { assembleFigures, type RunRequest } from '../src/result/assemble.ts'
 import type { LoadRunEnd } from '../src/engine/send-loop.ts'
-import type { LoadResult } from '../src/result/result.ts'
+import type { LoadFigures, LoadResult } from '../src/result/result.ts'
 import { Tally } from '../src/counting/tally.ts'
-import { withVerdict } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import {
   bottleneckSection,
   costSection,
@@ -88,28 +88,33 @@ export const END: LoadRunEnd = {
   clockJumps: [],
 }
 
-const MARKS: LoadResult['marks'] = [
+const EVENTS: LoadResult['events'] = [
   { atMs: 16_000, untilMs: 18_000, kind: 'fault', text: 'partition of shard-1-2' },
-  { atMs: 18_200, kind: 'restart', text: 'demo-g1-shard-1-2 ended and is started again' },
+  { atMs: 1_200, kind: 'restart', text: 'demo-g1-shard-1-2 ended and is started again' },
   { atMs: 24_000, kind: 'epoch', text: 'epoch 2' },
 ]
 
-/** A made-up result for tests, with every section filled. */
-export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
+/** Made-up figures for tests, with every section filled. */
+export function exampleFigures(changes: Partial<LoadFigures> = {}): LoadFigures {
   const readings = { readings: [], cores: null, substitutions: 0 }
-  const filled: LoadResult = {
-    ...assembleResult(REQUEST, exampleTally(), END, readings),
+  return {
+    ...assembleFigures(REQUEST, exampleTally(), END, readings),
     steadyState: steadySection,
     counting: countingSection,
     resources: resourcesSection,
     bottleneck: bottleneckSection,
     cost: costSection,
-    marks: MARKS,
+    events: EVENTS,
+    ...changes,
   }
-  return { ...withVerdict(filled), ...changes }
+}
+
+/** A made-up result for tests. The changes do not affect its verdict. */
+export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
+  return { ...loadResultOf(exampleFigures()), ...changes }
 }
 
 /** A made-up result of a saturation search, for tests. */
 export function exampleSearchResult(): LoadResult {
-  return withVerdict({ ...exampleResult(), search: searchSection })
+  return loadResultOf(exampleFigures({ search: searchSection }))
 }

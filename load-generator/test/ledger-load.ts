@@ -5,6 +5,7 @@ import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { runLoad, type LoadOptions } from '../src/runs.ts'
 import type { Workload } from '../src/workload/workload.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 
 /** A fake testnet with real ledgers behind it, and a short load on it. */
@@ -24,7 +25,7 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     // No deadline passes while a slow machine starts the signers.
     testnet.isStalled = true
     const beforeStart = () => Promise.resolve(void (testnet.isStalled = false))
-    const result = await runLoad({ ...optionsOf(workload), beforeStart, ...more })
+    const result = loadResultOf(await runLoad({ ...optionsOf(workload), beforeStart, ...more }))
     const { sent, committed, failed, refused, expired, lost, unobserved } = result.counts
     assert.equal(
       committed + failed + refused + expired + lost + unobserved,

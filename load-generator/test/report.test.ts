@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { renderReport } from '../src/report/render-report.ts'
 import type { LoadResult } from '../src/result/result.ts'
-import { withSafety } from '../src/result/verdict.ts'
 import { exampleResult } from './example-result.ts'
 import { searchSection } from './example-sections.ts'
 import { chartsOf, runPage } from './page-world.ts'
@@ -51,7 +50,7 @@ test('no text of a result becomes markup or script', () => {
     },
     counts: { ...honest.counts, failedByCode: { [attack]: 1 }, refusedByCode: { [attack]: 1 } },
     admission: { ...honest.admission, refusalsByCode: { [attack]: 1 } },
-    marks: [{ atMs: 5, kind: 'note', text: attack }],
+    events: [{ atMs: 5, kind: 'note', text: attack }],
     configuration: {
       ...honest.configuration,
       command: attack,
@@ -126,7 +125,7 @@ test('copies stand beside the rate, and gaps of the safety check beside the verd
   assert.doesNotMatch(firstScreenOf(exampleResult({ copies: 0.04 })), /copies/)
   assert.match(firstScreenOf(exampleResult({ copies: 3.86 })), /offered.*386 % more sent as copies/)
   const leftOut = [{ generation: 1, what: '6 blocks' }]
-  const partly = withSafety(resultOf({}), { kind: 'passed', findings: [], facts: [], leftOut })
+  const partly = resultOf({ safety: { kind: 'passed', findings: [], facts: [], leftOut } })
   assert.match(firstScreenOf(partly), /Passed: .*, safety partly checked\./)
   assert.deepEqual(partly.verdict.notes, ['The safety check of generation 1 left out 6 blocks'])
   assert.match(firstScreenOf(resultOf({ withoutBlocks: [5, 20] })), /Passed: .*, with a stall\./)
@@ -137,25 +136,9 @@ test('only what is unusual is open', () => {
   const stalled = resultOf({ withoutBlocks: [20, 60], ends: [{ kind: 'lost' }] })
   assert.deepEqual(openFoldsOf(stalled), ['criteria', 'transactions', 'heights-section'])
   assert.match(firstScreenOf(stalled), /Failed: Shard 1 made no block from 20.0 s on/)
-  const unsafe = withSafety(resultOf({}), { kind: 'failed', findings: ['a fork'], facts: [] })
+  const unsafe = resultOf({ safety: { kind: 'failed', findings: ['a fork'], facts: [] } })
   assert.deepEqual(openFoldsOf(unsafe), ['criteria', 'safety'])
   assert.match(firstScreenOf(unsafe), /Failed: [^.]*a fork/)
-})
-
-test('each fault has its lowest rate and its time to recover', () => {
-  const { series } = exampleResult()
-  const effectOf = (changes: Partial<LoadResult>) =>
-    /partition of shard-1-2 16.0 s 18.0 s (.*?) Restart/.exec(
-      textOf(renderReport(exampleResult(changes))),
-    )?.[1]
-  assert.equal(effectOf({}), '0/s after 3.00 s')
-  // The backlog of the last row drains only because the schedule has ended.
-  const backlog = series.backlog.map((count, i) => (i >= 16 && i < 30 ? 5_000 : count))
-  assert.equal(effectOf({ series: { ...series, backlog } }), '0/s not before the load ended')
-  assert.match(
-    effectOf({ series: { ...series, backlog: backlog.map(() => 9) } }) ?? '',
-    /no backlog/,
-  )
 })
 
 test('each chart offers its data as CSV', () => {
@@ -227,7 +210,7 @@ test('the report omits cost, search and metrics when the result has none, and al
       cost: null,
       search: null,
       resources: null,
-      marks: [],
+      events: [],
       counting: { ...counting, cores: null, perCorePerSecond: null },
     }),
   )
@@ -242,7 +225,7 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
     renderReport(
       exampleResult({
         search: searchSection,
-        marks: [{ atMs: 12_000, untilMs: 14_000, kind: 'fault', text: 'kill' }],
+        events: [{ atMs: 12_000, untilMs: 14_000, kind: 'fault', text: 'kill' }],
       }),
     ),
   )

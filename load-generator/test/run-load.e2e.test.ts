@@ -5,6 +5,7 @@ import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
 import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import { fakeTestnet, type FakeTestnet } from './fake-testnet.ts'
 
 const PAUSES = { unansweredMs: 800, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 }
@@ -27,7 +28,7 @@ function load(testnet: FakeTestnet, overrides: Partial<LoadOptions> = {}): Promi
     signal: new AbortController().signal,
     pauses: PAUSES,
     ...overrides,
-  })
+  }).then(loadResultOf)
 }
 
 test('a run against four honest validators a shard commits every transaction once', async (t) => {
@@ -352,7 +353,14 @@ test('the trials of a search continue with the nonces that the one before left',
     workload: { profile: 'payments', fee: 1, validityHeights: 1_000, seed: 7 },
     criteria: criteriaOf(CriteriaSpec.parse({})),
     signal: new AbortController().signal,
-    search: { objective, rateMin: 50, rateMax: 400, trialMs: 1_000, trialsMax: 2, precision: 0.05 },
+    search: {
+      objective,
+      rateMin: 50,
+      rateMax: 400,
+      trialMs: 1_000,
+      trialsMax: 2,
+      precision: 0.05,
+    },
     overload: null,
     drainMsMax: 10_000,
   })

@@ -1,11 +1,11 @@
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { Tally } from '../src/counting/tally.ts'
-import { assembleResult } from '../src/result/assemble.ts'
+import { assembleFigures } from '../src/result/assemble.ts'
 import type { Criteria } from '../src/result/criteria.ts'
-import type { LoadResult } from '../src/result/result.ts'
-import type { ResultMark } from '../src/result/series-shape.ts'
+import type { LoadResult, SafetyCheck } from '../src/result/result.ts'
+import type { RunEvent } from '../src/result/event-shape.ts'
 import type { Unseen } from '../src/result/unseen-shape.ts'
-import { withDeviations, withMarks } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import type { ProfileName } from '../src/workload/workload.ts'
 import { END, REQUEST } from './example-result.ts'
 
@@ -19,8 +19,9 @@ export interface RunScript {
   readonly withoutBlocks?: readonly [from: number, until: number]
   readonly blockSeconds?: number
   readonly unseen?: readonly Unseen[]
-  readonly marks?: readonly ResultMark[]
+  readonly events?: readonly RunEvent[]
   readonly deviations?: readonly string[]
+  readonly safety?: SafetyCheck
   readonly criteria?: Partial<Criteria>
   readonly profile?: ProfileName
   readonly interrupted?: boolean
@@ -61,6 +62,10 @@ export function resultOf(script: RunScript): LoadResult {
     interrupted: script.interrupted ?? false,
     unseen: script.unseen ?? [],
   }
-  const result = assembleResult(request, tally, end, { readings: [], cores: 2, substitutions: 0 })
-  return withDeviations(withMarks(result, script.marks ?? []), script.deviations ?? [])
+  const figures = assembleFigures(request, tally, end, { readings: [], cores: 2, substitutions: 0 })
+  const deviations = (script.deviations ?? []).map((text) => {
+    return { kind: 'note', from: figures.startedAt, text, deviation: true } as const
+  })
+  const events = [...figures.events, ...(script.events ?? [])]
+  return loadResultOf({ ...figures, events }, deviations, script.safety)
 }

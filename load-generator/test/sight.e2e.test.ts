@@ -4,9 +4,10 @@ import { describe, test, type TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { openPlan, requestOf } from '../src/engine/run.ts'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
-import { PartReport, reportOf, resultOfParts } from '../src/pod/part-report.ts'
+import { PartReport, reportOf, figuresOfParts } from '../src/pod/part-report.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
 import { type LoadOptions, runLoad, runPart, runSearch } from '../src/runs.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 import { ledgerTestnet } from './ledger-load.ts'
 
@@ -41,7 +42,9 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   test('with f + 1 given and one gone, nothing is lost and the run is undecided', async (t) => {
     const { testnet, options } = await behindGateways(t, 2)
     const onProgress = steps([atOnce, () => testnet.validator(1, 1).stop()])
-    const { counts, verdict } = await runLoad({ ...options, onProgress, drainMsMax: 3_000 })
+    const { counts, verdict } = loadResultOf(
+      await runLoad({ ...options, onProgress, drainMsMax: 3_000 }),
+    )
     assert.equal(verdict.kind, 'undecided', verdictMessage(verdict))
     assert.match(verdict.reasons[0] ?? '', /^Shard 1 was not .* 1 of the 2 .* and it needs 2$/)
     assert.equal(counts.unobserved + counts.committed, counts.sent)
@@ -65,7 +68,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
       // Nothing is sent again, so that only probes make a validator speak.
       const pauses = { unansweredMs: 60_000, acknowledgedMs: 60_000, lostMs: 50, refusedMs: 100 }
       const onProgress = steps([atOnce, interrupt])
-      return runLoad({ ...options, pauses, onProgress, drainMsMax: 9_000 })
+      return runLoad({ ...options, pauses, onProgress, drainMsMax: 9_000 }).then(loadResultOf)
     }
     const [silent, standing] = await Promise.all([run(true), run(false)])
     assert.deepEqual([silent.verdict.kind, silent.counts.lost], ['undecided', 0])
@@ -86,7 +89,9 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
           )
         },
       })
-    const { counts, verdict } = await runLoad({ ...options, openStream, drainMsMax: 9_000 })
+    const { counts, verdict } = loadResultOf(
+      await runLoad({ ...options, openStream, drainMsMax: 9_000 }),
+    )
     assert.deepEqual([verdict.kind, counts.lost], ['undecided', 0])
     assert.match(verdictMessage(verdict), /2 of the 2 .* but fewer than 2 reported the same/)
   })
@@ -100,7 +105,9 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     )
     const report = PartReport.parse(JSON.parse(JSON.stringify(reportOf(must(second, 'a part')))))
     const request = requestOf(options, openPlan(options))
-    const { counts, verdict } = resultOfParts(request, must(first, 'a part'), [report])
+    const { counts, verdict } = loadResultOf(
+      figuresOfParts(request, must(first, 'a part'), [report]),
+    )
     const unmet = verdict.criteria.filter(({ outcome }) => outcome !== 'met')
     assert.deepEqual(
       unmet.map(({ name }) => name),
@@ -150,10 +157,12 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     const { optionsOf } = await ledgerTestnet(t, { balance: 40 })
     const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.98 }
     const plan = { rateMin: 50, rateMax: 400, trialMs: 1_000, trialsMax: 9, precision: 0.05 }
-    const { verdict, search } = await runSearch({
-      ...optionsOf({}),
-      search: { objective, ...plan },
-    })
+    const { verdict, search } = loadResultOf(
+      await runSearch({
+        ...optionsOf({}),
+        search: { objective, ...plan },
+      }),
+    )
     assert.deepEqual([verdict.kind, search?.limit], ['failed', 'spoilt'])
     assert.match(verdict.reasons[0] ?? '', /failed: INSUFFICIENT \(the accounts have too little/)
   })

@@ -6,11 +6,12 @@ import { compare } from '../src/analysis/compare.ts'
 import { Tally } from '../src/counting/tally.ts'
 import { renderReport } from '../src/report/render-report.ts'
 import { readingOf, type Reading } from '../src/resources/reading.ts'
-import { assembleResult } from '../src/result/assemble.ts'
+import { assembleFigures } from '../src/result/assemble.ts'
 import type { Criteria } from '../src/result/criteria.ts'
 import { progressOf } from '../src/result/progress.ts'
 import { comparisonNotes } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
+import { loadResultOf } from '../src/result/verdict.ts'
 import { END, REQUEST } from './example-result.ts'
 import { chartsOf } from './page-world.ts'
 import { resultOf } from './scripted-run.ts'
@@ -59,11 +60,13 @@ function reshardedResult(
     steady: true,
     ...criteria,
   }
-  return assembleResult(
-    { ...REQUEST, warmUpMs: null, standbyStartsMs, criteria: asked },
-    tally,
-    { ...END, heightsLast: [9, 9, 9, 9] },
-    { readings, cores: 8, substitutions: 0 },
+  return loadResultOf(
+    assembleFigures(
+      { ...REQUEST, warmUpMs: null, standbyStartsMs, criteria: asked },
+      tally,
+      { ...END, heightsLast: [9, 9, 9, 9] },
+      { readings, cores: 8, substitutions: 0 },
+    ),
   )
 }
 

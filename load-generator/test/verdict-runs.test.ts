@@ -5,13 +5,13 @@ import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wir
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { failuresOf, MET_FAULT } from '../src/result/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
-import type { ResultMark } from '../src/result/series-shape.ts'
+import type { RunEvent } from '../src/result/event-shape.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
 const failed = (code: string): FinalStatus => ({ kind: 'failed', code })
 const EXPIRED = { kind: 'expired' } as const
-const fault = (from: number, until: number, more: Partial<ResultMark> = {}): ResultMark => {
+const fault = (from: number, until: number, more: Partial<RunEvent> = {}): RunEvent => {
   const times = { atMs: from * 1_000, untilMs: until * 1_000 }
   return { ...times, kind: 'fault', text: 'pause', hitByShard: [0, 2], ...more }
 }
@@ -50,10 +50,10 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'failed',
     /^1 failed: REFUSED \(an outbox was full/,
   ],
-  'expiry in a fault': [{ ends: [EXPIRED], marks: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
-  'expiry before a fault': [{ ends: [EXPIRED], marks: [fault(30, 35)] }, 'failed', /^1 expired/],
+  'expiry in a fault': [{ ends: [EXPIRED], events: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
+  'expiry before a fault': [{ ends: [EXPIRED], events: [fault(30, 35)] }, 'failed', /^1 expired/],
   'no money in a fault': [
-    { ends: [failed('INSUFFICIENT')], marks: [fault(15, 25)] },
+    { ends: [failed('INSUFFICIENT')], events: [fault(15, 25)] },
     'failed',
     /INSUFFICIENT/,
   ],
@@ -74,7 +74,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     /0 of the 3 validators/,
   ],
   'killed by a fault for most of the window': [
-    { ...STANDS, unseen: unseen(5, 45, 0), marks: [fault(5, 45)] },
+    { ...STANDS, unseen: unseen(5, 45, 0), events: [fault(5, 45)] },
     'passed',
     /Meanwhile/,
   ],
@@ -95,19 +95,19 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /stalled for 57\.0 s/],
   'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block\./],
-  'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
+  'a fault stops it': [{ ...STANDS, events: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
   'it does not recover from a fault': [
-    { withoutBlocks: [5, 60], marks: [fault(5, 10)] },
+    { withoutBlocks: [5, 60], events: [fault(5, 10)] },
     'failed',
     /no block from 5\.00 s on/,
   ],
   'a fault that it should tolerate stops it': [
-    { ...STANDS, marks: [fault(5, 45, { hitByShard: [4, 1] })] },
+    { ...STANDS, events: [fault(5, 45, { hitByShard: [4, 1] })] },
     'failed',
     /stalled/,
   ],
   'a fault that the LoadTest does not have stops it': [
-    { ...STANDS, marks: [fault(5, 45, { unplanned: true })] },
+    { ...STANDS, events: [fault(5, 45, { unplanned: true })] },
     'failed',
     /stalled for 40\.0 s of 60\.0 s\. Meanwhile/,
   ],
@@ -156,7 +156,7 @@ const scripts: fc.Arbitrary<RunScript> = fc.record(
     ),
     withoutBlocks: fc.constantFrom([5, 45] as const, [40, 60] as const, [0, 60] as const),
     unseen: fc.constantFrom(unseen(15, 25), unseen(0, null), unseen(40, null, 3)),
-    marks: fc.subarray([fault(5, 45), { atMs: 9_000, kind: 'restart', text: 'ended' } as const]),
+    events: fc.subarray([fault(5, 45), { atMs: 9_000, kind: 'restart', text: 'ended' } as const]),
     deviations: fc.constant(['A fault hit nobody']),
     criteria: fc.constantFrom<Partial<LoadResult['configuration']['criteria']>>(
       { failedShareMax: 0.02, lostMax: 1 },
@@ -216,7 +216,7 @@ test('every verdict reports each problem of its run once, and no other', () => {
 })
 
 test('a late generator is not the bottleneck of a run that a fault brought to a standstill', () => {
-  const script = { isLate: true, marks: [fault(5, 45, { unplanned: true })] }
+  const script = { isLate: true, events: [fault(5, 45, { unplanned: true })] }
   assert.equal(resultOf(script).bottleneck.kind, 'generator')
   const { bottleneck } = resultOf({ ...script, ...STANDS })
   assert.equal(bottleneck.kind, 'unknown')

@@ -4,9 +4,9 @@ import type { Evidence } from '../src/result/evidence.ts'
 import { TESTNET_TERMS } from '../src/result/terms.ts'
 import { LoadResult, resultJsonSchema, type SafetyCheck } from '../src/result/result.ts'
 import { verdictOf } from '../src/result/decision.ts'
-import { exitCodeOf, withMarks, withSafety } from '../src/result/verdict.ts'
+import { exitCodeOf, loadResultOf } from '../src/result/verdict.ts'
 import { verdictKinds, type Verdict } from '../src/result/verdict-shape.ts'
-import { exampleResult, exampleSearchResult } from './example-result.ts'
+import { exampleFigures, exampleResult, exampleSearchResult } from './example-result.ts'
 import { notSteadySection } from './example-sections.ts'
 
 function exampleOverload() {
@@ -220,12 +220,12 @@ test('a limit on latency holds for each kind, however rare, and a miss names the
       : each,
   )
   const criteria = { ...configuration.criteria, p99MaxMs: 5_000 }
-  const result = exampleResult({
+  const figures = exampleFigures({
     configuration: { ...configuration, criteria },
     latency: { ...latency, byKind },
   })
   assert.match(
-    withSafety(result, SAFE).verdict.reasons.join(),
+    loadResultOf(figures, [], SAFE).verdict.reasons.join(),
     /p99 latency was 9.* s across shards, and has to be at most 5s/,
   )
 })
@@ -238,8 +238,8 @@ test('exit codes follow the verdict', () => {
 test('a safety finding turns a passed verdict into a failed one', () => {
   const result = exampleResult()
   assert.equal(result.verdict.kind, 'passed')
-  assert.equal(withSafety(result, SAFE).verdict.criteria[0]?.outcome, 'met')
-  const unsafe = withSafety(result, UNSAFE)
+  assert.equal(loadResultOf(exampleFigures(), [], SAFE).verdict.criteria[0]?.outcome, 'met')
+  const unsafe = loadResultOf(exampleFigures(), [], UNSAFE)
   assert.equal(unsafe.verdict.kind, 'failed')
   assert.deepEqual(unsafe.safety.findings, UNSAFE.findings)
 })
@@ -268,9 +268,9 @@ test('the JSON Schema describes every field of the result', () => {
 })
 
 test('a fault inside the window excuses an unsteady run; a fault outside it or an epoch does not', () => {
-  const drifting = exampleResult({ marks: [], steadyState: notSteadySection })
+  const drifting = exampleFigures({ steadyState: notSteadySection })
   const marked = (kind: 'fault' | 'epoch', atMs: number) =>
-    withMarks(drifting, [{ kind, atMs, untilMs: atMs + 1_000, text: '' }])
+    loadResultOf({ ...drifting, events: [{ kind, atMs, untilMs: atMs + 1_000, text: '' }] })
   assert.equal(marked('fault', 10_000).verdict.kind, 'passed')
   assert.equal(marked('fault', 1_000).verdict.kind, 'notSteady')
   assert.equal(marked('epoch', 10_000).verdict.kind, 'notSteady')
@@ -278,12 +278,12 @@ test('a fault inside the window excuses an unsteady run; a fault outside it or a
 })
 
 test('a validator restart inside the window makes the bottleneck unknown', () => {
-  const result = exampleResult({ marks: [] })
+  const result = exampleFigures()
   const text = 'demo-g1-shard-0-1 ended (no space left for the log) and is started again'
-  const marked = withMarks(result, [{ kind: 'restart', atMs: 10_000, text }])
+  const marked = loadResultOf({ ...result, events: [{ kind: 'restart', atMs: 10_000, text }] })
   assert.equal(marked.bottleneck.kind, 'unknown')
   assert.match(marked.bottleneck.text, /Validators exited/)
-  const before = withMarks(result, [{ kind: 'restart', atMs: 1_000, text }])
+  const before = loadResultOf({ ...result, events: [{ kind: 'restart', atMs: 1_000, text }] })
   assert.deepEqual(before.bottleneck, result.bottleneck, 'outside of the window')
 })
 

@@ -37,8 +37,9 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   'operator/src/plan': [
     ['kubernetes', 'keys'],
     ['network'],
-    ['resharding', 'shard', 'faults', 'loads'],
-    ['testnet', 'witness'],
+    ['resharding', 'shard', 'faults'],
+    ['loads'],
+    ['testnet'],
     ['status'],
     ['.'],
   ],

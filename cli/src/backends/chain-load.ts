@@ -1,4 +1,4 @@
-import { arrivalsOf, criteriaOf, scheduleMs } from '@shardnet/load-generator'
+import { arrivalsOf, criteriaOf, loadResultOf, scheduleMs } from '@shardnet/load-generator'
 import { refundSenders, runChainLoad } from '@shardnet/load-generator/chain'
 import {
   ChainInputError,
@@ -95,7 +95,7 @@ async function measureChain(
 ): Promise<ExitCode> {
   const files = await reportFilesFor(flags.out)
   let totalMs = scheduleMs(load.arrivals)
-  const result = await runChainLoad({
+  const figures = await runChainLoad({
     ...load,
     facts: factsOf({}),
     command: commandText(withoutTokens(process.argv.slice(2), flags)),
@@ -104,6 +104,7 @@ async function measureChain(
     onTrial: (trial) => view.say(trialText(trial)),
     onPhase: (text) => view.phase(text),
   })
+  const result = loadResultOf(figures)
   view.say(`\n${summaryText(result, textStream(flags.json))}\n`)
   await writeReport(files, result)
   view.say(`Report ${files.reportFile}`)

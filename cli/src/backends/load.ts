@@ -1,15 +1,13 @@
-import type { LoadProgress, LoadResult, ResultFact } from '@shardnet/load-generator'
+import type { LoadFigures, LoadProgress, ResultFact, TestnetEvent } from '@shardnet/load-generator'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import type { RunPrices } from '@shardnet/load-generator/cost'
-import { FaultRun } from './fault-run.ts'
-import { RestartWatch } from './restarts.ts'
+import { RunWatch } from './run-watch.ts'
 import { refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { impossibleIn, loadInputOf } from '../arguments/load-input.ts'
 import { successorFinder } from '../testnet/load-network.ts'
 import { prepareRegions } from './load-regions.ts'
-import { changesSince } from './testnet-changes.ts'
 import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from '../testnet/testnet-access.ts'
 import { announceLoad, isMonitored } from '../testnet/monitor-files.ts'
 
@@ -30,6 +28,12 @@ export interface LoadRequest {
   readonly say: (text: string) => void
 }
 
+/** A load that has ended, with what happened to its testnet. */
+export interface MeasuredLoad {
+  readonly figures: LoadFigures
+  readonly events: readonly TestnetEvent[]
+}
+
 /** Maximum wait for Prometheus, which scrapes every five seconds, to collect the final metrics. */
 const END_SHOWN_WITHIN_MS = 12_000
 
@@ -39,9 +43,8 @@ const END_SHOWN_WITHIN_MS = 12_000
  * @throws LoadError when the testnet cannot be reached; {InputError} when the load cannot be made
  * there.
  */
-export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
-  const { criteriaOf, LoadMeter, runLoad, scheduleMs, withDeviations, withMarks } =
-    await import('@shardnet/load-generator')
+export async function loadTestnet(request: LoadRequest): Promise<MeasuredLoad> {
+  const { criteriaOf, LoadMeter, runLoad, scheduleMs } = await import('@shardnet/load-generator')
   const { access, status, loadTest, isFresh, facts, command, prices, signal, onProgress } = request
   const input = loadInputOf(loadTest)
   refuse(impossibleIn(input, loadPlaceOf(access)))
@@ -49,11 +52,10 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
   const evm = evmOptionsOf(access, workload, request.say)
   const totalMs = scheduleMs(arrivals)
   const regions = await prepareRegions(status, loadTest)
-  const faults = status === null ? null : new FaultRun(status, loadTest.spec.faults)
+  using watch = status === null ? null : new RunWatch(status, loadTest.spec.faults)
   const meter = status !== null && isMonitored(status) ? new LoadMeter() : null
   const withdraw =
     status === null || meter === null ? null : await announceLoad(status, await meter.start())
-  const restarts = status === null ? null : watchRestarts(status)
   try {
     const measured = await runLoad({
       network: access.network,
@@ -66,34 +68,23 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
       criteria: criteriaOf(loadTest.spec.criteria),
       accounts: isFresh ? 'fresh' : 'used',
       ...(status === null ? {} : { findSuccessor: successorFinder(localPlace(), status.name) }),
-      standbyStartsMs: () => [...(restarts?.successorsSeenMs.values() ?? [])],
+      standbyStartsMs: () => watch?.standbyStartsMs() ?? [],
       facts,
       command,
       ...(prices === undefined ? {} : { prices }),
       signal,
       onProgress: (progress) => {
-        faults?.at(progress.elapsedMs)
-        restarts?.at(progress.elapsedMs)
+        watch?.at(progress.elapsedMs)
         meter?.onProgress(progress)
         onProgress(progress, totalMs)
       },
     })
-    const marked = withMarks(measured, (await restarts?.marks()) ?? [])
-    const changes = status === null ? [] : await changesSince(status, measured)
-    const result = withDeviations((await faults?.addTo(marked)) ?? marked, changes)
+    const events = (await watch?.events(measured)) ?? []
     meter?.onEnd()
     await meter?.shown(END_SHOWN_WITHIN_MS)
-    return { ...result, ...regions.result }
+    return { figures: { ...measured, ...regions.result }, events }
   } finally {
-    restarts?.close()
     await withdraw?.()
     await meter?.stop()
   }
-}
-
-function watchRestarts(status: TestnetStatus): RestartWatch {
-  return new RestartWatch(status, async () => {
-    const { statusOf } = await import('@shardnet/operator/local')
-    return statusOf(localPlace(), status.name)
-  })
 }

@@ -1,4 +1,4 @@
-import type { LoadProgress, LoadResult, ResultFact, Trial } from '@shardnet/load-generator'
+import type { LoadProgress, ResultFact, Trial } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
@@ -6,7 +6,8 @@ import type { TestnetStatus } from '@shardnet/operator/local'
 import { searchWorkloadOf, loadInputOf } from '../arguments/load-input.ts'
 import { prepareRegions } from './load-regions.ts'
 import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from '../testnet/testnet-access.ts'
-import { changesSince } from './testnet-changes.ts'
+import type { MeasuredLoad } from './load.ts'
+import { RunWatch } from './run-watch.ts'
 
 /** One search on one testnet that is up. */
 export interface SearchOnTestnet {
@@ -30,14 +31,15 @@ export interface SearchOnTestnet {
  * Finds the knee of a testnet, and sees it recover from ten times as much.
  * @throws LoadError when the testnet cannot be reached.
  */
-export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResult> {
-  const { criteriaOf, runSearch, searchCriteria, searchInRegions, searchPlanOf, withDeviations } =
+export async function searchTestnet(request: SearchOnTestnet): Promise<MeasuredLoad> {
+  const { criteriaOf, runSearch, searchCriteria, searchInRegions, searchPlanOf } =
     await import('@shardnet/load-generator')
   const { access, loadTest, facts, command, signal, onProgress, onTrial, onPhase } = request
   const { status } = request
   const search = searchInRegions(request.search, status?.regions)
   let { trialMs } = search
   const regions = await prepareRegions(status, loadTest)
+  using watch = status === null ? null : new RunWatch(status, [])
   const result = await runSearch({
     network: access.network,
     targets: access.targets,
@@ -59,6 +61,5 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     onTrial,
     onPhase,
   })
-  const changes = status === null ? [] : await changesSince(status, result)
-  return { ...withDeviations(result, changes), ...regions.result }
+  return { figures: { ...result, ...regions.result }, events: (await watch?.events(result)) ?? [] }
 }

@@ -17,7 +17,7 @@ import type { RunView } from '../view/run-view.ts'
 import { factsOf } from './facts.ts'
 import { launchForRun } from './launch-for-run.ts'
 import { loadAlone } from './load-alone.ts'
-import { loadTestnet } from './load.ts'
+import { loadTestnet, type MeasuredLoad } from './load.ts'
 import { accessOfStatus } from '../testnet/testnet-access.ts'
 import { checkSafety } from '../testnet/safety.ts'
 import { searchTestnet } from './search.ts'
@@ -92,20 +92,20 @@ async function loadAndCheck(
   // Its start would take processor time from the first seconds of the load.
   const isNeeded = isEvmWorkload(loadInputOf(request.documents.loadTest).workload)
   await (isNeeded ? launched.waitUntilServed(signal) : launched.waitForRpcNode(signal))
-  const measured = await loadFresh(request, status, signal)
+  const { figures, events } = await loadFresh(request, status, signal)
   view.phase('Stopping the validators')
   await launched.stop()
   view.phase('Checking the files of all validators')
-  const { withSafety } = await import('@shardnet/load-generator')
+  const { loadResultOf } = await import('@shardnet/load-generator')
   const safety = await checkSafety(await statusOf(localPlace(), launched.name))
-  return { result: withSafety(measured, safety), status }
+  return { result: loadResultOf(figures, events, safety), status }
 }
 
 async function loadFresh(
   { documents, command, prices, search, view }: StartRequest,
   status: TestnetStatus,
   signal: AbortSignal,
-): Promise<LoadResult> {
+): Promise<MeasuredLoad> {
   view.phase('Signing the first transactions')
   const onProgress = (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs)
   const say = (text: string) => view.say(text)

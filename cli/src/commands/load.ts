@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
+import type { LoadProgress, SafetyCheck } from '@shardnet/load-generator'
 import { isEvmWorkload, type SearchRequest, searchRequestOf } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -157,15 +157,18 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
         view.progress(progress, totalMs)
       },
     }
-    const measured = await loadAlone(status, () =>
-      showingVerdict(status, () =>
-        search === null ? loadTestnet(request) : searched(request, search, view),
-      ),
-    )
-    const result =
-      isEvm && status !== null && !measured.interrupted
-        ? await withCheck(measured, status, view)
-        : { ...measured, safety: { ...measured.safety, advice: await safetyAdvice(status) } }
+    const { loadResultOf } = await import('@shardnet/load-generator')
+    const judged = async () => {
+      const { figures, events } = await (search === null
+        ? loadTestnet(request)
+        : searched(request, search, view))
+      const safety =
+        isEvm && status !== null && !figures.interrupted
+          ? await checkOf(status, view)
+          : notChecked(await safetyAdvice(status))
+      return loadResultOf(figures, events, safety)
+    }
+    const result = await loadAlone(status, () => showingVerdict(status, judged))
     view.close()
     // First of all: a disk may be full.
     stream.write(`\n${summaryText(result, stream)}\n\n`)
@@ -185,22 +188,28 @@ async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCod
 }
 
 /**
- * Adds the safety check of the running testnet. A load on Ethereum chains needs it, since it has
+ * The safety check of the running testnet. A load on Ethereum chains needs it, since it has
  * only the RPC node's word for its results.
  */
-async function withCheck(result: LoadResult, { name }: TestnetStatus, view: RunView) {
-  const { withSafety } = await import('@shardnet/load-generator')
+async function checkOf({ name }: TestnetStatus, view: RunView) {
   const { LocalError, statusOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../process/place.ts')
   const { checkRunning } = await import('../testnet/safety.ts')
   view.phase('Checking copies of the files of all validators')
   try {
-    return withSafety(result, await checkRunning(localPlace(), await statusOf(localPlace(), name)))
+    return await checkRunning(localPlace(), await statusOf(localPlace(), name))
   } catch (error) {
     if (!(error instanceof LocalError)) throw error
-    return { ...result, safety: { ...result.safety, advice: error.message } }
+    return notChecked(error.message)
   }
 }
+
+const notChecked = (advice: string): SafetyCheck => ({
+  kind: 'notChecked',
+  findings: [],
+  facts: [],
+  advice,
+})
 
 /** The advice on how to run the safety check, which a load of payments does not run itself. */
 async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
@@ -263,7 +272,7 @@ async function searched(
   request: Omit<SearchOnTestnet, 'search' | 'onTrial' | 'onPhase'>,
   search: SearchRequest,
   view: RunView,
-): Promise<LoadResult> {
+) {
   const { searchTestnet } = await import('../backends/search.ts')
   const { trialText } = await import('../view/search-text.ts')
   return searchTestnet({

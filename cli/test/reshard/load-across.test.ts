@@ -13,7 +13,7 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
   await load.says(/2 shards +[1-9]\d+ committed\/s .* [12]?\d?\d in flight/)
   load.child.kill('SIGINT')
   const output = textOf(await load.ended)
-  const { counts, resharding, verdict, marks } = testnet.resultIn('across')
+  const { counts, resharding, verdict, events } = testnet.resultIn('across')
   assert.equal(counts.lost, 0)
   assert.equal(counts.committed + counts.failed + counts.expired, counts.sent, output)
   assert.deepEqual(
@@ -35,7 +35,7 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
       4 * shards.length,
     )
   assert.deepEqual(
-    marks.filter(({ kind }) => kind === 'restart'),
+    events.filter(({ kind }) => kind === 'restart'),
     [],
   )
   assert.match(verdict.reasons[0] ?? '', /interrupted/)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { RpcClient } from '@shardnet/client/rpc'
-import { criteriaOf, runSaturation } from '@shardnet/load-generator'
+import { loadResultOf, criteriaOf, runSaturation } from '@shardnet/load-generator'
 import { workloadOf } from '@shardnet/load-generator/schema'
 import { defaultLoadTest } from '@shardnet/operator/api'
 import { loadNetworkOf, targetsOf } from '../../src/testnet/load-network.ts'
@@ -49,7 +49,7 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
   run.child.kill('SIGINT')
   const summary = await testnet.expect(run, /^130 .*Stage 3 +1 shard .*generation 3: passed/s)
   assert.match(summary, /Pause +Resharding 2 → 3 shards: paused for/)
-  const { resharding, counts, safety, marks } = testnet.resultIn('out')
+  const { resharding, counts, safety, events } = testnet.resultIn('out')
   assert.deepEqual(
     resharding?.stages.map(({ shards }) => shards.filter(({ committed }) => committed > 0).length),
     [2, 3, 1],
@@ -57,7 +57,7 @@ test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the
   assert.deepEqual([safety.kind, counts.lost, counts.refused], ['passed', 0, 0])
   assert.ok(counts.committedDeals > 0 && counts.committedCrossShard > 0)
   assert.deepEqual(
-    marks.filter(({ kind }) => kind === 'restart'),
+    events.filter(({ kind }) => kind === 'restart'),
     [],
   )
 })
@@ -85,7 +85,7 @@ test('a saturated network drains and is resharded to committees of seven', async
     onProgress: ({ committed, inFlight }) => {
       if (committed > 0 && inFlight > inFlightMax / 2) saturated.resolve()
     },
-  })
+  }).then(loadResultOf)
   await Promise.race([saturated.promise, load])
   thaw()
   await testnet.expect(scale, /^0 .*has 1 shard x 7 validators.* of 2,000,000,000,/s)

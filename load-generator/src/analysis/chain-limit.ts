@@ -2,7 +2,7 @@ import { amountText } from '../chain/amount.ts'
 import { countText, percentText, timeText } from '../report/figures.ts'
 import type { BlockSample, ChainResult, EndpointLimit, Gas } from '../result/chain-shape.ts'
 import type { Bottleneck } from '../result/resources-shape.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import { meanOf } from './moments.ts'
 
 const FULL_SHARE = 0.95
@@ -98,7 +98,7 @@ type Load = Bottleneck['loads'][number]
  * Finds the bottleneck of an EVM or CometBFT chain from what its RPC shows. For a testnet
  * it also uses the validators' metrics, from which `result.bottleneck` was found.
  */
-export function chainLimitOf(result: LoadResult, chain: ChainResult): Bottleneck {
+export function chainLimitOf(result: LoadFigures, chain: ChainResult): Bottleneck {
   const { testnet } = chain
   const loads = [
     ...limitLoadsOf(result, chain),
@@ -151,7 +151,7 @@ function isAtLimit({ load, limit }: Load): boolean {
   return (load ?? 0) >= limit
 }
 
-function limitLoadsOf({ window }: LoadResult, { limits }: ChainResult): Load[] {
+function limitLoadsOf({ window }: LoadFigures, { limits }: ChainResult): Load[] {
   return limits.map((each) => ({
     kind: 'requestLimit',
     load: Math.min(1, each.waitedMs / Math.max(1, window.toMs)),
@@ -165,7 +165,7 @@ function limitLoadsOf({ window }: LoadResult, { limits }: ChainResult): Load[] {
  * RPC node too, and a full pool last, since it follows from any of the others.
  */
 function testnetLoadsOf(
-  result: LoadResult,
+  result: LoadFigures,
   chain: ChainResult,
   behindShare: number | null,
 ): Load[] {
@@ -197,7 +197,7 @@ function gasLoadsOf({ gas }: ChainResult): Load[] {
   return [limit, { kind: 'baseFee', ...fee, limit: LIMITS.raisingBlocks }]
 }
 
-function nodeLoadsOf({ admission, counts, steadyState }: LoadResult, chain: ChainResult): Load[] {
+function nodeLoadsOf({ admission, counts, steadyState }: LoadFigures, chain: ChainResult): Load[] {
   const { dropped, answerP90Ms } = chain
   const slowMs = Math.max(SLOW_ANSWER_MS_MIN, steadyState.blockIntervalMs ?? 0)
   return [

@@ -7,8 +7,7 @@ import type { Senders } from '../drivers/evm/senders.ts'
 import { countText, timeText } from '../report/figures.ts'
 import type { Money } from '../result/chain-shape.ts'
 import { moneyText } from '../result/chain-text.ts'
-import type { LoadResult } from '../result/result.ts'
-import { withVerdict } from '../result/verdict.ts'
+import type { LoadFigures } from '../result/result.ts'
 import { applications, isApplicationName } from '../workload/applications/table.ts'
 import { amountText } from './amount.ts'
 import { chainOf, type ChainTarget, timingText, withNetwork } from './connect.ts'
@@ -28,7 +27,7 @@ const loadEvm = () => import('../drivers/evm/index.ts')
  * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not
  * answer or takes no payment.
  */
-export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResult> {
+export async function runChainLoad(options: ChainLoadOptions): Promise<LoadFigures> {
   const result = await runChainPart(options, ALONE)
   return must(result, 'the first generator has the result')
 }
@@ -37,7 +36,7 @@ export async function runChainLoad(options: ChainLoadOptions): Promise<LoadResul
 export async function runChainPart(
   options: ChainLoadOptions,
   team: Team,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   const { spec, inputs, arrivals, criteria, seed } = options
   mustBeValid(options, true)
   const chain = await chainOf(spec)
@@ -119,7 +118,7 @@ async function runFunded(
     `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} from ${key.address}.`,
   )
   let settle: (() => Promise<unknown>) | undefined
-  let result: LoadResult | null
+  let result: LoadFigures | null
   try {
     const { blockMs, isTimed, isIdle, lagBlocks } = network
     const timing = { blockMs, isTimed, isIdle, lagBlocks }
@@ -135,7 +134,7 @@ async function runFunded(
   }
   say('Returning the senders’ remaining funds to the funder.')
   const money = await funder.refund(settle)
-  return result && withVerdict({ ...result, chain: result.chain && { ...result.chain, money } })
+  return result && { ...result, chain: result.chain && { ...result.chain, money } }
 }
 
 async function sessionOf(

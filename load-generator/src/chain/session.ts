@@ -16,8 +16,7 @@ import {
 import { LoadError } from '../network.ts'
 import { countText } from '../report/figures.ts'
 import type { ChainSetting } from '../result/chain-shape.ts'
-import type { LoadResult } from '../result/result.ts'
-import { withVerdict } from '../result/verdict.ts'
+import type { LoadFigures } from '../result/result.ts'
 import { findKnee, type KneeSearchOptions } from '../search/run-search.ts'
 import { searchCriteria, searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
 import { WorkloadSpec, workloadOf } from '../workload/workload.ts'
@@ -101,7 +100,7 @@ export async function runSession(
   session: Session,
   search: SearchRequest | null,
   team: Team,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   const described = engineOptionsOf(options, session)
   if (search !== null) {
     return findChainKnee((onObstacle) => driverOf(options, session, onObstacle), {
@@ -128,7 +127,7 @@ export async function runSchedule(
   engine: OpenLoopOptions,
   { share, rendezvous }: Team,
   source?: Source,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   if (share.of === 1) return runOpenLoop(driver, engine)
   const [{ arrivals, workload }, whole] = [engine, openPlan(engine)]
   const measured = await measure(driver, engine, {
@@ -147,9 +146,9 @@ export async function runSchedule(
 export async function findChainKnee(
   openDriver: (onObstacle: (reason: string) => void) => OpenDriver,
   options: KneeSearchOptions,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const stop = new AbortController()
-  const missed: { readonly rate: number; readonly limit: LoadResult['bottleneck'] }[] = []
+  const missed: { readonly rate: number; readonly limit: LoadFigures['bottleneck'] }[] = []
   const result = await findKnee(
     openDriver((reason) => stop.abort(reason)),
     {
@@ -176,15 +175,14 @@ export async function findChainKnee(
             text: `At ${countText(above.rate)}/s: ${above.limit.text}`,
           },
         }
-  if (search === null || (!stop.signal.aborted && !options.signal.aborted))
-    return withVerdict(limited)
+  if (search === null || (!stop.signal.aborted && !options.signal.aborted)) return limited
   const cut = {
     ...limited,
     interrupted: options.signal.aborted,
     search: { ...search, overload: null },
   }
-  const deviations = stop.signal.aborted
-    ? [`The search could not go on. ${stop.signal.reason}`]
-    : []
-  return withVerdict({ ...cut, deviations })
+  if (!stop.signal.aborted) return cut
+  const text = `The search could not go on. ${stop.signal.reason}`
+  const event = { kind: 'note', atMs: cut.elapsedMs, text, deviation: true } as const
+  return { ...cut, events: [...cut.events, event] }
 }

@@ -21,7 +21,7 @@ import type { Hex } from '../drivers/evm/signing.ts'
 import { EvmTestnetDriver } from '../drivers/evm/testnet-driver.ts'
 import type { EngineOptions, OpenLoopOptions } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { KneeSearchOptions } from '../search/run-search.ts'
 import type { Application } from '../workload/applications/application.ts'
 import { applications, isApplicationName } from '../workload/applications/table.ts'
@@ -73,7 +73,7 @@ interface Prepared {
 export function runEvmPart(
   options: Options & OpenLoopOptions,
   team: Team,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   const { arrivals } = options
   return withChains(options, { arrivals, runs: 1 }, team, ({ openDriver, network }) =>
     runSchedule(openDriver(), { ...options, network }, team),
@@ -81,7 +81,7 @@ export function runEvmPart(
 }
 
 /** Searches for the highest rate of all Ethereum chains together. @throws as `runEvmPart`. */
-export function runEvmSearch(options: Options & KneeSearchOptions): Promise<LoadResult> {
+export function runEvmSearch(options: Options & KneeSearchOptions): Promise<LoadFigures> {
   const { rateMax: rate, trialMs: forMs, trialsMax: runs } = options.search
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
   return withChains(options, { arrivals, runs }, ALONE, ({ openDriver, network }) =>

@@ -1,6 +1,6 @@
 /** The counting of a run and its result, for a load that does not come from this generator. */
-export { assembleResult, type RunRequest } from '../result/assemble.ts'
-export { type LoadResult } from '../result/result.ts'
+export { assembleFigures, type RunRequest } from '../result/assemble.ts'
+export type { LoadFigures, LoadResult } from '../result/result.ts'
 export { Tally, type TallyRecord, totalOf } from './tally.ts'
 export { CONFIDENCE } from '../analysis/distributions.ts'
 export { trendOf } from '../analysis/trend-test.ts'
@@ -9,5 +9,5 @@ export { afterTrial, type SearchOptions, searchResult, startSearch } from '../se
 export type { TrialFigures } from '../search/objective.ts'
 export { searchCriteria, searchInRegions, searchPlanOf } from '../search/search-spec.ts'
 export { trialFiguresOf } from '../search/trial-figures.ts'
-export { withVerdict } from '../result/verdict.ts'
+export { loadResultOf } from '../result/verdict.ts'
 export { entrySeatsOf } from './entries.ts'

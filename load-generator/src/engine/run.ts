@@ -1,11 +1,10 @@
 import { runCost, type RunPrices } from '../cost/run-cost.ts'
 import type { OpenDriver } from '../driver.ts'
 import { readingsOfStage, type Reading } from '../resources/reading.ts'
-import { assembleResult, type RunRequest } from '../result/assemble.ts'
+import { assembleFigures, type RunRequest } from '../result/assemble.ts'
 import type { Criteria } from '../result/criteria.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { ResultFact } from '../result/shapes.ts'
-import { withVerdict } from '../result/verdict.ts'
 import { AccountLayout } from '../workload/account-layout.ts'
 import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
 import { SchedulePart } from '../workload/schedule-part.ts'
@@ -53,7 +52,7 @@ export interface ClosedLoopOptions extends EngineOptions {
 export async function runOpenLoop(
   openDriver: OpenDriver,
   options: OpenLoopOptions,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   return runWith(openDriver, options, openPlan(options))
 }
 
@@ -61,7 +60,7 @@ export async function runOpenLoop(
 export async function runClosedLoop(
   openDriver: OpenDriver,
   options: ClosedLoopOptions,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const { transactions, forMsMax } = options
   const totalCount = options.signsMore === true ? Number.POSITIVE_INFINITY : transactions
   return runWith(openDriver, options, {
@@ -108,19 +107,19 @@ async function runWith(
   openDriver: OpenDriver,
   options: EngineOptions,
   plan: RunPlan,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const measured = await measure(openDriver, options, plan)
-  const result = assembleResult(requestOf(options, plan), measured.tally, measured.end, measured)
+  const result = assembleFigures(requestOf(options, plan), measured.tally, measured.end, measured)
   const { prices } = options
   return prices === undefined ? result : withCost(result, prices, plan, measured.readings)
 }
 
 function withCost(
-  result: LoadResult,
+  result: LoadFigures,
   prices: RunPrices,
   plan: RunPlan,
   readings: readonly Reading[],
-): LoadResult {
+): LoadFigures {
   const sizes = result.resharding?.stages.map(({ shards, validatorsPerShard }) => {
     return { shards: shards.length, validatorsPerShard }
   }) ?? [result.configuration]
@@ -138,5 +137,5 @@ function withCost(
     elapsedMs: result.elapsedMs,
     committed,
   })
-  return withVerdict({ ...result, cost })
+  return { ...result, cost }
 }

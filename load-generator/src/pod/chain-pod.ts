@@ -3,7 +3,7 @@ import type { ChainLoadOptions } from '../chain/session.ts'
 import { accessOf, ChainInputError, type ChainSpec } from '../chain/spec.ts'
 import type { Team } from '../chain/team.ts'
 import { criteriaOf } from '../result/criteria.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import { searchDefaultsOf, searchRequestOf } from '../search/search-spec.ts'
 import { arrivalsOf } from '../workload/arrivals.ts'
 import { CHAIN_VARIABLES, type LoadPod } from './load-pod.ts'
@@ -17,7 +17,7 @@ export async function runChainPod(
   { endpoints, ...spec }: ChainSpec & { readonly endpoints: readonly string[] },
   team: Team,
   host: Pick<ChainLoadOptions, 'signal' | 'onProgress' | 'onTrial' | 'beforeStart' | 'facts'>,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   const secret = accessOf(process.env[CHAIN_VARIABLES.endpointsFrom])
   const options: ChainLoadOptions = {
     ...host,

@@ -5,8 +5,8 @@ import { gunzip } from 'node:zlib'
 import { readBody } from '@shardnet/node/read-body'
 import type { RunRequest } from '../result/assemble.ts'
 import type { Measurement } from '../engine/measure.ts'
-import type { LoadResult } from '../result/result.ts'
-import { PartReport, resultOfParts } from './part-report.ts'
+import type { LoadFigures } from '../result/result.ts'
+import { PartReport, figuresOfParts } from './part-report.ts'
 import {
   type Rendezvous,
   PRESENT_MS_MAX,
@@ -61,10 +61,10 @@ export class Coordinator implements Rendezvous {
     await delay(START_AHEAD_MS, undefined, { signal: this.#options.signal })
   }
 
-  async finish(request: RunRequest, measured: Measurement): Promise<LoadResult> {
+  async finish(request: RunRequest, measured: Measurement): Promise<LoadFigures> {
     this.#reported.arrive(0)
     await this.#within(this.#reported, REPORT_MS_MAX)
-    return resultOfParts(request, measured, [...this.#reports.values()])
+    return figuresOfParts(request, measured, [...this.#reports.values()])
   }
 
   /** Answers a request of another generator; what is none of them is refused. */

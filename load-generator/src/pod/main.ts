@@ -17,7 +17,7 @@ import { ChainInputError } from '../chain/spec.ts'
 import { criteriaOf } from '../result/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { Trial } from '../result/search-shape.ts'
 import { type LoadOptions, runInTeam, runSearch, type RunSearchOptions } from '../runs.ts'
 import {
@@ -108,7 +108,7 @@ async function runOnTestnet(
   share: Share,
   rendezvous: Rendezvous,
   host: Host,
-): Promise<LoadResult | null> {
+): Promise<LoadFigures | null> {
   // On Ethereum chains they meet later, when the first has funded the senders.
   const { profile } = pod.workload
   if (!isEvmProfile(profile) && profile !== 'module') await rendezvous.present()

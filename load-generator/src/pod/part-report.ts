@@ -1,11 +1,11 @@
 import { z } from 'zod'
-import { assembleResult, type RunRequest } from '../result/assemble.ts'
+import { assembleFigures, type RunRequest } from '../result/assemble.ts'
 import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
 import { ChainObservation } from '../result/chain-shape.ts'
 import { mergeObservations } from '../result/chain.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
 import { mergeScenarios, ScenarioResult } from '../result/scenario-shape.ts'
 import { Unseen } from '../result/unseen-shape.ts'
@@ -62,11 +62,11 @@ export function reportOf({ tally, end, substitutions, scenario = null }: Measure
  * The result of a run that several generators made together. The first one read the validators'
  * metrics and counted the blocks, which all of them saw. Pure.
  */
-export function resultOfParts(
+export function figuresOfParts(
   request: RunRequest,
   first: Measurement,
   others: readonly PartReport[],
-): LoadResult {
+): LoadFigures {
   const shards = request.network.shards
   const tallies = others.map((report) => {
     const tally = new Tally(shards, report.tally.window)
@@ -89,7 +89,12 @@ export function resultOfParts(
     (all, each) => all && each.scenario && mergeScenarios(all, each.scenario),
     first.scenario ?? null,
   )
-  return assembleResult(request, first.tally, end, { ...first, substitutions, scenario, adherence })
+  return assembleFigures(request, first.tally, end, {
+    ...first,
+    substitutions,
+    scenario,
+    adherence,
+  })
 }
 
 /** Merges how two generators' runs ended: the longer duration, and the events of both. */

@@ -1,7 +1,7 @@
 import type { RunRequest } from '../result/assemble.ts'
 import { SLOW_DRAIN_MS_MAX, PAUSE_MS_MAX, type Measurement } from '../engine/measure.ts'
-import type { LoadResult } from '../result/result.ts'
-import { resultOfParts } from './part-report.ts'
+import type { LoadFigures } from '../result/result.ts'
+import { figuresOfParts } from './part-report.ts'
 
 /** A run of several generators that ended before there was a result of all of them. */
 export class RunAborted extends Error {
@@ -17,7 +17,7 @@ export interface Rendezvous {
   /**
    * The result of all parts for the first generator, null for the others, whose parts are in it.
    */
-  finish(request: RunRequest, measured: Measurement): Promise<LoadResult | null>
+  finish(request: RunRequest, measured: Measurement): Promise<LoadFigures | null>
 }
 
 /** The delay from "all are ready" to the start, longer than that message takes to anybody. */
@@ -41,5 +41,5 @@ export const REPORT_STOPPED_MS_MAX = 5_000
 export const alone: Rendezvous = {
   present: (note = '') => Promise.resolve(note),
   start: () => Promise.resolve(),
-  finish: (request, measured) => Promise.resolve(resultOfParts(request, measured, [])),
+  finish: (request, measured) => Promise.resolve(figuresOfParts(request, measured, [])),
 }

@@ -16,7 +16,7 @@ const CATCHING_UP_RATIO = 1.05
 
 /** Describes a run, such as `Payments at 500/s on 2 shards × 4 validators, with 1 fault`. */
 export function titleOf(result: LoadResult): string {
-  const { configuration, resharding, chain, search, marks, regions } = result
+  const { configuration, resharding, chain, search, events, regions } = result
   const { shards, validatorsPerShard, workload, arrivals } = configuration
   const network =
     chain && !chain.testnet
@@ -32,7 +32,7 @@ export function titleOf(result: LoadResult): string {
   const rates = arrivals.schedule.flatMap(({ rate, toRate = rate }) => [rate, toRate])
   const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))
   const pace = rates.length === 0 ? '' : ` at ${[...range].join(' to ')}/s`
-  const faults = marks.filter(({ kind }) => kind === 'fault').length
+  const faults = events.filter(({ kind }) => kind === 'fault').length
   const trouble = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`
   return `${profile.charAt(0).toUpperCase()}${profile.slice(1)}${pace} on ${place}${trouble}`
 }

@@ -17,21 +17,20 @@ import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { NetworkFacts } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
 import { modeOf } from './mode.ts'
-import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
+import { RESULT_FORMAT, type LoadFigures } from './result.ts'
 import type { ResultFact } from './shapes.ts'
 import type { Resharding, Stage } from './resharding-shape.ts'
-import { reconfigurationMarkOf } from './reconfiguration-text.ts'
+import { reconfigurationEventOf } from './reconfiguration-text.ts'
 import { pauseText } from './resharding-text.ts'
-import type { ResultMark } from './series-shape.ts'
-import { analyseStage, epochMarksOfStages, pausesOf } from './stages.ts'
+import type { RunEvent } from './event-shape.ts'
+import { analyseStage, epochEventsOfStages, pausesOf } from './stages.ts'
 import { totalOf, type Tally } from '../counting/tally.ts'
 import { unseenText } from './unseen-shape.ts'
-import { withMarks } from './verdict.ts'
 import { isEvmWorkload, settingsOf, type Workload } from '../workload/workload.ts'
 
-type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
+type ResultPhase = LoadFigures['configuration']['arrivals']['schedule'][number]
 
-/** The configuration of a run, as `assembleResult` analyses and reports it. */
+/** The configuration of a run, as `assembleFigures` analyses and reports it. */
 export interface RunRequest {
   readonly network: NetworkFacts
   readonly workload: Workload
@@ -54,7 +53,7 @@ export interface RunReadings {
   /** Cores that the validators share or have together; null when it is not known. */
   readonly cores: number | null
   readonly substitutions: number
-  readonly scenario?: LoadResult['scenario']
+  readonly scenario?: LoadFigures['scenario']
   /** How well several generators kept the schedule; derived from the tally if absent. */
   readonly adherence?: ScheduleAdherence
 }
@@ -68,19 +67,16 @@ const NO_SCHEDULE: ScheduleAdherence = {
   isHeldBack: false,
 }
 
-const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
-
 /**
- * Builds `result.json` from the counts of a run: finds the window of each stage, tests for a steady
- * state, names the bottleneck and decides the verdict. Safety is `notChecked`, and `search` and
- * `cost` are null.
+ * Analyses the counts of a run: finds the window of each stage, tests for a steady state and names
+ * the bottleneck. `search` and `cost` are null.
  */
-export function assembleResult(
+export function assembleFigures(
   request: RunRequest,
   tally: Tally,
   end: LoadRunEnd,
   { readings, cores, substitutions, scenario = null, adherence = adherenceOf(tally) }: RunReadings,
-): LoadResult {
+): LoadFigures {
   const kept = request.mode === 'open' ? adherence : NO_SCHEDULE
   const run = { ...request, tally, end, readings, cores, adherence: kept }
   const analysed = tally.stages.map((_, index) => analyseStage(run, index))
@@ -96,15 +92,12 @@ export function assembleResult(
   const resharding = pauses.length === 0 ? null : { stages, pauses, mainStage, earlyEnd }
   const { reconfigurations = [] } = end
   const series = tally.series.columns()
-  const result: LoadResult = {
+  const result: LoadFigures = {
     format: RESULT_FORMAT,
     name: request.network.name,
     startedAt: end.startedAt.toISOString(),
     elapsedMs: end.elapsedMs,
     interrupted: end.interrupted,
-    verdict: { kind: 'undecided', reasons: [], notes: [], criteria: [] },
-    deviations: [],
-    safety: SAFETY_NOT_CHECKED,
     scenario,
     resharding,
     ...(reconfigurations.length > 0 && { reconfigurations }),
@@ -132,18 +125,20 @@ export function assembleResult(
     generator: generatorOf(kept, tally, end, substitutions),
     shards: stage.shards,
     series,
-    marks: epochMarksOfStages(stages, readings, series),
+    events: epochEventsOfStages(stages, readings, series),
     configuration: { ...configurationOf(request, stage), ...modeOf(readings) },
   }
   const whole = withChain(result, end.chain)
-  return withMarks(whole, [
-    ...pauseMarksOf(resharding),
-    ...unseenMarksOf(whole),
-    ...reconfigurations.map(reconfigurationMarkOf),
-  ])
+  const events = [
+    ...whole.events,
+    ...pauseEventsOf(resharding),
+    ...unseenEventsOf(whole),
+    ...reconfigurations.map(reconfigurationEventOf),
+  ]
+  return { ...whole, events }
 }
 
-function unseenMarksOf({ unseen, elapsedMs, chain }: LoadResult): ResultMark[] {
+function unseenEventsOf({ unseen, elapsedMs, chain }: LoadFigures): RunEvent[] {
   return unseen.map((each) => {
     const untilMs = each.untilMs ?? elapsedMs
     const text = unseenText(each, termsOf({ chain }))
@@ -151,7 +146,7 @@ function unseenMarksOf({ unseen, elapsedMs, chain }: LoadResult): ResultMark[] {
   })
 }
 
-function pauseMarksOf(resharding: Resharding | null): ResultMark[] {
+function pauseEventsOf(resharding: Resharding | null): RunEvent[] {
   if (resharding === null) return []
   return resharding.pauses.map((pause) => {
     const text = pauseText(pause, resharding)
@@ -164,7 +159,7 @@ function unlessJumped<Figure>({ clockJumps }: LoadRunEnd, figure: Figure): Figur
   return clockJumps.length > 0 ? null : figure
 }
 
-function countsOf(tally: Tally): LoadResult['counts'] {
+function countsOf(tally: Tally): LoadFigures['counts'] {
   return {
     scheduled: tally.scheduled,
     sent: tally.sent,
@@ -188,7 +183,7 @@ function generatorOf(
   tally: Tally,
   end: LoadRunEnd,
   substitutions: number,
-): LoadResult['generator'] {
+): LoadFigures['generator'] {
   return {
     wasLimit: reasons.length > 0,
     ...(isHeldBack && { wasHeldBack: true }),
@@ -199,7 +194,7 @@ function generatorOf(
   }
 }
 
-function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
+function answersOf(tally: Tally, end: LoadRunEnd): LoadFigures['admission'] {
   return {
     acknowledged: tally.acknowledged,
     resent: tally.resent,
@@ -211,7 +206,7 @@ function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
   }
 }
 
-function configurationOf(request: RunRequest, stage: Stage): LoadResult['configuration'] {
+function configurationOf(request: RunRequest, stage: Stage): LoadFigures['configuration'] {
   const { network, workload, arrivals, criteria } = request
   const [shards, { validatorsPerShard }, { protocol }] = [stage.shards.length, stage, network]
   const { entries = entrySeatsOf(validatorsPerShard).length } = request
@@ -238,7 +233,7 @@ function copyOf({ burst, ...phase }: Phase): ResultPhase {
   return burst === undefined ? phase : { ...phase, burst: { ...burst } }
 }
 
-function workloadFacts(workload: Workload): LoadResult['configuration']['workload'] {
+function workloadFacts(workload: Workload): LoadFigures['configuration']['workload'] {
   const { profile, fee, validityHeights, seed } = workload
   // Settings are numbers, texts and groups of them, as a document has them.
   const settings = structuredClone(settingsOf(workload)) as Record<string, z.core.util.JSONType>

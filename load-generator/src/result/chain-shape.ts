@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Mark } from './series-shape.ts'
+import { RunEvent } from './event-shape.ts'
 import { count, ms } from './shapes.ts'
 
 const amount = z.number().min(0)
@@ -106,7 +106,7 @@ const agreement = {
 export const ChainObservation = z.strictObject({
   setting: ChainSetting,
   blocks: z.array(BlockSample),
-  marks: z.array(Mark),
+  events: z.array(RunEvent),
   ...counted,
   ...agreement,
 })

@@ -4,7 +4,7 @@ import { countText, percentText, rateText, timeText } from '../report/figures.ts
 import type { ChainResult, Money } from './chain-shape.ts'
 import { SAFETY_NOTE, verdictOf } from './decision.ts'
 import type { Evidence } from './evidence.ts'
-import type { LoadResult, SafetyCheck } from './result.ts'
+import type { LoadFigures, LoadResult, SafetyCheck } from './result.ts'
 import type { Verdict } from './verdict-shape.ts'
 
 /** The cause of transactions that were lost without having reached a node's pool. */
@@ -20,7 +20,7 @@ const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 export function chainVerdictOf(
   evidence: Evidence,
   chain: ChainResult,
-  result: LoadResult,
+  result: LoadFigures,
 ): Verdict {
   const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
   const safety = isOwn ? evidence.safety : checkOf(chain)
@@ -69,15 +69,15 @@ function withLimit(
 function withOverload(
   verdict: Verdict,
   { committedShare, steadyState, search }: Evidence,
-  { bottleneck: { kind }, marks }: LoadResult,
+  { bottleneck: { kind }, events }: LoadFigures,
 ): Verdict {
   // Faults and reshardings are meant to cost throughput, and the verdict names them.
-  const isDisturbed = marks.some((mark) => mark.kind === 'fault' || mark.kind === 'pause')
+  const isDisturbed = events.some((each) => each.kind === 'fault' || each.kind === 'pause')
   // A share can also be low because of a stall, or because a short run ends between two blocks.
   const { saturated, unsteady } = COMMITTED_SHARE_MIN
   const isUnsteady = !isDisturbed && kind !== 'none' && steadyState.kind === 'notSteady'
   // A provider may enforce its limit by delaying requests. A node that stalls answers late too.
-  const isQueueing = kind === 'rpc' && isUnsteady && marks.length === 0
+  const isQueueing = kind === 'rpc' && isUnsteady && events.length === 0
   const isSaturated = isQueueing || ['gasLimit', 'pool'].includes(kind)
   const shareMin = isSaturated ? saturated : isUnsteady ? unsteady : 0
   if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict

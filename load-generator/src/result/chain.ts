@@ -1,14 +1,14 @@
 import { baseFeeText, chainLimitOf, gasOf } from '../analysis/chain-limit.ts'
 import type { ChainObservation, ChainResult, EndpointLimit } from './chain-shape.ts'
-import type { LoadResult } from './result.ts'
+import type { LoadFigures } from './result.ts'
 
 /** The fraction of a run after which the base fee's trend is tested, even during the warm-up. */
 const FEE_FROM_SHARE = 0.2
 
-/** Adds what a driver saw of an EVM or CometBFT chain. The verdict has to follow. Pure. */
-export function withChain(result: LoadResult, seen: ChainObservation | undefined): LoadResult {
+/** Adds what a driver saw of an EVM or CometBFT chain. Pure. */
+export function withChain(result: LoadFigures, seen: ChainObservation | undefined): LoadFigures {
   if (seen === undefined) return result
-  const { setting, blocks, marks, findings, compared, openFork, ...counted } = seen
+  const { setting, blocks, events, findings, compared, openFork, ...counted } = seen
   const { window, steadyState, configuration } = result
   const fromMs = Math.min(window.fromMs, FEE_FROM_SHARE * window.toMs)
   const gas = gasOf(
@@ -27,7 +27,7 @@ export function withChain(result: LoadResult, seen: ChainObservation | undefined
   return {
     ...result,
     chain,
-    marks: [...result.marks, ...marks],
+    events: [...result.events, ...events],
     steadyState: withFeeTrend(steadyState, chain),
     bottleneck: chainLimitOf(result, chain),
     configuration: {
@@ -46,7 +46,7 @@ export function withChain(result: LoadResult, seen: ChainObservation | undefined
 }
 
 /** Marks a run as not steady if its base fee rose, which rate and backlog do not show. */
-function withFeeTrend(state: LoadResult['steadyState'], { gas }: ChainResult): typeof state {
+function withFeeTrend(state: LoadFigures['steadyState'], { gas }: ChainResult): typeof state {
   if (gas === null || (gas.baseFee?.trend ?? 'level') === 'level') return state
   const { causes, reasons } = state.kind === 'notSteady' ? state : { causes: [], reasons: [] }
   return {

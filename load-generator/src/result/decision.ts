@@ -127,9 +127,9 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
 }
 
 /** What happened to the testnet while the load ran. */
-function eventsOf({ events, deviations }: Evidence): readonly string[] {
+function eventsOf({ events }: Evidence): readonly string[] {
   const texts = events
-    .filter(({ text }) => !deviations.includes(text))
+    .filter(({ deviation }) => !deviation)
     .map(
       ({ atMs, text }) =>
         `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`,

@@ -4,15 +4,12 @@ import { percentilesOf, slowestOf } from './latency-shape.ts'
 import { progressOf, type ShardProgress } from './progress.ts'
 import type { EarlyEnd, Resharding, Stage } from './resharding-shape.ts'
 import { layoutText, pauseText } from './resharding-text.ts'
-import type { LoadResult, SafetyCheck } from './result.ts'
+import type { LoadFigures, SafetyCheck } from './result.ts'
 import type { ScenarioResult } from './scenario-shape.ts'
-import type { ResultMark } from './series-shape.ts'
+import { type RunEvent, testnetEventKinds } from './event-shape.ts'
 import { type Terms, termsOf } from './terms.ts'
 
-/**
- * The inputs of a verdict. All are in `result.json`, so a stored result's verdict can be
- * recomputed.
- */
+/** The inputs of a verdict. All are in `result.json`. */
 export interface Evidence {
   readonly terms: Terms
   readonly criteria: Criteria
@@ -27,25 +24,25 @@ export interface Evidence {
   readonly failures: readonly Failure[]
   readonly lost: number
   /** Single refusals by their code, whatever became of the transaction. */
-  readonly refusals: LoadResult['admission']['refusalsByCode']
+  readonly refusals: LoadFigures['admission']['refusalsByCode']
   readonly unobserved: number
-  readonly unseen: LoadResult['unseen']
+  readonly unseen: LoadFigures['unseen']
   /** A shard was not observed in the window, and no fault or restart says why. */
   readonly isWindowUnseen: boolean
   readonly progress: readonly ShardProgress[]
   readonly contradictions: number
   readonly deviations: readonly string[]
   /** What happened to the testnet, in order. */
-  readonly events: readonly ResultMark[]
+  readonly events: readonly RunEvent[]
   readonly generatorReasons: readonly string[]
   /** Whether the testnet, and not the generator, is the cause of `generatorReasons`. */
   readonly wasHeldBack?: boolean | undefined
-  readonly clockJumps: LoadResult['generator']['clockJumps']
+  readonly clockJumps: LoadFigures['generator']['clockJumps']
   /** Whether validators exited and were restarted in the window, without a planned fault. */
   readonly hasRestarts: boolean
-  readonly steadyState: Pick<LoadResult['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
+  readonly steadyState: Pick<LoadFigures['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
   readonly search: Pick<
-    NonNullable<LoadResult['search']>,
+    NonNullable<LoadFigures['search']>,
     'limit' | 'knee' | 'endedBecause' | 'overload'
   > | null
   readonly budgetEndedTheRun: boolean
@@ -57,16 +54,16 @@ export interface Evidence {
   }
 }
 
-const EVENTS: ReadonlySet<ResultMark['kind']> = new Set(['fault', 'restart', 'note'])
+const EVENTS: ReadonlySet<RunEvent['kind']> = new Set(testnetEventKinds)
 
-/** Extracts the inputs of a verdict from a result. */
-export function evidenceOf(result: LoadResult): Evidence {
-  const { marks, resharding, counts, unseen, offeredPerSecond, committedPerSecond } = result
+/** Extracts the inputs of a verdict from the figures of a run, which have all its events. */
+export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
+  const { events, resharding, counts, unseen, offeredPerSecond, committedPerSecond } = result
   const stages = resharding?.stages ?? [result]
   return {
     terms: termsOf(result),
     criteria: result.configuration.criteria,
-    safety: result.safety,
+    safety,
     scenario: result.scenario,
     committedPerSecond,
     committedShare: offeredPerSecond > 0 ? committedPerSecond / offeredPerSecond : 1,
@@ -80,15 +77,15 @@ export function evidenceOf(result: LoadResult): Evidence {
     isWindowUnseen: stages.some(({ window }) => isUnseenIn(window, result)),
     progress: progressOf(result),
     contradictions: result.admission.contradictions,
-    deviations: result.deviations,
-    // A load on Ethereum chains has no stages, so only its marks show a resharding's pause.
-    events: marks
-      .filter(({ kind }) => EVENTS.has(kind) || (kind === 'pause' && resharding === null))
-      .sort((a, b) => a.atMs - b.atMs),
+    deviations: [...new Set(events.filter(({ deviation }) => deviation).map(({ text }) => text))],
+    // A load on Ethereum chains has no stages, so only its events show a resharding's pause.
+    events: events.filter(
+      ({ kind }) => EVENTS.has(kind) || (kind === 'pause' && resharding === null),
+    ),
     generatorReasons: result.generator.reasons,
     wasHeldBack: result.generator.wasHeldBack,
     clockJumps: result.generator.clockJumps,
-    hasRestarts: stages.some(({ window }) => isMarked({ marks, window }, 'restart')),
+    hasRestarts: stages.some(({ window }) => hasEvent({ events, window }, 'restart')),
     steadyState: result.steadyState,
     search: result.search,
     budgetEndedTheRun: result.cost?.budget?.endedTheRun ?? false,
@@ -97,23 +94,23 @@ export function evidenceOf(result: LoadResult): Evidence {
   }
 }
 
-/** The local supervisor and the operator mark a restart up to this long before or after it. */
+/** A backend reports a restart up to this long before or after it. */
 const MARKED_WITHIN_MS = 10_000
 
-function isUnseenIn({ fromMs, toMs }: Stage['window'], { unseen, marks }: LoadResult): boolean {
+function isUnseenIn({ fromMs, toMs }: Stage['window'], { unseen, events }: LoadFigures): boolean {
   return unseen.some((each) => {
     if (each.fromMs >= toMs || (each.untilMs ?? toMs) <= fromMs) return false
     const window = { fromMs: each.fromMs - MARKED_WITHIN_MS, toMs: each.fromMs + MARKED_WITHIN_MS }
-    return !isMarked({ marks, window }, 'fault') && !isMarked({ marks, window }, 'restart')
+    return !hasEvent({ events, window }, 'fault') && !hasEvent({ events, window }, 'restart')
   })
 }
 
 /** Whether an event of that kind touches the window. */
-export function isMarked(
-  { marks, window }: Pick<LoadResult, 'marks' | 'window'>,
-  wanted: ResultMark['kind'],
+export function hasEvent(
+  { events, window }: Pick<LoadFigures, 'events' | 'window'>,
+  wanted: RunEvent['kind'],
 ): boolean {
-  return marks.some(
+  return events.some(
     ({ kind, atMs, untilMs }) =>
       kind === wanted && atMs <= window.toMs && (untilMs ?? atMs) >= window.fromMs,
   )

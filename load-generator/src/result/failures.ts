@@ -1,5 +1,5 @@
 import { countText } from '../report/figures.ts'
-import type { LoadResult } from './result.ts'
+import type { LoadFigures } from './result.ts'
 
 /** After a fault or a pause, a testnet gets this long to catch up. */
 export const RECOVERY_MS = 30_000
@@ -59,7 +59,7 @@ const OTHER_CAUSES = {
 const RACING = new Set(['cells', 'mix', 'module'])
 
 /** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
-export function failuresOf(result: LoadResult): readonly Failure[] {
+export function failuresOf(result: LoadFigures): readonly Failure[] {
   const { failedByCode, refusedByCode, expired } = result.counts
   const ends = [
     ...Object.entries(failedByCode).map(([code, count]) => ['failed', code, count] as const),
@@ -99,7 +99,7 @@ export function isBeyond(failures: readonly Failure[], sent: number, shareMax: n
 
 type Explanation = Pick<Failure, 'count' | 'kind' | 'why'>
 
-function explanationsOf(result: LoadResult, name: string, count: number): readonly Explanation[] {
+function explanationsOf(result: LoadFigures, name: string, count: number): readonly Explanation[] {
   if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
     return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
   if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
@@ -115,16 +115,16 @@ function totalCountOf(groups: readonly { readonly count: number }[]): number {
 }
 
 /** Each transaction is put down to the first of these that it met. */
-function overdueExplanationsOf(result: LoadResult, name: string): readonly Explanation[] {
-  const { marks, unseen, elapsedMs, search, configuration } = result
+function overdueExplanationsOf(result: LoadFigures, name: string): readonly Explanation[] {
+  const { events, unseen, elapsedMs, search, configuration } = result
   const overloads = search !== null || configuration.arrivals.process === 'saturation'
   const always = overloads ? [{ atMs: 0, untilMs: Infinity }] : []
-  const marked = (wanted: string) => marks.filter(({ kind }) => kind === wanted)
+  const ofKind = (wanted: string) => events.filter(({ kind }) => kind === wanted)
   const blind = unseen.map((each) => ({ atMs: each.fromMs, untilMs: each.untilMs ?? elapsedMs }))
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
-    ['planned', 'they were in flight during the pause of a resharding', marked('pause')],
-    ['planned', MET_FAULT, marked('fault')],
+    ['planned', 'they were in flight during the pause of a resharding', ofKind('pause')],
+    ['planned', MET_FAULT, ofKind('fault')],
     ['unclear', 'they were in flight while a shard was not observed', blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)

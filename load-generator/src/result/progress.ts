@@ -2,7 +2,7 @@ import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { timeText } from '../report/figures.ts'
 import { RECOVERY_MS } from './failures.ts'
 import type { Stage } from './resharding-shape.ts'
-import type { LoadResult } from './result.ts'
+import type { LoadFigures } from './result.ts'
 import { termsOf } from './terms.ts'
 import type { CriterionOutcome } from './verdict-shape.ts'
 
@@ -45,7 +45,7 @@ interface Row {
  * until the end, and no fault explains the stall. Stages count together, so that a stall which
  * would pass without a resharding also passes with one.
  */
-export function progressOf(result: LoadResult): readonly ShardProgress[] {
+export function progressOf(result: LoadFigures): readonly ShardProgress[] {
   const { shards, elapsedMs, configuration, resharding } = result
   const { validatorsPerShard } = configuration
   const terms = termsOf(result)
@@ -86,7 +86,7 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
 function withoutBlock(
   name: string,
   { shard, sent }: Part['shards'][number],
-  { unseen, counts }: LoadResult,
+  { unseen, counts }: LoadFigures,
 ): readonly ShardProgress[] {
   if (unseen.some((each) => each.shard === shard && each.untilMs === null))
     return [{ outcome: 'unknown', text: null }]
@@ -143,11 +143,11 @@ function standstillOf(
   return [{ outcome: 'met', text: `${name} stalled for ${lengthOf(all)}${cause}`, stoodMs }]
 }
 
-function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['shards'][number]) {
+function rowsOf(result: LoadFigures, part: Part, { shard, heightFirst }: Part['shards'][number]) {
   const { timeMs, heights, inFlight, intervalMs } = result.series
   const unseen = result.unseen.filter((each) => each.shard === shard)
-  const pauses = result.marks.filter(({ kind }) => kind === 'pause')
-  const faults = result.marks.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
+  const pauses = result.events.filter(({ kind }) => kind === 'pause')
+  const faults = result.events.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
   // Where seats are drawn or chains move, all that a fault hit may have sat in this shard.
   const isMixed =
     result.chain !== undefined ||
@@ -163,9 +163,9 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
     const touches = (fromMs: number, untilMs: number) =>
       fromMs < atMs + intervalMs && untilMs >= atMs
     const hit = faults
-      .filter((mark) => touches(mark.atMs, (mark.untilMs ?? mark.atMs) + RECOVERY_MS))
+      .filter((event) => touches(event.atMs, (event.untilMs ?? event.atMs) + RECOVERY_MS))
       .reduce((sum, { hitByShard }) => sum + (hitByShard ? hitHere(hitByShard) : Infinity), 0)
-    const isPaused = pauses.some((mark) => touches(mark.atMs, mark.untilMs ?? mark.atMs))
+    const isPaused = pauses.some((event) => touches(event.atMs, event.untilMs ?? event.atMs))
     const row = {
       atMs,
       hasBlock: (heights[i]?.[shard] ?? 0) !== (heights[i - 1]?.[shard] ?? heightFirst),

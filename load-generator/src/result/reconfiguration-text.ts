@@ -4,7 +4,7 @@ import { durationText } from '../duration.ts'
 import { countText, timeText } from '../report/figures.ts'
 import { type Reconfiguration, RECONFIGURATIONS_MAX } from './reconfiguration-shape.ts'
 import type { LoadResult } from './result.ts'
-import type { ResultMark } from './series-shape.ts'
+import type { RunEvent } from './event-shape.ts'
 import type { ResultFact } from './shapes.ts'
 
 /** How long a reconfiguration may be overdue before it is reported as missing. */
@@ -21,7 +21,7 @@ export function longestPauseMsOf({ pausesMs }: Reconfiguration): number | null {
 }
 
 /** A reconfiguration on the time line. */
-export function reconfigurationMarkOf(one: Reconfiguration): ResultMark {
+export function reconfigurationEventOf(one: Reconfiguration): RunEvent {
   const text = `Configuration ${one.configuration}: ${costText([one])}`
   return { atMs: one.atMs, kind: 'reconfiguration', text }
 }

@@ -10,7 +10,8 @@ import { ResultRegions } from './regions-shape.ts'
 import { Resharding } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
-import { Mark, Series } from './series-shape.ts'
+import { RunEvent } from './event-shape.ts'
+import { Series } from './series-shape.ts'
 import { count, Fact, ms, ShardResult, Summary, Window } from './shapes.ts'
 import { Simulated } from './simulated-shape.ts'
 import { SteadyState } from './steady-state-shape.ts'
@@ -19,7 +20,7 @@ import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 6
+export const RESULT_FORMAT = 7
 
 const Safety = z.strictObject({
   advice: z.string().optional().describe('How to check safety, if the run had no check.'),
@@ -145,7 +146,7 @@ export const LoadResult = z.strictObject({
   deviations: z
     .array(z.string())
     .describe(
-      'How the run differed from its specification, such as a fault that hit no validator.',
+      'The texts of the events that are deviations, such as of a fault that hit no validator.',
     ),
   safety: Safety,
   scenario: ScenarioResult.nullable().describe('Null unless the profile has an invariant.'),
@@ -179,10 +180,14 @@ export const LoadResult = z.strictObject({
   generator: Generator,
   shards: z.array(ShardResult),
   series: Series,
-  marks: z.array(Mark),
+  events: z.array(RunEvent).describe('The timeline of the run, in the order of the starts.'),
   configuration: Configuration,
 })
 export type LoadResult = z.infer<typeof LoadResult>
+
+/** What the load generators alone know of a run. `loadResultOf` makes a result of it. */
+export const LoadFigures = LoadResult.omit({ verdict: true, deviations: true, safety: true })
+export type LoadFigures = z.infer<typeof LoadFigures>
 
 /** The outcome of the audit, which reads the validators' files after they have stopped. */
 export type SafetyCheck = LoadResult['safety']

@@ -38,35 +38,3 @@ export const Series = z
   })
   .describe('The run over time; counts are per interval.')
 export type SeriesColumns = z.infer<typeof Series>
-
-/** Kinds of marks on the time line. */
-const markKinds = [
-  'fault',
-  'restart',
-  'pause',
-  'epoch',
-  'reconfiguration',
-  'connection',
-  'phase',
-  'clock',
-  'note',
-] as const
-
-export const Mark = z
-  .strictObject({
-    atMs: ms,
-    untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),
-    kind: z.enum(markKinds),
-    text: z.string(),
-    unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
-    hitByShard: z
-      .array(count)
-      .optional()
-      .describe(
-        'For a fault: the number of validators that it hit, by the shard of their ids; absent ' +
-          'if not known.',
-      ),
-  })
-  .describe('Something that happened during the run.')
-/** An event on a run's time line, such as a fault, in milliseconds since its start. */
-export type ResultMark = z.infer<typeof Mark>

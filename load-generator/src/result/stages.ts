@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { areBlocksSlow, averagedOverBlock } from '../analysis/block-average.ts'
 import { bottleneckOf } from '../analysis/bottleneck.ts'
-import { epochMarksOf } from '../analysis/epoch-marks.ts'
+import { epochEventsOf } from '../analysis/epoch-events.ts'
 import { type ScheduleAdherence, UNSENT_SHARE_MAX } from '../analysis/generator-limit.ts'
 import { latencyByKindOf, mergedLatency } from '../analysis/kind-latency.ts'
 import { resourcesOf } from '../analysis/resource-use.ts'
@@ -17,7 +17,8 @@ import { readingsOfStage, type Reading } from '../resources/reading.ts'
 import { modeOf } from './mode.ts'
 import type { Pause, Stage } from './resharding-shape.ts'
 import type { LoadResult } from './result.ts'
-import { type ResultMark, type SeriesColumns } from './series-shape.ts'
+import type { RunEvent } from './event-shape.ts'
+import type { SeriesColumns } from './series-shape.ts'
 import type { SteadyState } from './steady-state-shape.ts'
 
 /** What the stages of a run are analysed from. */
@@ -144,18 +145,18 @@ export function pausesOf({ tally, end }: CountedRun): Pause[] {
 }
 
 /** The epoch ends of all stages. Heights begin anew with each, so each has its own rows. */
-export function epochMarksOfStages(
+export function epochEventsOfStages(
   stages: readonly Stage[],
   readings: readonly Reading[],
   { timeMs, heights, intervalMs }: Pick<SeriesColumns, 'timeMs' | 'heights' | 'intervalMs'>,
-): ResultMark[] {
+): RunEvent[] {
   const rowOf = (stage?: Stage) => stage && Math.floor(stage.fromMs / intervalMs)
   return stages.flatMap((stage, index) => {
     const rows = [rowOf(stage), rowOf(stages[index + 1])] as const
     const series = { timeMs: timeMs.slice(...rows), heights: heights.slice(...rows) }
     // A successor's first epoch is one block, which belongs to the pause.
     const first = stage.shards.map(({ heightFirst }) => (index === 0 ? heightFirst : 1))
-    return epochMarksOf(readingsOfStage(readings, index), series, first)
+    return epochEventsOf(readingsOfStage(readings, index), series, first)
   })
 }
 

@@ -13,6 +13,7 @@ export {
 export { chainRows, hasRefundFailed, moneyText } from '../result/chain-text.ts'
 export { criteriaOf, CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
+export { testnetEventKinds } from '../result/event-shape.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
 export { durationMs, durationText } from '../duration.ts'
 export { shareOf } from '../workload/profiles/fields.ts'

@@ -1,5 +1,5 @@
 import { movingAverage } from '../analysis/block-average.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
 /**
@@ -47,7 +47,7 @@ const LAST_MS = 10_000
  * often it was sent. Pure.
  */
 export function overloadOf(
-  result: LoadResult,
+  result: LoadFigures,
   knee: number,
   plan: OverloadPlan,
   fromMs: number,
@@ -91,7 +91,7 @@ export function overloadOf(
 }
 
 function recoveredAfter(
-  series: LoadResult['series'],
+  series: LoadFigures['series'],
   plan: OverloadPlan,
   knee: number,
 ): number | null {

@@ -4,9 +4,8 @@ import { type EngineOptions, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
 import { failuresOf, isBeyond } from '../result/failures.ts'
 import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
-import { withVerdict } from '../result/verdict.ts'
 import { DEFAULT_OVERLOAD, overloadOf, stretchedFor, type OverloadPlan } from './overload.ts'
 import {
   afterTrial,
@@ -29,7 +28,7 @@ export interface KneeSearchOptions extends EngineOptions {
   readonly process?: 'poisson' | 'constant'
   /** Called before each trial and before the overload, with how long it lasts. */
   readonly onTrialStart?: (forMs: number) => void
-  readonly onTrial?: (trial: Trial, run: LoadResult) => void
+  readonly onTrial?: (trial: Trial, run: LoadFigures) => void
   readonly onPhase?: (text: string) => void
 }
 
@@ -65,11 +64,11 @@ function overloadDrainMsOf(forMs: number): number {
 export async function findKnee(
   openDriver: OpenDriver,
   options: KneeSearchOptions,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const startMs = performance.now()
   let state = startSearch(options.search)
-  let best: LoadResult | null = null
-  let last: LoadResult | null = null
+  let best: LoadFigures | null = null
+  let last: LoadFigures | null = null
   for (let step = nextStep(state); ; step = nextStep(state)) {
     if (step.kind === 'end' || last?.interrupted === true) {
       const ending: Ending =
@@ -87,12 +86,12 @@ export async function findKnee(
       if (run !== null && run.resharding !== null) return abortedBy(run, run.resharding, state)
       const spoilt = run && spoiltBy(run, state, ending.knee)
       if (spoilt !== null) return spoilt
-      return withVerdict({
+      return {
         ...result,
         interrupted: ending.limit === 'interrupted' || run?.interrupted === true,
         elapsedMs: performance.now() - startMs,
         search: searchResult(state, ending, overload),
-      })
+      }
     }
     const { rate, purpose } = step
     const fromMs = performance.now() - startMs
@@ -118,40 +117,40 @@ export async function findKnee(
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
 /** The result of a search that a resharding aborted: its trials would measure two networks. */
-function abortedBy(run: LoadResult, resharding: Resharding, state: SearchState): LoadResult {
+function abortedBy(run: LoadFigures, resharding: Resharding, state: SearchState): LoadFigures {
   const reason = 'A resharding paused the testnet, and a search measures one network'
   const ending: Ending = { limit: 'interrupted', knee: null, endedBecause: `${reason}.` }
   const earlyEnd: EarlyEnd =
     resharding.earlyEnd?.kind === 'stuck' ? resharding.earlyEnd : { kind: 'aborted', reason }
   const search = searchResult(state, ending, null)
-  return withVerdict({ ...run, resharding: { ...resharding, earlyEnd }, search })
+  return { ...run, resharding: { ...resharding, earlyEnd }, search }
 }
 
 /**
  * The result of a search that ends with this run, which says nothing about its rate: transactions
  * failed for another cause than overload, or were not observed. Null if the search can go on.
  */
-function spoiltBy(run: LoadResult, state: SearchState, knee: Search['knee']): LoadResult | null {
+function spoiltBy(run: LoadFigures, state: SearchState, knee: Search['knee']): LoadFigures | null {
   if (run.interrupted) return null
   const { counts, configuration } = run
-  const endedBy = (endedBecause: string): LoadResult => ({
+  const endedBy = (endedBecause: string): LoadFigures => ({
     ...run,
     search: searchResult(state, { limit: 'spoilt', knee, endedBecause }, null),
   })
-  if (run.chain?.agreement.findings.length) return withVerdict(endedBy('The endpoints disagree.'))
-  if (run.scenario?.outcome === 'broken') return withVerdict(endedBy('The invariant is broken.'))
+  if (run.chain?.agreement.findings.length) return endedBy('The endpoints disagree.')
+  if (run.scenario?.outcome === 'broken') return endedBy('The invariant is broken.')
   const failed = endedBy('Transactions failed for another cause than their rate.')
   if (isBeyond(failuresOf(failed), counts.sent, configuration.criteria.failedShareMax))
-    return withVerdict(failed)
+    return failed
   const unseen = `${run.chain === undefined ? 'A shard' : 'The chain'} was not observed.`
-  return counts.unobserved > 0 ? withVerdict(endedBy(unseen)) : null
+  return counts.unobserved > 0 ? endedBy(unseen) : null
 }
 
 async function overloadAfter(
   openDriver: OpenDriver,
   options: KneeSearchOptions,
   searched: Ending & Pick<SearchState, 'blockIntervalMs'> & { readonly fromMs: number },
-): Promise<{ readonly run: LoadResult | null; readonly overload: Search['overload'] }> {
+): Promise<{ readonly run: LoadFigures | null; readonly overload: Search['overload'] }> {
   const { limit, knee, fromMs, blockIntervalMs } = searched
   const asked = options.overload === undefined ? DEFAULT_OVERLOAD : options.overload
   if (asked === null || knee === null || limit === 'interrupted')
@@ -169,7 +168,7 @@ async function runOverloaded(
   options: EngineOptions,
   knee: number,
   plan: OverloadPlan,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const rate = Math.max(1, Math.round(plan.factor * knee))
   const ordinary = Math.max(1, Math.round(plan.ordinaryShare * knee))
   return runOpenLoop(openDriver, {

@@ -1,10 +1,10 @@
 import { baseFeeText } from '../analysis/chain-limit.ts'
 import { percentilesOf } from '../result/latency-shape.ts'
-import type { LoadResult } from '../result/result.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
 
 /** The figures of a trial, from the result of its run. */
-export function trialFiguresOf(result: LoadResult): TrialFigures {
+export function trialFiguresOf(result: LoadFigures): TrialFigures {
   const { sent, failed, refused, expired, overdue } = result.counts
   const futile = overdue.reduce((left, { count }) => left - count, failed + refused + expired)
   return {
@@ -20,7 +20,7 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
   }
 }
 
-function feeTrendOf({ chain }: LoadResult): Pick<TrialFigures, 'fee'> {
+function feeTrendOf({ chain }: LoadFigures): Pick<TrialFigures, 'fee'> {
   if (!chain?.gas?.baseFee) return {}
   const { trend, raisingShare } = chain.gas.baseFee
   return { fee: { rises: trend !== 'level', raisingShare, text: baseFeeText(chain.gas) } }

@@ -5,6 +5,7 @@ import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
 import type { LoadResult } from '../../src/result/result.ts'
 import { findKnee } from '../../src/search/run-search.ts'
 import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
+import { loadResultOf } from '../../src/result/verdict.ts'
 import {
   CAPACITY,
   idealChain,
@@ -28,12 +29,16 @@ const PACES = [
 
 function run(chain: IdealChain, rate: number, forMs: number, options = {}): Promise<LoadResult> {
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
-  return runOpenLoop(idealChain(chain), { ...idealOptions(chain.seed), arrivals, ...options })
+  return runOpenLoop(idealChain(chain), { ...idealOptions(chain.seed), arrivals, ...options }).then(
+    loadResultOf,
+  )
 }
 
 function search(chain: IdealChain, spec: object, options = {}): Promise<LoadResult> {
   const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMin: 20, ...spec })))
-  return findKnee(idealChain(chain), { ...idealOptions(chain.seed), ...plan, ...options })
+  return findKnee(idealChain(chain), { ...idealOptions(chain.seed), ...plan, ...options }).then(
+    loadResultOf,
+  )
 }
 
 async function ofSeeds<T>(count: number, one: (seed: number) => Promise<T>): Promise<T[]> {

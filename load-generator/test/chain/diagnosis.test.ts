@@ -5,14 +5,14 @@ import { test } from 'node:test'
 import { z } from 'zod'
 import { chainLimitOf, gasOf } from '../../src/analysis/chain-limit.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
-import { marksOfChains } from '../../src/drivers/chain/block-gaps.ts'
+import { eventsOfChains } from '../../src/drivers/chain/block-gaps.ts'
 import { ask } from '../../src/drivers/chain/network.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
 import type { LoadResult } from '../../src/result/result.ts'
-import { withVerdict } from '../../src/result/verdict.ts'
-import { exampleResult } from '../example-result.ts'
+import { loadResultOf } from '../../src/result/verdict.ts'
+import { exampleFigures } from '../example-result.ts'
 
 /** A chain whose blocks have room for 100 transactions. */
 function chainWith(transactions: number): ChainResult {
@@ -51,7 +51,7 @@ function chainWith(transactions: number): ChainResult {
 test('a testnet’s RPC node is the bottleneck while it lags, after a full processor', () => {
   const limitOf = (cpu: number, behindShare: number) => {
     const loads = [{ kind: 'cpu' as const, load: cpu, limit: 0.9, text: 'busy' }]
-    const result = exampleResult({ bottleneck: { kind: 'none', text: '', loads } })
+    const result = exampleFigures({ bottleneck: { kind: 'none', text: '', loads } })
     const testnet = { shards: 1, chains: [0], behindShare }
     return chainLimitOf(result, { ...chainWith(40), testnet })
   }
@@ -61,7 +61,7 @@ test('a testnet’s RPC node is the bottleneck while it lags, after a full proce
 })
 
 test('a late generator is the bottleneck only while blocks have room', () => {
-  const late = exampleResult({ generator: { ...exampleResult().generator, wasLimit: true } })
+  const late = exampleFigures({ generator: { ...exampleFigures().generator, wasLimit: true } })
   assert.equal(chainLimitOf(late, chainWith(40)).kind, 'generator')
   assert.equal(chainLimitOf(late, chainWith(100)).kind, 'gasLimit')
   const unseen = { ...late, counts: { ...late.counts, unobserved: 315 } }
@@ -69,7 +69,7 @@ test('a late generator is the bottleneck only while blocks have room', () => {
 })
 
 test('a late generator is not blamed where a testnet’s processor was full, or may have been', () => {
-  const late = exampleResult({ generator: { ...exampleResult().generator, wasLimit: true } })
+  const late = exampleFigures({ generator: { ...exampleFigures().generator, wasLimit: true } })
   const chain = { ...chainWith(40), testnet: { shards: 1, chains: [0], behindShare: 0 } }
   const kindAt = (load: number) => {
     const loads = [{ kind: 'cpu' as const, load, limit: 0.9, text: 'busy' }]
@@ -87,10 +87,10 @@ test('gaps between blocks are one event if they follow each other or overlap on 
       const header = { height, transactions: 0, gas: null }
       timeLine.onBlock({ header, seenMs: second * 1_000 } as Parameters<TimeLine['onBlock']>[0])
     }
-    return { index, marks: timeLine.marks }
+    return { index, events: timeLine.events }
   }
   const textsOf = (...chains: readonly (readonly number[])[]) =>
-    marksOfChains(chains.map(chainSeenAt)).map(({ text }) => text)
+    eventsOfChains(chains.map(chainSeenAt)).map(({ text }) => text)
   assert.deepEqual(textsOf([1, 6, 6, 11, 11.1, 18, 19, 20, 21, 26]), [
     'Chain 0: Blocks were seen late or in bursts for 17.0 s',
     'Chain 0: No block was seen for 5.00 s',
@@ -105,9 +105,9 @@ test('gaps between blocks are one event if they follow each other or overlap on 
 
 test('a run that a limit shaped, or that overloaded the chain, does not pass', () => {
   const verdictWith = (chain: ChainResult, share: number) => {
-    const base = exampleResult()
+    const base = exampleFigures()
     const run = { ...base, chain, offeredPerSecond: base.committedPerSecond / share }
-    return withVerdict({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict
+    return loadResultOf({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict
   }
   const limit = { endpoint: 'http://a', words: 'slow down', sends: 597, reads: 0, waitedMs: 0 }
   assert.equal(verdictWith({ ...chainWith(40), limits: [limit] }, 1).kind, 'passed')
@@ -118,15 +118,15 @@ test('a run that a limit shaped, or that overloaded the chain, does not pass', (
 })
 
 test('a provider that delays sends instead of refusing them does not pass, unlike a stall', () => {
-  const kindWith = (marks: LoadResult['marks']) => {
-    const [base, chain] = [exampleResult({ marks }), { ...chainWith(40), answerP90Ms: 6_000 }]
+  const kindWith = (events: LoadResult['events']) => {
+    const [base, chain] = [exampleFigures({ events }), { ...chainWith(40), answerP90Ms: 6_000 }]
     const steadyState = { ...base.steadyState, kind: 'notSteady' } as const
     const unasked = { steady: false, committedPerSecondMin: null, p99MaxMs: null }
     const criteria = { ...base.configuration.criteria, ...unasked }
     const configuration = { ...base.configuration, criteria }
     const offeredPerSecond = base.committedPerSecond / 0.6
     const run = { ...base, chain, configuration, steadyState, offeredPerSecond }
-    return withVerdict({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict.kind
+    return loadResultOf({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict.kind
   }
   assert.equal(kindWith([]), 'notSteady')
   assert.equal(kindWith([{ kind: 'note', atMs: 1, text: 'No block was seen for 5 s' }]), 'passed')

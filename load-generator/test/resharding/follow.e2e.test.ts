@@ -3,15 +3,18 @@ import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { decisionCode, drainRound, isStopped, type CommitEvent } from '@shardnet/protocol/wire'
 import { openPlan, requestOf } from '../../src/engine/run.ts'
-import { PartReport, reportOf, resultOfParts } from '../../src/pod/part-report.ts'
+import { PartReport, reportOf, figuresOfParts } from '../../src/pod/part-report.ts'
 import { runLoad, runPart, runSearch } from '../../src/runs.ts'
 import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
+import { loadResultOf } from '../../src/result/verdict.ts'
 import { Generations, progressWatch, sumOf } from './generations.ts'
 
 test('a load goes on from 2 to 4 to 3 shards, and every arrival is sent and counted once', async (t) => {
   const net = await Generations.start(t)
   const progress = progressWatch()
-  const run = runLoad({ ...net.optionsOf(4_000), onProgress: progress.onProgress })
+  const run = runLoad({ ...net.optionsOf(4_000), onProgress: progress.onProgress }).then(
+    loadResultOf,
+  )
   await net.afterOrdered(200)
   await net.drain(4)
   const paused = await progress.when(({ isPaused }) => isPaused)
@@ -50,13 +53,13 @@ test('a load goes on from 2 to 4 to 3 shards, and every arrival is sent and coun
   assert.ok(first !== undefined && first.waited > 100)
   assert.ok((first.latencyMaxMs ?? 0) > 300, 'their latency counts from the schedule')
   assert.equal(result.generator.lateness?.count, sent - sumOf(pauses.map(({ waited }) => waited)))
-  assert.equal(result.marks.filter(({ kind }) => kind === 'pause').length, 2)
+  assert.equal(result.events.filter(({ kind }) => kind === 'pause').length, 2)
   assert.equal(result.admission.connectionsLost, 0)
 })
 
 test('deals and transfers that are under way are settled, timed out or expired, never lost', async (t) => {
   const net = await Generations.start(t)
-  const run = runLoad(net.optionsOf(2_000, { deals: 0.5 }))
+  const run = runLoad(net.optionsOf(2_000, { deals: 0.5 })).then(loadResultOf)
   await net.afterOrdered(200)
   // Shard 0 opens escrows whose second deposits cannot come before the stop.
   net.newest.standing.add(1)
@@ -87,7 +90,9 @@ test('deals and transfers that are under way are settled, timed out or expired, 
 test('a cancelled attempt is a pause, after which the same bytes execute on the same network', async (t) => {
   const net = await Generations.start(t)
   const progress = progressWatch()
-  const run = runLoad({ ...net.optionsOf(2_000), onProgress: progress.onProgress })
+  const run = runLoad({ ...net.optionsOf(2_000), onProgress: progress.onProgress }).then(
+    loadResultOf,
+  )
   await net.afterOrdered(100)
   net.newest.standing.add(1)
   net.newest.request(1, 4)
@@ -125,7 +130,9 @@ test('validators that lie about a drain neither pause a load nor hold it back', 
     }
   }
   const progress = progressWatch()
-  const run = runLoad({ ...net.optionsOf(3_000), onProgress: progress.onProgress })
+  const run = runLoad({ ...net.optionsOf(3_000), onProgress: progress.onProgress }).then(
+    loadResultOf,
+  )
   await progress.when(({ committed, isPaused }) => committed > 100 || isPaused)
   await net.reshard(1)
   const result = await run
@@ -143,7 +150,9 @@ test('a load that starts on a drained network, and ends in the pause, sends ever
   const net = await Generations.start(t, { shards: 1, accountsPerShard: 3 })
   await net.drain(4)
   const progress = progressWatch()
-  const run = runLoad({ ...net.optionsOf(1_000), onProgress: progress.onProgress })
+  const run = runLoad({ ...net.optionsOf(1_000), onProgress: progress.onProgress }).then(
+    loadResultOf,
+  )
   await progress.when(({ elapsedMs }) => elapsedMs > 1_600)
   await net.inherit({ shards: 4 })
   const result = await run
@@ -177,7 +186,9 @@ test('a successor that never starts, and a drain that never ends, fail the run w
   ] as const
   const each = async ([reason, fault]: (typeof cases)[number]): Promise<void> => {
     const net = await Generations.start(t, { validatorsPerShard: 1, blockMs: 100 })
-    const run = runLoad({ ...net.optionsOf(600_000), pauseMsMax: 4_000, drainMsMax: 100 })
+    const run = runLoad({ ...net.optionsOf(600_000), pauseMsMax: 4_000, drainMsMax: 100 }).then(
+      loadResultOf,
+    )
     await net.afterOrdered(50)
     await fault(net)
     const { verdict, resharding, generator } = await run
@@ -195,9 +206,12 @@ test('a load that cannot look the successor up and a search end as aborted', asy
   const cases = [
     [
       /knows only the validators of the old/,
-      (options: Options) => runLoad({ ...options, findSuccessor: undefined }),
+      (options: Options) => runLoad({ ...options, findSuccessor: undefined }).then(loadResultOf),
     ],
-    [/a search measures one network/, (options: Options) => runSearch({ ...options, ...search })],
+    [
+      /a search measures one network/,
+      (options: Options) => runSearch({ ...options, ...search }).then(loadResultOf),
+    ],
   ] as const
   const each = async ([reason, start]: (typeof cases)[number]): Promise<void> => {
     const net = await Generations.start(t, { validatorsPerShard: 1 })
@@ -228,7 +242,9 @@ test('two generators with deals keep their accounts across a resharding, and giv
   const [first, second] = await Promise.all(parts)
   assert.ok(first !== undefined && second !== undefined)
   const report = PartReport.parse(JSON.parse(JSON.stringify(reportOf(second))))
-  const result = resultOfParts(requestOf(options, openPlan(options)), first, [report])
+  const result = loadResultOf(
+    figuresOfParts(requestOf(options, openPlan(options)), first, [report]),
+  )
   const { stages, pauses } = net.mustAgreeWith(result)
   assert.deepEqual([stages.length, pauses.length], [2, 1])
   assert.deepEqual([result.counts.sent, result.counts.lost], [900, 0])

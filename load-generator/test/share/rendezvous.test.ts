@@ -8,7 +8,7 @@ import { alone, type Rendezvous } from '../../src/pod/rendezvous.ts'
 import { Member } from '../../src/pod/member.ts'
 import { PodServer } from '../../src/pod/pod-server.ts'
 import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
-import { LoadResult } from '../../src/result/result.ts'
+import { LoadFigures } from '../../src/result/result.ts'
 import { openPlan, requestOf } from '../../src/engine/run.ts'
 import { type LoadOptions, runPart } from '../../src/runs.ts'
 import { WorkloadSpec, workloadOf } from '../../src/workload/workload.ts'
@@ -39,7 +39,7 @@ async function company(t: TestContext, of: number): Promise<Company> {
 async function loadTogether(
   testnet: FakeTestnet,
   group: readonly Rendezvous[],
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const results = await Promise.all(
     group.map(async (rendezvous, index) => {
       await rendezvous.present()
@@ -66,7 +66,7 @@ test('three generators send one schedule together, and one result tells of all o
   const testnet = await fakeTestnet(t)
   const { group } = await company(t, 3)
   const result = await loadTogether(testnet, group)
-  assert.deepEqual(LoadResult.parse(result), result)
+  assert.deepEqual(LoadFigures.parse(result), result)
   assert.equal(result.counts.scheduled, 600)
   assert.equal(result.counts.committed, 600)
   assert.equal(testnet.executedOk.size, 600, 'each transaction is another one, and executes once')

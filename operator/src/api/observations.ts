@@ -1,3 +1,4 @@
+import { testnetEventKinds } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
 import { moment, observedGeneration } from './condition.ts'
 import { oneOf, wholeNumber } from './schema/field.ts'
@@ -10,17 +11,7 @@ const name = z.string().max(64)
 const value = z.string().max(OBSERVED_MAX.value)
 
 const ObservedEvent = z.strictObject({
-  kind: oneOf([
-    'Deviation',
-    'Change',
-    'Restart',
-    'NotReady',
-    'Ordered',
-    'Fault',
-    'Unseen',
-  ]).describe(
-    'Ordered is a Restart or NotReady that a Fault caused; Unseen is a period that the operator did not observe.',
-  ),
+  kind: oneOf(testnetEventKinds).describe('What kind of event it is, as in a result.'),
   subject: z
     .string()
     .max(128)
@@ -28,6 +19,9 @@ const ObservedEvent = z.strictObject({
   from: moment().describe('When the event began.'),
   until: moment().optional().describe('When the event ended; absent while it lasts.'),
   text: z.string().max(OBSERVED_MAX.text).describe('What happened.'),
+  deviation: z.boolean().optional().describe('Whether it makes the run invalid.'),
+  unplanned: z.boolean().optional().describe('Whether it is a Fault of somebody else.'),
+  fault: z.string().max(253).optional().describe('The Fault that caused an outage.'),
 })
 export type ObservedEvent = z.infer<typeof ObservedEvent>
 

@@ -6,10 +6,9 @@ import { ClusterController, unreadyClustersText } from './clusters/cluster-contr
 import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { HubFaultController, type HubFaultControllerOptions } from './faults/fault-controller.ts'
-import { LoadFaults } from './loads/load-marks.ts'
 import { LoadTestController } from './loads/load-test-controller.ts'
 import { hubFacts } from './hub-facts.ts'
-import { LoadWitness } from './loads/load-witness.ts'
+import { LoadObserver } from './loads/load-observer.ts'
 import type { HubInformers } from './clusters/hub-snapshot.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { MemberClusters } from './clusters/member-clusters.ts'
@@ -163,9 +162,8 @@ function controlLoadTests(
   jobs: KindInformers,
 ): Controlled {
   const { loadTests, informers } = sources
-  const loadFaults = new LoadFaults(sources.informers.faults)
-  const witness = new LoadWitness({ ...sources, logger: options.logger })
-  const controller = new LoadTestController({ ...options, ...sources, jobs, loadFaults, witness })
+  const observer = new LoadObserver({ ...sources, logger: options.logger })
+  const controller = new LoadTestController({ ...options, ...sources, jobs, observer })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
   const role = new Controlled(queue, () => loadTests.all().map(objectKey))

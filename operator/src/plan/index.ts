@@ -1,7 +1,6 @@
 export type { Action, PlannedCondition } from './network/action.ts'
 export { changesNetwork, discardsLedger, problemsOfChange } from './network/change.ts'
 export { chainlessShardsText, chainsOf, type PlacedChain } from './network/evm-chains.ts'
-export { accountOfFaults, type FaultCourse } from './faults/fault-account.ts'
 export {
   type FaultStep,
   type FaultSteps,
@@ -12,6 +11,13 @@ export {
   problemsOfSelector,
   windowOf,
 } from './faults/fault-plan.ts'
+export {
+  eventsOfRun,
+  type Observation,
+  type SeenFault,
+  type Timeline,
+  timelineAfter,
+} from './loads/timeline.ts'
 export { hasDrawnSeats, hasMoves, type NetworkPlan, networkPlanOf } from './network/network-plan.ts'
 export {
   NOTHING_OBSERVED,

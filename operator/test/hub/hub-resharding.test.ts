@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { until } from '@shardnet/node/until'
 import { Shard } from '../../src/api/index.ts'
 import { type LoadTestStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
@@ -134,7 +134,7 @@ async function safetyOfLoad(jobs: PlayedJobs): Promise<string> {
     ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { testnet: 'demo' } },
     metadata: { name: 'run', namespace: 'default', uid: 'run', generation: 1, creationTimestamp },
   })
-  const example = exampleResult({ marks: [], cost: null })
+  const example = exampleFigures({ events: [], cost: null })
   const counts = { ...example.counts, failed: 0, failedByCode: {} }
   await jobs.complete('run-load', { ...example, counts })
   const alone = { ...PASSED, kind: 'notChecked', reason: 'no files', uncomparedCuts: [2] }

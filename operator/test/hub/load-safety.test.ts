@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import { type LoadFigures, loadResultOf, type SafetyCheck } from '@shardnet/load-generator'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { tokenHashesOf } from '@shardnet/node/config'
 import { until } from '@shardnet/node/until'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
@@ -11,12 +11,11 @@ import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 
 const FORK = 'fork: shard 0 height 7: 2 committed blocks'
 
-function passingResult(): LoadResult {
-  const example = exampleResult({ marks: [], cost: null })
+function passingFigures(): LoadFigures {
+  const example = exampleFigures({ events: [], cost: null })
   const counts = { ...example.counts, failed: 0, failedByCode: {} }
-  const result = withSafety({ ...example, counts }, { kind: 'notChecked', findings: [], facts: [] })
-  assert.equal(result.verdict.kind, 'passed')
-  return result
+  assert.equal(loadResultOf({ ...example, counts }).verdict.kind, 'passed')
+  return { ...example, counts }
 }
 
 /** A hub without validators of its own, whose LoadTests' pods the test plays. */
@@ -57,7 +56,7 @@ async function started(context: TestContext, spec: object = {}, testnet: object 
 
 async function checking(context: TestContext) {
   const { run, west } = await started(context)
-  await run.complete('run-load', passingResult())
+  await run.complete('run-load', passingFigures())
   await until('its check', () => run.status().state === 'Checking safety')
   return { run, west }
 }
@@ -123,7 +122,7 @@ for (const [title, [end, expected]] of Object.entries(ENDS)) {
 
 test('a LoadTest that turns the check off passes without a Job, and says so', async (context) => {
   const { run } = await started(context, { safetyCheck: false })
-  await run.complete('run-load', passingResult())
+  await run.complete('run-load', passingFigures())
   assert.match(await run.verdict(), /^Passed: .*Safety was not checked/)
   assert.equal(run.hub.get(`${JOBS}/run-safety`), undefined)
 })
@@ -132,7 +131,7 @@ test('a digest alone goes to the members as it is, and the Jobs pull it from the
   const image = `sha256:${'a'.repeat(64)}`
   const { run, west } = await started(context, {}, { image })
   assert.ok(JSON.stringify(west.get(`${OWN}/shards/demo-g1-shard-1`)).includes(`"${image}"`))
-  await run.complete('run-load', passingResult())
+  await run.complete('run-load', passingFigures())
   for (const name of ['run-load', 'run-safety'])
     assert.ok(JSON.stringify(await run.job(name)).includes(`"image":"image@${image}"`), name)
 })

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { loadResultOf } from '@shardnet/load-generator'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { faultName } from '../../src/objects/load-faults.ts'
-import { accountOfFaults, courseOfStatus } from '../../src/plan/faults/fault-account.ts'
+import { courseOfStatus, plannedFaultEvents } from '../../src/plan/faults/fault-account.ts'
 import { CREATED, FaultWorld, testnetIn } from './fault-world.ts'
 
 const TESTNET = testnetIn('Shards', ['east', 'west'])
@@ -11,13 +13,19 @@ const PAUSE = {
   for: '20s',
   selector: { shards: [0, 1], validators: [1, 2] },
 }
+const FIGURES = exampleFigures({ events: [], elapsedMs: 60_000 })
 const BOTH = 'validators 1-2 of shard 0 and validators 1-2 of shard 1 in east, west'
 const EAST = 'validators 1-2 of shard 0 in east'
 
 /** What a load of a minute that began with the Fault's creation gets of it. */
 function accountOf({ fault, status }: FaultWorld, removedMs?: number) {
-  const load = { startedAt: new Date(CREATED).toISOString(), elapsedMs: 60_000, interrupted: false }
-  return accountOfFaults([fault.spec], [courseOfStatus(fault.spec, status, removedMs)], load)
+  const load = { ...FIGURES, startedAt: new Date(CREATED).toISOString() }
+  const course = courseOfStatus(fault.spec, status, removedMs)
+  const { events, deviations } = loadResultOf(
+    load,
+    plannedFaultEvents([fault.spec], [course], load),
+  )
+  return { events: events.filter(({ kind }) => kind === 'fault'), deviations }
 }
 
 interface Case {
@@ -60,7 +68,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'finds no hub until the load is over': {
     happens: (world) => world.at(61),
     said: `Active, Active: Paused ${BOTH} for 20s.`,
-    marked: [61, 61],
+    marked: [],
     deviation: /began only after the load had ended/,
   },
   'does not reach one validator': {
@@ -175,12 +183,12 @@ const CASES: Readonly<Record<string, Case>> = {
 }
 
 for (const [name, { spec, happens, said, marked, deviation }] of Object.entries(CASES)) {
-  test(`status, marks and deviations agree on a fault that ${name}`, () => {
+  test(`status, events and deviations agree on a fault that ${name}`, () => {
     const world = new FaultWorld(TESTNET, { ...PAUSE, ...spec })
     happens(world)
     assert.equal(world.said, said)
-    const { marks, deviations } = accountOf(world)
-    const times = marks.flatMap(({ atMs, untilMs }) => [atMs, untilMs ?? []].flat())
+    const { events, deviations } = accountOf(world)
+    const times = events.flatMap(({ atMs, untilMs }) => [atMs, untilMs ?? []].flat())
     assert.deepEqual(
       times.map((ms) => ms / 1_000),
       marked,
@@ -196,7 +204,7 @@ test('a Fault that is deleted while it lasts is a deviation, and one deleted aft
   assert.deepEqual(early.deviations, [
     'faults[0] (pause for 20s) ended after 4s (the Fault was deleted)',
   ])
-  assert.equal(early.marks[0]?.untilMs, 9_000)
+  assert.equal(early.events[0]?.untilMs, 9_000)
   assert.deepEqual(accountOf(world.at(25), CREATED + 30_000).deviations, [])
 })
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { resultLines } from '@shardnet/load-generator/pod'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { until } from '@shardnet/node/until'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
 import { OURS } from '../../src/client/cluster-session.ts'
@@ -92,7 +92,7 @@ test('after an upgrade a load and its safety check run the image of their testne
   const { name, uid = '' } = metadata
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }]
   const labels = { ...metadata.labels, [COMPLETION_INDEX]: '0' }
-  const body = resultLines(JSON.stringify(exampleResult({ marks: [], cost: null }))).join('\n')
+  const body = resultLines(JSON.stringify(exampleFigures({ events: [], cost: null }))).join('\n')
   server.interfere = (_method, path) => (path.endsWith('/log') ? { status: 200, body } : null)
   server.put(`/api/v1/namespaces/default/pods/${name}`, {
     ...{ apiVersion: 'v1', kind: 'Pod', status: { phase: 'Succeeded' } },

@@ -1,7 +1,7 @@
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type LoadResult, runLoad } from '@shardnet/load-generator'
+import { type LoadFigures, runLoad } from '@shardnet/load-generator'
 import { loadErc20 } from '@shardnet/load-generator/bench'
 import type { Scrape } from '@shardnet/node/metrics'
 import { Testnet } from '@shardnet/operator/api'
@@ -92,7 +92,7 @@ function withChains(evm: { readonly chains?: number }): Testnet {
 async function costOfRun(
   { signal, timing, warn }: Context,
   pids: readonly number[],
-  start: (run: Run) => Promise<LoadResult>,
+  start: (run: Run) => Promise<LoadFigures>,
   onProgress?: Run['onProgress'],
 ) {
   const samples: Sample[] = []

@@ -1,6 +1,6 @@
 import {
   type LoadOptions,
-  type LoadResult,
+  type LoadFigures,
   NonceTracker,
   runLoad,
   runSaturation,
@@ -37,7 +37,7 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
   const { signal, log, warn, options } = context
   const nonces = new NonceTracker(ACCOUNTS)
   const base = { network, targets, signal, nonces, criteria: benchCriteria }
-  const peakOf = (seed: number, forMsMax: number): Promise<LoadResult> => {
+  const peakOf = (seed: number, forMsMax: number): Promise<LoadFigures> => {
     const load = { workload: benchWorkload(seed), pauses: longRetryPauses }
     return runSaturation({ ...base, ...load, ...PEAK, forMsMax })
   }
@@ -95,7 +95,7 @@ async function measureOn(testnet: BenchSetup, context: BenchContext): Promise<Fi
   })
 }
 
-type Latencies = Pick<LoadResult['series'], 'intervalMs' | 'latencyByKind'>
+type Latencies = Pick<LoadFigures['series'], 'intervalMs' | 'latencyByKind'>
 
 /** The median latency of each interval. The bench sends only one kind of transaction. */
 const mediansOf = ({ latencyByKind }: Latencies) => latencyByKind[0]?.p50Ms ?? []

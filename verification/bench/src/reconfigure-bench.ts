@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { nullIfCallFailed, RpcClient } from '@shardnet/client/rpc'
-import { type LoadResult, runLoad, type Target } from '@shardnet/load-generator'
+import { type LoadFigures, runLoad, type Target } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchSetup, defaultSize, withBenchTestnet } from './bench-testnet.ts'
@@ -120,7 +120,7 @@ async function timeDraws(targets: readonly Target[], over: AbortSignal): Promise
   return drawsMs
 }
 
-function rowOf(one: Case, result: LoadResult, drawsMs: readonly number[]): Row<'reconfigure'> {
+function rowOf(one: Case, result: LoadFigures, drawsMs: readonly number[]): Row<'reconfigure'> {
   const { reconfigurations = [], committedPerSecond, offeredPerSecond } = result
   const pausesMs = reconfigurations.flatMap((each) => each.pausesMs).filter((each) => each !== null)
   if (pausesMs.length === 0 || drawsMs.length === 0)

@@ -1,4 +1,4 @@
-import { type LoadResult, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
+import { type LoadFigures, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
 import type { Testnet } from '@shardnet/operator/api'
 import { BenchError } from './bench-error.ts'
@@ -27,7 +27,7 @@ const START_MS_PER_ACCOUNT = 0.2
 
 /** One run at saturation, with the metrics of its validators before and after. */
 export interface SaturatedRun {
-  readonly result: LoadResult
+  readonly result: LoadFigures
   readonly samples: readonly Sample[]
   readonly before: readonly Scrape[]
   readonly after: readonly Scrape[]
@@ -121,7 +121,7 @@ export async function runClosedLoop(
   { network, targets }: BenchSetup,
   signal: AbortSignal,
   plan: LoopPlan,
-): Promise<LoadResult> {
+): Promise<LoadFigures> {
   const load = { workload: benchWorkload(1), criteria: benchCriteria, pauses: longRetryPauses }
   const result = await runSaturation({ network, targets, signal, ...load, ...plan })
   signal.throwIfAborted()

@@ -182,10 +182,10 @@ export class ChainDriver implements Driver {
     this.#countUpTo(Number.POSITIVE_INFINITY)
     if (this.#next !== null) this.#options.source.giveBack(this.#next)
     const lostByCause = this.#endOpen(this.#hasSeenAll() ? sentByMs : -1)
-    const { blocks, marks, reorganisations, connectionsLost, unseen } = timeLine
+    const { blocks, events, reorganisations, connectionsLost, unseen } = timeLine
     const { findings = [], compared = 0 } = follower?.agreement ?? {}
     const chain = {
-      ...{ blocks, marks, reorganisations, findings, compared, lostByCause },
+      ...{ blocks, events, reorganisations, findings, compared, lostByCause },
       setting: this.#options.setting,
       openFork: follower?.doubt() ?? null,
       limits: this.#options.network.endpoints.flatMap((each) => each.takeLimit() ?? []),

@@ -1,8 +1,8 @@
 import type { BlockSample } from '../../result/chain-shape.ts'
-import type { ResultMark } from '../../result/series-shape.ts'
+import type { RunEvent } from '../../result/event-shape.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import type { Sighting } from './agreement.ts'
-import { gapMark, isGap, joinedGaps } from './block-gaps.ts'
+import { gapEvent, isGap, joinedGaps } from './block-gaps.ts'
 import type { Outage } from './follower.ts'
 import type { Network } from './network.ts'
 
@@ -17,7 +17,7 @@ type Watched = Pick<Network, 'endpoints' | 'quorum' | 'blockMs' | 'lagBlocks' | 
  * What happened to a chain and its endpoints during one run, in bounded memory. It has no clock.
  */
 export class TimeLine {
-  readonly marks: ResultMark[] = []
+  readonly events: RunEvent[] = []
   readonly unseen: Unseen[] = []
   readonly stallMs: number
   /** Every block, or every second, fourth and so on of a long run. */
@@ -26,7 +26,7 @@ export class TimeLine {
   connectionsLost = 0
   readonly #network: Watched
   readonly #say: ((text: string) => void) | undefined
-  readonly #outages = new Map<number, ResultMark>()
+  readonly #outages = new Map<number, RunEvent>()
   #stride = 1
   #blockMs = 0
 
@@ -38,10 +38,10 @@ export class TimeLine {
 
   onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
     if (seenMs - this.#blockMs > this.stallMs && !this.#network.isIdle) {
-      const [gap, last] = [gapMark(this.#blockMs, seenMs), this.marks.findLast(isGap)]
+      const [gap, last] = [gapEvent(this.#blockMs, seenMs), this.events.findLast(isGap)]
       const joined = last && joinedGaps(last, gap)
       if (last && joined) Object.assign(last, joined)
-      else this.#mark(gap)
+      else this.#add(gap)
     }
     this.#blockMs = seenMs
     if (gas === null) return
@@ -68,7 +68,7 @@ export class TimeLine {
     this.reorganisations += 1
     this.blocks = this.blocks.filter((block) => block.height <= height)
     const text = `A reorganisation of depth ${depth} from block ${height + 1} reverted ${transactions} transactions`
-    this.#mark({ kind: 'note', atMs, text })
+    this.#add({ kind: 'note', atMs, text })
   }
 
   /** @param problems by endpoint, why it is down or null. */
@@ -80,7 +80,7 @@ export class TimeLine {
         if (this.#outages.delete(index)) this.#say?.(`${endpoints[index]?.name} answers again.`)
       } else if (outage === undefined) {
         const text = `${endpoints[index]?.name} stopped answering (${problem.reason})`
-        this.#outages.set(index, this.#mark({ kind: 'note', atMs: problem.sinceMs, text }))
+        this.#outages.set(index, this.#add({ kind: 'note', atMs: problem.sinceMs, text }))
         this.connectionsLost += 1
         this.#say?.(`Warning: ${text}.`)
       } else outage.untilMs = nowMs
@@ -100,13 +100,13 @@ export class TimeLine {
     const { endpoints, quorum: needed } = this.#network
     const [given, fromMs] = [endpoints.length, this.#blockMs]
     const text = `Blocks were not read: ${problem ?? 'blocks were made faster than the endpoints returned them'}`
-    this.#mark({ kind: 'note', atMs: fromMs, text })
+    this.#add({ kind: 'note', atMs: fromMs, text })
     const answered = given - this.#outages.size
     this.unseen.push({ shard: 0, fromMs, untilMs: null, given, answered, needed })
   }
 
-  #mark(mark: ResultMark): ResultMark {
-    if (this.marks.length < EVENTS_MAX) this.marks.push(mark)
-    return mark
+  #add(event: RunEvent): RunEvent {
+    if (this.events.length < EVENTS_MAX) this.events.push(event)
+    return event
   }
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Clock } from '../../driver.ts'
-import type { ResultMark } from '../../result/series-shape.ts'
+import type { RunEvent } from '../../result/event-shape.ts'
 
 const POLL_EVERY_MS = 1_000
 const ANSWER_MS = 10_000
@@ -30,7 +30,7 @@ export class RpcNodeWatch {
   readonly #clock: Clock
   readonly #abort = new AbortController()
   /** The reshardings during the run, by their start on the RPC node's clock. */
-  readonly #reshardings = new Map<number, ResultMark>()
+  readonly #reshardings = new Map<number, RunEvent>()
   #previous: Overview | null = null
   #compared = 0
   #behind = 0
@@ -54,7 +54,7 @@ export class RpcNodeWatch {
     return this.#previous?.network?.shards
   }
 
-  get marks(): ResultMark[] {
+  get events(): RunEvent[] {
     return [...this.#reshardings.values()]
   }
 

@@ -9,7 +9,7 @@ import {
   type OpenDriver,
 } from '../../driver.ts'
 import { mergeObservations } from '../../result/chain.ts'
-import { marksOfChains } from '../chain/block-gaps.ts'
+import { eventsOfChains } from '../chain/block-gaps.ts'
 import { RpcNodeWatch } from './rpc-node-watch.ts'
 
 const NO_ARRIVALS: DueArrivals = { take: () => NOTHING_DUE }
@@ -97,8 +97,8 @@ export class EvmTestnetDriver implements Driver {
     const { shards, chains } = this.#loaded
     const ends = this.#lanes.map(({ driver }) => driver.end(sentByMs))
     const seen = ends.map(({ chain }) => must(chain, 'the driver of a chain observes it'))
-    const marks = marksOfChains(
-      chains.map(({ index }, place) => ({ index, marks: seen[place]?.marks ?? [] })),
+    const events = eventsOfChains(
+      chains.map(({ index }, place) => ({ index, events: seen[place]?.events ?? [] })),
     )
     const { behindShare } = this.#watch
     return {
@@ -108,7 +108,7 @@ export class EvmTestnetDriver implements Driver {
       unseen: ends.flatMap(({ unseen = [] }, shard) => unseen.map((each) => ({ ...each, shard }))),
       chain: {
         ...seen.reduce(mergeObservations),
-        marks: [...marks, ...this.#watch.marks],
+        events: [...events, ...this.#watch.events],
         testnet: { shards, chains: chains.map(({ index }) => index), behindShare },
       },
     }

@@ -1,4 +1,4 @@
-import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
+import type { LoadFigures, SafetyCheck } from '@shardnet/load-generator'
 import { servedDocument } from '../../api/cluster-object.ts'
 import { LABEL } from '../../objects/labels.ts'
 import { safetyJobName } from '../../objects/safety-job.ts'
@@ -14,22 +14,21 @@ const TURNED_OFF: SafetyCheck = {
   facts: [{ name: 'turned off', value: 'by spec.safetyCheck of the LoadTest' }],
 }
 
-/** Runs the safety check of a load that has ended as a Job, and adds its outcome to the result. */
-export async function addSafety(host: LoadTestHost, test: RunningTest, result: LoadResult) {
+/** Runs the safety check of a load that has ended as a Job. Returns its outcome, or what it waits for. */
+export async function checkSafety(host: LoadTestHost, test: RunningTest, figures: LoadFigures) {
   const { object, loadTest, loaded, job } = test
-  if (!loadTest.spec.safetyCheck) return { result: withSafety(result, TURNED_OFF) }
+  if (!loadTest.spec.safetyCheck) return TURNED_OFF
   const outcome = await runSafetyJob(host, {
     name: safetyJobName(object.metadata.name),
     owner: object,
     testnet: loaded?.observed ?? null,
     loaded: job === undefined ? null : jobOf(job, object).generation,
-    describe: () => describeJob(test, result),
+    describe: () => describeJob(test, figures),
   })
-  if (!('kind' in outcome)) return { waitsFor: outcome }
-  return { result: withSafety(result, withCutRecords(outcome, loaded?.cutRecords() ?? [])) }
+  return 'kind' in outcome ? withCutRecords(outcome, loaded?.cutRecords() ?? []) : outcome
 }
 
-function describeJob({ object, loadTest, testnet, loaded }: RunningTest, result: LoadResult) {
+function describeJob({ object, loadTest, testnet, loaded }: RunningTest, figures: LoadFigures) {
   const desired = testnet === undefined ? null : servedDocument(testnet)
   const serving = loaded?.serving?.network
   if (testnet === undefined || desired?.kind !== 'Testnet' || !loaded || serving === undefined)
@@ -41,6 +40,6 @@ function describeJob({ object, loadTest, testnet, loaded }: RunningTest, result:
     pod: { imagePullSecrets: desired.spec.imagePullSecrets, ...loadTest.spec },
     networks: loaded.ledger(),
     serving: serving.generation,
-    budget: safetyBudgetOf(result, serving),
+    budget: safetyBudgetOf(figures, serving),
   }
 }

@@ -62,7 +62,14 @@ export class LoadTestController {
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#aheadOf(object, loadTest),
     })
-    const test = await this.#witnessed(step, { object, loadTest, status, testnet, loaded, job })
+    const test = await this.#withObservation(step, {
+      object,
+      loadTest,
+      status,
+      testnet,
+      loaded,
+      job,
+    })
     const againMs = await this.#take(step, test)
     if (againMs === null) this.#forget(key)
     return againMs === null || (await this.#tellSuccessors(key, test)) ? againMs : POLL_FAST_MS
@@ -70,14 +77,14 @@ export class LoadTestController {
 
   #forget(key: string): void {
     this.#notices.forget(key)
-    this.#host.witness.forget(key)
+    this.#host.observer.forget(key)
   }
 
   /**
    * Adds an observation of the testnet, except in steps that have no Job or must not be delayed.
    */
-  async #witnessed({ kind }: LoadTestStep, test: RunningTest): Promise<RunningTest> {
-    return ['done', 'wait', 'recordStart'].includes(kind) ? test : this.#host.witness.look(test)
+  async #withObservation({ kind }: LoadTestStep, test: RunningTest): Promise<RunningTest> {
+    return ['done', 'wait', 'recordStart'].includes(kind) ? test : this.#host.observer.look(test)
   }
 
   /** Sends the network's successors to the generators. Returns false while one has not got them. */

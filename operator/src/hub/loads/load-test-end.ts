@@ -1,17 +1,17 @@
-import { LoadResult } from '@shardnet/load-generator'
+import { LoadFigures, type LoadResult, loadResultOf } from '@shardnet/load-generator'
 import { isOwnedBy } from '../../api/kubernetes-object.ts'
 import { resultConfigMap } from '../../objects/result-config-map.ts'
 import { type Cause, momentText } from '../../plan/kubernetes/conditions.ts'
 import { endOfLoad, failedGenerators } from '../../plan/loads/generator-end.ts'
 import { figuresOfResult, RUNNING } from '../../plan/loads/load-test-plan.ts'
 import { isApiError } from '../../client/api-error.ts'
-import { completeResult } from './load-completion.ts'
 import { podsOfJob } from './load-pods.ts'
+import { checkSafety } from './load-safety.ts'
 import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
 import { reportProgress, reportVerdict } from './load-test-status.ts'
 import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
 
-/** Reads the generators' result, completes and stores it, and gives the LoadTest its verdict. */
+/** Reads the generators' figures, makes the result and stores it, and gives the LoadTest its verdict. */
 export async function collectResult(
   host: LoadTestHost,
   test: RunningTest,
@@ -19,7 +19,7 @@ export async function collectResult(
 ): Promise<number | null> {
   const { status } = test
   const text = await readMeasured(host, test)
-  const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
+  const parsed = text === null ? null : LoadFigures.safeParse(JSON.parse(text))
   if (text === null && step === 'pollResult') {
     await reportProgress(host, test, RUNNING)
     return POLL_FAST_MS
@@ -28,15 +28,14 @@ export async function collectResult(
     const why = 'The load generator exited without a complete result in its log.'
     return endWithoutResult(host, test, { verdict: 'Error', why })
   }
-  const completion = await completeResult(host, test, parsed.data)
-  if ('waitsFor' in completion) {
+  const result = await resultOf(host, test, parsed.data)
+  if ('reason' in result) {
     const isNew = status.loadEndTime === undefined
     if (isNew) await keepMeasured(host, test, text)
     const ended = isNew ? { ...status, loadEndTime: momentText(Date.now()) } : status
-    await reportProgress(host, test, completion.waitsFor, ended)
+    await reportProgress(host, test, result, ended)
     return POLL_FAST_MS
   }
-  const { result } = completion
   const stored = await storeResult(host, test, result)
   if ('reason' in stored) {
     await reportProgress(host, test, stored)
@@ -50,6 +49,19 @@ export async function collectResult(
   })
   await dropMeasured(host, test)
   return null
+}
+
+/** The result of a load that has ended, or what its safety check still waits for. */
+async function resultOf(
+  host: LoadTestHost,
+  test: RunningTest,
+  measured: LoadFigures,
+): Promise<LoadResult | Cause> {
+  if (test.loadTest.spec.chain !== undefined) return loadResultOf(measured)
+  const safety = await checkSafety(host, test, measured)
+  if (!('kind' in safety)) return safety
+  const { figures, events } = await host.observer.finish(test, measured)
+  return loadResultOf(figures, events, safety)
 }
 
 /**
@@ -70,7 +82,7 @@ async function storeResult(
       return { reason: 'ResultRefused', message }
     }
     if (!(error instanceof RangeError)) throw error
-    const note = `${error.message}: the result is only in the log of the load generator`
+    const note = `${error.message}: its figures are only in the log of the load generator`
     await host.events.report(object, {
       type: 'Warning',
       reason: 'ResultTooLarge',

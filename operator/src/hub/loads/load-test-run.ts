@@ -8,8 +8,7 @@ import type { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
 import type { Writer } from '../../client/writer.ts'
 import type { HubInformers } from '../clusters/hub-snapshot.ts'
-import type { LoadWitness } from './load-witness.ts'
-import type { LoadFaults } from './load-marks.ts'
+import type { LoadObserver } from './load-observer.ts'
 import type { LoadedTestnet } from './loaded-testnet.ts'
 import type { MemberClusters } from '../clusters/member-clusters.ts'
 
@@ -21,9 +20,8 @@ export interface LoadTestHost {
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers
-  readonly loadFaults: LoadFaults
   readonly events: EventRecorder
-  readonly witness: LoadWitness
+  readonly observer: LoadObserver
   readonly failedCreates: FailedCreateEvents
   readonly defaultImage: string
   /** Whether a LoadTest may have `spec.chain`. */

@@ -16,8 +16,8 @@ function measuredConfigMapName({ object }: RunningTest): string {
 }
 
 /**
- * Keeps the generators' result in a ConfigMap until there is a verdict: the safety check may take
- * longer than their pods and machines stay. One that is too large, or refused, stays in their log.
+ * Keeps the generators' figures in a ConfigMap until there is a verdict: the safety check may take
+ * longer than their pods and machines stay. What is too large, or refused, stays in their log.
  */
 export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: string) {
   const log = resultLines(json).join('\n')
@@ -37,7 +37,7 @@ export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: 
   }
 }
 
-/** The JSON text of the generators' result, as it was kept or from their log; else null. */
+/** The JSON text of the generators' figures, as they were kept or from their log; else null. */
 export async function readMeasured(host: LoadTestHost, test: RunningTest): Promise<string | null> {
   const { status, job } = test
   const kept = status.loadEndTime === undefined ? undefined : await keptLog(host, test)

@@ -35,6 +35,7 @@ interface SupervisedValidator {
   backOff: BackOff
   notBeforeMs: number
   lastEnd: string | null
+  exitedAtMs?: number | undefined
   /** Faults that keep it down, and until when each. */
   readonly heldBy: Map<string, number>
   /** Faults that keep its process stopped. */
@@ -214,6 +215,7 @@ export class ValidatorSet {
     seat.state.process = null
     if (!this.#isStopping) seat.state.restarts += 1
     seat.lastEnd = end.reason
+    seat.exitedAtMs = this.#isStopping ? undefined : Date.now()
     // A death that was ordered says nothing against the next start.
     seat.backOff = isByFault ? NO_DEATHS : afterDeath(seat.backOff, end.ranForMs)
     seat.notBeforeMs = performance.now() + seat.backOff.delayMs
@@ -298,6 +300,7 @@ export class ValidatorSet {
         upAtMs: seat.process?.upAtMs ?? null,
         startsAtMs: seat.process === null && waitMs > 0 ? Math.round(Date.now() + waitMs) : null,
         lastEnd: seat.lastEnd,
+        exitedAtMs: seat.exitedAtMs,
         registration: seat.process?.registration,
         dataDirectory,
         logFile,

@@ -34,6 +34,8 @@ const ValidatorStatus = z.strictObject({
   startsAtMs: z.number().nullable(),
   /** How its last process exited, as text for the user; null if none has. */
   lastEnd: z.string().nullable(),
+  /** When that was, in Unix milliseconds; absent if the supervisor stopped it. */
+  exitedAtMs: z.number().optional(),
   /** Set while its new keys are not registered: what they wait for, or why they are refused. */
   registration: z.strictObject({ isRefused: z.boolean(), message: z.string() }).optional(),
   dataDirectory: z.string(),

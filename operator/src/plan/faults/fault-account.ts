@@ -1,20 +1,20 @@
-import type { LoadResult, ResultMark } from '@shardnet/load-generator'
+import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
 import type { FaultPlan } from '../../api/fault.ts'
 import type { FaultStatus } from '../../api/fault-status.ts'
 import { faultText } from '../../api/fault-text.ts'
-import { msOf } from './fault-order.ts'
+import { exactMoment, msOf } from './fault-order.ts'
 import { windowOf } from './fault-plan.ts'
 import { clusterText, hitText, isCutShort, shortestMs, validatorsText } from './fault-words.ts'
 
-/** The observed outcome of one fault of a load test: whom it hit and when, in Unix milliseconds. */
+/** The observed outcome of one fault: whom it hit and when, in Unix milliseconds. */
 export interface FaultCourse {
   /** The number of validators that the selector chose; undefined if the fault never began. */
   readonly selected: number | undefined
   readonly hit: number
   /** The validators that it hit, as text for the report. */
   readonly whom: string
-  /** The shard of each validator that it hit, if all are known. */
-  readonly shards?: readonly number[] | undefined
+  /** The ids of those validators, such as `0/2`; fewer than `hit` if not all are known. */
+  readonly targets: readonly string[]
   readonly startMs: number | undefined
   /** When the fault ended; undefined while it lasts. */
   readonly endMs: number | undefined
@@ -26,37 +26,24 @@ export interface FaultCourse {
   readonly notes: readonly string[]
 }
 
-/** What faults add to the result of a load. */
-export interface FaultAccount {
-  readonly marks: readonly ResultMark[]
-  /** Sentences that say how they differed from what was written. */
-  readonly deviations: readonly string[]
-}
-
-/** What of a result says when its load ran. */
-type LoadSpan = Pick<LoadResult, 'startedAt' | 'elapsedMs' | 'interrupted'>
-
 /**
- * Turns the outcomes of a load test's faults into marks for the report's timeline, and sentences on
- * how they deviated from the plan. Pure.
+ * The events of a load test's faults: when each lasted, and how it deviated from the plan. Pure.
  * @param courses one for each fault; null for one that was deleted without a trace.
  */
-export function accountOfFaults(
+export function plannedFaultEvents(
   faults: readonly FaultPlan[],
   courses: readonly (FaultCourse | null)[],
-  load: LoadSpan,
-): FaultAccount {
-  const all = faults.map((fault, index) => ({ fault, index, course: courses[index] ?? null }))
-  return {
-    marks: all.flatMap(({ fault, course }) =>
-      course === null ? [] : faultMarks(fault, course, load),
-    ),
-    deviations: all.flatMap(({ fault, index, course }) => {
-      const words = course === null ? GONE : deviationOf(fault, course, load)
-      const notes = course === null ? '' : notesText(course)
-      return words === null ? [] : [`faults[${index}] (${faultText(fault)}) ${words}${notes}`]
-    }),
-  }
+  load: LoadFigures,
+): readonly TestnetEvent[] {
+  const end = exactMoment(Date.parse(load.startedAt) + Math.floor(load.elapsedMs))
+  return faults.flatMap((fault, index): readonly TestnetEvent[] => {
+    const course = courses[index] ?? null
+    const events = course === null ? [] : faultEvents(fault, course, load)
+    const words = course === null ? GONE : deviationOf(fault, course, load)
+    if (words === null) return events
+    const text = `faults[${index}] (${faultText(fault)}) ${words}${course ? notesText(course) : ''}`
+    return [...events, { kind: 'note', from: end, until: end, text, deviation: true }]
+  })
 }
 
 const GONE = 'was removed, and its effect is unknown'
@@ -66,30 +53,35 @@ function notesText({ notes }: FaultCourse): string {
   return texts.length === 0 ? '' : ` (${texts.join('; ')})`
 }
 
-function faultMarks(fault: FaultPlan, course: FaultCourse, load: LoadSpan): readonly ResultMark[] {
+function faultEvents(fault: FaultPlan, course: FaultCourse, load: LoadFigures): TestnetEvent[] {
   const { startMs, endMs, whom } = course
   if (startMs === undefined) return []
-  const onLoadClock = (ms: number): number =>
-    Math.max(0, Math.round(ms - Date.parse(load.startedAt)))
+  // The load generator may have another clock, by which the fault began before the load.
+  const fromMs = Math.max(startMs, Date.parse(load.startedAt))
+  const untilMs = fault.for === undefined ? fromMs : (endMs ?? startMs + windowOf(fault).forMs)
+  const times = { from: exactMoment(fromMs), until: exactMoment(Math.max(fromMs, untilMs)) }
   const text = `${faultText(fault)} on ${whom}${notesText(course)}`
-  const mark = { atMs: onLoadClock(startMs), kind: 'fault', text, ...hitOf(course) } as const
-  if (fault.for === undefined) return [mark]
-  const untilMs =
-    endMs ?? Math.min(startMs + windowOf(fault).forMs, Date.parse(load.startedAt) + load.elapsedMs)
-  return [{ ...mark, untilMs: onLoadClock(Math.max(startMs, untilMs)) }]
+  return [{ kind: 'fault', ...times, text, ...hitOf(course) }]
 }
 
-function hitOf({ shards }: FaultCourse): Pick<ResultMark, 'hitByShard'> {
-  if (shards === undefined) return {}
+function hitOf({ targets, hit }: FaultCourse): Pick<TestnetEvent, 'hitByShard'> {
+  if (targets.length < hit) return {}
+  const shards = targets.map((id) => Number.parseInt(id))
   const hitByShard = Array.from({ length: Math.max(-1, ...new Set(shards)) + 1 }, () => 0)
   for (const shard of shards) hitByShard[shard] = (hitByShard[shard] ?? 0) + 1
   return { hitByShard }
 }
 
-function deviationOf(fault: FaultPlan, course: FaultCourse, load: LoadSpan): string | null {
+/** Whether a load ended before its schedule did, which keeps later faults from beginning. */
+function hasEndedEarly({ interrupted, cost, resharding }: LoadFigures): boolean {
+  const isAborted = resharding?.earlyEnd?.kind === 'aborted'
+  return interrupted || isAborted || cost?.budget?.endedTheRun === true
+}
+
+function deviationOf(fault: FaultPlan, course: FaultCourse, load: LoadFigures): string | null {
   const { selected, hit, startMs, endMs, unknownIn = [] } = course
   const loadEndMs = Date.parse(load.startedAt) + load.elapsedMs
-  if (selected === undefined) return load.interrupted ? null : 'never began'
+  if (selected === undefined) return hasEndedEarly(load) ? null : 'never began'
   if (unknownIn.length > 0) return `has an unknown outcome in ${unknownIn.join(', ')}`
   if (hit === 0 || startMs === undefined) return 'hit nobody'
   if (startMs > loadEndMs) return 'began only after the load had ended'
@@ -109,12 +101,11 @@ export function courseOfStatus(
   status: FaultStatus,
   removedMs: number | undefined,
 ): FaultCourse {
-  const { selected, count: hit = 0, targets, clusters = [], order, conditions = [] } = status
+  const { selected, count: hit = 0, targets = [], clusters = [], order, conditions = [] } = status
   const isRemovedEarly = removedMs !== undefined && status.endTime === undefined
   const refusals = conditions.filter(({ reason }) => reason === 'CannotBegin')
   return {
-    ...{ selected, hit, whom: hitText(status), startMs: msOf(status.startTime) },
-    shards: targets?.length === hit ? targets.map((seat) => Number.parseInt(seat)) : undefined,
+    ...{ selected, hit, targets, whom: hitText(status), startMs: msOf(status.startTime) },
     endMs: msOf(status.endTime) ?? removedMs,
     lastedMs: shortestMs(fault, clusters) ?? undefined,
     unknownIn: clusters.flatMap(({ name, state }) =>

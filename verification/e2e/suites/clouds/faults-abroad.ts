@@ -21,13 +21,13 @@ export async function checkFaults(hub: Cluster, member: Cluster): Promise<void> 
     cluster.mustRun('kubectl', ['--namespace', 'shardnet', 'get', ...words])
   const map = await get(hub, 'loadtest', 'demo', '-o', 'jsonpath={.status.result}')
   const stored = await get(hub, 'configmap', map, '-o', 'jsonpath={.binaryData.*}')
-  const { counts, marks, latency, deviations } = LoadResult.parse(
+  const { counts, events, latency, deviations } = LoadResult.parse(
     JSON.parse(gunzipSync(Buffer.from(stored, 'base64')).toString()),
   )
-  console.log(marks, counts, latency.summary)
+  console.log(events, counts, latency.summary)
   assert.deepEqual(deviations, [])
   assert.equal(counts.committed, counts.sent)
-  const texts = marks.map(({ text }) => text).join('\n')
+  const texts = events.map(({ text }) => text).join('\n')
   assert.match(texts, /^delay .* on validator \d of shard 0 and validator \d of shard 1 in /m)
   assert.match(texts, new RegExp(`^kill for 30s on validator 1 of shard 1 in ${ABROAD}$`, 'm'))
   assert.match(texts, new RegExp(`^partition .* on validators 0-3 of shard 1 in ${ABROAD}$`, 'm'))

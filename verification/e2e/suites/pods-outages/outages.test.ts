@@ -73,10 +73,10 @@ describe('outages of a monitored testnet of real pods', () => {
     await kubectl('delete', 'pod', ...which, '--now', '--wait=false')
   }
 
-  /** Nobody could tell what became of transactions there, and the marks name who was away. */
-  function assertNotPassed({ verdict, marks }: LoadResult, away: RegExp): void {
+  /** Nobody could tell what became of transactions there, and the events name who was away. */
+  function assertNotPassed({ verdict, events }: LoadResult, away: RegExp): void {
     assert.match(verdict.kind, /^(failed|undecided)$/)
-    assert.match(marks.map(({ text }) => text).join('\n'), away)
+    assert.match(events.map(({ text }) => text).join('\n'), away)
   }
 
   test('losing one pod degrades the testnet and raises a warning, and the load passes', async () => {
@@ -179,9 +179,9 @@ describe('outages of a monitored testnet of real pods', () => {
       await kubectl('get', 'testnet', 'demo'),
       /OBSERVED +AGE\n.* (\d\ds|\dm\w*) +\w+\n$/,
     )
-    const { verdict, marks } = await recover('operator')
+    const { verdict, events } = await recover('operator')
     assert.equal(verdict.kind, 'passed')
-    assert.match(marks.map(({ text }) => text).join('\n'), /operator/)
+    assert.match(events.map(({ text }) => text).join('\n'), /operator/)
     await until('a new observation', async () => (await observedMs()) > goneMs, {
       withinMs: MAX_MS,
     })

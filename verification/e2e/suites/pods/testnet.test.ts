@@ -191,14 +191,14 @@ describe('a testnet of real pods', () => {
     assert.equal((await fixture.read('loadtest', 'broken'))['verdict'], expected)
     assert.ok(report.counts.sent > 1_000)
     assert.equal(report.counts.committed, report.counts.sent)
-    const marks = report.marks.filter(({ kind }) => kind === 'fault')
-    assert.equal(marks.length, 2)
+    const events = report.events.filter(({ kind }) => kind === 'fault')
+    assert.equal(events.length, 2)
     assert.deepEqual(
-      report.marks.filter(({ kind }) => kind === 'restart'),
+      report.events.filter(({ kind }) => kind === 'restart'),
       [],
       'all were ordered',
     )
-    const [cut, killed] = marks.toSorted((one, other) => one.atMs - other.atMs)
+    const [cut, killed] = events.toSorted((one, other) => one.atMs - other.atMs)
     // From the start of the load, give or take what it takes to be seen, not from that of its pod.
     assert.ok(killed !== undefined && killed.atMs >= 9_000 && killed.atMs < 25_000, killed?.text)
     assert.equal(cut?.text, 'partition for 5s on validator 3 of shard 0 and validator 3 of shard 1')
@@ -276,10 +276,10 @@ describe('a testnet of real pods', () => {
     await fixture.kubectl('exec', 'job/rolled-load', ...end)
     await fixture.until('condition=Finished', 'loadtest/rolled')
     assert.equal((await fixture.read('loadtest', 'rolled'))['verdict'], 'Invalid')
-    const { counts, deviations, marks } = await fixture.report('rolled')
+    const { counts, deviations, events } = await fixture.report('rolled')
     assert.match(deviations.join(), new RegExp(`spec.image was changed from none to ${NEXT_IMAGE}`))
-    const said = marks.map(({ text }) => text).join('\n')
-    assert.match(said, /The operator did not observe this period: it was restarted/)
+    const said = events.map(({ text }) => text).join('\n')
+    assert.match(said, /not observed in this period: the operator was restarted/)
     assert.match(said, /A rolling update/)
     assert.equal(said.match(/lost its pod/g)?.length, 8, said)
     const { text } = await fixture.shardnet('report', 'diff', 'light', 'rolled')

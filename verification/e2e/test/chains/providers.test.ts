@@ -3,7 +3,7 @@
  * virtual clock, so the speed of the machine changes only how long they take. This runs one seed:
  * npm run suites -- verification/e2e/test/chains/providers.test.ts --only 'seed 17$'
  */
-import { LoadError, type LoadResult, renderReport } from '@shardnet/load-generator'
+import { loadResultOf, LoadError, type LoadResult, renderReport } from '@shardnet/load-generator'
 import { evmAddressOf } from '@shardnet/load-generator/bench'
 import { refundSenders, runChainLoad } from '@shardnet/load-generator/chain'
 import {
@@ -82,11 +82,13 @@ async function check(seed: number, context: TestContext): Promise<void> {
       criteria: criteriaOf(CriteriaSpec.parse({})),
       beforeStart: async () => void (sending.fromMs = performance.now()),
       ...(plan.fee === 'lastingSpike' ? { drainMsMax: 8_000 } : {}),
-    }).catch((error: unknown) => {
-      said.push(inspect(error).replaceAll(/^ +at .*\n/gm, ''))
-      if (error instanceof ChainInputError || error instanceof LoadError) return error.message
-      throw error
     })
+      .then(loadResultOf)
+      .catch((error: unknown) => {
+        said.push(inspect(error).replaceAll(/^ +at .*\n/gm, ''))
+        if (error instanceof ChainInputError || error instanceof LoadError) return error.message
+        throw error
+      })
   try {
     let run = await load({})
     if (plan.fee === 'leastTip' && plan.obstacle === null) {

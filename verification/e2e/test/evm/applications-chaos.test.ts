@@ -33,10 +33,10 @@ test('the applications hold through faults, and their chains pass the audit', as
       const load = { apiVersion: API_VERSION, kind: 'LoadTest', metadata: { name: profile }, spec }
       writeFileSync(join(testnet.home, 'load.json'), JSON.stringify(load))
       context.diagnostic(textOf(await testnet.run(`load load.json --out ${profile}`)))
-      const { scenario, safety, verdict, counts, marks } = testnet.resultIn(profile)
+      const { scenario, safety, verdict, counts, events } = testnet.resultIn(profile)
       assert.deepEqual([scenario?.outcome, safety.kind], ['holds', 'passed'])
       assert.equal(verdict.kind, 'passed')
       assert.equal(counts.committed + (scenario?.contention ?? 0), counts.sent)
-      assert.equal(marks.filter(({ kind }) => kind === 'fault').length, 2)
+      assert.equal(events.filter(({ kind }) => kind === 'fault').length, 2)
     })
 })

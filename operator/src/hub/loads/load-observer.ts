@@ -1,4 +1,4 @@
-import type { LoadResult } from '@shardnet/load-generator'
+import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
 import type { V1JobSpec } from '@kubernetes/client-node'
 import { randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
@@ -9,15 +9,17 @@ import { FaultStatus } from '../../api/fault-status.ts'
 import { type LoadTestStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import type { Wire } from '../../api/schema/wire.ts'
 import { isOwnedBy, objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
-import { observe } from '../../plan/witness/observe.ts'
-import { type Census, type SeenFault, manifestValueText } from '../../plan/witness/sight.ts'
-import { witnessed } from '../../plan/witness/witnessed-result.ts'
+import { LABEL } from '../../objects/labels.ts'
+import { faultName } from '../../objects/load-faults.ts'
+import { courseOfStatus } from '../../plan/faults/fault-account.ts'
+import { type Census, observationsAfter, withSetup } from '../../plan/loads/cluster-observation.ts'
+import { eventsOfRun, manifestValueText, type SeenFault } from '../../plan/loads/timeline.ts'
 import type { ClusterSession } from '../../client/cluster-session.ts'
 import { type FoundShard, type HubInformers, shardsEverywhere } from '../clusters/hub-snapshot.ts'
 import type { MemberClusters } from '../clusters/member-clusters.ts'
 import { PodCensus } from './pod-census.ts'
 
-export interface WitnessSources {
+interface ObserverSources {
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly logger: Logger
@@ -38,16 +40,32 @@ const LOOK_EVERY_MS = 8_000
  * The interval of pod listings for each validator, so that large testnets are listed less often.
  */
 const CENSUS_MS_PER_VALIDATOR = 50
+/** How many deleted Faults are remembered. */
+const REMOVED_MAX = 1_000
 
 /** Watches the testnets of running LoadTests. What it has seen is kept in their status. */
-export class LoadWitness {
-  readonly #sources: WitnessSources
+export class LoadObserver {
+  readonly #sources: ObserverSources
   readonly #observer = randomUUID()
   /** By the key of a LoadTest. */
   readonly #censuses = new Map<string, Map<ClusterSession, PodCensus>>()
+  /** The deleted Faults of load tests as they were last seen, by their uid. */
+  readonly #removed = new Map<
+    string,
+    { readonly object: KubernetesObject; readonly atMs: number }
+  >()
 
-  constructor(sources: WitnessSources) {
+  constructor(sources: ObserverSources) {
     this.#sources = sources
+    const { faults } = sources.informers
+    faults.onChange((key, object) => {
+      const { labels, deletionTimestamp, uid = key } = object.metadata
+      const isGoing = deletionTimestamp !== undefined || faults.get(key) === undefined
+      if (!isGoing || labels?.[LABEL.loadTest] === undefined || this.#removed.has(uid)) return
+      this.#removed.set(uid, { object, atMs: Date.now() })
+      const [oldest = ''] = this.#removed.keys()
+      if (this.#removed.size > REMOVED_MAX) this.#removed.delete(oldest)
+    })
   }
 
   /** The LoadTest with a new observation in its status, if one is due. Writes nothing. */
@@ -57,8 +75,11 @@ export class LoadWitness {
     return { ...test, status: { ...test.status, observations } }
   }
 
-  /** Observes the testnet a last time, and adds all observations to the result. */
-  async complete(test: Watched, result: LoadResult): Promise<LoadResult> {
+  /** Observes the testnet a last time, and returns what `loadResultOf` takes of a run. */
+  async finish(
+    test: Watched,
+    measured: LoadFigures,
+  ): Promise<{ readonly figures: LoadFigures; readonly events: readonly TestnetEvent[] }> {
     const { testnet, job, loadTest } = test
     const { template } = (job?.['spec'] ?? {}) as Partial<Wire<V1JobSpec>>
     const facts = [
@@ -66,7 +87,10 @@ export class LoadWitness {
       { name: 'generator resources', value: manifestValueText(loadTest.spec.resources) },
     ]
     const parts = testnet === undefined ? [] : this.#serving(testnet).map(({ plan }) => plan)
-    return witnessed(result, await this.#observe(test, true), { facts, parts })
+    const seen = await this.#observe(test, true)
+    const faults = { planned: loadTest.spec.faults, seen: this.#faults(test) }
+    const events = eventsOfRun(seen, faults, measured)
+    return { figures: withSetup(measured, seen, { facts, parts }), events }
   }
 
   forget(key: string): void {
@@ -93,7 +117,7 @@ export class LoadWitness {
     const censusMs = Math.max(LOOK_EVERY_MS, CENSUS_MS_PER_VALIDATOR * (status.validators ?? 0))
     const isDue = isLast || isPast(before?.podsSeenAt, censusMs)
     const names = [...new Set(sets.map(({ plan }) => plan.cluster ?? ''))].sort()
-    return observe(before, {
+    return observationsAfter(before, {
       ...{ observer: this.#observer, nowMs, spec: desired.spec, revision, status, sets, faults },
       clusters: names.map((name) => this.#cluster(object, name)),
       censuses: isDue ? await this.#census(object, sets, status) : null,
@@ -144,21 +168,26 @@ export class LoadWitness {
     return new Map([...lost, ...(await Promise.all(taken))])
   }
 
-  #faults({ object, loadTest }: Watched): readonly SeenFault[] {
-    return this.#sources.informers.faults.all().flatMap((each): readonly SeenFault[] => {
-      const { name, namespace, uid = name } = each.metadata
-      const fault = namespace === object.metadata.namespace ? servedDocument(each) : null
-      if (fault?.kind !== 'Fault' || fault.spec.testnet !== loadTest.spec.testnet) return []
-      const isPlanned = isOwnedBy(each, object.metadata)
-      return [{ name, uid, spec: fault.spec, status: servedStatus(FaultStatus, each), isPlanned }]
+  #faults({ object: { metadata }, loadTest: { spec } }: Watched): readonly SeenFault[] {
+    const names = spec.faults.map((_, index) => faultName(metadata.name, index))
+    const removed = [...this.#removed.values()].filter(({ object }) => isOwnedBy(object, metadata))
+    const present = this.#sources.informers.faults
+      .all()
+      .map((object) => ({ object, atMs: undefined }))
+    return [...removed, ...present].flatMap(({ object, atMs }): readonly SeenFault[] => {
+      const { name, namespace, uid: id = name } = object.metadata
+      const fault = namespace === metadata.namespace ? servedDocument(object) : null
+      if (fault?.kind !== 'Fault' || fault.spec.testnet !== spec.testnet) return []
+      const index = isOwnedBy(object, metadata) ? names.indexOf(name) : null
+      const course = courseOfStatus(fault.spec, servedStatus(FaultStatus, object), atMs)
+      return [{ name, id, plan: fault.spec, index, course }]
     })
   }
 }
 
 /** Whether a Fault that is not the load test's own has begun and is not recorded yet. */
-function isUnrecorded({ uid, status, isPlanned }: SeenFault, seen: Observations): boolean {
-  const { startTime = '', state } = status
-  const isNew = Date.parse(startTime) >= Date.parse(seen.since) && state !== 'Failed'
+function isUnrecorded({ id, index, course }: SeenFault, seen: Observations): boolean {
+  const isNew = course.hit > 0 && (course.startMs ?? 0) >= Date.parse(seen.since)
   const hasRoom = seen.fullSince === undefined
-  return !isPlanned && isNew && hasRoom && !seen.events.some(({ subject }) => subject === uid)
+  return index === null && isNew && hasRoom && !seen.events.some(({ subject }) => subject === id)
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LoadResult } from '@shardnet/load-generator'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import { type LoadFigures, LoadResult, loadResultOf } from '@shardnet/load-generator'
+import { exampleFigures } from '@shardnet/load-generator/testing'
 import { Fault } from '../../src/api/fault.ts'
 import { Observations } from '../../src/api/observations.ts'
 import { type Testnet, ValidatorPod } from '../../src/api/testnet.ts'
@@ -11,18 +11,24 @@ import { exactMoment } from '../../src/plan/faults/fault-order.ts'
 import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
 import { CPU_ADVICE } from '../../src/plan/shard/shard-health.ts'
 import { shardPlansOf, validatorsOf } from '../../src/plan/network/shard-plan.ts'
-import { EDITS, observe } from '../../src/plan/witness/observe.ts'
-import type { Census, SeenPod, Sight } from '../../src/plan/witness/sight.ts'
-import { witnessed } from '../../src/plan/witness/witnessed-result.ts'
+import { courseOfStatus } from '../../src/plan/faults/fault-account.ts'
+import {
+  type Census,
+  type ClusterSight,
+  observationsAfter,
+  type SeenPod,
+  withSetup,
+} from '../../src/plan/loads/cluster-observation.ts'
+import { eventsOfRun, IS_DEVIATION } from '../../src/plan/loads/timeline.ts'
 
-const example = exampleResult({ marks: [], cost: null })
+const example = exampleFigures({ events: [], cost: null })
 /** It lasts 30.4 s, and passes. */
-const RESULT: LoadResult = {
+const FIGURES: LoadFigures = {
   ...example,
   counts: { ...example.counts, failed: 0, failedByCode: {} },
   configuration: { ...example.configuration, facts: [] },
 }
-const at = (seconds: number): number => Date.parse(RESULT.startedAt) + seconds * 1_000
+const at = (seconds: number): number => Date.parse(FIGURES.startedAt) + seconds * 1_000
 const TESTNET = goldenTestnet()
 const VICTIM = 'demo-g1-shard-1-2'
 const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
@@ -31,7 +37,7 @@ const HEALTHY: SeenPod = {
   ...{ lastEnd: null, digest: digest('a') },
 }
 
-interface Look extends Partial<Omit<Sight, 'spec'>> {
+interface Look extends Partial<Omit<ClusterSight, 'spec'>> {
   readonly spec?: object
   readonly generation?: number
   /** What differs of one pod; null if it is gone. */
@@ -44,7 +50,7 @@ interface Look extends Partial<Omit<Sight, 'spec'>> {
 function sightAt(
   seconds: number,
   { victim = {}, pods = {}, generation = 1, ...look }: Look = {},
-): Sight {
+): ClusterSight {
   const testnet: Testnet = { ...TESTNET, spec: { ...TESTNET.spec, ...look.spec } }
   const plans = shardPlansOf(TESTNET, networkPlanOf(TESTNET, generation))
   const censuses = plans.map((plan): [string, Census] => {
@@ -75,13 +81,16 @@ type Looks = readonly (readonly [seconds: number, look?: Look])[]
 function resultAfter(...looks: Looks): LoadResult {
   let seen: Observations | undefined
   for (const [seconds, look] of looks)
-    seen = Observations.parse(JSON.parse(JSON.stringify(observe(seen, sightAt(seconds, look)))))
+    seen = Observations.parse(
+      JSON.parse(JSON.stringify(observationsAfter(seen, sightAt(seconds, look)))),
+    )
   const parts = sightAt(0).sets.map(({ plan }) => plan)
-  return LoadResult.parse(witnessed(RESULT, seen, { facts: [], parts }))
+  const events = eventsOfRun(seen, { planned: [], seen: [] }, FIGURES)
+  return LoadResult.parse(loadResultOf(withSetup(FIGURES, seen, { facts: [], parts }), events))
 }
 
-const lines = ({ marks }: LoadResult): readonly string[] =>
-  marks.map(
+const lines = ({ events }: LoadResult): readonly string[] =>
+  events.map(
     ({ kind, atMs, untilMs = atMs, text }) => `${kind} ${atMs / 1_000}-${untilMs / 1_000} ${text}`,
   )
 
@@ -91,7 +100,7 @@ const factsOf = ({ configuration }: LoadResult) =>
 test('a quiet run passes, and its result says what ran where, what it cost and what is unknown', () => {
   const result = resultAfter([-5], [10], [31])
   assert.equal(result.verdict.kind, 'passed')
-  assert.deepEqual([result.marks, result.deviations], [[], []])
+  assert.deepEqual([result.events, result.deviations], [[], []])
   assert.partialDeepStrictEqual(factsOf(result), {
     keys: 'Dealer',
     image: 'registry.example/shardnet:1.0',
@@ -110,13 +119,13 @@ test('a quiet run passes, and its result says what ran where, what it cost and w
   assert.equal(resultAfter([-5, { clusters: free }]).cost, null)
 })
 
-test('an edit of any field is a mark, and one that replaces pods makes the run invalid', () => {
-  for (const field of Object.keys(EDITS)) {
+test('an edit of any field is an event, and one that replaces pods makes the run invalid', () => {
+  for (const field of Object.keys(IS_DEVIATION)) {
     const edited = { revision: 2, spec: { [field]: { ...TESTNET.spec.placement, other: 1 } } }
     const result = resultAfter([-5], [10, edited], [31, edited])
     assert.match(
       lines(result).join('\n'),
-      new RegExp(`^note 10-10 .* spec.${field} was changed from .*$`),
+      new RegExp(`^edit 10-10 .* spec.${field} was changed from .*$`),
     )
     assert.equal(result.verdict.kind, field in ValidatorPod.shape ? 'invalid' : 'passed', field)
     assert.equal(resultAfter([-5], [20], [32, edited]).verdict.kind, 'passed', 'after the run')
@@ -139,9 +148,8 @@ function faultAt(seconds: number, action: string, isPlanned: boolean): Look {
   const given = { testnet: 'demo', action, selector, for: '2s' }
   const { spec } = Fault.parse({ apiVersion, kind: 'Fault', metadata: { name: 'f' }, spec: given })
   const times = { startTime: exactMoment(at(seconds)), endTime: exactMoment(at(seconds + 2)) }
-  return {
-    faults: [{ name: 'f', uid: 'u', spec, isPlanned, status: { ...times, targets: ['1/2'] } }],
-  }
+  const course = courseOfStatus(spec, { ...times, targets: ['1/2'], count: 1 }, undefined)
+  return { faults: [{ name: 'f', id: 'u', plan: spec, index: isPlanned ? 0 : null, course }] }
 }
 
 const replaced = { victim: { createdMs: at(12), changedMs: at(15) } }
@@ -166,11 +174,11 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
       [-5, { victim: { isReady: false } }],
       [31, { victim: { isReady: false } }],
     ],
-    `note 0-30.4 ${VICTIM} was not ready`,
+    `outage 0-30.4 ${VICTIM} was not ready`,
   ],
   'a kill of the load test itself': [
     [[-5], [13, replaced], [31, { ...replaced, ...faultAt(11, 'kill', true) }]],
-    `note 12-15 ${VICTIM} lost its pod and got a new one, under Fault f`,
+    `outage 12-15 ${VICTIM} lost its pod and got a new one, under Fault f`,
   ],
   'a pod lost under a Fault that kills nobody': [
     [[-5], [31, { ...replaced, ...faultAt(11, 'partition', true) }]],
@@ -178,7 +186,7 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'a Fault of somebody else, deleted before the end': [
     [[-5], [10, faultAt(6, 'pause', false)], [12, faultAt(6, 'pause', false)], [31]],
-    'fault 6-8 Fault f, which does not belong to this load test: pause for 2s on 1/2',
+    'fault 6-8 Fault f, which does not belong to this load test: pause for 2s on validator 2 of shard 1',
   ],
   'a Fault before the run': [[[-5, faultAt(-60, 'pause', false)], [31]]],
   'a rollout': [
@@ -188,31 +196,31 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   'a resharding, whose new pods replace none': [[[-5], [10, successor], [31, successor]]],
   'a cluster out of sight': [
     [[-5], [10, { second: { problem: 'no answer' } }], [15, { censuses: null }], [20], [31]],
-    'note 10-20 The operator did not see the pods of two: no answer',
+    'gap 10-20 The operator did not see the pods of two: no answer',
   ],
   'another operator': [
     [[-5], [10], [20, { observer: 'second' }], [31, { observer: 'second' }]],
-    'note 10-20 The operator did not observe this period: it was restarted or replaced',
+    'gap 10-20 The testnet was not observed in this period: the operator was restarted or replaced',
   ],
   'an operator that was held up': [
     [[-5], [10], [70]],
-    'note 10-30.4 The operator did not observe this period: it was disconnected or delayed',
+    'gap 10-30.4 The testnet was not observed in this period: no answer came in time',
   ],
   'an operator that came late': [
     [[20], [31]],
-    'note 0-20 The operator did not observe this period',
+    'gap 0-20 The testnet was not observed in this period',
   ],
-  'no operator at all': [[], 'note 0-30.4 The operator did not observe this period'],
+  'no operator at all': [[], 'gap 0-30.4 The testnet was not observed in this period'],
   'an edit that was taken back unseen': [
     [[-5], [10, { revision: 3 }]],
-    'note 10-10 The Testnet was edited 2 times, and the operator saw only the final spec',
+    'edit 10-10 The Testnet was edited 2 times, and the operator saw only the final spec',
   ],
 }
 
-for (const [story, [looks, ...marks]] of Object.entries(STORIES)) {
+for (const [story, [looks, ...events]] of Object.entries(STORIES)) {
   test(`what the result says of ${story}`, () => {
     const result = resultAfter(...looks)
-    assert.deepEqual(lines(result), marks)
+    assert.deepEqual(lines(result), events)
     assert.equal(result.verdict.kind, 'passed', 'what merely happened fails no run')
   })
 }
@@ -239,7 +247,7 @@ test('endless failures keep the recorded events and deviations within their limi
   })
   const result = resultAfter([-5], ...looks, [25, { spec: { image: 'x'.repeat(5_000) } }])
   assert.equal(result.verdict.kind, 'invalid')
-  assert.match(lines(result).at(-1) ?? '', /than the operator could record/)
+  assert.match(lines(result).join(), /than could be recorded/)
 })
 
 test('a lack of CPU is an event of the run, even if a Shard reports it only after the end', () => {
@@ -253,5 +261,5 @@ test('a lack of CPU is an event of the run, even if a Shard reports it only afte
   const { verdict } = resultAfter([-5], [20], [45, reportedAt(40)], [55, reportedAt(50)])
   assert.equal(verdict.reasons.length, 1)
   assert.match(verdict.reasons.join(), /^Meanwhile, at 10\.0 s: .* short of CPU.*requests\.cpu/)
-  assert.deepEqual(resultAfter([-5], [31], [70, reportedAt(65)]).marks, [])
+  assert.deepEqual(resultAfter([-5], [31], [70, reportedAt(65)]).events, [])
 })

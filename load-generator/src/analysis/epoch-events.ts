@@ -1,21 +1,22 @@
 import type { Reading } from '../resources/reading.ts'
-import { type ResultMark, type SeriesColumns } from '../result/series-shape.ts'
+import type { RunEvent } from '../result/event-shape.ts'
+import type { SeriesColumns } from '../result/series-shape.ts'
 
 /**
  * The epoch ends of a run, in order. Metrics give the height of an end, and the series the interval
  * in which that height was committed. Of several ends between two readings only the last one has a
- * known height: its mark names the others. Pure.
+ * known height: its event names the others. Pure.
  * @param heightsFirst of each shard when the run began
  */
-export function epochMarksOf(
+export function epochEventsOf(
   readings: readonly Reading[],
   series: Pick<SeriesColumns, 'timeMs' | 'heights'>,
   heightsFirst: readonly number[],
-): ResultMark[] {
+): RunEvent[] {
   const seen = readings.flatMap(({ validators }) => validators.filter((each) => each !== null))
   const known = seen.filter(({ epoch, epochStartHeight }) => epoch === 0 || epochStartHeight > 0)
   const previous = new Map<number, number>()
-  const marks: ResultMark[] = []
+  const events: RunEvent[] = []
   for (const reading of known.toSorted((a, b) => a.epoch - b.epoch)) {
     const { seatShard: shard = reading.shard, epoch, epochStartHeight } = reading
     const first = previous.get(shard) ?? epoch - 1
@@ -29,7 +30,7 @@ export function epochMarksOf(
         ? `epoch ${first} ended`
         : `epochs ${first} to ${epoch - 1} ended, the last one`
     const text = `shard ${shard}: ${ended} at height ${epochStartHeight}`
-    marks.push({ atMs, kind: 'epoch', text })
+    events.push({ atMs, kind: 'epoch', text })
   }
-  return marks.toSorted((a, b) => a.atMs - b.atMs)
+  return events.toSorted((a, b) => a.atMs - b.atMs)
 }

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { loadResultOf } from '@shardnet/load-generator'
+import { exampleFigures } from '@shardnet/load-generator/testing'
+import { defaultTestnet } from '@shardnet/operator/api'
+import type { FaultStatus, TestnetStatus } from '@shardnet/operator/local'
+import { eventsOfRun, type Timeline, timelineAfter } from '@shardnet/operator/plan'
+import { observationOf, RunWatch, seenFaultOf } from '../../src/backends/run-watch.ts'
+
+const FIGURES = exampleFigures({ events: [] })
+const at = (seconds: number): number => Date.parse(FIGURES.startedAt) + seconds * 1_000
+const VICTIM = 'my-net-g1-shard-1-3'
+const document = defaultTestnet()
+const FIRST = {
+  ...{ document, networkId: 'a', supervisor: { pid: 1, startTime: '1' }, network: null },
+  ...{ generations: [], validators: [], otherValidators: [], faults: [] },
+} as unknown as TestnetStatus
+const KILL: FaultStatus = {
+  ...{ id: 'f1', fault: { action: 'kill', for: '5s', selector: { role: 'Proposer' } } },
+  ...{ state: 'over', selected: 2, targets: ['my-net-g1-shard-1-0', VICTIM], notes: [] },
+  ...{ startsAtMs: at(5), endsAtMs: at(10), appliedAtMs: at(5), endedAtMs: at(10) },
+}
+
+/** The result of a load whose supervisor reports a change at second 20. `f1` is its own fault. */
+function resultWith(change: object, faults: readonly FaultStatus[] = []) {
+  const seen = faults.map((fault) => seenFaultOf(fault, ['f1']))
+  const before: Timeline = timelineAfter(undefined, observationOf(FIRST, FIRST, [], at(-1)))
+  const after = timelineAfter(before, observationOf(FIRST, { ...FIRST, ...change }, seen, at(20)))
+  const planned = seen.filter(({ index }) => index !== null).map(({ plan }) => plan)
+  return loadResultOf(FIGURES, eventsOfRun(after, { planned, seen }, FIGURES))
+}
+
+test('an exit is a restart, unless a fault killed the validator', () => {
+  const back = { name: VICTIM, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
+  const text = `${VICTIM} exited (signal SIGKILL)`
+  assert.partialDeepStrictEqual(resultWith({ validators: [back] }).events, [
+    { kind: 'restart', atMs: 5_000, untilMs: 11_000, text },
+  ])
+  assert.partialDeepStrictEqual(resultWith({ validators: [back] }, [KILL]).events, [
+    { kind: 'fault', text: 'kill for 5s on 1/0, 1/3', untilMs: 10_000, hitByShard: [0, 2] },
+    { kind: 'outage', atMs: 5_000, untilMs: 11_000, text: `${text}, under Fault f1` },
+  ])
+})
+
+test('a fault from outside the LoadTest is unplanned, and an event only if it overlapped the run', () => {
+  const before = { ...KILL, id: 'f2', appliedAtMs: at(-10), endedAtMs: at(-5) }
+  const waiting = { ...KILL, id: 'f3', targets: [], appliedAtMs: null, endedAtMs: null }
+  const [event, ...others] = resultWith({}, [before, { ...KILL, id: 'f4' }, waiting]).events
+  assert.partialDeepStrictEqual(event, { atMs: 5_000, untilMs: 10_000, unplanned: true })
+  assert.deepEqual(others, [])
+})
+
+test('a testnet that is replaced, edited or taken down under load makes the run invalid, and a resharding does not', () => {
+  const changed = (spec: object) => ({ ...document, spec: { ...document.spec, ...spec } })
+  const heir = { networkId: 'b', network: { predecessor: { networkId: 'a' } } }
+  const cases = [
+    [{}, /^$/],
+    [{ document: changed({ shards: 5 }), networkId: 'b', generations: [heir] }, /^$/],
+    [{ document: changed({ shards: 5 }), networkId: 'b' }, /replaced/],
+    [{ document: changed({ corsOrigins: ['*'] }) }, /spec\.corsOrigins was changed/],
+    [{ supervisor: null }, /taken down/],
+  ] as const
+  for (const [change, words] of cases) assert.match(resultWith(change).deviations.join(), words)
+})
+
+test('a slow supervisor is asked only once', (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] })
+  const readStatus = context.mock.fn(() => Promise.withResolvers<TestnetStatus>().promise)
+  using _ = new RunWatch(FIRST, [], readStatus)
+  context.mock.timers.tick(20_000)
+  assert.equal(readStatus.mock.callCount(), 1)
+})

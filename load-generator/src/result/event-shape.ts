@@ -1,0 +1,65 @@
+import { z } from 'zod'
+import { count, ms } from './shapes.ts'
+
+/** The kinds of event that a backend reports of its testnet. */
+export const testnetEventKinds = ['fault', 'restart', 'outage', 'edit', 'gap', 'note'] as const
+
+const Effect = z
+  .strictObject({
+    lowestPerSecond: z
+      .number()
+      .min(0)
+      .describe('The lowest committed rate of an interval, until the backlog was gone.'),
+    nextBlockMs: ms
+      .nullable()
+      .describe(
+        'The longest time that a loaded shard took to its next block, rounded up to the intervals of the series. Null if one made none before the load ended.',
+      ),
+    catchUpMs: ms
+      .nullable()
+      .describe(
+        'Time from the start until the backlog was at most about twice its level before. 0 if it never was higher, and null if it still was when the load ended.',
+      ),
+  })
+  .describe(
+    'For a fault or restart: what the load saw of it. Events that overlap share their effect. Absent unless the load ran both before and after its start.',
+  )
+
+export const RunEvent = z
+  .strictObject({
+    kind: z
+      .enum([...testnetEventKinds, 'pause', 'epoch', 'reconfiguration', 'connection'])
+      .describe(
+        'restart: a validator exited, and no fault killed it. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard.',
+      ),
+    atMs: ms,
+    untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),
+    text: z.string(),
+    deviation: z
+      .literal(true)
+      .optional()
+      .describe('Set if the event makes the run differ from its specification.'),
+    unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
+    hitByShard: z
+      .array(count)
+      .optional()
+      .describe(
+        'For a fault: the number of validators that it hit, by the shard of their ids; absent ' +
+          'if not known.',
+      ),
+    effect: Effect.optional(),
+  })
+  .describe('Something that happened during the run.')
+/** An event on a run's timeline, such as a fault, in milliseconds since the run's start. */
+export type RunEvent = z.infer<typeof RunEvent>
+
+/** An event as every backend reports it: on the wall clock, and whether or not a load ran then. */
+export interface TestnetEvent extends Pick<RunEvent, 'text' | 'hitByShard'> {
+  readonly kind: (typeof testnetEventKinds)[number]
+  /** When it began, in ISO 8601. */
+  readonly from: string
+  /** When it ended; absent while it lasts. */
+  readonly until?: string | undefined
+  readonly deviation?: boolean | undefined
+  readonly unplanned?: boolean | undefined
+}

@@ -1,0 +1,337 @@
+/**
+ * The timeline of a testnet under load, on this machine and in a cluster. Whoever runs a load looks
+ * at its testnet now and then, and describes what it sees as an `Observation`. `timelineAfter`
+ * compares that with the timeline so far: a field with another value is an edit, a validator that
+ * exited is a restart, and a long time since the last look is a gap. When the load has ended,
+ * `eventsOfRun` adds the LoadTest's own faults, and `loadResultOf` takes the events.
+ *
+ * A timeline is bounded and is plain JSON. The hub keeps it in the LoadTest's status, so the next
+ * operator goes on from it.
+ */
+import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
+import { createHash } from 'node:crypto'
+import type { FaultPlan } from '../../api/fault.ts'
+import { faultText } from '../../api/fault-text.ts'
+import { type Observations, OBSERVED_MAX, type ObservedEvent } from '../../api/observations.ts'
+import { quantityText } from '../../api/schema/quantity.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { type FaultCourse, plannedFaultEvents } from '../faults/fault-account.ts'
+import { exactMoment } from '../faults/fault-order.ts'
+
+/** What has been seen of a testnet since its load was started. */
+export type Timeline = Omit<Observations, 'facts' | 'clusters' | 'podsSeenAt'>
+
+/** One look at a testnet under load. Times are Unix milliseconds. */
+export interface Observation {
+  /** Identifies the observing process. */
+  readonly observer: string
+  readonly nowMs: number
+  readonly spec: Testnet['spec']
+  /** Grows by one with each edit of the Testnet, where edits are counted. */
+  readonly revision: number
+  /** The generation of the network that serves. */
+  readonly generation: number
+  /** The validators that are meant to run; null if this look did not list them. */
+  readonly validators: readonly SeenValidator[] | null
+  readonly faults: readonly SeenFault[]
+  /** What else holds now. One without `until` lasts until a look lacks its `subject`. */
+  readonly current: readonly ObservedEvent[]
+}
+
+/** A validator tells of its own last exits, so one that came back between two looks is found. */
+export interface SeenValidator {
+  /** It ends with the validator's shard and number, such as `demo-g1-shard-0-2`. */
+  readonly name: string
+  /** Null if it could not be seen. */
+  readonly isReady: boolean | null
+  /** When `isReady` last changed; null if that is not known. */
+  readonly changedMs: number | null
+  /** The oldest first. `text` follows the name in a sentence. */
+  readonly exits: readonly { readonly atMs: number; readonly text: string }[]
+}
+
+/** A fault of the testnet, whoever injected it. */
+export interface SeenFault {
+  readonly name: string
+  /** No other fault has it, also not an earlier one of the same name. */
+  readonly id: string
+  readonly plan: FaultPlan
+  /** Its place in the LoadTest's `faults`; null if it is none of them. */
+  readonly index: number | null
+  readonly course: FaultCourse
+}
+
+/**
+ * Whether an edit of each field is a deviation: those replace the validators' pods under the
+ * load. A resharding is none: each network is measured as a stage of its own.
+ */
+export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
+  image: true,
+  resources: true,
+  storage: true,
+  priorityClassName: true,
+  imagePullSecrets: true,
+  nodeSelector: true,
+  tolerations: true,
+  affinity: true,
+  podMetadata: true,
+  corsOrigins: true,
+  shards: false,
+  validatorsPerShard: false,
+  protocol: false,
+  placement: false,
+  genesis: false,
+  reshard: false,
+  paused: false,
+  ttl: false,
+  idleAfter: false,
+}
+
+/** The time without an observation that is a gap. */
+export const AWAY_MS = 45_000
+const NOT_OBSERVED = 'The testnet was not observed in this period'
+/** The room reserved for deviations, so that other events cannot crowd them out. */
+const DEVIATIONS_MAX = 24
+const VALUE_CHARACTERS_MAX = 200
+/** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
+const CLOCKS_MS = 2_000
+/** A pod shows what a Fault did to it after its probes have failed, or its successor was made. */
+const FAULT_SHOWS_WITHIN_MS = 30_000
+
+/** The timeline after one more observation. Pure. */
+export function timelineAfter(before: Timeline | undefined, seen: Observation): Timeline {
+  const { observer, revision, generation } = seen
+  const now = exactMoment(seen.nowMs)
+  const spec = specFieldTexts(seen.spec)
+  const since = before?.since ?? now
+  const generationSince = before?.generation === generation ? before.generationSince : now
+  const known = before === undefined ? [] : [...before.events, ...newsSince(before, seen, spec)]
+  const lasting = withLasting(known, [...unplannedFaults(seen, since), ...seen.current], now)
+  const events = withOutages(lasting, seen, Date.parse(generationSince))
+  const kept = withinBounds(events.map((event) => attributed(event, seen.faults)))
+  const fullSince = before?.fullSince ?? (kept.length < events.length ? now : undefined)
+  return {
+    ...{ observer, since, seenUntil: now, revision, generation, generationSince },
+    ...{ spec, events: kept, ...(fullSince === undefined ? {} : { fullSince }) },
+  }
+}
+
+/**
+ * The events of a run that has ended, for `loadResultOf`: those of its timeline, the times that
+ * nobody observed, and what the LoadTest's faults did. Pure.
+ * @param faults `seen` has those of the last observation.
+ */
+export function eventsOfRun(
+  timeline: Timeline | undefined,
+  faults: { readonly planned: readonly FaultPlan[]; readonly seen: readonly SeenFault[] },
+  load: LoadFigures,
+): readonly TestnetEvent[] {
+  const courses = faults.planned.map(
+    (_, index) => faults.seen.find((each) => each.index === index)?.course ?? null,
+  )
+  return [
+    ...plannedFaultEvents(faults.planned, courses, load),
+    ...(timeline?.events ?? []),
+    ...gapsOf(timeline, load),
+  ]
+}
+
+function gapsOf(timeline: Timeline | undefined, load: LoadFigures): readonly TestnetEvent[] {
+  const { startedAt, elapsedMs } = load
+  const gap = { kind: 'gap', from: startedAt, text: NOT_OBSERVED } as const
+  if (timeline === undefined) return [gap]
+  const { since, seenUntil, fullSince } = timeline
+  const startMs = Date.parse(startedAt)
+  const text = 'More happened to the testnet from here on than could be recorded'
+  return [
+    ...(Date.parse(since) > startMs ? [{ ...gap, until: since }] : []),
+    ...(Date.parse(seenUntil) < startMs + elapsedMs - AWAY_MS ? [{ ...gap, from: seenUntil }] : []),
+    ...(fullSince === undefined ? [] : [{ ...gap, from: fullSince, text }]),
+  ]
+}
+
+function specFieldTexts(spec: Testnet['spec']): Timeline['spec'] {
+  return Object.keys(IS_DEVIATION).map((name) => {
+    const given: unknown = Reflect.get(spec, name)
+    const value = name === 'resources' || name === 'storage' ? inOneSpelling(given) : given
+    return { name, value: bounded(manifestValueText(value), OBSERVED_MAX.value) }
+  })
+}
+
+/** Normalises the quantities in a value, since another spelling replaces no pod. */
+function inOneSpelling(value: unknown, name = ''): unknown {
+  if (typeof value === 'object' && value !== null)
+    return Object.fromEntries(
+      Object.entries(value).map(([key, inner]) => [key, inOneSpelling(inner, key)]),
+    )
+  const isAmount = ['cpu', 'memory', 'size'].includes(name)
+  const isGiven = typeof value === 'string' || typeof value === 'number'
+  return isAmount && isGiven ? quantityText(value) : value
+}
+
+/** The edits since the last observation, and a gap in the observations. */
+function newsSince(
+  before: Timeline,
+  { observer, nowMs, revision }: Observation,
+  spec: Timeline['spec'],
+): readonly ObservedEvent[] {
+  const until = exactMoment(nowMs)
+  const isAnother = observer !== before.observer
+  const wasAway = isAnother || nowMs - Date.parse(before.seenUntil) > AWAY_MS
+  const times = { from: wasAway ? before.seenUntil : until, until }
+  const edits = spec.flatMap(({ name, value }): readonly ObservedEvent[] => {
+    const old = before.spec.find((each) => each.name === name)?.value ?? value
+    if (old === value) return []
+    const text = `The Testnet’s spec.${name} was changed ${changeText(old, value)}`
+    const edit = { kind: 'edit', subject: `spec.${name}`, ...times, text } as const
+    return [IS_DEVIATION[name as keyof typeof IS_DEVIATION] ? { ...edit, deviation: true } : edit]
+  })
+  const count = revision - before.revision
+  const hidden = `The Testnet was edited ${count} times, and the operator saw only the final spec`
+  const why = isAnother ? 'the operator was restarted or replaced' : 'no answer came in time'
+  const away = `${NOT_OBSERVED}: ${why}`
+  return [
+    ...(wasAway ? [{ kind: 'gap', subject: 'observer', ...times, text: away } as const] : []),
+    ...(count > 1 ? [{ kind: 'edit', subject: 'spec', ...times, text: hidden } as const] : []),
+    ...edits,
+  ]
+}
+
+/** Describes a change as `from … to …`; for a flat object, only the fields that differ. */
+function changeText(old: string, value: string): string {
+  const [before, after] = [old, value].map((text) => text.replace(/^\{|\}$/g, '').split(', '))
+  const only = (parts: string[] = [], others: string[] = []): string =>
+    bounded(
+      parts.filter((part) => !others.includes(part)).join(', ') || 'none',
+      VALUE_CHARACTERS_MAX,
+    )
+  const isFlat = [old, value].every((text) => !/.[[{]/.test(text))
+  return isFlat
+    ? `from ${only(before, after)} to ${only(after, before)}`
+    : `from ${only([old])} to ${only([value])}`
+}
+
+function unplannedFaults({ faults }: Observation, since: string): readonly ObservedEvent[] {
+  return faults.flatMap(({ name, id, plan, index, course }): readonly ObservedEvent[] => {
+    const { startMs, endMs, hit, whom } = course
+    if (index !== null || startMs === undefined || hit === 0) return []
+    if (endMs !== undefined && endMs < Date.parse(since)) return []
+    const text = `Fault ${name}, which does not belong to this load test: ${faultText(plan)} on ${whom}`
+    const until = endMs === undefined ? {} : { until: exactMoment(endMs) }
+    const from = exactMoment(startMs)
+    return [{ kind: 'fault', subject: id, from, ...until, text, unplanned: true }]
+  })
+}
+
+/** Begins, updates and ends the events that last as long as observations show them. */
+function withLasting(
+  known: readonly ObservedEvent[],
+  current: readonly ObservedEvent[],
+  now: string,
+): readonly ObservedEvent[] {
+  const isSame = (one: ObservedEvent, other: ObservedEvent): boolean =>
+    one.subject === other.subject && (isOpen(one) || one.kind === 'fault')
+  const kept = known.map((event) => {
+    if (isOfValidator(event) || !isOpen(event)) return event
+    const found = current.find((each) => isSame(event, each))
+    return found === undefined ? { ...event, until: now } : { ...found, from: event.from }
+  })
+  return [...kept, ...current.filter((each) => !known.some((event) => isSame(event, each)))]
+}
+
+const isOpen = ({ until }: ObservedEvent): boolean => until === undefined
+const isOfValidator = ({ kind }: ObservedEvent): boolean => kind === 'restart' || kind === 'outage'
+
+/**
+ * Adds and ends the times in which a validator was away.
+ * @param sinceMs the first look at this network: what ended before is no matter of the run.
+ */
+function withOutages(
+  known: readonly ObservedEvent[],
+  { validators, nowMs }: Observation,
+  sinceMs: number,
+): readonly ObservedEvent[] {
+  if (validators === null) return known
+  const events = [...known]
+  const lastOf = new Map(
+    events.flatMap((event, at) => (isOfValidator(event) ? [[event.subject, at] as const] : [])),
+  )
+  for (const validator of validators) {
+    const at = lastOf.get(validator.name) ?? -1
+    lastOf.delete(validator.name)
+    const last = events[at]
+    const outage = outageOf(validator, last, { sinceMs, nowMs })
+    if (outage !== null) events[last !== undefined && isOpen(last) ? at : events.length] = outage
+  }
+  const left = new Set(lastOf.values())
+  return events.map((event, at) =>
+    left.has(at) && isOpen(event) ? { ...event, until: exactMoment(nowMs) } : event,
+  )
+}
+
+/** The open outage of a validator as it is now, or a new one; null where there is neither. */
+function outageOf(
+  validator: SeenValidator,
+  last: ObservedEvent | undefined,
+  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
+): ObservedEvent | null {
+  const { name: subject, isReady, exits } = validator
+  const open = last !== undefined && isOpen(last) ? last : null
+  const afterMs = Math.max(sinceMs, Date.parse(last?.until ?? '') || 0)
+  if (isReady === null || (open === null && isReady && (validator.changedMs ?? 0) <= afterMs))
+    return null
+  const changedMs = validator.changedMs ?? nowMs
+  const exit = exits.find(({ atMs }) => atMs > afterMs)
+  const fromMs = Math.max(afterMs, Math.min(changedMs, exit?.atMs ?? changedMs))
+  const from = open?.from ?? exactMoment(fromMs)
+  const until = isReady ? { until: exactMoment(Math.max(changedMs, Date.parse(from))) } : {}
+  const isExplained = open?.kind === 'restart' || open?.fault !== undefined
+  if (open !== null && (isExplained || exit === undefined)) return { ...open, ...until }
+  const text = `${subject} ${exit?.text ?? 'was not ready'}`
+  return { kind: exit === undefined ? 'outage' : 'restart', subject, from, ...until, text }
+}
+
+/** Attributes an outage to the fault that caused it, which may name its targets only later. */
+function attributed(event: ObservedEvent, faults: readonly SeenFault[]): ObservedEvent {
+  if (!isOfValidator(event) || event.fault !== undefined) return event
+  const [shard = -1, validator = -1] = event.subject.split('-').slice(-2).map(Number)
+  const fromMs = Date.parse(event.from)
+  const cause = faults.find(({ plan: { action, selector }, course }) => {
+    const { startMs = Infinity, endMs = Infinity, targets, hit } = course
+    const isChosen =
+      (selector.shards?.includes(shard) ?? true) &&
+      (selector.validators?.includes(validator) ?? true)
+    const isHit = targets.includes(`${shard}/${validator}`) || (hit > targets.length && isChosen)
+    const isThen = fromMs >= startMs - CLOCKS_MS && fromMs <= endMs + FAULT_SHOWS_WITHIN_MS
+    return isHit && isThen && (action === 'kill' || event.kind === 'outage')
+  })
+  if (cause === undefined) return event
+  const text = `${event.text}, under Fault ${cause.name}`
+  return { ...event, kind: 'outage', fault: cause.name, text }
+}
+
+function withinBounds(events: readonly ObservedEvent[]): ObservedEvent[] {
+  const room = { deviations: DEVIATIONS_MAX, others: OBSERVED_MAX.events - DEVIATIONS_MAX }
+  return events
+    .filter(({ deviation }) => room[deviation ? 'deviations' : 'others']-- > 0)
+    .map((event) => ({ ...event, text: bounded(event.text, OBSERVED_MAX.text) }))
+}
+
+/** Shortens a text to `charactersMax`, with a hash so that different texts stay different. */
+export function bounded(text: string, charactersMax: number): string {
+  if (text.length <= charactersMax) return text
+  const hash = createHash('sha256').update(text).digest('hex').slice(0, 8)
+  return `${text.slice(0, charactersMax - 10)}… ${hash}`
+}
+
+/** A value of a manifest on one line, the same in whatever order its fields came. */
+export function manifestValueText(value: unknown): string {
+  if (value === undefined) return 'none'
+  if (Array.isArray(value)) return `[${value.map(manifestValueText).join(', ')}]`
+  if (typeof value === 'string') return value
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  const fields = Object.entries(value).map(
+    ([name, inner]) => `${name}: ${manifestValueText(inner)}`,
+  )
+  return fields.length === 0 ? 'none' : `{${fields.sort().join(', ')}}`
+}
