@@ -14,5 +14,9 @@ const kernel = SignatureKernel.load()
 const plan = { seed: genesis.seed, shards, perShard: genesis.accountsPerShard }
 await ensureAccountTable(localPlace().cacheFolder, plan, (seeds) => kernel.derivePublicKeys(seeds))
 spawnSync(process.execPath, [localPlace().program, 'prepare'], { stdio: 'ignore' })
-await Promise.all([import('./backends/start-run.ts'), import('@shardnet/load-generator')])
+await Promise.all([
+  import('./backends/run.ts'),
+  import('./backends/local.ts'),
+  import('./backends/local-load.ts'),
+])
 process.exit(0)

@@ -44,7 +44,6 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --profile clock.js', [/clock.js:1: draw 1 at .*Date is not deterministic/]],
   ['start fault.yaml --shards 1', [/spec.faults\[0\].selector.shards\[0\]: expected below 1 /]],
   ['start --rows 5', [/--rows: expected no rows with profile payments \(it is for .*replay/]],
-  ['start searching.yaml', [/spec.search: expected none for this command, .*`shardnet load FILE`/]],
   [
     'load search.yaml --duration 5s --slo p90=1s',
     [/--duration: expected none in a search/, /--slo: expected p99=TIME/],
@@ -161,13 +160,6 @@ const files: Readonly<Record<string, string>> = {
   'good.csv': 'timeMs,from,to\n0,a,b\n',
   'bad.csv': 'timeMs,from,to\n5,a,b\n6,a,nobody\nsoon,b,a\n',
   'search.yaml': SEARCH.join('\n'),
-  'searching.yaml': [
-    'apiVersion: shardnet.dev/v1alpha1',
-    'kind: Testnet',
-    'metadata: {name: x}',
-    '---',
-    ...SEARCH,
-  ].join('\n'),
   'fault.yaml': [
     'apiVersion: shardnet.dev/v1alpha1',
     'kind: Testnet',

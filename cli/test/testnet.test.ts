@@ -166,7 +166,7 @@ describe('in steps', () => {
     assert.equal((await statusOf(testnet, 'steps')).validators[2]?.restarts, 1)
     const load = await runMeasured(4, (seconds) => testnet.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
-    assert.equal(testnet.resultIn('out').safety.kind, 'notChecked')
+    assert.equal(testnet.resultIn('out').safety.kind, 'passed')
     const running = await testnet.run(['check'])
     assert.equal(running.code, 0, running.errors + running.output)
     assert.match(

@@ -736,8 +736,8 @@ spec:
                       description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.
                 safetyCheck:
                   type: boolean
-                  description: After the load, a Job copies and checks the logs of the running validators. A finding fails the run, and
-                    one that could not be checked is Undecided. With false the run can pass unchecked. Kubernetes only.
+                  description: After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run,
+                    and one that could not be checked is Undecided. With false the run can pass unchecked.
                   default: true
                 search:
                   type: object

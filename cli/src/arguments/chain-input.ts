@@ -1,5 +1,6 @@
 import {
   accessOf,
+  ChainInputError,
   type ChainInputs,
   chainProfiles,
   ChainSpec,
@@ -26,8 +27,16 @@ const OF_SHARDNET = ['name', 'crossShard', 'replay', 'rows']
 const SHOWN_LENGTH_MAX = 50
 
 /** Formats a problem of a load on another chain as one line that names the flag to change. */
-export function chainProblemText({ path, expected, got }: LoadProblem): string {
+function chainProblemText({ path, expected, got }: LoadProblem): string {
   return flagProblem(FLAG_OF_PATH[path] ?? flagOf(path), expected, got)
+}
+
+/** Awaits work on a chain. @throws {InputError} with the problems that its nodes revealed. */
+export function withChainProblems<T>(work: Promise<T>): Promise<T> {
+  return work.catch((error: unknown) => {
+    if (!(error instanceof ChainInputError)) throw error
+    throw new InputError(error.problems.map(chainProblemText))
+  })
 }
 
 /**

@@ -65,7 +65,6 @@ export function readRun(
   file: string | undefined,
   flags: DocumentFlags,
   otherProblems: readonly string[] = [],
-  { maySearch = false } = {},
 ): RunDocuments {
   const problems = [...otherProblems]
   const base = readFileOrDefault(file, problems)
@@ -79,10 +78,6 @@ export function readRun(
   if (loadTest?.spec.chain !== undefined)
     problems.push(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',
-    )
-  if (loadTest?.spec.search !== undefined && !maySearch)
-    problems.push(
-      'spec.search: expected none for this command, got one: to run a search, use `shardnet load FILE`',
     )
   if (problems.length > 0 || testnet === null || loadTest === null) throw new InputError(problems)
   return {

@@ -1,4 +1,3 @@
-import { exitCodeOf, type LoadResult } from '@shardnet/load-generator'
 import {
   findResult,
   listResults,
@@ -10,27 +9,16 @@ import { join } from 'node:path'
 import { clusterChoiceOf, type ClusterFlags } from '../arguments/cluster-flags.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { textStream, writeJson } from '../arguments/output.ts'
+import { writeJson } from '../arguments/output.ts'
 import { reportsHome } from '../process/place.ts'
 import { bytesText, tableText } from '../view/format.ts'
-import { summaryText } from '../view/summary.ts'
+import { presentResult } from './run.ts'
 import { reportFilesFor, writeReport } from '../results/results.ts'
 
 /** Where the report of a run in a cluster goes. */
-export interface ReportFlags extends ClusterFlags {
+interface ReportFlags extends ClusterFlags {
   readonly out?: string
   readonly json?: string
-}
-
-/** Prints a result, writes its report, and returns the exit code of its verdict. */
-export async function present(result: LoadResult, { out, json }: ReportFlags): Promise<ExitCode> {
-  const stream = textStream(json)
-  stream.write(`${summaryText(result, stream)}\n\n`)
-  const files = await reportFilesFor(out)
-  await writeReport(files, result)
-  stream.write(`Report ${files.reportFile}\n`)
-  if (json !== undefined) writeJson(json, result)
-  return exitCodeOf(result.verdict)
 }
 
 /** `report --from-cluster`. @throws {InputError} for a name that the namespace does not know. */
@@ -46,7 +34,7 @@ export async function showFromCluster(name: string, flags: ReportFlags): Promise
   }
   const result = await readResult(cluster, found.name)
   process.stdout.write(`${found.name}: testnet ${result.name}, ${result.startedAt}\n`)
-  return present(result, flags)
+  return presentResult(result, await reportFilesFor(flags.out), flags.json)
 }
 
 /** `report ls --cluster`. */

@@ -1,7 +1,13 @@
 import type { Command } from 'commander'
+import { folderBytes } from '@shardnet/node/folder-size'
+import { commandsFor, listTestnets, LocalError, statusOf } from '@shardnet/operator/local'
 import { withTestnetArgument } from '../arguments/command.ts'
+import { testnetName } from '../arguments/testnet-name.ts'
 import { type ExitCode, exitCode, SAFETY_EXIT_CODES } from '../process/exit-code.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
+import { localPlace } from '../process/place.ts'
+import { bytesText, removedText } from '../view/format.ts'
+import { safetyText } from '../view/safety-text.ts'
 
 interface DownFlags {
   readonly name?: string
@@ -21,9 +27,6 @@ export function addDown(program: Command, end: (code: ExitCode) => void): void {
 }
 
 async function down(argument: string | undefined, flags: DownFlags): Promise<ExitCode> {
-  const { listTestnets, LocalError } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { testnetName } = await import('../arguments/testnet-name.ts')
   const place = localPlace()
   const typed = argument ?? flags.name
   const all = listTestnets(place)
@@ -50,17 +53,12 @@ async function down(argument: string | undefined, flags: DownFlags): Promise<Exi
 }
 
 async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
-  const { commandsFor, takeDown, testnetFolder } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { folderBytes } = await import('@shardnet/node/folder-size')
-  const { bytesText, removedText } = await import('../view/format.ts')
-  const place = localPlace()
-  const { processes } = await takeDown(place, name, false)
-  const { root } = testnetFolder(place.home, name)
-  const bytes = folderBytes(root)
+  const { LocalBackend } = await import('../backends/local.ts')
+  const { processes, folder, remove } = await new LocalBackend().stop(name)
+  const bytes = folderBytes(folder)
   process.stdout.write(`Testnet ${name} is down: ${processes} processes stopped.\n`)
   const { up, removeData } = commandsFor(name)
-  const stays = `Its data stays in ${root} (${bytesText(bytes)}).\n`
+  const stays = `Its data stays in ${folder} (${bytesText(bytes)}).\n`
   let code: ExitCode | undefined
   try {
     code = flags.check === true ? await checkStopped(name) : exitCode.passed
@@ -72,17 +70,14 @@ async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
   }
   if (code !== exitCode.passed) return code
   if (flags.removeData === true) {
-    const { kept } = await takeDown(place, name, true)
-    process.stdout.write(removedText(root, bytes - folderBytes(root), kept))
+    const kept = await remove()
+    process.stdout.write(removedText(folder, bytes - folderBytes(folder), kept))
   } else process.stdout.write(`${stays}  To resume it: ${up}\n  To remove it: ${removeData}\n`)
   return code
 }
 
 async function checkStopped(name: string): Promise<ExitCode> {
-  const { statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
   const { checkSafety } = await import('../testnet/safety.ts')
-  const { safetyText } = await import('../view/safety-text.ts')
   const safety = await checkSafety(await statusOf(localPlace(), name))
   process.stdout.write(safetyText(safety))
   return SAFETY_EXIT_CODES[safety.kind]

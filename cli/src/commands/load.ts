@@ -1,14 +1,20 @@
 import type { Command } from 'commander'
-import type { LoadProgress, SafetyCheck } from '@shardnet/load-generator'
-import { isEvmWorkload, type SearchRequest, searchRequestOf } from '@shardnet/load-generator/schema'
-import type { LoadTest } from '@shardnet/operator/api'
-import type { TestnetStatus } from '@shardnet/operator/local'
-import { type ChainFlags, typedChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
+import { hasRefundFailed, isEvmWorkload, moneyText } from '@shardnet/load-generator/schema'
 import {
-  type ClusterFlags,
-  strayClusterFlags,
-  withClusterFlags,
-} from '../arguments/cluster-flags.ts'
+  defaultLoadTest,
+  type LoadTest,
+  parseDocuments,
+  parseLoadTest,
+  parseRunDocuments,
+} from '@shardnet/operator/api'
+import { typedChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
+import {
+  mustBeReadable,
+  readChain,
+  withChainProblems,
+  withoutTokens,
+} from '../arguments/chain-input.ts'
+import { withClusterFlags } from '../arguments/cluster-flags.ts'
 import {
   withLoadFlags,
   withOutputFlags,
@@ -16,22 +22,23 @@ import {
   withSearchFlags,
   withSetFlag,
 } from '../arguments/command.ts'
-import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { parseSettings } from '../arguments/fields.ts'
-import { type DocumentFlags, isProfileFile, readLoad } from '../arguments/flags.ts'
-import { flagProblem, refuse } from '../process/input-error.ts'
-import { type PriceFlags, parsePrices } from '../arguments/price-flags.ts'
-import type { TestnetAccess } from '../testnet/testnet-access.ts'
-import type { SearchOnTestnet } from '../backends/search.ts'
-import type { RunView } from '../view/run-view.ts'
+import { type DocumentFlags, hasLocalFiles, isProfileFile, readLoad } from '../arguments/flags.ts'
+import { loadInputOf, problemsOfInput, regionProblems } from '../arguments/load-input.ts'
+import { placeProblemsOf, writeJson } from '../arguments/output.ts'
+import { parsePrices } from '../arguments/price-flags.ts'
+import { fileOrTestnet, testnetName } from '../arguments/testnet-name.ts'
+import { readTyped } from '../arguments/typed-file.ts'
+import type { Load, RunContext } from '../backends/backend.ts'
+import { type BackendFlags, backendProblems, openBackend } from '../backends/open-backend.ts'
 import { commandText } from '../process/command-text.ts'
-import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import { localPlace } from '../process/place.ts'
 
-interface LoadFlags extends DocumentFlags, PriceFlags, ClusterFlags, ChainFlags {
-  readonly cluster?: boolean
+interface LoadFlags extends DocumentFlags, BackendFlags {
   readonly out?: string
   readonly json?: string
-  readonly target?: readonly string[]
 }
 
 /** `shardnet load`: puts load on a testnet that runs. */
@@ -56,244 +63,93 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     )
   withChainFlags(withPriceFlags(withClusterFlags(withOutputFlags(command)))).action(
     async (argument: string | undefined, typed: LoadFlags) => {
-      const { localPlace } = await import('../process/place.ts')
-      const { fileOrTestnet } = await import('../arguments/testnet-name.ts')
       const { file, flags } = fileOrTestnet(localPlace(), argument, typed)
-      end(await (flags.cluster === true ? loadCluster : load)(file, flags))
+      end(await load(file, flags))
     },
   )
 }
 
-/** The flags that `--cluster` rejects, each with advice on what to use instead. */
-const NOT_IN_CLUSTER = [
-  ['target', '--target', 'the LoadTest names its Testnet'],
-  ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
-  ['budget', '--budget', 'a LoadTest has no budget'],
-] as const
-
-async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
-  const problems = NOT_IN_CLUSTER.flatMap(([name, flag, instead]) =>
-    flags[name] === undefined ? [] : `${flag}: not allowed with --cluster: ${instead}`,
-  )
-  for (const flag of typedChainFlags(flags))
-    problems.push(`${flag}: not allowed with --cluster: set spec.chain in FILE`)
-  if (file === undefined && flags.name === undefined)
-    problems.push(flagProblem('FILE', 'a LoadTest, or --name with a Testnet', 'neither'))
-  refuse(problems)
-  const loadTest = readLoad(await baseOf(file, flags), flags, placeProblemsOf(flags))
-  const { workloadConfigMap } = loadTest.spec
-  if (workloadConfigMap === undefined)
-    refuse((await import('../arguments/load-input.ts')).problemsOfInput(loadTest, flags, null))
-  else if (flags.replay !== undefined || isProfileFile(flags.profile))
-    refuse([
-      flagProblem(
-        'spec.workloadConfigMap',
-        'none with a file in --replay or --profile',
-        workloadConfigMap,
-      ),
-    ])
-  const { loadInCluster } = await import('../backends/cluster-load.ts')
-  return loadInCluster(loadTest, flags)
+async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
+  refuse(backendProblems(flags))
+  const asked = { ...readAsked(file, flags), prices: parsePrices(flags) }
+  const { loadTest, chain } = asked
+  const backend = await openBackend(flags, loadTest.metadata.namespace)
+  const { interruptibly, reportOn } = await import('../backends/run.ts')
+  const isEvm = hasLocalFiles(loadTest, flags) && isEvmWorkload(loadInputOf(loadTest).workload)
+  const session = {
+    backend,
+    command: commandText(withoutTokens(process.argv.slice(2), flags)),
+    out: flags.out,
+    json: flags.json,
+    hasShards: chain === undefined && !isEvm,
+    ...(chain?.inputs.funder && {
+      unfinished: ' without refunding the senders (--refund does that later)',
+    }),
+  }
+  if (chain === undefined || flags.refund !== true)
+    return reportOn(session, (context) => backend.load(asked, context))
+  const code = await interruptibly(session, (context) => refund(chain, flags.json, context))
+  return code ?? exitCode.interrupted
 }
 
-async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
-  refuse(strayClusterFlags(flags, '--cluster'))
+/** Reads the load of FILE and the flags, before any validator or node is contacted. */
+function readAsked(file: string | undefined, flags: LoadFlags): Load {
+  if (flags.cluster && file === undefined && flags.name === undefined)
+    refuse([flagProblem('FILE', 'a LoadTest, or --name with a Testnet', 'neither')])
   const settings = parseSettings(flags.set, ['LoadTest'], [])
   const isChain =
     typedChainFlags(flags).length > 0 || settings.some(({ field }) => field.keys[0] === 'chain')
-  if (isChain) (await import('../arguments/chain-input.ts')).mustBeReadable(file)
-  const read =
-    file !== undefined || isChain ? await baseOf(file, isChain ? { name: 'chain' } : flags) : null
-  if (read !== null && (isChain || read.spec.chain !== undefined)) {
-    refuse((await import('../arguments/load-input.ts')).regionProblems(read))
-    const { loadChain } = await import('../backends/chain-load.ts')
-    return loadChain(read, flags)
+  if (isChain) mustBeReadable(file)
+  const base = baseOf(file, isChain ? 'chain' : flags.name)
+  // A cluster has the endpoints and keys of a chain itself.
+  if (!flags.cluster && (isChain || base.spec.chain !== undefined)) {
+    // These flags describe the chain's transactions, and not a testnet's workload.
+    const { profile: _, contract: _to, data: _data, gas: _gas, file: _file, ...others } = flags
+    const loadTest = readLoad(base, others, [...placeProblemsOf(flags), ...regionProblems(base)])
+    return { loadTest, chain: readChain(flags, loadTest), hasFirstRate: flags.rate !== undefined }
   }
-  return loadOwn(read, flags)
-}
-
-const PREPARING = 'Waiting for the validators’ answers and for the first signed transactions.'
-const PREPARING_SHOWN_MS = 3_000
-
-/** @param read the LoadTest of FILE, if one was given. */
-async function loadOwn(read: LoadTest | null, flags: LoadFlags): Promise<ExitCode> {
-  const prices = parsePrices(flags)
-  const base = read ?? (await baseOf(undefined, flags))
   const loadTest = readLoad(base, flags, placeProblemsOf(flags))
-  const search = loadTest.spec.search ? searchRequestOf(loadTest.spec.search) : null
-  const { loadInputOf, problemsOfInput } = await import('../arguments/load-input.ts')
-  refuse(problemsOfInput(loadTest, flags, null)) // Before any validator is contacted.
-  const { withoutTokens } = await import('../arguments/chain-input.ts')
-  const { factsOf } = await import('../backends/facts.ts')
-  const { isInterruption, watchInterrupts } = await import('../process/interrupt.ts')
-  const { loadTestnet } = await import('../backends/load.ts')
-  const { loadAlone } = await import('../backends/load-alone.ts')
-  const { showingVerdict } = await import('../testnet/monitor-files.ts')
-  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../results/results.ts')
-  const { openRunView } = await import('../view/run-view.ts')
-  const { summaryText } = await import('../view/summary.ts')
-  const stream = textStream(flags.json)
-  const isEvm = isEvmWorkload(loadInputOf(loadTest).workload)
-  const view = await openRunView(stream, { hasShards: !isEvm })
-  const interrupt = watchInterrupts(() =>
-    view.say('Shutting down; press Ctrl-C again to exit at once.'),
-  )
-  const slowStart = setTimeout(() => view.phase(PREPARING), PREPARING_SHOWN_MS)
-  try {
-    const { access, status } = await resolveTestnetAccess(loadTest, flags, interrupt.signal, view)
-    const files = await reportFilesFor(flags.out)
-    const request = {
-      access,
-      status,
-      loadTest,
-      isFresh: false,
-      prices,
-      facts: factsOf({ keys: access.keys, ...access.protocol }),
-      command: commandText(withoutTokens(process.argv.slice(2), flags)),
-      signal: interrupt.signal,
-      say: (text: string) => view.say(text),
-      onProgress: (progress: LoadProgress, totalMs: number) => {
-        clearTimeout(slowStart)
-        view.progress(progress, totalMs)
-      },
-    }
-    const { loadResultOf } = await import('@shardnet/load-generator')
-    const judged = async () => {
-      const { figures, events } = await (search === null
-        ? loadTestnet(request)
-        : searched(request, search, view))
-      const safety =
-        isEvm && status !== null && !figures.interrupted
-          ? await checkOf(status, view)
-          : notChecked(await safetyAdvice(status))
-      return loadResultOf(figures, events, safety)
-    }
-    const result = await loadAlone(status, () => showingVerdict(status, judged))
-    view.close()
-    // First of all: a disk may be full.
-    stream.write(`\n${summaryText(result, stream)}\n\n`)
-    await writeReport(files, result)
-    stream.write(`Report ${files.reportFile}\n`)
-    if (flags.json !== undefined) writeJson(flags.json, result)
-    return await exitCodeOfRun(result)
-  } catch (error) {
-    if (!isInterruption(error, interrupt.signal)) throw error
-    stream.write('Interrupted before the load began: nothing was measured.\n')
-    return exitCode.interrupted
-  } finally {
-    clearTimeout(slowStart)
-    view.close()
-    interrupt.release()
-  }
-}
-
-/**
- * The safety check of the running testnet. A load on Ethereum chains needs it, since it has
- * only the RPC node's word for its results.
- */
-async function checkOf({ name }: TestnetStatus, view: RunView) {
-  const { LocalError, statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { checkRunning } = await import('../testnet/safety.ts')
-  view.phase('Checking copies of the files of all validators')
-  try {
-    return await checkRunning(localPlace(), await statusOf(localPlace(), name))
-  } catch (error) {
-    if (!(error instanceof LocalError)) throw error
-    return notChecked(error.message)
-  }
-}
-
-const notChecked = (advice: string): SafetyCheck => ({
-  kind: 'notChecked',
-  findings: [],
-  facts: [],
-  advice,
-})
-
-/** The advice on how to run the safety check, which a load of payments does not run itself. */
-async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
-  const { commandsFor } = await import('@shardnet/operator/local')
-  return status === null
-    ? '`shardnet check DIR` checks copies of the disks of the validators.'
-    : `To check the running testnet: ${commandsFor(status.name).checkRunning}`
-}
-
-/**
- * The testnet that takes the load: by its addresses, or by its name on this machine.
- * @throws {InputError} when it cannot be told which; LocalError when it does not run.
- */
-async function resolveTestnetAccess(
-  { spec }: LoadTest,
-  { target, name }: LoadFlags,
-  signal: AbortSignal,
-  view: RunView,
-): Promise<{ readonly access: TestnetAccess; readonly status: TestnetStatus | null }> {
-  const { accessOfStatus, accessOfUrls } = await import('../testnet/testnet-access.ts')
-  if (target === undefined) {
-    const status = await servingStatusOf(spec.testnet, signal, view)
-    const { mustServe } = await import('../backends/must-serve.ts')
-    await mustServe(status, true)
-    return { access: await accessOfStatus(status), status }
-  }
-  const problems: string[] = []
-  if (name !== undefined)
-    problems.push(flagProblem('--name', 'no name together with --target', name))
-  if (spec.faults.length > 0) {
-    const expected = 'no faults with --target: they are injected where the testnet runs'
-    problems.push(flagProblem('spec.faults', expected, String(spec.faults.length)))
-  }
-  refuse(problems)
-  return { access: await accessOfUrls(target, signal), status: null }
-}
-
-const POLL_EVERY_MS = 200
-
-/** Waits out the pause of a resharding, which would distort a load, and returns the status. */
-async function servingStatusOf(
-  name: string,
-  signal: AbortSignal,
-  view: RunView,
-): Promise<TestnetStatus> {
-  const { setTimeout: delay } = await import('node:timers/promises')
-  const { mustRun, PAUSED_PHASES, statusOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
-    const status = await statusOf(localPlace(), name)
-    mustRun(status)
-    const { resharding } = status
-    if (resharding === null || !PAUSED_PHASES.has(resharding.phase)) return status
-    if (resharding.message !== said) view.phase(`Waiting for the resharding. ${resharding.message}`)
-    said = resharding.message
-  }
-}
-
-async function searched(
-  request: Omit<SearchOnTestnet, 'search' | 'onTrial' | 'onPhase'>,
-  search: SearchRequest,
-  view: RunView,
-) {
-  const { searchTestnet } = await import('../backends/search.ts')
-  const { trialText } = await import('../view/search-text.ts')
-  return searchTestnet({
-    ...request,
-    search,
-    onTrial: (trial) => view.say(trialText(trial)),
-    onPhase: (text) => view.phase(text),
-  })
+  refuse([...fileProblems(loadTest, flags), ...targetProblems(loadTest, flags)])
+  return { loadTest, targets: flags.target }
 }
 
 /** The LoadTest of a file, or else the default one for the testnet that is meant. */
-async function baseOf(file: string | undefined, flags: LoadFlags): Promise<LoadTest> {
-  const { defaultLoadTest, parseDocuments, parseLoadTest, parseRunDocuments } =
-    await import('@shardnet/operator/api')
-  const { localPlace } = await import('../process/place.ts')
-  const { testnetName } = await import('../arguments/testnet-name.ts')
-  if (file === undefined) return defaultLoadTest(testnetName(localPlace(), flags.name))
-  const { readTyped } = await import('../arguments/typed-file.ts')
+function baseOf(file: string | undefined, name: string | undefined): LoadTest {
+  if (file === undefined) return defaultLoadTest(testnetName(localPlace(), name))
   const text = readTyped(file)
   const kinds = new Set(parseDocuments(text, file).map(({ document }) => document.kind))
   const isManifest = kinds.has('Testnet') && !kinds.has('LoadTest')
   const base = isManifest ? parseRunDocuments(text, file).loadTest : parseLoadTest(text, file)
-  return flags.name === undefined ? base : { ...base, spec: { ...base.spec, testnet: flags.name } }
+  return name === undefined ? base : { ...base, spec: { ...base.spec, testnet: name } }
+}
+
+function fileProblems(loadTest: LoadTest, flags: LoadFlags): readonly string[] {
+  if (hasLocalFiles(loadTest, flags)) return problemsOfInput(loadTest, flags, null)
+  if (flags.replay === undefined && !isProfileFile(flags.profile)) return []
+  const expected = 'none with a file in --replay or --profile'
+  return [flagProblem('spec.workloadConfigMap', expected, loadTest.spec.workloadConfigMap ?? '')]
+}
+
+function targetProblems({ spec }: LoadTest, { target, name }: LoadFlags): readonly string[] {
+  if (target === undefined) return []
+  const { length } = spec.faults
+  const expected = 'no faults with --target: they are injected where the testnet runs'
+  return [
+    ...(name === undefined ? [] : [flagProblem('--name', 'no name together with --target', name)]),
+    ...(length === 0 ? [] : [flagProblem('spec.faults', expected, String(length))]),
+  ]
+}
+
+/** Pays back what the senders of earlier loads on a chain have left. */
+async function refund(
+  chain: NonNullable<Load['chain']>,
+  json: string | undefined,
+  { view, signal }: RunContext,
+): Promise<ExitCode> {
+  const { refundSenders } = await import('@shardnet/load-generator/chain')
+  const say = (text: string) => view.say(text)
+  const money = await withChainProblems(refundSenders({ ...chain, signal, say }))
+  if (money !== null) say(`${moneyText(money)}.`)
+  if (json !== undefined) writeJson(json, money)
+  return money !== null && hasRefundFailed(money) ? exitCode.platformFailed : exitCode.passed
 }

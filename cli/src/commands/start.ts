@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { isEvmWorkload } from '@shardnet/load-generator/schema'
 import { folderBytes } from '@shardnet/node/folder-size'
+import { commandsFor } from '@shardnet/operator/local'
 import {
   withListenFlag,
   withLoadFlags,
@@ -10,13 +11,15 @@ import {
   withSetFlag,
   withTestnetFlags,
 } from '../arguments/command.ts'
-import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import type { ExitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, readRun } from '../arguments/flags.ts'
-import { flagProblem, refuse } from '../process/input-error.ts'
-import { faultProblems } from '../arguments/load-input.ts'
-import { bytesText, shardsText } from '../view/format.ts'
+import { loadInputOf } from '../arguments/load-input.ts'
+import type { TestnetData } from '../backends/backend.ts'
+import { backendProblems, openBackend } from '../backends/open-backend.ts'
+import { bytesText } from '../view/format.ts'
+import { layoutText } from '../view/resharding-text.ts'
 import { commandText } from '../process/command-text.ts'
-import { textStream, placeProblemsOf, writeJson } from '../arguments/output.ts'
+import { textStream, placeProblemsOf } from '../arguments/output.ts'
 import { softwareVersion } from '../process/place.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
@@ -46,64 +49,36 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
 }
 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
-  const stream = textStream(flags.json)
-  const problems: string[] = []
+  const problems = [...backendProblems(flags), ...placeProblemsOf(flags)]
   const mode = parseMode(flags.mode, problems)
-  checkListen(flags.listen, problems)
-  if (flags.simulate)
-    for (const [flag, got] of [
-      ['--mode', flags.mode],
-      ['--listen', flags.listen],
-    ] as const)
-      if (got !== undefined) problems.push(flagProblem(flag, 'none with --simulate', got))
-  const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
-  if (flags.simulate) {
-    const { startSimulated } = await import('../backends/simulated-run.ts')
-    return startSimulated(documents, flags)
-  }
-  const { testnet, loadTest } = documents
-  refuse(faultProblems(loadTest.spec.faults, testnet.spec))
-  await refuseUnavailableListen(flags.listen)
-  const { shards, validatorsPerShard } = testnet.spec
-  stream.write(
-    `shardnet ${softwareVersion()}: ${shardsText(shards)} x ${validatorsPerShard} validators\n`,
-  )
-  // What follows is loaded only now: the first line should not wait for it.
-  const { startRun } = await import('../backends/start-run.ts')
-  const { loadInputOf } = await import('../arguments/load-input.ts')
-  const { openRunView } = await import('../view/run-view.ts')
-  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../results/results.ts')
-  const { commandsFor, removeOwn } = await import('@shardnet/operator/local')
-  const files = await reportFilesFor(flags.out)
-  const view = await openRunView(stream, {
-    hasShards: !isEvmWorkload(loadInputOf(loadTest).workload),
+  const { listen, out, json } = flags
+  checkListen(listen, problems)
+  const { testnet, loadTest } = readRun(file, flags, problems)
+  const mayRename = flags.name === undefined && file === undefined
+  const run = { testnet, isEphemeral: true, mayRename, mode, listen, load: { loadTest } }
+  const backend = await openBackend(flags)
+  backend.check(run)
+  await refuseUnavailableListen(listen)
+  const stream = textStream(json)
+  stream.write(`shardnet ${softwareVersion()}: ${layoutText(testnet.spec)}\n`)
+  const { reportOn, runOnNewTestnet } = await import('../backends/run.ts')
+  const hasShards = !isEvmWorkload(loadInputOf(loadTest).workload)
+  const command = commandText(process.argv.slice(2))
+  let afterword = ''
+  const code = await reportOn({ backend, command, out, json, hasShards }, async (context) => {
+    const { result, data } = await runOnNewTestnet(backend, run, context)
+    if (result !== null && data !== null) afterword = dataText(data)
+    return result
   })
-  const finished = await startRun({
-    documents: { testnet, loadTest },
-    isNamed: flags.name !== undefined || file !== undefined,
-    mode,
-    listen: flags.listen,
-    startMs: 0,
-    command: commandText(process.argv.slice(2)),
-    view,
-  })
-  if (finished === null) {
-    if (flags.out === undefined) removeOwn(files.folder, {})
-    stream.write('Interrupted before the load began: nothing was measured.\n')
-    return exitCode.interrupted
-  }
-  const { result, status } = finished
-  const { summaryText } = await import('../view/summary.ts')
-  // First of all: a disk may be full.
-  stream.write(`\n${summaryText(result, stream)}\n\n`)
-  await writeReport(files, result)
-  stream.write(`Report ${files.reportFile} (${bytesText(folderBytes(files.folder))})\n`)
-  const size = bytesText(folderBytes(status.folder))
-  const { up, removeData } = commandsFor(status.name)
-  stream.write(`Data   ${status.folder} (${size}; the next start replaces it)\n`)
-  stream.write(
-    `       To resume the testnet and keep its data: ${up}\n       To remove it: ${removeData}\n`,
-  )
-  if (flags.json !== undefined) writeJson(flags.json, result)
-  return exitCodeOfRun(result)
+  stream.write(afterword)
+  return code
+}
+
+function dataText({ name, folder }: TestnetData): string {
+  const { up, removeData } = commandsFor(name)
+  return [
+    `Data   ${folder} (${bytesText(folderBytes(folder))}; the next start replaces it)`,
+    `       To resume the testnet and keep its data: ${up}`,
+    `       To remove it: ${removeData}\n`,
+  ].join('\n')
 }

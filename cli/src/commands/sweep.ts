@@ -1,11 +1,7 @@
 import type { Command } from 'commander'
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import {
-  type ClusterFlags,
-  strayClusterFlags,
-  withClusterFlags,
-} from '../arguments/cluster-flags.ts'
+import { withClusterFlags } from '../arguments/cluster-flags.ts'
 import {
   collect,
   withLoadFlags,
@@ -14,19 +10,18 @@ import {
   withSetFlag,
   withTestnetFlags,
 } from '../arguments/command.ts'
+import { backendProblems, openBackend } from '../backends/open-backend.ts'
 import { commandText } from '../process/command-text.ts'
 import type { ExitCode } from '../process/exit-code.ts'
-import { flagProblem, refuse } from '../process/input-error.ts'
+import { refuse } from '../process/input-error.ts'
 import { placeProblemsOf } from '../arguments/output.ts'
 import { reportsHome, resolveTyped } from '../process/place.ts'
 import type { RunFlags } from '../sweep/plan.ts'
 import { parseWhole } from '../arguments/typed-number.ts'
 
-interface SweepFlags extends RunFlags, ClusterFlags {
+interface SweepFlags extends RunFlags {
   readonly vary?: readonly string[]
   readonly repeat?: string
-  readonly simulate?: true
-  readonly cluster?: true
   readonly out?: string
 }
 
@@ -61,30 +56,19 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
 }
 
 async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitCode> {
-  const problems = [...placeProblemsOf(flags)]
+  const problems = [...placeProblemsOf(flags), ...backendProblems(flags)]
   const repeats = parseWhole('--repeat', flags.repeat, [1, REPEATS_MAX], problems) ?? 1
-  if (flags.simulate && flags.cluster)
-    problems.push(flagProblem('--cluster', 'none with --simulate', 'both'))
-  if (!flags.cluster) problems.push(...strayClusterFlags(flags, '--cluster'))
   refuse(problems)
-  const mode = flags.simulate ? 'simulated' : flags.cluster ? 'cluster' : 'local'
-  const { createRunner } = await import('../sweep/runners.ts')
+  const backend = await openBackend(flags)
   const { planSweep } = await import('../sweep/plan.ts')
-  const runner = await createRunner(mode, flags)
-  const vary = flags.vary ?? []
-  const { axes, runs } = planSweep({ file, flags, vary, repeats, mode, check: runner.check })
+  const { axes, runs } = planSweep({ file, flags, vary: flags.vary ?? [], repeats, backend })
   const points = runs.filter(({ repeat }) => repeat === 1)
-  await runner.tryOut?.(points)
+  for (const point of points) await backend.tryOut?.(point)
   const name = `sweep-${hash('sha256', points.map(({ id }) => id).join(), 'hex').slice(0, 8)}`
   const folder = resolveTyped(flags.out ?? join(reportsHome(), name), '--out')
   const command = commandText(process.argv.slice(2))
-  const isSearch = runs.some(({ search }) => search !== null)
+  const isSearch = runs.some(({ load }) => load.loadTest.spec.search !== undefined)
   const { runSweep } = await import('../sweep/run-sweep.ts')
-  const job = {
-    sweep: { command, mode, isSearch, axes, repeats },
-    planned: runs,
-    folder,
-    runner,
-  } as const
-  return runSweep(job, process.stdout)
+  const planned = { command, mode: backend.kind, isSearch, axes, repeats }
+  return runSweep({ sweep: planned, planned: runs, folder, backend })
 }

@@ -1,6 +1,16 @@
 import type { Command } from 'commander'
 import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet, ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
+import {
+  documentOf,
+  isSupervised,
+  type LaunchedTestnet,
+  listTestnets,
+  type ObservedStatus,
+  observeStatus,
+  rpcNodeProblemOf,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
+import { setTimeout as delay } from 'node:timers/promises'
 import {
   jsonOption,
   withListenFlag,
@@ -11,11 +21,18 @@ import {
 } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { readChange, readTestnet } from '../arguments/flags.ts'
-import { placeProblemsOf, textStream, writeJson } from '../arguments/output.ts'
+import { placeProblemsOf, writeJson } from '../arguments/output.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import type { ChangeOutcome } from '../backends/follow-change.ts'
+import { fileOrTestnet } from '../arguments/testnet-name.ts'
+import type { RunContext } from '../backends/backend.ts'
+import { type ChangeOutcome, followChange } from '../backends/follow-change.ts'
+import { commandText } from '../process/command-text.ts'
+import { localPlace } from '../process/place.ts'
+import { statusJson } from '../testnet/funded-account.ts'
+import { tellCeremony } from '../view/ceremony-text.ts'
+import { launchText, startedText, stateText } from '../view/launch-text.ts'
 import type { Monitor } from '../testnet/monitor.ts'
 import type { OriginFlags } from '../testnet/origin.ts'
 
@@ -69,23 +86,28 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   // Look for Prometheus first, so that a missing one leaves no testnet behind.
   const prometheus =
     flags.monitor === true ? (await import('../testnet/monitor.ts')).findPrometheus() : null
-  const { isSupervised, launchTestnet } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const place = localPlace()
-  if (seeded === null && isSupervised(place, testnet.metadata.name)) {
+  if (seeded === null && isSupervised(localPlace(), testnet.metadata.name)) {
     const { changeTestnet } = await import('../backends/change-testnet.ts')
     return changeTestnet(testnet, { json: flags.json, mode, listen: flags.listen })
   }
   await refuseUnavailableListen(flags.listen)
-  const launched = launchTestnet(place, {
-    document: testnet,
-    isEphemeral: false,
-    mode,
-    listen: flags.listen,
-    origin: seeded?.origin,
+  const backend = new (await import('../backends/local.ts')).LocalBackend()
+  const { interruptibly } = await import('../backends/run.ts')
+  const session = { backend, command: commandText(process.argv.slice(2)), json: flags.json }
+  const code = await interruptibly(session, async (context) => {
+    const launch = { testnet, isEphemeral: false, mode, listen: flags.listen }
+    const launched = await backend.create({ ...launch, origin: seeded?.origin })
+    if (seeded !== null) context.view.say(seeded.summary)
+    let isDetached = false
+    try {
+      const kept = await keep(launched, flags, prometheus, context)
+      isDetached = flags.detach === true
+      return kept
+    } finally {
+      if (!isDetached) await backend.stop(launched.name)
+    }
   })
-  if (seeded !== null) textStream(flags.json).write(`${seeded.summary}\n`)
-  return keep(launched, flags, prometheus)
+  return code ?? exitCode.passed
 }
 
 /**
@@ -96,9 +118,6 @@ async function documentFor(
   typed: UpFlags,
   problems: string[],
 ): Promise<Testnet> {
-  const { documentOf, listTestnets } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { fileOrTestnet } = await import('../arguments/testnet-name.ts')
   const place = localPlace()
   const { file, flags } = fileOrTestnet(place, argument, typed)
   const known =
@@ -123,11 +142,9 @@ async function bringUp(
   signal: AbortSignal,
   say: (text: string) => void,
 ): Promise<ChangeOutcome> {
-  const { tellCeremony } = await import('../view/ceremony-text.ts')
   const first = await launched.waitUntilReady(signal, tellCeremony(say))
   if (first.rpcNode?.note) say(first.rpcNode.note)
   if (first.resharding === null && first.steps.length === 0) return { isDone: true, status: first }
-  const { followChange } = await import('../backends/follow-change.ts')
   const read = async () => (await launched.status()) ?? first
   const { isDone } = await followChange({ first, knownSteps: 0, read, say, signal })
   return { isDone, status: await launched.waitUntilReady(signal) }
@@ -137,51 +154,34 @@ async function keep(
   launched: LaunchedTestnet,
   flags: UpFlags,
   prometheus: string | null,
+  { view, signal }: RunContext,
 ): Promise<ExitCode> {
-  const { isInterruption, watchInterrupts } = await import('../process/interrupt.ts')
-  const { observeStatus, rpcNodeProblemOf } = await import('@shardnet/operator/local')
-  const { statusJson } = await import('../testnet/funded-account.ts')
-  const { launchText } = await import('../view/launch-text.ts')
-  const stream = textStream(flags.json)
-  const say = (text: string) => void stream.write(`${text}\n`)
-  const interrupt = watchInterrupts(
-    () => say('Shutting down; press Ctrl-C again to exit at once.'),
-    () => void launched.kill().finally(() => process.exit(exitCode.interrupted)),
-  )
-  let isDetached = false
+  const say = (text: string) => view.say(text)
   let monitor: Monitor | null = null
   try {
     say(`Starting testnet ${launched.name}`)
-    const { isDone, status } = await bringUp(launched, interrupt.signal, say)
+    const { isDone, status } = await bringUp(launched, signal, say)
     // A shard that cannot commit ends the launch at once, and the RPC node would wait for it.
-    if (isDone) await launched.waitUntilCommitting(interrupt.signal)
-    const served = await launched.waitForRpcNode(interrupt.signal)
-    const seen = await (isDone
-      ? launched.waitUntilCommitting(interrupt.signal)
-      : observeStatus(served))
+    if (isDone) await launched.waitUntilCommitting(signal)
+    const served = await launched.waitForRpcNode(signal)
+    const seen = await (isDone ? launched.waitUntilCommitting(signal) : observeStatus(served))
     if (prometheus !== null) {
       const { startMonitor } = await import('../testnet/monitor.ts')
-      monitor = await startMonitor(prometheus, seen, interrupt.signal)
+      monitor = await startMonitor(prometheus, seen, signal)
     }
     const launch = { isDetached: flags.detach === true, prometheus: monitor?.address }
     say(launchText(status, seen, { ...launch, elapsedMs: performance.now() }))
     if (flags.json !== undefined) writeJson(flags.json, await statusJson(seen))
     if (flags.detach === true) {
       await launched.detach()
-      isDetached = true
       const isUp = isDone && seen.commits === true && rpcNodeProblemOf(served) === null
       return isUp ? exitCode.passed : exitCode.failed
     }
     say('')
-    await watch(launched, status, { signal: interrupt.signal, say, monitor })
+    await watch(launched, status, { signal, say, monitor })
     return exitCode.passed
-  } catch (error) {
-    if (isInterruption(error, interrupt.signal)) return exitCode.passed
-    throw error
   } finally {
     await monitor?.stop()
-    if (!isDetached) await launched.stop()
-    interrupt.release()
   }
 }
 
@@ -200,9 +200,6 @@ async function watch(
   first: TestnetStatus,
   { signal, say, monitor }: Watcher,
 ): Promise<void> {
-  const { setTimeout: delay } = await import('node:timers/promises')
-  const { observeStatus } = await import('@shardnet/operator/local')
-  const { startedText, stateText } = await import('../view/launch-text.ts')
   let summary = 'Available'
   for (let polls = 1, last = first; last.state !== 'ending'; polls++) {
     await delay(POLL_EVERY_MS, undefined, { signal })

@@ -8,7 +8,6 @@ import {
   clearFaults,
   createScratchFolder,
   type LaunchedTestnet,
-  launchTestnet,
   LocalError,
   putFaults,
   statusOf,
@@ -18,6 +17,7 @@ import { createInterface } from 'node:readline'
 import { describeError } from '../process/error-report.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
+import { LocalBackend } from '../backends/local.ts'
 import { mustFitInMemory } from '../backends/change-testnet.ts'
 import { evmFactsOf } from '../testnet/evm-chains.ts'
 import { followChange } from '../backends/follow-change.ts'
@@ -30,6 +30,7 @@ const FIRST_LISTEN = '127.0.0.1:7500'
 
 const scratch = createScratchFolder('shardnet-')
 const place = { ...localPlace(), home: scratch.path }
+const backend = new LocalBackend(place)
 const ending = new AbortController()
 const { signal } = ending
 let launched: LaunchedTestnet | undefined
@@ -49,7 +50,12 @@ const methods = {
       problems.map((line) => line.replace(/^--/, '')),
     )
     mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
-    launched = launchTestnet(place, { document, isEphemeral: true, mode, listen: FIRST_LISTEN })
+    launched = await backend.create({
+      testnet: document,
+      isEphemeral: true,
+      mode,
+      listen: FIRST_LISTEN,
+    })
     await launched.waitUntilCommitting(signal)
     const status = await launched.waitUntilServed(signal)
     const facts = evmFactsOf(status)
@@ -119,6 +125,6 @@ const requests = createInterface({ input: process.stdin })
 for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(name, () => requests.close())
 for await (const line of requests) void answer(JSON.parse(line))
 ending.abort()
-await launched?.stop()
+if (launched !== undefined) await backend.stop(launched.name)
 scratch.remove()
 process.exit(0)

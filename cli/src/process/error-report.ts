@@ -11,6 +11,17 @@ export interface ErrorReport {
   readonly text: string
 }
 
+/** A run has ended without a result, and the message says why. */
+export class NoResultError extends Error {
+  override readonly name = 'NoResultError'
+  readonly exitCode: ExitCode
+
+  constructor(message: string, code: ExitCode) {
+    super(message)
+    this.exitCode = code
+  }
+}
+
 /**
  * Maps any error to a message and an exit code: 2 for bad input, 3 for a failure of the platform.
  * Only an unexpected error, which is a bug, keeps its stack trace.
@@ -20,6 +31,7 @@ export function describeError(error: unknown): ErrorReport {
   if (error instanceof InputError) return { code: exitCode.badInput, text: listed(error.lines) }
   if (error instanceof DocumentError)
     return { code: exitCode.badInput, text: listed(error.problems.map(problemText)) }
+  if (error instanceof NoResultError) return { code: error.exitCode, text: error.message }
   if (error instanceof ConfigError) return { code: exitCode.badInput, text: error.message }
   if (error instanceof LocalError) return { code: codeOfLocal(error), text: error.message }
   if (error instanceof Error && INPUT_NAMES.has(error.name))

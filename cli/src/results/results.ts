@@ -66,8 +66,9 @@ export async function writeReport(files: ReportFiles, result: LoadResult): Promi
   await writeReportFile(files.reportFile, renderReport(result))
 }
 
-/** The exit code of a run: that of its verdict, unless Ctrl-C has cut it short. */
-export async function exitCodeOfRun({ interrupted, verdict }: LoadResult): Promise<ExitCode> {
+/** The exit code of a run: that of its verdict, unless a chain's senders were not refunded. */
+export async function exitCodeOfRun({ verdict, chain }: LoadResult): Promise<ExitCode> {
   const { exitCodeOf } = await import('@shardnet/load-generator')
-  return interrupted && verdict.kind === 'aborted' ? exitCode.interrupted : exitCodeOf(verdict)
+  const code = exitCodeOf(verdict)
+  return code === exitCode.passed && chain?.money?.problem ? exitCode.platformFailed : code
 }

@@ -8,23 +8,23 @@ import {
   searchRequestOf,
 } from '@shardnet/load-generator/schema'
 import { type FaultPlan, nearestNames, type RunDocuments } from '@shardnet/operator/api'
-import { type Mode, modeOfNew, refuseDocument } from '@shardnet/operator/local'
+import { type Mode, modeOfNew } from '@shardnet/operator/local'
 import { hash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { describeError } from '../process/error-report.ts'
 import { exitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, hasLocalFiles, readRun } from '../arguments/flags.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
-import { faultProblems, loadInputOf } from '../arguments/load-input.ts'
+import { loadInputOf } from '../arguments/load-input.ts'
 import { resolveTyped, softwareVersion } from '../process/place.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 import { fieldPaths, findField, parseSettings } from '../arguments/fields.ts'
-import type { Axis, SweepMode } from './sweep.ts'
+import type { Backend, Run } from '../backends/backend.ts'
+import { type BackendFlags, backendProblems } from '../backends/open-backend.ts'
+import type { Axis } from './sweep.ts'
 
 /** The flags that describe one run of a sweep, as unparsed text. */
-export interface RunFlags extends DocumentFlags {
-  readonly mode?: string
-}
+export type RunFlags = DocumentFlags & BackendFlags
 
 /** The flags that can be varied, without their dashes. */
 export const VARIABLE_FLAGS: readonly string[] = [
@@ -35,7 +35,7 @@ export const VARIABLE_FLAGS: readonly string[] = [
 /** The fields, or groups of fields, that have an effect only in a Kubernetes cluster. */
 const ONLY_IN_CLUSTER = [
   ...'image imagePullSecrets resources priorityClassName nodeSelector tolerations'.split(' '),
-  ...'affinity podMetadata storage.className generators safetyCheck workloadConfigMap'.split(' '),
+  ...'affinity podMetadata storage.className generators workloadConfigMap'.split(' '),
 ]
 /** Flags and fields that a run ignores, with the condition in words and as a predicate. */
 const WITHOUT_EFFECT: readonly (readonly [
@@ -89,22 +89,18 @@ export interface SweepRequest {
   /** The arguments of `--vary`. */
   readonly vary: readonly string[]
   readonly repeats: number
-  readonly mode: SweepMode
-  /** Checks a point's documents, and throws a bad-input error if they cannot run in this mode. */
-  readonly check: (documents: RunDocuments) => void
+  readonly backend: Backend
 }
 
 /** A run of a sweep with its checked documents: one repeat of one combination of axis values. */
-export interface PlannedRun {
+export interface PlannedRun extends Run {
   /** One value for each axis. */
   readonly values: readonly string[]
   /** The point's name in messages, such as `shards=4, rate=100`. */
   readonly label: string
   readonly repeat: number
-  readonly documents: RunDocuments
-  readonly search: SearchRequest | null
-  /** Whether a local run has a process per validator, or is dense. Other sweeps ignore it. */
-  readonly localMode: Mode
+  /** Whether a local run has a process per validator, or is dense. Other backends ignore it. */
+  readonly mode: Mode
   /** A hash of all inputs of the run, by which a resumed sweep recognises its finished runs. */
   readonly id: string
   /** The folder for the run's result and report, relative to the sweep's folder. */
@@ -137,7 +133,7 @@ export function planSweep(request: SweepRequest): {
   // All points run in one mode, or the plot would also show the effect of changing the mode.
   const isDense = points.some(({ documents }) => modeOfNew(documents.testnet) === 'dense')
   const runs = Array.from({ length: request.repeats }, (_, index) =>
-    points.map((point) => planRun(point, index + 1, request.mode, isDense)),
+    points.map((point) => planRun(point, index + 1, request.backend, isDense)),
   ).flat()
   refuse(problemsOfTwins(runs))
   return { axes, runs }
@@ -168,7 +164,7 @@ function isAmong(path: string, names: readonly string[]): boolean {
   return names.some((name) => `${path}.`.startsWith(`${name}.`))
 }
 
-function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
+function parseAxes({ vary, flags, backend }: SweepRequest): readonly Axis[] {
   const problems: string[] = []
   if (vary.length < 1 || vary.length > 2)
     problems.push(flagProblem('--vary', 'one or two, such as shards=1,2,4', String(vary.length)))
@@ -177,7 +173,7 @@ function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
     const values = list.split(list.includes(';') ? ';' : ',').map((value) => value.trim())
     if (name === '' || values.includes(''))
       problems.push(flagProblem('--vary', 'NAME=VALUE,VALUE,…', JSON.stringify(text)))
-    else problems.push(...problemsOfName(name, flags, mode))
+    else problems.push(...problemsOfName(name, flags, backend))
     return { name, values }
   })
   if (axes.length === 2 && axes[0]?.name === axes[1]?.name)
@@ -189,7 +185,7 @@ function parseAxes({ vary, flags, mode }: SweepRequest): readonly Axis[] {
   return axes
 }
 
-function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonly string[] {
+function problemsOfName(name: string, flags: RunFlags, backend: Backend): readonly string[] {
   if (VARIABLE_FLAGS.includes(name))
     return Reflect.get(flags, flagKey(name)) === undefined
       ? []
@@ -203,7 +199,7 @@ function problemsOfName(name: string, flags: RunFlags, mode: SweepMode): readonl
   const set = parseSettings(flags.set, [field.kind], [])
   if (set.some((each) => each.field.keys.join() === field.keys.join()))
     return [`--set ${name}: not allowed with --vary ${name}, which sets it for each point`]
-  return mode !== 'cluster' && isAmong(field.keys.join('.'), ONLY_IN_CLUSTER)
+  return !backend.hasPods && isAmong(field.keys.join('.'), ONLY_IN_CLUSTER)
     ? [flagProblem('--vary', `--cluster with ${name}, which has no effect elsewhere`, 'none')]
     : []
 }
@@ -247,34 +243,22 @@ function readPoint(request: SweepRequest, axes: readonly Axis[], values: readonl
     if (!VARIABLE_FLAGS.includes(name)) flags.set.push(`${name}=${text}`)
     else Reflect.set(flags, flagKey(name), name === 'replay' ? [text] : text)
   }
-  const problems: string[] = []
+  const problems = [...backendProblems(flags)]
   const typedMode = parseMode(flags.mode, problems)
-  if (request.mode !== 'local' && flags.mode !== undefined)
-    problems.push(flagProblem('--mode', 'none with --simulate or --cluster', flags.mode))
   // It comes first, so that `--set` and `--vary` can change the schedule.
   if (request.file === undefined && flags.duration === undefined)
     flags.set.unshift(`arrivals.schedule[0].for=${DEFAULT_DURATION}`)
-  const documents = withoutOverload(readRun(request.file, flags, problems, { maySearch: true }))
+  const documents = readRun(request.file, flags, problems)
   const { spec } = documents.loadTest
   const search = spec.search ? searchRequestOf(spec.search) : null
-  if (request.mode === 'local') {
-    refuseDocument(documents.testnet, typedMode)
-    refuse(faultProblems(spec.faults, documents.testnet.spec))
-  }
-  request.check(documents)
+  const { testnet, loadTest } = documents
+  request.backend.check({ testnet, isEphemeral: true, mode: typedMode, load: { loadTest } })
   const isLocal = hasLocalFiles(documents.loadTest, flags)
   const arrivals = isLocal ? loadInputOf(documents.loadTest).arrivals : arrivalsOf(spec.arrivals)
   refuse(problemsOfLateFaults(spec.faults, scheduleMs(arrivals)))
   const hasRecordedTimes = arrivals.process === 'recorded'
   const stamps = isLocal ? fileStamps(spec.workload) : []
   return { documents, search, typedMode, hasRecordedTimes, stamps }
-}
-
-/** The overload at the end of a search adds nothing to the figures of a sweep. */
-function withoutOverload({ testnet, loadTest }: RunDocuments): RunDocuments {
-  const { search } = loadTest.spec
-  const spec = { ...loadTest.spec, ...(search && { search: { ...search, overload: false } }) }
-  return { testnet, loadTest: { ...loadTest, spec } }
 }
 
 /** An error line for each fault that would begin at or after the end of a load of `loadMs`. */
@@ -287,19 +271,27 @@ function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: number): rea
   )
 }
 
-function planRun(point: Point, repeat: number, mode: SweepMode, isDense: boolean): PlannedRun {
-  const { values, label, search, typedMode, stamps } = point
-  const { testnet, loadTest } = point.documents
-  const workload = { ...loadTest.spec.workload, seed: loadTest.spec.workload.seed + repeat - 1 }
-  const documents = { testnet, loadTest: { ...loadTest, spec: { ...loadTest.spec, workload } } }
+function planRun(point: Point, repeat: number, backend: Backend, isDense: boolean): PlannedRun {
+  const { values, label, typedMode, stamps } = point
+  const { testnet } = point.documents
+  const { workload, search } = point.documents.loadTest.spec
+  const spec = {
+    ...point.documents.loadTest.spec,
+    workload: { ...workload, seed: workload.seed + repeat - 1 },
+    // A sweep skips the overload at the end of a search, which adds nothing to its figures.
+    ...(search && { search: { ...search, overload: false } }),
+  }
+  const loadTest = { ...point.documents.loadTest, spec }
   const byDefault = isDense && testnet.spec.genesis.keys === 'Dealer' ? 'dense' : 'processes'
-  const localMode = typedMode === 'bySize' ? byDefault : typedMode
-  const where = mode === 'local' ? localMode : mode
-  const inputs = [softwareVersion(), where, documents, search, stamps]
+  const mode = typedMode === 'bySize' ? byDefault : typedMode
+  const inputs = [softwareVersion(), backend.place([mode]), testnet, loadTest, stamps]
   const id = hash('sha256', JSON.stringify(inputs), 'hex').slice(0, 10)
   const name = values.map((value) => value.replaceAll(/[^\w.-]+/g, '').slice(-24)).join('_')
   const folder = `runs/${name.replace(/^[.-]+/, '')}-${repeat}-${id}`
-  return { values, label, repeat, documents, search, localMode, id, folder }
+  // Each run's testnet has its own name, so that later runs keep the files of a failed one.
+  const named = { ...testnet, metadata: { ...testnet.metadata, name: `sweep-${id}` } }
+  const run = { testnet: named, isEphemeral: true, mode, load: { loadTest } }
+  return { ...run, values, label, repeat, id, folder }
 }
 
 /**

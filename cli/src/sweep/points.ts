@@ -1,7 +1,7 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { VERDICT_WORDS } from '@shardnet/load-generator/report'
 import { latencyKinds, otherCpuShareOf } from '@shardnet/load-generator/schema'
-import type { Sweep, SweepMode, SweepRun } from './sweep.ts'
+import type { Sweep, SweepRun } from './sweep.ts'
 
 /** A kind of transaction with its own latency figures: inside a shard, across shards, or deal. */
 export type Kind = (typeof latencyKinds)[number]
@@ -141,7 +141,7 @@ export function verdictText(run: SweepRun): string {
 }
 
 /** The reasons to doubt a run's figures, such as a failure or a full processor; empty if none. */
-export function caveatsOf({ outcome }: SweepRun, mode: SweepMode): readonly Caveat[] {
+export function caveatsOf({ outcome }: SweepRun, mode: Sweep['mode']): readonly Caveat[] {
   if ('error' in outcome) return [{ mark: 'failed', why: outcome.error }]
   const { verdict, steadyState, generator, search, simulated } = outcome.result
   const isOpen = search !== null && search.limit !== 'testnet' && search.limit !== 'floor'

@@ -1,36 +1,34 @@
 /** Carries out the planned runs of a sweep, and keeps its folder up to date. */
 
-import type { LoadResult } from '@shardnet/load-generator'
 import { arrivalsOf, scheduleMs } from '@shardnet/load-generator/schema'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
-import { removeOwn } from '@shardnet/operator/local'
+import { commandsFor, removeOwn } from '@shardnet/operator/local'
 import { existsSync, readdirSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import type { Backend, RunContext } from '../backends/backend.ts'
+import { type FinishedRun, interruptibly, runOnNewTestnet } from '../backends/run.ts'
 import { describeError } from '../process/error-report.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
-import { watchInterrupts } from '../process/interrupt.ts'
 import { foreignFileProblems } from '../results/report-files.ts'
 import { exitCodeOfRun, reportFilesFor, reportFilesIn, writeReport } from '../results/results.ts'
 import { isReport, readStoredResult } from '../results/stored-reports.ts'
 import { isWritableFolder } from '../arguments/typed-file.ts'
 import { clockText } from '../view/format.ts'
-import { openRunView, type RunView } from '../view/run-view.ts'
 import type { PlannedRun } from './plan.ts'
 import { isValid } from './points.ts'
 import { isSweepFile, renderSweep, SWEEP_FILES } from './render.ts'
-import type { Runner } from './runners.ts'
 import type { RunOutcome, Sweep, SweepRun } from './sweep.ts'
 import { runText, sweepText } from './text.ts'
 
-/** A planned sweep with its output folder and the runner that makes its runs. */
+/** A planned sweep with its output folder and the backend that makes its runs. */
 export interface SweepJob {
   readonly sweep: Omit<Sweep, 'runs'>
   readonly planned: readonly PlannedRun[]
   /** The absolute path of the sweep's output folder. */
   readonly folder: string
-  readonly runner: Runner
+  readonly backend: Backend
 }
 
 /** The wall time that a run took. */
@@ -44,8 +42,9 @@ interface Timing {
  * @returns 130 after Ctrl-C, else 1 if a run failed, else the code of the first that did not pass.
  * @throws {InputError} when the folder has a user's files of the same names, or is in use.
  */
-export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promise<ExitCode> {
-  const { planned, folder } = job
+export async function runSweep(job: SweepJob): Promise<ExitCode> {
+  const { planned, folder, backend } = job
+  const stream = process.stdout
   refuseForeignFiles(folder)
   // The lock gets a folder of its own, since claiming a folder could replace a user's file in it.
   const lock = join(folder, 'runs', '.lock')
@@ -58,8 +57,7 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
       flagProblem('--out', 'a folder that no sweep is using', `${folder} (process ${holder.pid})`),
     ])
   // A load on chains follows the heights of chains, whose count is not that of the shards.
-  const hasChains = planned.some((run) => run.documents.testnet.spec.genesis.evm !== undefined)
-  const view = await openRunView(stream, { hasShards: !hasChains })
+  const hasChains = planned.some((run) => run.testnet.spec.genesis.evm !== undefined)
   const outcomes = new Map<PlannedRun, RunOutcome>()
   try {
     for (const run of planned) {
@@ -69,13 +67,15 @@ export async function runSweep(job: SweepJob, stream: NodeJS.WriteStream): Promi
       const files = reportFilesIn(join(folder, run.folder))
       if (!existsSync(files.reportFile)) await writeReport(files, result)
     }
-    view.say(openingText(job, outcomes.size))
+    stream.write(`${openingText(job, outcomes.size)}\n`)
     const others = countOtherRuns(job)
     if (others > 0)
-      view.say(`Runs in its folder that this command does not ask for, and leaves out: ${others}.`)
-    await runMissing(job, outcomes, view)
+      stream.write(
+        `Runs in its folder that this command does not ask for, and leaves out: ${others}.\n`,
+      )
+    const session = { backend, command: job.sweep.command, hasShards: !hasChains }
+    await interruptibly(session, (context) => runMissing(job, outcomes, context))
   } finally {
-    view.close()
     releaseClaim(lock)
     removeOwn(lock, {})
   }
@@ -98,10 +98,11 @@ function refuseForeignFiles(folder: string): void {
   )
 }
 
-function openingText({ sweep, planned, runner }: SweepJob, done: number): string {
+function openingText({ sweep, planned, backend }: SweepJob, done: number): string {
   const { length } = planned
   const [one, many] = sweep.isSearch ? ['search', 'searches'] : ['run', 'runs']
-  const head = `Sweep of ${length} ${length === 1 ? one : many} ${runner.place(planned)}.`
+  const place = backend.place([...new Set(planned.map(({ mode }) => mode))])
+  const head = `Sweep of ${length} ${length === 1 ? one : many} ${place}.`
   if (done === 0) return head
   return `${head}\nResults of ${done} are in its folder already. To measure them again, choose another --out.`
 }
@@ -112,53 +113,53 @@ function countOtherRuns({ folder, planned }: SweepJob): number {
   return names.filter((name) => isReport(join(folder, 'runs', name))).length
 }
 
-async function runMissing(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>, view: RunView) {
-  const { planned, sweep, runner } = job
-  const interrupt = watchInterrupts(
-    () => view.say('Stopping this run; press Ctrl-C again to exit at once.'),
-    runner.onSecondInterrupt,
-  )
+async function runMissing(
+  job: SweepJob,
+  outcomes: Map<PlannedRun, RunOutcome>,
+  context: RunContext,
+) {
+  const { planned, sweep } = job
+  const { view, signal } = context
+  const missing = () => planned.filter((each) => !outcomes.has(each))
   const timings: Timing[] = []
-  try {
+  await writeSweep(job, outcomes)
+  for (const run of missing()) {
+    if (signal.aborted) return
+    const leftMs = estimateLeftMs(missing(), timings, sweep)
+    const repeat = sweep.repeats === 1 ? '' : `, repeat ${run.repeat}`
+    const left = leftMs === null ? '' : ` (about ${clockText(leftMs)} left)`
+    view.say(`\n${outcomes.size + 1} of ${planned.length}: ${run.label}${repeat}${left}`)
+    const startMs = performance.now()
+    const outcome = await runOne(job, run, context)
+    if (outcome === null) return
+    timings.push({ label: run.label, tookMs: performance.now() - startMs })
+    outcomes.set(run, outcome)
+    view.say(runText(endedRun(run, outcome), sweep.isSearch))
     await writeSweep(job, outcomes)
-    for (const run of planned.filter((each) => !outcomes.has(each))) {
-      if (interrupt.signal.aborted) return
-      const leftMs = estimateLeftMs(
-        planned.filter((each) => !outcomes.has(each)),
-        timings,
-        sweep,
-      )
-      const repeat = sweep.repeats === 1 ? '' : `, repeat ${run.repeat}`
-      const left = leftMs === null ? '' : ` (about ${clockText(leftMs)} left)`
-      view.say(`\n${outcomes.size + 1} of ${planned.length}: ${run.label}${repeat}${left}`)
-      const startMs = performance.now()
-      const outcome = await runOne(job, run, view, interrupt.signal)
-      if (outcome === null) return
-      timings.push({ label: run.label, tookMs: performance.now() - startMs })
-      outcomes.set(run, outcome)
-      view.say(runText(endedRun(run, outcome), sweep.isSearch))
-      await writeSweep(job, outcomes)
-    }
-  } finally {
-    interrupt.release()
   }
 }
 
 /** Makes one run and writes its report. Returns null, and keeps nothing, after Ctrl-C. */
 async function runOne(
-  { sweep, runner, folder }: SweepJob,
+  { backend, folder }: SweepJob,
   run: PlannedRun,
-  view: RunView,
-  signal: AbortSignal,
+  context: RunContext,
 ): Promise<RunOutcome | null> {
-  const command = `${sweep.command}   # ${run.label}, repeat ${run.repeat}`
-  let result: LoadResult | null
+  const { view, signal } = context
+  const command = `${context.command}   # ${run.label}, repeat ${run.repeat}`
+  const steps = { say: () => undefined, phase: view.flash }
+  let finished: FinishedRun
   try {
-    result = await runner.run(run, { command, view, signal })
+    finished = await runOnNewTestnet(backend, run, { ...context, command, steps })
   } catch (error) {
     return signal.aborted ? null : { error: describeError(error).text }
   }
-  if (result === null || result.interrupted) return null
+  const { result, data } = finished
+  const isEvidence = result?.safety.kind === 'failed' || result?.safety.reason !== undefined
+  if (!isEvidence) await data?.remove()
+  else if (data !== null)
+    view.say(`The testnet's data stays. To remove it: ${commandsFor(data.name).removeData}`)
+  if (result === null || (result.interrupted && signal.aborted)) return null
   await writeReport(await reportFilesFor(join(folder, run.folder)), result)
   return { result }
 }
@@ -174,17 +175,14 @@ export function estimateLeftMs(
   { mode, isSearch }: Pick<Sweep, 'mode' | 'isSearch'>,
 ): number | null {
   if (timings.length === 0 && (isSearch || mode === 'simulated')) return null
-  const estimateMs = ({ label, documents }: PlannedRun): number =>
+  const estimateMs = ({ label, load }: PlannedRun): number =>
     (timings.findLast((each) => each.label === label) ?? timings.at(-1))?.tookMs ??
-    scheduleMs(arrivalsOf(documents.loadTest.spec.arrivals))
+    scheduleMs(arrivalsOf(load.loadTest.spec.arrivals))
   return left.reduce((sum, run) => sum + estimateMs(run), 0)
 }
 
-function endedRun(
-  { values, repeat, documents, folder }: PlannedRun,
-  outcome: RunOutcome,
-): SweepRun {
-  return { values, repeat, seed: documents.loadTest.spec.workload.seed, folder, outcome }
+function endedRun({ values, repeat, load, folder }: PlannedRun, outcome: RunOutcome): SweepRun {
+  return { values, repeat, seed: load.loadTest.spec.workload.seed, folder, outcome }
 }
 
 function sweepSoFar({ sweep, planned }: SweepJob, outcomes: Map<PlannedRun, RunOutcome>): Sweep {

@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import type { BackendKind } from '../backends/backend.ts'
 
 /** A flag or manifest field that a sweep varies, with name and values as given to `--vary`. */
 export interface Axis {
@@ -7,9 +8,6 @@ export interface Axis {
   /** Its unparsed values, such as `4`, `30%` or `50ms`. */
   readonly values: readonly string[]
 }
-
-/** Where the runs of a sweep take place. */
-export type SweepMode = 'local' | 'simulated' | 'cluster'
 
 /** The result of a run, or the error that left it without one. */
 export type RunOutcome = { readonly result: LoadResult } | { readonly error: string }
@@ -30,7 +28,7 @@ export interface SweepRun {
 export interface Sweep {
   /** The command line that repeats or resumes the sweep. */
   readonly command: string
-  readonly mode: SweepMode
+  readonly mode: BackendKind
   /** Whether each run searches for the highest rate that the testnet carries. */
   readonly isSearch: boolean
   /** The one or two varied parameters. The first is the plots' x axis; the second gives lines. */

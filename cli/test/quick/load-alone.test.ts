@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { loadAlone } from '../../src/backends/load-alone.ts'
+import { loadAlone } from '../../src/backends/local-load.ts'
 
 test('a second load on a testnet is refused with the process id of the first', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-load-'))

@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { planOfDocuments } from '@shardnet/large-scale'
 import { API_VERSION } from '@shardnet/operator/api'
+import { ClusterBackend } from '../../src/backends/cluster.ts'
+import { LocalBackend } from '../../src/backends/local.ts'
+import { SimulatedBackend } from '../../src/backends/simulated.ts'
 import { InputError } from '../../src/process/input-error.ts'
 import { createProgram } from '../../src/program.ts'
 import { fieldPaths, findField } from '../../src/arguments/fields.ts'
@@ -17,7 +19,7 @@ import {
 import { estimateLeftMs } from '../../src/sweep/run-sweep.ts'
 
 function plan(vary: string, request: Partial<SweepRequest> = {}) {
-  const base = { file: undefined, flags: {}, repeats: 1, mode: 'local', check() {} } as const
+  const base = { file: undefined, flags: {}, repeats: 1, backend: new LocalBackend() }
   return planSweep({ ...base, vary: vary.split(' '), ...request }).runs
 }
 
@@ -38,6 +40,17 @@ function tempFile(context: test.TestContext, name: string, content: string): str
   return join(folder, name)
 }
 
+/** A backend whose cluster is never asked. */
+function clusterBackend(context: test.TestContext): ClusterBackend {
+  const config = {
+    clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:1' } }],
+    users: [{ name: 'a', user: { token: 'a' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+    'current-context': 'a',
+  }
+  return new ClusterBackend({ kubeconfig: tempFile(context, 'config', JSON.stringify(config)) })
+}
+
 function fileWithFault(context: test.TestContext): string {
   const faults = [{ action: 'delay', selector: { all: true }, latency: '1ms', for: '5s' }]
   const documents = [
@@ -49,7 +62,7 @@ function fileWithFault(context: test.TestContext): string {
 
 test('every point runs once before any is repeated, and each repeat has the next seed', () => {
   const runs = plan('shards=1,2 protocol.batchAgeMs=10,50', { repeats: 2, flags: { seed: '7' } })
-  const seen = runs.map(({ documents: { testnet, loadTest } }) =>
+  const seen = runs.map(({ testnet, load: { loadTest } }) =>
     [testnet.spec.shards, testnet.spec.protocol.batchAgeMs, loadTest.spec.workload.seed].join(' '),
   )
   const points = ['1 10', '1 50', '2 10', '2 50']
@@ -59,12 +72,12 @@ test('every point runs once before any is repeated, and each repeat has the next
 
 test('a field takes its value in its own type, on top of the file and the flags', (context) => {
   const file = fileWithFault(context)
-  const first = (vary: string, flags = {}) => plan(vary, { file, flags })[0]?.documents
-  assert.equal(first('spec.faults[0].latency=40ms')?.loadTest.spec.faults[0]?.latency, '40ms')
+  const first = (vary: string, flags = {}) => plan(vary, { file, flags })[0]
+  assert.equal(first('spec.faults[0].latency=40ms')?.load.loadTest.spec.faults[0]?.latency, '40ms')
   assert.equal(first('genesis.balance=5000000')?.testnet.spec.genesis.balance, '5000000')
-  assert.equal(first('criteria.steady=true')?.loadTest.spec.criteria.steady, true)
+  assert.equal(first('criteria.steady=true')?.load.loadTest.spec.criteria.steady, true)
   const hot = first('workload.hotShare=5%', { profile: 'hot-account' })
-  assert.equal(hot?.loadTest.spec.workload.hotShare, '5%')
+  assert.equal(hot?.load.loadTest.spec.workload.hotShare, '5%')
   for (const name of ['regions', 'placement.regions'])
     assert.deepEqual(
       first(`${name}=aws-us-east-1,aws-eu-west-1;aws-us-east-1`)?.testnet.spec.placement.regions,
@@ -113,7 +126,7 @@ test('bad input is refused for all points at once, and names the points that hav
     ['arrivals.process=constant', { flags: { search: true } }, /none in a search/],
     [
       'workload.deals=0%,5%',
-      { mode: 'simulated', check: planOfDocuments },
+      { backend: new SimulatedBackend() },
       /deals: .*\(at workload.deals=5%\)/,
     ],
   ]
@@ -147,20 +160,23 @@ test('every name that a sweep knows to be ignored is a flag, a field or a group 
   )
 })
 
-test('a sweep in a cluster needs no local copy of the files in its workloadConfigMap', () => {
+test('a sweep in a cluster needs no local copy of the files in its workloadConfigMap', (context) => {
   const flags = { cluster: true, replay: ['absent.csv'] }
   const vary = 'workloadConfigMap=a,b arrivals.process=poisson,constant'
-  assert.equal(plan(vary, { flags, mode: 'cluster' }).length, 4)
-  assert.match(problemsOf('shards=1,2', { flags, mode: 'cluster' }).join(), /a readable file/)
+  assert.equal(plan(vary, { flags, backend: clusterBackend(context) }).length, 4)
+  assert.match(
+    problemsOf('shards=1,2', { flags, backend: clusterBackend(context) }).join(),
+    /a readable file/,
+  )
 })
 
 test('all points of a sweep on this machine run in one mode', () => {
   assert.deepEqual(
-    plan('shards=1,256').map(({ localMode }) => localMode),
+    plan('shards=1,256').map(({ mode }) => mode),
     ['dense', 'dense'],
   )
   assert.deepEqual(
-    plan('shards=1,2').map(({ localMode }) => localMode),
+    plan('shards=1,2').map(({ mode }) => mode),
     ['processes', 'processes'],
   )
 })
@@ -173,7 +189,7 @@ test('a run is recognised in a larger sweep, but not after its input has changed
   const has = (runs: ReturnType<typeof plan>) => runs.some(({ folder }) => folder === known?.folder)
   assert.ok(has(plan('shards=1,2', { flags, repeats: 2 })))
   assert.ok(!has(plan('shards=2', { flags: { ...flags, duration: '61s' } })))
-  assert.ok(!has(plan('shards=2', { flags, mode: 'cluster' })))
+  assert.ok(!has(plan('shards=2', { flags, backend: clusterBackend(context) })))
   writeFileSync(file, `from,to\n${row('1')}${row('2')}`)
   assert.ok(!has(plan('shards=2', { flags })))
 })

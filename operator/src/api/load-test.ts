@@ -40,7 +40,7 @@ const Fields = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'After the load, a Job copies and checks the logs of the running validators. A finding fails the run, and one that could not be checked is Undecided. With false the run can pass unchecked. Kubernetes only.',
+      'After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run, and one that could not be checked is Undecided. With false the run can pass unchecked.',
     ),
   search: SearchSpec.optional().describe(
     'Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.',

@@ -11,7 +11,7 @@ import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
 import { loadFromLocalFiles } from './local-files.ts'
 import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
 import { RpcNodeAccess } from './rpc-node.ts'
-import { sweepTwoPoints } from './sweep.ts'
+import { loadOnAllBackends, sweepTwoPoints } from './sweep.ts'
 
 const WAIT = '--timeout=120s'
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
@@ -349,7 +349,13 @@ describe('a testnet of real pods', () => {
     )
   })
 
-  longTest('is made anew for each point of a sweep', () => sweepTwoPoints(fixture))
+  longTest(
+    'is made anew for each point of a sweep, whose LoadTest also runs on this machine and in the model',
+    async () => {
+      await sweepTwoPoints(fixture)
+      await loadOnAllBackends(fixture)
+    },
+  )
 
   longTest('behaves as the Kubernetes how-to shows', async () => {
     const page = await readFile(PAGE, 'utf8')

@@ -1,0 +1,169 @@
+import type { LoadResult, SafetyCheck } from '@shardnet/load-generator'
+import { isEvmWorkload } from '@shardnet/load-generator/schema'
+import { printWaits } from '@shardnet/node/waits'
+import {
+  commandsFor,
+  isSupervised,
+  type LaunchedTestnet,
+  launchTestnet,
+  LocalError,
+  type LocalPlace,
+  type Mode,
+  mustRun,
+  PAUSED_PHASES,
+  refuseDocument,
+  statusOf,
+  takeDown,
+  testnetFolder,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
+import { setTimeout as delay } from 'node:timers/promises'
+import { faultProblems, loadInputOf } from '../arguments/load-input.ts'
+import { refuse } from '../process/input-error.ts'
+import { localPlace } from '../process/place.ts'
+import { checkRunning, checkSafety } from '../testnet/safety.ts'
+import { accessOfStatus, accessOfUrls } from '../testnet/testnet-access.ts'
+import { tellCeremony } from '../view/ceremony-text.ts'
+import { startedText } from '../view/launch-text.ts'
+import type { Backend, Launch, Load, Run, RunContext, TestnetData } from './backend.ts'
+import { mustServe } from './must-serve.ts'
+
+/** The most runs at once that get a name of their own from the same one. */
+const RUNS_MAX = 100
+const POLL_EVERY_MS = 200
+const NOT_CHECKED = { kind: 'notChecked', findings: [], facts: [] } satisfies SafetyCheck
+
+/** The load generator is loaded only when a load begins, so that validators start before it. */
+const importLoads = () => import('./local-load.ts')
+
+/**
+ * This machine. A supervisor process runs each testnet, and this process makes the load, also that
+ * on a testnet or a chain elsewhere.
+ */
+export class LocalBackend implements Backend {
+  readonly kind = 'local'
+  readonly hasPods = false
+  readonly #place: LocalPlace
+  readonly #launched = new Map<string, LaunchedTestnet>()
+
+  constructor(place = localPlace()) {
+    this.#place = place
+  }
+
+  place(modes: readonly Mode[]): string {
+    return `on this machine, in mode ${modes.join(' and ')}`
+  }
+
+  check({ testnet, mode, load }: Run): void {
+    refuse(faultProblems(load.loadTest.spec.faults, testnet.spec))
+    refuseDocument(testnet, mode)
+  }
+
+  /** The testnet stops when this process exits, unless it is detached. */
+  async create({ testnet, mayRename, load: _, ...options }: Launch): Promise<LaunchedTestnet> {
+    const base = testnet.metadata.name
+    for (let turn = 1; ; turn++) {
+      const name = turn === 1 ? base : `${base}-${turn}`
+      const document = { ...testnet, metadata: { ...testnet.metadata, name } }
+      const isLast = !mayRename || turn === RUNS_MAX
+      if (!isLast && isSupervised(this.#place, name)) continue
+      try {
+        const launched = launchTestnet(this.#place, { ...options, document })
+        this.#launched.set(name, launched)
+        return launched
+      } catch (error) {
+        // Another launcher took the name meanwhile, or it is a testnet with data to keep.
+        if (isLast || !(error instanceof LocalError && error.code === 'alreadyRunning')) throw error
+      }
+    }
+  }
+
+  async load(load: Load, context: RunContext): Promise<LoadResult> {
+    const { loadTest, chain, targets } = load
+    if (chain !== undefined) return (await importLoads()).loadChain({ ...load, chain }, context)
+    const launched = this.#launched.get(loadTest.spec.testnet)
+    const target = await (targets !== undefined
+      ? remoteTarget(targets, context)
+      : launched === undefined
+        ? this.#runningTarget(loadTest.spec.testnet, context)
+        : this.#newTarget(launched, load, context))
+    return (await importLoads()).loadTestnet(load, target, context)
+  }
+
+  /** Also stops a testnet whose launcher has crashed, and counts the processes that it ends. */
+  async stop(name: string): Promise<TestnetData & { readonly processes: number }> {
+    const launched = this.#launched.get(name)
+    this.#launched.delete(name)
+    // Once ours has ended, the name may be that of another command's testnet.
+    await launched?.stop()
+    const { processes } = launched ? { processes: 0 } : await takeDown(this.#place, name, false)
+    const folder = testnetFolder(this.#place.home, name).root
+    const remove = async () => (await takeDown(this.#place, name, true)).kept
+    return { name, folder, processes, remove }
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all(this.#launched.values().map((launched) => launched.kill()))
+  }
+
+  /** A testnet that was created for this load, and so can be stopped for its safety check. */
+  async #newTarget(launched: LaunchedTestnet, { loadTest }: Load, { steps, signal }: RunContext) {
+    steps.phase('Starting the validators')
+    const onStatus = tellCeremony((text) => steps.phase(text))
+    const status = await launched.waitUntilReady(signal, onStatus)
+    if (status.rpcNode?.note) steps.say(status.rpcNode.note)
+    steps.say(startedText(status))
+    await launched.waitUntilCommitting(signal)
+    const seconds = (performance.now() / 1_000).toFixed(1)
+    steps.say(`First block of every shard ${seconds} s after the start.`)
+    // The start of the RPC node would take processor time from the first seconds of the load.
+    const isNeeded = isEvmWorkload(loadInputOf(loadTest).workload)
+    await (isNeeded ? launched.waitUntilServed(signal) : launched.waitForRpcNode(signal))
+    const checkFiles = async () => {
+      steps.phase('Stopping the validators')
+      await launched.stop()
+      steps.phase('Checking the files of all validators')
+      return checkSafety(await statusOf(this.#place, launched.name))
+    }
+    return { access: await accessOfStatus(status), status, isFresh: true, check: checkFiles }
+  }
+
+  /** A testnet that goes on after the load, so that copies of its files are checked. */
+  async #runningTarget(name: string, context: RunContext) {
+    const status = await this.#servingStatus(name, context)
+    await mustServe(status, true)
+    const checkCopies = async (): Promise<SafetyCheck> => {
+      const advice = `To check the running testnet: ${commandsFor(name).checkRunning}`
+      if (context.signal.aborted) return { ...NOT_CHECKED, advice }
+      context.steps.phase('Checking copies of the files of all validators')
+      try {
+        return await checkRunning(this.#place, await statusOf(this.#place, name))
+      } catch (error) {
+        if (!(error instanceof LocalError)) throw error
+        return { ...NOT_CHECKED, reason: error.message }
+      }
+    }
+    return { access: await accessOfStatus(status), status, isFresh: false, check: checkCopies }
+  }
+
+  /** Waits out the pause of a resharding, which would distort a load, and returns the status. */
+  async #servingStatus(name: string, { steps, signal }: RunContext): Promise<TestnetStatus> {
+    for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
+      const status = await statusOf(this.#place, name)
+      mustRun(status)
+      const { resharding } = status
+      if (resharding === null || !PAUSED_PHASES.has(resharding.phase)) return status
+      if (resharding.message !== said)
+        steps.phase(`Waiting for the resharding. ${resharding.message}`)
+      said = resharding.message
+    }
+  }
+}
+
+/** A testnet of which only addresses are known, and whose files are out of reach. */
+async function remoteTarget(urls: readonly string[], { signal }: RunContext) {
+  using _ = printWaits('the validators of --target have yet to describe their testnet')
+  const advice = '`shardnet check DIR` checks copies of the disks of the validators.'
+  const check = async () => ({ ...NOT_CHECKED, advice })
+  return { access: await accessOfUrls(urls, signal), status: null, isFresh: false, check }
+}

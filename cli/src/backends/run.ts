@@ -1,0 +1,111 @@
+/**
+ * The one way from documents to a result, for every backend. `runOnNewTestnet` creates a testnet,
+ * loads it and stops it. `interruptibly` gives any work its display and its handling of Ctrl-C, and
+ * `reportOn` adds what a command does with a result: the summary, the report and the exit code.
+ */
+
+import type { LoadResult } from '@shardnet/load-generator'
+import { textStream, writeJson } from '../arguments/output.ts'
+import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { isInterruption, watchInterrupts } from '../process/interrupt.ts'
+import { exitCodeOfRun, type ReportFiles, reportFilesFor, writeReport } from '../results/results.ts'
+import { openRunView } from '../view/run-view.ts'
+import { summaryText } from '../view/summary.ts'
+import type { Backend, Run, RunContext, TestnetData } from './backend.ts'
+
+/** What a run has left. It has no result if Ctrl-C came before anything was measured. */
+export interface FinishedRun {
+  readonly result: LoadResult | null
+  readonly data: TestnetData | null
+}
+
+/** Makes one run. Whatever happens, its testnet has stopped when this returns or throws. */
+export async function runOnNewTestnet(
+  backend: Backend,
+  run: Run,
+  context: RunContext,
+): Promise<FinishedRun> {
+  const { name } = await backend.create(run, context)
+  const loadTest = { ...run.load.loadTest, spec: { ...run.load.loadTest.spec, testnet: name } }
+  let result: LoadResult | null = null
+  let data: TestnetData | null
+  try {
+    result = await backend.load({ ...run.load, loadTest }, context)
+  } catch (error) {
+    if (!isInterruption(error, context.signal)) throw error
+  } finally {
+    data = await backend.stop(name, context)
+  }
+  return { result, data }
+}
+
+/** A command that works on a backend. */
+export interface Session {
+  readonly backend: Backend
+  /** The command line that its results record. */
+  readonly command: string
+  /** The value of `--json`, which may take standard output. */
+  readonly json?: string | undefined
+  /** False if its loads follow the heights of chains, whose number is not that of the shards. */
+  readonly hasShards?: boolean
+  /** What a second Ctrl-C leaves undone, as the end of a sentence. */
+  readonly unfinished?: string
+}
+
+/**
+ * Runs `work` with a live display. The first Ctrl-C aborts its signal, and a second one kills what
+ * the backend has launched and exits.
+ * @returns null if the work threw because of Ctrl-C.
+ */
+export async function interruptibly<T>(
+  { backend, command, json, hasShards = true, unfinished = '' }: Session,
+  work: (context: RunContext) => Promise<T>,
+): Promise<T | null> {
+  const view = await openRunView(textStream(json), { hasShards })
+  const interrupt = watchInterrupts(
+    () => view.say(`Shutting down; press Ctrl-C again to exit at once${unfinished}.`),
+    () => void Promise.resolve(backend.kill?.()).finally(() => process.exit(exitCode.interrupted)),
+  )
+  try {
+    return await work({ command, view, steps: view, signal: interrupt.signal })
+  } catch (error) {
+    if (isInterruption(error, interrupt.signal)) return null
+    throw error
+  } finally {
+    view.close()
+    interrupt.release()
+  }
+}
+
+/** Measures interruptibly, presents the result, and returns the command's exit code. */
+export async function reportOn(
+  session: Session & { readonly out?: string | undefined },
+  measure: (context: RunContext) => Promise<LoadResult | null>,
+): Promise<ExitCode> {
+  const files = await reportFilesFor(session.out)
+  let isInterrupted = false
+  const result = await interruptibly(session, (context) =>
+    measure(context).finally(() => (isInterrupted = context.signal.aborted)),
+  )
+  const stream = textStream(session.json)
+  stream.write(result === null ? 'Interrupted: the run has no result.\n' : '\n')
+  if (result === null) return exitCode.interrupted
+  const code = await presentResult(result, files, session.json)
+  return isInterrupted && result.verdict.kind === 'aborted' ? exitCode.interrupted : code
+}
+
+/** Prints the summary of a result, writes its report and `--json`, and returns its exit code. */
+export async function presentResult(
+  result: LoadResult,
+  files: ReportFiles,
+  json: string | undefined,
+): Promise<ExitCode> {
+  const stream = textStream(json)
+  const origin = result.simulated ? 'These figures are simulated, not measured:\n' : ''
+  // The summary comes first, since the disk may be full.
+  stream.write(`${origin}${summaryText(result, stream)}\n\n`)
+  await writeReport(files, result)
+  stream.write(`Report ${files.reportFile}\n`)
+  if (json !== undefined) writeJson(json, result)
+  return exitCodeOfRun(result)
+}
