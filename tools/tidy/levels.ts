@@ -33,6 +33,17 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['run'],
     ['.'],
   ],
+  'cli/src': [
+    ['process'],
+    ['results'],
+    ['arguments'],
+    ['testnet'],
+    ['view'],
+    ['backends'],
+    ['client', 'sweep', 'library'],
+    ['commands'],
+    ['.'],
+  ],
   'operator/src/api': [['schema'], ['.']],
   'operator/src/plan': [
     ['kubernetes', 'keys'],
