@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { type ChainTarget, withNetwork } from '../src/chain/connect.ts'
-import { driverOf, engineOptionsOf } from '../src/chain/session.ts'
+import { type ChainTarget, withNetwork } from '../src/runs/connect.ts'
+import { driverOf, engineOptionsOf } from '../src/runs/session.ts'
 import type { Chain } from '../src/drivers/chain/chain.ts'
 import { cometbftChain, includedIn, kvstoreSource } from '../src/drivers/cometbft/cometbft-chain.ts'
 import { type ClosedLoopOptions, runClosedLoop } from '../src/engine/run.ts'

@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { must } from '@shardnet/protocol/primitives'
-import { driverOf, engineOptionsOf, type Session } from '../src/chain/session.ts'
-import { ALONE } from '../src/chain/team.ts'
-import { connect, fundedSessions } from '../src/chain/testnet-load.ts'
+import { driverOf, engineOptionsOf, type Session } from '../src/runs/session.ts'
+import { ALONE } from '../src/runs/team.ts'
+import { connect, fundedSessions } from '../src/runs/evm-load.ts'
 import { Endpoint } from '../src/drivers/chain/endpoint.ts'
 import { fileSource } from '../src/drivers/chain/signed-file.ts'
 import { evmChain } from '../src/drivers/evm/evm-chain.ts'
 import { type EngineOptions, runClosedLoop, runOpenLoop } from '../src/engine/run.ts'
-import { LoadError } from '../src/network.ts'
+import { LoadError } from '../src/common/network.ts'
 import type { LoadFigures } from '../src/result/result.ts'
 
 const LOAD = { spec: { kind: 'evm', profile: 'erc20' }, seed: 1 } as const

@@ -10,20 +10,21 @@ export {
   scheduleMs,
   type Arrivals,
   type Phase,
-} from './workload/arrivals.ts'
-export { ArrivalClock } from './workload/arrival-clock.ts'
-export { CriteriaSpec, criteriaOf, type Criteria } from './result/criteria.ts'
+} from './workload/arrivals/arrivals.ts'
+export { ArrivalClock } from './workload/arrivals/arrival-clock.ts'
+export { CriteriaSpec, criteriaOf, type Criteria } from './analysis/criteria.ts'
 export {
   discoverNetwork,
   type Discovery,
   type TableOf,
 } from './drivers/shardnet/discover-network.ts'
-export { compare, Comparison, type NamedResult } from './analysis/compare.ts'
-export { Duration, durationText } from './duration.ts'
+export { compare, Comparison, type NamedResult } from './report/compare.ts'
+export { Duration, durationText } from './common/duration.ts'
 export { delayedStreams } from './drivers/shardnet/delayed-stream.ts'
 export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'
-export { LoadError, type FindSuccessor, type LoadNetwork, type Target } from './network.ts'
+export { LoadError, type FindSuccessor, type LoadNetwork } from './common/network.ts'
+export type { Target } from '@shardnet/node/follow'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
 export { renderReport } from './report/render-report.ts'
@@ -40,7 +41,7 @@ export {
   type RunOptions,
   type RunSearchOptions,
   type SaturationOptions,
-} from './runs.ts'
+} from './runs/runs.ts'
 export type { Trial } from './result/search-shape.ts'
 export { searchMsMax } from './search/run-search.ts'
 export {
@@ -49,5 +50,5 @@ export {
   searchPlanOf,
   searchRequestOf,
 } from './search/search-spec.ts'
-export { exitCodeOf, loadResultOf } from './result/verdict.ts'
+export { exitCodeOf, loadResultOf } from './verdict/verdict.ts'
 export { WorkloadSpec, workloadOf, type Workload } from './workload/workload.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ArrivalClock } from '../src/workload/arrival-clock.ts'
+import { ArrivalClock } from '../src/workload/arrivals/arrival-clock.ts'
 import {
   ArrivalsSpec,
   arrivalsOf,
@@ -11,9 +11,9 @@ import {
   scheduleMs,
   type Arrivals,
   type Phase,
-} from '../src/workload/arrivals.ts'
-import { durationMsOf, durationText } from '../src/duration.ts'
-import { NOTHING_DUE } from '../src/driver.ts'
+} from '../src/workload/arrivals/arrivals.ts'
+import { durationMsOf, durationText } from '../src/common/duration.ts'
+import { NOTHING_DUE } from '../src/engine/driver.ts'
 import { openPace } from '../src/engine/pace.ts'
 
 const rate = fc.integer({ min: 1, max: 2_000 })

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { problemsOfLoad } from '../src/drivers/shardnet/feasibility.ts'
 import { PLAN_COLUMNS, planColumn, planned } from '../src/drivers/shardnet/plan-row.ts'
 import { Planner } from '../src/drivers/shardnet/planner.ts'
-import { draftKind } from '../src/workload/profiles/profile.ts'
+import { draftKind } from '../src/workload/api/profile.ts'
 import { sourceOf, workloadOf, WorkloadSpec } from '../src/workload/workload.ts'
 import { layoutOf } from './layout.ts'
 

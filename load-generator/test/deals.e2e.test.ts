@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { decisionNameOf, decodeLock, resultCode, transactionKind } from '@shardnet/protocol/wire'
 import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
 import { renderReport } from '../src/report/render-report.ts'
-import { runPart } from '../src/runs.ts'
+import { runPart } from '../src/runs/runs.ts'
 import { ledgerTestnet } from './ledger-load.ts'
 import type { LedgerShards } from './ledger-shards.ts'
 

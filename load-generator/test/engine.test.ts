@@ -2,12 +2,17 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from '../src/counting/final-status.ts'
-import { type Driver, type DriverContext, type DueArrivals, NOTHING_DUE } from '../src/driver.ts'
+import {
+  type Driver,
+  type DriverContext,
+  type DueArrivals,
+  NOTHING_DUE,
+} from '../src/engine/driver.ts'
 import { runOpenLoop, type OpenLoopOptions } from '../src/engine/run.ts'
 import { renderReport } from '../src/report/render-report.ts'
-import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
+import { criteriaOf, CriteriaSpec } from '../src/analysis/criteria.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { loadResultOf } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/verdict/verdict.ts'
 
 const FINALITY_MS = 40
 

@@ -1,4 +1,4 @@
-import type { ProfileModule, Replay } from '../src/workload/profiles/profile.ts'
+import type { ProfileModule, Replay } from '../src/workload/api/profile.ts'
 import { readReplay } from '../src/workload/replay/read-replay.ts'
 
 /** Two transfers between two accounts, which fit every testnet. */

@@ -1,9 +1,9 @@
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
-import { assembleFigures, type RunRequest } from '../src/result/assemble.ts'
-import type { LoadRunEnd } from '../src/engine/send-loop.ts'
+import { assembleFigures, type RunRequest } from '../src/analysis/assemble.ts'
+import type { LoadRunEnd } from '../src/analysis/stages.ts'
 import type { LoadFigures, LoadResult } from '../src/result/result.ts'
 import { Tally } from '../src/counting/tally.ts'
-import { loadResultOf } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/verdict/verdict.ts'
 import {
   bottleneckSection,
   costSection,

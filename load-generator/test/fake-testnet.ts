@@ -1,3 +1,4 @@
+import type { Target } from '@shardnet/node/follow'
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import type { TestContext } from 'node:test'
 import { refusalCode } from '@shardnet/client/rpc'
@@ -10,7 +11,7 @@ import {
   resultCode,
   writeCommitEvent,
 } from '@shardnet/protocol/wire'
-import type { LoadNetwork, Target } from '../src/network.ts'
+import type { LoadNetwork } from '../src/common/network.ts'
 import { FakeValidator, type Block, type Pooled } from './fake-validator.ts'
 import { LedgerShards } from './ledger-shards.ts'
 

@@ -1,5 +1,5 @@
 import { AccountLayout } from '../src/workload/account-layout.ts'
-import type { AccountSpace } from '../src/workload/profiles/profile.ts'
+import type { AccountSpace } from '../src/workload/api/profile.ts'
 
 /** The layout of a first generation. */
 export function layoutOf({ shards, accountsPerShard }: AccountSpace): AccountLayout {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
-import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
+import { criteriaOf, CriteriaSpec } from '../src/analysis/criteria.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { runLoad, type LoadOptions } from '../src/runs.ts'
+import { runLoad, type LoadOptions } from '../src/runs/runs.ts'
 import type { Workload } from '../src/workload/workload.ts'
-import { loadResultOf } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/verdict/verdict.ts'
 import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 
 /** A fake testnet with real ledgers behind it, and a short load on it. */

@@ -2,7 +2,7 @@ import { Ledger } from '@shardnet/protocol/ledger'
 import { KeyedHash, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { blockOf, ledgerAfter } from '@shardnet/protocol/testing'
 import type { CommitEvent, ImportBundle } from '@shardnet/protocol/wire'
-import { ACCOUNT_ROW_BYTES, type LoadNetwork } from '../src/network.ts'
+import { ACCOUNT_ROW_BYTES, type LoadNetwork } from '../src/common/network.ts'
 
 /** What a shard executes in place of a transaction: a seeded bug, or null to leave it out. */
 export type Tampering = (transaction: Uint8Array) => Uint8Array | null

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { ArrivalsSpec } from '../src/workload/arrivals.ts'
+import { ArrivalsSpec } from '../src/workload/arrivals/arrivals.ts'
 import { plannedLoadOf, problemsOfWorkload } from '../src/workload/planned-load.ts'
-import { draftKind } from '../src/workload/profiles/profile.ts'
+import { draftKind } from '../src/workload/api/profile.ts'
 import { sourceOf, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
 
 const SPACE = { shards: 2, accountsPerShard: 10 }

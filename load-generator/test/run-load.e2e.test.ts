@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { refusalCode } from '@shardnet/client/rpc'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
-import { criteriaOf, CriteriaSpec } from '../src/result/criteria.ts'
-import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs.ts'
+import { criteriaOf, CriteriaSpec } from '../src/analysis/criteria.ts'
+import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { loadResultOf } from '../src/result/verdict.ts'
+import { loadResultOf } from '../src/verdict/verdict.ts'
 import { fakeTestnet, type FakeTestnet } from './fake-testnet.ts'
 
 const PAUSES = { unansweredMs: 800, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 }

@@ -100,8 +100,8 @@ async function outputOf(program: string, words: readonly string[]): Promise<stri
 
 /** The types of both kinds of a user's profile, as one file without imports. */
 function profileTypes(): string {
-  return ['own-profile.ts', 'applications/application.ts']
-    .map((name) => readFileSync(join(projectRoot, 'load-generator/src/workload', name), 'utf8'))
+  return ['own-profile.ts', 'application.ts']
+    .map((name) => readFileSync(join(projectRoot, 'load-generator/src/workload/api', name), 'utf8'))
     .join('\n')
     .replace(/^import .*\n/m, '')
 }

@@ -114,13 +114,11 @@ describe('the rules fire on planted sources', () => {
     ])
   })
 
-  test('a client that starts a worker of the host, and an engine that goes through the index', () => {
+  test('a client that starts a worker of the host', () => {
     const planted = [
       file('node/src/client/a.ts', "new Worker(new URL('../host/worker.ts', import.meta.url))"),
-      file('load-generator/src/engine/a.ts', "import '../index.ts'"),
-      file('load-generator/src/index.ts', "export * from './drivers/shardnet/a.ts'"),
     ]
-    assert.equal(independenceProblems(planted).length, 2)
+    assert.equal(independenceProblems(planted).length, 1)
   })
 
   test('a folder that imports its own level or a higher one, or has no level', () => {

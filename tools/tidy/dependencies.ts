@@ -36,11 +36,6 @@ const INDEPENDENT = [
   // Two programs that share code share its mistakes.
   { from: /^audit\/src\//, of: /^(?:protocol\/src\/ledger|node\/src\/host)\// },
   { from: /^node\/src\/(?:client|config)\//, of: /^node\/src\/host\// },
-  // The engine reaches a chain only through the interface in driver.ts.
-  {
-    from: /^load-generator\/src\/(?:engine|counting|analysis|workload|result|report|search|cost)\//,
-    of: /^load-generator\/src\/drivers\//,
-  },
 ] as const
 
 /**

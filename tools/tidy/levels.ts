@@ -21,6 +21,31 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['.'],
   ],
   'audit/src': [['formats', 'findings'], ['replay'], ['read'], ['checks'], ['outcome'], ['.']],
+  // The engine lies below the drivers, and reaches a chain only through the interface `Driver`.
+  'load-generator/src': [
+    ['common'],
+    ['result'],
+    ['workload', 'counting', 'resources'],
+    ['analysis'],
+    ['verdict', 'cost'],
+    ['engine', 'report'],
+    ['search', 'metrics'],
+    ['drivers'],
+    ['runs'],
+    ['pod', 'schema', 'external', '.'],
+  ],
+  'load-generator/src/workload': [
+    ['arrivals'],
+    ['api'],
+    ['applications/invariants', 'replay'],
+    ['applications'],
+    ['profiles'],
+    ['.'],
+  ],
+  'load-generator/src/drivers': [
+    ['shardnet', 'chain'],
+    ['evm', 'cometbft'],
+  ],
   // Only the controllers talk to API servers, and hub and member run without each other.
   'operator/src': [
     ['common'],

@@ -1,5 +1,5 @@
-import { amountText } from '../chain/amount.ts'
-import { countText, percentText, timeText } from '../report/figures.ts'
+import { amountText } from '../common/amount.ts'
+import { countText, percentText, timeText } from '../result/number-text.ts'
 import type { BlockSample, ChainResult, EndpointLimit, Gas } from '../result/chain-shape.ts'
 import type { Bottleneck } from '../result/resources-shape.ts'
 import type { LoadFigures } from '../result/result.ts'

@@ -1,5 +1,5 @@
 import type { SteadyState, Trend } from '../result/steady-state-shape.ts'
-import { durationText } from '../duration.ts'
+import { durationText } from '../common/duration.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
 import { areBlocksSlow } from './block-average.ts'
 import { normalQuantile } from './distributions.ts'

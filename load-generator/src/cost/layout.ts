@@ -1,6 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
-import { checkedDurationMs, Duration } from '../duration.ts'
+import { checkedDurationMs, Duration } from '../common/duration.ts'
 import type { Bill, MachineGroup } from './cost.ts'
 import { estimatedTraffic } from './traffic.ts'
 

@@ -1,17 +1,6 @@
+import { OVERDUE_STRETCHES, overdueResults } from '../result/shapes.ts'
 import type { FinalStatus } from './final-status.ts'
 
-/**
- * The results that mean that the testnet lacked time or capacity for a transaction. A REFUSED deal
- * counts only if its shard was busy.
- */
-export const overdueResults = [
-  'expired',
-  'EXPIRED',
-  'TIMED_OUT',
-  'BUSY',
-  'AHEAD',
-  'REFUSED',
-] as const
 type OverdueResult = (typeof overdueResults)[number]
 
 /** Transactions that were scheduled at about the same time and ended with one such result. */
@@ -24,8 +13,6 @@ export interface OverdueGroup {
   readonly endedMs: number
 }
 
-/** Stretches that a schedule is cut into; what is sent after its end has one more. */
-export const OVERDUE_STRETCHES = 64
 const STRETCH_MS_MIN = 2_000
 
 /** Keeps when transactions were overdue, so that a fault or a pause can explain them later. */

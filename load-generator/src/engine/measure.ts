@@ -1,8 +1,10 @@
+import type { Target } from '@shardnet/node/follow'
 import { availableParallelism } from 'node:os'
+import type { LoadRunEnd } from '../analysis/stages.ts'
 import { spentBy, type RunPrices } from '../cost/run-cost.ts'
 import { Tally } from '../counting/tally.ts'
-import type { Demand, OpenDriver } from '../driver.ts'
-import type { NetworkFacts, Target } from '../network.ts'
+import type { Demand, OpenDriver } from './driver.ts'
+import type { NetworkFacts } from '../common/network.ts'
 import { MetricsWatch } from '../resources/metrics-watch.ts'
 import type { Reading } from '../resources/reading.ts'
 import type { ScenarioResult } from '../result/scenario-shape.ts'
@@ -10,7 +12,7 @@ import type { Workload } from '../workload/workload.ts'
 import type { Pace } from './pace.ts'
 import { PauseWatch } from './pause-watch.ts'
 import { RunClock } from './run-clock.ts'
-import { SendLoop, type LoadProgress, type LoadRunEnd } from './send-loop.ts'
+import { SendLoop, type LoadProgress } from './send-loop.ts'
 
 const IN_FLIGHT_MAX = 200_000
 /** The default wait after the last send, so that what a slow testnet commits late is not lost. */

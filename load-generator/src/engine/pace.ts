@@ -1,6 +1,6 @@
-import { type DueArrivals, NOTHING_DUE } from '../driver.ts'
-import { ArrivalClock } from '../workload/arrival-clock.ts'
-import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
+import { type DueArrivals, NOTHING_DUE } from './driver.ts'
+import { ArrivalClock } from '../workload/arrivals/arrival-clock.ts'
+import { scheduleMs, type Arrivals } from '../workload/arrivals/arrivals.ts'
 import { PartClock, type SchedulePart } from '../workload/schedule-part.ts'
 import type { Share } from '../workload/share.ts'
 

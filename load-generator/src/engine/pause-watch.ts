@@ -6,8 +6,8 @@ import {
   type NetworkChanges,
   NOTHING_DUE,
   type NextNetwork,
-} from '../driver.ts'
-import { durationText } from '../duration.ts'
+} from './driver.ts'
+import { durationText } from '../common/duration.ts'
 import type { MetricsWatch } from '../resources/metrics-watch.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
 import type { Pace } from './pace.ts'

@@ -1,4 +1,4 @@
-import type { Clock } from '../driver.ts'
+import type { Clock } from './driver.ts'
 
 /** The clock of one run. The send loop starts it; drivers and metric readings only read it. */
 export class RunClock implements Clock {

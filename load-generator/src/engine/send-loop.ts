@@ -1,11 +1,9 @@
 import { must } from '@shardnet/protocol/primitives'
-import { ClockWatch, type ClockJump } from '../analysis/clock-watch.ts'
+import type { LoadRunEnd } from '../analysis/stages.ts'
+import { ClockWatch } from '../analysis/clock-watch.ts'
 import { generatorReasons } from '../analysis/generator-limit.ts'
 import type { Tally } from '../counting/tally.ts'
-import type { BlockGas, Driver, DriverEnd, InFlight } from '../driver.ts'
-import type { EarlyEnd } from '../result/resharding-shape.ts'
-import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
-import type { Unseen } from '../result/unseen-shape.ts'
+import type { BlockGas, Driver, DriverEnd, InFlight } from './driver.ts'
 import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
 import type { LatencyKind } from '../result/latency-shape.ts'
@@ -82,26 +80,6 @@ export interface SendLoopParts {
   readonly slowDrainMsMax: number
   readonly onProgress: (progress: LoadProgress) => void
   readonly signal: AbortSignal
-}
-
-/** What a finished run knows beside its tally. */
-export interface LoadRunEnd extends Pick<DriverEnd, 'chain'> {
-  readonly startedAt: Date
-  readonly elapsedMs: number
-  /** When the sending stopped. */
-  readonly stoppedMs: number
-  readonly interrupted: boolean
-  /** Absent unless a resharding ended the run. */
-  readonly earlyEnd?: EarlyEnd | undefined
-  /** The height of each shard of the first network, at the start of the run. */
-  readonly heightsFirst: readonly number[]
-  /** The height of each shard of the last network, at the end of the run. */
-  readonly heightsLast: readonly number[]
-  readonly connectionsLost: number
-  readonly contradictions: number
-  readonly unseen?: readonly Unseen[]
-  readonly reconfigurations?: Reconfiguration[] | undefined
-  readonly clockJumps: readonly ClockJump[]
 }
 
 /**

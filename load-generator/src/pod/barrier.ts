@@ -1,4 +1,4 @@
-import { RunAborted } from './rendezvous.ts'
+import { RunAborted } from '../runs/rendezvous.ts'
 
 /**
  * A barrier for the generators of one load: `over` resolves when all have arrived, and rejects when

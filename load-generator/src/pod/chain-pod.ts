@@ -1,11 +1,11 @@
-import { runChainPart } from '../chain/load.ts'
-import type { ChainLoadOptions } from '../chain/session.ts'
-import { accessOf, ChainInputError, type ChainSpec } from '../chain/spec.ts'
-import type { Team } from '../chain/team.ts'
-import { criteriaOf } from '../result/criteria.ts'
+import { runChainPart } from '../runs/chain-load.ts'
+import type { ChainLoadOptions } from '../runs/session.ts'
+import { accessOf, ChainInputError, type ChainSpec } from '../workload/profiles/chain-spec.ts'
+import type { Team } from '../runs/team.ts'
+import { criteriaOf } from '../analysis/criteria.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { searchDefaultsOf, searchRequestOf } from '../search/search-spec.ts'
-import { arrivalsOf } from '../workload/arrivals.ts'
+import { arrivalsOf } from '../workload/arrivals/arrivals.ts'
 import { CHAIN_VARIABLES, type LoadPod } from './load-pod.ts'
 
 /**

@@ -3,18 +3,18 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { readBody } from '@shardnet/node/read-body'
-import type { RunRequest } from '../result/assemble.ts'
+import type { RunRequest } from '../analysis/assemble.ts'
 import type { Measurement } from '../engine/measure.ts'
 import type { LoadFigures } from '../result/result.ts'
-import { PartReport, figuresOfParts } from './part-report.ts'
+import { PartReport, figuresOfParts } from '../runs/part-report.ts'
 import {
   type Rendezvous,
   PRESENT_MS_MAX,
   READY_MS_MAX,
   REPORT_MS_MAX,
   START_AHEAD_MS,
-} from './rendezvous.ts'
-import { parsedJson } from './parsed-json.ts'
+} from '../runs/rendezvous.ts'
+import { parsedJson } from '../common/parsed-json.ts'
 import { Barrier } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20

@@ -1,3 +1,4 @@
+import type { Target } from '@shardnet/node/follow'
 import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
 import {
   ConfigError,
@@ -13,13 +14,13 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ChainInputError } from '../chain/spec.ts'
-import { criteriaOf } from '../result/criteria.ts'
+import { ChainInputError } from '../workload/profiles/chain-spec.ts'
+import { criteriaOf } from '../analysis/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
-import { LoadError, type Target } from '../network.ts'
+import { LoadError } from '../common/network.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Trial } from '../result/search-shape.ts'
-import { type LoadOptions, runInTeam, runSearch, type RunSearchOptions } from '../runs.ts'
+import { type LoadOptions, runInTeam, runSearch, type RunSearchOptions } from '../runs/runs.ts'
 import {
   searchCriteria,
   searchPlanOf,
@@ -31,7 +32,7 @@ import { isEvmWorkload } from '../workload/workload.ts'
 import type { Share } from '../workload/share.ts'
 import { runChainPod } from './chain-pod.ts'
 import { Coordinator } from './coordinator.ts'
-import { alone, type Rendezvous, RunAborted } from './rendezvous.ts'
+import { alone, type Rendezvous, RunAborted } from '../runs/rendezvous.ts'
 import {
   BOOK_FOLDER,
   GENESIS_FOLDER,
@@ -43,7 +44,7 @@ import {
 import { Member } from './member.ts'
 import { PodServer } from './pod-server.ts'
 import { resultLines } from './result-lines.ts'
-import { WorkloadError } from '../workload/workload-error.ts'
+import { WorkloadError } from '../common/workload-error.ts'
 import { mountedLoad } from './mounted-load.ts'
 
 /** How long a finished pod waits for a last scrape; Prometheus scrapes every 15 seconds. */

@@ -2,9 +2,9 @@ import { request as httpRequest } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import type { RunRequest } from '../result/assemble.ts'
+import type { RunRequest } from '../analysis/assemble.ts'
 import type { Measurement } from '../engine/measure.ts'
-import { reportOf } from './part-report.ts'
+import { reportOf } from '../runs/part-report.ts'
 import {
   type Rendezvous,
   PRESENT_MS_MAX,
@@ -12,7 +12,7 @@ import {
   REPORT_STOPPED_MS_MAX,
   RunAborted,
   START_AHEAD_MS,
-} from './rendezvous.ts'
+} from '../runs/rendezvous.ts'
 
 const AGAIN_MS = 500
 const ANSWER_LENGTH_MAX = 100_000

@@ -8,7 +8,7 @@ import {
   problemsOfWorkload,
   type WorkloadPlace,
 } from '../workload/planned-load.ts'
-import { WorkloadError } from '../workload/workload-error.ts'
+import { WorkloadError } from '../common/workload-error.ts'
 import { type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
 
 /**

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { readBody } from '@shardnet/node/read-body'
-import type { FindSuccessor } from '../network.ts'
+import type { FindSuccessor } from '../common/network.ts'
 import type { Coordinator } from './coordinator.ts'
-import { parsedJson } from './parsed-json.ts'
+import { parsedJson } from '../common/parsed-json.ts'
 import { Successors, SUCCESSORS_PATH, successorTargets } from './successors.ts'
 
 const SUCCESSORS_BYTES_MAX = 32 * 2 ** 20

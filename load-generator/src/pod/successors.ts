@@ -1,7 +1,7 @@
+import type { Target } from '@shardnet/node/follow'
 import { addressesIn, ClusterAddressBook } from '@shardnet/node/cluster-book'
 import { seatName, SHARDS_MAX } from '@shardnet/protocol/wire'
 import { z } from 'zod'
-import type { Target } from '../network.ts'
 
 const VALIDATORS_PER_SHARD_MAX = 4_096
 const SUCCESSORS_MAX = 16

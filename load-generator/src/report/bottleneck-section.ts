@@ -1,5 +1,5 @@
 import type { LoadResult } from '../result/result.ts'
-import { bytesText, countText, percentText, timeText } from './figures.ts'
+import { bytesText, countText, percentText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, fold, pairTable, type Row } from './tables.ts'
 

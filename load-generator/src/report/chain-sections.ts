@@ -1,9 +1,9 @@
-import { amountText } from '../chain/amount.ts'
+import { amountText } from '../common/amount.ts'
 import type { ChainResult } from '../result/chain-shape.ts'
-import { chainRows } from '../result/chain-text.ts'
+import { chainRows } from '../verdict/chain-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { transactionsFold } from './detail-sections.ts'
-import { countText } from './figures.ts'
+import { countText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { fold, pairTable, type Row } from './tables.ts'
 

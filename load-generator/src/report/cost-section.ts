@@ -1,5 +1,5 @@
 import type { LoadResult } from '../result/result.ts'
-import { bytesText, countText, dollarText, timeText } from './figures.ts'
+import { bytesText, countText, dollarText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, fold } from './tables.ts'
 

@@ -1,5 +1,5 @@
 import type { LoadResult } from '../result/result.ts'
-import { bytesText, countText, rateText } from './figures.ts'
+import { bytesText, countText, rateText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { fold, pairTable, type Row } from './tables.ts'
 

@@ -1,7 +1,7 @@
 import type { LoadResult } from '../result/result.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import type { Chart, Color } from './chart.ts'
-import { countText, rateText, timeText } from './figures.ts'
+import { countText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, fold } from './tables.ts'
 

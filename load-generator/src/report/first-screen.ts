@@ -1,12 +1,19 @@
-import { copiesText, figureMarksOf, verdictMarksOf } from '../result/caveats.ts'
+import { copiesText, figureMarksOf, verdictMarksOf } from '../verdict/caveats.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
-import { modeSentences } from '../result/mode.ts'
-import { progressOf } from '../result/progress.ts'
+import { modeSentences } from '../analysis/mode.ts'
+import { progressOf } from '../verdict/progress.ts'
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
 import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
-import { countText, intervalText, momentText, percentText, rateText, timeText } from './figures.ts'
+import {
+  countText,
+  intervalText,
+  momentText,
+  percentText,
+  rateText,
+  timeText,
+} from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { section } from './tables.ts'
 import { VERDICT_WORDS, verdictClass } from './verdict-words.ts'

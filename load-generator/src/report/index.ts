@@ -1,5 +1,5 @@
 /** The HTML and formatting helpers of the load report, exported for pages in the same style. */
-export { countText, rateText, timeText } from './figures.ts'
+export { countText, rateText, timeText } from '../result/number-text.ts'
 export { markup, type Markup, trusted } from './markup.ts'
 export { pageOf } from './page.ts'
 export { figureTable, section } from './tables.ts'

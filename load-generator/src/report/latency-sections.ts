@@ -1,7 +1,7 @@
 import { withKindWords, type KindSummary, type Legs } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { chartFigure, type Line } from './chart.ts'
-import { countText, percentText, timeText } from './figures.ts'
+import { countText, percentText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, section } from './tables.ts'
 

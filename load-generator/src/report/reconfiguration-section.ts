@@ -1,7 +1,7 @@
 import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
 import { captureText, longestPauseMsOf, reconfiguredText } from '../result/reconfiguration-text.ts'
 import type { LoadResult } from '../result/result.ts'
-import { countText, timeText } from './figures.ts'
+import { countText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, fold } from './tables.ts'
 

@@ -1,5 +1,5 @@
 import type { LoadResult } from '../result/result.ts'
-import { countText } from './figures.ts'
+import { countText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { fold, pairTable } from './tables.ts'
 

@@ -1,7 +1,7 @@
 import { areKindsNamed, slowestOf } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { trialLatenciesOf } from '../result/search-shape.ts'
-import { countText, intervalText, percentText, rateText, timeText } from './figures.ts'
+import { countText, intervalText, percentText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { chartFigure } from './chart.ts'
 import { latencyLinesOf } from './latency-sections.ts'

@@ -1,6 +1,6 @@
 import { areBlocksSlow } from '../analysis/block-average.ts'
 import type { LoadResult } from '../result/result.ts'
-import { countText, intervalText, rateText, timeText } from './figures.ts'
+import { countText, intervalText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, fold, pairTable, type Row } from './tables.ts'
 import { withKindWords } from '../result/latency-shape.ts'

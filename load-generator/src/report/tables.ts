@@ -1,5 +1,5 @@
 import { areKindsNamed, type KindPercentiles } from '../result/latency-shape.ts'
-import { timeText } from './figures.ts'
+import { timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 
 /** A name and what it is, as a row of a table. */

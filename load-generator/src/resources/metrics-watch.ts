@@ -1,5 +1,5 @@
+import type { Target } from '@shardnet/node/follow'
 import { cpus } from 'node:os'
-import type { Target } from '../network.ts'
 import { readingOf, type Reading, type ValidatorReading } from './reading.ts'
 import { scrape } from './scrape.ts'
 

@@ -1,4 +1,4 @@
-import { countText, timeText } from '../report/figures.ts'
+import { countText, timeText } from './number-text.ts'
 import type { Pause, Resharding, Stage } from './resharding-shape.ts'
 
 /** Formats the network size during a stage of a run, such as `4 shards × 4 validators`. */

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { OVERDUE_STRETCHES, overdueResults } from '../counting/overdue-log.ts'
 import { ChainResult } from './chain-shape.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
@@ -12,7 +11,16 @@ import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
 import { RunEvent } from './event-shape.ts'
 import { Series } from './series-shape.ts'
-import { count, Fact, ms, ShardResult, Summary, Window } from './shapes.ts'
+import {
+  count,
+  Fact,
+  ms,
+  OVERDUE_STRETCHES,
+  overdueResults,
+  ShardResult,
+  Summary,
+  Window,
+} from './shapes.ts'
 import { Simulated } from './simulated-shape.ts'
 import { SteadyState } from './steady-state-shape.ts'
 import { ScenarioResult } from './scenario-shape.ts'

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import type { Findings } from '../workload/applications/application.ts'
 import { count } from './shapes.ts'
 
 /** What became of an application's invariant. An item is what it counts, such as a transfer. */
@@ -24,7 +23,11 @@ export const ScenarioResult = z.strictObject({
 export type ScenarioResult = z.infer<typeof ScenarioResult>
 
 /** Sums up what the check of an application has found. */
-export function scenarioOf(name: string, invariant: string, findings: Findings): ScenarioResult {
+export function scenarioOf(
+  name: string,
+  invariant: string,
+  findings: { held: number; broken: readonly string[]; undecided?: readonly string[] },
+): ScenarioResult {
   const { held, broken, undecided = [] } = findings
   const counts = { held: Math.max(0, held), broken: broken.length, undecided: undecided.length }
   const example = [...broken, ...undecided].map(String)[0] ?? null

@@ -45,3 +45,19 @@ export const ShardResult = z.strictObject({
   sent: count.describe('Transactions whose payer is in this shard.'),
   committed: count,
 })
+
+/**
+ * The results that mean that the testnet lacked time or capacity for a transaction. A REFUSED deal
+ * counts only if its shard was busy.
+ */
+export const overdueResults = [
+  'expired',
+  'EXPIRED',
+  'TIMED_OUT',
+  'BUSY',
+  'AHEAD',
+  'REFUSED',
+] as const
+
+/** Stretches that a schedule is cut into; what is sent after its end has one more. */
+export const OVERDUE_STRETCHES = 64

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { countText, timeText } from '../report/figures.ts'
+import { countText, timeText } from './number-text.ts'
 import { count, ms } from './shapes.ts'
 import type { Terms } from './terms.ts'
 

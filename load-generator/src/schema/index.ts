@@ -1,5 +1,5 @@
 /** The schemas of a `LoadTest` alone: light enough for a command line and a supervisor. */
-export { ArrivalsSpec, arrivalsOf, scheduleMs } from '../workload/arrivals.ts'
+export { ArrivalsSpec, arrivalsOf, scheduleMs } from '../workload/arrivals/arrivals.ts'
 export {
   ChainInputError,
   type ChainInputs,
@@ -9,31 +9,31 @@ export {
   accessOf,
   endpointUrlOf,
   problemsOfChain,
-} from '../chain/spec.ts'
-export { chainRows, hasRefundFailed, moneyText } from '../result/chain-text.ts'
-export { criteriaOf, CriteriaSpec } from '../result/criteria.ts'
-export { contradictionsOfCriteria } from '../result/criteria-check.ts'
+} from '../workload/profiles/chain-spec.ts'
+export { chainRows, hasRefundFailed, moneyText } from '../verdict/chain-text.ts'
+export { criteriaOf, CriteriaSpec } from '../analysis/criteria.ts'
+export { contradictionsOfCriteria } from '../analysis/criteria-check.ts'
 export { testnetEventKinds } from '../result/event-shape.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
-export { durationMs, durationText } from '../duration.ts'
-export { shareOf } from '../workload/profiles/fields.ts'
+export { durationMs, durationText } from '../common/duration.ts'
+export { shareOf } from '../workload/api/fields.ts'
 export { comparisonNotes, layoutText, pauseText } from '../result/resharding-text.ts'
 export { captureText, probabilityText, reconfiguredText } from '../result/reconfiguration-text.ts'
 export { regionsText } from '../result/regions-shape.ts'
 export { otherCpuShareOf } from '../analysis/bottleneck.ts'
-export { caveatsOf, copiesText, figureMarksOf, verdictMarksOf } from '../result/caveats.ts'
-export { SAFETY_NOTE } from '../result/decision.ts'
-export { failuresOf, failureText } from '../result/failures.ts'
+export { caveatsOf, copiesText, figureMarksOf, verdictMarksOf } from '../verdict/caveats.ts'
+export { SAFETY_NOTE } from '../verdict/decision.ts'
+export { failuresOf, failureText } from '../verdict/failures.ts'
 export { areKindsNamed, latencyKinds, legNames, withKindWords } from '../result/latency-shape.ts'
 export { trialLatenciesOf } from '../result/search-shape.ts'
-export { modeSentences } from '../result/mode.ts'
+export { modeSentences } from '../analysis/mode.ts'
 export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'
-export type { LoadProblem } from '../network.ts'
+export type { LoadProblem } from '../common/network.ts'
 export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { workloadRows } from '../result/workload-text.ts'
-export { WorkloadError } from '../workload/workload-error.ts'
+export { WorkloadError } from '../common/workload-error.ts'
 export {
   P99_MAX,
   searchDefaultsOf,

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Criteria } from '../result/criteria.ts'
-import { checkedDurationMs, Duration } from '../duration.ts'
+import type { Criteria } from '../analysis/criteria.ts'
+import { checkedDurationMs, Duration } from '../common/duration.ts'
 import { DEFAULT_OVERLOAD, type OverloadPlan } from './overload.ts'
 import type { SearchOptions } from './search.ts'
 

@@ -1,6 +1,6 @@
 import { CONFIDENCE } from '../analysis/distributions.ts'
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
-import { durationText } from '../duration.ts'
+import { durationText } from '../common/duration.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
 import { uniformPrior, learned, quantileRate, type KneePosterior } from './knee-posterior.ts'
 import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'

@@ -1,8 +1,8 @@
 import { accountSlot } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import { ownerOfSlot } from '@shardnet/protocol/wire'
-import type { NetworkFacts } from '../network.ts'
-import { draftKind, type AccountSpace, type Draft } from './profiles/profile.ts'
+import type { NetworkFacts } from '../common/network.ts'
+import { draftKind, type AccountSpace, type Draft } from './api/profile.ts'
 import { owns, type Share } from './share.ts'
 
 /**

@@ -2,8 +2,8 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { z } from 'zod'
 import { ReplayFacts } from '../result/replay-shape.ts'
 import { type LoadSpec, type PlannedLoad, plannedLoadOf, replayedLoadOf } from './planned-load.ts'
-import type { Replay } from './profiles/profile.ts'
-import { WorkloadError } from './workload-error.ts'
+import type { Replay } from './api/profile.ts'
+import { WorkloadError } from '../common/workload-error.ts'
 
 /** The ConfigMap key for the output of `packLoad`. Pods prefer it to the workload's files. */
 export const PACKED_LOAD_KEY = 'shardnet-packed-load'

@@ -1,7 +1,13 @@
-import type { LoadProblem } from '../network.ts'
-import { type Arrivals, arrivalsOf, type ArrivalsSpec, countMaxOf, scheduleMs } from './arrivals.ts'
+import type { LoadProblem } from '../common/network.ts'
+import {
+  type Arrivals,
+  arrivalsOf,
+  type ArrivalsSpec,
+  countMaxOf,
+  scheduleMs,
+} from './arrivals/arrivals.ts'
 import { problemsOfModule, readModule } from './profiles/module.ts'
-import type { AccountSpace, Replay } from './profiles/profile.ts'
+import type { AccountSpace, Replay } from './api/profile.ts'
 import { problemsOfReplay, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { readReplay } from './replay/read-replay.ts'
 import type { OpenFile } from './replay/transfer-reader.ts'

@@ -1,7 +1,7 @@
 import type { AccountLayout } from './account-layout.ts'
-import { ArrivalClock } from './arrival-clock.ts'
-import type { Arrivals } from './arrivals.ts'
-import type { Draft } from './profiles/profile.ts'
+import { ArrivalClock } from './arrivals/arrival-clock.ts'
+import type { Arrivals } from './arrivals/arrivals.ts'
+import type { Draft } from './api/profile.ts'
 import { sourceOf, type Workload } from './workload.ts'
 import type { Share } from './share.ts'
 

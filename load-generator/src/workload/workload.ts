@@ -13,7 +13,7 @@ import type {
   Replay,
   Settings,
   Written,
-} from './profiles/profile.ts'
+} from './api/profile.ts'
 import { replay } from './profiles/replay.ts'
 import { settingsFor } from './profiles/simple-sources.ts'
 import { syntheticEthereum } from './profiles/synthetic-ethereum.ts'

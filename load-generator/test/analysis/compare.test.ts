@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { compare, Comparison, type NamedResult } from '../../src/analysis/compare.ts'
+import { compare, Comparison, type NamedResult } from '../../src/report/compare.ts'
 import type { LoadResult } from '../../src/result/result.ts'
 import { normals } from './synthetic-run.ts'
 import { exampleResult, exampleSearchResult } from '../example-result.ts'

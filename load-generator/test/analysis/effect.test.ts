@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { renderReport } from '../../src/report/render-report.ts'
-import { loadResultOf } from '../../src/result/verdict.ts'
+import { loadResultOf } from '../../src/verdict/verdict.ts'
 import { exampleFigures } from '../example-result.ts'
 
 const EXAMPLE = exampleFigures({ events: [] })

@@ -1,8 +1,8 @@
 import type { TestContext } from 'node:test'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
-import { type Driver, NOTHING_DUE, type OpenDriver } from '../../src/driver.ts'
+import { type Driver, NOTHING_DUE, type OpenDriver } from '../../src/engine/driver.ts'
 import type { EngineOptions } from '../../src/engine/run.ts'
-import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
+import { criteriaOf, CriteriaSpec } from '../../src/analysis/criteria.ts'
 
 /** Transactions per second for which the blocks of an ideal chain have room. */
 export const CAPACITY = 200

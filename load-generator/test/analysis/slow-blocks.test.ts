@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runOpenLoop } from '../../src/engine/run.ts'
-import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
+import { criteriaOf, CriteriaSpec } from '../../src/analysis/criteria.ts'
 import type { LoadResult } from '../../src/result/result.ts'
 import { findKnee } from '../../src/search/run-search.ts'
 import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
-import { loadResultOf } from '../../src/result/verdict.ts'
+import { loadResultOf } from '../../src/verdict/verdict.ts'
 import {
   CAPACITY,
   idealChain,

@@ -20,7 +20,7 @@ import {
   type Transaction,
 } from '../../src/drivers/evm/application-run.ts'
 import type { ScenarioResult } from '../../src/result/scenario-shape.ts'
-import type { Application, Artefact, Hex } from '../../src/workload/applications/application.ts'
+import type { Application, Artefact, Hex } from '../../src/workload/api/application.ts'
 
 const SENDERS = 10
 const DEPLOYMENT_GAS = 8_000_000n

@@ -11,7 +11,7 @@ import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
 import type { LoadResult } from '../../src/result/result.ts'
-import { loadResultOf } from '../../src/result/verdict.ts'
+import { loadResultOf } from '../../src/verdict/verdict.ts'
 import { exampleFigures } from '../example-result.ts'
 
 /** A chain whose blocks have room for 100 transactions. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import type { ChainSpec } from '../../src/chain/spec.ts'
+import type { ChainSpec } from '../../src/workload/profiles/chain-spec.ts'
 import { deliver } from '../../src/drivers/evm/delivery.ts'
 import { nextOffer } from '../../src/drivers/evm/fees.ts'
 import { Funder } from '../../src/drivers/evm/funder.ts'

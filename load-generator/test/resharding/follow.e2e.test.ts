@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { decisionCode, drainRound, isStopped, type CommitEvent } from '@shardnet/protocol/wire'
 import { openPlan, requestOf } from '../../src/engine/run.ts'
-import { PartReport, reportOf, figuresOfParts } from '../../src/pod/part-report.ts'
-import { runLoad, runPart, runSearch } from '../../src/runs.ts'
+import { PartReport, reportOf, figuresOfParts } from '../../src/runs/part-report.ts'
+import { runLoad, runPart, runSearch } from '../../src/runs/runs.ts'
 import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
-import { loadResultOf } from '../../src/result/verdict.ts'
+import { loadResultOf } from '../../src/verdict/verdict.ts'
 import { Generations, progressWatch, sumOf } from './generations.ts'
 
 test('a load goes on from 2 to 4 to 3 shards, and every arrival is sent and counted once', async (t) => {

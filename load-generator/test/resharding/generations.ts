@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { isLastRound, resultCode, type CommitEvent } from '@shardnet/protocol/wire'
-import type { FindSuccessor } from '../../src/network.ts'
-import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
+import type { FindSuccessor } from '../../src/common/network.ts'
+import { criteriaOf, CriteriaSpec } from '../../src/analysis/criteria.ts'
 import { LoadResult } from '../../src/result/result.ts'
-import type { LoadOptions } from '../../src/runs.ts'
+import type { LoadOptions } from '../../src/runs/runs.ts'
 import { type FakeOptions, fakeTestnet, type FakeTestnet } from '../fake-testnet.ts'
 
 /** Fake networks over real ledgers, each the successor of the one before. */

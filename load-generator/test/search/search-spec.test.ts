@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { criteriaOf, CriteriaSpec } from '../../src/result/criteria.ts'
+import { criteriaOf, CriteriaSpec } from '../../src/analysis/criteria.ts'
 import { LoadPod } from '../../src/pod/index.ts'
 import { searchMsMax } from '../../src/search/run-search.ts'
 import {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { adherenceOf, worstAdherence } from '../../src/analysis/generator-limit.ts'
-import { TallyShape } from '../../src/pod/tally-shape.ts'
+import { TallyShape } from '../../src/runs/tally-shape.ts'
 import { Tally, type Completion } from '../../src/counting/tally.ts'
 
 interface Sent extends Completion {

@@ -1,4 +1,4 @@
-import { timeText } from '../../report/figures.ts'
+import { timeText } from '../../result/number-text.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
 
 const NO_BLOCK = 'No block was seen for'

@@ -1,5 +1,5 @@
 import type { Completion } from '../../counting/tally.ts'
-import type { BlockGas, DueArrivals } from '../../driver.ts'
+import type { BlockGas, DueArrivals } from '../../engine/driver.ts'
 import type { Endpoint } from './endpoint.ts'
 
 /**

@@ -10,11 +10,11 @@ import {
   type DueArrivals,
   type InFlight,
   NOTHING_DUE,
-} from '../../driver.ts'
-import { LoadError } from '../../network.ts'
+} from '../../engine/driver.ts'
+import { LoadError } from '../../common/network.ts'
 import type { ChainSetting } from '../../result/chain-shape.ts'
-import { NEVER_ACCEPTED } from '../../result/chain-text.ts'
-import { countMaxOf } from '../../workload/arrivals.ts'
+import { NEVER_ACCEPTED } from '../../verdict/chain-text.ts'
+import { countMaxOf } from '../../workload/arrivals/arrivals.ts'
 import { DEPTH_MAX, type Sighting } from './agreement.ts'
 import type { Outcome, Signed, Source } from './chain.ts'
 import { Follower } from './follower.ts'

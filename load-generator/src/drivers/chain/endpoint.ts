@@ -11,7 +11,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
 import type { z } from 'zod'
 import manifest from '../../../package.json' with { type: 'json' }
-import { timeText } from '../../report/figures.ts'
+import { timeText } from '../../result/number-text.ts'
 import type { EndpointLimit } from '../../result/chain-shape.ts'
 import { type Outcomes, outcomesOf, type Reply, type Response } from './response.ts'
 import { Throttle, type Use } from './throttle.ts'

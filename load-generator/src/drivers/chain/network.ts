@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
-import { LoadError } from '../../network.ts'
+import { ChainInputError, type ChainSpec } from '../../workload/profiles/chain-spec.ts'
+import { LoadError } from '../../common/network.ts'
 import type { Answer, Chain, Encoded, Identity } from './chain.ts'
 import { type Endpoint, LIMIT_WAIT_MS, RpcError, rpcErrorOf } from './endpoint.ts'
 

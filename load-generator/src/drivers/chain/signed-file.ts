@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { ChainInputError } from '../../chain/spec.ts'
-import { parsedJson } from '../../pod/parsed-json.ts'
+import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
+import { parsedJson } from '../../common/parsed-json.ts'
 import type { Chain, Signed, Source } from './chain.ts'
 
 const Line = z.object({ raw: z.string().min(1), sender: z.string().nullish() })

@@ -1,6 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import { LatencyHistogram } from '../../counting/latency-histogram.ts'
-import type { DriverContext } from '../../driver.ts'
+import type { DriverContext } from '../../engine/driver.ts'
 import type { Answer } from './chain.ts'
 import { type Endpoint, RpcError, rpcErrorOf, SENDS_MAX } from './endpoint.ts'
 import type { Network } from './network.ts'

@@ -4,7 +4,7 @@ import * as AbiConstructor from 'ox/AbiConstructor'
 import * as AbiEvent from 'ox/AbiEvent'
 import type * as AbiFunction from 'ox/AbiFunction'
 import * as AbiItem from 'ox/AbiItem'
-import type { Artefact, Hex, Log } from '../../workload/applications/application.ts'
+import type { Artefact, Hex, Log } from '../../workload/api/application.ts'
 import type { RawLog } from '../chain/chain.ts'
 
 /** The ABI of the gateway between a testnet's chains. */

@@ -9,11 +9,11 @@ import {
   type DueArrivals,
   type InFlight,
   NOTHING_DUE,
-} from '../../driver.ts'
-import { LoadError } from '../../network.ts'
-import { LOST_RACE } from '../../result/failures.ts'
+} from '../../engine/driver.ts'
+import { LoadError } from '../../common/network.ts'
+import { LOST_RACE } from '../../verdict/failures.ts'
 import type { ScenarioResult } from '../../result/scenario-shape.ts'
-import type { Application } from '../../workload/applications/application.ts'
+import type { Application } from '../../workload/api/application.ts'
 import type { Source } from '../chain/chain.ts'
 import { ask, type Network } from '../chain/network.ts'
 import { estimate, marketOf, waitFor } from './accounts.ts'

@@ -1,7 +1,7 @@
 import { EVM_GATEWAY } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import * as AbiFunction from 'ox/AbiFunction'
-import { LoadError } from '../../network.ts'
+import { LoadError } from '../../common/network.ts'
 import { type ScenarioResult, scenarioOf } from '../../result/scenario-shape.ts'
 import type {
   Application,
@@ -12,7 +12,7 @@ import type {
   Hex,
   Instance,
   Log,
-} from '../../workload/applications/application.ts'
+} from '../../workload/api/application.ts'
 import { errorInProfile } from '../../workload/profiles/module.ts'
 import type { Outcome } from '../chain/chain.ts'
 import { creationOf, eventOf, functionOf, GATEWAY_ABI } from './application-abi.ts'

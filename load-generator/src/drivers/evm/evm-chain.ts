@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ChainInputError } from '../../chain/spec.ts'
+import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
 import { answerOfError, type Chain, type ErrorWords, type Header } from '../chain/chain.ts'
 import { type Endpoint, RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import { isUnavailable } from '../chain/network.ts'

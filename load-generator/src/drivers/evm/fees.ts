@@ -1,5 +1,5 @@
-import { weiOf } from '../../chain/amount.ts'
-import type { ChainSpec } from '../../chain/spec.ts'
+import { weiOf } from '../../common/amount.ts'
+import type { ChainSpec } from '../../workload/profiles/chain-spec.ts'
 import type { Answer } from '../chain/chain.ts'
 import type { Draft, Fee } from './signing.ts'
 

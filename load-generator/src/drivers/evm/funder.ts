@@ -1,8 +1,12 @@
 import { must } from '@shardnet/protocol/primitives'
 import * as ContractAddress from 'ox/ContractAddress'
-import { amountText } from '../../chain/amount.ts'
-import { ACCOUNTS_MAX, ChainInputError, type ChainSpec } from '../../chain/spec.ts'
-import { LoadError } from '../../network.ts'
+import { amountText } from '../../common/amount.ts'
+import {
+  ACCOUNTS_MAX,
+  ChainInputError,
+  type ChainSpec,
+} from '../../workload/profiles/chain-spec.ts'
+import { LoadError } from '../../common/network.ts'
 import type { Money } from '../../result/chain-shape.ts'
 import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import { ask, type Network, networkOf } from '../chain/network.ts'

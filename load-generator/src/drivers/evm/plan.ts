@@ -1,5 +1,5 @@
-import { amountText, weiOf } from '../../chain/amount.ts'
-import { ChainInputError, type ChainSpec } from '../../chain/spec.ts'
+import { amountText, weiOf } from '../../common/amount.ts'
+import { ChainInputError, type ChainSpec } from '../../workload/profiles/chain-spec.ts'
 import { isApplicationName } from '../../workload/applications/table.ts'
 import type { Network } from '../chain/network.ts'
 import { balancesOf, estimate, hasCode, marketOf } from './accounts.ts'

@@ -1,4 +1,4 @@
-import { amountText } from '../../chain/amount.ts'
+import { amountText } from '../../common/amount.ts'
 import type { Network } from '../chain/network.ts'
 import { balancesOf, estimate, marketOf, noncesOf, pendingNoncesOf, waitFor } from './accounts.ts'
 import { deliver, type Undelivered, undeliveredText } from './delivery.ts'

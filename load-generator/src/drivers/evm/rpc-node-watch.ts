@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Clock } from '../../driver.ts'
+import type { Clock } from '../../engine/driver.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
 
 const POLL_EVERY_MS = 1_000

@@ -7,7 +7,7 @@ import * as Secp256k1 from 'ox/Secp256k1'
 import * as Signature from 'ox/Signature'
 import * as TxEnvelopeEip1559 from 'ox/TxEnvelopeEip1559'
 import * as TxEnvelopeLegacy from 'ox/TxEnvelopeLegacy'
-import { ChainInputError } from '../../chain/spec.ts'
+import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
 import type { Encoded } from '../chain/chain.ts'
 
 export type Hex = `0x${string}`

@@ -7,8 +7,8 @@ import {
   type InFlight,
   NOTHING_DUE,
   type OpenDriver,
-} from '../../driver.ts'
-import { mergeObservations } from '../../result/chain.ts'
+} from '../../engine/driver.ts'
+import { mergeObservations } from '../../analysis/chain.ts'
 import { eventsOfChains } from '../chain/block-gaps.ts'
 import { RpcNodeWatch } from './rpc-node-watch.ts'
 

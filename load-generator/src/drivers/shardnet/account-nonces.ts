@@ -1,8 +1,9 @@
+import type { Target } from '@shardnet/node/follow'
 import { z } from 'zod'
 import { RpcClient, rpcMethods, rpcUrlOf } from '@shardnet/client/rpc'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
-import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork, type Target } from '../../network.ts'
+import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork } from '../../common/network.ts'
 import { AccountLayout } from '../../workload/account-layout.ts'
 import type { NonceTracker } from './nonces.ts'
 

@@ -1,5 +1,4 @@
-import type { OpenStream } from '@shardnet/node/follow'
-import type { Target } from '../../network.ts'
+import type { Target, OpenStream } from '@shardnet/node/follow'
 
 /**
  * Wraps `open` so that each frame is delayed by `oneWayMsTo(target)` in either direction, rounded

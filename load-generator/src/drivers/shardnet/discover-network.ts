@@ -1,8 +1,9 @@
+import { originOf, type Target } from '@shardnet/node/follow'
 import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import type { AccountPlan, ProtocolParameters } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type Seat } from '@shardnet/protocol/wire'
-import { LoadError, type LoadNetwork, originOf, type Target } from '../../network.ts'
+import { LoadError, type LoadNetwork } from '../../common/network.ts'
 
 type Network = RpcReply<'shardnet_getNetwork'>
 

@@ -1,4 +1,5 @@
 import {
+  type Target,
   ConnectError,
   ConnectionPool,
   type OpenStream,
@@ -16,14 +17,13 @@ import {
   type InFlight,
   NOTHING_DUE,
   type OpenDriver,
-} from '../../driver.ts'
+} from '../../engine/driver.ts'
 import {
   ACCOUNT_ROW_BYTES,
   type FindSuccessor,
   LoadError,
   type LoadNetwork,
-  type Target,
-} from '../../network.ts'
+} from '../../common/network.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { readNonces } from './account-nonces.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'

@@ -1,7 +1,12 @@
 import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
-import type { LoadProblem } from '../../network.ts'
-import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
+import type { LoadProblem } from '../../common/network.ts'
+import {
+  expectedCount,
+  peakRate,
+  scheduleMs,
+  type Arrivals,
+} from '../../workload/arrivals/arrivals.ts'
 import { problemsOfWorkload, type WorkloadPlace } from '../../workload/planned-load.ts'
 import {
   SIGNATURES_PER_WORKER,

@@ -6,7 +6,7 @@ import {
   TRANSACTION_HEADER_BYTES,
 } from '@shardnet/protocol/wire'
 import type { AccountLayout } from '../../workload/account-layout.ts'
-import { CELL_VALUE_BYTES, draftKind, type Draft } from '../../workload/profiles/profile.ts'
+import { CELL_VALUE_BYTES, draftKind, type Draft } from '../../workload/api/profile.ts'
 
 /** Numbers per planned transaction in a row of a plan, in the order of `planColumn`. */
 export const PLAN_COLUMNS = 15

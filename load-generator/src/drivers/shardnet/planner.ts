@@ -7,7 +7,7 @@ import {
   type PlanRows,
   type PlannedPayer,
 } from './plan-row.ts'
-import { draftKind, type Draft, type DraftSource } from '../../workload/profiles/profile.ts'
+import { draftKind, type Draft, type DraftSource } from '../../workload/api/profile.ts'
 import type { AccountLayout } from '../../workload/account-layout.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import type { Share } from '../../workload/share.ts'

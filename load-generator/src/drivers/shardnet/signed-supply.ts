@@ -1,5 +1,5 @@
 import { mustHold } from '@shardnet/protocol/primitives'
-import { LoadError } from '../../network.ts'
+import { LoadError } from '../../common/network.ts'
 import {
   isPlannedDeal,
   PLAN_COLUMNS,

@@ -13,7 +13,7 @@ import {
   type CellOperation,
   type HeaderFields,
 } from '@shardnet/protocol/wire'
-import { ACCOUNT_ROW_BYTES } from '../../network.ts'
+import { ACCOUNT_ROW_BYTES } from '../../common/network.ts'
 import {
   isPlannedDeal,
   PLAN_COLUMNS,
@@ -22,7 +22,7 @@ import {
   plannedBytes,
   type PlanRows,
 } from './plan-row.ts'
-import { CELL_VALUE_BYTES, draftKind } from '../../workload/profiles/profile.ts'
+import { CELL_VALUE_BYTES, draftKind } from '../../workload/api/profile.ts'
 import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
 
 const KEY_BYTES = 32

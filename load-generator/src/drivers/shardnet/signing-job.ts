@@ -1,4 +1,4 @@
-import type { NetworkFacts } from '../../network.ts'
+import type { NetworkFacts } from '../../common/network.ts'
 import type { PlanRows } from './plan-row.ts'
 
 /** The network that transactions are signed for. */

@@ -1,6 +1,6 @@
-import type { NetworkFacts } from '../../network.ts'
-import type { Arrivals } from '../../workload/arrivals.ts'
-import { countMaxOf, peakRate } from '../../workload/arrivals.ts'
+import type { NetworkFacts } from '../../common/network.ts'
+import type { Arrivals } from '../../workload/arrivals/arrivals.ts'
+import { countMaxOf, peakRate } from '../../workload/arrivals/arrivals.ts'
 
 /** The account window, less a reserve for retries. */
 const NONCES_PER_ACCOUNT = 60

@@ -1,6 +1,6 @@
 import { accountSeed } from '@shardnet/node/config'
 import { Tinypool } from 'tinypool'
-import { LoadError, type LoadNetwork } from '../../network.ts'
+import { LoadError, type LoadNetwork } from '../../common/network.ts'
 import { isPlannedDeal, PLAN_COLUMNS, planColumn, planned, type PlanRows } from './plan-row.ts'
 import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
 import { payloadBytesMaxOf, type Workload } from '../../workload/workload.ts'

@@ -1,7 +1,7 @@
-import type { ConnectionPool } from '@shardnet/node/follow'
+import type { Target, ConnectionPool } from '@shardnet/node/follow'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { FindSuccessor, LoadNetwork, Target } from '../../network.ts'
+import type { FindSuccessor, LoadNetwork } from '../../common/network.ts'
 
 const ASK_AGAIN_MS = 250
 

@@ -1,6 +1,6 @@
 import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
-import type { DriverContext } from '../../driver.ts'
-import type { LoadNetwork } from '../../network.ts'
+import type { DriverContext } from '../../engine/driver.ts'
+import type { LoadNetwork } from '../../common/network.ts'
 import { AccountLayout } from '../../workload/account-layout.ts'
 import type { NonceTracker } from './nonces.ts'
 import { Planner } from './planner.ts'

@@ -4,7 +4,7 @@ import {
   SIGNATURE_BYTES,
   TRANSACTION_HEADER_BYTES,
 } from '@shardnet/protocol/wire'
-import { CELL_VALUE_BYTES } from '../../workload/profiles/profile.ts'
+import { CELL_VALUE_BYTES } from '../../workload/api/profile.ts'
 import { LOCK_BYTES } from './plan-row.ts'
 import { dealShareOf, payloadBytesMaxOf, type Workload } from '../../workload/workload.ts'
 

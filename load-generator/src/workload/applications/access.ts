@@ -1,5 +1,5 @@
 import artefact from '@shardnet/contracts/access.json' with { type: 'json' }
-import type { Application, Call } from './application.ts'
+import type { Application, Call } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkAccess } from './invariants/access.ts'
 

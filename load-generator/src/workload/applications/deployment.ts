@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { ApplicationContext, Artefact, Call, Contract, Hex, Log } from './application.ts'
+import type { ApplicationContext, Artefact, Call, Contract, Hex, Log } from '../api/application.ts'
 
 /** What the draws of the built-in applications share: a contract on each chain, and its senders. */
 export class Deployment {

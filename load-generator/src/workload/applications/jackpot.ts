@@ -1,5 +1,5 @@
 import artefact from '@shardnet/contracts/jackpot.json' with { type: 'json' }
-import type { Application, Call } from './application.ts'
+import type { Application, Call } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkJackpot } from './invariants/jackpot.ts'
 

@@ -1,5 +1,5 @@
 import artefact from '@shardnet/contracts/kitties.json' with { type: 'json' }
-import type { Application, ApplicationContext, Call, Log } from './application.ts'
+import type { Application, ApplicationContext, Call, Log } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkKitties } from './invariants/kitties.ts'
 

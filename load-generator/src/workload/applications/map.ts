@@ -1,5 +1,5 @@
 import artefact from '@shardnet/contracts/map.json' with { type: 'json' }
-import type { Application } from './application.ts'
+import type { Application } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkMap } from './invariants/map.ts'
 

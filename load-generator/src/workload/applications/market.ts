@@ -1,5 +1,5 @@
 import artefact from '@shardnet/contracts/market.json' with { type: 'json' }
-import type { Application, Call, Contract, SeededRandom } from './application.ts'
+import type { Application, Call, Contract, SeededRandom } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkMarket } from './invariants/market.ts'
 

@@ -1,6 +1,6 @@
 import artefact from '@shardnet/contracts/poker.json' with { type: 'json' }
 import * as Hash from 'ox/Hash'
-import type { Application, Call, Contract, Hex, SeededRandom } from './application.ts'
+import type { Application, Call, Contract, Hex, SeededRandom } from '../api/application.ts'
 import { Deployment } from './deployment.ts'
 import { checkPoker } from './invariants/poker.ts'
 

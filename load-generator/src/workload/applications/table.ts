@@ -1,4 +1,4 @@
-import { crossShardField } from '../profiles/fields.ts'
+import { crossShardField } from '../api/fields.ts'
 
 /**
  * The built-in applications, by the name of their profile. `load` imports one on first use, since

@@ -1,6 +1,12 @@
 import artefact from '@shardnet/contracts/token.json' with { type: 'json' }
 import { must } from '@shardnet/protocol/primitives'
-import type { Application, ApplicationContext, Contract, Findings, Log } from './application.ts'
+import type {
+  Application,
+  ApplicationContext,
+  Contract,
+  Findings,
+  Log,
+} from '../api/application.ts'
 
 const TOKENS_PER_SENDER = 10n ** 18n
 const AMOUNT_MAX = 100

@@ -5,9 +5,9 @@ import {
   countField,
   crossShardField,
   PAYLOAD_BYTES_MAX,
-} from './fields.ts'
+} from '../api/fields.ts'
 import { PaymentSource } from './payments.ts'
-import { profileOf } from './profile.ts'
+import { profileOf } from '../api/profile.ts'
 
 /** The profile of transfers that carry data, as a data availability layer would see them. */
 export const blob = profileOf({

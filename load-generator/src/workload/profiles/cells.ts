@@ -1,13 +1,13 @@
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { Random } from '@shardnet/protocol/primitives'
-import { countField, shareField } from './fields.ts'
+import { countField, shareField } from '../api/fields.ts'
 import {
   draftKind,
   profileOf,
   type Draft,
   type DraftSource,
   type SourceContext,
-} from './profile.ts'
+} from '../api/profile.ts'
 
 /**
  * Reads and writes of registers, for checks of consistency. Every written value is another one

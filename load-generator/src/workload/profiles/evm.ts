@@ -1,8 +1,8 @@
-import { ChainSpec } from '../../chain/spec.ts'
+import { ChainSpec } from './chain-spec.ts'
 import { applications } from '../applications/table.ts'
-import { countField } from './fields.ts'
+import { countField } from '../api/fields.ts'
 import { moduleProfile } from './module.ts'
-import type { Field } from './profile.ts'
+import type { Field } from '../api/profile.ts'
 
 const contract: Field<string | undefined, string | undefined> = {
   schema: ChainSpec.shape.contract

@@ -1,5 +1,5 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { accountsField, dealsField, crossShardField, shareField } from './fields.ts'
+import { accountsField, dealsField, crossShardField, shareField } from '../api/fields.ts'
 import { PaymentSource } from './payments.ts'
 import {
   draftKind,
@@ -7,7 +7,7 @@ import {
   type Draft,
   type DraftSource,
   type SourceContext,
-} from './profile.ts'
+} from '../api/profile.ts'
 
 /** The highest bid, after which bids start at 1 again, so that accounts do not run dry. */
 const BID_MAX = 1_000

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { checkedDurationMs, Duration } from '../../duration.ts'
+import { checkedDurationMs, Duration } from '../../common/duration.ts'
 import { must, Random } from '@shardnet/protocol/primitives'
-import { profileOf, type DraftSource, type Field, type SourceContext } from './profile.ts'
+import { profileOf, type DraftSource, type Field, type SourceContext } from '../api/profile.ts'
 import { simpleFields, simplePayloadBytesMax, simpleSources } from './simple-sources.ts'
 import { simpleProfileNames, type SimpleProfileName } from './table.ts'
 

@@ -5,12 +5,12 @@ import { dirname, isAbsolute, join } from 'node:path'
 import { inspect, types } from 'node:util'
 import { constants, createContext, runInContext, runInNewContext } from 'node:vm'
 import { z } from 'zod'
-import type { LoadProblem } from '../../network.ts'
-import type { Application } from '../applications/application.ts'
-import { ArrivalClock } from '../arrival-clock.ts'
-import type { Profile as OwnProfile, ProfileContext, Transaction } from '../own-profile.ts'
+import type { LoadProblem } from '../../common/network.ts'
+import type { Application } from '../api/application.ts'
+import { ArrivalClock } from '../arrivals/arrival-clock.ts'
+import type { Profile as OwnProfile, ProfileContext, Transaction } from '../api/own-profile.ts'
 import type { OpenFile } from '../replay/transfer-reader.ts'
-import { WorkloadError } from '../workload-error.ts'
+import { WorkloadError } from '../../common/workload-error.ts'
 import {
   type AccountSpace,
   type Draft,
@@ -21,7 +21,7 @@ import {
   profileOf,
   type SourceContext,
   unitTransfer,
-} from './profile.ts'
+} from '../api/profile.ts'
 
 type Options = ProfileContext['options']
 

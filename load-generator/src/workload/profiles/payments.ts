@@ -5,7 +5,7 @@ import {
   countField,
   crossShardField,
   PAYLOAD_BYTES_MAX,
-} from './fields.ts'
+} from '../api/fields.ts'
 import { popularityOf, type Popularity } from './popularity.ts'
 import {
   draftKind,
@@ -14,7 +14,7 @@ import {
   type Draft,
   type DraftSource,
   type SourceContext,
-} from './profile.ts'
+} from '../api/profile.ts'
 
 const AMOUNT_MAX = 100
 

@@ -1,7 +1,7 @@
 import { must, Random } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
-import type { LoadProblem } from '../../network.ts'
-import { countField } from './fields.ts'
+import type { LoadProblem } from '../../common/network.ts'
+import { countField } from '../api/fields.ts'
 import {
   type AccountSpace,
   type DraftSource,
@@ -10,7 +10,7 @@ import {
   type Replay,
   type SourceContext,
   unitTransfer,
-} from './profile.ts'
+} from '../api/profile.ts'
 
 /** The most transfers that a replay takes from its files. */
 export const REPLAY_ROWS_MAX = 5_000_000

@@ -1,4 +1,11 @@
-import type { DraftSource, Field, Fields, Profile, Settings, SourceContext } from './profile.ts'
+import type {
+  DraftSource,
+  Field,
+  Fields,
+  Profile,
+  Settings,
+  SourceContext,
+} from '../api/profile.ts'
 import { simpleProfileNames, simpleProfiles, type SimpleProfileName } from './table.ts'
 
 type UnionToIntersection<U> = (U extends unknown ? (union: U) => void : never) extends (

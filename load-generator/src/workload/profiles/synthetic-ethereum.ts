@@ -1,6 +1,6 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { shareField } from './fields.ts'
-import { profileOf, unitTransfer } from './profile.ts'
+import { shareField } from '../api/fields.ts'
+import { profileOf, unitTransfer } from '../api/profile.ts'
 
 /**
  * The profile of random transfers with one hot payer and one hot payee. The default shares are

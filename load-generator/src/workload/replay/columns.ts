@@ -1,4 +1,4 @@
-import { quoted, WorkloadError } from '../workload-error.ts'
+import { quoted, WorkloadError } from '../../common/workload-error.ts'
 import type { CsvRow } from './csv-rows.ts'
 
 /** Each column's header names in XBlock, ethereum-etl, BigQuery and cryo, normalised by `plain`. */

@@ -1,5 +1,5 @@
 import { CsvError, parse } from 'csv-parse/sync'
-import { quoted, WorkloadError } from '../workload-error.ts'
+import { quoted, WorkloadError } from '../../common/workload-error.ts'
 
 /** The cells of one line of a CSV file. */
 export interface CsvRow {

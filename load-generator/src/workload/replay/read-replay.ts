@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
-import type { Replay } from '../profiles/profile.ts'
-import { WorkloadError } from '../workload-error.ts'
+import type { Replay } from '../api/profile.ts'
+import { WorkloadError } from '../../common/workload-error.ts'
 import { type OpenFile, type RecordedTransfer, TransferReader } from './transfer-reader.ts'
 
 /** The CSV files of a replay, and the limits on how many transfers it takes from them. */

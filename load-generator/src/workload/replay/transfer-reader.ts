@@ -1,5 +1,5 @@
-import type { LoadProblem } from '../../network.ts'
-import { quoted, WorkloadError } from '../workload-error.ts'
+import type { LoadProblem } from '../../common/network.ts'
+import { quoted, WorkloadError } from '../../common/workload-error.ts'
 import { ADDRESS, type Column, type Columns, columnsOf } from './columns.ts'
 import { type CsvRow, csvRows } from './csv-rows.ts'
 

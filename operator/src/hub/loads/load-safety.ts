@@ -14,7 +14,7 @@ const TURNED_OFF: SafetyCheck = {
   facts: [{ name: 'turned off', value: 'by spec.safetyCheck of the LoadTest' }],
 }
 
-/** Runs the safety check of a load that has ended as a Job. Returns its outcome, or what it waits for. */
+/** Runs a load's safety check as a Job. Returns its outcome, or what it waits for. */
 export async function checkSafety(host: LoadTestHost, test: RunningTest, figures: LoadFigures) {
   const { object, loadTest, loaded, job } = test
   if (!loadTest.spec.safetyCheck) return TURNED_OFF

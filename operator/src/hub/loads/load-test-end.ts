@@ -11,7 +11,7 @@ import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './lo
 import { reportProgress, reportVerdict } from './load-test-status.ts'
 import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
 
-/** Reads the generators' figures, makes the result and stores it, and gives the LoadTest its verdict. */
+/** Makes and stores the result of the generators' figures, and gives the LoadTest its verdict. */
 export async function collectResult(
   host: LoadTestHost,
   test: RunningTest,

@@ -31,7 +31,7 @@ import {
   timelineAfter,
 } from './timeline.ts'
 
-/** What the hub sees of a testnet at one time. `revision` is the Testnet's `metadata.generation`. */
+/** One look of the hub at a testnet. `revision` is the Testnet's `metadata.generation`. */
 export interface ClusterSight extends Omit<Observation, 'generation' | 'validators' | 'current'> {
   readonly status: TestnetStatus
   /** The Shards of the network that serves. */

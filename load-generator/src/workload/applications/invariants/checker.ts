@@ -1,5 +1,5 @@
 /** What the checks share. They know the contracts' rules, and import nothing of the draws. */
-import type { ApplicationContext, Contract, Findings, Log } from '../application.ts'
+import type { ApplicationContext, Contract, Findings, Log } from '../../api/application.ts'
 
 /** Checks an invariant from each chain's logs, and from views of each chain's contract. */
 export type Check = (

@@ -1,6 +1,6 @@
 import * as AbiParameters from 'ox/AbiParameters'
 import * as Hash from 'ox/Hash'
-import type { Hex } from '../application.ts'
+import type { Hex } from '../../api/application.ts'
 import { type Check, Checker, Debts, eventsOf } from './checker.ts'
 
 const COMMITTED = AbiParameters.from('address, bytes32')

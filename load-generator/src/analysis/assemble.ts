@@ -1,0 +1,238 @@
+import { certificateSchemeOf } from '@shardnet/client/genesis'
+import { entrySeatsOf } from '../counting/entries.ts'
+import type { z } from 'zod'
+import { must } from '@shardnet/protocol/primitives'
+import { style2018Of } from './block-count.ts'
+import { countingOf } from './counting.ts'
+import type { Arrivals, Phase } from '../workload/arrivals/arrivals.ts'
+import { withChain } from './chain.ts'
+import { termsOf } from '../result/terms.ts'
+import type { Criteria } from './criteria.ts'
+import { adherenceOf, LATENESS_LIMIT_MS_MIN, type ScheduleAdherence } from './generator-limit.ts'
+import type { NetworkFacts } from '../common/network.ts'
+import type { Reading } from '../resources/reading.ts'
+import { modeOf } from './mode.ts'
+import { RESULT_FORMAT, type LoadFigures } from '../result/result.ts'
+import type { ResultFact } from '../result/shapes.ts'
+import type { Resharding, Stage } from '../result/resharding-shape.ts'
+import { reconfigurationEventOf } from '../result/reconfiguration-text.ts'
+import { pauseText } from '../result/resharding-text.ts'
+import type { RunEvent } from '../result/event-shape.ts'
+import { analyseStage, epochEventsOfStages, type LoadRunEnd, pausesOf } from './stages.ts'
+import { totalOf, type Tally } from '../counting/tally.ts'
+import { unseenText } from '../result/unseen-shape.ts'
+import { isEvmWorkload, settingsOf, type Workload } from '../workload/workload.ts'
+
+type ResultPhase = LoadFigures['configuration']['arrivals']['schedule'][number]
+
+/** The configuration of a run, as `assembleFigures` analyses and reports it. */
+export interface RunRequest {
+  readonly network: NetworkFacts
+  readonly workload: Workload
+  readonly arrivals: Arrivals
+  readonly criteria: Criteria
+  readonly mode: 'open' | 'saturation'
+  /** The length of the warm-up; null to detect it from the measurements. */
+  readonly warmUpMs: number | null
+  /** When the validators of each successor network were started, in ms since the run began. */
+  readonly standbyStartsMs?: readonly number[]
+  /** The number of entry validators in a shard; by default that of `entrySeatsOf`. */
+  readonly entries?: number
+  readonly facts: readonly ResultFact[]
+  readonly command: string | null
+}
+
+/** What a run measured apart from its tally of transactions, such as validators' metrics. */
+export interface RunReadings {
+  readonly readings: readonly Reading[]
+  /** Cores that the validators share or have together; null when it is not known. */
+  readonly cores: number | null
+  readonly substitutions: number
+  readonly scenario?: LoadFigures['scenario']
+  /** How well several generators kept the schedule; derived from the tally if absent. */
+  readonly adherence?: ScheduleAdherence
+}
+
+/** The adherence of a closed-loop run, which has no schedule to fall behind. */
+const NO_SCHEDULE: ScheduleAdherence = {
+  reasons: [],
+  latenessP99Ms: null,
+  latenessLimitMs: LATENESS_LIMIT_MS_MIN,
+  unsentShare: 0,
+  isHeldBack: false,
+}
+
+/**
+ * Analyses the counts of a run: finds the window of each stage, tests for a steady state and names
+ * the bottleneck. `search` and `cost` are null.
+ */
+export function assembleFigures(
+  request: RunRequest,
+  tally: Tally,
+  end: LoadRunEnd,
+  { readings, cores, substitutions, scenario = null, adherence = adherenceOf(tally) }: RunReadings,
+): LoadFigures {
+  const kept = request.mode === 'open' ? adherence : NO_SCHEDULE
+  const run = { ...request, tally, end, readings, cores, adherence: kept }
+  const analysed = tally.stages.map((_, index) => analyseStage(run, index))
+  const stages = analysed.map((each) => each.stage)
+  const mainStage = Math.max(
+    0,
+    stages.findLastIndex((each) => each.committedPerSecond > 0),
+  )
+  const { stage, columns, firstSlice, latency } = must(analysed[mainStage], 'a run has a stage')
+  const { window, committedPerSecond, resources } = stage
+  const pauses = pausesOf(run)
+  const earlyEnd = end.earlyEnd ?? null
+  const resharding = pauses.length === 0 ? null : { stages, pauses, mainStage, earlyEnd }
+  const { reconfigurations = [] } = end
+  const series = tally.series.columns()
+  const result: LoadFigures = {
+    format: RESULT_FORMAT,
+    name: request.network.name,
+    startedAt: end.startedAt.toISOString(),
+    elapsedMs: end.elapsedMs,
+    interrupted: end.interrupted,
+    scenario,
+    resharding,
+    ...(reconfigurations.length > 0 && { reconfigurations }),
+    window,
+    offeredPerSecond: stage.offeredPerSecond,
+    committedPerSecond,
+    copies: tally.resent / Math.max(1, tally.sent),
+    counts: countsOf(tally),
+    unseen: [...(end.unseen ?? [])],
+    latency,
+    steadyState: stage.steadyState,
+    counting: countingOf({
+      committedPerSecond,
+      validators: stage.shards.length * stage.validatorsPerShard,
+      style2018: unlessJumped(end, style2018Of(columns, firstSlice, committedPerSecond)),
+      clientBytes: tally.clientBytes,
+      committed: tally.committed,
+      resources,
+    }),
+    resources,
+    bottleneck: stage.bottleneck,
+    search: null,
+    cost: null,
+    admission: answersOf(tally, end),
+    generator: generatorOf(kept, tally, end, substitutions),
+    shards: stage.shards,
+    series,
+    events: epochEventsOfStages(stages, readings, series),
+    configuration: { ...configurationOf(request, stage), ...modeOf(readings) },
+  }
+  const whole = withChain(result, end.chain)
+  const events = [
+    ...whole.events,
+    ...pauseEventsOf(resharding),
+    ...unseenEventsOf(whole),
+    ...reconfigurations.map(reconfigurationEventOf),
+  ]
+  return { ...whole, events }
+}
+
+function unseenEventsOf({ unseen, elapsedMs, chain }: LoadFigures): RunEvent[] {
+  return unseen.map((each) => {
+    const untilMs = each.untilMs ?? elapsedMs
+    const text = unseenText(each, termsOf({ chain }))
+    return { atMs: each.fromMs, untilMs, kind: 'connection', text }
+  })
+}
+
+function pauseEventsOf(resharding: Resharding | null): RunEvent[] {
+  if (resharding === null) return []
+  return resharding.pauses.map((pause) => {
+    const text = pauseText(pause, resharding)
+    return { atMs: pause.fromMs, untilMs: pause.untilMs, kind: 'pause', text }
+  })
+}
+
+/** Returns the figure, or null if the clock jumped: it compares proposers' clocks with ours. */
+function unlessJumped<Figure>({ clockJumps }: LoadRunEnd, figure: Figure): Figure | null {
+  return clockJumps.length > 0 ? null : figure
+}
+
+function countsOf(tally: Tally): LoadFigures['counts'] {
+  return {
+    scheduled: tally.scheduled,
+    sent: tally.sent,
+    committed: tally.committed,
+    committedCrossShard: tally.committedCrossShard,
+    sentDeals: tally.sentDeals,
+    committedDeals: tally.committedDeals,
+    failed: totalOf(tally.failedByCode),
+    refused: totalOf(tally.refusedByCode),
+    expired: tally.expired,
+    lost: tally.lost,
+    unobserved: tally.unobserved,
+    failedByCode: Object.fromEntries(tally.failedByCode),
+    refusedByCode: Object.fromEntries(tally.refusedByCode),
+    overdue: tally.overdue.groups,
+  }
+}
+
+function generatorOf(
+  { reasons, isHeldBack }: ScheduleAdherence,
+  tally: Tally,
+  end: LoadRunEnd,
+  substitutions: number,
+): LoadFigures['generator'] {
+  return {
+    wasLimit: reasons.length > 0,
+    ...(isHeldBack && { wasHeldBack: true }),
+    reasons: [...reasons],
+    lateness: tally.lateness.summary(),
+    substitutions,
+    clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
+  }
+}
+
+function answersOf(tally: Tally, end: LoadRunEnd): LoadFigures['admission'] {
+  return {
+    acknowledged: tally.acknowledged,
+    resent: tally.resent,
+    busy: tally.busy,
+    waited: tally.waited,
+    refusalsByCode: Object.fromEntries(tally.refusalsByCode),
+    connectionsLost: end.connectionsLost,
+    contradictions: end.contradictions,
+  }
+}
+
+function configurationOf(request: RunRequest, stage: Stage): LoadFigures['configuration'] {
+  const { network, workload, arrivals, criteria } = request
+  const [shards, { validatorsPerShard }, { protocol }] = [stage.shards.length, stage, network]
+  const { entries = entrySeatsOf(validatorsPerShard).length } = request
+  return {
+    networkId: stage.networkId,
+    shards,
+    validatorsPerShard,
+    ...(protocol && { certificates: certificateSchemeOf({ validatorsPerShard, protocol }) }),
+    // Ethereum transactions go through the RPC node.
+    ...(protocol && !isEvmWorkload(workload) && { entries }),
+    accountsPerShard: Math.round((network.accounts.shards * network.accounts.perShard) / shards),
+    workload: workloadFacts(workload),
+    arrivals: {
+      process: request.mode === 'open' ? arrivals.process : 'saturation',
+      schedule: arrivals.schedule.map(copyOf),
+    },
+    criteria: { ...criteria },
+    facts: request.facts.map((fact) => ({ ...fact })),
+    command: request.command,
+  }
+}
+
+function copyOf({ burst, ...phase }: Phase): ResultPhase {
+  return burst === undefined ? phase : { ...phase, burst: { ...burst } }
+}
+
+function workloadFacts(workload: Workload): LoadFigures['configuration']['workload'] {
+  const { profile, fee, validityHeights, seed } = workload
+  // Settings are numbers, texts and groups of them, as a document has them.
+  const settings = structuredClone(settingsOf(workload)) as Record<string, z.core.util.JSONType>
+  const replay = workload.replay === undefined ? {} : { replay: workload.replay.facts }
+  const code = workload.module === undefined ? {} : { sha256: workload.module.sha256 }
+  return { profile, fee, validityHeights, seed, settings, ...replay, ...code }
+}

@@ -1,0 +1,98 @@
+import { baseFeeText, chainLimitOf, gasOf } from './chain-limit.ts'
+import type { ChainObservation, ChainResult, EndpointLimit } from '../result/chain-shape.ts'
+import type { LoadFigures } from '../result/result.ts'
+
+/** The fraction of a run after which the base fee's trend is tested, even during the warm-up. */
+const FEE_FROM_SHARE = 0.2
+
+/** Adds what a driver saw of an EVM or CometBFT chain. Pure. */
+export function withChain(result: LoadFigures, seen: ChainObservation | undefined): LoadFigures {
+  if (seen === undefined) return result
+  const { setting, blocks, events, findings, compared, openFork, ...counted } = seen
+  const { window, steadyState, configuration } = result
+  const fromMs = Math.min(window.fromMs, FEE_FROM_SHARE * window.toMs)
+  const gas = gasOf(
+    blocks.filter(({ atMs }) => atMs > fromMs && atMs <= window.toMs),
+    steadyState.blockIntervalMs,
+    Number(setting.senders?.feeCapWei ?? Infinity),
+  )
+  const agreement = { findings, compared, openFork }
+  const chain: ChainResult = { ...setting, ...counted, agreement, gas, money: null }
+  const { profile, call, endpoints, finality, testnet } = chain
+  const clients = [...new Set(endpoints.map(({ client }) => client))].join(', ')
+  const facts = [
+    { name: 'Clients', value: clients },
+    { name: 'Finality', value: finality },
+  ]
+  return {
+    ...result,
+    chain,
+    events: [...result.events, ...events],
+    steadyState: withFeeTrend(steadyState, chain),
+    bottleneck: chainLimitOf(result, chain),
+    configuration: {
+      ...configuration,
+      shards: testnet?.shards ?? configuration.shards,
+      workload: {
+        ...configuration.workload,
+        profile: testnet ? configuration.workload.profile : profile,
+        fee: 0,
+        validityHeights: 0,
+        settings: { ...call },
+      },
+      facts: [...(testnet ? [] : facts), ...configuration.facts],
+    },
+  }
+}
+
+/** Marks a run as not steady if its base fee rose, which rate and backlog do not show. */
+function withFeeTrend(state: LoadFigures['steadyState'], { gas }: ChainResult): typeof state {
+  if (gas === null || (gas.baseFee?.trend ?? 'level') === 'level') return state
+  const { causes, reasons } = state.kind === 'notSteady' ? state : { causes: [], reasons: [] }
+  return {
+    ...state,
+    kind: 'notSteady',
+    causes: ['baseFeeRises', ...causes],
+    reasons: [baseFeeText(gas), ...reasons],
+  }
+}
+
+/** Merges the observations of two generators or chains. It keeps the blocks of the first. */
+export function mergeObservations(
+  one: ChainObservation,
+  other: ChainObservation,
+): ChainObservation {
+  const lostByCause = { ...one.lostByCause }
+  for (const [cause, lost] of Object.entries(other.lostByCause))
+    lostByCause[cause] = (lostByCause[cause] ?? 0) + lost
+  const answersMs = [one, other].flatMap(({ answerP90Ms }) => answerP90Ms ?? [])
+  return {
+    ...other,
+    ...one,
+    lostByCause,
+    limits: limitsOfBoth(one.limits, other.limits),
+    dropped: one.dropped + other.dropped,
+    reorganisations: Math.max(one.reorganisations, other.reorganisations),
+    answerP90Ms: answersMs.length === 0 ? null : Math.max(...answersMs),
+    findings: [...new Set([...one.findings, ...other.findings])],
+    openFork: one.openFork ?? other.openFork,
+  }
+}
+
+/**
+ * Merges the limits that two generators met. Rejected calls add up, but the pauses overlap, so the
+ * longer one counts.
+ */
+function limitsOfBoth(one: EndpointLimit[], other: EndpointLimit[]): EndpointLimit[] {
+  const byEndpoint = new Map<string, EndpointLimit>()
+  for (const limit of [...one, ...other]) {
+    const { sends = 0, reads = 0, waitedMs = 0 } = byEndpoint.get(limit.endpoint) ?? {}
+    const sums = { sends: sends + limit.sends, reads: reads + limit.reads }
+    byEndpoint.set(limit.endpoint, {
+      ...limit,
+      ...sums,
+      waitedMs: Math.max(waitedMs, limit.waitedMs),
+    })
+  }
+  return [...byEndpoint.values()]
+}

@@ -1,0 +1,47 @@
+import { type Arrivals, curveOf, peakRate, scheduleMs } from '../workload/arrivals/arrivals.ts'
+import { STEADY_RUN_MS_MIN } from '../counting/slices.ts'
+import type { CriteriaSpec } from './criteria.ts'
+import type { LoadProblem } from '../common/network.ts'
+
+/** The largest relative change of the planned rate in a run's second half that is still steady. */
+const PLANNED_DRIFT_MAX = 0.05
+
+/**
+ * Finds criteria that no run of the schedule can meet: a committed rate above its peak, or `steady:
+ * true` with a schedule that is too short or changes its rate.
+ */
+export function contradictionsOfCriteria(
+  criteria: CriteriaSpec,
+  arrivals: Arrivals,
+): readonly LoadProblem[] {
+  if (arrivals.schedule.length === 0) return []
+  const problems: LoadProblem[] = []
+  const peak = peakRate(arrivals)
+  const { committedPerSecondMin, steady } = criteria
+  if (committedPerSecondMin !== undefined && committedPerSecondMin > peak) {
+    problems.push({
+      path: 'spec.criteria.committedPerSecondMin',
+      expected: `at most ${peak}, the highest rate of spec.arrivals.schedule`,
+      got: String(committedPerSecondMin),
+    })
+  }
+  if (steady === true) problems.push(...unsteadyByPlan(arrivals))
+  return problems
+}
+
+function unsteadyByPlan(arrivals: Arrivals): readonly LoadProblem[] {
+  const path = 'spec.criteria.steady'
+  const totalMs = scheduleMs(arrivals)
+  if (totalMs < STEADY_RUN_MS_MIN) {
+    const expected = `false, or a schedule of at least ${STEADY_RUN_MS_MIN / 1_000}s: a shorter run cannot show a steady state`
+    return [{ path, expected, got: `true with a schedule of ${totalMs / 1_000}s` }]
+  }
+  // Not the warm-up, which is cut off within the first half.
+  const curve = curveOf(arrivals.schedule)
+  const rateIn = (from: number, to: number): number =>
+    (4_000 * (curve.countAt(to * totalMs) - curve.countAt(from * totalMs))) / totalMs
+  const [third, last] = [rateIn(0.5, 0.75), rateIn(0.75, 1)]
+  if (Math.abs(last - third) <= PLANNED_DRIFT_MAX * third) return []
+  const expected = 'false, or one rate in the second half of spec.arrivals.schedule'
+  return [{ path, expected, got: `true with ${Math.round(third)}/s, then ${Math.round(last)}/s` }]
+}

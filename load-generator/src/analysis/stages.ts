@@ -1,0 +1,236 @@
+import { must } from '@shardnet/protocol/primitives'
+import { areBlocksSlow, averagedOverBlock } from './block-average.ts'
+import { bottleneckOf } from './bottleneck.ts'
+import { epochEventsOf } from './epoch-events.ts'
+import { type ScheduleAdherence, UNSENT_SHARE_MAX } from './generator-limit.ts'
+import { latencyByKindOf, mergedLatency } from './kind-latency.ts'
+import { resourcesOf } from './resource-use.ts'
+import { steadyStateOf } from './steady-state.ts'
+import type { KindLatencies } from '../counting/kind-latencies.ts'
+import type { PauseRecord } from '../counting/pause-log.ts'
+import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
+import type { StageTally } from '../counting/stage-tally.ts'
+import type { Tally } from '../counting/tally.ts'
+import type { ClockJump } from './clock-watch.ts'
+import type { ChainObservation } from '../result/chain-shape.ts'
+import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
+import type { Unseen } from '../result/unseen-shape.ts'
+import type { NetworkFacts } from '../common/network.ts'
+import { readingsOfStage, type Reading } from '../resources/reading.ts'
+import { modeOf } from './mode.ts'
+import type { EarlyEnd, Pause, Stage } from '../result/resharding-shape.ts'
+import type { LoadResult } from '../result/result.ts'
+import type { RunEvent } from '../result/event-shape.ts'
+import type { SeriesColumns } from '../result/series-shape.ts'
+import type { SteadyState } from '../result/steady-state-shape.ts'
+
+/** What a finished run knows beside its tally. */
+export interface LoadRunEnd {
+  /** What was observed of an EVM or CometBFT chain. */
+  readonly chain?: ChainObservation | undefined
+  readonly startedAt: Date
+  readonly elapsedMs: number
+  /** When the sending stopped. */
+  readonly stoppedMs: number
+  readonly interrupted: boolean
+  /** Absent unless a resharding ended the run. */
+  readonly earlyEnd?: EarlyEnd | undefined
+  /** The height of each shard of the first network, at the start of the run. */
+  readonly heightsFirst: readonly number[]
+  /** The height of each shard of the last network, at the end of the run. */
+  readonly heightsLast: readonly number[]
+  readonly connectionsLost: number
+  readonly contradictions: number
+  readonly unseen?: readonly Unseen[]
+  readonly reconfigurations?: Reconfiguration[] | undefined
+  readonly clockJumps: readonly ClockJump[]
+}
+
+/** What the stages of a run are analysed from. */
+export interface CountedRun {
+  readonly network: NetworkFacts
+  /** The warm-up of the first stage; null to detect it, as is done for every later stage. */
+  readonly warmUpMs: number | null
+  readonly standbyStartsMs?: readonly number[]
+  readonly tally: Tally
+  readonly end: LoadRunEnd
+  readonly readings: readonly Reading[]
+  readonly cores: number | null
+  readonly adherence: ScheduleAdherence
+}
+
+/** A stage, with the data that further figures of its window come from. */
+export interface AnalysedStage {
+  readonly stage: Stage
+  readonly columns: SliceColumns
+  readonly firstSlice: number
+  readonly latency: LoadResult['latency']
+}
+
+/** The part of a stage that figures are taken from, with the figures. */
+interface Measured {
+  readonly window: Stage['window']
+  readonly committed: number
+  readonly scheduled: number
+  readonly latency: KindLatencies
+  readonly firstSlice: number
+}
+
+/** Finds the window of one stage, tests it for a steady state and names its bottleneck. Pure. */
+export function analyseStage(run: CountedRun, index: number): AnalysedStage {
+  const { tally, end, adherence } = run
+  const counted = must(tally.stages[index], 'a stage of the run')
+  const { fromMs } = counted
+  const last = tally.pauses.all.findLast((pause) => pause.stage === index && !isCancelled(pause))
+  const untilMs = Math.min(tally.window.toMs, undisturbedUntilMs(run, fromMs, last))
+  const { blockIntervalMs } = counted
+  const isSlow = blockIntervalMs !== null && areBlocksSlow(blockIntervalMs)
+  const observed = counted.slices.columns(Math.max(0, untilMs - fromMs))
+  const columns = isSlow ? averagedOverBlock(observed, blockIntervalMs) : observed
+  const warmUpMs = index === 0 ? run.warmUpMs : null
+  // The pause before it lasts until the first commits, which come after the first sends.
+  const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
+  const warmUpMsMin = Math.max(0, (before?.untilMs ?? 0) - fromMs)
+  const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
+  const steadyState = steadyStateOf({
+    columns,
+    warmUpMs,
+    warmUpMsMin,
+    blockIntervalMs,
+    generatorReasons,
+  })
+  const measured =
+    warmUpMs === null || last !== undefined || isSlow
+      ? slicedWindow(columns, steadyState, fromMs)
+      : askedWindow(tally, columns)
+  const { window, firstSlice } = measured
+  const byKind = latencyByKindOf(measured.latency, columns, steadyState)
+  const all = measured.latency.together()
+  const latency = { byKind, summary: all.summary(), bins: all.bins(), encoded: all.encoded() }
+  const seconds = (window.toMs - window.fromMs) / 1_000
+  const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
+  const resources = resourcesOf(readingsOfStage(run.readings, index), window, run.cores)
+  const { networkId, validatorsPerShard } = counted.successor ?? run.network
+  const stage: Stage = {
+    networkId,
+    validatorsPerShard,
+    shards: shardsOf(counted, end),
+    fromMs,
+    toMs: last?.drainedMs ?? end.elapsedMs,
+    window,
+    offeredPerSecond: perSecond(measured.scheduled),
+    committedPerSecond: perSecond(measured.committed),
+    latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
+    steadyState: shifted(steadyState, fromMs),
+    resources,
+    bottleneck: bottleneckOf({
+      resources,
+      validators: counted.sentByShard.length * validatorsPerShard,
+      isDense: modeOf(run.readings).mode === 'dense',
+      isOneOfStages: tally.stages.length > 1,
+      latenessP99Ms: adherence.latenessP99Ms,
+      latenessLimitMs: adherence.latenessLimitMs,
+      unsentShare: adherence.unsentShare,
+      isHeldBack: adherence.isHeldBack,
+      unsentLimit: UNSENT_SHARE_MAX,
+    }),
+  }
+  return { stage, columns, firstSlice, latency }
+}
+
+/** The shortest window that is left when a stage is cut off at its successor's start. */
+const UNDISTURBED_MS_MIN = 10_000
+
+/** The end of a stage's window: the start of its successor's validators, or else the pause. */
+function undisturbedUntilMs(run: CountedRun, fromMs: number, last?: PauseRecord): number {
+  if (last === undefined) return Number.POSITIVE_INFINITY
+  const startsMs = (run.standbyStartsMs ?? []).filter((ms) => ms >= fromMs)
+  const untilMs = Math.min(last.stoppedMs, ...startsMs)
+  return untilMs - fromMs >= UNDISTURBED_MS_MIN ? untilMs : last.stoppedMs
+}
+
+/** The pauses of a run, as its result lists them. */
+export function pausesOf({ tally, end }: CountedRun): Pause[] {
+  return tally.pauses.all.map((pause) => {
+    const { stage, fromMs, drainedMs, resumedMs, waited, expired, dealsTimedOut } = pause
+    const commitsMs = pause.firstCommitsMs.filter((ms) => ms !== null)
+    return {
+      stage,
+      outcome: resumedMs === null ? 'unfinished' : isCancelled(pause) ? 'cancelled' : 'resharded',
+      fromMs,
+      drainedMs,
+      resumedMs,
+      untilMs: Math.max(resumedMs ?? end.elapsedMs, ...commitsMs),
+      waited,
+      latencyMaxMs: pause.latencyMaxMs > 0 ? pause.latencyMaxMs : null,
+      expired,
+      dealsTimedOut,
+    }
+  })
+}
+
+/** The epoch ends of all stages. Heights begin anew with each, so each has its own rows. */
+export function epochEventsOfStages(
+  stages: readonly Stage[],
+  readings: readonly Reading[],
+  { timeMs, heights, intervalMs }: Pick<SeriesColumns, 'timeMs' | 'heights' | 'intervalMs'>,
+): RunEvent[] {
+  const rowOf = (stage?: Stage) => stage && Math.floor(stage.fromMs / intervalMs)
+  return stages.flatMap((stage, index) => {
+    const rows = [rowOf(stage), rowOf(stages[index + 1])] as const
+    const series = { timeMs: timeMs.slice(...rows), heights: heights.slice(...rows) }
+    // A successor's first epoch is one block, which belongs to the pause.
+    const first = stage.shards.map(({ heightFirst }) => (index === 0 ? heightFirst : 1))
+    return epochEventsOf(readingsOfStage(readings, index), series, first)
+  })
+}
+
+function isCancelled({ drainedMs, resumedMs }: PauseRecord): boolean {
+  return drainedMs === null && resumedMs !== null
+}
+
+/** The whole slices after the warm-up. */
+function slicedWindow(columns: SliceColumns, { warmUpMs }: SteadyState, fromMs: number): Measured {
+  const { sliceMs, latency } = columns
+  const firstSlice = Math.min(latency.length, Math.ceil(warmUpMs / sliceMs))
+  const after = (counts: readonly number[]): number =>
+    counts.slice(firstSlice * STEPS_PER_SLICE).reduce((sum, count) => sum + count, 0)
+  return {
+    window: { fromMs: fromMs + firstSlice * sliceMs, toMs: fromMs + latency.length * sliceMs },
+    committed: after(columns.committed),
+    scheduled: after(columns.offered),
+    latency: mergedLatency(columns, firstSlice),
+    firstSlice,
+  }
+}
+
+/** The window that was asked for, to the millisecond. */
+function askedWindow(tally: Tally, columns: SliceColumns): Measured {
+  const { window } = tally
+  return {
+    window,
+    committed: tally.committedInWindow,
+    scheduled: tally.scheduledInWindow,
+    latency: tally.latency,
+    firstSlice: Math.min(columns.latency.length, Math.ceil(window.fromMs / columns.sliceMs)),
+  }
+}
+
+/** Shifts the times of a steady state from a stage's clock to the run's. */
+function shifted(state: SteadyState, byMs: number): SteadyState {
+  const batches = state.batches && {
+    ...state.batches,
+    fromMs: state.batches.fromMs.map((ms) => ms + byMs),
+  }
+  return { ...state, warmUpMs: state.warmUpMs + byMs, batches }
+}
+
+function shardsOf(stage: StageTally, end: LoadRunEnd): Stage['shards'] {
+  return stage.sentByShard.map((sent, shard) => ({
+    shard,
+    heightFirst: stage.successor === null ? (end.heightsFirst[shard] ?? 0) : 0,
+    heightLast: (stage.heightsLast ?? end.heightsLast)[shard] ?? 0,
+    sent,
+    committed: stage.committedByShard[shard] ?? 0,
+  }))
+}

@@ -1,2 +1,0 @@
-/** Loads on EVM and CometBFT chains. Ethereum's libraries are imported on first use. */
-export { refundSenders, runChainLoad } from './load.ts'

@@ -1,0 +1,62 @@
+import type { ProtocolParameters } from '@shardnet/client/genesis'
+import type { Target } from '@shardnet/node/follow'
+import type { Hash } from '@shardnet/protocol/primitives'
+
+/** The identity and size of a testnet, as a result reports them. */
+export interface NetworkFacts {
+  /** The testnet's name for reports. */
+  readonly name: string
+  readonly networkId: Hash
+  readonly shards: number
+  readonly validatorsPerShard: number
+  /** The certificate scheme of the testnet's genesis; absent for a chain that is not shardnet's. */
+  readonly protocol?: Pick<ProtocolParameters, 'certificates'>
+  /**
+   * As the genesis has it: `shards` is that of the first generation, for which the accounts were
+   * made and named. After a resharding an account lies in the shard that owns its slot.
+   */
+  readonly accounts: { readonly shards: number; readonly perShard: number }
+}
+
+/** A testnet's identity and size, with the genesis accounts that a load pays from. */
+export interface LoadNetwork extends NetworkFacts {
+  /** Public seed that the accounts' keys derive from. */
+  readonly genesisSeed: string
+  /** The genesis accounts, in rows of 64 bytes: public key (32), then address (32). */
+  readonly accountTable: Uint8Array
+}
+
+/**
+ * Looks up the validators of the network that replaces `predecessor` in a resharding. It resolves
+ * with a target for every seat, or with none while that network is unknown. A load polls until f +
+ * 1 validators of each shard serve, and accepts only those whose network id is `successor`.
+ */
+export type FindSuccessor = (
+  predecessor: Hash,
+  signal: AbortSignal,
+  successor: Hash,
+) => Promise<readonly Target[]>
+
+export const ACCOUNT_ROW_BYTES = 64
+
+/**
+ * A run cannot start or go on because of the testnet or the generator's machine; `code` says why.
+ */
+export class LoadError extends Error {
+  override readonly name = 'LoadError'
+  readonly code: 'unreachable' | 'wrongNetwork' | 'tooManyTransactions' | 'signing' | 'accounts'
+
+  constructor(code: LoadError['code'], message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.code = code
+  }
+}
+
+/** Why a load cannot run: the path of a `LoadTest` field, what it has to be, and what it is. */
+export interface LoadProblem {
+  readonly path: string
+  readonly expected: string
+  readonly got: string
+  /** A value of the field that solves the problem, if one is known. */
+  readonly suggested?: string
+}

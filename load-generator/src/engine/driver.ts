@@ -1,0 +1,159 @@
+import type { Target } from '@shardnet/node/follow'
+import type { Tally } from '../counting/tally.ts'
+import type { NetworkFacts } from '../common/network.ts'
+import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
+import type { ChainObservation } from '../result/chain-shape.ts'
+import type { ScenarioResult } from '../result/scenario-shape.ts'
+import type { Unseen } from '../result/unseen-shape.ts'
+import type { Arrivals } from '../workload/arrivals/arrivals.ts'
+import type { Share } from '../workload/share.ts'
+import type { Workload } from '../workload/workload.ts'
+
+/**
+ * What one run needs of a chain. The engine keeps the schedule, the clock and the counting. A
+ * driver owns the bytes, the connections and the meaning of "committed".
+ *
+ * The engine calls `prepare`, then `send` every 10 ms until the schedule ends, then `drain` every
+ * 10 ms, then `end`. It always calls `close`, also after an error. For each arrival that it takes,
+ * the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly once.
+ */
+export interface Driver {
+  /** Commits that a reorganisation may still undo, for the live view. The tally gets them later. */
+  readonly provisional?: Pick<Tally, 'committed' | 'latency'> | undefined
+  /** The gas figures of the newest block, on a chain that has gas. */
+  readonly gas?: BlockGas | undefined
+  /** Connects, and signs what has to be signed before the clock starts. */
+  prepare(): Promise<void>
+  /**
+   * Sends the arrivals that are due. An arrival that it cannot send yet stays in `due`, and its
+   * latency runs. Returns false when the driver has no more transactions to send.
+   */
+  send(due: DueArrivals): boolean
+  /** Called every 100 ms, to expire transactions and to send others again. */
+  sweep(): void
+  /** Called after the schedule. Returns true when nothing is left to wait for. */
+  drain(): boolean
+  /** The confirmed height of each shard. */
+  heights(): readonly number[]
+  /** Counts what is in flight; called once for each `sweep`. */
+  inFlight(): InFlight
+  /** What a pause waits for, in words. Only a driver that reports pauses needs it. */
+  waitsFor?(): string
+  /**
+   * Ends what is still in flight. A transaction is lost if it was sent by `sentByMs`, so that it
+   * had its full time, and the driver could see what became of it. All others are unobserved.
+   */
+  end(sentByMs: number): DriverEnd
+  /** Releases connections and threads. */
+  close(): Promise<void>
+}
+
+/**
+ * Creates the driver of one run. A search calls it for every trial, so state that has to outlive a
+ * run, such as nonces, belongs to this function.
+ * @throws {LoadError} when the chain cannot carry the demand.
+ */
+export type OpenDriver = (context: DriverContext) => Driver
+
+/** What the engine gives a driver. */
+export interface DriverContext {
+  readonly workload: Workload
+  readonly demand: Demand
+  /** The most transactions in flight; a driver may have a lower bound of its own. */
+  readonly inFlightMax: number
+  readonly tally: Tally
+  readonly clock: Clock
+  readonly changes: NetworkChanges
+  readonly signal: AbortSignal
+}
+
+/**
+ * How a driver tells the engine of a resharding, once the clock has started: `onPause`, then
+ * `onResume` with null if it is cancelled, or `onDrained` and `onResume` with the successor.
+ */
+export interface NetworkChanges {
+  /** The network takes no transactions. The driver takes no arrivals until it resumes. */
+  onPause(): void
+  /** The network has ended for good at these heights, and nothing is in flight any more. */
+  onDrained(heights: readonly number[]): void
+  onResume(next: NextNetwork | null): void
+  /** The run cannot follow the resharding. */
+  onAbort(reason: string): void
+}
+
+/** The network that a run goes on with. */
+export interface NextNetwork {
+  readonly network: NetworkFacts
+  readonly targets: readonly Target[]
+}
+
+/** The transactions that a run will ask for, so that a driver can sign them in time. */
+export type Demand =
+  | {
+      readonly mode: 'open'
+      readonly arrivals: Arrivals
+      /** The part of the arrivals that this generator sends. */
+      readonly share: Share
+      /** Everything is to be signed before the clock starts, even at a low rate. */
+      readonly signsBefore: boolean
+    }
+  | {
+      readonly mode: 'saturation'
+      /** Transactions to sign before the clock starts. */
+      readonly signedCount: number
+      /** Transactions of the whole run; infinity where only the time ends it. */
+      readonly totalCount: number
+    }
+
+/** The monotonic clock of a run. */
+export interface Clock {
+  readonly isStarted: boolean
+  /** Milliseconds since the start of the schedule; zero before it. */
+  nowMs(): number
+}
+
+/** What `DueArrivals.take` returns while no arrival is due. */
+export const NOTHING_DUE = -1
+
+/** The arrivals of the schedule, in order. */
+export interface DueArrivals {
+  /** Removes the next arrival if it is due, and returns its scheduled time or `NOTHING_DUE`. */
+  take(nowMs: number): number
+}
+
+/** The gas of one block; `baseFee` is in wei, and null without EIP-1559. */
+export interface BlockGas {
+  readonly used: number
+  readonly limit: number
+  readonly baseFee: bigint | null
+}
+
+/** Transactions that were sent and have no final status. */
+export interface InFlight {
+  readonly count: number
+  /** Those in flight that a validator holds durably and no block has ordered. */
+  readonly acknowledged: number
+  /** Those in flight that are debited and wait for a credit in another shard. */
+  readonly receipts: number
+  /** Whether the limit on transactions in flight is reached, so that arrivals have to wait. */
+  readonly isFull?: boolean
+}
+
+/** What a driver reports at the end of a run, beside the tally. */
+export interface DriverEnd {
+  /** What was observed of an EVM or CometBFT chain; absent for a testnet. */
+  readonly chain?: ChainObservation | undefined
+  /** The confirmed height of each shard when the driver had connected. */
+  readonly heightsFirst: readonly number[]
+  readonly connectionsLost: number
+  /** Validators that reported two different blocks for one height. */
+  readonly contradictions: number
+  /** The times in which a shard could not be seen; none if left out. */
+  readonly unseen?: readonly Unseen[]
+  /** The changes of the committees; none if left out. */
+  readonly reconfigurations?: Reconfiguration[]
+  /** Transactions whose payer was replaced because it had too many in flight. */
+  readonly substitutions: number
+  /** Null unless the workload is an application with an invariant. */
+  readonly scenario: ScenarioResult | null
+}

@@ -1,0 +1,13 @@
+/** The counting of a run and its result, for a load that does not come from this generator. */
+export { assembleFigures, type RunRequest } from '../analysis/assemble.ts'
+export type { LoadFigures, LoadResult } from '../result/result.ts'
+export { Tally, type TallyRecord, totalOf } from '../counting/tally.ts'
+export { CONFIDENCE } from '../analysis/distributions.ts'
+export { trendOf } from '../analysis/trend-test.ts'
+export type { Search, Trial } from '../result/search-shape.ts'
+export { afterTrial, type SearchOptions, searchResult, startSearch } from '../search/search.ts'
+export type { TrialFigures } from '../search/objective.ts'
+export { searchCriteria, searchInRegions, searchPlanOf } from '../search/search-spec.ts'
+export { trialFiguresOf } from '../search/trial-figures.ts'
+export { loadResultOf } from '../verdict/verdict.ts'
+export { entrySeatsOf } from '../counting/entries.ts'

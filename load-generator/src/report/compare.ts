@@ -1,0 +1,365 @@
+import { z } from 'zod'
+import { CONFIDENCE, studentQuantile95 } from '../analysis/distributions.ts'
+import { meanOf, varianceOf } from '../analysis/moments.ts'
+import { estimateOf } from '../analysis/batch-means.ts'
+import { figureMarksOf } from '../verdict/caveats.ts'
+import { KindSummary, latencyKinds, type LatencyKind } from '../result/latency-shape.ts'
+import type { LoadResult } from '../result/result.ts'
+import type { Estimate } from '../result/shapes.ts'
+import { expectedCount, scheduleMs } from '../workload/arrivals/arrivals.ts'
+
+/** Version of what `report diff --json` writes. */
+const COMPARISON_FORMAT = 2
+
+const side = z.strictObject({
+  value: z.number(),
+  runs: z.int().min(1),
+  uncertainty: z
+    .number()
+    .min(0)
+    .nullable()
+    .describe('Standard error of the value; null if it cannot be estimated.'),
+})
+
+const Metric = z.strictObject({
+  name: z.enum(['committedPerSecond', 'p50Ms', 'p99Ms', 'kneePerSecond', 'perCoreSecondUsed']),
+  kind: KindSummary.shape.kind.optional().describe('The kind of transaction, for a latency.'),
+  before: side,
+  after: side,
+  effect: z
+    .strictObject({ value: z.number(), low: z.number(), high: z.number(), confidence: z.number() })
+    .describe('Relative change from the first side to the second.'),
+  outcome: z.enum(['better', 'worse', 'same', 'cannotTell']),
+  text: z.string(),
+})
+
+/**
+ * Schema of what `compare` returns and `report diff --json` writes: each metric's change and
+ * outcome.
+ */
+export const Comparison = z.strictObject({
+  format: z.literal(COMPARISON_FORMAT),
+  method: z.string(),
+  tolerance: z.number().describe('A relative change below this fraction counts as no change.'),
+  before: z.array(z.string()),
+  after: z.array(z.string()),
+  metrics: z.array(Metric),
+  differences: z
+    .array(
+      z.strictObject({ name: z.string(), before: z.array(z.string()), after: z.array(z.string()) }),
+    )
+    .describe(
+      'Facts, such as image or machines, that are not the same in all runs: the values of each side.',
+    ),
+  warnings: z.array(z.string()).describe('Why the sides may not be comparable.'),
+  outcome: z.enum(['better', 'worse', 'same', 'cannotTell']),
+})
+export type Comparison = z.infer<typeof Comparison>
+type ComparedMetric = Comparison['metrics'][number]
+
+/** A result with the name, such as its file, under which a comparison lists it. */
+export interface NamedResult {
+  readonly name: string
+  readonly result: LoadResult
+}
+
+/** The default tolerance: a relative change below it counts as no change. */
+const TOLERANCE = 0.02
+const METHOD =
+  'Welch’s t interval of the difference; the sample is the runs of a side that has two or more, else the batch means of its one run'
+
+/**
+ * Compares two sides of one or more runs each. A metric is worse when its whole interval lies on
+ * the bad side of the tolerance, the same when it lies within, and cannot be told when it reaches
+ * over an edge. The sides are as bad as their worst metric; one that committed nothing is worse
+ * without any, and so is the only side that lost transactions. Of sides that were offered different
+ * rates, only the knee is judged.
+ *
+ * B. L. Welch, "The generalization of Student's problem when several different population variances
+ * are involved", Biometrika 34, 1947; S. Kounev, K.-D. Lange, J. von Kistowski, "Systems
+ * Benchmarking", 2020, chapter 5.
+ */
+export function compare(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+  tolerance = TOLERANCE,
+): Comparison {
+  const metrics = METRICS.flatMap((metric) => comparedMetric(metric, before, after, tolerance))
+  const isSameRate = offeredText(before) === offeredText(after)
+  const isJudged = ({ name }: ComparedMetric) => isSameRate || name === 'kneePerSecond'
+  const byLoss = isSameRate ? lossOutcome(before, after) : null
+  return {
+    format: COMPARISON_FORMAT,
+    method: METHOD,
+    tolerance,
+    before: before.map(({ name }) => name),
+    after: after.map(({ name }) => name),
+    metrics: metrics.map((each) => (isJudged(each) ? each : { ...each, outcome: 'cannotTell' })),
+    differences: differencesOf(before, after),
+    warnings: warningsOf(before, after),
+    outcome: silenceOutcome(before, after) ?? byLoss ?? overall(metrics.filter(isJudged)),
+  }
+}
+
+/** The mean rates of a side's schedules, which unlike the counted ones do not vary by chance. */
+function offeredText(side: readonly NamedResult[]): string {
+  const rates = side.map(({ result }) => {
+    const { process, schedule } = result.configuration.arrivals
+    if (process === 'recorded' || process === 'saturation') return process
+    const arrivals = { process, schedule }
+    return `${Number(((1_000 * expectedCount(arrivals)) / scheduleMs(arrivals)).toFixed(1))}/s`
+  })
+  return [...new Set(rates)].sort().join(', ')
+}
+
+/** The outcome when a side committed nothing; null when both sides committed something. */
+function silenceOutcome(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+): Comparison['outcome'] | null {
+  const isSilent = (side: readonly NamedResult[]) =>
+    side.every(({ result }) => result.committedPerSecond === 0)
+  if (isSilent(before)) return isSilent(after) ? 'cannotTell' : 'better'
+  return isSilent(after) ? 'worse' : null
+}
+
+/** More transactions were lost than the run's criteria allow. */
+function hasLoss({ result }: NamedResult): boolean {
+  return result.counts.lost > result.configuration.criteria.lostMax
+}
+
+/** The outcome when every run of one side lost transactions and none of the other; else null. */
+function lossOutcome(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+): Comparison['outcome'] | null {
+  if (after.every(hasLoss) && !before.some(hasLoss)) return 'worse'
+  return before.every(hasLoss) && !after.some(hasLoss) ? 'better' : null
+}
+
+interface MetricDefinition {
+  readonly name: ComparedMetric['name']
+  readonly kind?: LatencyKind
+  readonly isMoreBetter: boolean
+  /** Reads the metric from a result; null if the result does not have it. */
+  readonly of: (result: LoadResult) => Estimate | number | null
+}
+
+const METRICS: readonly MetricDefinition[] = [
+  {
+    name: 'committedPerSecond',
+    isMoreBetter: true,
+    of: (result) => {
+      const { batches } = result.steadyState
+      const estimate =
+        batches === null ? null : estimateOf(batches.committedPerSecond, result.committedPerSecond)
+      return estimate ?? result.committedPerSecond
+    },
+  },
+  ...latencyKinds.flatMap((kind) => [latencyMetric('p50Ms', kind), latencyMetric('p99Ms', kind)]),
+  { name: 'kneePerSecond', isMoreBetter: true, of: (result) => result.search?.knee ?? null },
+  {
+    name: 'perCoreSecondUsed',
+    isMoreBetter: true,
+    of: (result) => result.counting.perCoreSecondUsed,
+  },
+]
+
+function latencyMetric(name: 'p50Ms' | 'p99Ms', kind: LatencyKind): MetricDefinition {
+  const of: MetricDefinition['of'] = (result) => {
+    const latency = result.latency.byKind.find((each) => each.kind === kind)
+    return latency?.[name] ?? latency?.summary[name] ?? null
+  }
+  return { name, kind, isMoreBetter: false, of }
+}
+
+/** A sample of one metric: its value, its uncertainty, and the number of observations behind it. */
+interface Side {
+  readonly value: number
+  readonly variance: number
+  readonly degrees: number
+  readonly runs: number
+  /** The interval of a side's only run. */
+  readonly interval?: Estimate
+}
+
+/** Gives a single run's metric the variance that one end of its confidence interval implies. */
+function towards(end: 'low' | 'high', side: Side): Side {
+  const { interval, value, degrees } = side
+  if (interval === undefined) return side
+  return { ...side, variance: ((interval[end] - value) / studentQuantile95(degrees)) ** 2 }
+}
+
+function comparedMetric(
+  metric: MetricDefinition,
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+  tolerance: number,
+): readonly ComparedMetric[] {
+  const [a, b] = [sideOf(metric, before), sideOf(metric, after)]
+  if (a === null || b === null || a.value === 0) return []
+  // The interval of a percentile is skewed, so each end of the change has its own width.
+  const down = differenceOf(towards('high', a), towards('low', b))
+  const up = differenceOf(towards('low', a), towards('high', b))
+  const scale = Math.abs(a.value)
+  const effect = {
+    value: (b.value - a.value) / scale,
+    low: (b.value - a.value - down) / scale,
+    high: (b.value - a.value + up) / scale,
+    confidence: CONFIDENCE,
+  }
+  // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
+  const isLatency = metric.kind !== undefined
+  const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
+  const outcome = isBound ? 'cannotTell' : outcomeOf(effect, metric.isMoreBetter, tolerance)
+  const range = Number.isFinite(up)
+    ? `${signedPercentText(effect.low)} to ${signedPercentText(effect.high)}`
+    : 'no interval from one run'
+  return [
+    {
+      name: metric.name,
+      ...(metric.kind && { kind: metric.kind }),
+      before: { value: a.value, runs: a.runs, uncertainty: uncertaintyOf(a) },
+      after: { value: b.value, runs: b.runs, uncertainty: uncertaintyOf(b) },
+      // JSON has no infinity: an unbounded change is reported as the largest number.
+      effect: { ...effect, low: bounded(effect.low), high: bounded(effect.high) },
+      outcome,
+      text: `${signedPercentText(effect.value)} (${range})`,
+    },
+  ]
+}
+
+/**
+ * Estimates a metric for one side. The variance comes from its runs if there are several, and
+ * otherwise from the batch means of its run. It is infinite for a figure without an interval.
+ */
+function sideOf(metric: MetricDefinition, results: readonly NamedResult[]): Side | null {
+  const found = results.map(({ result }) => metric.of(result)).filter((each) => each !== null)
+  if (found.length === 0) return null
+  const values = found.map((each) => (typeof each === 'number' ? each : each.value))
+  const [only] = found
+  if (found.length === 1 && only !== undefined) {
+    if (typeof only === 'number')
+      return { value: only, variance: Number.POSITIVE_INFINITY, degrees: 1, runs: 1 }
+    // At least ten batches stand behind an interval.
+    const degrees = 9
+    const half = (only.high - only.low) / 2
+    return {
+      value: only.value,
+      variance: (half / studentQuantile95(degrees)) ** 2,
+      degrees,
+      runs: 1,
+      interval: only,
+    }
+  }
+  return {
+    value: meanOf(values),
+    variance: varianceOf(values) / values.length,
+    degrees: values.length - 1,
+    runs: values.length,
+  }
+}
+
+function uncertaintyOf({ variance }: Side): number | null {
+  return Number.isFinite(variance) ? Math.sqrt(variance) : null
+}
+
+/** Half of the interval of the difference, by Welch and Satterthwaite. */
+function differenceOf(a: Side, b: Side): number {
+  const variance = a.variance + b.variance
+  if (variance === 0) return 0
+  if (!Number.isFinite(variance)) return Number.POSITIVE_INFINITY
+  const degrees = variance ** 2 / (a.variance ** 2 / a.degrees + b.variance ** 2 / b.degrees)
+  return studentQuantile95(Math.max(1, Math.floor(degrees))) * Math.sqrt(variance)
+}
+
+function outcomeOf(
+  { low, high }: { readonly low: number; readonly high: number },
+  isMoreBetter: boolean,
+  tolerance: number,
+): ComparedMetric['outcome'] {
+  if (low >= -tolerance && high <= tolerance) return 'same'
+  if (low > 0 && high > tolerance) return isMoreBetter ? 'better' : 'worse'
+  if (high < 0 && low < -tolerance) return isMoreBetter ? 'worse' : 'better'
+  return 'cannotTell'
+}
+
+function overall(metrics: readonly ComparedMetric[]): Comparison['outcome'] {
+  const outcomes = new Set(metrics.map(({ outcome }) => outcome))
+  if (outcomes.has('worse')) return 'worse'
+  if (outcomes.size === 0 || outcomes.has('cannotTell')) return 'cannotTell'
+  return outcomes.has('better') ? 'better' : 'same'
+}
+
+function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[]): string[] {
+  const all = [...before, ...after]
+  const warnings = all
+    .filter(({ result }) => result.verdict.kind !== 'passed')
+    .map(({ name, result }) => `${name}: its verdict is ${result.verdict.kind}`)
+  for (const { name, result } of all) {
+    const { lost, sent } = result.counts
+    if (lost > 0)
+      warnings.push(
+        `${name}: it lost ${lost} of ${sent} transactions, which are not included in its latency`,
+      )
+    const marks = figureMarksOf(result)
+    if (marks.length > 0) warnings.push(`${name}: its figures are in doubt (${marks.join(', ')})`)
+    if (result.resharding === null) continue
+    const { mainStage, stages } = result.resharding
+    warnings.push(
+      `${name}: the testnet was resharded during the run; stage ${mainStage + 1} of ` +
+        `${stages.length} is compared`,
+    )
+  }
+  const differing = (what: string, of: (result: LoadResult) => unknown): void => {
+    const values = new Set(all.map(({ result }) => JSON.stringify(of(result))))
+    if (values.size > 1) warnings.push(`The runs differ in ${what}`)
+  }
+  differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
+  differing('signature scheme', ({ configuration }) => configuration.certificates)
+  differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
+  differing('kind: only some are simulated', ({ simulated }) => simulated === undefined)
+  differing(
+    'mode: only some ran in dense mode',
+    ({ configuration }) => configuration.mode === 'dense',
+  )
+  differing('chain, or finality setting', ({ chain }) => [
+    chain?.kind,
+    chain?.finality,
+    chain?.quorum,
+  ])
+  const [a, b] = [offeredText(before), offeredText(after)]
+  if (a === b) differing('arrivals', ({ configuration }) => configuration.arrivals)
+  else
+    warnings.push(
+      `The runs have different rates (${a} against ${b}), so their figures are not judged`,
+    )
+  return warnings
+}
+
+function differencesOf(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+): Comparison['differences'] {
+  const factsOf = ({ result }: NamedResult) => result.configuration.facts
+  const names = new Set([...before, ...after].flatMap(factsOf).map(({ name }) => name))
+  return [...names].flatMap((name) => {
+    const valueOf = (run: NamedResult) => factsOf(run).find((fact) => fact.name === name)?.value
+    const valuesOf = (runs: readonly NamedResult[]) => [
+      ...new Set(runs.map((run) => valueOf(run) ?? 'not recorded')),
+    ]
+    if (valuesOf([...before, ...after]).length === 1) return []
+    return [{ name, before: valuesOf(before), after: valuesOf(after) }]
+  })
+}
+
+const EFFECT_MAX = 1e6
+
+function bounded(share: number): number {
+  return Math.max(-EFFECT_MAX, Math.min(EFFECT_MAX, share))
+}
+
+function signedPercentText(share: number): string {
+  if (Math.abs(share) >= EFFECT_MAX) return share > 0 ? 'anything above' : 'anything below'
+  return `${share >= 0 ? '+' : ''}${(100 * share).toFixed(1)} %`
+}

@@ -1,0 +1,181 @@
+import { must } from '@shardnet/protocol/primitives'
+import { interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
+import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
+import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
+import type { Prices } from '../drivers/evm/plan.ts'
+import type { Senders } from '../drivers/evm/senders.ts'
+import { countText, timeText } from '../result/number-text.ts'
+import type { Money } from '../result/chain-shape.ts'
+import { moneyText } from '../verdict/chain-text.ts'
+import type { LoadFigures } from '../result/result.ts'
+import { applications, isApplicationName } from '../workload/applications/table.ts'
+import { amountText } from '../common/amount.ts'
+import { chainOf, type ChainTarget, timingText, withNetwork } from './connect.ts'
+import { type ChainLoadOptions, runSession, type Session } from './session.ts'
+import { mustCover, mustSpanBlocks, searchFor, trialArrivalsAt, volumeOf } from './sizing.ts'
+import {
+  ChainInputError,
+  type ChainSpec,
+  problemsOfChain,
+} from '../workload/profiles/chain-spec.ts'
+import { ALONE, sharePlans, type Team } from './team.ts'
+
+const KVSTORE_BYTES = 100
+
+const loadEvm = () => import('../drivers/evm/index.ts')
+
+/**
+ * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
+ * With a funder it pays senders first, and pays back what they have left, also after an aborted
+ * `signal` or an error. The result has `chain`, and no key or part of a URL behind the port.
+ * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not
+ * answer or takes no payment.
+ */
+export async function runChainLoad(options: ChainLoadOptions): Promise<LoadFigures> {
+  const result = await runChainPart(options, ALONE)
+  return must(result, 'the first generator has the result')
+}
+
+/** One generator's part of {@link runChainLoad}; null for all but the first. */
+export async function runChainPart(
+  options: ChainLoadOptions,
+  team: Team,
+): Promise<LoadFigures | null> {
+  const { spec, inputs, arrivals, criteria, seed } = options
+  mustBeValid(options, true)
+  const chain = await chainOf(spec)
+  const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
+  const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
+  return withNetwork(options, chain, async (network) => {
+    if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
+    if (secret !== null) return runFunded(options, network, secret, team)
+    const search = options.search && searchFor(options.search, network)
+    if (signed !== null)
+      mustCover(
+        signed.length,
+        search === null ? arrivals : trialArrivalsAt(search.rateMin, search),
+        seed,
+      )
+    const source = signed === null ? kvstoreSource(KVSTORE_BYTES) : fileSource(signed)
+    await team.rendezvous.present()
+    return runSession(options, { network, source, senders: null }, search, team)
+  })
+}
+
+/**
+ * Pays back what the senders of earlier loads on an EVM chain have left, as after a crash.
+ * @throws as {@link runChainLoad}.
+ */
+export async function refundSenders(target: ChainTarget): Promise<Money | null> {
+  mustBeValid(target, false)
+  const { evmChain, Funder, Key, parseSecret } = await loadEvm()
+  const secret = parseSecret(target.inputs.funder ?? '')
+  return withNetwork(target, evmChain, async (network) => {
+    const key = new Key(secret, Number(network.chainId))
+    const funder = new Funder(network, key, target.spec, target.say)
+    await interruptibly(network, target.signal, () => funder.findSenders(target.signal))
+    return funder.refund()
+  })
+}
+
+function mustBeValid({ spec, inputs }: ChainTarget, spends: boolean): void {
+  const problems = problemsOfChain(spec, inputs, spends)
+  if (problems.length > 0) throw new ChainInputError(problems)
+}
+
+async function runFunded(
+  options: ChainLoadOptions,
+  found: Network,
+  secret: Uint8Array,
+  team: Team,
+) {
+  const { spec, arrivals, criteria, signal, say } = options
+  const evm = await loadEvm()
+  const key = new evm.Key(secret, Number(found.chainId))
+  if (team.share.index > 0) {
+    const plan = must((await sharePlans(team, []))[0], 'the first generator has a plan')
+    const network = networkOf({ ...found, ...plan.timing }, spec)
+    const source = new evm.Senders(network, key, plan, team.share)
+    return runSession(options, await sessionOf(spec, network, source), null, team)
+  }
+  const planOf = (prices: Prices, network: Network) => {
+    const search = options.search && searchFor(options.search, network, capacityOf(prices, network))
+    const volume = volumeOf(arrivals, search, team.share.of)
+    const budget = evm.budgetOf(prices, volume, { ...network, funder: key.address }, spec)
+    return { search, volume, budget }
+  }
+  const funder = new evm.Funder(found, key, spec, say)
+  const [prices, network] = await interruptibly(found, signal, async () => {
+    const quoted = await evm.readGasPrices(found, key, spec)
+    // This throws before anything is signed if the load costs too much. The plan is made again
+    // after the trial transfer, which may change prices and block timing.
+    const { spare } = planOf(quoted, found).budget
+    await funder.findSenders(signal)
+    say('Trying a transfer from the funder to itself.')
+    return funder.prepare(quoted, signal, spare)
+  })
+  if (!found.isTimed) say(timingText(network))
+  if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
+  const { search, volume, budget } = planOf(prices, network)
+  if (search === null) warnOfCapacity(volume.peakRate, prices, network, say)
+  say(
+    `Funding ${countText(budget.accounts)} senders with at most ${amountText(budget.total)} from ${key.address}.`,
+  )
+  let settle: (() => Promise<unknown>) | undefined
+  let result: LoadFigures | null
+  try {
+    const { blockMs, isTimed, isIdle, lagBlocks } = network
+    const timing = { blockMs, isTimed, isIdle, lagBlocks }
+    const plan = { ...(await funder.fund(prices, budget, signal)), timing }
+    await sharePlans(team, [plan])
+    const source = new evm.Senders(network, key, plan, team.share)
+    settle = () => source.settle()
+    result = await runSession(options, await sessionOf(spec, network, source), search, team)
+  } catch (error) {
+    const money = await funder.refund(settle)
+    if (money !== null) say(`${moneyText(money)}.`)
+    throw error
+  }
+  say('Returning the senders’ remaining funds to the funder.')
+  const money = await funder.refund(settle)
+  return result && { ...result, chain: result.chain && { ...result.chain, money } }
+}
+
+async function sessionOf(
+  { profile: name }: ChainSpec,
+  network: Network,
+  senders: Senders,
+): Promise<Session> {
+  const session = { network, source: senders, senders: senders.facts }
+  if (!isApplicationName(name)) return session
+  const [{ ApplicationDriver }, application] = [await loadEvm(), await applications[name].load()]
+  const load = { name, application, chains: [{ network, senders }] }
+  return {
+    ...session,
+    wrap: (open) => (context) =>
+      new ApplicationDriver(
+        { ...load, open: ([source = senders]) => open(source)(context) },
+        context,
+      ),
+  }
+}
+
+function capacityOf({ gasLimit, gasUsed, draft }: Prices, { blockMs, isIdle }: Network) {
+  const perSecond = (gas: bigint) =>
+    isIdle ? Infinity : (Math.max(1, Math.floor(gasLimit / Number(gas))) * 1_000) / blockMs
+  return [perSecond(draft.gas), perSecond(gasUsed)] as const
+}
+
+function warnOfCapacity(
+  rate: number,
+  prices: Prices,
+  network: Network,
+  say: ChainTarget['say'],
+): void {
+  const [, most] = capacityOf(prices, network)
+  if (rate <= most) return
+  const arithmetic = `${countText(prices.gasLimit)} gas a block ÷ ${countText(Number(prices.gasUsed))} a transaction ÷ ${timeText(network.blockMs)}`
+  say(
+    `Warning: ${countText(rate)}/s is more than blocks hold: ${arithmetic} = ${countText(most)}/s.`,
+  )
+}

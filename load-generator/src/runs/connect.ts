@@ -1,0 +1,92 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { Chain } from '../drivers/chain/chain.ts'
+import { Endpoint } from '../drivers/chain/endpoint.ts'
+import {
+  type BlockTiming,
+  identify,
+  interruptibly,
+  type Network,
+  networkOf,
+  timeBlocks,
+} from '../drivers/chain/network.ts'
+import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-chain.ts'
+import { timeText } from '../result/number-text.ts'
+import {
+  ChainInputError,
+  type ChainInputs,
+  type ChainSpec,
+  endpointUrlOf,
+  headerOf,
+} from '../workload/profiles/chain-spec.ts'
+
+/** A running EVM or CometBFT chain to load, with a callback for progress messages. */
+export interface ChainTarget {
+  readonly spec: ChainSpec
+  readonly inputs: ChainInputs
+  readonly signal: AbortSignal
+  /** Gets a sentence for each step, the plan's cost and warnings. None has a secret. */
+  readonly say: (text: string) => void
+}
+
+export async function chainOf({ kind }: ChainSpec): Promise<Chain> {
+  return kind === 'evm' ? (await import('../drivers/evm/index.ts')).evmChain : cometbftChain
+}
+
+/**
+ * Checks the endpoints, times their blocks, and closes the connections after `work`.
+ * @throws {ChainInputError} for another chain than is described; {LoadError} without an answer.
+ */
+export async function withNetwork<Result>(
+  { spec, inputs, signal, say }: ChainTarget,
+  chain: Chain,
+  work: (network: Network) => Promise<Result>,
+): Promise<Result> {
+  const headers = Object.fromEntries(
+    (inputs.headers ?? []).map((text) => must(headerOf(text), 'headers were checked')),
+  )
+  const endpoints = inputs.endpoints.map(
+    (text) =>
+      new Endpoint(must(endpointUrlOf(text), 'URLs were checked'), chain.callsMax, {
+        headers,
+        say,
+      }),
+  )
+  const { finality: tag = 'latest', confirmations = 0 } = spec
+  const access = { chain, endpoints, tag, confirmations }
+  try {
+    const hasFunder = inputs.funder !== undefined
+    const network = await interruptibly(access, signal, async () => {
+      const identities = await identify(access, spec, say)
+      if (chain === cometbftChain) await mustKeepResults(endpoints)
+      if (spec.kind === 'evm')
+        await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
+      say(
+        tag === 'latest'
+          ? 'Timing the blocks of the chain.'
+          : `Waiting for the ${tag} block to advance.`,
+      )
+      const timing = await timeBlocks(access, hasFunder, signal)
+      return networkOf({ ...access, identities, ...timing }, spec)
+    })
+    if (network.isTimed || !hasFunder) say(timingText(network))
+    return await work(network)
+  } finally {
+    for (const endpoint of endpoints) endpoint.close()
+  }
+}
+
+/** Describes a chain's block interval, or that it makes blocks on demand, in one sentence. */
+export function timingText(chain: BlockTiming & Pick<Network, 'chainId'>): string {
+  const { chainId, blockMs, isTimed, isIdle } = chain
+  if (!isTimed) return `Chain ${chainId} makes its blocks on demand, or more than 15 s apart.`
+  return `Chain ${chainId} makes a block ${isIdle ? 'on demand, in' : 'every'} ${timeText(blockMs)}.`
+}
+
+async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
+  for (const endpoint of endpoints) {
+    if (!(await discardsResults(endpoint))) continue
+    const expected =
+      'nodes that keep transaction results (set storage.discard_abci_responses to false)'
+    throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)
+  }
+}

@@ -1,0 +1,256 @@
+/** Loads on the Ethereum chains of a testnet. This module imports Ethereum's libraries. */
+import { must } from '@shardnet/protocol/primitives'
+import type { OpenDriver } from '../engine/driver.ts'
+import type { Source } from '../drivers/chain/chain.ts'
+import { Endpoint } from '../drivers/chain/endpoint.ts'
+import { identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
+import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
+import { balancesOf, hasCode } from '../drivers/evm/accounts.ts'
+import {
+  ApplicationDriver,
+  budgetOf,
+  evmChain,
+  Funder,
+  Key,
+  parseSecret,
+  readGasPrices,
+  Senders,
+} from '../drivers/evm/index.ts'
+import type { Volume } from '../drivers/evm/plan.ts'
+import type { Hex } from '../drivers/evm/signing.ts'
+import { EvmTestnetDriver } from '../drivers/evm/testnet-driver.ts'
+import type { EngineOptions, OpenLoopOptions } from '../engine/run.ts'
+import { LoadError } from '../common/network.ts'
+import type { LoadFigures } from '../result/result.ts'
+import type { KneeSearchOptions } from '../search/run-search.ts'
+import type { Application } from '../workload/api/application.ts'
+import { applications, isApplicationName } from '../workload/applications/table.ts'
+import { type Arrivals, countMaxOf, peakRate } from '../workload/arrivals/arrivals.ts'
+import { evmProfiles, isEvmProfile } from '../workload/profiles/evm.ts'
+import { applicationOfModule } from '../workload/profiles/module.ts'
+import { WorkloadError } from '../common/workload-error.ts'
+import type { Workload } from '../workload/workload.ts'
+import { driverOf, findChainKnee, runSchedule, type Session } from './session.ts'
+import { mustCover } from './sizing.ts'
+import { ChainInputError, type ChainSpec } from '../workload/profiles/chain-spec.ts'
+import { ALONE, sharePlans, type Team } from './team.ts'
+
+/**
+ * The key of account 9 of the public test mnemonic. Tools take account 0, and a load must not use
+ * up its nonces.
+ */
+const FUNDER_KEY = '0x2a871d0798f97d79848a013d4936a73bf4cc922c825d33c1cf7073dff6d409c6'
+/** Blocks follow the load, so this only sets how patiently they are awaited. */
+const TIMING = { blockMs: 100, isTimed: true, isIdle: false, lagBlocks: 0 }
+/** The interval between polls of a chain's head grows with their number: one node serves all. */
+const POLL_MS = { min: 20, perChain: 5 }
+/** Each sender of a chain carries this rate, within bounds on their number. */
+const SENDERS = { rate: 4, min: 10, max: 256 }
+
+/** Where the Ethereum chains of a testnet are. */
+export interface EvmAccess {
+  /** The URL of the testnet's RPC node, without a path. */
+  readonly rpcNodeUrl: string
+  readonly chains: number
+  /** Gets a sentence for each step before the load, and for warnings. */
+  readonly say: (text: string) => void
+}
+
+type Options = EngineOptions & { readonly evm?: EvmAccess | undefined }
+
+/** A load whose senders are funded, as the engine takes it. */
+interface Prepared {
+  readonly openDriver: (onObstacle?: (reason: string) => void) => OpenDriver
+  /** The testnet with a shard for each chain that takes load. */
+  readonly network: EngineOptions['network']
+}
+
+/**
+ * One generator's part of a scheduled load on all Ethereum chains; the first gets the whole result.
+ * @throws {WorkloadError} if the workload does not fit the chains; {LoadError} if the RPC node does
+ * not answer, or the senders cannot be funded.
+ */
+export function runEvmPart(
+  options: Options & OpenLoopOptions,
+  team: Team,
+): Promise<LoadFigures | null> {
+  const { arrivals } = options
+  return withChains(options, { arrivals, runs: 1 }, team, ({ openDriver, network }) =>
+    runSchedule(openDriver(), { ...options, network }, team),
+  )
+}
+
+/** Searches for the highest rate of all Ethereum chains together. @throws as `runEvmPart`. */
+export function runEvmSearch(options: Options & KneeSearchOptions): Promise<LoadFigures> {
+  const { rateMax: rate, trialMs: forMs, trialsMax: runs } = options.search
+  const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
+  return withChains(options, { arrivals, runs }, ALONE, ({ openDriver, network }) =>
+    findChainKnee(openDriver, { ...options, network }),
+  )
+}
+
+/** The largest run of a load, and the most runs that it has. */
+interface Size {
+  readonly arrivals: Arrivals
+  readonly runs: number
+}
+
+async function withChains<Result>(
+  options: Options,
+  size: Size,
+  team: Team,
+  work: (prepared: Prepared) => Promise<Result>,
+): Promise<Result> {
+  const { workload, signal, network } = options
+  const { rpcNodeUrl, chains: count, say } = must(options.evm, 'the testnet has Ethereum chains')
+  const spec = specOf(workload)
+  const application = await applicationOf(workload)
+  const isApplication = application !== null
+  const endpoints = Array.from(
+    { length: spec.profile === 'signed' ? 1 : count },
+    (_, index) => new Endpoint(new URL(`${rpcNodeUrl}/evm/${index}`), evmChain.callsMax, { say }),
+  )
+  try {
+    const [indexes, sessions] = await interruptibly({ endpoints }, signal, async () => {
+      const all = await Promise.all(
+        endpoints.map((each) => connect(each, spec, endpoints.length, say)),
+      )
+      const loaded = await chainsToLoad(all, spec)
+      const ready = await (spec.profile === 'signed'
+        ? signedSessions(loaded, workload, size, team)
+        : fundedSessions(loaded, { spec, say, signal, isApplication }, size, team))
+      return [loaded.map((each) => all.indexOf(each)), ready] as const
+    })
+    const openDriver: Prepared['openDriver'] = (onObstacle) => (context) => {
+      const open = (sources: readonly Source[]) => {
+        const chains = sessions.map((session, shard) => {
+          // All chains have one endpoint, so the first warns for all.
+          const described = {
+            spec,
+            seed: workload.seed,
+            shard,
+            ...(shard === 0 && { say }),
+            ...(isApplication && { profile: workload.profile }),
+          }
+          const own = { ...session, source: sources[shard] ?? session.source }
+          return { index: indexes[shard] ?? 0, open: driverOf(described, own, onObstacle) }
+        })
+        return new EvmTestnetDriver({ rpcNodeUrl, shards: network.shards, chains }, context)
+      }
+      if (application === null) return open([])
+      const chains = sessions.flatMap(({ network: each, source }) =>
+        source instanceof Senders ? { network: each, senders: source } : [],
+      )
+      const name = workload.module?.file ?? workload.profile
+      return new ApplicationDriver({ name, application, chains, open }, context)
+    }
+    return await work({ openDriver, network: { ...network, shards: sessions.length } })
+  } catch (error) {
+    if (!(error instanceof ChainInputError)) throw error
+    throw new WorkloadError(
+      error.problems.map((each) => ({ ...each, path: `spec.workload.${each.path}` })),
+    )
+  } finally {
+    for (const endpoint of endpoints) endpoint.close()
+  }
+}
+
+/** Loads a workload's application; null if it is none. @throws {WorkloadError} */
+async function applicationOf({ profile, module }: Workload): Promise<Application | null> {
+  if (module !== undefined) return applicationOfModule(module)
+  return isApplicationName(profile) ? applications[profile].load() : null
+}
+
+function specOf({ profile, contract, data, gas = 0 }: Workload): ChainSpec {
+  if (!isEvmProfile(profile) || isApplicationName(profile)) return { kind: 'evm' }
+  const { sends } = evmProfiles[profile]
+  const call = sends === 'call' ? { contract, data, ...(gas > 0 && { gas }) } : {}
+  return { kind: 'evm', profile: sends, ...call }
+}
+
+/** Identifies a chain whose blocks are final. @param chains how many chains its node serves. */
+export async function connect(
+  endpoint: Endpoint,
+  spec: ChainSpec,
+  chains: number,
+  say: (text: string) => void,
+): Promise<Network> {
+  const chain = { ...evmChain, keepsAccepted: true }
+  const access = { chain, endpoints: [endpoint], tag: 'latest', confirmations: 0 } as const
+  const identities = await identify(access, spec, say).catch((error: unknown) => {
+    if (!(error instanceof ChainInputError)) throw error
+    throw new LoadError('unreachable', `A chain is not served: ${error.problems[0]?.got}.`)
+  })
+  const pollMs = Math.max(POLL_MS.min, POLL_MS.perChain * chains)
+  return { ...networkOf({ ...access, ...TIMING, identities }, spec), isFinal: true, pollMs }
+}
+
+/** All chains, or for a call those on which the contract is deployed. */
+async function chainsToLoad(all: readonly Network[], { contract }: ChainSpec) {
+  if (contract === undefined) return all
+  const isDeployed = await Promise.all(all.map((each) => hasCode(each, contract as Hex)))
+  if (isDeployed.includes(true)) return all.filter((_, index) => isDeployed[index])
+  const got = `${contract}, which has no code on any chain`
+  throw ChainInputError.of('contract', 'a contract (deploy it first)', got)
+}
+
+async function signedSessions(
+  networks: readonly Network[],
+  { signed = '', seed }: Workload,
+  { arrivals, runs }: Size,
+  { rendezvous }: Team,
+): Promise<Session[]> {
+  const transactions = parseSigned(signed, evmChain)
+  if (runs === 1) mustCover(transactions.length, arrivals, seed)
+  await rendezvous.present()
+  return networks.map((network) => ({ network, source: fileSource(transactions), senders: null }))
+}
+
+/** Funds the senders of each chain. They keep what is left, which the next load tops up. */
+export async function fundedSessions(
+  networks: readonly Network[],
+  {
+    spec,
+    say,
+    signal,
+    isApplication,
+  }: Pick<EvmAccess, 'say'> & { spec: ChainSpec; signal: AbortSignal; isApplication?: boolean },
+  { arrivals, runs }: Size,
+  team: Team,
+): Promise<Session[]> {
+  const keyOf = ({ chainId }: Network) => new Key(parseSecret(FUNDER_KEY), Number(chainId))
+  const volume: Volume = {
+    peakRate: peakRate(arrivals) / networks.length,
+    count: Math.ceil(countMaxOf(arrivals) / networks.length),
+    ...{ runs, generators: team.share.of },
+  }
+  const wanted = Math.ceil(volume.peakRate / SENDERS.rate)
+  const accounts = Math.min(
+    SENDERS.max * team.share.of,
+    Math.max(SENDERS.min * team.share.of, wanted),
+  )
+  const fund = async (network: Network) => {
+    const key = keyOf(network)
+    await mustHaveEther(network, key)
+    const prices = await readGasPrices(network, key, spec, isApplication)
+    const budget = budgetOf(prices, volume, { ...network, funder: key.address }, { accounts })
+    const plan = await new Funder(network, key, spec, say).fund(prices, budget, signal)
+    return { ...plan, timing: TIMING }
+  }
+  const where = networks.length === 1 ? 'one chain' : `each of ${networks.length} chains`
+  say(`Funding ${accounts} senders on ${where}.`)
+  const own = team.share.index === 0 ? await Promise.all(networks.map(fund)) : []
+  const plans = await sharePlans(team, own)
+  return networks.map((network, place) => {
+    const plan = must(plans[place], 'all generators load the same chains')
+    const source = new Senders(network, keyOf(network), plan, team.share)
+    return { network, source, senders: source.facts }
+  })
+}
+
+async function mustHaveEther(network: Network, key: Key): Promise<void> {
+  const [balance] = await balancesOf(network, [key])
+  if (balance !== 0n) return
+  const text = `${key.address}, account 9 of the test mnemonic, pays for a load and has no ether on chain ${network.chainId}. Send it some, or add it to spec.genesis.evm.alloc.`
+  throw new LoadError('accounts', text)
+}

@@ -1,0 +1,100 @@
+/** The kinds of run on a testnet. */
+import { must } from '@shardnet/protocol/primitives'
+import { ALONE, type Team } from './team.ts'
+import type { EvmAccess } from './evm-load.ts'
+import type { OpenDriver } from '../engine/driver.ts'
+import { shardnetDriver, type ShardnetOptions } from '../drivers/shardnet/driver.ts'
+import { measure, type Measurement } from '../engine/measure.ts'
+import {
+  type ClosedLoopOptions,
+  type EngineOptions,
+  type OpenLoopOptions,
+  openPlan,
+  requestOf,
+  runClosedLoop,
+  runOpenLoop,
+} from '../engine/run.ts'
+import type { LoadFigures } from '../result/result.ts'
+import { findKnee, type KneeSearchOptions } from '../search/run-search.ts'
+import type { Share } from '../workload/share.ts'
+import { isEvmWorkload } from '../workload/workload.ts'
+
+/** What a workload for Ethereum chains needs; absent for a testnet without them. */
+interface EvmOptions {
+  readonly evm?: EvmAccess | undefined
+}
+
+const loadEvm = () => import('./evm-load.ts')
+
+/** What every run needs: the testnet and its addresses, a workload, criteria and a signal. */
+export type RunOptions = EngineOptions & ShardnetOptions
+/** The options of {@link runLoad}. */
+export type LoadOptions = OpenLoopOptions & ShardnetOptions & EvmOptions
+/** The options of {@link runSaturation}. */
+export type SaturationOptions = ClosedLoopOptions & ShardnetOptions
+/** The options of {@link runSearch}. */
+export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
+
+/**
+ * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
+ * client observes. An aborted `signal` ends a started run early, with `interrupted` in its result.
+ * With `findSuccessor` it goes on across a resharding, and has one stage for each network.
+ * `loadResultOf` turns the figures into a result with a verdict.
+ * @throws {LoadError} when the testnet cannot be reached or is another one.
+ * @example
+ * const figures = await runLoad({
+ *   network,
+ *   targets,
+ *   workload: workloadOf(WorkloadSpec.parse({ crossShard: '30%' })),
+ *   arrivals: arrivalsOf(ArrivalsSpec.parse({ schedule: [{ rate: 500, for: '30s' }] })),
+ *   criteria: criteriaOf(CriteriaSpec.parse({ p99Max: '2s' })),
+ *   signal,
+ * })
+ * await writeFile('report.html', renderReport(loadResultOf(figures)))
+ */
+export async function runLoad(options: LoadOptions): Promise<LoadFigures> {
+  if (!isEvmWorkload(options.workload)) return runOpenLoop(shardnetDriver(options), options)
+  return must(await runInTeam(options, ALONE), 'the first generator has the result')
+}
+
+/**
+ * Measures the peak throughput in a closed loop: signs the transactions first, then keeps
+ * `inFlightMax` of them in flight. The figure is the result's `committedPerSecond`, over the window
+ * from the end of the warm-up until the last transaction has left.
+ * @throws {LoadError} as {@link runLoad}, and when the accounts' nonce windows
+ * cannot hold so many transactions.
+ */
+export async function runSaturation(options: SaturationOptions): Promise<LoadFigures> {
+  return runClosedLoop(oneNetworkDriver(options), options)
+}
+
+/** Sends one generator's part of a schedule of payments. `figuresOfParts` merges all parts. */
+export async function runPart(options: LoadOptions, share: Share): Promise<Measurement> {
+  return measure(shardnetDriver(options), options, openPlan(options, share))
+}
+
+/** Sends one generator's part of any schedule. The first gets the result of all, others null. */
+export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadFigures | null> {
+  if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmPart(options, team)
+  const measured = await runPart(options, team.share)
+  return team.rendezvous.finish(requestOf(options, openPlan(options)), measured)
+}
+
+/**
+ * Finds the knee, the highest rate that the testnet sustains within an objective, and then tests
+ * its recovery from an overload. The result has the figures of the last trial that met the
+ * objective, and the trials and the overload in `search`.
+ * @throws {LoadError} as {@link runLoad}.
+ * @example
+ * const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ p99Max: '2s' })))
+ * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
+ */
+export async function runSearch(options: RunSearchOptions): Promise<LoadFigures> {
+  if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmSearch(options)
+  return findKnee(oneNetworkDriver(options), options)
+}
+
+/** For a run whose figure is that of one network: a resharding aborts it. */
+function oneNetworkDriver(options: ShardnetOptions): OpenDriver {
+  return shardnetDriver({ ...options, findSuccessor: undefined })
+}

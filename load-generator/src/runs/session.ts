@@ -1,0 +1,188 @@
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import { hash } from 'node:crypto'
+import type { OpenDriver } from '../engine/driver.ts'
+import type { Source } from '../drivers/chain/chain.ts'
+import { ChainDriver } from '../drivers/chain/driver.ts'
+import type { Network } from '../drivers/chain/network.ts'
+import { DRAIN_MS_MAX, measure } from '../engine/measure.ts'
+import { turnPace } from '../engine/pace.ts'
+import {
+  type EngineOptions,
+  type OpenLoopOptions,
+  openPlan,
+  requestOf,
+  runOpenLoop,
+} from '../engine/run.ts'
+import { LoadError } from '../common/network.ts'
+import { countText } from '../result/number-text.ts'
+import type { ChainSetting } from '../result/chain-shape.ts'
+import type { LoadFigures } from '../result/result.ts'
+import { findKnee, type KneeSearchOptions } from '../search/run-search.ts'
+import { searchCriteria, searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
+import { WorkloadSpec, workloadOf } from '../workload/workload.ts'
+import type { ChainTarget } from './connect.ts'
+import type { ChainSearch } from './sizing.ts'
+import { chainProfileOf } from '../workload/profiles/chain-spec.ts'
+import type { Team } from './team.ts'
+
+/** A load on a chain that is not shardnet's. A `search` takes the place of `arrivals`. */
+export interface ChainLoadOptions
+  extends
+    ChainTarget,
+    Omit<OpenLoopOptions, 'network' | 'targets' | 'workload'>,
+    Pick<KneeSearchOptions, 'onTrialStart' | 'onTrial' | 'onPhase'> {
+  /** The seed of the arrival times. */
+  readonly seed: number
+  readonly search: ChainSearch | null
+}
+
+/** A chain with transactions that are ready to be sent. */
+export interface Session {
+  readonly network: Network
+  readonly source: Source
+  readonly senders: ChainSetting['senders']
+  /** Set for an application: it wraps the drivers of the chain, which get its own source. */
+  readonly wrap?: (open: (source: Source) => OpenDriver) => OpenDriver
+}
+
+type Described = Pick<ChainLoadOptions, 'spec' | 'seed'> &
+  Partial<Pick<ChainTarget, 'say'>> & { readonly shard?: number; readonly profile?: string }
+
+/**
+ * Describes a chain to the engine: as a network of one shard, with a workload that is only a seed.
+ */
+export function engineOptionsOf(
+  { spec, seed }: Described,
+  { network: { chainId, identities }, senders }: Session,
+): Pick<EngineOptions, 'network' | 'targets' | 'workload'> {
+  const identity = `${spec.kind}/${chainId}/${identities[0]?.genesis}`
+  const network = {
+    name: `${spec.kind} chain ${chainId}`,
+    networkId: hashOfBytes(hash('sha256', identity, 'buffer')),
+    shards: 1,
+    validatorsPerShard: identities.length,
+    accounts: { shards: 1, perShard: senders?.accounts ?? 0 },
+  }
+  return { network, targets: [], workload: workloadOf(WorkloadSpec.parse({ seed })) }
+}
+
+/** Creates the driver for a session. @param onObstacle throws {@link LoadError} by default. */
+export function driverOf(
+  { spec, say, shard = 0, profile = chainProfileOf(spec) }: Described,
+  session: Session,
+  onObstacle = fail,
+): OpenDriver {
+  const { network, source, senders } = session
+  const { chainId, quorum, isFinal, pollMs, tag, confirmations, isIdle } = network
+  const setting: ChainSetting = {
+    ...{ kind: spec.kind, chainId, quorum, isFinal, pollMs, isIdle, senders },
+    endpoints: network.endpoints.map(({ name }, index) => {
+      return { name, client: network.identities[index]?.client ?? 'unknown' }
+    }),
+    finality: confirmations > 0 ? `${confirmations} confirmations` : tag,
+    profile,
+    call: spec.contract === undefined ? null : { to: spec.contract, data: spec.data ?? '0x' },
+  }
+  const open =
+    (from: Source): OpenDriver =>
+    (context) =>
+      new ChainDriver({ network, source: from, setting, onObstacle, say, shard }, context)
+  return session.wrap?.(open) ?? open(source)
+}
+
+function fail(reason: string): void {
+  throw new LoadError('accounts', reason)
+}
+
+/** Runs the search if there is one, else the schedule. Null for all generators but the first. */
+export async function runSession(
+  options: ChainLoadOptions,
+  session: Session,
+  search: SearchRequest | null,
+  team: Team,
+): Promise<LoadFigures | null> {
+  const described = engineOptionsOf(options, session)
+  if (search !== null) {
+    return findChainKnee((onObstacle) => driverOf(options, session, onObstacle), {
+      ...options,
+      ...described,
+      ...searchPlanOf(search),
+      // A base fee follows the count of a trial, which chance would move by some percent.
+      process: options.spec.kind === 'evm' ? 'constant' : 'poisson',
+      criteria: searchCriteria(options.criteria, search),
+    })
+  }
+  const lagMs = session.network.lagBlocks * session.network.blockMs
+  const wait = lagMs === 0 ? {} : { drainMsMax: DRAIN_MS_MAX + 2 * lagMs }
+  const engine = { ...wait, ...options, ...described }
+  return runSchedule(driverOf(options, session), engine, team, session.source)
+}
+
+/**
+ * Sends this generator's turns of the schedule. Null for all generators but the first.
+ * @param source is settled before the result is reported, if a refund follows.
+ */
+export async function runSchedule(
+  driver: OpenDriver,
+  engine: OpenLoopOptions,
+  { share, rendezvous }: Team,
+  source?: Source,
+): Promise<LoadFigures | null> {
+  if (share.of === 1) return runOpenLoop(driver, engine)
+  const [{ arrivals, workload }, whole] = [engine, openPlan(engine)]
+  const measured = await measure(driver, engine, {
+    ...whole,
+    demand: { mode: 'open', arrivals, share, signsBefore: false },
+    pace: turnPace(arrivals, workload.seed, share),
+  })
+  // Before the first generator pays back, which also reports a chain that does not answer.
+  await source?.settle?.().catch((error: unknown) => {
+    if (!(error instanceof LoadError)) throw error
+  })
+  return rendezvous.finish(requestOf(engine, whole), measured)
+}
+
+/** Runs a search. If a trial cannot begin, the search ends with the trials so far. */
+export async function findChainKnee(
+  openDriver: (onObstacle: (reason: string) => void) => OpenDriver,
+  options: KneeSearchOptions,
+): Promise<LoadFigures> {
+  const stop = new AbortController()
+  const missed: { readonly rate: number; readonly limit: LoadFigures['bottleneck'] }[] = []
+  const result = await findKnee(
+    openDriver((reason) => stop.abort(reason)),
+    {
+      ...options,
+      signal: AbortSignal.any([options.signal, stop.signal]),
+      onTrial(trial, run) {
+        if (trial.outcome === 'missed') missed.push({ rate: trial.rate, limit: run.bottleneck })
+        options.onTrial?.(trial, run)
+      },
+    },
+  )
+  const { search } = result
+  // The trial that a result shows was met, so the limit is that of the first rate above it.
+  const [above] = missed
+    .filter(({ rate, limit }) => rate >= (search?.knee?.low ?? 0) && limit.kind !== 'none')
+    .sort((a, b) => a.rate - b.rate)
+  const limited =
+    above === undefined
+      ? result
+      : {
+          ...result,
+          bottleneck: {
+            ...above.limit,
+            text: `At ${countText(above.rate)}/s: ${above.limit.text}`,
+          },
+        }
+  if (search === null || (!stop.signal.aborted && !options.signal.aborted)) return limited
+  const cut = {
+    ...limited,
+    interrupted: options.signal.aborted,
+    search: { ...search, overload: null },
+  }
+  if (!stop.signal.aborted) return cut
+  const text = `The search could not go on. ${stop.signal.reason}`
+  const event = { kind: 'note', atMs: cut.elapsedMs, text, deviation: true } as const
+  return { ...cut, events: [...cut.events, event] }
+}

@@ -1,0 +1,95 @@
+import { advisedRunMs } from '../analysis/steady-state.ts'
+import type { BlockTiming } from '../drivers/chain/network.ts'
+import type { Volume } from '../drivers/evm/plan.ts'
+import { durationText } from '../common/duration.ts'
+import { timeText } from '../result/number-text.ts'
+import type { Criteria } from '../analysis/criteria.ts'
+import { searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
+import { ArrivalClock } from '../workload/arrivals/arrival-clock.ts'
+import { type Arrivals, countMaxOf, peakRate, scheduleMs } from '../workload/arrivals/arrivals.ts'
+import { ChainInputError } from '../workload/profiles/chain-spec.ts'
+
+const OBJECTIVE = { blocks: 5, msMin: 1_000 }
+/** The highest default rate of a search; it is more than one generator can send. */
+const RATE_MAX = 20_000
+/** The finality lags that a run adds to its length, so that one lag fits into the warm-up. */
+const LAGS_PER_RUN = 5
+/** The fraction of the needed run length that is accepted, since block timing is inexact. */
+const TIMING_TOLERANCE = 0.9
+
+/** A search, and which of its settings are defaults that a chain's own may replace. */
+export interface ChainSearch extends SearchRequest {
+  readonly defaults: readonly ('limits' | 'rateMin' | 'rateMax')[]
+}
+
+/**
+ * The search that fits a chain. Pure.
+ * @param capacity transactions a second that full blocks hold, at least and at most.
+ */
+export function searchFor(
+  search: ChainSearch,
+  timing: BlockTiming,
+  [least, most]: readonly [number, number] = [Infinity, Infinity],
+): SearchRequest {
+  const { defaults } = search
+  const latencyMs = (OBJECTIVE.blocks + timing.lagBlocks) * timing.blockMs
+  const p99MaxMs = Math.max(OBJECTIVE.msMin, 100 * Math.round(latencyMs / 100))
+  // A fee market may sustain only a part of full blocks, and the first trial should be met.
+  const rateMin = defaults.includes('rateMin')
+    ? Math.min(search.rateMin, Math.ceil(least / 4))
+    : search.rateMin
+  const rateMax = Math.max(2 * rateMin, Math.min(RATE_MAX, Math.ceil(1.5 * most)))
+  return {
+    limits: defaults.includes('limits') ? { p50MaxMs: null, p99MaxMs } : search.limits,
+    rateMin,
+    rateMax: defaults.includes('rateMax') ? rateMax : search.rateMax,
+    trialMs: Math.max(search.trialMs, shortestRunMs(timing)),
+    hasOverload: search.hasOverload,
+  }
+}
+
+export function volumeOf(
+  arrivals: Arrivals,
+  search: SearchRequest | null,
+  generators: number,
+): Volume {
+  const largest = search === null ? arrivals : trialArrivalsAt(search.rateMax, search)
+  const runs = search === null ? 1 : searchPlanOf(search).search.trialsMax
+  return { peakRate: peakRate(largest), count: countMaxOf(largest), runs, generators }
+}
+
+export function trialArrivalsAt(rate: number, { trialMs: forMs }: SearchRequest): Arrivals {
+  return { process: 'poisson', schedule: [{ rate, forMs }] }
+}
+
+/** @throws {ChainInputError} when criteria ask for figures that so few blocks cannot give. */
+export function mustSpanBlocks(arrivals: Arrivals, criteria: Criteria, timing: BlockTiming): void {
+  const { steady, committedPerSecondMin, p99MaxMs } = criteria
+  if (!steady && committedPerSecondMin === null && p99MaxMs === null) return
+  const [neededMs, runMs] = [shortestRunMs(timing), scheduleMs(arrivals)]
+  if (runMs >= TIMING_TOLERANCE * neededMs) return
+  const lag =
+    timing.lagBlocks === 0
+      ? ''
+      : `, and five times the ${timing.lagBlocks} blocks until a block counts as committed`
+  const expected = `at least ${durationText(neededMs)}: criteria need 20 blocks of ${timeText(timing.blockMs)}${lag}`
+  throw ChainInputError.of('duration', expected, durationText(runMs))
+}
+
+/** @throws {ChainInputError} when the schedule has more arrivals than the file has transactions. */
+export function mustCover(transactions: number, arrivals: Arrivals, seed: number): void {
+  const clock = new ArrivalClock(arrivals, seed)
+  for (let taken = 0; taken < transactions; taken++) clock.take()
+  if (clock.nextMs === Number.POSITIVE_INFINITY) return
+  const expected = `enough transactions for this schedule (${countMaxOf(arrivals)} suffice, or lower the rate or duration)`
+  throw ChainInputError.of(
+    'file',
+    expected,
+    `${transactions}, which run out at ${timeText(clock.nextMs)}`,
+  )
+}
+
+function shortestRunMs({ blockMs, lagBlocks, isIdle }: BlockTiming): number {
+  const lagSeconds = Math.ceil((LAGS_PER_RUN * lagBlocks * blockMs) / 1_000)
+  return isIdle ? 0 : advisedRunMs(blockMs) + 1_000 * lagSeconds
+}

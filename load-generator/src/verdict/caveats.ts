@@ -1,0 +1,54 @@
+import { percentText } from '../result/number-text.ts'
+import { progressOf } from './progress.ts'
+import type { Stage } from '../result/resharding-shape.ts'
+import type { LoadResult } from '../result/result.ts'
+import { isOtherChain } from '../result/terms.ts'
+
+const STEADINESS = { steady: [], notSteady: ['not steady'], unknown: ['may not be steady'] }
+/** The share of copies from which summary and report show it beside the rate. */
+const NOTABLE_COPIES_MIN = 0.05
+
+/**
+ * Returns short reasons, such as `not steady`, not to quote the rate and latency of a run or of one
+ * of its stages. Every output that shows those figures shows these caveats beside them.
+ */
+export function figureMarksOf(
+  result: LoadResult,
+  { steadyState, bottleneck }: Pick<Stage, 'steadyState' | 'bottleneck'> = result,
+): readonly string[] {
+  const { generator, search } = result
+  // A search judges steadiness itself, and its trials are often too short for this test.
+  const isJudged = search !== null && steadyState.kind === 'unknown'
+  const late = generator.wasHeldBack ? 'too many in flight' : 'generator fell behind'
+  return [
+    ...(isJudged ? [] : STEADINESS[steadyState.kind]),
+    ...(generator.clockJumps.length > 0 ? ['clock jumped'] : []),
+    ...(generator.wasLimit ? [late] : []),
+    ...(bottleneck.kind === 'otherPrograms' ? ['busy machine'] : []),
+  ]
+}
+
+/**
+ * Returns the caveats of a verdict: checks that were skipped or partial, and unexplained stalls.
+ */
+export function verdictMarksOf(result: LoadResult): readonly string[] {
+  const { verdict, safety } = result
+  const check = isOtherChain(result) ? 'agreement' : 'safety'
+  const outcome = verdict.criteria.find(({ name }) => name === check)?.outcome ?? 'unknown'
+  const hasStalled = progressOf(result).some(({ stoodMs = 0 }) => stoodMs > 0)
+  return [
+    ...(outcome === 'unknown' ? [`${check} not checked`] : []),
+    ...(safety.leftOut === undefined ? [] : ['safety partly checked']),
+    ...(hasStalled ? ['with a stall'] : []),
+  ]
+}
+
+/** Returns the caveats of a run's figures and of its verdict together. */
+export function caveatsOf(result: LoadResult): readonly string[] {
+  return [...figureMarksOf(result), ...verdictMarksOf(result)]
+}
+
+/** Describes the share of copies, as in `12 % more sent as copies`; null if the share is small. */
+export function copiesText({ copies }: LoadResult): string | null {
+  return copies < NOTABLE_COPIES_MIN ? null : `${percentText(copies)} more sent as copies`
+}

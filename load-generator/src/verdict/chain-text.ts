@@ -1,0 +1,166 @@
+import { baseFeeText, limitText } from '../analysis/chain-limit.ts'
+import { amountText } from '../common/amount.ts'
+import { countText, percentText, rateText, timeText } from '../result/number-text.ts'
+import type { ChainResult, Money } from '../result/chain-shape.ts'
+import { SAFETY_NOTE, verdictOf } from './decision.ts'
+import type { Evidence } from './evidence.ts'
+import type { LoadFigures, LoadResult, SafetyCheck } from '../result/result.ts'
+import type { Verdict } from '../result/verdict-shape.ts'
+
+/** The cause of transactions that were lost without having reached a node's pool. */
+export const NEVER_ACCEPTED = 'no node accepted them'
+
+/** A saturated or unsteady chain is overloaded if it commits less than this share of the offer. */
+const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
+
+/**
+ * The verdict of a run on EVM or CometBFT chains. Unless they are a testnet's, agreement takes the
+ * place of the safety check.
+ */
+export function chainVerdictOf(
+  evidence: Evidence,
+  chain: ChainResult,
+  result: LoadFigures,
+): Verdict {
+  const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
+  const safety = isOwn ? evidence.safety : checkOf(chain)
+  const seen = { ...withLimit(evidence, chain, result.bottleneck), safety }
+  const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, result)
+  const { money, lostByCause, isIdle, firstFailure } = chain
+  const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
+  return {
+    kind,
+    reasons,
+    notes: [
+      ...(money === null || money.problem === null ? [] : [moneyText(money)]),
+      ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
+      ...lost,
+      ...(firstFailure === undefined ? [] : [`One that failed is ${firstFailure}`]),
+      ...(isIdle && lost.length > 0
+        ? [
+            'The chain made no block without load. If it makes them only on demand, give it a block time',
+          ]
+        : []),
+    ],
+    criteria: criteria.map((each) =>
+      each.name === 'safety' && !isOwn
+        ? { ...each, name: 'agreement', measured: agreementText(chain) }
+        : each,
+    ),
+  }
+}
+
+/**
+ * Adds a deviation, which makes the run invalid, if a rate limit was the bottleneck. Transactions
+ * that no node accepted then do not count as lost by the chain.
+ */
+function withLimit(
+  evidence: Evidence,
+  chain: ChainResult,
+  { kind, text }: LoadResult['bottleneck'],
+): Evidence {
+  if (kind !== 'requestLimit') return evidence
+  const deviation = `The figures are not the chain’s. ${text} Lower the rate, or use an endpoint without this limit`
+  const lost = evidence.lost - (chain.lostByCause[NEVER_ACCEPTED] ?? 0)
+  return { ...evidence, lost, deviations: [...evidence.deviations, deviation] }
+}
+
+/** The latency of an overloaded chain only tells how long the run was, so the run does not pass. */
+function withOverload(
+  verdict: Verdict,
+  { committedShare, steadyState, search }: Evidence,
+  { bottleneck: { kind }, events }: LoadFigures,
+): Verdict {
+  // Faults and reshardings are meant to cost throughput, and the verdict names them.
+  const isDisturbed = events.some((each) => each.kind === 'fault' || each.kind === 'pause')
+  // A share can also be low because of a stall, or because a short run ends between two blocks.
+  const { saturated, unsteady } = COMMITTED_SHARE_MIN
+  const isUnsteady = !isDisturbed && kind !== 'none' && steadyState.kind === 'notSteady'
+  // A provider may enforce its limit by delaying requests. A node that stalls answers late too.
+  const isQueueing = kind === 'rpc' && isUnsteady && events.length === 0
+  const isSaturated = isQueueing || ['gasLimit', 'pool'].includes(kind)
+  const shareMin = isSaturated ? saturated : isUnsteady ? unsteady : 0
+  if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict
+  const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
+  const notes = verdict.notes.filter((note) => !note.includes('of the offered rate'))
+  return { ...verdict, kind: 'notSteady', reasons: [reason, ...verdict.reasons], notes }
+}
+
+function checkOf({ agreement: { findings, compared, openFork } }: ChainResult): SafetyCheck {
+  const check = { findings, facts: [] }
+  if (findings.length > 0) return { ...check, kind: 'failed' }
+  if (openFork !== null) return { ...check, kind: 'notChecked', reason: `at the end, ${openFork}` }
+  return { ...check, kind: compared > 0 ? 'passed' : 'notChecked' }
+}
+
+function agreementText({
+  agreement: { findings, compared, openFork },
+  endpoints,
+}: ChainResult): string {
+  if (findings.length > 0) return `FAILED: ${findings.join('; ')}`
+  if (openFork !== null) return `unknown: at the end, ${openFork}`
+  if (compared > 0) return `the same hashes at ${countText(compared)} heights`
+  return `not compared: ${endpoints.length === 1 ? 'one endpoint' : 'no two endpoints showed a block'}`
+}
+
+/** Whether a refund met a problem, or returned nothing although the senders have money. */
+export function hasRefundFailed({ wei, problem }: Money): boolean {
+  return problem !== null || (wei?.refunded === '0' && wei.left !== '0')
+}
+
+/** Says how much of a funder's money was spent and refunded, or how to recover what was not. */
+export function moneyText({ funder, wei, problem }: Money): string {
+  const text = (amount: string): string => amountText(BigInt(amount))
+  const left =
+    wei === null || (problem !== null && wei.left === '0') ? 'an unknown sum' : text(wei.left)
+  if (wei === null || problem !== null)
+    return `NOT PAID BACK: ${left} of ${funder}, because ${problem}. To get it back, run shardnet load --chain evm --refund with this load’s --target or --target-file, --header, --chain-id and --key-file, and without --fee-cap`
+  // Nothing tells what a refund has left from a whole funding that a risen fee holds back.
+  const advice = wei.refunded === '0' ? '; run --refund when they are lower' : ''
+  const why = wei.left === '0' ? '' : ` (not worth a transfer at the current fees${advice})`
+  return `${text(wei.spent)} spent, ${text(wei.refunded)} paid back to ${funder}, ${left} left with the senders${why}`
+}
+
+/** The summary rows (label, text) of a run on an EVM or CometBFT chain; none for a testnet. */
+export function chainRows({
+  chain,
+  steadyState,
+}: LoadResult): readonly (readonly [string, string])[] {
+  if (chain === undefined) return []
+  if (chain.testnet !== undefined) return testnetRows(chain, chain.testnet.chains)
+  const { kind, chainId, endpoints, quorum, finality, isFinal, gas, money } = chain
+  const clients = [...new Set(endpoints.map(({ client }) => client))].join(', ')
+  const word = isFinal ? 'final' : 'included, not final'
+  const full = gas?.fullBlocksPerSecond ?? null
+  const blocks = chain.isIdle
+    ? 'blocks on demand'
+    : `a block every ${timeText(steadyState.blockIntervalMs)}`
+  const rows = {
+    Chain: `${kind} ${chainId} (${clients}), ${blocks}`,
+    Counted: `${word} (${finality}) at ${quorum} of ${endpoints.length} endpoints, polled every ${timeText(chain.pollMs)}`,
+    Gas: gas && `${countText(gas.perSecond)}/s; ${baseFeeText(gas)}`,
+    'Full blocks':
+      gas === null || full === null || chain.isIdle
+        ? null
+        : `would hold ${rateText(full)}/s, ${countText(full * (gas.perTransaction ?? 0))} gas/s`,
+    Limits: chain.limits.length === 0 ? null : chain.limits.map(limitText).join('; '),
+    Agreement: agreementText(chain),
+    Money: money && moneyText(money),
+  }
+  return Object.entries(rows).flatMap(([name, text]) => (text === null ? [] : [[name, text]]))
+}
+
+function testnetRows({ chainId, pollMs, gas }: ChainResult, chains: readonly number[]) {
+  const [first = 0] = chains
+  const ids = chains.map((index) => Number(chainId) - first + index)
+  const names =
+    chains.length === 1
+      ? `${first} (id ${chainId})`
+      : `${chains.join(', ')} (ids ${ids[0]} to ${ids.at(-1)})`
+  const rows: (readonly [string, string])[] = [
+    ['Chains', `${names}, polled at the RPC node every ${timeText(pollMs)}`],
+  ]
+  if (gas === null || gas.perTransaction === null) return rows
+  const text = `${countText(gas.perTransaction)} a transaction, ${countText(gas.perSecond)}/s on chain ${first}`
+  return [...rows, ['Gas', text] as const]
+}

@@ -1,0 +1,197 @@
+import { durationText } from '../common/duration.ts'
+import { countText, percentText, timeText } from '../result/number-text.ts'
+import type { Evidence } from './evidence.ts'
+import { countOf, failureText, isBeyond } from './failures.ts'
+import { scenarioText } from '../result/scenario-shape.ts'
+import type { CriterionOutcome } from '../result/verdict-shape.ts'
+
+/** Least part of the knee that still commits while ten times as much is offered. */
+const OVERLOAD_SHARE_MIN = 0.8
+/** Least part of what is offered that commits again after an overload. */
+const AFTER_SHARE_MIN = 0.95
+const SHARDS_TOLD_MAX = 3
+/** Refusals that concern the validator, after which a transaction is retried until it is lost. */
+const VALIDATOR_REFUSALS = { DISK_LOW: 'were short of disk space', NOT_VOTING: 'did not vote' }
+
+/** A criterion, with the sentences that a verdict says of it when it is not met. */
+export interface Check extends CriterionOutcome {
+  readonly reasons: readonly string[]
+}
+
+/** The first few of a list, and the number of the others. */
+export function firstOf(sentences: readonly string[], others: string): readonly string[] {
+  const more = sentences.length - SHARDS_TOLD_MAX
+  if (more <= 1) return sentences
+  return [...sentences.slice(0, SHARDS_TOLD_MAX), `There are ${countText(more)} more ${others}`]
+}
+
+export function safetyCheck({ safety, terms }: Evidence): Check {
+  const { kind, findings, reason, leftOut } = safety
+  const clean = leftOut === undefined ? 'no findings' : 'no findings in what it could read'
+  const unanswered = reason === undefined ? [] : [`The ${terms.check} gave no result: ${reason}`]
+  const found = `${countText(findings.length)} ${findings.length === 1 ? 'finding' : 'findings'}`
+  const first = findings[0] === undefined ? '' : `, first ${findings[0]}`
+  return {
+    name: 'safety',
+    expected: 'no findings',
+    measured: { passed: clean, failed: found, notChecked: 'not checked' }[kind],
+    outcome: ({ passed: 'met', failed: 'missed', notChecked: 'unknown' } as const)[kind],
+    reasons: kind === 'failed' ? [`The ${terms.check} has ${found}${first}`] : unanswered,
+  }
+}
+
+/** The checks that apply to every run apart from safety: failures, losses, progress, invariant. */
+export function basicChecks(evidence: Evidence): readonly Check[] {
+  const checks = [failedCheck(evidence), lostCheck(evidence), progressCheck(evidence)]
+  return [...checks, ...invariantChecks(evidence)]
+}
+
+function failedCheck({ failures, sent, unobserved, criteria }: Evidence): Check {
+  const allowed = criteria.failedShareMax
+  const [unplanned, unclear] = [countOf(failures, 'unplanned'), countOf(failures, 'unclear')]
+  const share = percentText(unplanned / Math.max(1, sent))
+  const expected = allowed === 0 ? 'none' : `at most ${Number((100 * allowed).toFixed(6))} %`
+  const check = {
+    name: 'failed',
+    expected,
+    measured: `${countText(unplanned)} (${share})`,
+  } as const
+  const told = (wanted: string) => failures.filter(({ kind }) => kind === wanted).map(failureText)
+  if (isBeyond(failures, sent, allowed)) {
+    const sum = `${countText(unplanned)} of ${countText(sent)} transactions (${share}) did not succeed, and criteria.failedMax allows ${expected}`
+    return { ...check, outcome: 'missed', reasons: [...told('unplanned'), sum] }
+  }
+  const isKnown = sent > 0 && !isBeyond(failures, sent, allowed - (unclear + unobserved) / sent)
+  return { ...check, outcome: isKnown ? 'met' : 'unknown', reasons: told('unclear') }
+}
+
+function lostCheck({
+  lost,
+  refusals,
+  unobserved,
+  sent,
+  criteria: { lostMax },
+  terms,
+}: Evidence): Check {
+  const unknown = unobserved > 0 ? `, and ${countText(unobserved)} not observed` : ''
+  const measured = `${countText(lost)}${unknown}`
+  const check = { name: 'lost', expected: `at most ${lostMax}`, measured } as const
+  if (lost > lostMax) {
+    const allowed = lostMax === 0 ? '' : `, and criteria.lostMax allows ${countText(lostMax)}`
+    const reason = `${countText(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`
+    const causes = Object.entries(VALIDATOR_REFUSALS).flatMap(([code, why]) => {
+      const count = refusals[code] ?? 0
+      return count === 0
+        ? []
+        : [`Refusals by validators that ${why} (${code}): ${countText(count)}`]
+    })
+    return { ...check, outcome: 'missed', reasons: [reason, ...causes] }
+  }
+  return { ...check, outcome: sent > 0 && unobserved === 0 ? 'met' : 'unknown', reasons: [] }
+}
+
+function progressCheck({ progress, pauses, unseen, unobserved, terms }: Evidence): Check {
+  const expected = 'no stall for most of the run, or until its end'
+  const check = { name: 'progress', expected } as const
+  const isBlind = unseen.some(({ untilMs }) => untilMs === null)
+  if (pauses?.earlyEnd?.kind === 'stuck') {
+    const { reason } = pauses.earlyEnd
+    const reasons = [`${reason.slice(0, 1).toUpperCase()}${reason.slice(1)}`]
+    return { ...check, measured: reason, outcome: isBlind ? 'unknown' : 'missed', reasons }
+  }
+  const outcomes = new Set(progress.map((each) => each.outcome))
+  if (isBlind && unobserved > 0) outcomes.add('unknown')
+  const outcome = (['missed', 'unknown'] as const).find((each) => outcomes.has(each)) ?? 'met'
+  const texts = progress.flatMap((each) => (each.outcome === outcome ? (each.text ?? []) : []))
+  const reasons = firstOf(texts, 'such shards')
+  const otherwise =
+    outcome === 'met' ? `${terms.everyShard} kept making blocks` : terms.notAllObserved
+  return { ...check, measured: reasons.join('; ') || otherwise, outcome, reasons }
+}
+
+function invariantChecks({ scenario }: Evidence): readonly Check[] {
+  if (scenario === null) return []
+  const { name, outcome } = scenario
+  const measured = scenarioText(scenario)
+  const outcomes = { holds: 'met', broken: 'missed', undecided: 'unknown' } as const
+  const reasons = [`The invariant of ${name} is ${outcome}: ${measured}`]
+  const expected = `the invariant of ${name} holds`
+  return [{ name: 'invariant', expected, measured, outcome: outcomes[outcome], reasons }]
+}
+
+/** The checks of rate and latency that the criteria or a search ask for. */
+export function performanceChecks(evidence: Evidence): readonly Check[] {
+  const { criteria, committedPerSecond, p99, search } = evidence
+  const { committedPerSecondMin: rateMin, p99MaxMs } = criteria
+  const checks = search === null ? [] : searchChecks(search)
+  if (rateMin !== null) {
+    const figures = [`${committedPerSecond.toFixed(1)}/s`, `at least ${rateMin}/s`] as const
+    const isMet = committedPerSecond >= rateMin
+    checks.push(figureCheck('committedPerSecond', 'The committed rate', figures, isMet))
+  }
+  if (p99MaxMs === null) return checks
+  const expected = `at most ${durationText(p99MaxMs)}`
+  const measured = p99 === null ? 'not measured' : `${timeText(p99.ms)}${p99.kindWords}`
+  const isMet = p99 === null ? null : p99.ms <= p99MaxMs
+  return [...checks, figureCheck('p99', 'The p99 latency', [measured, expected], isMet)]
+}
+
+function figureCheck(
+  name: Check['name'],
+  subject: string,
+  [measured, expected]: readonly [string, string],
+  isMet: boolean | null,
+): Check {
+  const outcome = isMet === null ? 'unknown' : isMet ? 'met' : 'missed'
+  const reasons = [`${subject} was ${measured}, and has to be ${expected}`]
+  return { name, expected, measured, outcome, reasons }
+}
+
+function searchChecks(search: NonNullable<Evidence['search']>): Check[] {
+  const { knee, limit, endedBecause, overload } = search
+  const found: Check = {
+    name: 'knee',
+    expected: 'a rate meets the objective',
+    measured: knee === null ? 'none found' : `${countText(knee.value)}/s`,
+    outcome: knee !== null ? 'met' : limit === 'floor' ? 'missed' : 'unknown',
+    reasons: [`The search found no rate that meets its objective. ${endedBecause}`],
+  }
+  if (overload === null) return [found]
+  const { goodputDuringShare: during, goodputAfterShare: after } = overload
+  const shares = (share: number, min: number, of: string) =>
+    [`${percentText(share)} of ${of}`, `at least ${percentText(min)}`] as const
+  return [
+    found,
+    figureCheck(
+      'goodputOverload',
+      'The committed rate under overload',
+      shares(during, OVERLOAD_SHARE_MIN, 'the knee'),
+      during >= OVERLOAD_SHARE_MIN,
+    ),
+    figureCheck(
+      'goodputAfter',
+      'The committed rate after the overload',
+      shares(after, AFTER_SHARE_MIN, 'what was offered'),
+      after >= AFTER_SHARE_MIN,
+    ),
+  ]
+}
+
+/** The rows of the criteria table on whether the generator kept up and the run was steady. */
+export function conditionOutcomes(evidence: Evidence): readonly CriterionOutcome[] {
+  const { generatorReasons, steadyState, search } = evidence
+  const held = generatorReasons.length === 0
+  const generator = {
+    name: 'generator',
+    expected: 'keeps up with the schedule',
+    measured: held ? 'held it' : generatorReasons.join('; '),
+    outcome: held ? 'met' : 'missed',
+  } as const
+  // Trials have their own test, and no run is expected to be steady through a fault.
+  if (search !== null || (steadyState.kind === 'notSteady' && steadyState.isDisturbed))
+    return [generator]
+  const outcomes = { steady: 'met', notSteady: 'missed', unknown: 'unknown' } as const
+  const measured = steadyState.kind === 'steady' ? 'steady' : steadyState.reasons.join('; ')
+  const expected = 'rate and backlog are steady'
+  return [generator, { name: 'steady', expected, measured, outcome: outcomes[steadyState.kind] }]
+}

@@ -1,0 +1,225 @@
+import { countText, percentText, timeText } from '../result/number-text.ts'
+import {
+  basicChecks,
+  type Check,
+  conditionOutcomes,
+  firstOf,
+  performanceChecks,
+  safetyCheck,
+} from './checks.ts'
+import type { Evidence } from './evidence.ts'
+import { failureText, isBeyond, MET_FAULT } from './failures.ts'
+import { unseenText } from '../result/unseen-shape.ts'
+import type { Verdict } from '../result/verdict-shape.ts'
+
+/** The note that is added to the verdict of a run without a safety check. */
+export const SAFETY_NOTE = 'Safety was not checked'
+
+/** A short run that commits less of the offered rate gets a note. */
+const COMMITTED_SHARE_MIN = 0.8
+
+type Decision = readonly [kind: Verdict['kind'], reasons: readonly string[]]
+
+/** A reason why the measured rate and latency may not describe the testnet. */
+interface Doubt {
+  /** Null: worth telling, and no reason to withhold a verdict. */
+  readonly kind: 'clockJumped' | 'generatorLimited' | 'notSteady' | 'undecided' | null
+  readonly text: string
+}
+
+/**
+ * Decides the verdict of a run. What was seen to go wrong always fails it: a safety finding, a
+ * broken invariant, unplanned failures, lost transactions, a shard that stands still. What was not
+ * seen leaves it undecided. Rate and latency are judged only if they describe the testnet.
+ */
+export function verdictOf(evidence: Evidence): Verdict {
+  const { criteria, deviations } = evidence
+  const doubts = doubtsOf(evidence)
+  const safety = safetyCheck(evidence)
+  const basic = basicChecks(evidence)
+  const figures = performanceChecks(evidence)
+  const needsFigures = figures.length > 0 || criteria.steady
+  const doubt = needsFigures ? doubts.find(({ kind }) => kind !== null) : undefined
+  const [end, gap] = [abortReasonsOf(evidence), gapOf(evidence)]
+  const isJudged = doubt === undefined && end.length + gap.length + deviations.length === 0
+  const checks = [...basic, ...(isJudged ? figures : figures.map(unjudged))]
+  const missed = reasonsOf([safety, ...checks], 'missed')
+  const open = [...reasonsOf(basic, 'unknown'), ...gap]
+  const unanswered = safety.outcome === 'unknown' ? safety.reasons : []
+  const decisions: readonly Decision[] = [
+    ['failed', missed.length > 0 ? [...missed, ...deviations] : []],
+    ['invalid', deviations],
+    ['aborted', end],
+    ['undecided', isOpen(basic) || gap.length > 0 ? [...unobservedNotesOf(evidence), ...open] : []],
+    [doubt?.kind ?? 'undecided', doubt === undefined ? [] : [doubt.text]],
+    ['undecided', [...reasonsOf(checks, 'unknown'), ...shortnessOf(evidence), ...unanswered]],
+  ]
+  const [kind, why] = decisions.find(([, reasons]) => reasons.length > 0) ?? ['passed', []]
+  const reasons = [...new Set([...why, ...eventsOf(evidence)])]
+  const aside = needsFigures ? '' : '. No criterion asks for rate or latency'
+  const notes = [
+    ...end,
+    ...leftOutNotesOf(evidence),
+    ...unobservedNotesOf(evidence),
+    ...reasonsOf(basic, 'met'),
+    ...toleratedOf(evidence),
+    ...doubts.map(({ text }, i) => (kind === 'passed' && i === 0 ? `${text}${aside}` : text)),
+    ...(evidence.pauses?.notes ?? []),
+    ...(safety.outcome === 'unknown' && unanswered.length === 0 ? [SAFETY_NOTE] : unanswered),
+  ]
+  return {
+    kind,
+    reasons,
+    notes: [...new Set(notes)].filter((note) => !reasons.includes(note)),
+    criteria: [
+      ...[safety, ...checks].map(({ name, expected, measured, outcome }) => ({
+        name,
+        expected,
+        measured,
+        outcome,
+      })),
+      ...(criteria.steady ? conditionOutcomes(evidence) : []),
+    ],
+  }
+}
+
+function leftOutNotesOf({ safety: { leftOut = [] } }: Evidence): readonly string[] {
+  const texts = leftOut.map(({ generation, what }) => {
+    return `The safety check of generation ${generation} left out ${what}`
+  })
+  return firstOf(texts, 'gaps in the safety check')
+}
+
+function unjudged(check: Check): Check {
+  return { ...check, measured: `${check.measured} (not judged)`, outcome: 'unknown', reasons: [] }
+}
+
+function isOpen(checks: readonly Check[]): boolean {
+  return checks.some(({ outcome }) => outcome === 'unknown')
+}
+
+/** The reasons of the checks with the given outcome. Of those met, only `progress` counts. */
+function reasonsOf(checks: readonly Check[], wanted: Check['outcome']): readonly string[] {
+  return checks
+    .filter(({ outcome, name }) => outcome === wanted && (wanted !== 'met' || name === 'progress'))
+    .flatMap(({ reasons }) => reasons)
+}
+
+/** Describes the gaps in the generator's observation, first those that lasted until the end. */
+function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): readonly string[] {
+  const open = unseen.filter(({ untilMs }) => untilMs === null)
+  const ordered = [...open, ...unseen.filter((each) => !open.includes(each))]
+  const ofShards = ordered.filter(
+    ({ shard }, i) => ordered.findIndex((each) => each.shard === shard) === i,
+  )
+  const texts = firstOf(
+    ofShards.map((each) => unseenText(each, terms)),
+    'shards that were not observed',
+  )
+  if (unobserved === 0) return texts
+  const why =
+    unseen.length > 0
+      ? `the generator cannot tell whether the ${terms.nodes} failed or only its connections to ` +
+        'them'
+      : 'the run ended before their timeout'
+  const count = `${countText(unobserved)} of ${countText(sent)} transactions`
+  return [...texts, `The outcome of ${count} is unknown: ${why}`]
+}
+
+/** What happened to the testnet while the load ran. */
+function eventsOf({ events }: Evidence): readonly string[] {
+  const texts = events
+    .filter(({ deviation }) => !deviation)
+    .map(
+      ({ atMs, text }) =>
+        `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`,
+    )
+  return firstOf(texts, 'events in the report')
+}
+
+/** What went wrong within the bounds of the criteria and of the protocol. */
+function toleratedOf(evidence: Evidence): readonly string[] {
+  const { failures, sent, lost, contradictions, criteria } = evidence
+  const behind = evidence.search?.overload?.lost ?? 0
+  const isAllowed = !isBeyond(failures, sent, criteria.failedShareMax)
+  const allowed = failures.filter(({ kind }) => isAllowed && kind === 'unplanned')
+  return [
+    ...allowed.map((failure) => `Allowed by criteria.failedMax: ${failureText(failure)}`),
+    ...failures.filter(({ why }) => why === MET_FAULT).map(failureText),
+    ...(lost > 0 && lost <= criteria.lostMax
+      ? [`Allowed by criteria.lostMax: ${countText(lost)} lost`]
+      : []),
+    ...(behind > 0
+      ? [`${countText(behind)} transactions of the overload got no outcome in time`]
+      : []),
+    ...(contradictions > 0
+      ? [`${countText(contradictions)} of the validators reported two blocks for one height`]
+      : []),
+  ]
+}
+
+/** The doubts about a run's rate and latency, the gravest first. */
+function doubtsOf(evidence: Evidence): readonly Doubt[] {
+  const { clockJumps, generatorReasons, hasRestarts, steadyState, search, terms } = evidence
+  const doubts: Doubt[] = []
+  const [jump] = clockJumps
+  if (jump !== undefined) {
+    const text = `The clock jumped by ${(jump.byMs / 1_000).toFixed(1)} s at ${timeText(jump.atMs)}, so times may be wrong: the machine slept, or its clock was set`
+    doubts.push({ kind: 'clockJumped', text })
+  }
+  if (evidence.isWindowUnseen) {
+    const text = `Rate and latency include a time in which the generator could not see ${terms.aShard}`
+    doubts.push({ kind: 'undecided', text })
+  }
+  if (evidence.wasHeldBack) {
+    const text = `The ${terms.network} left so many transactions open that later ones had to wait in the generator: ${generatorReasons.join('; ')}`
+    doubts.push({ kind: 'notSteady', text })
+  } else if (generatorReasons.length > 0) {
+    const when = hasRestarts ? ' while validators exited' : ''
+    const text = `The load generator fell behind its schedule${when}, so the ${terms.network} may be faster than these figures: ${generatorReasons.join('; ')}`
+    doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', text })
+  }
+  if (search?.limit === 'generator')
+    doubts.push({ kind: 'generatorLimited', text: search.endedBecause })
+  if (steadyState.kind === 'notSteady' && search === null) {
+    const cause = steadyState.isDisturbed ? ', as is expected of a disturbed testnet' : ''
+    const text = `Rate and latency did not reach a steady state${cause}, and describe this run only: ${steadyState.reasons.join('; ')}`
+    doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', text })
+  }
+  return [...doubts, ...shortfallOf(evidence)]
+}
+
+/** A run that is too short for the test of its backlog must not hide an overload. */
+function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): readonly Doubt[] {
+  const isShortfall = committedShare > 0 && committedShare < COMMITTED_SHARE_MIN
+  if (!isShortfall || steadyState.kind !== 'unknown' || search !== null) return []
+  const text = `Only ${percentText(committedShare)} of the offered rate committed in the measured window, which is too short to test whether the ${terms.network} keeps up`
+  return [{ kind: null, text }]
+}
+
+function shortnessOf({ criteria, steadyState, search }: Evidence): readonly string[] {
+  if (!criteria.steady || steadyState.kind !== 'unknown' || search !== null) return []
+  return [
+    'It is not known whether rate and latency reached a steady ' +
+      `state: ${steadyState.reasons.join('; ')}`,
+  ]
+}
+
+function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): readonly string[] {
+  if (pauses?.earlyEnd?.kind === 'aborted') return [pauses.earlyEnd.reason]
+  if (budgetEndedTheRun) return ['The budget was used up before the schedule ended']
+  return interrupted ? ['The run was interrupted'] : []
+}
+
+/** Why there are no figures; nothing when something was measured. */
+function gapOf({ sent, committedPerSecond, p99, pauses }: Evidence): readonly string[] {
+  if (sent === 0) return ['Nothing was measured: the load sent no transaction']
+  if (committedPerSecond > 0) return []
+  // After a resharding, the latency may be that of another stage than the one without a rate.
+  if (p99 === null || pauses !== undefined)
+    return ['Nothing was measured: no transaction was seen to commit in the window']
+  return [
+    'No rate was measured: all commits came before or after the window. Let the load last ' +
+      `several times as long as the latency, which reached ${timeText(p99.ms)}`,
+  ]
+}

@@ -1,0 +1,140 @@
+import { countText } from '../result/number-text.ts'
+import type { LoadFigures } from '../result/result.ts'
+
+/** After a fault or a pause, a testnet gets this long to catch up. */
+export const RECOVERY_MS = 30_000
+
+/** Transactions that ended with one result and without effect. */
+export interface Failure {
+  readonly status: 'failed' | 'refused' | 'expired'
+  /** Null for `expired`. */
+  readonly code: string | null
+  readonly count: number
+  /**
+   * `planned`: the workload, a fault or a resharding brings it about. `unclear`: the generator's
+   * own lack of sight may have. Only `unplanned` ones count against `failedMax`.
+   */
+  readonly kind: 'planned' | 'unclear' | 'unplanned'
+  /** The likely cause, in plain words. */
+  readonly why: string
+}
+
+/** The cause of what expired or timed out under a fault. */
+export const MET_FAULT = 'they were in flight during a fault'
+
+/** The code of a call that failed in a race which its application has announced. */
+export const LOST_RACE = 'lost race'
+
+const MONEY =
+  "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
+const TOO_LATE =
+  'no block ordered them while they were valid; lower the rate, or raise workload.validityHeights'
+const NO_ROOM = 'an outbox was full; lower the rate or the cross-shard share'
+
+const CAUSES: Readonly<Record<string, string>> = {
+  INSUFFICIENT: `the accounts have too little money; ${MONEY}`,
+  REFUSED: `the first payers of these deals have too little money; ${MONEY}`,
+  TIMED_OUT:
+    'the second deposit of these deals came too late, its payer had too little money, or newer deals displaced them',
+  expired: TOO_LATE,
+  EXPIRED: TOO_LATE,
+  BUSY: NO_ROOM,
+  AHEAD: 'earlier transactions of their payers did not execute',
+  STALE:
+    'their nonces were used already, so another client or an earlier load still paid from the same accounts',
+  UNKNOWN: 'their payers have no account on this testnet',
+  FULL: 'the shard has no room for another account or cell',
+  CAS_MISMATCH: 'a cell did not hold the value that the load had written',
+  reverted: 'the contract rejected them, or their gas limit was too low',
+  'delivery failed': 'the recipient on the other chain reverted, or ran out of gas',
+  TOO_LARGE: "they are larger than the Testnet's protocol.payloadBytesMax allows",
+}
+const OTHER_CAUSES = {
+  failed: 'a block ordered them with this result',
+  refused: 'the validators do not accept them, and may be of another version',
+  expired: TOO_LATE,
+}
+
+/** Profiles whose writers race for cells on purpose. */
+const RACING = new Set(['cells', 'mix', 'module'])
+
+/** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
+export function failuresOf(result: LoadFigures): readonly Failure[] {
+  const { failedByCode, refusedByCode, expired } = result.counts
+  const ends = [
+    ...Object.entries(failedByCode).map(([code, count]) => ['failed', code, count] as const),
+    ...Object.entries(refusedByCode).map(([code, count]) => ['refused', code, count] as const),
+    ['expired', null, expired] as const,
+  ]
+  return ends
+    .flatMap(([status, code, count]): readonly Failure[] => {
+      if (result.chain !== undefined && status === 'refused')
+        return [{ status, code, count, kind: 'unplanned', why: 'no node accepted them' } as const]
+      const name = code ?? 'expired'
+      const explained = status === 'refused' ? [] : explanationsOf(result, name, count)
+      const rest = explained.reduce((left, each) => left - each.count, count)
+      const why = (Object.hasOwn(CAUSES, name) ? CAUSES[name] : null) ?? OTHER_CAUSES[status]
+      const parts = [...explained, { count: rest, kind: 'unplanned', why } as const]
+      return parts.map((part) => ({ status, code, ...part }))
+    })
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count)
+}
+
+/** Formats a group of failures, such as `278 failed: INSUFFICIENT (the accounts have …)`. */
+export function failureText({ status, code, count, why }: Failure): string {
+  return `${countText(count)} ${status}${code === null ? '' : `: ${code}`} (${why})`
+}
+
+/** The number of transactions of one kind. */
+export function countOf(failures: readonly Failure[], wanted: Failure['kind']): number {
+  return totalCountOf(failures.filter(({ kind }) => kind === wanted))
+}
+
+/** Whether more than a share from 0 to 1 of what was sent failed unplanned. */
+export function isBeyond(failures: readonly Failure[], sent: number, shareMax: number): boolean {
+  // A share such as 0.07 is not exact in binary.
+  return countOf(failures, 'unplanned') > shareMax * sent + 1e-6
+}
+
+type Explanation = Pick<Failure, 'count' | 'kind' | 'why'>
+
+function explanationsOf(result: LoadFigures, name: string, count: number): readonly Explanation[] {
+  if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
+    return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
+  if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
+  const overdue = overdueExplanationsOf(result, name)
+  if (name !== 'REFUSED') return overdue
+  const all = result.counts.overdue.filter((group) => group.result === name)
+  const withoutRoom = overdue.reduce((left, each) => left - each.count, totalCountOf(all))
+  return [...overdue, { count: withoutRoom, kind: 'unplanned', why: NO_ROOM }]
+}
+
+function totalCountOf(groups: readonly { readonly count: number }[]): number {
+  return groups.reduce((sum, { count }) => sum + count, 0)
+}
+
+/** Each transaction is put down to the first of these that it met. */
+function overdueExplanationsOf(result: LoadFigures, name: string): readonly Explanation[] {
+  const { events, unseen, elapsedMs, search, configuration } = result
+  const overloads = search !== null || configuration.arrivals.process === 'saturation'
+  const always = overloads ? [{ atMs: 0, untilMs: Infinity }] : []
+  const ofKind = (wanted: string) => events.filter(({ kind }) => kind === wanted)
+  const blind = unseen.map((each) => ({ atMs: each.fromMs, untilMs: each.untilMs ?? elapsedMs }))
+  const causes = [
+    ['planned', 'this kind of run overloads the testnet on purpose', always],
+    ['planned', 'they were in flight during the pause of a resharding', ofKind('pause')],
+    ['planned', MET_FAULT, ofKind('fault')],
+    ['unclear', 'they were in flight while a shard was not observed', blind],
+  ] as const
+  let left = result.counts.overdue.filter((group) => group.result === name)
+  return causes.map(([kind, why, times]) => {
+    const met = left.filter(({ scheduledMs, endedMs }) =>
+      times.some(
+        ({ atMs, untilMs = atMs }) => atMs <= endedMs && scheduledMs <= untilMs + RECOVERY_MS,
+      ),
+    )
+    left = left.filter((group) => !met.includes(group))
+    return { kind, why, count: totalCountOf(met) }
+  })
+}

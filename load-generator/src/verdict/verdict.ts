@@ -1,0 +1,117 @@
+/**
+ * How a run gets its result. The load generators count (`LoadFigures`), the backend reports what
+ * happened to the testnet (`TestnetEvent`), and the audit reads the validators' files
+ * (`SafetyCheck`). `loadResultOf` takes the three once all are known, and nothing changes what it
+ * returns. It puts the events on the run's clock, measures their effects, and reduces everything
+ * to the `Evidence` from which `verdictOf` decides.
+ */
+import { mustHold } from '@shardnet/protocol/primitives'
+import { effectOf } from './effect.ts'
+import { chainVerdictOf } from './chain-text.ts'
+import { verdictOf } from './decision.ts'
+import type { RunEvent, TestnetEvent } from '../result/event-shape.ts'
+import { evidenceOf, hasEvent } from './evidence.ts'
+import { progressOf } from './progress.ts'
+import type { LoadFigures, LoadResult, SafetyCheck } from '../result/result.ts'
+import type { Stage } from '../result/resharding-shape.ts'
+import type { Verdict } from '../result/verdict-shape.ts'
+
+/**
+ * Turns the figures of a run, the events of its testnet and the outcome of the audit into a result
+ * with a verdict. Pure.
+ * @param reported may include events from before and after the run.
+ */
+export function loadResultOf(
+  figures: LoadFigures & { readonly verdict?: never },
+  reported: readonly TestnetEvent[] = [],
+  safety: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] },
+): LoadResult {
+  mustHold(!('verdict' in figures), 'a run is judged once')
+  const events = [...figures.events, ...reported.flatMap((each) => onRunClock(each, figures))]
+    .sort((a, b) => a.atMs - b.atMs)
+    .map((event) => {
+      const effect = ['fault', 'restart'].includes(event.kind) && effectOf(event, figures)
+      return effect ? { ...event, effect } : event
+    })
+  const whole: LoadFigures = { ...figures, events }
+  const { resharding, chain } = whole
+  const stages = resharding?.stages.map((stage, index) => disturbed(stage, whole, index)) ?? []
+  const run = {
+    ...disturbed(whole, whole, resharding?.mainStage ?? 0),
+    resharding: resharding && { ...resharding, stages },
+  }
+  const evidence = evidenceOf(run, safety)
+  const verdict = chain ? chainVerdictOf(evidence, chain, run) : verdictOf(evidence)
+  const { format, name, ...rest } = run
+  return { format, name, verdict, deviations: [...evidence.deviations], safety, ...rest }
+}
+
+/** The part of an event that lies within a run, if any. */
+function onRunClock(event: TestnetEvent, { startedAt, elapsedMs }: LoadFigures): RunEvent[] {
+  const { kind, text, from, until, deviation, unplanned, hitByShard } = event
+  const sinceStart = (time: string): number => Date.parse(time) - Date.parse(startedAt)
+  const [fromMs, endMs] = [sinceStart(from), until === undefined ? elapsedMs : sinceStart(until)]
+  // Validators are replaced after an edit, so a deviation just before the load counts as well.
+  if (fromMs > elapsedMs || (endMs < 0 && !deviation)) return []
+  const [atMs, untilMs] = [Math.max(0, fromMs), Math.min(elapsedMs, endMs)]
+  const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }
+  const span = { atMs, ...(untilMs > atMs && { untilMs }) }
+  return [{ kind, ...span, text, ...flags, ...(hitByShard && { hitByShard }) }]
+}
+
+/** The figures of a stage, with what the events in its window mean for them. */
+function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottleneck'>>(
+  figures: Figures,
+  result: LoadFigures,
+  index: number,
+): Figures {
+  const { events, resharding } = result
+  const { window } = figures
+  const hasRestarts = hasEvent({ events, window }, 'restart')
+  const hasPause = (resharding?.pauses ?? []).some(
+    ({ stage, outcome, fromMs, untilMs }) =>
+      stage === index &&
+      outcome === 'cancelled' &&
+      fromMs <= window.toMs &&
+      untilMs >= window.fromMs,
+  )
+  const hasFault = hasEvent({ events, window }, 'fault')
+  const hasStood = hasFault && progressOf(result).some(({ outcome }) => outcome === 'missed')
+  // A load on Ethereum chains has no stages, so a resharding lies within its window.
+  const isResharded = result.chain !== undefined && hasEvent({ events, window }, 'pause')
+  const isDisturbed = hasRestarts || hasPause || isResharded || hasFault
+  return {
+    ...figures,
+    steadyState: { ...figures.steadyState, isDisturbed },
+    ...(hasStood ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_PROGRESS } } : {}),
+    ...(hasRestarts ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
+  }
+}
+
+/** The bottleneck of a run in which validators exited, so that resource use says little. */
+const WITHOUT_VALIDATORS = {
+  kind: 'unknown',
+  text: 'Validators exited while the load ran; no other bottleneck is known.',
+} as const
+
+const WITHOUT_PROGRESS = {
+  kind: 'unknown',
+  text: 'A shard stalled in a run with a fault; no other bottleneck is known.',
+} as const
+
+/** The exit code for a verdict: 0 passed, 1 failed, and 3 for a run without a valid figure. */
+export function exitCodeOf(verdict: Pick<Verdict, 'kind'>): 0 | 1 | 3 {
+  switch (verdict.kind) {
+    case 'passed':
+      return 0
+    case 'failed':
+      return 1
+    case 'invalid':
+    case 'notSteady':
+    case 'generatorLimited':
+    case 'clockJumped':
+    case 'aborted':
+    case 'undecided':
+      return 3
+  }
+}

@@ -1,0 +1,31 @@
+// The npm package ships this file as the types of `shardnet/profile`, so it has only types.
+import type { SeededRandom } from './application.ts'
+
+/** An account of the genesis: its shard, and its index in that shard. Both count from 0. */
+export type Account = readonly [shard: number, index: number]
+
+/** A transaction from a profile. Numbers are integers; amounts and values are at least 1. */
+export type Transaction =
+  | { kind: 'transfer'; from: Account; to: Account; amount: number }
+  /** An atomic swap: `from` pays `amount`, and `to` pays `amountBack`. */
+  | { kind: 'deal'; from: Account; to: Account; amount: number; amountBack: number }
+  /** Reads a cell, one of the numbered key-value entries in the shard of `from`. */
+  | { kind: 'get'; from: Account; cell: number }
+  | { kind: 'put'; from: Account; cell: number; value: number }
+  /** `expected` is 0 for a cell that does not exist yet. */
+  | { kind: 'compareAndSet'; from: Account; cell: number; expected: number; value: number }
+
+/** The argument of a profile: the testnet's size, seeded random numbers and the user's options. */
+export interface ProfileContext {
+  readonly shards: number
+  readonly accountsPerShard: number
+  readonly random: SeededRandom
+  /** The strings in `spec.workload.options` of the LoadTest. */
+  readonly options: Readonly<Record<string, string>>
+}
+
+/**
+ * The default export of a profile. It returns the function that draws each transaction, given its
+ * send time in milliseconds after the start of the load.
+ */
+export type Profile = (context: ProfileContext) => (timeMs: number) => Transaction

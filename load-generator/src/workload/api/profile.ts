@@ -1,0 +1,137 @@
+import type { z } from 'zod'
+import { transactionKind } from '@shardnet/protocol/wire'
+import type { ReplayFacts } from '../../result/replay-shape.ts'
+import type { Arrivals } from '../arrivals/arrivals.ts'
+
+/** The accounts that a workload may draw from. */
+export interface AccountSpace {
+  readonly shards: number
+  readonly accountsPerShard: number
+}
+
+const { transfer, put, compareAndSet, get, lock } = transactionKind
+/** What a transaction does, by the number that it has on the wire; a deal is two locks. */
+export const draftKind = { transfer, put, compareAndSet, get, deal: lock } as const
+export type DraftKind = (typeof draftKind)[keyof typeof draftKind]
+
+/** A load writes numbers into cells, each in this many bytes. */
+export const CELL_VALUE_BYTES = 8
+
+/** One transaction as drawn: who does what, before nonce, validity and signature. */
+export interface Draft {
+  readonly kind: DraftKind
+  readonly payerShard: number
+  readonly payerIndex: number
+  /** The shard of a transfer's payee or of a deal's second payer; otherwise the payer's own. */
+  readonly payeeShard: number
+  readonly payeeIndex: number
+  /** What the payer pays the payee; 0 for a cell. */
+  readonly amount: number
+  /** Number of the cell among those of the payer's shard; 0 for a transfer. */
+  readonly cell: number
+  /** What a cell is to hold, or what a deal's second payer pays the first; 0 for nothing. */
+  readonly value: number
+  /** What a compareAndSet expects; 0 for a cell that does not exist yet. */
+  readonly expected: number
+  readonly payloadBytes: number
+  /** Chooses the payload's bytes. */
+  readonly salt: number
+}
+
+/** Drafts a transfer of amount 1 without payload. Each account is given as `[shard, index]`. */
+export function unitTransfer(
+  [payerShard, payerIndex]: readonly [number, number],
+  [payeeShard, payeeIndex]: readonly [number, number],
+  salt: number,
+): Draft {
+  return {
+    kind: draftKind.transfer,
+    payerShard,
+    payerIndex,
+    payeeShard,
+    payeeIndex,
+    amount: 1,
+    cell: 0,
+    value: 0,
+    expected: 0,
+    payloadBytes: 0,
+    salt,
+  }
+}
+
+/**
+ * Gives out transactions one after the other: a function of its settings, seed, and how many came
+ * before.
+ */
+export interface DraftSource {
+  /** `scheduledMs`: when the transaction is to be sent, after the start of the run. */
+  next(scheduledMs: number): Draft
+}
+
+/** A field of a workload document that belongs to some of the profiles. */
+export interface Field<Written = unknown, Resolved = unknown> {
+  /** With its description, which names the fallback. */
+  readonly schema: z.ZodType<Written>
+  readonly fallback: Written
+  resolve(written: Written): Resolved
+}
+export type Fields = Readonly<Record<string, Field>>
+
+/** What people write in the fields. */
+export type Written<F extends Fields> = { readonly [Name in keyof F]: F[Name]['fallback'] }
+/** The fields, ready to use. */
+export type Settings<F extends Fields> = {
+  readonly [Name in keyof F]: ReturnType<F[Name]['resolve']>
+}
+
+/** Recorded transfers between accounts that are numbered by their first appearance. */
+export interface Replay {
+  /** The account numbers of the transfers, flattened: payer, payee, payer, payee, and so on. */
+  readonly pairs: Uint32Array
+  /** The placement of each account: this number modulo the number of shards is its shard. */
+  readonly homes: Uint32Array
+  /** The send time of each transfer in ms after the first; null if the files have no times. */
+  readonly timesMs: Float64Array | null
+  /** The highest shard number in the files and the cell that has it; null without shard columns. */
+  readonly shardMax: { readonly shard: number; readonly path: string } | null
+  readonly facts: ReplayFacts
+  /** The index of the first transfer to send; 0 by default. */
+  readonly first?: number
+}
+
+/** The JavaScript file of a user's profile. */
+export interface ProfileModule {
+  readonly file: string
+  /** The file's code, in which the imports of artefacts are replaced by their content. */
+  readonly text: string
+  /** Whether it is an application on Ethereum chains: its default export is async. */
+  readonly isApplication: boolean
+  /** The SHA-256 hash of `text`, in hexadecimal digits. */
+  readonly sha256: string
+  /** The load's arrivals, whose send times are passed to the profile in its check before a run. */
+  readonly arrivals: Arrivals
+}
+
+/** What a source is made from, beside the settings of its profile. */
+export interface SourceContext {
+  readonly seed: number
+  readonly space: AccountSpace
+  /** The recorded transfers; set only for the profile `replay`. */
+  readonly replay?: Replay | undefined
+  /** The user's JavaScript file; set only for the profile `module`. */
+  readonly module?: ProfileModule | undefined
+}
+
+/** One kind of load, as data and one pure generator. */
+export interface Profile<F extends Fields = Fields> {
+  readonly summary: string
+  readonly fields: F
+  source(settings: Settings<F>, context: SourceContext): DraftSource
+  /** Longest payload that it makes. */
+  payloadBytesMax(settings: Settings<F>): number
+}
+
+/** Returns its argument, so that the compiler infers the profile's fields. */
+export function profileOf<F extends Fields>(profile: Profile<F>): Profile<F> {
+  return profile
+}

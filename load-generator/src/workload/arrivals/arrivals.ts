@@ -1,0 +1,169 @@
+import { z } from 'zod'
+import { checkedDurationMs, Duration } from '../../common/duration.ts'
+import { RateCurve, type RateSegment } from './rate-curve.ts'
+
+const RATE_MAX = 1_000_000
+const rate = () => z.int().min(1).max(RATE_MAX)
+
+const BurstSpec = z.strictObject({
+  rate: rate().describe('Transactions per second during a burst.'),
+  every: Duration.describe('Time from the start of one burst to the start of the next.'),
+  for: Duration.describe('How long each burst lasts.'),
+})
+
+const PhaseSpec = z.strictObject({
+  rate: rate().describe('Transactions per second, over all shards.'),
+  for: Duration.describe('How long this phase lasts.'),
+  to: rate().optional().describe('A ramp: the rate goes evenly from `rate` to this one.'),
+  steps: z
+    .int()
+    .min(2)
+    .max(1_000)
+    .optional()
+    .describe('With `to`: the number of equal steps that replace the linear ramp.'),
+  burst: BurstSpec.optional().describe(
+    'Bursts above `rate`; the first begins one interval after the phase.',
+  ),
+})
+
+/**
+ * Schema of `spec.arrivals` of a `LoadTest`: the arrival process and the phases of the schedule.
+ * Rules that span several fields are in operator/src/api/load-rules.ts.
+ */
+export const ArrivalsSpec = z.strictObject({
+  mode: z
+    .literal('open')
+    .default('open')
+    .describe('Open loop: transactions are sent on schedule, whatever the testnet does.'),
+  process: z
+    .enum(['poisson', 'constant'])
+    .default('poisson')
+    .describe(
+      'Gaps between arrivals: exponentially distributed, or all the same. The column timeMs of a replay overrides it.',
+    ),
+  schedule: z
+    .array(PhaseSpec)
+    .max(1_000)
+    .default([])
+    .describe('Phases, one after the other; at least one.'),
+})
+export type ArrivalsSpec = z.infer<typeof ArrivalsSpec>
+
+/** Bursts of a phase. */
+export interface Burst {
+  /** Transactions per second. */
+  readonly rate: number
+  readonly everyMs: number
+  readonly forMs: number
+}
+
+/** One phase of a schedule: a constant rate, a ramp, steps, or a base rate with bursts. */
+export interface Phase {
+  /** Transactions per second. */
+  readonly rate: number
+  readonly forMs: number
+  /** The rate per second at the end of the phase, if the phase is a ramp. */
+  readonly toRate?: number | undefined
+  /** The number of equal steps in which the rate goes to `toRate`; absent for a linear ramp. */
+  readonly steps?: number | undefined
+  readonly burst?: Burst | undefined
+}
+
+/** When the transactions of a load are sent: a process over a schedule, or recorded times. */
+export interface Arrivals {
+  readonly process: 'poisson' | 'constant' | 'recorded'
+  /** The phases, in order; empty with recorded times. */
+  readonly schedule: readonly Phase[]
+  /** Recorded times, ascending, in milliseconds after the start. */
+  readonly timesMs?: Float64Array
+}
+
+/** Converts validated `spec.arrivals` to `Arrivals`. */
+export function arrivalsOf(spec: ArrivalsSpec): Arrivals {
+  return { process: spec.process, schedule: spec.schedule.map(phaseOf) }
+}
+
+function phaseOf({ rate: from, for: length, to, steps, burst }: ArrivalsSpec['schedule'][number]) {
+  return {
+    rate: from,
+    forMs: checkedDurationMs(length),
+    ...(to === undefined ? {} : { toRate: to }),
+    ...(steps === undefined ? {} : { steps }),
+    ...(burst === undefined
+      ? {}
+      : {
+          burst: {
+            rate: burst.rate,
+            everyMs: checkedDurationMs(burst.every),
+            forMs: checkedDurationMs(burst.for),
+          },
+        }),
+  }
+}
+
+/** The rate over time that a schedule stands for. */
+export function curveOf(schedule: readonly Phase[]): RateCurve {
+  return new RateCurve(schedule.flatMap(segmentsOf))
+}
+
+/** Length of the whole schedule in milliseconds. */
+export function scheduleMs({ schedule, timesMs }: Arrivals): number {
+  if (timesMs !== undefined) return timesMs.at(-1) ?? 0
+  return schedule.reduce((total, phase) => total + phase.forMs, 0)
+}
+
+/**
+ * The highest rate of a load, in transactions per second. For recorded send times, it is the
+ * number of transactions in the busiest second.
+ */
+export function peakRate(arrivals: Arrivals): number {
+  if (arrivals.timesMs !== undefined) return busiestSecond(arrivals.timesMs)
+  return curveOf(arrivals.schedule).peak
+}
+
+/** The expected number of transactions of the whole schedule; it may be a fraction. */
+export function expectedCount(arrivals: Arrivals): number {
+  return arrivals.timesMs?.length ?? curveOf(arrivals.schedule).totalCount
+}
+
+/** A bound on that number: six standard deviations above the average are never seen. */
+export function countMaxOf(arrivals: Arrivals): number {
+  const average = expectedCount(arrivals)
+  return Math.ceil(average + (arrivals.process === 'poisson' ? 6 * Math.sqrt(average) : 0))
+}
+
+function segmentsOf({ rate: from, forMs, toRate, steps, burst }: Phase): RateSegment[] {
+  if (burst !== undefined) return burstSegments(from, forMs, burst)
+  if (toRate === undefined) return [{ forMs, from, to: from }]
+  if (steps === undefined) return [{ forMs, from, to: toRate }]
+  return Array.from({ length: steps }, (_, i) => {
+    const level = from + ((toRate - from) * i) / (steps - 1)
+    return { forMs: forMs / steps, from: level, to: level }
+  })
+}
+
+function burstSegments(base: number, forMs: number, burst: Burst): RateSegment[] {
+  const segments: RateSegment[] = []
+  const add = (level: number, untilMs: number, fromMs: number): void => {
+    const end = Math.min(untilMs, forMs)
+    if (end > fromMs) segments.push({ forMs: end - fromMs, from: level, to: level })
+  }
+  let quietFromMs = 0
+  for (let startMs = burst.everyMs; startMs < forMs; startMs += burst.everyMs) {
+    add(base, startMs, quietFromMs)
+    add(burst.rate, startMs + burst.forMs, startMs)
+    quietFromMs = startMs + burst.forMs
+  }
+  add(base, forMs, quietFromMs)
+  return segments
+}
+
+function busiestSecond(timesMs: Float64Array): number {
+  let peak = 0
+  let first = 0
+  for (let last = 0; last < timesMs.length; last++) {
+    while ((timesMs[last] ?? 0) - (timesMs[first] ?? 0) >= 1_000) first += 1
+    peak = Math.max(peak, last - first + 1)
+  }
+  return peak
+}

@@ -1,0 +1,231 @@
+import { z } from 'zod'
+import type { LoadProblem } from '../../common/network.ts'
+import { applications, isApplicationName } from '../applications/table.ts'
+import { Amount } from '../../common/amount.ts'
+
+/** The maximum number of sender accounts in a load on an EVM chain. */
+export const ACCOUNTS_MAX = 20_000
+/** The maximum number of endpoint URLs that a load accepts for one chain. */
+export const ENDPOINTS_MAX = 32
+
+const applicationNames = Object.keys(applications).filter(isApplicationName)
+
+/** The workload profiles that each kind of chain supports; the first is its default. */
+export const chainProfiles = {
+  evm: ['transfer', 'erc20', 'call', 'signed', ...applicationNames],
+  cometbft: ['kvstore', 'signed'],
+} as const
+
+function matching(pattern: RegExp, lengthMax: number, form: string) {
+  const text = z.string().max(lengthMax)
+  return text.regex(pattern, { error: `expected ${form}` }).meta({ patternErrorMessage: form })
+}
+
+function whole(min: number, max: number) {
+  const error = `expected a whole number from ${min} to ${max}`
+  return z.int({ error }).min(min, { error }).max(max, { error })
+}
+
+/** Schema of what a load needs to know of a chain that is not shardnet's. It holds no secret. */
+export const ChainSpec = z.strictObject({
+  kind: z.enum(['evm', 'cometbft']).describe('The RPC that the endpoints speak.'),
+  chainId: z
+    .string()
+    .min(1)
+    .max(64)
+    .optional()
+    .describe('The id that the endpoints must report; required unless all are on loopback.'),
+  finality: z
+    .enum(['latest', 'safe', 'finalized'])
+    .optional()
+    .describe('EVM: the block tag up to which blocks count as committed; latest if left out.'),
+  confirmations: whole(1, 1_000)
+    .optional()
+    .describe('EVM, in place of finality: blocks that must be built on a block before it counts.'),
+  quorum: whole(1, ENDPOINTS_MAX)
+    .optional()
+    .describe('Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.'),
+  profile: z
+    .enum([...chainProfiles.evm, 'kvstore'])
+    .optional()
+    .describe(
+      `What is sent. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out) or signed.`,
+    ),
+  contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
+    .optional()
+    .describe('For profile call: the address of the contract.'),
+  data: matching(/^0x([0-9a-fA-F]{2})*$/, 65_536, '0x and pairs of hexadecimal digits')
+    .optional()
+    .describe('For profile call: the ABI-encoded input.'),
+  gas: whole(21_000, 2_000_000_000)
+    .optional()
+    .describe('EVM: the gas limit of each transaction of the load; estimated if left out.'),
+  accounts: whole(1, ACCOUNTS_MAX)
+    .optional()
+    .describe(
+      'Number of sender accounts; if left out, the transactions per block, from 10 to 2,000.',
+    ),
+  spendMax: Amount.optional().describe(
+    'Maximum amount that the funder may spend; required unless all endpoints are on loopback.',
+  ),
+  feeCap: Amount.optional().describe(
+    'Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.',
+  ),
+  tip: Amount.optional().describe(
+    'Priority fee per unit of gas; the node’s suggestion if left out.',
+  ),
+  extraFee: Amount.optional().describe(
+    'Amount set aside for a transfer’s fees beside gas, such as a rollup’s for data; measured if left out.',
+  ),
+})
+export type ChainSpec = z.infer<typeof ChainSpec>
+
+/** Thrown when the settings of a load on another chain are invalid. No sender was paid. */
+export class ChainInputError extends Error {
+  override readonly name = 'ChainInputError'
+  /**
+   * The invalid inputs. A path is a {@link ChainSpec} field, or `endpoints`, `header`, `funder`,
+   * `file` or `duration`.
+   */
+  readonly problems: readonly LoadProblem[]
+
+  constructor(problems: readonly LoadProblem[]) {
+    super(
+      problems.map((each) => `${each.path}: expected ${each.expected}, got ${each.got}`).join('\n'),
+    )
+    this.problems = problems
+  }
+
+  static of(path: string, expected: string, got: string): ChainInputError {
+    return new ChainInputError([{ path, expected, got }])
+  }
+}
+
+/** The inputs of a load that are kept out of {@link ChainSpec} because they may be secret. */
+export interface ChainInputs {
+  readonly endpoints: readonly string[]
+  /** HTTP headers for all endpoints, each as `Name: value`. */
+  readonly headers?: readonly string[]
+  /** The funder's private key, in hexadecimal. */
+  readonly funder?: string | undefined
+  /** The text of a file of signed transactions. */
+  readonly file?: string | undefined
+}
+
+export function chainProfileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['profile']> {
+  return profile ?? chainProfiles[kind][0]
+}
+
+/** Splits the text of a target file or Secret into URLs and header lines (`Name: value`). */
+export function accessOf(text = ''): { endpoints: string[]; headers: string[] } {
+  const lines = text.split('\n').map((line) => line.trim())
+  const headers = lines.filter((line) => /^[\w-]+:\s/.test(line))
+  const endpoints = lines.flatMap((line) =>
+    headers.includes(line) ? [] : (line.match(/\S+/g) ?? []),
+  )
+  return { endpoints, headers }
+}
+
+/** Parses `Name: value`. Returns null if the text is not a valid HTTP header. */
+export function headerOf(text: string): readonly [name: string, value: string] | null {
+  const [, name, value] = /^([\w-]+):[ \t]*([!-~][ -~]*)$/.exec(text.trim()) ?? []
+  return name === undefined || value === undefined ? null : [name, value]
+}
+
+/**
+ * Parses an endpoint given as an HTTP(S) URL, as `host:port`, or with `tcp://` as CometBFT writes
+ * it; null for any other text.
+ */
+export function endpointUrlOf(text: string): URL | null {
+  const isBare = /^[^/]+:\d+(?:[/?]|$)/.test(text)
+  const url = URL.parse(isBare ? `http://${text}` : text.replace(/^tcp:/i, 'http:'))
+  if (url === null || !/^https?:$/.test(url.protocol)) return null
+  try {
+    decodeURIComponent(`${url.username}:${url.password}`)
+    return url
+  } catch {
+    return null
+  }
+}
+
+/**
+ * Validates the settings of a load on another chain without contacting a node. No problem quotes a
+ * secret part of a URL or a key.
+ * @param spends false for a refund, which needs no `spendMax`.
+ */
+export function problemsOfChain(
+  spec: ChainSpec,
+  inputs: ChainInputs,
+  spends = true,
+): LoadProblem[] {
+  const [{ kind }, profile] = [spec, chainProfileOf(spec)]
+  if (!chainProfiles[kind].some((each) => each === profile))
+    return [{ path: 'profile', expected: `one of ${chainProfiles[kind].join(', ')}`, got: profile }]
+  const given = { ...spec, ...inputs }
+  const urls = inputs.endpoints.map(endpointUrlOf)
+  const isRemote = urls.some((url) => url !== null && !isLoopbackUrl(url))
+  const isFunded = kind === 'evm' && profile !== 'signed'
+  const needs = (applies: boolean, path: keyof typeof given, expected: string) =>
+    applies && given[path] === undefined ? [{ path, expected, got: 'none' }] : []
+  const refuses = (applies: boolean, paths: readonly (keyof typeof given)[], beside: string) =>
+    paths
+      .filter((path) => applies && given[path] !== undefined)
+      .map((path) => ({ path, expected: `no value together with ${beside}`, got: 'one' }))
+  const remote = 'since an endpoint is on another machine'
+  return [
+    ...endpointProblems(inputs.endpoints, spec),
+    ...(inputs.headers ?? []).flatMap((text, index) =>
+      headerOf(text) === null
+        ? {
+            path: 'header',
+            expected: '"Name: value" in ASCII',
+            got: `something else at position ${index + 1}`,
+          }
+        : [],
+    ),
+    ...needs(isRemote, 'chainId', `the id of the chain that you mean, ${remote}`),
+    ...needs(isRemote && isFunded && spends, 'spendMax', `an amount such as 10ether, ${remote}`),
+    ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
+    ...needs(profile === 'call', 'contract', 'the address of the contract to call'),
+    ...needs(profile === 'signed', 'file', 'a file of signed transactions'),
+    ...refuses(!isFunded, ['funder', 'accounts', 'spendMax'], `profile ${profile}`),
+    ...refuses(!isFunded, ['feeCap', 'tip', 'extraFee', 'gas'], `profile ${profile}`),
+    ...refuses(isApplicationName(profile), ['gas'], `profile ${profile}`),
+    ...refuses(profile !== 'call', ['contract', 'data'], `profile ${profile}`),
+    ...refuses(profile !== 'signed', ['file'], `profile ${profile}`),
+    ...refuses(kind !== 'evm', ['finality', 'confirmations'], 'cometbft, whose blocks are final'),
+    ...refuses(spec.finality !== undefined, ['confirmations'], 'a finality tag'),
+  ]
+}
+
+function endpointProblems(texts: readonly string[], { quorum = 1 }: ChainSpec): LoadProblem[] {
+  const urls = texts.map(endpointUrlOf)
+  const [path, { length }] = ['endpoints', urls]
+  if (length === 0 || length > ENDPOINTS_MAX)
+    return [{ path, expected: `1 to ${ENDPOINTS_MAX} URLs of nodes`, got: String(length) }]
+  const problems = urls.flatMap((url, index) => {
+    const expected = 'an HTTP URL such as http://10.0.0.7:8545 or https://host/path'
+    if (url === null)
+      return { path, expected, got: `${flawOf(texts[index] ?? '')} at position ${index + 1}` }
+    const isNew = urls.findIndex((each) => each?.href === url.href) === index
+    return isNew ? [] : { path, expected: 'each URL once', got: `${url.origin} again` }
+  })
+  const expected = `at most ${length}, the number of endpoints`
+  return quorum > length
+    ? [...problems, { path: 'quorum', expected, got: String(quorum) }]
+    : problems
+}
+
+/** Describes why a text is not a valid endpoint, without quoting it, since it may be secret. */
+function flawOf(text: string): string {
+  if (/^wss?:/i.test(text)) return 'a WebSocket URL (take the node’s HTTP port)'
+  if (/^unix:|\.(?:ipc|sock)$/i.test(text)) return 'a socket file (take the node’s HTTP port)'
+  const scheme = /^([a-z]{2,8}):\/\//i.exec(text)?.[1]
+  if (scheme === undefined) return 'an address with neither scheme nor port'
+  if (!/^(?:https?|tcp)$/i.test(scheme)) return `the scheme ${scheme}`
+  return text.includes('@') ? 'an invalid URL (percent-encode its password)' : 'an invalid URL'
+}
+
+function isLoopbackUrl({ hostname }: URL): boolean {
+  return /^(?:127(?:\.\d+){3}|0\.0\.0\.0|localhost|\[::1\])$/.test(hostname)
+}
