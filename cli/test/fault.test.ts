@@ -105,6 +105,10 @@ spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators
   }
   lasting('delay 30ms for 1m on 0/0, 1/0')
   lasting('pause for 2s on 0/3')
+  assert(
+    faults.some(({ effect }) => effect !== undefined),
+    JSON.stringify(faults),
+  )
   assert(faults.some(({ text: line }) => /^kill on 1\/[123]$/.test(line)))
   assert(
     events.some(({ kind, text: line }) => kind === 'outage' && /SIGKILL.*under Fault/.test(line)),

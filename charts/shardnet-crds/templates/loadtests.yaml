@@ -736,8 +736,8 @@ spec:
                       description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.
                 safetyCheck:
                   type: boolean
-                  description: After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run,
-                    and one that could not be checked is Undecided. With false the run can pass unchecked.
+                  description: After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run, and
+                    one that could not be checked is Undecided. With false the run can pass unchecked.
                   default: true
                 search:
                   type: object
@@ -2204,15 +2204,14 @@ spec:
                         properties:
                           kind:
                             type: string
-                            description: Ordered is a Restart or NotReady that a Fault caused; Unseen is a period that the operator did not observe.
+                            description: What kind of event it is, as in a result.
                             enum:
-                              - Deviation
-                              - Change
-                              - Restart
-                              - NotReady
-                              - Ordered
-                              - Fault
-                              - Unseen
+                              - fault
+                              - restart
+                              - outage
+                              - edit
+                              - gap
+                              - note
                           subject:
                             type: string
                             description: The validator, field, Fault or cluster that the event is about.
@@ -2231,6 +2230,16 @@ spec:
                             type: string
                             description: What happened.
                             maxLength: 512
+                          deviation:
+                            type: boolean
+                            description: Whether it makes the run invalid.
+                          unplanned:
+                            type: boolean
+                            description: Whether it is a Fault of somebody else.
+                          fault:
+                            type: string
+                            description: The Fault that caused an outage.
+                            maxLength: 253
                     fullSince:
                       type: string
                       description: The time from which events were dropped, because the list was full.

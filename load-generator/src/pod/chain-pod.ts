@@ -9,7 +9,7 @@ import { arrivalsOf } from '../workload/arrivals/arrivals.ts'
 import { CHAIN_VARIABLES, type LoadPod } from './load-pod.ts'
 
 /**
- * A pod's part of a load on another chain; the first pod gets the result of all.
+ * A pod's part of a load on another chain; the first pod gets the figures of all.
  * @throws as `runChainLoad`, with the paths of a LoadTest.
  */
 export async function runChainPod(

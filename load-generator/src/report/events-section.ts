@@ -47,7 +47,7 @@ export function eventsSection(result: LoadResult): Markup {
     text,
     timeText(atMs),
     untilMs === undefined ? '' : timeText(untilMs),
-    ...(effect ? effectTexts(effect) : effectHeads.map(() => '')),
+    ...(effect ? effectTexts(effect, result.series.intervalMs) : effectHeads.map(() => '')),
   ])
   const heads = ['Event', { words: 'What' }, 'At', 'Until', ...effectHeads]
   return fold(
@@ -61,11 +61,16 @@ export function eventsSection(result: LoadResult): Markup {
   )
 }
 
-function effectTexts({ lowestPerSecond, nextBlockMs, catchUpMs }: NonNullable<RunEvent['effect']>) {
+function effectTexts(effect: NonNullable<RunEvent['effect']>, intervalMs: number) {
+  const { lowestPerSecond, nextBlockMs, catchUpMs } = effect
   const never = 'not before the load ended'
   return [
     `${rateText(lowestPerSecond)}/s`,
-    nextBlockMs === null ? never : `within ${timeText(nextBlockMs)}`,
+    nextBlockMs === null
+      ? never
+      : nextBlockMs <= intervalMs
+        ? 'no stall'
+        : `after ${timeText(nextBlockMs)}`,
     catchUpMs === null ? never : catchUpMs === 0 ? 'no backlog' : `after ${timeText(catchUpMs)}`,
   ]
 }

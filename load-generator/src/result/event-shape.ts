@@ -13,7 +13,7 @@ const Effect = z
     nextBlockMs: ms
       .nullable()
       .describe(
-        'The longest time that a loaded shard took to its next block, rounded up to the intervals of the series. Null if one made none before the load ended.',
+        'The longest time that a loaded shard took to its next block, to within one interval of the series. Null if one made none before the load ended.',
       ),
     catchUpMs: ms
       .nullable()

@@ -27,13 +27,13 @@ const loadEvm = () => import('../drivers/evm/index.ts')
 /**
  * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
  * With a funder it pays senders first, and pays back what they have left, also after an aborted
- * `signal` or an error. The result has `chain`, and no key or part of a URL behind the port.
+ * `signal` or an error. The figures have `chain`, and no key or part of a URL behind the port.
  * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not
  * answer or takes no payment.
  */
 export async function runChainLoad(options: ChainLoadOptions): Promise<LoadFigures> {
   const result = await runChainPart(options, ALONE)
-  return must(result, 'the first generator has the result')
+  return must(result, 'the first generator has the figures')
 }
 
 /** One generator's part of {@link runChainLoad}; null for all but the first. */

@@ -66,7 +66,7 @@ interface Prepared {
 }
 
 /**
- * One generator's part of a scheduled load on all Ethereum chains; the first gets the whole result.
+ * One generator's part of a scheduled load on all Ethereum chains; the first gets all figures.
  * @throws {WorkloadError} if the workload does not fit the chains; {LoadError} if the RPC node does
  * not answer, or the senders cannot be funded.
  */

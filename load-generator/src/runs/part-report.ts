@@ -59,7 +59,7 @@ export function reportOf({ tally, end, substitutions, scenario = null }: Measure
 }
 
 /**
- * The result of a run that several generators made together. The first one read the validators'
+ * The figures of a run that several generators made together. The first one read the validators'
  * metrics and counted the blocks, which all of them saw. Pure.
  */
 export function figuresOfParts(

@@ -15,7 +15,7 @@ export interface Rendezvous {
   /** Resolves at the start that all have in common, once all are ready. */
   start(): Promise<void>
   /**
-   * The result of all parts for the first generator, null for the others, whose parts are in it.
+   * The figures of all parts for the first generator, null for the others, whose parts are in it.
    */
   finish(request: RunRequest, measured: Measurement): Promise<LoadFigures | null>
 }

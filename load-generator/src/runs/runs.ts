@@ -37,7 +37,7 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
 
 /**
  * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
- * client observes. An aborted `signal` ends a started run early, with `interrupted` in its result.
+ * client observes. An aborted `signal` ends a started run early, with `interrupted` in its figures.
  * With `findSuccessor` it goes on across a resharding, and has one stage for each network.
  * `loadResultOf` turns the figures into a result with a verdict.
  * @throws {LoadError} when the testnet cannot be reached or is another one.
@@ -54,12 +54,12 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions & EvmOptions
  */
 export async function runLoad(options: LoadOptions): Promise<LoadFigures> {
   if (!isEvmWorkload(options.workload)) return runOpenLoop(shardnetDriver(options), options)
-  return must(await runInTeam(options, ALONE), 'the first generator has the result')
+  return must(await runInTeam(options, ALONE), 'the first generator has the figures')
 }
 
 /**
  * Measures the peak throughput in a closed loop: signs the transactions first, then keeps
- * `inFlightMax` of them in flight. The figure is the result's `committedPerSecond`, over the window
+ * `inFlightMax` of them in flight. The figure is `committedPerSecond`, over the window
  * from the end of the warm-up until the last transaction has left.
  * @throws {LoadError} as {@link runLoad}, and when the accounts' nonce windows
  * cannot hold so many transactions.
@@ -73,7 +73,7 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
   return measure(shardnetDriver(options), options, openPlan(options, share))
 }
 
-/** Sends one generator's part of any schedule. The first gets the result of all, others null. */
+/** Sends one generator's part of any schedule. The first gets the figures of all, others null. */
 export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadFigures | null> {
   if (isEvmWorkload(options.workload)) return (await loadEvm()).runEvmPart(options, team)
   const measured = await runPart(options, team.share)
@@ -82,7 +82,7 @@ export async function runInTeam(options: LoadOptions, team: Team): Promise<LoadF
 
 /**
  * Finds the knee, the highest rate that the testnet sustains within an objective, and then tests
- * its recovery from an overload. The result has the figures of the last trial that met the
+ * its recovery from an overload. It returns the figures of the last trial that met the
  * objective, and the trials and the overload in `search`.
  * @throws {LoadError} as {@link runLoad}.
  * @example

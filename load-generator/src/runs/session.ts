@@ -120,7 +120,7 @@ export async function runSession(
 
 /**
  * Sends this generator's turns of the schedule. Null for all generators but the first.
- * @param source is settled before the result is reported, if a refund follows.
+ * @param source is settled before the figures are reported, if a refund follows.
  */
 export async function runSchedule(
   driver: OpenDriver,

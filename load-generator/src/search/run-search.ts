@@ -116,7 +116,7 @@ export async function findKnee(
 
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
-/** The result of a search that a resharding aborted: its trials would measure two networks. */
+/** The figures of a search that a resharding aborted: its trials would measure two networks. */
 function abortedBy(run: LoadFigures, resharding: Resharding, state: SearchState): LoadFigures {
   const reason = 'A resharding paused the testnet, and a search measures one network'
   const ending: Ending = { limit: 'interrupted', knee: null, endedBecause: `${reason}.` }
@@ -127,7 +127,7 @@ function abortedBy(run: LoadFigures, resharding: Resharding, state: SearchState)
 }
 
 /**
- * The result of a search that ends with this run, which says nothing about its rate: transactions
+ * The figures of a search that ends with this run, which says nothing about its rate: transactions
  * failed for another cause than overload, or were not observed. Null if the search can go on.
  */
 function spoiltBy(run: LoadFigures, state: SearchState, knee: Search['knee']): LoadFigures | null {

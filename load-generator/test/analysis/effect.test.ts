@@ -34,7 +34,7 @@ test('a fault has its lowest rate, the time to the next block and the time to ca
     { lowestPerSecond: 50, nextBlockMs: 9_000, catchUpMs: 12_000 },
     { lowestPerSecond: 50, nextBlockMs: null, catchUpMs: null },
   ])
-  assert.match(renderReport(resultWithStall(8)), /50[.0]*\/s.*within 9\.00? s.*after 12\.0 s/s)
+  assert.match(renderReport(resultWithStall(8)), /50[.0]*\/s.*after 9\.00? s.*after 12\.0 s/s)
 })
 
 test('a fault at the start has no effect, since nothing tells the level before it', () => {
