@@ -13,7 +13,6 @@ import { StuckError, until, type UntilOptions } from '@shardnet/node/until'
 import { API_VERSION, type Testnet } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
-  launchTestnet,
   LocalError,
   type LocalPlace,
   statusOf,
@@ -22,6 +21,7 @@ import {
 } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { LocalBackend } from '../src/backends/local.ts'
 import { localPlace } from '../src/process/place.ts'
 
 const MAIN = programFile('cli/src/main.ts')
@@ -172,7 +172,10 @@ export class LocalTestnet {
    */
   async launch(document: Testnet, signal: AbortSignal): Promise<LaunchedTestnet> {
     assert.equal(document.metadata.name, this.name)
-    this.#launched = launchTestnet(this.place, { document, isEphemeral: true })
+    this.#launched = await new LocalBackend(this.place).create({
+      testnet: document,
+      isEphemeral: true,
+    })
     const { network } = await this.#launched.waitUntilReady(signal)
     if (network?.evm) await this.#launched.waitUntilServed(signal)
     return this.#launched

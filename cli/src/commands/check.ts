@@ -1,7 +1,11 @@
 import type { Command } from 'commander'
+import { statusOf } from '@shardnet/operator/local'
 import { existsSync } from 'node:fs'
+import { isLocalTestnet, testnetName } from '../arguments/testnet-name.ts'
 import { type ExitCode, SAFETY_EXIT_CODES } from '../process/exit-code.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
+import { localPlace, resolveTyped } from '../process/place.ts'
+import { safetyText } from '../view/safety-text.ts'
 
 /** `shardnet check`: the safety check of a running testnet, or of disks from a cluster. */
 export function addCheck(program: Command, end: (code: ExitCode) => void): void {
@@ -20,12 +24,8 @@ export function addCheck(program: Command, end: (code: ExitCode) => void): void 
 }
 
 async function runCheck(typed: string | undefined, name: string | undefined): Promise<ExitCode> {
-  const { statusOf } = await import('@shardnet/operator/local')
-  const { localPlace, resolveTyped } = await import('../process/place.ts')
   const { copiedFiles } = await import('../testnet/copied-files.ts')
   const { checkFiles, checkRunning } = await import('../testnet/safety.ts')
-  const { isLocalTestnet, testnetName } = await import('../arguments/testnet-name.ts')
-  const { safetyText } = await import('../view/safety-text.ts')
   const place = localPlace()
   const isFolder =
     typed !== undefined &&

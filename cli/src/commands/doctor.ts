@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
 import { jsonOption } from '../arguments/command.ts'
+import { writeJson } from '../arguments/output.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { tableText } from '../view/format.ts'
 
 /** `shardnet doctor`: what this machine has and lacks for a testnet. */
 export function addDoctor(program: Command, end: (code: ExitCode) => void): void {
@@ -13,8 +15,6 @@ export function addDoctor(program: Command, end: (code: ExitCode) => void): void
 
 async function doctor(json: string | undefined): Promise<ExitCode> {
   const { checkMachine } = await import('../backends/machine-checks.ts')
-  const { writeJson } = await import('../arguments/output.ts')
-  const { tableText } = await import('../view/format.ts')
   const checks = await checkMachine()
   const isWell = checks.every(({ verdict }) => verdict !== 'bad')
   if (json === undefined) {

@@ -1,7 +1,19 @@
 import type { Command } from 'commander'
-import type { LocalPlace } from '@shardnet/operator/local'
+import { folderBytes } from '@shardnet/node/folder-size'
+import { DEFAULT_NAME } from '@shardnet/operator/api'
+import {
+  commandsFor,
+  listTestnets,
+  LocalError,
+  type LocalPlace,
+  observeTestnet,
+  testnetFolder,
+} from '@shardnet/operator/local'
 import { jsonOption } from '../arguments/command.ts'
+import { writeJson } from '../arguments/output.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { localPlace } from '../process/place.ts'
+import { bytesText, tableText } from '../view/format.ts'
 
 /** `shardnet ls`: all local testnets. */
 export function addLs(program: Command, end: (code: ExitCode) => void): void {
@@ -14,11 +26,6 @@ export function addLs(program: Command, end: (code: ExitCode) => void): void {
 }
 
 async function ls(json: string | undefined): Promise<ExitCode> {
-  const { commandsFor, listTestnets } = await import('@shardnet/operator/local')
-  const { DEFAULT_NAME } = await import('@shardnet/operator/api')
-  const { localPlace } = await import('../process/place.ts')
-  const { bytesText, tableText } = await import('../view/format.ts')
-  const { writeJson } = await import('../arguments/output.ts')
   const place = localPlace()
   const rows = await Promise.all(listTestnets(place).map((name) => rowOf(place, name)))
   if (json !== undefined) writeJson(json, rows)
@@ -42,8 +49,6 @@ async function ls(json: string | undefined): Promise<ExitCode> {
 
 /** The table row of a testnet. An unreadable one gets the state Unknown instead of an error. */
 async function rowOf(place: LocalPlace, name: string) {
-  const { LocalError, observeTestnet, testnetFolder } = await import('@shardnet/operator/local')
-  const { folderBytes } = await import('@shardnet/node/folder-size')
   const { root: folder } = testnetFolder(place.home, name)
   const files = { folder, bytes: folderBytes(folder) }
   try {
