@@ -77,10 +77,18 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   assert.ok(hot.counts.committed > 400)
 
   const priced = ['--rate', '40', '--duration', '60s', '--price-per-hour', '3600', '--budget', '4']
-  const broke = await testnet.run(['load', ...priced, '--out', 'priced'])
+  const broke = await testnet.run([
+    'load',
+    ...priced,
+    '--set',
+    'safetyCheck=false',
+    '--out',
+    'priced',
+  ])
   assert.equal(broke.code, 3, broke.errors + broke.output)
   assert.match(broke.output, /ABORTED: The budget was used up/)
-  const { cost, elapsedMs } = testnet.resultIn('priced')
+  const { cost, elapsedMs, safety } = testnet.resultIn('priced')
+  assert.deepEqual([cells.safety.kind, safety.kind], ['passed', 'notChecked'])
   assert.equal(cost?.budget?.endedTheRun, true)
   assert.ok(elapsedMs < 60_000, `ended before its schedule: ${elapsedMs} ms`)
 

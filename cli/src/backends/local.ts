@@ -45,6 +45,8 @@ export class LocalBackend implements Backend {
   readonly hasPods = false
   readonly #place: LocalPlace
   readonly #launched = new Map<string, LaunchedTestnet>()
+  /** Those of them that were created for one load, which may stop them. */
+  readonly #ofOneLoad = new WeakSet<LaunchedTestnet>()
 
   constructor(place = localPlace()) {
     this.#place = place
@@ -60,7 +62,7 @@ export class LocalBackend implements Backend {
   }
 
   /** The testnet stops when this process exits, unless it is detached. */
-  async create({ testnet, mayRename, load: _, ...options }: Launch): Promise<LaunchedTestnet> {
+  async create({ testnet, mayRename, load, ...options }: Launch): Promise<LaunchedTestnet> {
     const base = testnet.metadata.name
     for (let turn = 1; ; turn++) {
       const name = turn === 1 ? base : `${base}-${turn}`
@@ -70,6 +72,7 @@ export class LocalBackend implements Backend {
       try {
         const launched = launchTestnet(this.#place, { ...options, document })
         this.#launched.set(name, launched)
+        if (load !== undefined) this.#ofOneLoad.add(launched)
         return launched
       } catch (error) {
         // Another launcher took the name meanwhile, or it is a testnet with data to keep.
@@ -84,13 +87,13 @@ export class LocalBackend implements Backend {
     const launched = this.#launched.get(loadTest.spec.testnet)
     const target = await (targets !== undefined
       ? remoteTarget(targets, context)
-      : launched === undefined
+      : launched === undefined || !this.#ofOneLoad.has(launched)
         ? this.#runningTarget(loadTest.spec.testnet, context)
         : this.#newTarget(launched, load, context))
     return (await importLoads()).loadTestnet(load, target, context)
   }
 
-  /** Also stops a testnet whose launcher has crashed, and counts the processes that it ends. */
+  /** Also stops another command's testnet, even after a crash, and counts its `processes`. */
   async stop(name: string): Promise<TestnetData & { readonly processes: number }> {
     const launched = this.#launched.get(name)
     this.#launched.delete(name)
