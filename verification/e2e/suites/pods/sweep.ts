@@ -1,6 +1,6 @@
 import { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NAMESPACE, type PodFixture, SLOW } from './pod-fixture.ts'
@@ -24,22 +24,23 @@ export async function sweepTwoPoints(fixture: PodFixture): Promise<void> {
 }
 
 /** Runs the last LoadTest of `sweepTwoPoints` on the other two backends, and compares all three. */
-export async function loadOnAllBackends(fixture: Pick<PodFixture, 'folder' | 'shardnet'>) {
+export async function loadOnAllBackends(fixture: PodFixture): Promise<void> {
   for (const flags of ['--out local', '--out model --simulate']) {
     const { code, text } = await fixture.shardnet(...`${SWEEP} --vary rate=20 ${flags}`.split(' '))
     assert.equal(code, 0, text)
   }
-  const [inCluster, ...others] = await Promise.all(
-    ['sweep', 'local', 'model'].map(async (out) => {
-      const [file = ''] = globSync(join(fixture.folder, out, 'runs/20-*/result.json'))
-      const { verdict, safety, counts, configuration } = LoadResult.parse(
-        JSON.parse(await readFile(file, 'utf8')),
-      )
-      const { arrivals, criteria } = configuration
-      const { sent, committed } = counts
-      return { verdict: verdict.kind, safety: safety.kind, sent, committed, arrivals, criteria }
-    }),
-  )
-  assert.partialDeepStrictEqual(inCluster, { safety: 'passed', committed: inCluster?.sent })
-  assert.deepEqual(others, [inCluster, inCluster])
+  const [inCluster, local, simulated] = ['sweep', 'local', 'model'].map((out) => {
+    const [file = ''] = globSync(join(fixture.folder, out, 'runs/20-*/result.json'))
+    const result = LoadResult.parse(JSON.parse(readFileSync(file, 'utf8')))
+    const { verdict, safety, counts, configuration } = result
+    assert.deepEqual(
+      [verdict.kind, safety.kind, counts.committed],
+      ['passed', 'passed', counts.sent],
+    )
+    return { sent: counts.sent, arrivals: configuration.arrivals, criteria: configuration.criteria }
+  })
+  assert.deepEqual(local, inCluster)
+  // The model draws its own 400 arrivals from the seed, with a standard deviation of 20.
+  assert.deepEqual({ ...simulated, sent: local?.sent }, local)
+  assert.ok(Math.abs((simulated?.sent ?? 0) - 400) < 100, JSON.stringify(simulated))
 }
