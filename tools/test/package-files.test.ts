@@ -47,10 +47,10 @@ const WAYS: readonly (readonly [RegExp, (named: string, source: string) => boole
 
 /** Sources that compute what they name. The suite `release` runs each of them. */
 const COMPUTING = [
-  'cli/src/index.ts',
-  'cli/src/process/place.ts',
   'cli/src/backends/facts.ts',
   'cli/src/backends/machine-checks.ts',
+  'cli/src/index.ts',
+  'cli/src/process/place.ts',
   'node/src/config/program-file.ts',
   'operator/src/api/schema/broken-rules.ts',
 ]

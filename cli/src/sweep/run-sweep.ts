@@ -157,8 +157,10 @@ async function runOne(
   const { result, data } = finished
   const isEvidence = result?.safety.kind === 'failed' || result?.safety.reason !== undefined
   if (!isEvidence) await data?.remove()
-  else if (data !== null)
-    view.say(`The testnet's data stays. To remove it: ${commandsFor(data.name).removeData}`)
+  else if (data !== null) {
+    const { removeData } = commandsFor(data.name)
+    view.say(`The testnet's data stays. To remove it: ${removeData}`)
+  }
   if (result === null || (result.interrupted && signal.aborted)) return null
   await writeReport(await reportFilesFor(join(folder, run.folder)), result)
   return { result }
