@@ -65,17 +65,17 @@ test('every command reports the same testnet state, under faults and after the s
   await testnet.expect('fault partition --validator 1 --for 1h', /^0 /)
   await mustAllSay(
     testnet,
-    'Unavailable: QuorumMissing, FaultActive',
-    /Shard 0 needs 3 ready .* and has \d/,
+    'Unavailable: NotCommitting, FaultActive',
+    /Shard 0: No block was seen since .*3\s+of\s+4/,
   )
   await testnet.expect(
     'up --json -',
-    /^0 .*"commits": false.*Unavailable: QuorumMissing, FaultActive/s,
+    /^0 .*"commits": false.*Unavailable: NotCommitting, FaultActive/s,
   )
   const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['send', 'load --out out', verify, 'scale 1']) {
     const command = testnet.start(line)
-    await command.says(/Testnet st: Unavailable: QuorumMissing, FaultActive\.\nShard 0 needs/)
+    await command.says(/Testnet st: Unavailable: NotCommitting, FaultActive\.\nShard 0: No block/)
     command.child.kill('SIGKILL')
   }
   await testnet.expect('logs', /^0 .*Z {2}0\/0 /s)

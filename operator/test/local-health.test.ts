@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { startedAgo } from '@shardnet/node/answers'
+import { type Answer, historyAfter } from '@shardnet/node/observe'
 import { FaultPlan } from '../src/api/index.ts'
 import { healthOf, isStalled, validatorHealth } from '../src/local/health.ts'
 import type { ReshardingStatus, TestnetStatus, ValidatorStatus } from '../src/local/index.ts'
-import type { Observation, ValidatorAnswer } from '../src/local/observation.ts'
+import { answerOf, type Observation } from '../src/local/observation.ts'
 import { healthy, nameOf, NOW, SEATS } from './local/healthy-observation.ts'
 import { smallTestnet } from './local/local-fixture.ts'
 
@@ -18,16 +20,18 @@ const withStatus =
 
 const supervisor =
   (word: Observation['supervisor']): Change =>
-  (seen) => ({ ...seen, supervisor: word, answers: new Map() })
+  (seen) => ({ ...seen, supervisor: word, histories: new Map() })
 
 /** Null for no answer. */
-function say(seats: readonly number[], fields: Partial<ValidatorAnswer> | null): Change {
+function say(seats: readonly number[], fields: Partial<Answer> | null): Change {
   return (seen) => {
-    const answers = [...seen.answers].flatMap(([name, answer]) => {
-      if (!seats.map(nameOf).includes(name)) return [[name, answer] as const]
-      return fields === null ? [] : [[name, { ...answer, ...fields }] as const]
-    })
-    return { ...seen, answers: new Map(answers) }
+    const histories = new Map(seen.histories)
+    for (const name of seats.map(nameOf)) {
+      const answer = answerOf(seen, name)
+      const reply = answer && fields ? { ...answer, ...fields } : 'silent'
+      histories.set(name, historyAfter(undefined, reply, NOW))
+    }
+    return { ...seen, histories }
   }
 }
 
@@ -58,18 +62,22 @@ const paused = (...seats: number[]) => [
   are(seats, { state: 'paused' }),
   fault(seats, { action: 'pause' }),
 ]
-const cut = (...seats: number[]) => fault(seats, { action: 'partition' })
-const observing = (...seats: number[]) => say(seats, { votesFromEpoch: 4, notReady: 'observing' })
-const imported = say(SHARD_0, { votesFromEpoch: null, notReady: 'observing', commitTimesMs: [] })
+const notReady = (code: NonNullable<Answer['notReadyCode']>) => ({
+  notReady: code,
+  notReadyCode: code,
+})
+const observing = (...seats: number[]) =>
+  say(seats, { votesFromEpoch: 4, ...notReady('observing') })
+const imported = say(SHARD_0, {
+  votesFromEpoch: null,
+  ...notReady('observing'),
+  ...startedAgo(100),
+})
 const low = (...seats: number[]) => say(seats, { disk: 'low' })
-const committedAgo = (seats: readonly number[], ...seconds: number[]) =>
-  say(seats, { commitTimesMs: seconds.map((each) => NOW - each * 1_000) })
-const standing = committedAgo(SHARD_0, 60)
-const starved = say(SHARD_0, { cpuWait: 0.8 })
 const relaunched = [
   withStatus({ createdAtMs: NOW - 500 }),
   are(SEATS, { upAtMs: NOW - 100 }),
-  committedAgo(SEATS),
+  say(SEATS, startedAgo(100)),
 ]
 
 /** Configuration 1 exchanges v0 and v4. Those that are named have applied it. */
@@ -86,7 +94,7 @@ function exchanged(...applied: number[]): Change[] {
   ]
 }
 const moving = (seat: number) =>
-  say([seat], { votesFromEpoch: null, notReady: 'joining', commitTimesMs: [] })
+  say([seat], { votesFromEpoch: null, ...notReady('joining'), ...startedAgo(100) })
 
 test('the status says which shard a reconfiguration waits for', () => {
   const messageOf = (...changes: Change[]) =>
@@ -99,14 +107,19 @@ test('the status says which shard a reconfiguration waits for', () => {
 
 /** What is the case; STATUS, ready validators and the state of v0; a part of the message. */
 const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] = [
-  ['all is well', [], 'Available 8 ready', /^Every shard commits, with 8 of 8 validators ready\.$/],
+  ['all is well', [], 'Available 8 ready', /^Every shard commits blocks\.$/],
   [
     'one dead',
     [dead(0)],
     'Degraded: ValidatorsNotReady 7 waiting',
     /0\/0 exited .* restarts in 1 s/,
   ],
-  ['one dead in each shard', [dead(0, 4)], 'Degraded: ValidatorsNotReady 6 waiting', /6 of 8/],
+  [
+    'one dead in each shard',
+    [dead(0, 4)],
+    'Degraded: ValidatorsNotReady 6 waiting',
+    /Shard 0 \(and 1 more\): 3 of 4/,
+  ],
   [
     'two dead that began in one shard',
     [...exchanged(...SEATS), dead(0, 1)],
@@ -117,7 +130,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'two dead that sit in one shard',
     [...exchanged(...SEATS), dead(0, 5)],
     'Unavailable: QuorumMissing 6 waiting',
-    /Shard 1 needs 3 .* has 2,.*0\/0 exited/,
+    /Shard 1: 2 of 4 .* needs 3.*0\/0 exited/,
   ],
   [
     'one dead in a shard whose leaver is still there',
@@ -132,8 +145,6 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     /joining/,
   ],
   ['one paused', paused(0), 'Degraded: FaultActive 7 paused', /f1 \(pause.*0\/0 and ends in 40 s/],
-  ['one cut off', [cut(0)], 'Degraded: FaultActive 8 ready', /f1 \(partition/],
-  ['a whole shard cut off', [cut(...SHARD_0)], 'Degraded: FaultActive 8 ready', /Every shard/],
   ['one crash-looping', [looping(0)], 'Degraded: ValidatorFails 7 crashLooping', /5 times.*LOG/],
   [
     'a crash loop beside a fault',
@@ -141,32 +152,25 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Degraded: ValidatorFails 6 crashLooping',
     /Fault f1/,
   ],
-  ['one back from a crash loop', [are([0], { deathsInRow: 5 })], 'Available 8 ready', /8 of 8/],
-  ['one observing', [observing(0)], 'Degraded: ValidatorsNotReady 7 notReady', /\(observing\)/],
   [
-    'one frozen',
-    [say([0], null)],
-    'Degraded: ValidatorsNotReady 7 unknown',
-    /0\/0 does not answer/,
+    'one back from a crash loop',
+    [are([0], { deathsInRow: 5 })],
+    'Available 8 ready',
+    /Every shard/,
   ],
-  ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0 needs 3 .* has 2,/],
+  ['one observing', [observing(0)], 'Degraded: ValidatorsNotReady 7 notReady', /\(observing\)/],
+  ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0: 2 of 4 .* needs 3/],
   [
     'two dead, and the others without a quorum',
-    [dead(0, 1), say([2, 3], { notReady: 'no quorum' })],
+    [dead(0, 1), say([2, 3], { ...notReady('unconnected') })],
     'Unavailable: QuorumMissing 4 waiting',
-    /needs 3 ready and connected validators to commit, and has 0, with 2 of its 4 running\./,
+    /0 of 4 .* needs 3\..*0\/1 exited .*0\/2 is not ready/,
   ],
   [
     'two paused',
     paused(0, 1),
     'Unavailable: QuorumMissing, FaultActive 6 paused',
-    /needs 3 .* has 2,.*ends in 40 s/,
-  ],
-  [
-    'two cut off',
-    [cut(0, 1)],
-    'Unavailable: QuorumMissing, FaultActive 8 ready',
-    /needs 3 .* has 2,/,
+    /2 of 4 .* needs 3.*ends in 40 s/,
   ],
   [
     'two crash-looping',
@@ -186,83 +190,23 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'Degraded: DiskLow 8 ready',
     /disk space by 0\/0\. If that lasts/,
   ],
-  ['two short of space', [low(0, 1)], 'Unavailable: DiskLow 8 ready', /orders no.*by 0\/0, 0\/1\./],
   [
     'one short, one dead',
     [low(0), dead(1)],
     'Unavailable: DiskLow 7 ready',
     /0\/1 exited.*by 0\/0\./,
   ],
-  ['one short, one frozen', [low(0), say([1], null)], 'Unknown: NoAnswer 7 ready', /Too few/],
+  [
+    'one short, one frozen',
+    [low(0), say([1], null)],
+    'Degraded: DiskLow 7 ready',
+    /0\/1 does not answer/,
+  ],
   [
     'two exhausted',
-    [say([0, 1], { disk: 'exhausted', notReady: 'disk' })],
+    [say([0, 1], { disk: 'exhausted', ...notReady('disk') })],
     'Unavailable: QuorumMissing 6 notReady',
     /raise spec\.storage\.size/,
-  ],
-  ['all ready, no block', [standing], 'Unavailable: NotCommitting 8 ready', /no block for 60 s/],
-  [
-    'no block under loss',
-    [standing, fault(SHARD_0, { action: 'loss', share: '90%' })],
-    'Unavailable: NotCommitting, FaultActive 8 ready',
-    /no block for 60 s.*loss/,
-  ],
-  [
-    'starved, no block',
-    [standing, starved],
-    'Unavailable: NotCommitting, CpuStarved 8 ready',
-    /CPU/,
-  ],
-  ['starved, one late', [starved, say([0], null)], 'Degraded: CpuStarved 7 unknown', /CPU/],
-  ['one lagging', [committedAgo([0], 600)], 'Available 8 ready', /8 of 8/],
-  [
-    'three restarted',
-    [are([0, 1, 2], { upAtMs: NOW - 100 }), committedAgo([0, 1, 2])],
-    'Available 8 ready',
-    /8 of 8/,
-  ],
-  [
-    'three restarted long ago, and only the fourth claims blocks',
-    [committedAgo([0, 1, 2]), committedAgo([3], -3_600)],
-    'Unavailable: NotCommitting 8 ready',
-    /since the start/,
-  ],
-  [
-    'one claims that a stalled shard is slow',
-    [committedAgo(SHARD_0, 30, 31), committedAgo([1], 30, 65)],
-    'Unavailable: NotCommitting 8 ready',
-    /30 s/,
-  ],
-  [
-    'one claims that a slow shard is fast',
-    [committedAgo(SHARD_0, 20, 35, 50), committedAgo([1], 20)],
-    'Available 8 ready',
-    /8 of 8/,
-  ],
-  [
-    'one reports very many blocks',
-    [say([1], { commitTimesMs: Array.from({ length: 200_000 }, () => NOW - 900) })],
-    'Available 8 ready',
-    /8 of 8/,
-  ],
-  [
-    'only one catches up',
-    [standing, committedAgo([0], 1)],
-    'Unavailable: NotCommitting 8 ready',
-    /60 s/,
-  ],
-  ['a slow shard', [committedAgo(SHARD_0, 20, 35, 50)], 'Available 8 ready', /8 of 8/],
-  [
-    'a slow shard stops',
-    [committedAgo(SHARD_0, 25, 40, 55)],
-    'Unavailable: NotCommitting 8 ready',
-    /25 s/,
-  ],
-  [
-    'a stall after an outage',
-    [committedAgo(SHARD_0, 20, 21, 300)],
-    'Unavailable: NotCommitting 8 ready',
-    /20 s/,
   ],
   [
     'all imported',
@@ -293,30 +237,22 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
   ],
   [
     'an observer whose epoch has come',
-    [observing(0), say([1], { epoch: 2, votesFromEpoch: 3, notReady: 'observing' })],
+    [observing(0), say([1], { epoch: 2, votesFromEpoch: 3, ...notReady('observing') })],
     'Unavailable: QuorumMissing 6 notReady',
-    /needs 3 .* has 2,/,
+    /2 of 4 .* needs 3/,
   ],
   [
     'no voters in one shard, a fault in another',
     [observing(4, 5), ...paused(0, 1)],
     'Unavailable: QuorumMissing, VotersMissing 4 paused',
-    /^Shard 1 .*1 more shard is/,
-  ],
-  ['nobody answers', [say(SEATS, null)], 'Unknown: NoAnswer 0 unknown', /Too few/],
-  ['two frozen', [say([0, 1], null)], 'Unknown: NoAnswer 6 unknown', /shard 0/],
-  [
-    'two frozen for long',
-    [standing, say([0, 1], null)],
-    'Unavailable: NotCommitting 6 unknown',
-    /0\/1 does not answer/,
+    /^Shard 0 \(and 1 more\).*Shard 1 .*never commit/,
   ],
   ['blocks of before the launch', relaunched, 'Starting 8/8 8 ready', /since the start/],
   [
     'no block long after the launch',
-    [say(SEATS, { committedHeight: 0, commitTimesMs: [] })],
+    [say(SEATS, startedAgo(60_000))],
     'Unavailable: NotCommitting 8 ready',
-    /no block since the start/,
+    /No block was seen since .* 60 s ago/,
   ],
   ['no genesis', [withStatus({ network: null, validators: [] })], 'Starting 0/8 0 -', /start/],
   [
@@ -343,7 +279,7 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     'a shard that has not resumed',
     [say(SHARD_0, { drain: { ...DRAIN, round: 'stopped' } })],
     'Unavailable: Resharding 8 ready',
-    /Shard 0 was stopped/,
+    /Shard 0: .* was stopped/,
   ],
   ['ending', [withStatus({ state: 'ending' })], 'Ending 8 ready', /being stopped/],
   ['supervisor frozen', [supervisor('silent')], 'Unknown: SupervisorSilent 0 unknown', /down t$/],

@@ -48,10 +48,10 @@ export class RpcNode {
       ...{ ...machine, validators: createValidators(), archive, log },
       startChains: (parameters) => startChainThreads(parameters, dataFolder, log),
       onBlock: (...block) => testnet.onBlock(...block),
-      problemOf: (networkId, shard) => testnet.healthOf(networkId, shard)?.problem ?? null,
+      problemOf: (networkId, shard) => testnet.problemOf(networkId, shard),
     })
     const { networks, submissions, search, chains } = core
-    const testnet: Testnet = new Testnet(archive, networks, chains)
+    const testnet: Testnet = new Testnet(networks, chains)
     const calls = new Calls({ networks, archive, submissions, search })
     this.#core = core
     const report = () => this.report()

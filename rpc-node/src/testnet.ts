@@ -1,42 +1,44 @@
-import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { reachedByAThird } from '@shardnet/node/commit-state'
-import type { CommitEvent } from '@shardnet/protocol/wire'
-import type { Archive } from './archive.ts'
+import {
+  AVAILABILITIES,
+  Poller,
+  reachedByAThird,
+  type ShardVerdict,
+  testnetText,
+} from '@shardnet/node/observe'
+import { type CommitEvent, seatName } from '@shardnet/protocol/wire'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { TestnetDescription } from './description.ts'
 import type { ChainGroup, Chains } from './evm/chains.ts'
 import { Activity } from './follow/activity.ts'
-import {
-  type SeenShard,
-  type ShardHealth,
-  shardHealthOf,
-  testnetHealthOf,
-} from './follow/health.ts'
+import { type Circumstances, marksOf, shardVerdictOf, testnetHealthOf } from './follow/health.ts'
 import { FOLLOWED_VALIDATORS_MAX, type Network } from './follow/network.ts'
 import type { Networks } from './follow/networks.ts'
 import { Periods } from './follow/periods.ts'
-import { StatusPoller } from './follow/status-poller.ts'
-import type { ChainRow, Overview } from './views.ts'
+import type { Overview } from './views.ts'
 
 /** Above this many shards the page has no time axis, and gets only the last blocks of each. */
 const ROWS_MAX = 16
 const GRID_BLOCKS = 8
-/** The stall limit until the genesis is known, which needs a validator that answers. */
-const FIRST_STALL_MS = 30_000
+/** The time between two rounds of polls, which grows with the number of validators. */
+const PERIOD_MS = { least: 900, perValidator: 8, most: 4_000 }
+/** How long an overview waits for a round, so that a validator that hangs does not hold it up. */
+const WAIT_MS = 300
 
 /** The state of the testnet, as the RPC node's page shows it. */
 export class Testnet {
-  readonly #archive: Archive
   readonly #chains: Chains<ChainGroup>
   readonly #networks: Networks
   readonly #activity = new Activity()
   readonly #periods = new Periods()
-  readonly #pollers = new Map<Network, StatusPoller>()
+  readonly #pollers = new Map<Network, Poller>()
+  #round = { atMs: -Infinity, settled: Promise.resolve() }
+  /** The verdicts of the last overview. */
+  #verdicts: readonly ShardVerdict[] = []
   /** By shard of the serving network, its last known messages sent minus those imported. */
   #balances = { networkId: '', byShard: new Map<number, number>() }
   #description: TestnetDescription | null = null
 
-  constructor(archive: Archive, networks: Networks, chains: Chains<ChainGroup>) {
-    this.#archive = archive
+  constructor(networks: Networks, chains: Chains<ChainGroup>) {
     this.#networks = networks
     this.#chains = chains
   }
@@ -62,34 +64,58 @@ export class Testnet {
     this.#activity.observe(Date.now(), isFollowing)
   }
 
-  /** Polls the validators if that is due, and resolves when {@link overview} is current. */
-  async refresh(): Promise<void> {
+  /**
+   * Polls the validators if that is due, and so only while somebody looks at the page. Resolves
+   * when their answers are here, or after a short time.
+   */
+  refresh(): Promise<void> {
     const { serving } = this
-    if (serving !== undefined) await this.#pollers.get(serving)?.refresh()
+    const poller = serving?.isFollowed ? this.#pollers.get(serving) : undefined
+    if (serving === undefined || poller === undefined) return Promise.resolve()
+    const { least, perValidator, most } = PERIOD_MS
+    const { shards, validatorsPerShard } = serving.description
+    const periodMs = Math.min(most, Math.max(least, perValidator * shards * validatorsPerShard))
+    const atMs = performance.now()
+    if (atMs - this.#round.atMs < periodMs) return this.#round.settled
+    const targets = serving.shards
+      .flatMap((shard) => serving.membersOf(shard))
+      .flatMap((id) => {
+        const address = serving.addressOf(id)
+        return address === null ? [] : [{ name: seatName(id), address, networkId: serving.id }]
+      })
+    const waited = delay(WAIT_MS, undefined, { ref: false })
+    this.#round = { atMs, settled: Promise.race([poller.poll(targets), waited]) }
+    return this.#round.settled
   }
 
   /** The state of the testnet, by the answers of the last `refresh`. */
   overview(): Overview {
     const { serving } = this
     const nowMs = Date.now()
-    const seen = serving?.isFollowed ? serving.shards.map((each) => this.#seen(serving, each)) : []
     const around = this.#circumstances(nowMs)
-    const shards = seen.map((shard) => shardHealthOf(shard, around))
-    const blocksOf = (shard: number) =>
-      seen[shard]?.activity?.blocks.slice(seen.length > ROWS_MAX ? -GRID_BLOCKS : 0) ?? []
+    const shards = serving?.isFollowed
+      ? serving.shards.map((each) => this.#judge(serving, each, around))
+      : []
+    this.#verdicts = shards
     const { addresses: _, ...network } = serving?.description ?? { addresses: null }
-    const health = serving?.isFollowed
-      ? testnetHealthOf(shards, around)
-      : unfollowedHealthOf(serving)
     const chains = this.#chains.rows()
     return {
       name: this.#description?.name ?? '',
       nowMs,
-      ...withChainFailures(health, chains),
+      ...(serving?.isFollowed
+        ? testnetHealthOf(shards, chains, around)
+        : unfollowedHealthOf(serving)),
       network: 'networkId' in network ? network : null,
-      figures: { ...this.#activity.figuresAt(nowMs), inFlight: this.#inFlight(seen) },
-      shards: shards.map(({ shard, state, height, validators }) => {
-        return { shard, state, height, validators, blocks: blocksOf(shard) }
+      figures: { ...this.#activity.figuresAt(nowMs), inFlight: this.#inFlight(shards) },
+      shards: shards.map((verdict) => {
+        const { shard, reason } = verdict
+        const { height = null, blocks = [] } =
+          this.#activity.shardOf(serving?.id ?? '', shard) ?? {}
+        return {
+          ...{ shard, state: AVAILABILITIES[reason].row, height },
+          validators: marksOf(verdict, around),
+          blocks: blocks.slice(shards.length > ROWS_MAX ? -GRID_BLOCKS : 0),
+        }
       }),
       chains,
       series: this.#activity.seriesAt(nowMs),
@@ -97,11 +123,12 @@ export class Testnet {
     }
   }
 
-  /** The state of one shard of the serving network; null for any other network. */
-  healthOf(networkId: string, shard: number): ShardHealth | null {
+  /** Why a shard of the serving network does not commit; null if it does, or if that is unknown. */
+  problemOf(networkId: string, shard: number): string | null {
     const { serving } = this
     if (serving?.id !== networkId || !serving.isFollowed) return null
-    return shardHealthOf(this.#seen(serving, shard), this.#circumstances(Date.now()))
+    const verdict = this.#judge(serving, shard, this.#circumstances(Date.now()))
+    return AVAILABILITIES[verdict.reason].status === 'False' ? testnetText([verdict]) : null
   }
 
   #update(description: TestnetDescription): void {
@@ -111,33 +138,31 @@ export class Testnet {
     for (const network of this.#pollers.keys())
       if (!all.includes(network) && this.#pollers.delete(network)) this.#activity.forget(network.id)
     for (const network of all)
-      if (!this.#pollers.has(network)) this.#pollers.set(network, new StatusPoller(network))
+      if (!this.#pollers.has(network)) this.#pollers.set(network, new Poller())
   }
 
-  #circumstances(nowMs: number) {
+  #circumstances(nowMs: number): Circumstances {
     const { serving } = this
     const { faults = [], resharding = null } = this.#description ?? {}
-    const genesis = serving && this.#archive.genesisOf(serving.id)
-    const stallAfterMs = genesis
-      ? stallAfterMsOf(genesis.protocol, genesis.validatorsPerShard)
-      : FIRST_STALL_MS
-    return { faults, resharding, nowMs, sinceMs: serving?.startedAtMs ?? nowMs, stallAfterMs }
+    const histories = (serving && this.#pollers.get(serving)?.histories) ?? new Map()
+    return { faults, resharding, histories, nowMs, sinceMs: serving?.startedAtMs ?? nowMs }
   }
 
-  #seen(network: Network, shard: number): SeenShard {
-    const poller = this.#pollers.get(network)
-    const members = network.membersOf(shard).map((id) => ({ id, status: poller?.statusOf(id) }))
-    return { shard, members, activity: this.#activity.shardOf(network.id, shard) }
+  #judge(network: Network, shard: number, around: Circumstances): ShardVerdict {
+    const names = network.membersOf(shard).map(seatName)
+    const confirmedAtMs = this.#activity.shardOf(network.id, shard)?.confirmedAtMs
+    const wasStarved = this.#verdicts[shard]?.problem === 'CpuStarved'
+    return shardVerdictOf({ shard, names, confirmedAtMs, wasStarved }, around)
   }
 
   /** A shard that does not answer keeps its last counts, so what is sent to it stays in flight. */
-  #inFlight(shards: readonly SeenShard[]): number | null {
+  #inFlight(shards: readonly ShardVerdict[]): number | null {
     const networkId = this.serving?.id ?? ''
     if (networkId !== this.#balances.networkId) this.#balances = { networkId, byShard: new Map() }
     const { byShard } = this.#balances
     for (const { shard, members } of shards) {
-      const counts = members.flatMap(({ status }) =>
-        status?.kind === 'answered' && status.messages ? [status.messages] : [],
+      const counts = members.flatMap(({ state, answer }) =>
+        state === 'silent' || state === 'moving' ? [] : (answer?.messages ?? []),
       )
       const sent = reachedByAThird(counts, (each) => each.sent)?.sent
       const imported = reachedByAThird(counts, (each) => each.imported)?.imported
@@ -151,19 +176,9 @@ export class Testnet {
   }
 }
 
-type Health = Pick<Overview, 'state' | 'sentence'>
-
-function withChainFailures({ state, sentence }: Health, chains: readonly ChainRow[]): Health {
-  const failed = chains.find(({ failure }) => failure !== null)
-  if (failed === undefined) return { state, sentence }
-  return {
-    state: state === 'Available' ? 'Degraded' : state,
-    sentence: `${sentence} The RPC node does not serve chain ${failed.index}: ${failed.failure}.`,
-  }
-}
-
-function unfollowedHealthOf(serving: Network | undefined): Health {
-  if (serving === undefined) return { state: 'Starting', sentence: 'No validator runs yet.' }
+function unfollowedHealthOf(serving: Network | undefined) {
+  if (serving === undefined)
+    return { state: 'Starting', reasons: [], sentence: 'No validator runs yet.' } as const
   const sentence = `The RPC node follows at most ${FOLLOWED_VALIDATORS_MAX} validators, so it only forwards calls to this testnet. The Grafana dashboards show its state.`
-  return { state: 'Unknown', sentence }
+  return { state: 'Unknown', reasons: ['NotObserved'], sentence } as const
 }

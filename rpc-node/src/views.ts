@@ -1,5 +1,5 @@
 /** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
-import type { ShardState } from '@shardnet/node/commit-state'
+import type { ShardState } from '@shardnet/node/observe'
 
 /** The answer to `GET /api/overview`: the whole testnet at one moment. */
 export interface Overview {
@@ -8,7 +8,9 @@ export interface Overview {
   readonly nowMs: number
   /** The overall state, in the words of `shardnet status` and `kubectl get`. */
   readonly state: 'Available' | 'Degraded' | 'Unavailable' | 'Unknown' | 'Starting' | 'Resharding'
-  /** The state in one or two sentences. */
+  /** The reasons that those print after the state, such as `QuorumMissing` and `FaultActive`. */
+  readonly reasons: readonly string[]
+  /** The state in a few sentences. */
   readonly sentence: string
   /** The serving generation; null before it has a genesis. */
   readonly network: {

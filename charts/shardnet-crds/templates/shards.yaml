@@ -1616,9 +1616,15 @@ spec:
                       format: int64
                 lag:
                   type: integer
-                  description: Blocks by which the slowest scraped validator is behind the fastest.
+                  description: Blocks by which the slowest polled validator is behind the fastest.
                   minimum: 0
                   format: int64
+                cpuWaitPercent:
+                  type: integer
+                  description: Share of the time that its validators wait for a processor; absent below 50.
+                  minimum: 0
+                  maximum: 100
+                  format: int32
                 committedPerSecond:
                   type: integer
                   description: "Committed transactions per second over the last half minute: results OK, and one for each settled deal."

@@ -1568,8 +1568,8 @@ spec:
                   maxLength: 1024
                 observedTime:
                   type: string
-                  description: Oldest observedTime of the serving Shards. If it is minutes old, an operator is down and this status is
-                    stale.
+                  description: Oldest observedTime of the serving Shards that report. If it is 90 seconds old, an operator is down and
+                    this status is stale.
                   format: date-time
                   maxLength: 40
                 generation:

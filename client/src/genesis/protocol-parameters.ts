@@ -5,7 +5,7 @@ import {
   LISTED_VOTES_MAX,
   PAYEES_MAX,
   PAYLOAD_BYTES_MAX,
-  quorumOf,
+  faultyMaxOf,
 } from '@shardnet/protocol/wire'
 
 /** The smallest `epochBytes` that a genesis may have. */
@@ -110,6 +110,8 @@ export function certificateSchemeOf(network: {
  * and conditions report a stall 2 s later, so they need not know of sleep.
  */
 const BLOCK_GAP_MS_MAX = 11_000
+/** The time between the blocks of a sleeping shard, with the default timing. */
+const SLEEPING_GAP_MS = 9_000
 const STALL_MS_MIN = BLOCK_GAP_MS_MAX + 2_000
 /** The least values at which shards sleep. Whoever sets less wants blocks even without load. */
 const SLEEPS_FROM = { idleBlockIntervalMs: 1_000, epochBlocks: 1_000 }
@@ -126,14 +128,10 @@ export function sleepMsOf(protocol: ProtocolParameters): number {
 }
 
 /**
- * Milliseconds without a block after which a shard of `size` members counts as stalled. It is
- * longer than any gap of a healthy shard, even if f proposers in a row are down.
+ * Milliseconds without a block after which a shard of `size` members counts as stalled: a sleep,
+ * the views of f dead proposers, and one more view. It is at least 13 s.
+ * @param timeoutMs the shard's present view timeout, which grows on slow links.
  */
-export function stallAfterMsOf(
-  timing: Pick<ProtocolParameters, 'idleBlockIntervalMs' | 'blockIntervalMs' | 'viewTimeoutMs'>,
-  size: number,
-): number {
-  const views = size - quorumOf(size) + 2
-  const pauseMs = Math.max(timing.idleBlockIntervalMs, timing.blockIntervalMs)
-  return Math.max(STALL_MS_MIN, pauseMs + 2 * views * timing.viewTimeoutMs)
+export function stallAfterMsOf(timeoutMs: number, size: number): number {
+  return Math.max(STALL_MS_MIN, SLEEPING_GAP_MS + (faultyMaxOf(size) + 1) * timeoutMs)
 }

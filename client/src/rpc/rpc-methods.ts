@@ -63,7 +63,7 @@ const testnet = () => {
 
 const methods = {
   shardnet_status: {
-    text: "The validator's identity and progress.",
+    text: "The validator's identity and progress. It wakes no sleeping shard.",
     params: z.strictObject({}),
     result: z.lazy(() =>
       z.object({
@@ -75,15 +75,15 @@ const methods = {
         view: whole,
         committedHeight: whole,
         executedHeight: whole,
-        commitTimesMs: z
-          .array(whole)
-          .describe(
-            'when it executed its last 5 blocks, newest first, by its clock; empty at a start',
-          ),
+        quietMs: whole.describe('the time since it executed a block, or else since its start'),
+        timeoutMs: whole.describe(
+          'its view timeout as fitted to its links, without the doubling while nothing commits',
+        ),
         lowestBlockHeight: whole.describe('blocks and certificates below it are [pruned](#pruned)'),
         lowestResultHeight: whole.describe('the same for results, receipts and decisions'),
         lowestEventHeight: whole.describe('the same for commit events'),
         epoch: whole,
+        epochStartHeight: whole,
         votesFromEpoch: whole
           .nullable()
           .describe(
@@ -97,6 +97,20 @@ const methods = {
           .optional()
           .describe('the share of the last 30 seconds in which it waited for a processor'),
         notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
+        notReadyCode: z
+          .enum(['joining', 'standby', 'starting', 'unconnected', 'disk', 'lagging', 'observing'])
+          .nullable()
+          .describe('the same for programs'),
+        counters: z
+          .object({
+            blocks: whole,
+            results: whole,
+            committed: whole.describe('results OK, and settled deals'),
+            batches: listOf(whole).describe(
+              'its own ordered batches in each bucket of `shardnet_batches_order_seconds`',
+            ),
+          })
+          .describe('what it has executed since it started in its seat'),
         ...reshardingStatus(),
         messages: z
           .object({ sent: whole, imported: whole })

@@ -84,7 +84,8 @@ export class Network {
    */
   get headerAgeMsMax(): number {
     const { protocol, validatorsPerShard } = this.genesis
-    return stallAfterMsOf(protocol, validatorsPerShard) + CLOCK_SKEW_MS_MAX
+    const timeoutMs = Math.max(protocol.viewTimeoutMs, protocol.idleBlockIntervalMs)
+    return stallAfterMsOf(timeoutMs, validatorsPerShard) + CLOCK_SKEW_MS_MAX
   }
 
   /**

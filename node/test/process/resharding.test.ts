@@ -229,7 +229,7 @@ test('without the predecessor, a late validator joins, a killed one restarts and
   await next.startAll()
   // No quorum without the votes of the late and the killed one.
   await pay(next, 2)
-  await untilEach([wiped], ({ notReady }) => notReady?.startsWith('observing') === true)
+  await untilEach([wiped], ({ notReadyCode }) => notReadyCode === 'observing')
   assert.equal((await clientOf(killed).status()).inherited?.cells, 1)
   const { executedHeight } = await clientOf(next.seat(0, 0)).status()
   await untilEach([wiped], (status) => status.executedHeight >= executedHeight)

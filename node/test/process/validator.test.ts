@@ -109,7 +109,12 @@ describe('a running validator', () => {
     )
     assert.deepEqual(new Set(refused.values()), new Set(['BAD_SIGNATURE']))
     assert.equal(acknowledged.size, 1_000)
-    await untilStatus(testnet.seat(0, 0), ({ notReady }) => notReady === null)
+    const { counters, timeoutMs } = await untilStatus(
+      testnet.seat(0, 0),
+      (status) => status.notReady === null && status.counters.committed === 1_000,
+    )
+    assert.equal(counters.results, 1_000)
+    assert.ok(counters.blocks > 0 && counters.batches.some((count) => count > 0) && timeoutMs > 0)
     const metrics = await (await fetch(`http://${testnet.seat(0, 0).http}/metrics`)).text()
     assert.match(
       metrics,

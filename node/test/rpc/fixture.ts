@@ -49,6 +49,7 @@ export class FakeApi implements ValidatorApi {
   readonly submissions: Submission[] = []
   readonly prepared = new Set<(notice: PreparedNotice) => void>()
   notReady: string | null = null
+  wakes = 0
   height = 0
   /** What becomes of a submission; by default all of it is acknowledged in the next turn. */
   onSubmit: (submission: Submission) => SubmitAnswer = ({ listener, firstReference, count }) => {
@@ -86,7 +87,8 @@ export class FakeApi implements ValidatorApi {
       view: 9,
       committedHeight: this.height,
       executedHeight: this.height,
-      commitTimesMs: [],
+      ...{ quietMs: 0, timeoutMs: 2_000, epochStartHeight: 0 },
+      counters: { blocks: 0, results: 0, committed: 0, batches: [] },
       lowestBlockHeight: 1,
       lowestResultHeight: 1,
       lowestEventHeight: this.ring.from(0)?.height ?? this.height + 1,
@@ -100,6 +102,7 @@ export class FakeApi implements ValidatorApi {
       standby: null,
       inherited: null,
       notReady: this.notReady,
+      notReadyCode: this.notReady === null ? null : ('starting' as const),
     }
   }
 
@@ -131,7 +134,9 @@ export class FakeApi implements ValidatorApi {
     return this.ring.at(height)
   }
 
-  keepAwake(): void {}
+  keepAwake(): void {
+    this.wakes += 1
+  }
 
   subscribeCommits(listener: (notice: CommitNotice) => void) {
     return this.ring.subscribe(listener)

@@ -9,6 +9,7 @@ import {
   TRANSACTION_BYTES_MAX,
   transactionIdOf,
 } from '@shardnet/protocol/wire'
+import { Poller } from '../../src/client/observe/index.ts'
 import { RpcError } from '../../src/host/rpc/rpc-error.ts'
 import { RpcServer } from '../../src/host/rpc/rpc-server.ts'
 import { noCommittee, NETWORK, NETWORK_ID, startServer, valueOf, type Running } from './fixture.ts'
@@ -64,6 +65,17 @@ function transaction(): Uint8Array {
     payload: new Uint8Array(0),
   })
 }
+
+test('a poll of the status wakes no sleeping shard, and a question about the chain does', async () => {
+  const running = await startServer()
+  const poller = new Poller()
+  await poller.poll([{ name: 'v', address: running.address }])
+  assert.deepEqual([poller.answerOf('v')?.view, running.api.wakes], [9, 0])
+  await new RpcClient(running.address).account('00'.repeat(32))
+  assert.equal(running.api.wakes, 1)
+  await poller.poll([{ name: 'v', address: running.address, networkId: 'another' }])
+  assert.equal(poller.histories.get('v')?.reply, 'refused')
+})
 
 test('every lookup answers in the shapes that the client expects', async () => {
   const running = await startServer()

@@ -73,7 +73,7 @@ export const TestnetStatus = z.strictObject({
   observedTime: moment()
     .optional()
     .describe(
-      'Oldest observedTime of the serving Shards. If it is minutes old, an operator is down and this status is stale.',
+      'Oldest observedTime of the serving Shards that report. If it is 90 seconds old, an operator is down and this status is stale.',
     ),
   generation: wholeNumber(0, 2_147_483_647)
     .optional()
@@ -204,7 +204,10 @@ export const ShardStatus = z.strictObject({
   ...shardReshardingFields,
   lag: wholeNumber(0, HEIGHT_MAX)
     .optional()
-    .describe('Blocks by which the slowest scraped validator is behind the fastest.'),
+    .describe('Blocks by which the slowest polled validator is behind the fastest.'),
+  cpuWaitPercent: wholeNumber(0, 100)
+    .optional()
+    .describe('Share of the time that its validators wait for a processor; absent below 50.'),
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe(

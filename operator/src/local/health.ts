@@ -1,36 +1,34 @@
-import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { quorumOf, seatName } from '@shardnet/protocol/wire'
+/**
+ * The health of a local testnet. The judge of `@shardnet/node/observe` decides whether its shards
+ * commit; this adds what only a supervisor knows: processes, ceremony, resharding and RPC node.
+ */
 import {
-  commitStateOf,
-  reachedByAThird,
-  type ShardState,
-  stallsAtMs,
-  starvationOf,
-  SYMPTOM_OF,
-} from '@shardnet/node/commit-state'
-import { networkPlanOf } from '../plan/network/network-plan.ts'
-import { commandsFor } from './state/advice.ts'
-import type { FaultStatus } from './state/fault-status.ts'
-import {
-  cpuSentences,
-  diskSentences,
+  AVAILABILITIES,
   faultSentence,
-  isShortOfSpace,
-  NAMES_MAX,
-  reshardingSentences,
-  rpcNodeFailureOf,
-  rpcNodeSentences,
+  judgeShard,
+  judgeTestnet,
+  type Member,
+  namesText,
   secondsText,
-  votersMissingText,
-} from './health-text.ts'
+  type ShardState,
+  type ShardVerdict,
+  summaryText,
+  testnetText,
+  type TestnetVerdict,
+} from '@shardnet/node/observe'
+import { stallAfterMsOf } from '@shardnet/client/genesis'
+import { seatName } from '@shardnet/protocol/wire'
+import { faultText } from '../api/fault-text.ts'
+import { networkPlanOf } from '../plan/network/network-plan.ts'
+import { lackingSentences, unservedText } from '../plan/network/rpc-node.ts'
 import {
-  isMoving,
+  answerOf,
   currentMembers,
   type Observation,
   reconfigurationOf,
   type ReconfigurationStatus,
-  type ValidatorAnswer,
 } from './observation.ts'
+import { commandsFor, seedAdvice } from './state/advice.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /** `ready` and `notReady` are what `/readyz` says; `unknown` is a process that does not answer. */
@@ -46,32 +44,9 @@ export interface Health {
   /**
    * The overall state. Every shard commits in `Available` and, despite a problem, in `Degraded`.
    */
-  readonly state:
-    | 'Available'
-    | 'Degraded'
-    | 'Unavailable'
-    | 'Unknown'
-    | 'Starting'
-    | 'Resharding'
-    | 'Ending'
-    | 'Stopped'
-  readonly reason:
-    | 'VotersMissing'
-    | 'ValidatorFails'
-    | 'FaultActive'
-    | 'QuorumMissing'
-    | 'NotCommitting'
-    | 'CpuStarved'
-    | 'DiskLow'
-    | 'ValidatorsNotReady'
-    | 'Resharding'
-    | 'ReshardingStalled'
-    | 'NoAnswer'
-    | 'RpcNodeFails'
-    | 'SupervisorFails'
-    | 'SupervisorSilent'
-    | 'SupervisorDied'
-    | null
+  readonly state: TestnetVerdict['state'] | 'Resharding' | 'Ending' | 'Stopped'
+  /** The most specific of the reasons in docs/reference/local-states.md; null if there is none. */
+  readonly reason: string | null
   /** Such as `Unavailable: QuorumMissing, FaultActive` (symptom, cause) or `Starting 3/8`. */
   readonly summary: string
   /** What was seen, when it is expected to end, and what to do. */
@@ -84,14 +59,14 @@ export interface Health {
   readonly reconfiguration: ReconfigurationStatus | null
 }
 
-interface Finding extends Pick<Health, 'state' | 'reason' | 'message' | 'commits'> {
-  /** What shows of an outage whose cause is `reason`. */
-  readonly symptom?: keyof typeof SYMPTOM_OF
+interface Finding extends Pick<Health, 'state' | 'message' | 'commits'> {
+  readonly reasons: readonly string[]
+  /** How far a start or a resharding has come, in place of the state and its reasons. */
+  readonly summary?: string
 }
 
 /** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
-const RUNNING_STATES: ReadonlySet<string> = new Set(['starting', 'standby', 'running'])
 /** The phases of a resharding in which no generation takes transactions. */
 export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
 
@@ -99,7 +74,7 @@ export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelli
 export function validatorHealth(seen: Observation, validator: ValidatorStatus): ValidatorHealth {
   const { state, name, deathsInRow } = validator
   if (seen.supervisor === 'silent') return 'unknown'
-  const answer = seen.answers.get(name)
+  const answer = answerOf(seen, name)
   if (answer?.standby) return 'standby'
   if (answer !== undefined) return answer.notReady === null ? 'ready' : 'notReady'
   if (state === 'running' || state === 'standby') return 'unknown'
@@ -110,34 +85,34 @@ export function validatorHealth(seen: Observation, validator: ValidatorStatus): 
 
 /** The state of a testnet. Pure: `up`, `ls`, `status` and their JSON all print this. */
 export function healthOf(seen: Observation): Health {
-  const { validators, resharding, network, document, faults } = seen.status
+  const { validators, resharding, network, document, rpcNode } = seen.status
+  const verdicts = Array.from({ length: network?.shards ?? 1 }, (_, at) => shardVerdict(seen, at))
   const ofAll = supervisorFinding(seen) ?? ceremonyFinding(seen) ?? pauseFinding(seen)
-  const byShard = Array.from({ length: network?.shards ?? 1 }, (_, at) => shardFinding(seen, at))
-  const { symptom, ...finding } = ofAll ?? networkFinding(seen, byShard)
-  const { state, reason } = finding
-  const ready = readyAmong(seen, validators).length
+  const finding = ofAll ?? networkFinding(seen, verdicts)
+  const { state, reasons, commits } = finding
+  const ready = validators.filter((each) => validatorHealth(seen, each) === 'ready').length
   const { shards, validatorsPerShard } = network ?? document.spec
-  const reasons = new Set([symptom ? SYMPTOM_OF[symptom] : reason, reason])
-  let summary = reason === null ? state : `${state}: ${[...reasons].join(', ')}`
-  if (state === 'Starting') summary = `Starting ${ready}/${shards * validatorsPerShard}`
-  if (state === 'Resharding')
-    summary = `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim()
+  const progress: Partial<Record<Health['state'], string>> = {
+    Starting: `Starting ${ready}/${shards * validatorsPerShard}`,
+    Resharding: `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim(),
+  }
+  const isRpcNodeNamed = commits === true || hasRpcNodeFailed(seen.status)
   const message = [
     finding.message,
-    ...rpcNodeSentences(seen),
-    ...faults.map((each) => faultSentence(each, seen)),
+    (isRpcNodeNamed ? rpcNodeProblemOf(seen.status) : null) ?? [],
+    lackingSentences(rpcNode?.report),
+    faultSentences(seen),
   ]
-  const reconfiguration = reconfigurationOf(seen, byShard[0]?.commits !== false)
-  const shardStates = byShard.map((each) => shardStateOf(ofAll ?? each))
-  return { ...finding, summary, message: message.join(' '), ready, shardStates, reconfiguration }
-}
-
-function shardStateOf(finding: Finding | null): Health['shardStates'][number] {
-  if (finding === null || finding.reason === 'DiskLow') return 'committing'
-  const { state, reason, symptom } = finding
-  if (state === 'Stopped' || state === 'Ending') return 'stopped'
-  if ((reason ?? state).startsWith('Resharding')) return 'paused'
-  return symptom ?? (state === 'Unknown' ? 'unknown' : 'starting')
+  return {
+    ...{ state, reason: reasons.at(-1) ?? null, commits, ready },
+    summary: finding.summary ?? progress[state] ?? summaryText(finding),
+    message: message.flat().join(' '),
+    shardStates: verdicts.map(({ reason }) => ofAll?.shards ?? AVAILABILITIES[reason].row),
+    reconfiguration: reconfigurationOf(
+      seen,
+      AVAILABILITIES[verdicts[0]?.reason ?? 'Starting'].status !== 'False',
+    ),
+  }
 }
 
 /**
@@ -148,187 +123,117 @@ export function isStalled({ state, reason }: Pick<Health, 'state' | 'reason'>): 
   return state === 'Unavailable' && (reason === 'VotersMissing' || reason === 'ValidatorFails')
 }
 
-/** Milliseconds without a block after which a shard of this testnet counts as stalled. */
+/** The stall limit of this testnet's shards at their start, when timeouts are twice as long. */
 export function stallMsOf({ network, document }: TestnetStatus): number {
   const { protocol, validatorsPerShard } = network ?? networkPlanOf(document, 1, 'local')
-  return stallAfterMsOf(protocol, validatorsPerShard)
+  return stallAfterMsOf(2 * protocol.viewTimeoutMs, validatorsPerShard)
 }
 
-function supervisorFinding({ status, supervisor }: Observation): Finding | null {
+/** A finding that decides the state of every shard too. */
+type Overall = Finding & { readonly shards: Health['shardStates'][number] }
+
+function supervisorFinding({ status, supervisor }: Observation): Overall | null {
   const { up, down, logs } = commandsFor(status.name)
+  const stopped = { state: 'Stopped', reasons: [], commits: false, shards: 'stopped' } as const
   if (supervisor === 'silent') {
     const message = `The testnet's supervisor does not answer: it is starting, or hangs. To stop it: ${down}`
-    return { state: 'Unknown', reason: 'SupervisorSilent', message, commits: null }
+    const reasons = ['SupervisorSilent']
+    return { state: 'Unknown', reasons, message, commits: null, shards: 'unknown' }
   }
   if (supervisor === 'died') {
     const message = `The testnet's supervisor exited unexpectedly (see ${logs}). To resume it: ${up}`
-    return { state: 'Stopped', reason: 'SupervisorDied', message, commits: false }
+    return { ...stopped, reasons: ['SupervisorDied'], message }
   }
   if (supervisor === 'stopped') {
     const verb = status.network === null ? 'The testnet has no ledger. To start it' : 'To resume it'
-    return { state: 'Stopped', reason: null, message: `${verb}: ${up}`, commits: false }
+    return { ...stopped, message: `${verb}: ${up}` }
   }
   if (status.state !== 'ending') return null
-  return { state: 'Ending', reason: null, message: 'The testnet is being stopped.', commits: false }
+  return { ...stopped, state: 'Ending', message: 'The testnet is being stopped.' }
 }
 
-function ceremonyFinding(seen: Observation): Finding | null {
+function ceremonyFinding(seen: Observation): Overall | null {
   const { ceremony, validators, problem } = seen.status
   if (ceremony === undefined || problem !== null) return null
-  const failing = validators.filter((each) => validatorHealth(seen, each) === 'crashLooping')
-  const message = [ceremony, ...validatorSentences(seen, failing)].join(' ')
-  return failing.length === 0
-    ? { state: 'Starting', reason: null, message, commits: false }
-    : { state: 'Unavailable', reason: 'ValidatorFails', message, commits: false }
+  const failing = validators.find((each) => validatorHealth(seen, each) === 'crashLooping')
+  const starting = { commits: false, shards: 'starting' } as const
+  if (failing === undefined)
+    return { ...starting, state: 'Starting', reasons: [], message: ceremony }
+  const message = `${ceremony} Validator ${seatName(failing)} ${noteOf(seen, failing)}.`
+  return { ...starting, state: 'Unavailable', reasons: ['ValidatorFails'], message }
 }
 
-function pauseFinding(seen: Observation): Finding | null {
-  const { resharding } = seen.status
+function pauseFinding({ status }: Observation): Overall | null {
+  const { resharding } = status
   if (resharding === null || !PAUSED_PHASES.has(resharding.phase)) return null
-  const message = ['No generation accepts transactions.', ...reshardingSentences(seen)].join(' ')
+  const message = ['No generation accepts transactions.', ...reshardingSentences(status)].join(' ')
+  const paused = { message, commits: false, shards: 'paused' } as const
   return resharding.problem === null
-    ? { state: 'Resharding', reason: null, message, commits: false }
-    : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
+    ? { ...paused, state: 'Resharding', reasons: [] }
+    : { ...paused, state: 'Unavailable', reasons: ['ReshardingStalled'] }
 }
 
-function networkFinding(seen: Observation, byShard: readonly (Finding | null)[]): Finding {
-  const { problem } = seen.status
-  const [worst, ...others] = byShard
-    .filter((finding) => finding !== null)
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
-  if (worst === undefined) return committingFinding(seen)
-  if (worst.state === 'Starting' && problem !== null)
-    return { state: 'Unavailable', reason: 'SupervisorFails', message: problem, commits: false }
-  const more = others.filter(({ state }) => state === worst.state).length
-  const message = [
-    worst.message,
-    more === 0 ? null : `${more} more ${more === 1 ? 'shard is' : 'shards are'} affected.`,
-    problem,
-    ...reshardingSentences(seen),
+function networkFinding(seen: Observation, shards: readonly ShardVerdict[]): Finding {
+  const { status } = seen
+  const { problem, resharding, faults, validators } = status
+  const { state } = judgeTestnet(shards)
+  const commits = state === 'Unknown' ? null : state === 'Available' || state === 'Degraded'
+  const own = [
+    ...(problem !== null && (commits || state === 'Starting') ? ['SupervisorFails'] : []),
+    ...(resharding?.problem && commits ? ['ReshardingStalled'] : []),
   ]
-  return { ...worst, message: message.filter((each) => each !== null).join(' ') }
+  // One that moves to a shard which has not applied the move is in no committee.
+  const isAway = validators.some((each) => validatorHealth(seen, each) === 'notReady')
+  const verdict = judgeTestnet(shards, [
+    ...own,
+    ...(faults.length > 0 ? ['FaultActive'] : []),
+    ...(isAway ? ['ValidatorsNotReady'] : []),
+    ...(hasRpcNodeFailed(status) ? ['RpcNodeFails'] : []),
+  ])
+  const message = [
+    testnetText(shards),
+    verdict.reasons.includes('VotersMissing') ? votersAdvice(status) : [],
+    problem ?? [],
+    reshardingSentences(status),
+  ]
+  const finding = { ...verdict, commits, message: message.flat().join(' ') }
+  const isFailing = own.length > 0 || verdict.reasons.includes('ValidatorFails')
+  if (resharding !== null && commits && !isFailing)
+    return { ...finding, state: 'Resharding', reasons: [] }
+  const isAwaited = verdict.state === 'Available' && rpcNodeProblemOf(status) !== null
+  return isAwaited ? { ...finding, state: 'Starting', summary: 'Starting: RPC node' } : finding
 }
 
-/** The sort key of a finding: permanent failures first, then other outages, then unknown states. */
-function rankOf({ state, reason }: Finding): number {
-  const order = ['VotersMissing', 'ValidatorFails', 'Unavailable', 'Unknown', 'Starting']
-  return order.findIndex((word) => word === reason || word === state)
-}
-
-/** Why a shard does not commit; null if it does. */
-function shardFinding(seen: Observation, shard: number): Finding | null {
-  const members = currentMembers(seen, shard)
-  const { status, answers, nowMs } = seen
+function shardVerdict(seen: Observation, shard: number): ShardVerdict {
+  const { status, nowMs } = seen
+  const validators = currentMembers(seen, shard)
   const size = (status.network ?? status.document.spec).validatorsPerShard
-  const quorum = quorumOf(size)
-  const said = members.flatMap(({ name }) => answers.get(name) ?? [])
-  const keyless = members.filter(({ registration }) => registration?.isRefused).length
-  const voters = size - keyless - observersAmong(said.filter((each) => !isMoving(each)))
-  if (voters < quorum) {
-    const message = votersMissingText(status, shard, { voters, quorum })
-    return {
-      state: 'Unavailable',
-      reason: 'VotersMissing',
-      symptom: 'noQuorum',
-      message,
-      commits: false,
-    }
-  }
-  const ready = largestSide(readyAmong(seen, members), status.faults)
-  const inState = (health: ValidatorHealth) =>
-    members.filter((each) => validatorHealth(seen, each) === health)
-  const unseen = inState('unknown').length
-  const blocks = observeBlocks(seen, members)
-  const state = commitStateOf({ ...blocks, needed: quorum, ready, unseen }, stallMsOf(status))
-  const [roseAtMs] = blocks.riseTimesMs
-  // One that is short of space votes for empty blocks, and acknowledges no batch.
-  const withSpace = readyAmong(seen, members).filter((each) => !isShortOfSpace(seen, each))
-  if (state === 'committing' && largestSide(withSpace, status.faults) >= quorum)
-    return drainFinding(shard, said)
-  const isHit = status.faults.some(({ targets }) => members.some((m) => targets.includes(m.name)))
-  const isExplained = state !== 'unknown' && (isHit || inState('crashLooping').length > 0)
-  if (!isExplained && roseAtMs === undefined && isStarting(seen, members)) {
-    const message = `Shard ${shard} has not committed since the start.`
-    return { state: 'Starting', reason: null, message, commits: false }
-  }
-  const unavailable = (reason: Finding['reason'], text: string): Finding => {
-    const message = [text, ...validatorSentences(seen, members), ...diskSentences(seen, members)]
-    return { state: 'Unavailable', reason, message: message.join(' '), commits: false }
-  }
-  if (state === 'committing' && withSpace.length + unseen < quorum)
-    return unavailable('DiskLow', `Shard ${shard} makes blocks, but orders no transactions.`)
-  const outage = (symptom: keyof typeof SYMPTOM_OF, text: string): Finding => {
-    const other = blocks.starvation === null ? SYMPTOM_OF[symptom] : 'CpuStarved'
-    const message = [text, ...cpuSentences(blocks.starvation)].join(' ')
-    return { ...unavailable(isHit ? 'FaultActive' : other, message), symptom }
-  }
-  if (state === 'noQuorum') {
-    // A validator that runs is not ready while it reaches no quorum, so both numbers are given.
-    const running = members.filter((each) => RUNNING_STATES.has(each.state)).length
-    const text = `Shard ${shard} needs ${quorum} ready and connected validators to commit, and has ${ready}, with ${running} of its ${size} running.`
-    // Waiting cures it if the others make a quorum when they are back.
-    const isCurable = size - inState('crashLooping').length >= quorum
-    return { ...outage(state, text), ...(isCurable ? {} : { reason: 'ValidatorFails' }) }
-  }
-  if (state === 'stalled') {
-    const since =
-      roseAtMs === undefined ? 'since the start' : `for ${secondsText(nowMs - roseAtMs)}`
-    const text = `Shard ${shard} has committed no block ${since}, with ${ready} of ${size} validators ready.`
-    return outage(state, text)
-  }
-  const message = `Too few validators of shard ${shard} answer to tell whether it commits.`
-  return { state: 'Unknown', reason: 'NoAnswer', message, commits: null }
-}
-
-/** What the answers of a shard's members show of its blocks. */
-function observeBlocks(
-  { status, answers, nowMs }: Observation,
-  members: readonly ValidatorStatus[],
-) {
-  const answering = members.filter(({ name }) => answers.has(name))
-  const stallMs = stallMsOf(status)
-  const histories = answering.flatMap(({ name, upAtMs }) => {
-    const answer = answers.get(name)
-    const sinceMs = upAtMs ?? status.createdAtMs
-    const riseTimesMs = answer?.commitTimesMs ?? []
-    // A validator that has just started or moved has no commits to report yet.
-    const isNew = nowMs - sinceMs <= stallMs || answer?.notReady !== null
-    return isNew && riseTimesMs.length === 0 ? [] : [{ sinceMs, riseTimesMs }]
-  })
-  // Ranked by the resulting deadline, so that one validator cannot choose the shard's pace.
-  const history = reachedByAThird(histories, (each) => stallsAtMs(each, stallMs))
-  return {
-    answeredAtMs: answering.length > 0 ? nowMs : null,
-    sinceMs: Math.min(nowMs, ...answering.map(({ upAtMs }) => upAtMs ?? status.createdAtMs)),
-    riseTimesMs: history?.riseTimesMs ?? [],
-    starvation: starvationOf(answering.map(({ name }) => answers.get(name)?.cpuWait ?? 0)),
-  }
-}
-
-/** A shard that a cancelled resharding has stopped makes blocks, and takes no transactions. */
-function drainFinding(shard: number, said: readonly ValidatorAnswer[]): Finding | null {
-  const isStopped = said.every(({ drain }) => drain !== null && drain.round !== 'open')
-  if (!isStopped) return null
-  const message = `Shard ${shard} was stopped for a resharding, and has not resumed.`
-  return { state: 'Unavailable', reason: 'Resharding', message, commits: false }
-}
-
-/** Counts the validators that may not vote in the newest epoch. */
-function observersAmong(said: readonly ValidatorAnswer[]): number {
-  const newest = Math.max(...said.map(({ epoch }) => epoch))
-  return said.filter(
-    ({ standby, votesFromEpoch }) =>
-      standby === null && (votesFromEpoch === null || votesFromEpoch > newest),
-  ).length
-}
-
-/** The most validators that no partition keeps apart; `/readyz` does not notice one. */
-function largestSide(ready: readonly ValidatorStatus[], faults: readonly FaultStatus[]): number {
-  const partitions = faults.filter(({ fault }) => fault.action === 'partition')
-  const sides = Map.groupBy(ready, ({ name }) =>
-    partitions.map(({ targets }) => targets.includes(name)).join(),
+  const looping = validators.filter((each) => validatorHealth(seen, each) === 'crashLooping').length
+  const isHit = status.faults.some(({ targets }) =>
+    validators.some((v) => targets.includes(v.name)),
   )
-  return Math.max(0, ...[...sides.values()].map(({ length }) => length))
+  const isNew = !isHit && looping === 0 && isStarting(seen, validators)
+  const members = validators.map((each) => memberOf(seen, each))
+  const verdict = judgeShard({ shard, size, members, nowMs, isNew })
+  const isCommitting = verdict.reason === 'Committing'
+  // A shard that a cancelled resharding has stopped makes blocks, and takes no transactions.
+  const rounds = verdict.members.flatMap(({ answer }) => (answer ? [answer.drain?.round] : []))
+  if (isCommitting && rounds.every((round = 'open') => round !== 'open'))
+    return { ...verdict, reason: 'Resharding', problem: null }
+  // Waiting cures an outage if the others make a quorum when they are back.
+  const isCause = looping > 0 && (isCommitting || size - looping < verdict.needed)
+  return isCause ? { ...verdict, problem: 'ValidatorFails' } : verdict
+}
+
+function memberOf(seen: Observation, validator: ValidatorStatus): Member {
+  const { name, state, registration } = validator
+  return {
+    name: seatName(validator),
+    history: seen.histories.get(name),
+    isDown: state !== 'running' && state !== 'standby' && answerOf(seen, name) === undefined,
+    isKeyless: registration?.isRefused === true,
+    note: noteOf(seen, validator),
+  }
 }
 
 function isStarting({ status, nowMs }: Observation, members: readonly ValidatorStatus[]): boolean {
@@ -339,55 +244,61 @@ function isStarting({ status, nowMs }: Observation, members: readonly ValidatorS
   return members.length === 0 || members.some(isNew)
 }
 
-function committingFinding(seen: Observation): Finding {
-  const { validators, resharding, problem, faults } = seen.status
-  const ready = readyAmong(seen, validators).length
-  const starvation = ready < validators.length ? observeBlocks(seen, validators).starvation : null
-  const message = [
-    `Every shard commits, with ${ready} of ${validators.length} validators ready.`,
-    ...validatorSentences(seen, validators),
-    ...cpuSentences(starvation),
-    ...diskSentences(seen, validators),
-    ...(problem === null ? [] : [problem]),
-    ...reshardingSentences(seen),
-  ].join(' ')
-  const degraded = (reason: Finding['reason']): Finding => {
-    return { state: 'Degraded', reason, message, commits: true }
+/** Why a validator's process does not answer, as a clause. */
+function noteOf(seen: Observation, validator: ValidatorStatus): string | undefined {
+  const { lastEnd, startsAtMs, deathsInRow, logFile, registration } = validator
+  const when = startsAtMs === null ? 'now' : `in ${secondsText(startsAtMs - seen.nowMs)}`
+  const clauses: Partial<Record<ValidatorHealth, string>> = {
+    notReady: `is not ready (${registration?.message})`,
+    starting: 'is starting',
+    paused: 'is paused',
+    waiting: `exited (${lastEnd}) and restarts ${when}`,
+    crashLooping: `exited ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and restarts ${when}`,
   }
-  if (validators.some((each) => validatorHealth(seen, each) === 'crashLooping'))
-    return degraded('ValidatorFails')
-  if (problem !== null) return degraded('SupervisorFails')
-  if (resharding?.problem) return degraded('ReshardingStalled')
-  if (resharding !== null) return { state: 'Resharding', reason: null, message, commits: true }
-  if (faults.length > 0) return degraded('FaultActive')
-  if (ready < validators.length) return degraded(starvation ? 'CpuStarved' : 'ValidatorsNotReady')
-  if (validators.some((each) => isShortOfSpace(seen, each))) return degraded('DiskLow')
-  if (rpcNodeFailureOf(seen.status) !== null) return degraded('RpcNodeFails')
-  return { state: 'Available', reason: null, message, commits: true }
+  return clauses[validatorHealth(seen, validator)]
 }
 
-function readyAmong(seen: Observation, validators: readonly ValidatorStatus[]) {
-  return validators.filter((each) => validatorHealth(seen, each) === 'ready')
+/** What to do about a shard with too few voters. */
+function votersAdvice({ name, networkId, document }: TestnetStatus): string {
+  const keys =
+    document.spec.genesis.keys === 'Distributed'
+      ? 'A lost disk is a lost key, and a new key gets a seat only after a quorum of the former ones has ended an epoch. '
+      : ''
+  return `${keys}If you moved data folders away, stop the testnet (${commandsFor(name).down}) and move them back; an older copy must never vote. ${seedAdvice(networkId ?? 'HASH')}`
 }
 
-/** Why validators are not ready; a fault's own sentence names those that it holds. */
-function validatorSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
-  const sentences = members.flatMap((validator) => {
-    const { name, lastEnd, startsAtMs, deathsInRow, logFile } = validator
-    const when = startsAtMs === null ? 'now' : `in ${secondsText(startsAtMs - seen.nowMs)}`
-    const texts: Partial<Record<ValidatorHealth, string>> = {
-      notReady: `is not ready (${seen.answers.get(name)?.notReady ?? validator.registration?.message})`,
-      unknown: 'does not answer',
-      starting: 'is starting',
-      standby: 'has no state yet',
-      waiting: `exited (${lastEnd}) and restarts ${when}`,
-      crashLooping: `exited ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and restarts ${when}`,
-    }
-    const text = texts[validatorHealth(seen, validator)]
-    return text === undefined ? [] : [`Validator ${seatName(validator)} ${text}.`]
+/** Why the RPC node does not serve the testnet, as a sentence; null if it does. */
+export function rpcNodeProblemOf({ rpcNode, url, network }: TestnetStatus): string | null {
+  if (rpcNode?.report) return unservedText(rpcNode.report, network?.generation ?? 1)
+  if (!rpcNode?.lastEnd) return 'The RPC node has not started.'
+  return `${url} does not answer: the RPC node exited (${rpcNode.lastEnd}; see ${rpcNode.logFile}) and restarts.`
+}
+
+/** Whether the RPC node does not serve, although it awaits neither its start nor a genesis. */
+function hasRpcNodeFailed(status: TestnetStatus): boolean {
+  const { report, lastEnd } = status.rpcNode ?? {}
+  const isAwaited = report ? report.serving !== status.network?.generation : !lastEnd
+  return !isAwaited && rpcNodeProblemOf(status) !== null
+}
+
+/** What a resharding waits for, and why it is stalled. */
+function reshardingSentences({ resharding }: TestnetStatus): string[] {
+  return [...new Set([resharding?.message ?? [], resharding?.problem ?? []].flat())]
+}
+
+function faultSentences({ status, nowMs }: Observation): string[] {
+  return status.faults.map(({ id, fault, targets, endsAtMs }) => {
+    const names = status.validators.filter(({ name }) => targets.includes(name)).map(seatName)
+    return faultSentence({ id, text: faultText(fault), names }, endsAtMs - nowMs)
   })
-  const more = sentences.length - NAMES_MAX
-  return more > 0
-    ? [...sentences.slice(0, NAMES_MAX), `${more} more validators are not ready.`]
-    : sentences
+}
+
+/** Describes what a starting testnet waits for, as a clause; null if there is nothing to report. */
+export function startingText({ ceremony, validators }: TestnetStatus): string | null {
+  // The steps of a ceremony are printed as they happen.
+  if (ceremony !== undefined) return null
+  if (validators.length === 0) return 'keys, accounts and genesis are being generated'
+  const late = validators.filter(({ state }) => state !== 'running')
+  if (late[0] === undefined) return null
+  return `${namesText(late.map(seatName))} did not open a port for clients yet; see ${late[0].logFile}`
 }

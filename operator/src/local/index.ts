@@ -2,8 +2,7 @@ export { loadTokenSecrets } from './state/admin-secret.ts'
 export { commandsFor, seedAdvice, shardnetCommand } from './state/advice.ts'
 export type { FaultStatus } from './state/fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
-export { rpcNodeProblemOf } from './health-text.ts'
-export { isStalled, PAUSED_PHASES } from './health.ts'
+export { isStalled, PAUSED_PHASES, rpcNodeProblemOf } from './health.ts'
 export {
   type LaunchedTestnet,
   type LaunchOptions,

@@ -9,8 +9,13 @@ import type { Testnet } from '../api/testnet.ts'
 import { commandsFor } from './state/advice.ts'
 import { claimFolder, passClaim, releaseClaim } from './state/claim.ts'
 import { askSupervisor } from './state/control.ts'
-import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
-import { rpcNodeProblemOf, startingText } from './health-text.ts'
+import {
+  CRASH_LOOP_DEATHS,
+  isStalled,
+  rpcNodeProblemOf,
+  stallMsOf,
+  startingText,
+} from './health.ts'
 import { LocalError } from './state/local-error.ts'
 import type { LocalPlace } from './state/local-place.ts'
 import { type Mode, modeBySize } from './state/mode.ts'
@@ -304,7 +309,9 @@ export class LaunchedTestnet {
       const nowMs = performance.now()
       if (seen.commits === true || seen.reason === 'DiskLow') {
         limitMs = Math.min(limitMs, nowMs + STRAGGLERS_MS)
-        const hasStragglers = seen.reason === 'ValidatorsNotReady' || seen.reason === 'CpuStarved'
+        const hasStragglers = ['ValidatorsNotReady', 'NoAnswer', 'CpuStarved'].includes(
+          seen.reason ?? '',
+        )
         if (!hasStragglers || nowMs >= limitMs) return seen
       } else if (isStalled(seen) || (nowMs >= limitMs && seen.state !== 'Resharding')) {
         const message = `Testnet ${this.name} did not come up (${seen.summary}). ${seen.message}`

@@ -1,32 +1,13 @@
-import type { RpcReply } from '@shardnet/client/rpc'
+import type { Answer, History } from '@shardnet/node/observe'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
-
-/** What a validator answered just now. */
-export type ValidatorAnswer = Pick<
-  RpcReply<'shardnet_status'>,
-  | 'committedHeight'
-  | 'commitTimesMs'
-  | 'epoch'
-  | 'votesFromEpoch'
-  | 'disk'
-  | 'cpuWait'
-  | 'notReady'
-  | 'accounts'
-  | 'drain'
-  | 'standby'
-  | 'shard'
-  | 'validator'
-  | 'configuration'
-  | 'reconfiguration'
->
 
 /** All that was seen of a local testnet at one moment. */
 export interface Observation {
   readonly status: TestnetStatus
   /** `silent`: it runs and does not answer. `died`: it ended without being told to. */
   readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
-  /** The validators' answers by name. One that did not answer has no entry. */
-  readonly answers: ReadonlyMap<string, ValidatorAnswer>
+  /** The polls of the validators, by name. One that was not asked has no entry. */
+  readonly histories: ReadonlyMap<string, History>
   /** Absent where each validator's id is its seat. */
   readonly seats?: Seats | undefined
   readonly nowMs: number
@@ -47,20 +28,22 @@ export interface ReconfigurationStatus extends Omit<Seats, 'before'> {
   readonly message: string
 }
 
-/** The validators that a shard depends on now, without those that answer from another shard. */
+/** What a validator answered just now; undefined if it did not. */
+export function answerOf(
+  { histories }: Pick<Observation, 'histories'>,
+  name: string,
+): Answer | undefined {
+  const history = histories.get(name)
+  return history?.misses === 0 ? history.last?.answer : undefined
+}
+
+/** The validators that a shard depends on now. */
 export function currentMembers(seen: Observation, shard: number): readonly ValidatorStatus[] {
-  const { status, seats, answers } = seen
+  const { status, seats } = seen
   if (seats === undefined) return status.validators.filter((each) => each.shard === shard)
   const isBehind = (furthestIn(seen, shard)?.configuration ?? Infinity) < seats.configuration
   const names = new Set((isBehind ? seats.before : seats.committees)[shard])
-  return status.validators.filter(
-    ({ name }) => names.has(name) && (answers.get(name)?.shard ?? shard) === shard,
-  )
-}
-
-/** Whether a validator is still fetching the state of its new seat. */
-export function isMoving({ configuration, notReady }: ValidatorAnswer): boolean {
-  return configuration > 0 && notReady?.startsWith('joining') === true
+  return status.validators.filter(({ name }) => names.has(name))
 }
 
 /** The reconfiguration status; null for a testnet in which each validator's id is its seat. */
@@ -74,7 +57,7 @@ export function reconfigurationOf(
   return { configuration, committees, message }
 }
 
-function waitingText(answer: ValidatorAnswer | undefined, isCommitting: boolean): string {
+function waitingText(answer: Answer | undefined, isCommitting: boolean): string {
   if (!answer?.reconfiguration) return 'No member of shard 0 reports on the next configuration.'
   const { waitsFor, isDrawing } = answer.reconfiguration
   if ((answer.drain?.round ?? 'open') !== 'open')
@@ -88,10 +71,10 @@ function waitingText(answer: ValidatorAnswer | undefined, isCommitting: boolean)
     : 'The next configuration is not due yet.'
 }
 
-function furthestIn({ status, answers }: Observation, shard: number): ValidatorAnswer | undefined {
-  return status.validators
-    .flatMap(({ name }) => answers.get(name) ?? [])
-    .filter((answer) => answer.shard === shard && !isMoving(answer))
+function furthestIn(seen: Observation, shard: number): Answer | undefined {
+  return seen.status.validators
+    .flatMap(({ name }) => answerOf(seen, name) ?? [])
+    .filter((answer) => answer.shard === shard && answer.notReadyCode !== 'joining')
     .toSorted((a, b) => a.configuration - b.configuration || a.committedHeight - b.committedHeight)
     .at(-1)
 }

@@ -1,3 +1,4 @@
+import { type Answer, Poller } from '@shardnet/node/observe'
 import type { Seat } from '@shardnet/protocol/wire'
 import { hasDrawnSeats } from '../plan/network/network-plan.ts'
 import { isAbandoned } from './state/claim.ts'
@@ -5,7 +6,7 @@ import { stoppedStatus } from './network/describe-testnet.ts'
 import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
 import { LocalError } from './state/local-error.ts'
 import type { LocalPlace } from './state/local-place.ts'
-import type { Observation, ValidatorAnswer } from './observation.ts'
+import { answerOf, type Observation } from './observation.ts'
 import { knownFolder, statusOf } from './take-down.ts'
 import { loadState } from './state/testnet-state.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
@@ -22,12 +23,17 @@ export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
    * else those of its id.
    */
   readonly seat: Seat
-} & { readonly [Field in AnsweredField]: ValidatorAnswer[Field] | null }
+} & { readonly [Field in AnsweredField]: Answer[Field] | null }
 
-type AnsweredField = Exclude<
-  keyof ValidatorAnswer,
-  'committedHeight' | 'commitTimesMs' | 'cpuWait' | 'reconfiguration' | keyof Seat
->
+type AnsweredField =
+  | 'epoch'
+  | 'votesFromEpoch'
+  | 'disk'
+  | 'notReady'
+  | 'accounts'
+  | 'drain'
+  | 'standby'
+  | 'configuration'
 
 /**
  * The status of a local testnet for users: its health, the supervisor's data and the validators'
@@ -39,7 +45,6 @@ export type ObservedStatus = Health &
     readonly otherValidators: readonly ObservedValidator[]
   }
 
-const VALIDATOR_ANSWER_MS = 3_000
 const SUPERVISOR_ANSWER_MS = 15_000
 
 /**
@@ -56,61 +61,55 @@ export async function observeTestnet(place: LocalPlace, name: string): Promise<O
     const state = loadState(folder.stateFile)
     if (state === null) throw error
     const status = { ...stoppedStatus(folder, state), resharding: null }
-    return observedStatusOf({ status, supervisor: 'silent', answers: new Map(), nowMs: Date.now() })
+    return observedStatusOf({
+      status,
+      supervisor: 'silent',
+      histories: new Map(),
+      nowMs: Date.now(),
+    })
   }
 }
 
 /** Queries the validators of a supervisor's status, and adds their answers and the health. */
 export async function observeStatus(status: TestnetStatus): Promise<ObservedStatus> {
-  // Before the questions: a validator that is slow to answer must not age the others' blocks.
   const nowMs = Date.now()
-  const answers = new Map<string, ValidatorAnswer>()
   const asked = [...status.validators, ...status.otherValidators].filter(
     ({ state, upAtMs }) => upAtMs !== null && state !== 'paused',
   )
-  await Promise.all(
-    asked.map(async ({ name, httpAddress }) => {
-      const answer = await fetchValidatorAnswer(httpAddress)
-      if (answer !== null) answers.set(name, answer)
-    }),
-  )
+  const poller = new Poller()
+  await poller.poll(asked.map(({ name, httpAddress }) => ({ name, address: httpAddress })))
+  const { histories } = poller
   const gone = isAbandoned(status.folder) ? 'died' : 'stopped'
   const supervisor = status.supervisor === null ? gone : 'answers'
   return observedStatusOf({
     status,
     supervisor,
-    answers,
-    seats: await loadSeatsIfDrawn(status, answers),
+    histories,
+    seats: await loadSeatsIfDrawn(status, histories),
     nowMs,
   })
 }
 
 async function loadSeatsIfDrawn(
   status: TestnetStatus,
-  answers: Observation['answers'],
+  histories: Observation['histories'],
 ): Promise<Observation['seats']> {
   if (status.network === null || !hasDrawnSeats(status.network)) return undefined
   if (status.ceremony !== undefined) return undefined
-  return (await import('./seats.ts')).loadSeats(status, answers)
+  return (await import('./seats.ts')).loadSeats(status, histories)
 }
 
-function seatOf({ answers, seats }: Observation, id: ValidatorStatus): Seat {
-  const drawn = seats?.committees
+function seatOf(seen: Observation, id: ValidatorStatus): Seat {
+  const drawn = seen.seats?.committees
     .map((names, shard) => ({ shard, validator: names.indexOf(id.name) }))
     .find(({ validator }) => validator >= 0)
-  const { shard, validator } = answers.get(id.name) ?? drawn ?? id
+  const { shard, validator } = answerOf(seen, id.name) ?? drawn ?? id
   return { shard, validator }
-}
-
-async function fetchValidatorAnswer(address: string): Promise<ValidatorAnswer | null> {
-  const { nullIfCallFailed, RpcClient } = await import('@shardnet/client/rpc')
-  const client = new RpcClient(address, { timeoutMs: VALIDATOR_ANSWER_MS })
-  return client.status().catch(nullIfCallFailed)
 }
 
 function observedStatusOf(seen: Observation): ObservedStatus {
   const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
-    const answer = seen.answers.get(validator.name)
+    const answer = answerOf(seen, validator.name)
     const { epoch = null, votesFromEpoch = null } = answer ?? {}
     const notReady = answer?.notReady ?? validator.registration?.message ?? null
     const { disk = null, accounts = null, drain = null, standby = null } = answer ?? {}

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { hasMoves } from '../plan/network/network-plan.ts'
-import type { Observation, Seats } from './observation.ts'
+import { answerOf, type Observation, type Seats } from './observation.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
 /**
@@ -14,10 +14,10 @@ import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
  */
 export async function loadSeats(
   status: Pick<TestnetStatus, 'validators'> & Partial<TestnetStatus>,
-  answers: Observation['answers'],
+  histories: Observation['histories'],
 ): Promise<Seats> {
   const { validators } = status
-  const chain = await loadLongestChain(validators, answers)
+  const chain = await loadLongestChain(validators, histories)
   const byId = validators.toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)
   const first = [...Map.groupBy(byId, ({ shard }) => shard).values()]
   const before = chain.slice(0, -1).reduce(afterMoves, (await loadDrawnSeats(status)) ?? first)
@@ -47,9 +47,10 @@ async function loadDrawnSeats({ network, genesisFile }: Partial<TestnetStatus>) 
 /** The answers say whose file is the longest. Only without them are all files decoded. */
 async function loadLongestChain(
   validators: readonly ValidatorStatus[],
-  answers: Observation['answers'],
+  histories: Observation['histories'],
 ): Promise<Configuration[]> {
-  const newestOf = ({ name }: ValidatorStatus) => answers.get(name)?.reconfiguration?.newest ?? -1
+  const newestOf = ({ name }: ValidatorStatus) =>
+    answerOf({ histories }, name)?.reconfiguration?.newest ?? -1
   let longest: Configuration[] = []
   for (const one of validators.toSorted((a, b) => newestOf(b) - newestOf(a))) {
     // A folder may be new, or wiped at any moment: the others tell.
@@ -58,7 +59,8 @@ async function loadLongestChain(
     if (proofs.length > longest.length)
       longest = proofs.flatMap(({ header }) => header.executed.roots.next ?? [])
     // One that is not ready may be far behind those that do not answer.
-    if (answers.get(one.name)?.notReady === null && longest.length >= newestOf(one)) break
+    if (answerOf({ histories }, one.name)?.notReady === null && longest.length >= newestOf(one))
+      break
   }
   return longest
 }

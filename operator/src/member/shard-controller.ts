@@ -15,12 +15,8 @@ import { type PodProblem, podProblemOf, podsNotCreated } from '../plan/kubernete
 import { shardPlanOf } from '../plan/network/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard/shard-phase.ts'
 import { NO_FIGURES, type SeatsReport, type ShardSnapshot } from '../plan/shard/shard-snapshot.ts'
-import {
-  isActivated,
-  significantShardFields,
-  shardReport,
-  shardConditions,
-} from '../plan/shard/shard-status.ts'
+import { isActivated } from '../plan/shard/shard-health.ts'
+import { significantShardFields, shardReport, shardConditions } from '../plan/shard/shard-status.ts'
 import {
   nextReconcileMs,
   planShard,
@@ -41,7 +37,7 @@ import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import { machinesOf, type Pod, podsOfShard } from './shard-pods.ts'
 import { ShardRecovery } from './shard-recovery.ts'
 import { rollOut } from './shard-rollout.ts'
-import { ShardScraper } from './shard-scraper.ts'
+import { ShardSampler } from './shard-sampler.ts'
 
 export interface ShardControllerOptions {
   readonly session: ClusterSession
@@ -54,7 +50,7 @@ export interface ShardControllerOptions {
 }
 
 const MANAGER = 'shardnet-member'
-const SCRAPE_PAUSE_MS_MIN = 500
+const POLL_PAUSE_MS_MIN = 500
 
 /** Reconciles the Shards of this cluster. It does not depend on the hub. */
 export class ShardController {
@@ -62,7 +58,7 @@ export class ShardController {
   readonly #writer: Writer
   readonly #activations: ShardActivations
   readonly #children: ShardChildren
-  readonly #scraper = new ShardScraper()
+  readonly #samplers = new Map<string, ShardSampler>()
   readonly #throttle = new StatusThrottle()
   readonly #polling = new Map<string, PodPolling>()
   readonly #recoveries = new Map<string, ShardRecovery>()
@@ -84,7 +80,7 @@ export class ShardController {
   async reconcile(key: string): Promise<number | null> {
     const object = this.#options.informers.shards.get(key)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
-      this.#scraper.forget(key)
+      this.#samplers.delete(key)
       this.#seats.forget(key)
       this.#throttle.forget(key)
       this.#polling.delete(key)
@@ -255,10 +251,12 @@ export class ShardController {
     const sources = { client, services: informers.services, polling, machines }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
     const recovery = this.#recoveries.get(objectKey(object))
-    const asked = { ready: set?.ready ?? 0, wasReached: before.observedTime !== undefined }
-    const { figures, commits } = isUp
-      ? await this.#scraper.observe(objectKey(object), shardPlanOf(shard), { ...asked, ...seats })
-      : { figures: NO_FIGURES, commits: null }
+    const sampler =
+      this.#samplers.get(objectKey(object)) ?? new ShardSampler(object.metadata.namespace ?? '')
+    this.#samplers.set(objectKey(object), sampler)
+    const { figures, polls } = isUp
+      ? await sampler.observe({ shard, set, before, seats })
+      : { figures: NO_FIGURES, polls: null }
     // A part without a budget borrows one for a lost disk as it does for a drain.
     const mayBorrow = budgetIn(shard) === 0 || before.draining === true
     const isBorrowing = mayBorrow && recovery?.needsBudget === true
@@ -272,7 +270,7 @@ export class ShardController {
       podProblem:
         problem ?? polling.podProblem ?? refused ?? (gateways === null ? GATEWAYS_UNKNOWN : null),
       figures,
-      commits,
+      polls,
       recovery: recovery?.phase ?? null,
       gateways: gateways ?? before.gateways ?? [],
       isDraining: isBorrowing || (await isDraining(shard, before, { client, machines })),
@@ -287,11 +285,8 @@ export class ShardController {
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))
     const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
     const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
-    const scrapeInMs = Math.max(
-      SCRAPE_PAUSE_MS_MIN,
-      this.#scraper.dueInMs(key, snapshot.set?.ready ?? 0),
-    )
-    const againMs = Math.min(nextReconcileMs(snapshot, due), scrapeInMs)
+    const pollInMs = Math.max(POLL_PAUSE_MS_MIN, this.#samplers.get(key)?.dueInMs ?? Infinity)
+    const againMs = Math.min(nextReconcileMs(snapshot, due), pollInMs)
     const dueMs = this.#throttle.dueInMs(key, {
       before,
       after: status,

@@ -122,7 +122,7 @@ export class ShardRecovery {
       claim: this.#claimOf(activated, name),
       isUnscheduled: pod.isUnscheduled,
       isLeaving: deletionTimestamp !== undefined,
-      isVoting: report?.notReady === null,
+      isVoting: report?.notReadyCode === null,
       configuration: report?.configuration,
     }
   }

@@ -1,3 +1,4 @@
+import { Poller } from '@shardnet/node/observe'
 import type { Shard } from '../api/shard.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
@@ -8,7 +9,7 @@ import { shardPlanOf } from '../plan/network/shard-object.ts'
 import { setsMixedWith, type ShardPlan, validatorsOf } from '../plan/network/shard-plan.ts'
 import { evictionsIn, hasOutdatedPods, setStatus } from './set-report.ts'
 import { observedPod, podsOfShard } from './shard-pods.ts'
-import { readingsOf } from './shard-scraper.ts'
+import { pollTargetsOf } from './shard-sampler.ts'
 
 interface RolloutParts {
   readonly writer: Writer
@@ -57,9 +58,10 @@ async function observePods(
   const { updateRevision = '' } = set === undefined ? {} : setStatus(set)
   const evictions = budget === undefined ? {} : evictionsIn(budget)
   const names = validatorsOf(plan).map(({ name }) => name)
-  const readings = await readingsOf(names, namespace)
+  const poller = new Poller()
+  await poller.poll(pollTargetsOf(names, namespace))
   return podsOfShard(pods, namespace, plan).map((pod) => {
-    const { height = null, shard } = readings.get(pod.metadata.name) ?? {}
+    const { committedHeight: height = null, shard } = poller.answerOf(pod.metadata.name) ?? {}
     const evictedAt = evictions[pod.metadata.name] ?? null
     return { ...observedPod(pod, { updateRevision, height, evictedAt }), shard }
   })

@@ -1,3 +1,4 @@
+export { statusAsOf } from '../plan/status/testnet-health.ts'
 /**
  * Runs the operator, and the commands that users run against a cluster. Import it lazily, since it
  * loads the Kubernetes client.

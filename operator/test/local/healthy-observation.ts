@@ -1,5 +1,7 @@
+import { answerWith } from '@shardnet/node/answers'
+import { historyAfter } from '@shardnet/node/observe'
 import type { TestnetStatus, ValidatorStatus } from '../../src/local/index.ts'
-import type { Observation, ValidatorAnswer } from '../../src/local/observation.ts'
+import type { Observation } from '../../src/local/observation.ts'
 import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { smallTestnet } from './local-fixture.ts'
 
@@ -22,11 +24,8 @@ export function healthy(): Observation {
       ...{ httpAddress: '', p2pAddress: '', dataDirectory: '', logFile: 'LOG' },
     }
   })
-  const answer: ValidatorAnswer = {
-    ...{ committedHeight: 9, commitTimesMs: [NOW - 900], epoch: 3, votesFromEpoch: 3 },
-    ...{ disk: 'ample', notReady: null, accounts: 4, drain: null, standby: null },
-    ...{ shard: 0, validator: 0, configuration: 0, reconfiguration: null },
-  }
+  const report = { serving: 1, generation: 1, isFollowing: true, chains: [] }
+  const child = { state: 'running', listen: '', note: null, pid: 1, deathsInRow: 0 } as const
   const status: TestnetStatus = {
     ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
     ...{ document, network: planTestnet(document, NOTHING_OBSERVED).network, networkId: '' },
@@ -34,7 +33,7 @@ export function healthy(): Observation {
     ...{
       mode: 'processes',
       url: null,
-      rpcNode: null,
+      rpcNode: { ...child, lastEnd: null, logFile: '', report },
       generations: [],
       resharding: null,
       steps: [],
@@ -42,6 +41,7 @@ export function healthy(): Observation {
       problem: null,
     },
   }
-  const answers = new Map(SEATS.map((seat) => [nameOf(seat), { ...answer, shard: seat >> 2 }]))
-  return { status, supervisor: 'answers', answers, nowMs: NOW }
+  const historyOf = (seat: number) => historyAfter(undefined, answerWith({ shard: seat >> 2 }), NOW)
+  const histories = new Map(SEATS.map((seat) => [nameOf(seat), historyOf(seat)]))
+  return { status, supervisor: 'answers', histories, nowMs: NOW }
 }

@@ -18,8 +18,8 @@ const CORE = '/api/v1/namespaces/default'
 const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
 const ALL = [0, 1, 2, 3]
 const DELETED = { deletionTimestamp: '2026-01-01T00:00:00Z' }
-const VOTING = { epoch: 8, votesFromEpoch: 8, notReady: null }
-const OBSERVING = { epoch: 7, votesFromEpoch: 8, notReady: 'observing: votes from epoch 8' }
+const VOTING = { epoch: 8, votesFromEpoch: 8, notReadyCode: null }
+const OBSERVING = { epoch: 7, votesFromEpoch: 8, notReadyCode: 'observing' }
 const claimPath = (ordinal: number) => `${CORE}/persistentvolumeclaims/data-${NAME}-${ordinal}`
 
 function putClaim(server: FakeApiServer, ordinal: number, more = {}, storage = '10Gi'): void {
@@ -109,11 +109,7 @@ test('of two deleted claims the second keeps its data until the first validator 
   await advance()
   putClaim(server, 1)
   putPod(server, 1)
-  for (const report of [
-    null,
-    { ...OBSERVING, notReady: 'joining: 43 % of the state' },
-    OBSERVING,
-  ]) {
+  for (const report of [null, { ...OBSERVING, notReadyCode: 'joining' }, OBSERVING]) {
     reports[1] = report
     await advance()
   }

@@ -1,7 +1,9 @@
-import { stallAfterMsOf } from '@shardnet/client/genesis'
-import { Testnet } from '../../src/api/index.ts'
+import { answerWith } from '@shardnet/node/answers'
+import { type History, historyAfter, type Reply, summaryText } from '@shardnet/node/observe'
+import { shardVerdictOf, testnetHealthOf } from '@shardnet/rpc-node/health'
+import { FaultPlan, Testnet } from '../../src/api/index.ts'
 import { ShardStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
-import { type CommitWatch, commitWatchAfter } from '../../src/plan/shard/commit-watch.ts'
+import { healthOf } from '../../src/local/health.ts'
 import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
 import { planHub } from '../../src/plan/testnet/hub-plan.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
@@ -14,6 +16,7 @@ import { NO_FIGURES } from '../../src/plan/shard/shard-snapshot.ts'
 import { shardReport } from '../../src/plan/shard/shard-status.ts'
 import { testnetConditions } from '../../src/plan/status/testnet-conditions.ts'
 import { testnetStatus } from '../../src/plan/status/testnet-status.ts'
+import { healthy, nameOf, SEATS } from '../local/healthy-observation.ts'
 import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 
 /** What each state of a validator means: its pod is ready, it answers, it follows its shard. */
@@ -38,6 +41,8 @@ export interface Situation {
   readonly isSetUnseen?: boolean
   readonly isLowOnDisk?: boolean
   readonly isStarved?: boolean
+  /** Its links are so slow that a block takes 30 s, and view timeouts have grown to 25 s. */
+  readonly isSlow?: boolean
   readonly hasFault?: boolean
   /** Clusters whose operator is away, and whose API server is. */
   readonly withoutOperator?: readonly string[]
@@ -48,13 +53,15 @@ export const CLUSTERS = ['a', 'b', 'c', 'd'] as const
 const ROUND_MS = 10_000
 const QUORUM = 3
 
-/** Two shards of four, observed by the pure halves of their members and hub. */
+/** Two shards of four, observed by the pure halves of members, hub, `status` and page. */
 export class OutageWorld {
   status: TestnetStatus = {}
   readonly shards = new Map<ShardPlan, ShardStatus>()
   readonly #desired: Testnet
-  readonly #watches = new Map<ShardPlan, CommitWatch>()
-  readonly #heights = [0, 1].map(() => [0, 0, 0, 0])
+  /** By validator, of which 4 to 7 are shard 1: its polls, and when it executed its last block. */
+  readonly #histories: History[] = []
+  readonly #blockTimesMs = SEATS.map(() => 0)
+  #situation: Situation = {}
   #nowMs = 0
 
   /** Under `Shards`, shard 1 is in cluster b. */
@@ -72,10 +79,10 @@ export class OutageWorld {
   live(situation: Situation, seconds = 100): this {
     for (let round = 0; round < (seconds * 1_000) / ROUND_MS; round++) {
       this.#nowMs += ROUND_MS
-      for (const [shard, heights] of this.#heights.entries()) {
-        const next = Math.max(...heights) + (commits(shard === 1 ? situation : {}) ? 10 : 0)
-        for (const index of heights.keys())
-          if (stateOf(shard === 1 ? situation : {}, index).follows) heights[index] = next
+      this.#situation = situation
+      for (const seat of SEATS) {
+        const reply = this.#replyOf(seat, seat < 4 ? {} : situation)
+        this.#histories[seat] = historyAfter(this.#histories[seat], reply, this.#nowMs)
       }
       for (const plan of this.shards.keys())
         if (situation.withoutOperator?.includes(plan.cluster ?? '') !== true)
@@ -85,32 +92,76 @@ export class OutageWorld {
     return this
   }
 
+  /** What `shardnet status` prints of the same validators on one machine, after its one poll. */
+  get localState(): string {
+    const seen = healthy()
+    const validators = seen.status.validators.map((each, seat) => {
+      const isDown = this.#histories[seat]?.reply === 'refused'
+      return { ...each, upAtMs: 0, state: isDown ? 'waiting' : 'running' } as const
+    })
+    const polled = this.#histories.map(({ reply }, seat) => {
+      return [nameOf(seat), historyAfter(undefined, reply, this.#nowMs)] as const
+    })
+    const faults = this.#faults().map(({ id, action, endsAtMs }) => {
+      const fault = FaultPlan.parse({ action, selector: { shards: [1] } })
+      const times = { startsAtMs: 0, appliedAtMs: 0, endsAtMs, endedAtMs: null }
+      return { id, state: 'active' as const, fault, targets: ['v4', 'v5'], ...times, notes: [] }
+    })
+    const status = { ...seen.status, validators, faults }
+    return healthOf({ ...seen, status, histories: new Map(polled), nowMs: this.#nowMs }).summary
+  }
+
+  /** What the RPC node's page shows of them. */
+  get pageState(): string {
+    const names = SEATS.map((seat) => `${seat >> 2}/${seat % 4}`)
+    const histories = new Map(this.#histories.map((history, seat) => [names[seat] ?? '', history]))
+    const around = {
+      faults: this.#faults(),
+      resharding: null,
+      histories,
+      nowMs: this.#nowMs,
+      sinceMs: 0,
+    }
+    const shards = [0, 1].map((shard) => {
+      const confirmedAtMs = Math.max(...this.#blockTimesMs.slice(4 * shard, 4 * shard + 4))
+      const seen = { shard, names: names.slice(4 * shard, 4 * shard + 4), wasStarved: false }
+      return shardVerdictOf({ ...seen, confirmedAtMs }, around)
+    })
+    return summaryText(testnetHealthOf(shards, [], around))
+  }
+
+  #faults() {
+    const targets = [0, 1].map((validator) => ({ shard: 1, validator }))
+    const cut = { id: 'cut', action: 'partition', text: '', startedAtMs: 0 } as const
+    return this.#situation.hasFault ? [{ ...cut, targets, endsAtMs: 3_600_000 }] : []
+  }
+
+  #replyOf(seat: number, situation: Situation): Reply {
+    const { isReady, answers, follows } = stateOf(situation, seat % 4)
+    const isDue = !situation.isSlow || this.#nowMs % 30_000 === 0
+    if (follows && commits(situation) && isDue) this.#blockTimesMs[seat] = this.#nowMs
+    if (!answers) return isReady ? 'silent' : 'refused'
+    return answerWith({
+      ...{ shard: seat >> 2, quietMs: this.#nowMs - (this.#blockTimesMs[seat] ?? 0) },
+      ...{ disk: situation.isLowOnDisk ? 'low' : 'ample', cpuWait: situation.isStarved ? 0.8 : 0 },
+      timeoutMs: situation.isSlow ? 25_000 : 2_000,
+    })
+  }
+
   #observe(plan: ShardPlan, situation: Situation): void {
     const { podProblem, recovery, isRollingOut = false, isSetUnseen = false } = situation
-    const here = validatorsOf(plan).map((each) => ({
-      ...each,
-      ...stateOf(situation, each.validator),
-    }))
-    const ready = here.filter(({ isReady }) => isReady).length
-    const heights = this.#heights[plan.shard] ?? []
-    const of = new Map(
-      here.map(({ name, answers, validator }) => [
-        name,
-        answers ? (heights[validator] ?? 0) : null,
-      ]),
-    )
+    const here = validatorsOf(plan)
+    const ready = here.filter(({ validator }) => stateOf(situation, validator).isReady).length
+    const members = here.map(({ name, validator }) => {
+      return { name, history: this.#histories[4 * plan.shard + validator] }
+    })
     const before = this.shards.get(plan) ?? {}
-    const lowOnDisk = situation.isLowOnDisk ? [...of.keys()] : []
-    const watch = commitWatchAfter(
-      this.#watches.get(plan) ?? null,
-      { atMs: this.#nowMs, of, ready, lowOnDisk, cpuWaits: [situation.isStarved ? 0.8 : 0] },
-      stallAfterMsOf(plan.network.protocol, 4),
-    )
-    this.#watches.set(plan, watch)
+    const wasAnswered = members.some(({ history }) => history?.last !== undefined)
+    const polls = { atMs: this.#nowMs, members, wasAnswered, podsSinceMs: 0 }
     // A StatefulSet does not count a pod that is gone or going as updated.
     const updated = isRollingOut ? 0 : ready
     const snapshot = {
-      ...{ shard: shardObject(plan), before, commits: watch },
+      ...{ shard: shardObject(plan), before, polls },
       ...{ gateways: [], isDraining: false, defaultImage: 'image' },
       set: { ready, updated, isCurrent: !isSetUnseen, revision: isRollingOut ? 'new' : 'old' },
       podProblem: podProblem === undefined ? null : { reason: podProblem, message: 'Why.' },
@@ -122,7 +173,7 @@ export class OutageWorld {
     this.shards.set(plan, ShardStatus.parse(status))
   }
 
-  #summarise({ unreachable = [], hasFault = false }: Situation): void {
+  #summarise({ unreachable = [] }: Situation): void {
     const desired = this.#desired
     const reports = [...this.shards].map(([plan, status]) => {
       return { plan, status, readyValidators: status.readyValidators ?? 0 }
@@ -134,7 +185,11 @@ export class OutageWorld {
       hub: planHub(desired, hubSnapshot({ ...NOTHING_OBSERVED, generations }, clusters)),
       shards: reports.map((each) => ({ ...each, isReported: true, ageMs: this.#nowMs })),
       clusters: clusters.map((each) => ({ ...each, pricePerHour: null })),
-      faults: hasFault ? [{ name: 'cut', action: 'partition', endMs: 3_600_000 }] : [],
+      faults: this.#faults().map(({ id, action, endsAtMs }) => ({
+        name: id,
+        action,
+        endMs: endsAtMs,
+      })),
     }
     const before = this.status.conditions ?? []
     const conditions = mergeConditions(before, testnetConditions(snapshot), 1, this.#nowMs)

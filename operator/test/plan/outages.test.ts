@@ -3,13 +3,12 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { ShardStatus, type TestnetStatus } from '../../src/api/testnet-status.ts'
-import { commitStateOf } from '@shardnet/node/commit-state'
-import { commitWatchAfter, observationOfWatch } from '../../src/plan/shard/commit-watch.ts'
+import { SYMPTOMS } from '@shardnet/node/observe'
 import type { Blocker } from '../../src/plan/testnet/hub-plan.ts'
 import type { PodProblem } from '../../src/plan/kubernetes/pod-problem.ts'
 import type { RecoveryPhase } from '../../src/plan/shard/recovery.ts'
 import type { Resharding } from '../../src/plan/resharding/resharding-state.ts'
-import { SYMPTOMS } from '../../src/plan/shard/shard-health.ts'
+import { statusAsOf } from '../../src/plan/status/testnet-health.ts'
 import {
   CLUSTERS,
   commits,
@@ -33,18 +32,26 @@ function lettersOf(status: TestnetStatus): string {
 
 type Row = readonly [Situation, state: string, letters: string, phase: string, message?: RegExp]
 
-const TABLE: readonly Row[] = [
+/** What any observer can see. */
+const EVERYWHERE: readonly Row[] = [
   [{}, 'Available', 'TTFFT', 'Serving', /^Every shard commits blocks\.$/],
   [
     { validators: ['down'] },
     'Degraded: ValidatorsNotReady',
     'FTTTF',
     'Degraded',
-    /Shard 1: 1 of 4/,
+    /Shard 1: 3 of 4/,
   ],
-  [{ validators: ['dead'] }, 'Degraded: NoAnswer', 'TTFTF', 'Degraded', /demo-g1-shard-1-0\.$/],
+  [
+    { validators: ['dead'] },
+    'Degraded: NoAnswer',
+    'TTFTF',
+    'Degraded',
+    /shard-1-0 does not answer/,
+  ],
   [{ validators: ['cutOff'] }, 'Degraded: ValidatorsBehind', 'TTFTF', 'Degraded'],
-  [{ isLowOnDisk: true }, 'Degraded: DiskLow', 'TTFTF', 'Degraded', /Refusing transactions/],
+  [{ validators: ['cutOff'], hasFault: true }, 'Degraded: FaultActive', 'TTFTF', 'Degraded'],
+  [{ isLowOnDisk: true }, 'Unavailable: DiskLow', 'FFFTF', 'Unavailable', /are refused/],
   [{ validators: ['down', 'down'] }, 'Unavailable: QuorumMissing', 'FFTTF', 'Unavailable'],
   [{ validators: ['dead', 'dead'] }, 'Unavailable: NotCommitting', 'FFFTF', 'Unavailable'],
   [
@@ -55,19 +62,54 @@ const TABLE: readonly Row[] = [
     /since 1970-01-01T00:01:40Z/,
   ],
   [{ validators: four('dead') }, 'Unknown: NoAnswer', 'UUFTF', 'Unknown'],
+  [
+    { validators: ['cutOff', 'cutOff'], hasFault: true },
+    'Unavailable: NotCommitting, FaultActive',
+    'FFFTF',
+    'Unavailable',
+    /Fault cut \(partition\) is active until 1970-01-01T01:00:00Z/,
+  ],
+  [{ isSlow: true }, 'Available', 'TTFFT', 'Serving'],
+  [{ validators: ['down'], isSlow: true }, 'Degraded: ValidatorsNotReady', 'FTTTF', 'Degraded'],
+  [
+    { validators: four('cutOff'), isSlow: true },
+    'Unavailable: NotCommitting',
+    'FFFTF',
+    'Unavailable',
+  ],
+  [
+    { isStarved: true },
+    'Available',
+    'TTFFT',
+    'Serving',
+    /Shard 1 is slow\. .* 80 % .*requests\.cpu/,
+  ],
+  [{ validators: ['dead'], isStarved: true }, 'Degraded: CpuStarved', 'TTFTF', 'Degraded'],
+  [
+    { validators: four('cutOff'), isStarved: true },
+    'Unavailable: NotCommitting, CpuStarved',
+    'FFFTF',
+    'Unavailable',
+    /short of CPU.*requests\.cpu/,
+  ],
+]
+
+test('the same observations give the same state and reasons in status, in kubectl and on the page', () => {
+  for (const [situation, state] of EVERYWHERE) {
+    const { localState, status, pageState } = new OutageWorld('Shards').live({}).live(situation)
+    const seen = [localState, status.state, pageState]
+    assert.deepEqual(seen, [state, state, state], JSON.stringify(situation))
+  }
+})
+
+const TABLE: readonly Row[] = [
+  ...EVERYWHERE,
   [{ validators: four('unlisted') }, 'Degraded: ValidatorsNotReady', 'FTTTF', 'Degraded'],
   [
     { validators: four('down'), podProblem: 'Unschedulable' },
     'Unavailable: QuorumMissing, Unschedulable',
     'FFTTF',
     'Unavailable',
-  ],
-  [
-    { validators: four('cutOff'), hasFault: true },
-    'Unavailable: NotCommitting, FaultActive',
-    'FFFTF',
-    'Unavailable',
-    /Fault cut \(partition\) is active until 1970-01-01T01:00:00Z/,
   ],
   [
     { validators: ['down'], recovery: 'ValidatorObserving' },
@@ -89,20 +131,6 @@ const TABLE: readonly Row[] = [
     'FFTTF',
     'Unavailable',
     /If more than 1 of its validators lost their disks, it never will/,
-  ],
-  [
-    { isStarved: true },
-    'Available',
-    'TTFFT',
-    'Serving',
-    /Shard 1 is slow\. .* 80 % .*requests\.cpu/,
-  ],
-  [
-    { validators: four('cutOff'), isStarved: true },
-    'Unavailable: NotCommitting, CpuStarved',
-    'FFFTF',
-    'Unavailable',
-    /short of CPU.*requests\.cpu/,
   ],
   [{ isSetUnseen: true }, 'Updating 4/8', 'TTTFF', 'Serving'],
   [{ validators: ['down'], isRollingOut: true }, 'Updating 4/8', 'FTTFF', 'Serving'],
@@ -173,45 +201,13 @@ test('validators that the operator never reached are not called available, and c
   assert.deepEqual([...world.live({ validators: four('dead') }).shards.values()][1], before)
 })
 
-test('neither one validator’s height nor a validator that comes and goes shows that a shard commits', () => {
-  const stateAfter = (...rounds: readonly (readonly (number | null)[])[]) => {
-    let watch = null
-    for (const [round, heights] of rounds.entries()) {
-      const of = new Map(heights.map((height, index) => [`${index}`, height]))
-      watch = commitWatchAfter(watch, { atMs: round * 10_000, of, ready: 4 }, 15_000)
-    }
-    return commitStateOf(observationOfWatch(watch, { needed: 3, ready: 4 }), 15_000)
-  }
-  assert.equal(stateAfter([5, 5, 5, 5], [6, 6, 5, 5], [7, 7, 5, 5]), 'committing')
-  assert.equal(stateAfter([5, 5, 5, 5], [6, 5, 5, 5], [7, 5, 5, 5]), 'stalled')
-  assert.equal(stateAfter([5, 5, 5, 5], [null], [null], [null], [7, 7, 7, 7]), 'committing')
-  assert.equal(stateAfter([5, 5, 5, 5], [null], [null], [null], [5, 5, 5, 5]), 'stalled')
-  for (const other of [null, 0]) {
-    const [up, down] = [
-      [6, 6, 5, 5],
-      [6, other, 5, 5],
-    ]
-    assert.equal(stateAfter(up, down, up, down, up), 'stalled', 'one comes and goes, or lies')
-  }
-  assert.equal(stateAfter([5, 99, 5, 5], [6, 0, 6, 6], [7, 0, 7, 7], [8, 0, 8, 8]), 'committing')
-})
-
-test('a slow shard stalls at most until its pace is known, and again when it stops', () => {
-  // An idle shard with 3 s of delay on each link makes a block in about 15 s. Its pods count as not
-  // ready here, so polls without a new block must not show a missing quorum either.
-  const statesEvery = (pollMs: number): string => {
-    let watch = null
-    const states: string[] = []
-    for (let atMs = 0; atMs < 400_000; atMs += pollMs) {
-      const of = new Map([['v', Math.floor(Math.min(atMs, 360_000) / 15_200)]])
-      watch = commitWatchAfter(watch, { atMs, of, ready: 2 }, 13_000)
-      const state = commitStateOf(observationOfWatch(watch, { needed: 3, ready: 2 }), 13_000)
-      if (atMs > 2 * 15_200 + pollMs && state !== states.at(-1)) states.push(state)
-    }
-    return states.join()
-  }
-  for (const pollMs of [1_000, 4_000, 10_000])
-    assert.equal(statesEvery(pollMs), 'committing,noQuorum', `a poll in ${pollMs} ms`)
+test('a status that no operator renews is unknown to its reader after 90 seconds', () => {
+  const { status } = new OutageWorld('Shards').live({})
+  const after = (ms: number) => statusAsOf(status, Date.parse(status.observedTime ?? '') + ms)
+  assert.equal(after(70_000), status)
+  const stale = after(90_000)
+  assert.deepEqual([stale.state, lettersOf(stale)], ['Unknown: StatusStale', 'UUUUU'])
+  assert.doesNotMatch(JSON.stringify(stale), /Every shard commits|committedPerSecond/)
 })
 
 const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')
@@ -254,6 +250,7 @@ test('the how-to lists every condition, phase and reason, and no other', () => {
   const others = [
     'FaultActive',
     'CpuStarved',
+    'VotersMissing',
     'StatusStale',
     'NotObserved',
     'NoMember',

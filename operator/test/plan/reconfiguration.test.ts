@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { answerWith } from '@shardnet/node/answers'
+import { historyAfter, shardText } from '@shardnet/node/observe'
 import { must } from '@shardnet/protocol/primitives'
 import { API_VERSION, FaultPlan, Testnet } from '../../src/api/index.ts'
 import { shardChildren } from '../../src/objects/shard-children.ts'
 import { gatewaysOf } from '../../src/plan/network/budget.ts'
-import { type CommitWatch, commitWatchAfter } from '../../src/plan/shard/commit-watch.ts'
 import { committeesOf, proposerName } from '../../src/plan/faults/fault-order.ts'
 import { planFault, proposerAmong, targetName } from '../../src/plan/faults/fault-plan.ts'
 import { shardsWithoutQuorum } from '../../src/plan/network/generations.ts'
 import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
 import { planRecovery } from '../../src/plan/shard/recovery.ts'
 import { planRollout } from '../../src/plan/shard/rollout.ts'
-import { shardAvailable } from '../../src/plan/shard/shard-health.ts'
+import { shardVerdict } from '../../src/plan/shard/shard-health.ts'
 import { shardObject } from '../../src/plan/network/shard-object.ts'
 import { shardPlansOf } from '../../src/plan/network/shard-plan.ts'
-import { NO_FIGURES } from '../../src/plan/shard/shard-snapshot.ts'
 
 const testnet = Testnet.parse({
   ...{ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'demo' } },
@@ -46,22 +46,21 @@ test('validators that move have one disruption budget of f, and each is a gatewa
 })
 
 test('a shard’s availability follows its current committee, not the pods of its StatefulSet', () => {
-  const availableAfter = (ready: number, ...rounds: (number | null)[][]) => {
-    const commits = rounds.reduce<CommitWatch | null>((before, heights, round) => {
-      const of = new Map(heights.map((height, seat) => [`pod-${seat}`, height]))
-      return commitWatchAfter(before, { atMs: 10_000 * round, of, ready: 4 }, 15_000)
-    }, null)
-    const snapshot = {
-      ...{ shard: shardObject(first), set: { ready, updated: 4, isCurrent: true }, commits },
-      ...{ podProblem: null, recovery: null, figures: NO_FIGURES, gateways: [], before: {} },
-      ...{ isDraining: false, defaultImage: '', seats: { configuration: 7 } },
-    }
-    const { reason, message } = shardAvailable(snapshot, true)
-    return `${reason}: ${message}`
+  const textOf = (ready: number, ...quiet: (number | null)[]) => {
+    const members = quiet.map((quietMs, seat) => {
+      const reply = quietMs === null ? 'refused' : answerWith({ quietMs })
+      const history = historyAfter(historyAfter(undefined, reply, 0), reply, 10_000)
+      return { name: `pod-${seat}`, history }
+    })
+    const verdict = shardVerdict({
+      ...{ shard: shardObject(first), set: { ready, updated: 4, isCurrent: true } },
+      ...{ before: { activated: true }, seats: { configuration: 7 } },
+      polls: { atMs: 10_000, members, wasAnswered: true, podsSinceMs: 0 },
+    })
+    return `${verdict.reason}: ${shardText(verdict)}`
   }
-  assert.match(availableAfter(1, [5, 5, 5, null], [9, 9, 9, null]), /^Committing/)
-  const standing = [5, null, 5, null]
-  assert.match(availableAfter(4, standing, standing, standing), /^NotCommitting.*pod-1, pod-3\./)
+  assert.match(textOf(1, 0, 0, 0, null), /^Committing/)
+  assert.match(textOf(4, 20_000, null, 20_000, null), /^NotCommitting.*pod-1 .*pod-3 /)
 })
 
 function planned(selector: object, proposers: string[] = []) {

@@ -20,14 +20,18 @@ test('an RPC node serves a generation once it has its genesis and every chain', 
   assert.deepEqual([unservedText(tooLarge, 1), lackingSentences(tooLarge)], [null, [text]])
 })
 
-test('a chain that is not served degrades a local testnet, and a gap is named', () => {
-  const child = { state: 'running', listen: '', note: null, pid: 1, deathsInRow: 0 } as const
-  const healthWith = (failure: string | null) => {
-    const report = { ...SERVED, chains: [{ index: 0, failure, gap: { first: 3, last: 9 } }] }
-    const rpcNode = { ...child, lastEnd: null, logFile: '', report }
+test('a local testnet starts until its RPC node has the genesis, and is degraded by a chain that is not served', () => {
+  const healthWith = (failure: string | null, serving: number | null = 1) => {
+    const chains = [{ index: 0, failure, gap: { first: 3, last: 9 } }]
     const seen = healthy()
+    const rpcNode = seen.status.rpcNode && {
+      ...seen.status.rpcNode,
+      report: { ...SERVED, serving, chains },
+    }
     return healthOf({ ...seen, status: { ...seen.status, rpcNode } })
   }
+  assert.equal(healthWith(null, null).summary, 'Starting: RPC node')
+  assert.match(healthWith(null, null).message, /does not have the genesis/)
   assert.equal(healthWith(null).summary, 'Available')
   assert.match(healthWith(null).message, /lacks blocks 3 to 9 of chain 0/)
   assert.equal(healthWith('why').summary, 'Degraded: RpcNodeFails')

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import { isActivated } from '../../src/plan/shard/shard-status.ts'
+import { isActivated } from '../../src/plan/shard/shard-health.ts'
 import {
   nextReconcileMs,
   planShard,

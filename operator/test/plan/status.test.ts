@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { catalogue } from '@shardnet/node/metrics'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
 import { ShardStatus } from '../../src/api/testnet-status.ts'
@@ -10,9 +11,9 @@ import {
 } from '../../src/plan/kubernetes/conditions.ts'
 import { type PodReport, podProblemOf } from '../../src/plan/kubernetes/pod-problem.ts'
 import { figuresOf, type ShardReading } from '../../src/plan/shard/shard-figures.ts'
+import { isActivated } from '../../src/plan/shard/shard-health.ts'
 import {
   defaultImageOf,
-  isActivated,
   isInForce,
   needsBudget,
   significantShardFields,
@@ -34,7 +35,7 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
   const set = { ready: 4, updated: 4, isCurrent: true }
   const known = {
     podProblem: null,
-    commits: null,
+    polls: null,
     recovery: null,
     figures: NO_FIGURES,
     gateways: [],
@@ -91,6 +92,17 @@ test('a shard is activated when all of its validators were ready at once, and st
     before: { activated: true },
   })
   assert.equal(shardStatus(later).activated, true)
+})
+
+test('a rollout lasts until its last validator is ready, and a pod that is lost later is none', () => {
+  const reasonsOf = (ready: number, updated: number, revision: string) => {
+    const set = { ready, updated, isCurrent: true, revision: 'new' }
+    const conditions = shardConditions(snapshotWith({ set, before: { activated: true, revision } }))
+    return conditions.slice(2).map(({ reason }) => reason)
+  }
+  assert.deepEqual(reasonsOf(3, 4, 'old'), ['RollingOut', 'AsExpected'])
+  assert.deepEqual(reasonsOf(4, 4, 'old'), ['UpToDate', 'AsExpected'])
+  assert.deepEqual(reasonsOf(3, 3, 'new'), ['ValidatorsNotReady', 'ValidatorsNotReady'])
 })
 
 /** What a controller last wrote of an object, and whether it may write the next state of it. */
@@ -281,6 +293,10 @@ test('what keeps validators from starting is told with the next step', () => {
 })
 
 test('figures are the difference of two readings, without validators that restarted or catch up', () => {
+  const batchesOf = (count: number) =>
+    catalogue.batchOrderSeconds.buckets.map((bound) =>
+      bound === 0.1 || bound === 0.25 ? count / 2 : 0,
+    )
   const reading = (
     atMs: number,
     rows: Readonly<Record<string, readonly [number, number]>>,
@@ -290,15 +306,18 @@ test('figures are the difference of two readings, without validators that restar
       Object.entries(rows).map(([name, [height, results]]) => [
         name,
         {
-          height,
-          executedHeight: height,
-          results: 3 * results,
-          committed: results,
-          orderSeconds: [
-            { bound: 0.1, count: results / 2 },
-            { bound: 0.25, count: results },
-            { bound: Number.POSITIVE_INFINITY, count: results },
-          ],
+          ...{
+            committedHeight: height,
+            executedHeight: height,
+            accounts: null,
+            epochStartHeight: 0,
+          },
+          counters: {
+            blocks: 1,
+            results: 3 * results,
+            committed: results,
+            batches: batchesOf(results),
+          },
         },
       ]),
     ),
@@ -307,6 +326,7 @@ test('figures are the difference of two readings, without validators that restar
   const now = reading(10_000, { a: [30, 3_000], b: [25, 3_000], c: [29, 100] })
   const figures = figuresOf([before], now, NO_FIGURES)
   assert.deepEqual(figures, {
+    epochStartHeight: 0,
     height: 30,
     lag: 5,
     committedPerSecond: 200,

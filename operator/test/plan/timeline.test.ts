@@ -6,10 +6,8 @@ import { Fault } from '../../src/api/fault.ts'
 import { Observations } from '../../src/api/observations.ts'
 import { type Testnet, ValidatorPod } from '../../src/api/testnet.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
-import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
 import { exactMoment } from '../../src/plan/faults/fault-order.ts'
 import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
-import { CPU_ADVICE } from '../../src/plan/shard/shard-health.ts'
 import { shardPlansOf, validatorsOf } from '../../src/plan/network/shard-plan.ts'
 import { courseOfStatus } from '../../src/plan/faults/fault-account.ts'
 import {
@@ -251,11 +249,8 @@ test('endless failures keep the recorded events and deviations within their limi
 })
 
 test('a lack of CPU is an event of the run, even if a Shard reports it only after the end', () => {
-  const message = `The shard commits blocks. ${CPU_ADVICE}`
-  const update = { type: 'Available', status: 'True', reason: 'Committing', message } as const
-  const conditions = [...mergeConditions([], [update], 1, 0)]
   const reportedAt = (seconds: number): Look => {
-    const status = { conditions, observedTime: exactMoment(at(seconds)) }
+    const status = { cpuWaitPercent: 80, observedTime: exactMoment(at(seconds)) }
     return { sets: sightAt(0).sets.map(({ plan }) => ({ plan, status })) }
   }
   const { verdict } = resultAfter([-5], [20], [45, reportedAt(40)], [55, reportedAt(50)])

@@ -1,6 +1,6 @@
 export { CODED_SIZE_MIN, chunkCodeOf, chunkIndexOf, encodeChunks } from './chunk-code.ts'
 export { ownBatchCapacity } from './rules/batches.ts'
-export { TIMEOUTS_MAX } from './rules/enter-view.ts'
+export { fittedTimeoutOf, TIMEOUTS_MAX } from './rules/enter-view.ts'
 export { parcelCapacity } from './rules/send-parcel.ts'
 export { isBodyFull } from './rules/propose.ts'
 export { type Effect, type Note, type Purpose, type ServeRequest } from './effect.ts'

@@ -24,8 +24,8 @@ interface Second {
 /** What was seen of one shard's recent blocks. */
 export interface ShardActivity {
   readonly height: number
-  /** When its last blocks were confirmed, newest first. */
-  readonly riseTimesMs: readonly number[]
+  /** When its last block was confirmed. */
+  readonly confirmedAtMs: number
   /** Its blocks of the last 30 seconds, or else its newest one; oldest first. */
   readonly blocks: readonly BlockMark[]
 }
@@ -61,7 +61,7 @@ export class Activity {
     const earlier = before?.blocks.filter((block) => block.timeMs > timeMs - BLOCKS_MS) ?? []
     this.#shards.set(`${networkId}/${shard}`, {
       ...{ height, view },
-      riseTimesMs: [confirmedAtMs ?? timeMs, ...(before?.riseTimesMs ?? [])].slice(0, 5),
+      confirmedAtMs: confirmedAtMs ?? timeMs,
       blocks: [...earlier.slice(1 - BLOCKS_MAX), { ...blockMarkOf(event), skippedViews }],
     })
     if (confirmedAtMs !== null) this.#measure(event, confirmedAtMs)

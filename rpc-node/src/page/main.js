@@ -122,9 +122,10 @@ function currentState() {
     return { word: 'No answer', tone: 'bad', sentence }
   }
   if (overview === null) return { word: 'Loading', tone: 'quiet', sentence: '' }
-  const { state, sentence } = overview
+  const { state, reasons, sentence } = overview
   const rest = isResting() ? ' While nothing happens, this page asks only twice a minute.' : ''
-  return { word: state, tone: TONES[state] ?? 'quiet', sentence: sentence + rest }
+  const word = reasons.length === 0 ? state : `${state}: ${reasons.join(', ')}`
+  return { word, tone: TONES[state] ?? 'quiet', sentence: sentence + rest }
 }
 
 function nameView() {

@@ -1,6 +1,6 @@
 import type { EventDetail, ServerFrame } from '../stream-protocol.ts'
 
-/** One validator that a client can connect to: its id (its place in the genesis) and its address. */
+/** A validator to connect to: its id (its place in the genesis) and its address. */
 export interface Target {
   readonly shard: number
   readonly validator: number

@@ -128,7 +128,8 @@ function lookup<M extends LookupMethod>(
       const joining = WITHOUT_STATE.has(name) ? null : api.joining()
       if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
       // The RPC node fetches every Ethereum block, and the next block of the shard makes another.
-      if (name !== 'shardnet_getEvmBlocks') api.keepAwake()
+      // Observers poll the status, and must not change what they observe.
+      if (name !== 'shardnet_getEvmBlocks' && name !== 'shardnet_status') api.keepAwake()
       try {
         const found = find(params)
         if (!(found instanceof Promise)) return ok(found)

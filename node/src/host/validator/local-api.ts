@@ -1,12 +1,13 @@
-import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
-import type { Moved } from '@shardnet/protocol/wire'
-import { LAGGING } from '../../client/commit-state.ts'
+import { fittedTimeoutOf, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
+import { decisionNameOf, type Moved, resultCode } from '@shardnet/protocol/wire'
+import type { Execution } from '../../runtime/chain/block-executor.ts'
 import type { Runtime } from '../../runtime/runtime.ts'
 import type { OpenedChain } from '../chain/opened-chain.ts'
 import { configurationStatusOf } from '../rpc/configuration-lookups.ts'
 import type { Transport } from '../network/transport.ts'
 import { drainView } from '../rpc/drain-status.ts'
 import { CachedValue } from '../common/cached-value.ts'
+import { chainCatalogue } from '../metrics/chain-catalogue.ts'
 import { cpuWaitShare } from '../metrics/cpu-wait.ts'
 import { type LookupSources, lookupsOf, lowestResultHeightOf } from '../rpc/lookups.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
@@ -35,8 +36,11 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers' | 
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
 const READY_LAG_MAX = 8
-const COMMIT_TIMES_KEPT = 5
+const ORDER_SECONDS = [...chainCatalogue.batchOrderSeconds.buckets, Infinity]
 const NOT_ACTIVATED = 'it could not vote, because its log has no activation record'
+
+/** Why a validator is not ready, as a code and as a clause. */
+type NotReady = readonly [code: NonNullable<ValidatorStatus['notReadyCode']>, text: string]
 
 /** Implements the RPC server's `ValidatorApi` over the parts of a shard host. */
 export class LocalApi implements ValidatorApi {
@@ -47,7 +51,8 @@ export class LocalApi implements ValidatorApi {
   readonly #preparedListeners = new Set<(notice: PreparedNotice) => void>()
   /** The subscribers to commits that keep the shard awake. */
   readonly #activeListeners = new Set<object>()
-  #commitTimesMs: number[] = []
+  readonly #counters = { blocks: 0, results: 0, committed: 0, batches: ORDER_SECONDS.map(() => 0) }
+  #quietSinceMs = performance.now()
 
   constructor(parts: LocalApiParts) {
     this.#parts = parts
@@ -70,20 +75,26 @@ export class LocalApi implements ValidatorApi {
   status(): ValidatorStatus {
     const { replica, ledger, chain, reader, ring } = this.#parts
     const { inherited } = chain
+    const [notReadyCode = null, notReady = null] =
+      this.#joining() ?? this.#notReady() ?? this.#observing() ?? []
     return {
       view: replica.view,
       committedHeight: replica.tip.height,
       executedHeight: ledger.height,
-      commitTimesMs: this.#commitTimesMs,
+      quietMs: Math.round(performance.now() - this.#quietSinceMs),
+      timeoutMs: Math.round(fittedTimeoutOf(replica)),
       lowestBlockHeight: reader.index.lowestHeight,
       lowestResultHeight: lowestResultHeightOf(this.#parts),
       lowestEventHeight:
         ring.from(0)?.height ?? Math.max(ledger.height + 1, reader.index.lowestHeight),
       epoch: replica.parameters.epoch,
+      epochStartHeight: replica.parameters.base.height,
       votesFromEpoch: chain.index.moved === null ? votingEpochOf(replica) : null,
       disk: this.#parts.disk.state,
       cpuWait: cpuWaitShare(),
-      notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
+      notReady,
+      notReadyCode,
+      counters: this.#counters,
       accounts: chain.hasState ? ledger.accountCount : null,
       ...configurationStatusOf(chain),
       drain: this.#drain(),
@@ -101,13 +112,7 @@ export class LocalApi implements ValidatorApi {
   }
 
   joining(): string | null {
-    const move = this.#parts.move() ?? this.#parts.chain.index.moved
-    if (move !== null) {
-      const progress = this.#parts.snapshots.joining ?? 'joining: 0 % of the state'
-      return `${progress} of shard ${move.shard}, its seat in configuration ${move.configuration}`
-    }
-    const standby = this.#standby()
-    return standby === null ? this.#parts.snapshots.joining : `standby: ${standby.waitsFor}`
+    return this.#joining()?.[1] ?? null
   }
 
   succession(): string | null {
@@ -152,14 +157,36 @@ export class LocalApi implements ValidatorApi {
   }
 
   /** A block is executed. Subscribers need the next one too. */
-  onExecuted(): void {
-    this.#commitTimesMs = [Date.now(), ...this.#commitTimesMs].slice(0, COMMIT_TIMES_KEPT)
+  onExecuted({ executed: { resultCounts, event } }: Execution): void {
+    const settled = event.decisions.filter(({ code }) => decisionNameOf(code) === 'SETTLED')
+    this.#quietSinceMs = performance.now()
+    this.#counters.blocks += 1
+    for (const count of resultCounts) this.#counters.results += count
+    this.#counters.committed += (resultCounts[resultCode.ok] ?? 0) + settled.length
     if (this.#activeListeners.size + this.#preparedListeners.size > 0) this.keepAwake()
+  }
+
+  onOwnBatchOrdered(ageMs: number): void {
+    const { batches } = this.#counters
+    const bucket = ORDER_SECONDS.findIndex((bound) => ageMs <= 1_000 * bound)
+    batches[bucket] = (batches[bucket] ?? 0) + 1
   }
 
   /** A block got its prepare certificate. */
   announcePrepared(notice: PreparedNotice): void {
     for (const listener of this.#preparedListeners) listener(notice)
+  }
+
+  #joining(): NotReady | null {
+    const { joining } = this.#parts.snapshots
+    const move = this.#parts.move() ?? this.#parts.chain.index.moved
+    if (move !== null) {
+      const seat = `shard ${move.shard}, its seat in configuration ${move.configuration}`
+      return ['joining', `${joining ?? 'joining: 0 % of the state'} of ${seat}`]
+    }
+    const standby = this.#standby()
+    if (standby !== null) return ['standby', `standby: ${standby.waitsFor}`]
+    return joining === null ? null : ['joining', joining]
   }
 
   #drain(): ValidatorStatus['drain'] {
@@ -186,16 +213,17 @@ export class LocalApi implements ValidatorApi {
    * Why the validator only observes, or null. An observer is not ready: it makes no batches for
    * clients, and whoever counts ready validators before taking one down has to count voters.
    */
-  #observing(): string | null {
+  #observing(): NotReady | null {
     const { replica } = this.#parts
-    if (replica.logCheck.isPending) return 'starting: a quorum has yet to confirm its log'
+    if (replica.logCheck.isPending)
+      return ['starting', 'starting: a quorum has yet to confirm its log']
     if (replica.canVote) return null
     if (replica.parameters.epochLimits.epochBlocks === 0)
-      return 'observing: without epochs it does not vote again'
+      return ['observing', 'observing: without epochs it does not vote again']
     const epoch = votingEpochOf(replica)
     return epoch === null
-      ? 'observing: a quorum has yet to confirm the current epoch'
-      : `observing: votes from epoch ${epoch}`
+      ? ['observing', 'observing: a quorum has yet to confirm the current epoch']
+      : ['observing', `observing: votes from epoch ${epoch}`]
   }
 
   #unconnected(): string | null {
@@ -209,17 +237,19 @@ export class LocalApi implements ValidatorApi {
       : null
   }
 
-  #notReady(): string | null {
+  #notReady(): NotReady | null {
     const { replica, ledger, chain, disk } = this.#parts
     const unconnected = this.#unconnected()
-    if (unconnected !== null) return unconnected
+    if (unconnected !== null) return ['unconnected', unconnected]
     // Whoever counts ready validators before removing the predecessor counts copies of the ledger.
     if (replica.parameters.isSuccessor === true && chain.snapshots.retention.files.length === 0)
-      return 'starting: the first snapshot of this network is not durable yet'
+      return ['starting', 'starting: the first snapshot of this network is not durable yet']
     const lag = replica.tip.height - ledger.height
     // As long as it follows the chain it votes, and the end of the epoch needs that.
     if (disk.state === 'exhausted' || (disk.state === 'full' && lag > READY_LAG_MAX))
-      return DISK_SENTENCES[disk.state]
-    return lag > READY_LAG_MAX ? `${LAGGING} ${lag} blocks behind the committed tip` : null
+      return ['disk', DISK_SENTENCES[disk.state]]
+    return lag > READY_LAG_MAX
+      ? ['lagging', `executing: ${lag} blocks behind the committed tip`]
+      : null
   }
 }

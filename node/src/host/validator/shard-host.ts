@@ -250,7 +250,10 @@ export class ShardHost {
       onPacked: (count) => metrics.onPacked(count),
       onBatchChecked: (answer) => metrics.onChecked(answer),
       onTransactionsChecked: (valid, invalid) => metrics.onSignatures(valid + invalid, invalid),
-      onOwnBatchExecuted: (ageMs) => metrics.onOwnBatchOrdered(ageMs),
+      onOwnBatchExecuted: (ageMs) => {
+        metrics.onOwnBatchOrdered(ageMs)
+        if (this.#isRunning) this.api.onOwnBatchOrdered(ageMs)
+      },
     }
   }
 
@@ -285,7 +288,7 @@ export class ShardHost {
     this.#logDrain()
     this.#snapshots.onExecuted(proposal)
     if (!this.#isRunning) return
-    this.api.onExecuted()
+    this.api.onExecuted(execution)
     this.#relay.onExecuted(execution)
   }
 

@@ -46,7 +46,6 @@ export class Validator {
   #replacing = Promise.resolve()
   #isRunning = false
   #isAbandoned = false
-  #shardStartedAtMs = 0
 
   private constructor(
     setup: NodeSetup,
@@ -129,11 +128,9 @@ export class Validator {
 
   /** What the running validator waits for, as a clause; null while it is ready and commits. */
   waitsFor(): string | null {
-    const { protocol, validatorsPerShard } = this.#setup.genesis
     const status = this.#shard.api.status()
-    const quietMs = Date.now() - (status.commitTimesMs[0] ?? this.#shardStartedAtMs)
-    const isStalled = quietMs > stallAfterMsOf(protocol, validatorsPerShard)
-    return waitReasonOf(status, isStalled, this.#services.network)
+    const limitMs = stallAfterMsOf(status.timeoutMs, this.#setup.genesis.validatorsPerShard)
+    return waitReasonOf(status, status.quietMs > limitMs, this.#services.network)
   }
 
   updateAddressBook(book: AddressBook): void {
@@ -190,7 +187,6 @@ export class Validator {
 
   #startShard(): void {
     const { membership } = this.#services
-    this.#shardStartedAtMs = Date.now()
     membership?.seat(this.#shard.seated)
     if (membership?.isNewcomer(this.#shard.seated) === true) this.#shard.stopConsensus()
     else this.#shard.start()

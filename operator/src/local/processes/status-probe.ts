@@ -1,9 +1,9 @@
-import type { RpcReply } from '@shardnet/client/rpc'
+import { type Answer, Poller } from '@shardnet/node/observe'
 import { isDeepStrictEqual } from 'node:util'
 
 /** What a resharding needs of a validator's `shardnet_status`. */
 export type ValidatorReport = Pick<
-  RpcReply<'shardnet_status'>,
+  Answer,
   'shard' | 'accounts' | 'drain' | 'standby' | 'inherited' | 'votesFromEpoch'
 > & {
   /** As `/readyz`. */
@@ -12,13 +12,13 @@ export type ValidatorReport = Pick<
 
 /** Minimum time between two status requests to one validator. */
 export const PROBE_EVERY_MS = 200
-const ANSWER_MS = 5_000
 const OBSTACLE_AFTER_MS = 8_000
 
 /** Polls one validator's status. Nobody awaits a request, so a frozen validator blocks nothing. */
 export class StatusProbe {
   /** Null before the first answer, and when the last question got none. */
   report: ValidatorReport | null = null
+  readonly #poller = new Poller()
   readonly #address: string
   readonly #onChange: () => void
   #notBeforeMs = 0
@@ -51,23 +51,19 @@ export class StatusProbe {
   }
 
   async #read(): Promise<ValidatorReport | null> {
-    // A testnet that never reshards does not pay for loading the client.
-    const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
-    try {
-      const status = await new RpcClient(this.#address).status({ timeoutMs: ANSWER_MS })
-      const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = status
-      return {
-        shard,
-        accounts,
-        drain,
-        standby,
-        inherited,
-        votesFromEpoch,
-        isReady: notReady === null,
-      }
-    } catch (error) {
-      if (!(error instanceof RpcCallError)) console.error(error)
-      return null
+    const address = this.#address
+    await this.#poller.poll([{ name: address, address }])
+    const answer = this.#poller.answerOf(address)
+    if (answer === undefined) return null
+    const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = answer
+    return {
+      shard,
+      accounts,
+      drain,
+      standby,
+      inherited,
+      votesFromEpoch,
+      isReady: notReady === null,
     }
   }
 }

@@ -21,7 +21,6 @@ import { exactMoment } from '../faults/fault-order.ts'
 import { partOf } from '../faults/fault-plan.ts'
 import { clusterText } from '../faults/fault-words.ts'
 import type { Part } from '../network/placement.ts'
-import { CPU_ADVICE } from '../shard/shard-health.ts'
 import { type ShardPlan, validatorsOf } from '../network/shard-plan.ts'
 import {
   bounded,
@@ -165,9 +164,8 @@ function rollout({ status, nowMs }: ClusterSight): readonly ObservedEvent[] {
 
 /** The event for a lack of CPU, which a generator misses when starved validators answer late. */
 function starvation({ sets }: ClusterSight): readonly ObservedEvent[] {
-  const observedTime = sets.find(({ status }) =>
-    status.conditions?.some(({ message }) => message.includes(CPU_ADVICE)),
-  )?.status.observedTime
+  const observedTime = sets.find(({ status }) => status.cpuWaitPercent !== undefined)?.status
+    .observedTime
   if (observedTime === undefined) return []
   const from = exactMoment(Date.parse(observedTime) - CPU_WAIT_WINDOW_MS)
   const advice = 'raise spec.resources.requests.cpu and any limits.cpu of the Testnet'

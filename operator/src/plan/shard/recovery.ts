@@ -5,7 +5,7 @@ export interface VotingReport {
   readonly epoch: number
   readonly configuration?: number
   readonly votesFromEpoch: number | null
-  readonly notReady: string | null
+  readonly notReadyCode: string | null
 }
 
 /** One pod of a set in which a claim was deleted. */
@@ -68,13 +68,13 @@ export function joiningPhase(name: string): RecoveryPhase {
 /** The phase that a validator's status implies; null between two phases. */
 export function reportedPhase(
   name: string,
-  { epoch, votesFromEpoch, notReady }: VotingReport,
+  { epoch, votesFromEpoch, notReadyCode }: VotingReport,
   { epochBlocks }: ProtocolParameters,
 ): RecoveryPhase | null {
-  if (notReady === null)
+  if (notReadyCode === null)
     return { reason: 'ValidatorVoting', note: `${name} votes again, in epoch ${epoch}.` }
   if (epochBlocks === 0) return null
-  if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningPhase(name)
+  if (votesFromEpoch === null || notReadyCode === 'joining') return joiningPhase(name)
   if (votesFromEpoch === epoch) return null
   const note = `${name} started on an empty or old disk, so it votes only from epoch ${votesFromEpoch}.`
   return { reason: 'ValidatorObserving', note }

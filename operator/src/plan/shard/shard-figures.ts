@@ -1,22 +1,12 @@
-import { reachedByAThird } from '@shardnet/node/commit-state'
+import { catalogue } from '@shardnet/node/metrics'
+import { type Answer, reachedByAThird } from '@shardnet/node/observe'
 import { type Figures, NO_FIGURES } from './shard-snapshot.ts'
 
-/** The figures from one validator's metrics. */
-export interface Reading {
-  readonly height: number
-  readonly executedHeight: number
-  /** The transactions executed since the validator's start, including failures and duplicates. */
-  readonly results: number
-  /** The transactions committed since the validator's start: results OK, and settled deals. */
-  readonly committed: number
-  /** The number of accounts in its state; absent if it does not report it. */
-  readonly accounts?: number
-  readonly epochStartHeight?: number
-  /** Present while it refuses transactions for lack of disk space. */
-  readonly isDiskLow?: true
-  /** Batches committed within each bound, in seconds: cumulative, ascending. */
-  readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
-}
+/** The figures in one validator's answer. */
+export type Reading = Pick<
+  Answer,
+  'committedHeight' | 'executedHeight' | 'accounts' | 'epochStartHeight' | 'counters'
+>
 
 /** Readings of some validators of a shard at one time. */
 export interface ShardReading {
@@ -26,6 +16,7 @@ export interface ShardReading {
 }
 
 const SHARE = 0.99
+const ORDER_SECONDS: readonly number[] = catalogue.batchOrderSeconds.buckets
 /** The window of a rate. It is a little longer than the interval between status writes. */
 const RATE_WINDOW_MS = 35_000
 /** The shortest time over which a rate is measured. A shorter one shows single blocks. */
@@ -48,15 +39,15 @@ export function figuresOf(
   const before = earlier.at(-1) ?? null
   const readings = [...now.of.values()]
   if (readings.length === 0) return { ...NO_FIGURES, lastCommitMs: last.lastCommitMs }
-  const heights = readings.map(({ height }) => height)
+  const heights = readings.map(({ committedHeight }) => committedHeight)
   const height = Math.max(...heights)
-  const results = Math.max(...readings.map((reading) => reading.results))
+  const results = Math.max(...readings.map((reading) => reading.counters.results))
   const isFirst = before === null || before.of.size === 0
   const hasCommitted = isFirst
     ? results > 0
-    : pairsOf(before, now).some(([old, fresh]) => fresh.results > old.results)
+    : pairsOf(before, now).some(([old, fresh]) => fresh.counters.results > old.counters.results)
   const accounts = lowerMedian(readings.flatMap((each) => each.accounts ?? []))
-  const epochStartHeight = lowerMedian(readings.flatMap((each) => each.epochStartHeight ?? []))
+  const epochStartHeight = lowerMedian(readings.map((each) => each.epochStartHeight))
   return {
     ...(accounts === undefined ? {} : { accounts }),
     ...(epochStartHeight === undefined ? {} : { epochStartHeight }),
@@ -85,7 +76,7 @@ function committedPerSecond(earlier: readonly ShardReading[], now: ShardReading)
     const heights = [...before.of.values()].map(({ executedHeight }) => executedHeight)
     reached = Math.max(reached, reachedByAThird(heights, (height) => height) ?? 0)
     for (const [name, old] of before.of) {
-      const gain = (now.of.get(name)?.committed ?? -1) - old.committed
+      const gain = (now.of.get(name)?.counters.committed ?? -1) - old.counters.committed
       if (gain >= 0 && old.executedHeight >= reached && !rates.has(name))
         rates.set(name, (1_000 * gain) / (now.atMs - before.atMs))
     }
@@ -102,20 +93,18 @@ function p99BetweenReadings(
   now: ShardReading,
 ): Pick<Figures, 'p99Ms' | 'isP99Above'> {
   const pairs = before === null ? [] : pairsOf(before, now)
-  const bounds = pairs.flatMap(([old, fresh]) => boundOf(old, fresh) ?? [])
-  if (bounds.length === 0) return { p99Ms: null }
-  if (bounds.every(Number.isFinite)) return { p99Ms: Math.max(...bounds) * 1_000 }
-  const largest = pairs[0]?.[1].orderSeconds.findLast(({ bound }) => Number.isFinite(bound))
-  return { p99Ms: largest === undefined ? null : largest.bound * 1_000, isP99Above: true }
+  const bucket = Math.max(...pairs.map(([old, fresh]) => bucketOf(old, fresh)))
+  if (bucket < 0) return { p99Ms: null }
+  const bound = ORDER_SECONDS[bucket]
+  if (bound !== undefined) return { p99Ms: 1_000 * bound }
+  return { p99Ms: 1_000 * Math.max(...ORDER_SECONDS), isP99Above: true }
 }
 
-function boundOf(old: Reading, fresh: Reading): number | null {
-  const gains = fresh.orderSeconds.map(({ bound, count }, index) => {
-    return { bound, count: count - (old.orderSeconds[index]?.count ?? 0) }
-  })
-  const total = gains.at(-1)?.count ?? 0
-  if (total <= 0) return null
-  return gains.find(({ count }) => count >= total * SHARE)?.bound ?? null
+/** The first bucket that brings the batches between two readings to 99 %; -1 without any. */
+function bucketOf(old: Reading, fresh: Reading): number {
+  const gains = fresh.counters.batches.map((count, at) => count - (old.counters.batches[at] ?? 0))
+  let left = SHARE * gains.reduce((sum, gain) => sum + gain, 0)
+  return left > 0 ? gains.findIndex((gain) => (left -= gain) <= 0) : -1
 }
 
 function pairsOf(

@@ -1,77 +1,60 @@
-import { stallAfterMsOf } from '@shardnet/client/genesis'
+/**
+ * The health of a Shard. The judge of `@shardnet/node/observe` decides whether it commits; this
+ * adds what only a member knows: pods, volumes and rollouts.
+ */
+import { AVAILABILITIES, judgeShard, shardText, type ShardVerdict } from '@shardnet/node/observe'
 import { faultyMaxOf, quorumOf } from '@shardnet/protocol/wire'
-import { commitStateOf, starvationText, SYMPTOM_OF } from '@shardnet/node/commit-state'
-import { observationOfWatch } from './commit-watch.ts'
-import { type Cause, type ConditionUpdate, momentText } from '../kubernetes/conditions.ts'
+import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
 import { hasMoves, type NetworkPlan } from '../network/network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
 
+/** The part of a snapshot that decides whether a shard commits. */
+export type Judged = Pick<
+  ShardSnapshot,
+  'shard' | 'set' | 'polls' | 'before' | 'seats' | 'resharding'
+>
+
 /**
- * Reasons of `Degraded` that say what is wrong but not why, the gravest first. Any other reason is
- * a cause, and wins over them.
+ * Whether all validators of a set are ready. From then on each has votes that it must not forget.
  */
-export const SYMPTOMS = [
-  'QuorumMissing',
-  'NotCommitting',
-  'NoAnswer',
-  'ValidatorsNotReady',
-  'DiskLow',
-  'ValidatorsBehind',
-] as const
-
-export function isSymptom(reason: string): boolean {
-  return SYMPTOMS.some((each) => each === reason)
+export function isActivated({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
+  return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
 }
 
-const NAMES_MAX = 3
-
-/** The advice that ends every condition message about a lack of CPU. */
-export const CPU_ADVICE = 'Raise spec.resources.requests.cpu and any limits.cpu, or lower the load.'
-
-function withStarvation(message: string, { commits }: ShardSnapshot): string {
-  const share = commits?.starvation ?? null
-  return share === null ? message : `${message} ${starvationText(share)} ${CPU_ADVICE}`
-}
-
-/** Whether the validators of a Shard commit blocks, as far as the member saw. */
-export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): ConditionUpdate {
-  const { shard, set, commits, resharding } = snapshot
-  const { validatorsPerShard, protocol } = shard.spec.network
-  if ((resharding?.drain?.round ?? 'open') !== 'open')
-    return available(
-      'False',
-      'Resharding',
-      'The shard accepts no transactions: it drains for a successor.',
-    )
-  const ready = set?.ready ?? 0
-  const isMixed = hasMixed(snapshot)
+/** Judges a Shard as of its latest polls. */
+export function shardVerdict(snapshot: Judged, isRollOut = false): ShardVerdict {
+  const { shard, set, polls, before, seats, resharding } = snapshot
+  const { network, ordinals } = shard.spec
+  const size = network.validatorsPerShard
   // A part of a shard cannot count the others.
-  const quorum = shard.spec.ordinals.count < validatorsPerShard ? 1 : quorumOf(validatorsPerShard)
-  const needed = isMixed ? 0 : quorum
-  const watched = observationOfWatch(commits, { needed, ready })
-  // Pods of a node that lost its API server count as not ready, and may go on voting. A set that
-  // is still starting has to show a quorum of ready pods.
-  const seen = isActivated ? watched : { ...watched, readyAtRise: undefined }
-  switch (commitStateOf(seen, stallAfterMsOf(protocol, validatorsPerShard))) {
-    case 'noQuorum': {
-      const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; the shard needs ${needed}.`
-      return available('False', isActivated ? SYMPTOM_OF.noQuorum : 'Starting', message)
-    }
-    case 'committing':
-      return available('True', 'Committing', withStarvation('The shard commits blocks.', snapshot))
-    case 'stalled': {
-      const detail = isMixed
-        ? `. ${suspectsProblem(snapshot)?.message ?? 'Its members answer.'} Further configurations wait for it.`
-        : `, although ${ready} pods are ready.`
-      const message = `No block was seen since ${momentText(seen.riseTimesMs[0] ?? seen.sinceMs)}, at height ${commits?.answered?.height}${detail}`
-      return available('False', SYMPTOM_OF.stalled, message)
-    }
-    case 'unknown':
-      if (commits?.isSilent !== true) return undecided(snapshot)
-      if (isMixed)
-        return { ...NO_ANSWER, message: 'No pod of status.committee answers the operator.' }
-      return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
-  }
+  const quorum = ordinals.count < size ? 1 : quorumOf(size)
+  const needed = areSeatsMixed(network, seats) ? 0 : quorum
+  const ready = set?.ready ?? 0
+  const hasStarted = before.activated === true || isActivated(snapshot)
+  const verdict = judgeShard({
+    ...{ shard: shard.spec.shard, size, nowMs: polls?.atMs ?? 0 },
+    // An operator outside of the cluster reaches nobody, which says nothing of the validators.
+    members: wasReached(snapshot) ? (polls?.members ?? []) : [],
+    pods: { size: ordinals.count, ready, needed, sinceMs: polls?.podsSinceMs ?? 0 },
+    isChanging: isRollOut || !hasStarted,
+    isPaused: (resharding?.drain?.round ?? 'open') !== 'open',
+    wasStarved: before.conditions?.some(({ reason }) => reason === 'CpuStarved') === true,
+  })
+  // A set that is still starting has to show a quorum of ready pods.
+  const isStarting = !hasStarted && ready < needed && verdict.reason !== 'Resharding'
+  return isStarting ? { ...verdict, reason: 'Starting', problem: null } : verdict
+}
+
+/** The condition `Available` of a Shard, and the most specific thing that is wrong with it. */
+export function shardHealth(snapshot: ShardSnapshot, isRollOut: boolean) {
+  const verdict = shardVerdict(snapshot, isRollOut)
+  const { reason, problem, starvation } = verdict
+  const { status } = AVAILABILITIES[reason]
+  const message = shardText(status === 'True' ? { ...verdict, problem: null } : verdict)
+  const available: ConditionUpdate = { type: 'Available', status, reason, message }
+  const judged = problem === null ? null : { reason: problem, message: shardText(verdict) }
+  const cause = snapshot.podProblem ?? recoveryProblem(snapshot, available)
+  return { available, problem: cause ?? judged, starvation }
 }
 
 /** Whether the committee may by now be other pods than those of the set, which then say nothing. */
@@ -82,101 +65,9 @@ export function areSeatsMixed(
   return configuration !== undefined && (configuration > 0 || keys !== undefined)
 }
 
-function hasMixed({ shard, seats }: ShardSnapshot): boolean {
-  return areSeatsMixed(shard.spec.network, seats)
-}
-
-function available(
-  status: ConditionUpdate['status'],
-  reason: string,
-  message: string,
-): ConditionUpdate {
-  return { type: 'Available', status, reason, message }
-}
-
-const NO_ANSWER = available(
-  'Unknown',
-  'NoAnswer',
-  'No validator answers the operator, although pods are ready. They may be paused, short of CPU, or on a dead node.',
-)
-const NEVER_REACHED = available(
-  'Unknown',
-  'NotObserved',
-  'No block was seen yet: no validator has answered a poll. They may be short of CPU, or the operator may run outside their cluster.',
-)
-
 /** Whether a validator of the Shard ever answered an operator. */
-export function wasReached({ commits, before }: ShardSnapshot): boolean {
-  return (commits?.answered ?? null) !== null || before.observedTime !== undefined
-}
-
-const HANDED_OVER_MS = 90_000
-
-/** The condition before a new leader has its own observation: the previous one, if it is recent. */
-function undecided({ before, commits }: ShardSnapshot): ConditionUpdate {
-  const was = before.conditions?.find(({ type }) => type === 'Available')
-  const ageMs = (commits?.last.atMs ?? Number.NaN) - Date.parse(before.observedTime ?? '')
-  const isKept = was?.reason === 'Committing' || was?.reason === 'NotCommitting'
-  return isKept && ageMs < HANDED_OVER_MS
-    ? available(was.status, was.reason, was.message)
-    : NEVER_REACHED
-}
-
-type ShardStage = 'starting' | 'rollingOut' | 'running'
-
-/** The most specific thing that is wrong with a Shard; null if nothing is. */
-export function shardProblem(
-  snapshot: ShardSnapshot,
-  availability: ConditionUpdate,
-  phase: ShardStage,
-): Cause | null {
-  const { podProblem, commits, before } = snapshot
-  const cause = podProblem ?? recoveryProblem(snapshot, availability)
-  if (cause !== null) return cause
-  const symptom = symptomOf(snapshot, availability, phase)
-  if ((commits?.starvation ?? null) === null || symptom?.reason === 'DiskLow') return symptom
-  // The symptoms of starved validators change with each poll. So that the condition does not flap,
-  // `CpuStarved` stays for as long as the validators lack CPU.
-  const wasNamed = before.conditions?.some(({ reason }) => reason === 'CpuStarved') === true
-  if (symptom === null && !(wasNamed && availability.status === 'True')) return null
-  const message = withStarvation(symptom?.message ?? 'The shard is slow.', snapshot)
-  return { reason: 'CpuStarved', message }
-}
-
-function symptomOf(
-  snapshot: ShardSnapshot,
-  availability: ConditionUpdate,
-  phase: ShardStage,
-): Cause | null {
-  const { shard, set } = snapshot
-  if (isSymptom(availability.reason)) return availability
-  // Validators are expected to be away, or to stop, at these times.
-  if (phase !== 'running' || availability.reason === 'Resharding') return null
-  const missing = shard.spec.ordinals.count - (set?.ready ?? 0)
-  if (missing > 0) {
-    const message = `${missing} of ${shard.spec.ordinals.count} validators ${missing === 1 ? 'is' : 'are'} not ready.`
-    return { reason: 'ValidatorsNotReady', message }
-  }
-  const isCurrent = snapshot.commits?.last.ready === set?.ready
-  return isCurrent && wasReached(snapshot) ? suspectsProblem(snapshot) : null
-}
-
-function suspectsProblem(snapshot: ShardSnapshot): Cause | null {
-  const { commits } = snapshot
-  const who = hasMixed(snapshot) ? 'In its committee' : 'Ready'
-  const suspects = [...(commits?.suspects ?? [])].filter(([, { isRepeated }]) => isRepeated)
-  const texts = {
-    DiskLow: 'Refusing transactions until they have disk space (raise spec.storage.size)',
-    NoAnswer: `${who}, but not answering`,
-    ValidatorsBehind: `${who}, but behind`,
-  }
-  for (const [reason, text] of Object.entries(texts)) {
-    const names = suspects.filter(([, each]) => each.reason === reason).map(([name]) => name)
-    const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''
-    if (names.length > 0)
-      return { reason, message: `${text}: ${names.sort().slice(0, NAMES_MAX).join(', ')}${more}.` }
-  }
-  return null
+export function wasReached({ polls, before }: Pick<Judged, 'polls' | 'before'>): boolean {
+  return polls?.wasAnswered === true || before.observedTime !== undefined
 }
 
 function recoveryProblem(snapshot: ShardSnapshot, { status }: ConditionUpdate): Cause | null {

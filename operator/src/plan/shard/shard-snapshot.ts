@@ -1,6 +1,6 @@
+import type { Member } from '@shardnet/node/observe'
 import type { Shard } from '../../api/shard.ts'
 import type { ShardStatus } from '../../api/testnet-status.ts'
-import type { CommitWatch } from './commit-watch.ts'
 import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import type { RecoveryPhase } from './recovery.ts'
 import type { ReshardingReport } from './shard-phase.ts'
@@ -17,7 +17,7 @@ export interface SetReport {
   readonly revision?: string | undefined
 }
 
-/** A shard's figures, computed from its validators' metrics. */
+/** A shard's figures, computed from its validators' answers. */
 export interface Figures {
   readonly height: number | null
   readonly lag: number | null
@@ -38,6 +38,16 @@ export const NO_FIGURES: Figures = {
   lastCommitMs: null,
 }
 
+/** The member's latest round of polls of a Shard. Times are Unix milliseconds. */
+export interface Polls {
+  readonly atMs: number
+  readonly members: readonly Member[]
+  /** Whether a validator has answered in this round or an earlier one. */
+  readonly wasAnswered: boolean
+  /** When the number of ready pods last changed. */
+  readonly podsSinceMs: number
+}
+
 /** Who sits in a shard with reconfiguration; empty without it, and while that is unknown. */
 export type SeatsReport = Pick<ShardStatus, 'configuration' | 'committee'>
 
@@ -49,7 +59,7 @@ export interface ShardSnapshot {
   readonly podProblem: PodProblem | null
   readonly figures: Figures
   /** Null while no validator was asked. */
-  readonly commits: CommitWatch | null
+  readonly polls: Polls | null
   /** The recovery phase of the first validator that lost its disk and does not vote again yet. */
   readonly recovery: RecoveryPhase | null
   readonly gateways: NonNullable<ShardStatus['gateways']>

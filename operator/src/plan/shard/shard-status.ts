@@ -1,3 +1,4 @@
+import { isSymptom } from '@shardnet/node/observe'
 import { ShardStatus } from '../../api/testnet-status.ts'
 import {
   degradedBy,
@@ -8,7 +9,7 @@ import {
   type ConditionUpdate,
 } from '../kubernetes/conditions.ts'
 import { hasDrawnSeats } from '../network/network-plan.ts'
-import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
+import { isActivated, shardHealth, wasReached } from './shard-health.ts'
 import { phaseOf } from './shard-phase.ts'
 import type { ShardSnapshot } from './shard-snapshot.ts'
 
@@ -33,7 +34,7 @@ export function defaultImageOf(
 
 /** The status of a Shard without its conditions, rounded as it is shown. */
 export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditions'> {
-  const { shard, set, figures, commits, before } = snapshot
+  const { shard, set, figures, polls, before } = snapshot
   const validators = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const commit =
@@ -43,10 +44,11 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
   const revision = revisionOf(snapshot)
   // Where no validator was ever reached nothing is claimed that could go stale, so nothing is
   // written.
-  const isObserved = commits !== null && wasReached(snapshot)
+  const isObserved = polls !== null && wasReached(snapshot)
   const p99 = `${figures.isP99Above === true ? '>' : '<'}${twoDigits(figures.p99Ms ?? 0)}ms`
+  const health = shardHealthOf(snapshot)
   const status = {
-    ...(isObserved ? { observedTime: momentText(commits.last.atMs) } : {}),
+    ...(isObserved ? { observedTime: momentText(polls.atMs) } : {}),
     ...(revision === undefined ? {} : { revision }),
     validators,
     readyValidators: ready,
@@ -64,40 +66,33 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
     ...(accounts === undefined ? {} : { accounts }),
+    ...(health.starvation === null
+      ? {}
+      : { cpuWaitPercent: 10 * Math.round(10 * health.starvation) }),
     ...snapshot.seats,
     ...snapshot.resharding,
   }
-  return { phase: phaseOf(shard, status, shardHealthOf(snapshot)), ...status }
+  return { phase: phaseOf(shard, status, health), ...status }
 }
 
 /**
- * The revision of the set once all of its pods ran it. The set alone cannot tell a rollout from a
- * lost pod: it counts neither as updated.
+ * The revision of the set once all of its pods were ready with it, which ends a rollout. The set
+ * alone cannot tell a rollout from a lost pod: it counts neither as updated.
  */
 function revisionOf({ shard, set, before }: ShardSnapshot): string | undefined {
-  const isReached = set !== null && set.updated >= shard.spec.ordinals.count
+  const isReached = set !== null && Math.min(set.updated, set.ready) >= shard.spec.ordinals.count
   return isReached || set?.revision === before.revision ? set?.revision : undefined
 }
 
 function shardHealthOf(snapshot: ShardSnapshot) {
   const { shard, set, before } = snapshot
+  const isAllUpdated = (set?.updated ?? 0) >= shard.spec.ordinals.count
+  const isOver = isActivated(snapshot) || before.activated !== true
   const isUpdated =
-    set !== null &&
-    set.isCurrent &&
-    (set.updated >= shard.spec.ordinals.count || revisionOf(snapshot) !== undefined)
+    set?.isCurrent === true && ((isAllUpdated && isOver) || revisionOf(snapshot) !== undefined)
   // Before all of them were up once there is nothing to roll over.
   const isRollOut = !isUpdated && before.activated === true
-  const isStarted = before.activated === true || isActivated(snapshot)
-  const available = shardAvailable(snapshot, isStarted)
-  const phase = isRollOut ? 'rollingOut' : isStarted ? 'running' : 'starting'
-  return { isUpdated, isRollOut, available, problem: shardProblem(snapshot, available, phase) }
-}
-
-/**
- * Whether all validators of a set are ready. From then on each has votes that it must not forget.
- */
-export function isActivated({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
-  return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
+  return { isUpdated, isRollOut, ...shardHealth(snapshot, isRollOut) }
 }
 
 /**

@@ -2,7 +2,7 @@ import type { Shard } from '../../api/shard.ts'
 import type { ShardStatus } from '../../api/testnet-status.ts'
 import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import type { SetReport } from './shard-snapshot.ts'
-import { isActivated } from './shard-status.ts'
+import { isActivated } from './shard-health.ts'
 
 /** What a member knows of a Shard between two steps of one reconciliation. */
 export interface ShardObservation {

@@ -1,3 +1,4 @@
+import { EVERY_SHARD_COMMITS, summaryText } from '@shardnet/node/observe'
 import { must } from '@shardnet/protocol/primitives'
 import {
   type Cause,
@@ -11,16 +12,9 @@ import { chainlessShardsText } from '../network/evm-chains.ts'
 import type { Blocker } from '../testnet/hub-plan.ts'
 import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import { lackingSentences } from '../network/rpc-node.ts'
-import { CPU_ADVICE } from '../shard/shard-health.ts'
 import { placementKey } from '../network/shard-plan.ts'
-import { servingShards, type StatusSnapshot } from './status-snapshot.ts'
-import {
-  availableCondition,
-  EVERY_SHARD_COMMITS,
-  obstacleOf,
-  rpcNodeCause,
-  whyUnseen,
-} from './testnet-health.ts'
+import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
+import { availableCondition, obstacleOf, rpcNodeCause, whyUnseen } from './testnet-health.ts'
 
 const STEADY_AFTER_MS = 60_000
 
@@ -134,7 +128,7 @@ function readyCondition(
   const isWatched = servingShards(snapshot).every(({ plan }) => clusters.has(plan.cluster))
   const isEarly = available.reason === 'NotObserved' && isWatched && was?.status === 'False'
   if (planned.status === 'True' && isEarly)
-    return { ...planned, status: 'False', reason: was.reason, message: available.message }
+    return { ...planned, status: 'False', reason: 'Starting', message: available.message }
   const isRollOut = planned.reason === 'StartingValidators' && progressing.reason === 'RollingOut'
   return isRollOut ? { ...planned, reason: 'RollingOut' } : readyIfAvailable(planned, available)
 }
@@ -154,7 +148,7 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
   const [available, progressing, degraded] = [of('Available'), of('Progressing'), of('Degraded')]
   const problems = degraded.status === 'True' ? [degraded] : []
   // If `Degraded` already has the advice about CPU, the copy in `Available` is left out.
-  const isRepeated = available.status === 'True' && degraded.message.includes(CPU_ADVICE)
+  const isRepeated = available.status === 'True' && degraded.reason === 'CpuStarved'
   const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
   const parts = [commits, ...(progressing.status === 'True' ? [progressing] : []), ...problems]
   const messages = [
@@ -173,40 +167,60 @@ export function testnetSummary(snapshot: StatusSnapshot): { state: string; messa
     const why = problems.map(({ reason }) => `: ${reason}`).join('')
     return { state: `${isGone(snapshot) ? 'Ended' : 'Ending'}${why}`, message }
   }
-  const activity = activityOf(snapshot, progressing)
-  // At these times nobody expects blocks yet.
+  const { text: activity = null, mayPause = false } = activityOf(snapshot, progressing, available)
   const isExpected =
-    ['Starting', 'Resharding', 'NotObserved'].includes(available.reason) &&
-    /^(Starting|Resharding)/.test(activity ?? '')
+    mayPause && ['Starting', 'Resharding', 'NotObserved'].includes(available.reason)
   if (problems.length === 0 && (available.status === 'True' || isExpected))
     return { state: activity ?? 'Available', message }
   const head = { True: 'Degraded', False: 'Unavailable', Unknown: 'Unknown' }[available.status]
   const isSaid = available.status === 'True' || (isExpected && available.status === 'False')
   const reasons = new Set([...(isSaid ? [] : [available]), ...problems].map(({ reason }) => reason))
-  const state = `${head}: ${[...reasons].join(', ')}${activity === null ? '' : ` (${activity})`}`
-  return { state, message }
+  const summary = summaryText({ state: head, reasons: [...reasons] })
+  return { state: activity === null ? summary : `${summary} (${activity})`, message }
 }
 
-/** What the operator is doing with a testnet, or is about to; null if nothing. */
-function activityOf(snapshot: StatusSnapshot, progressing: ConditionUpdate): string | null {
+/** What the operator is doing with a testnet, if anything, and whether blocks may pause for it. */
+function activityOf(
+  snapshot: StatusSnapshot,
+  progressing: ConditionUpdate,
+  available: ConditionUpdate,
+): { readonly text?: string; readonly mayPause?: boolean } {
   const { hub, shards, desired } = snapshot
-  const { network, serving, endsInMs, resharding } = hub.plan
-  if (desired.spec.paused) return 'Paused'
+  const { network, serving, endsInMs, resharding, cutCheck, rpcNodeWait } = hub.plan
+  const pausing = (text: string) => ({ text, mayPause: true })
+  if (desired.spec.paused) return { text: 'Paused' }
   if (resharding !== null)
-    return `Resharding: ${resharding.phase} ${resharding.done}/${resharding.total}`
-  const wanted = network.shards * network.validatorsPerShard
-  const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
-    `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
-  if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
-  const { cutCheck, rpcNodeWait } = hub.plan
+    return pausing(`Resharding: ${resharding.phase} ${resharding.done}/${resharding.total}`)
+  const countOf = (
+    list: readonly ReportedShard[],
+    count: 'readyValidators' | 'updatedValidators',
+  ) =>
+    `${list.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${network.shards * network.validatorsPerShard}`
+  const ready = countOf(shards, 'readyValidators')
+  if (serving.generation !== network.generation) return { text: `Replacing ${ready}` }
   const isHeld = cutCheck?.held ? cutCheck.result !== 'Failed' : rpcNodeWait !== null
-  if (isHeld) return 'Resharding: checking'
-  if (progressing.reason === 'HoldingCeremony') return 'Starting: ceremony'
+  if (isHeld) return pausing('Resharding: checking')
+  if (progressing.reason === 'HoldingCeremony') return pausing('Starting: ceremony')
   const activated = servingShards(snapshot).filter(({ status }) => status.activated === true)
-  if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
-  if (progressing.reason === 'RollingOut') return `Updating ${countOf('updatedValidators')}`
-  if (progressing.reason === 'StartingRpcNode') return 'Starting: RPC node'
-  return endsInMs === null ? null : `Ends in ${Math.ceil(endsInMs / 60_000)}m`
+  if (activated.length < hub.plan.shards.length) return pausing(`Starting ${ready}`)
+  if (progressing.reason === 'RollingOut') {
+    const outdated = outdatedShards(snapshot)
+    const current = shards.filter((shard) => !outdated.has(shard))
+    return { text: `Updating ${countOf(current, 'updatedValidators')}` }
+  }
+  if (progressing.reason === 'StartingRpcNode') return pausing('Starting: RPC node')
+  if (available.reason === 'Starting') return pausing(`Starting ${ready}`)
+  return endsInMs === null ? {} : { text: `Ends in ${Math.ceil(endsInMs / 60_000)}m` }
+}
+
+/** The Shards whose status is not yet about the wanted specification. */
+function outdatedShards({ hub, shards }: StatusSnapshot): ReadonlySet<ReportedShard> {
+  const changed = new Set(
+    hub.actions.flatMap((each) => (each.kind === 'applyShard' ? [placementKey(each.shard)] : [])),
+  )
+  return new Set(
+    shards.filter(({ plan, isReported }) => !isReported || changed.has(placementKey(plan))),
+  )
 }
 
 function steadyCondition(
@@ -239,7 +253,8 @@ function steadyCondition(
 /**
  * The condition `Progressing`, which is also True in a rollout that leaves all validators ready.
  */
-function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate {
+function progressingCondition(snapshot: StatusSnapshot): ConditionUpdate {
+  const { hub, shards } = snapshot
   const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
   const creation = hub.actions.find((action) => action.kind === 'createNetwork')
   if (creation !== undefined) {
@@ -249,18 +264,15 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
     return { type: 'Progressing', status: 'True', reason: 'CreatingGenesis', message }
   }
   if (planned?.status === 'True' && planned.reason !== 'StartingValidators') return planned
-  const changed = new Set(
-    hub.actions.flatMap((each) => (each.kind === 'applyShard' ? [placementKey(each.shard)] : [])),
-  )
-  const rolling = shards.filter(
-    ({ plan, status, isReported }) =>
-      status.activated === true &&
-      (!isReported ||
-        changed.has(placementKey(plan)) ||
-        // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
-        status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
-        (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)),
-  )
+  const outdated = outdatedShards(snapshot)
+  const rolling = shards.filter((shard) => {
+    const { plan, status } = shard
+    // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
+    const isRolling =
+      status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
+      (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)
+    return status.activated === true && (outdated.has(shard) || isRolling)
+  })
   if (rolling.length === 0) {
     if (planned?.status === 'True') return planned
     const message = planned?.message ?? 'The object matches its specification.'

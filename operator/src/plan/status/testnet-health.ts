@@ -1,9 +1,20 @@
+import {
+  type Availability,
+  AVAILABILITIES,
+  EVERY_SHARD_COMMITS,
+  gravest,
+  isSymptom,
+  mostSpecific,
+  ofShardText,
+  quorumText,
+  starvationText,
+} from '@shardnet/node/observe'
 import { quorumOf } from '@shardnet/protocol/wire'
 import type { Condition } from '../../api/condition.ts'
-import type { ShardStatus } from '../../api/testnet-status.ts'
+import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import { type Cause, type ConditionUpdate, momentText } from '../kubernetes/conditions.ts'
 import { unservedText } from '../network/rpc-node.ts'
-import { areSeatsMixed, CPU_ADVICE, isSymptom, SYMPTOMS } from '../shard/shard-health.ts'
+import { areSeatsMixed } from '../shard/shard-health.ts'
 import type { ShardPlan } from '../network/shard-plan.ts'
 import {
   type ActiveFault,
@@ -20,16 +31,35 @@ const UNCLAIMED_MS = 60_000
  */
 const STALE_AFTER_MS = 90_000
 
-/** Whether the member that wrote this status has stopped observing. */
-export function isStale({ observedTime = '' }: ShardStatus, nowMs: number): boolean {
+/** Whether the operator that wrote this status has stopped observing. */
+export function isStale(
+  { observedTime = '' }: Pick<ShardStatus, 'observedTime'>,
+  nowMs: number,
+): boolean {
   return nowMs - Date.parse(observedTime) >= STALE_AFTER_MS
 }
+
+/**
+ * A Testnet's status as a reader has to take it at this time. No object can say that its operator
+ * is away, so a stale one gets the state `Unknown: StatusStale`, and loses its rate and conditions.
+ */
+export function statusAsOf(status: TestnetStatus, nowMs: number): TestnetStatus {
+  if (!isStale(status, nowMs)) return status
+  const { committedPerSecond: _rate, p99: _p99, conditions = [], ...rest } = status
+  const message = `No operator has observed the testnet since ${status.observedTime}, when it was "${status.state}". Check the operator.`
+  const unknown = { status: 'Unknown', reason: 'StatusStale', message } as const
+  const stale = conditions.map((each) => ({ ...each, ...unknown }))
+  return { ...rest, state: 'Unknown: StatusStale', message, conditions: stale }
+}
+
+/** Whether a shard commits, and the words for it. */
+type Available = Cause & { readonly reason: Availability }
 
 /** Why the status of a Shard may no longer be true; null where it is current. */
 export function whyUnseen(
   { clusters, nowMs }: StatusSnapshot,
   { plan, status }: ReportedShard,
-): Cause | null {
+): Available | null {
   if (clusters.find(({ name }) => name === plan.cluster)?.isReachable === false)
     return { reason: 'ClusterUnreachable', message: `${clusterSubject(plan)} cannot be reached.` }
   if (!isStale(status, nowMs)) return null
@@ -44,22 +74,6 @@ function clusterSubject({ cluster }: ShardPlan): string {
 function findShardCondition({ status }: ReportedShard, wanted: string): Condition | undefined {
   return status.conditions?.find(({ type }) => type === wanted)
 }
-
-/** The reasons of a shard's `Available`, in the order in which they decide the Testnet's. */
-const AVAILABILITY = {
-  QuorumMissing: 'False',
-  NotCommitting: 'False',
-  Starting: 'False',
-  ClusterUnreachable: 'Unknown',
-  StatusStale: 'Unknown',
-  NoAnswer: 'Unknown',
-  NotObserved: 'Unknown',
-  Committing: 'True',
-} as const
-const ORDER: readonly string[] = Object.keys(AVAILABILITY)
-
-/** The first sentence of a Testnet's condition `Available` while that is True. */
-export const EVERY_SHARD_COMMITS = 'Every shard commits blocks.'
 
 /** Whether every shard of the network that serves commits: what users of a testnet ask. */
 export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
@@ -78,41 +92,31 @@ export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
   const shards = Array.from({ length: serving.shards }, (_, shard) => {
     return { shard, ...shardAvailability(snapshot, parts.get(shard) ?? []) }
   })
-  const [first, ...others] = shards
-    .filter(({ reason }) => reason !== 'Committing')
-    .sort((one, other) => ORDER.indexOf(one.reason) - ORDER.indexOf(other.reason))
-  if (first === undefined) {
-    const starved = shards.find(({ message }) => message.endsWith(CPU_ADVICE))
-    const note = starved?.message.replace(/^[^.]*\./, ` Shard ${starved.shard} is slow.`) ?? ''
+  const out = gravest(shards.filter(({ reason }) => reason !== 'Committing'))
+  if (out[0] === undefined) {
+    const starved = sets.find(({ status }) => status.cpuWaitPercent !== undefined)
+    const note = starved
+      ? ` Shard ${starved.plan.shard} is slow. ${starvationText((starved.status.cpuWaitPercent ?? 0) / 100)}`
+      : ''
     const message = `${EVERY_SHARD_COMMITS}${note}`
     return { type: 'Available', status: 'True', reason: 'Committing', message }
   }
-  const { shard, reason } = first
-  const status = AVAILABILITY[reason as keyof typeof AVAILABILITY]
-  const message = `Shard ${shard}${othersText(first, others)}: ${first.message}`
-  return { type: 'Available', status, reason, message }
-}
-
-/** The text that counts the other affected shards, with the same reason and with another. */
-function othersText(first: Cause, others: readonly Cause[]): string {
-  const alike = others.filter(({ reason }) => reason === first.reason).length
-  const counts = [
-    ...(alike > 0 ? [`and ${alike} more`] : []),
-    ...(alike < others.length ? [`and ${others.length - alike} for another reason`] : []),
-  ]
-  return counts.length === 0 ? '' : ` (${counts.join(', ')})`
+  const { shard, reason } = out[0]
+  const message = ofShardText(`Shard ${shard}`, out, out[0].message)
+  return { type: 'Available', status: AVAILABILITIES[reason].status, reason, message }
 }
 
 /** The availability of one shard, from its parts in all clusters. */
-function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedShard[]): Cause {
+function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedShard[]): Available {
   const { validatorsPerShard, predecessor } = snapshot.hub.plan.serving
   const seen = parts.filter((part) => whyUnseen(snapshot, part) === null)
   const [unseen] = parts.flatMap((part) => whyUnseen(snapshot, part) ?? [])
-  const said = (wanted: string): Cause | undefined =>
-    seen
-      .map((part) => findShardCondition(part, 'Available'))
-      .find((each) => each?.reason === wanted)
-  const committing = said('Committing')
+  const conditions = seen.flatMap((part) => findShardCondition(part, 'Available') ?? [])
+  const said = (reason: Availability): Available | undefined => {
+    const found = conditions.find((each) => each.reason === reason)
+    return found && { reason, message: found.message }
+  }
+  const committing = said('DiskLow') ?? said('Committing')
   // A whole shard's member has weighed its ready pods already.
   if (committing !== undefined && parts.length === 1) return committing
   const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
@@ -125,16 +129,17 @@ function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedSha
     const hasStarted = parts.length > 0 && parts.every(({ status }) => status.activated === true)
     return {
       reason: hasStarted || predecessor !== undefined ? 'QuorumMissing' : 'Starting',
-      message: `${ready} of ${validatorsPerShard} validators are ready; the shard needs ${quorum}.`,
+      message: quorumText({ ready, size: validatorsPerShard, needed: quorum }),
     }
   }
-  const unknown = { reason: 'NotObserved', message: 'No block was seen yet.' }
+  const unknown = { reason: 'NotObserved', message: 'No block was seen yet.' } as const
   return (
     committing ??
     unseen ??
     said('NotCommitting') ??
     said('NoAnswer') ??
     said('NotObserved') ??
+    said('Starting') ??
     unknown
   )
 }
@@ -209,14 +214,13 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const { resharding, sets, serving } = hub.plan
   const kept = new Set([serving, ...sets.map(({ network }) => network)].map((n) => n.generation))
   const others = older.filter(({ plan }) => kept.has(plan.network.generation))
-  // A lack of CPU ranks before the symptoms that it explains, and after every other cause.
-  const rank = ({ reason }: Cause): number => ['CpuStarved', ...SYMPTOMS].indexOf(reason)
-  const [first, ...more] = [...shards, ...others]
-    .flatMap((shard) => {
+  const troubled = mostSpecific(
+    [...shards, ...others].flatMap((shard) => {
       const bad = reportedShardProblem(snapshot, shard)
-      return bad === null ? [] : [{ plan: shard.plan, bad }]
-    })
-    .sort((one, other) => rank(one.bad) - rank(other.bad))
+      return bad === null ? [] : [{ ...bad, plan: shard.plan }]
+    }),
+  )
+  const [first] = troubled
   if (first === undefined) return null
   const { shard, network } = first.plan
   const of = kept.size === 1 ? '' : ` of generation ${network.generation}`
@@ -225,9 +229,8 @@ function shardObstacle(snapshot: StatusSnapshot): Cause | null {
   const meanwhile = isSpared
     ? ` Generation ${resharding.from.generation} keeps the ledger meanwhile.`
     : ''
-  const causes = more.map(({ bad }) => bad)
-  const message = `Shard ${shard}${of}${othersText(first.bad, causes)}: ${first.bad.message}${meanwhile}`
-  return { reason: first.bad.reason, message }
+  const message = ofShardText(`Shard ${shard}${of}`, troubled, `${first.message}${meanwhile}`)
+  return { reason: first.reason, message }
 }
 
 function reportedShardProblem(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null {

@@ -34,8 +34,9 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
   const selector = `shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`
   const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
-  const [observedTime] = statuses.flatMap((status) => status.observedTime ?? []).sort()
   const seen = shards.filter((shard) => whyUnseen(snapshot, shard) === null)
+  const observed = seen.length > 0 ? seen : shards
+  const [observedTime] = observed.flatMap(({ status }) => status.observedTime ?? []).sort()
   const configurations = statuses.flatMap(({ configuration }) => configuration ?? [])
   return {
     ...testnetSummary(snapshot),

@@ -141,17 +141,22 @@ export function ownPauseOf({ proposerStats, view, pacemaker, parameters }: Repli
   return Math.min(pauseMs, Math.max(blockIntervalMs, usualMs ?? 0))
 }
 
-/**
- * The timeout of a proposer that is not suspected. The voting time fits it to the links. Doubling
- * it for each round without a commit guarantees progress where replicas measure different things.
- */
-export function fullTimeoutOf(replica: Replica): number {
-  const { timing, fallbackMs } = replica.parameters
-  const { votingMs } = replica.proposerStats
+/** The timeout of a view in milliseconds, as the measured voting time fits it to the links. */
+export function fittedTimeoutOf({ parameters: { timing }, proposerStats }: Replica): number {
+  const { votingMs } = proposerStats
   // Until votes are timed the others may be starting too, on the same slow machine.
   const leastMs = votingMs === null ? 2 * timing.viewTimeoutMs : timing.viewTimeoutMs
   const dueMs = Math.max(timing.idleBlockIntervalMs, STRETCHED_PAUSE_MS_MAX)
-  const baseMs = Math.max(leastMs, dueMs + VOTING_TIMES * (votingMs ?? 0))
+  return Math.max(leastMs, dueMs + VOTING_TIMES * (votingMs ?? 0))
+}
+
+/**
+ * The timeout of a proposer that is not suspected. Doubling it for each round without a commit
+ * guarantees progress where replicas measure different things.
+ */
+export function fullTimeoutOf(replica: Replica): number {
+  const { timing, fallbackMs } = replica.parameters
+  const baseMs = fittedTimeoutOf(replica)
   // mutant: constant-timeout
   const grownMs = baseMs * 2 ** roundsWithoutCommit(replica)
   return Math.min(grownMs, TIMEOUTS_MAX * timing.viewTimeoutMs) + fallbackMs

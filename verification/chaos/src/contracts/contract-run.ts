@@ -79,7 +79,7 @@ async function underLoad(run: Run) {
   const facts: ContractFacts | null = attacked && {
     ...attacked.seen,
     stallAfterMs: stallAfterMsOf(
-      must(status.network, 'the testnet is up').protocol,
+      must(status.network, 'the testnet is up').protocol.viewTimeoutMs,
       status.validators.length,
     ),
     paymentMs: load.client.medianLatencyMs(attacked.fromMs, attacked.seen.attackMs),

@@ -84,7 +84,7 @@ export async function untilInSync(testnet: LocalTestnet, seat: Seat): Promise<vo
         : `(committed ${reply.committedHeight}, executed ${reply.executedHeight}, ${reply.notReady})`
     if (reply !== null && reply.shard !== target.shard)
       target = { shard: reply.shard, height: await heightOf(testnet, reply.shard) }
-    const isFollowing = reply !== null && (reply.notReady?.startsWith('observing') ?? true)
+    const isFollowing = reply !== null && (reply.notReadyCode ?? 'observing') === 'observing'
     return isFollowing && reply.executedHeight >= target.height
   }
   await testnet.until(`${seatName(seat)} is in sync with height ${target.height}`, isInSync, {

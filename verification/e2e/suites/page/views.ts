@@ -16,6 +16,7 @@ export const NO_DATA: Overview = {
   name: 'demo',
   nowMs: NOW_MS,
   state: 'Starting',
+  reasons: [],
   sentence: 'The testnet has no genesis yet.',
   network: null,
   figures: { committedPerSecond: null, insideMs: null, acrossMs: null, inFlight: null },
@@ -52,6 +53,7 @@ export function troubled(shards: number, validatorsPerShard: number): Overview {
   return {
     ...NO_DATA,
     state: 'Unavailable',
+    reasons: ['QuorumMissing', 'FaultActive'],
     sentence: `Shard ${shards - 1} has no quorum: too few of its validators are ready (fault f2).`,
     network: { generation: 1, networkId: hex('9e'), shards, validatorsPerShard },
     figures: { committedPerSecond: 12_504.3, insideMs: 61, acrossMs: 1420, inFlight: 37 },

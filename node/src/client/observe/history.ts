@@ -1,0 +1,37 @@
+/** What an observer remembers of one validator. Times are Unix milliseconds by its own clock. */
+import type { RpcReply } from '@shardnet/client/rpc'
+
+/** A validator's answer to `shardnet_status`. Nothing in it is verified. */
+export type Answer = RpcReply<'shardnet_status'>
+
+/** The outcome of a poll. A `silent` validator timed out, and a `refused` one was not reached. */
+export type Reply = Answer | 'refused' | 'silent'
+
+/** What the polls of one validator have shown. */
+export interface History {
+  /** When the latest poll began, and its outcome. */
+  readonly askedAtMs: number
+  readonly reply: Reply
+  /** The latest answer, and when its poll began; undefined before the first. */
+  readonly last: { readonly answer: Answer; readonly atMs: number } | undefined
+  /** The number of polls in a row without an answer. */
+  readonly misses: number
+  /** Since when no poll has found it ready; null if the latest one did. */
+  readonly troubledSinceMs: number | null
+  /** Whether it was ready before that, and has since only been silent or lagging. */
+  readonly isOnlySlow: boolean
+}
+
+/** The history after one more poll, which began at `atMs`. */
+export function historyAfter(before: History | undefined, reply: Reply, atMs: number): History {
+  const answer = typeof reply === 'string' ? undefined : reply
+  const isSlow = reply === 'silent' || answer?.notReadyCode === 'lagging'
+  return {
+    askedAtMs: atMs,
+    reply,
+    last: answer === undefined ? before?.last : { answer, atMs },
+    misses: answer === undefined ? (before?.misses ?? 0) + 1 : 0,
+    troubledSinceMs: answer?.notReadyCode === null ? null : (before?.troubledSinceMs ?? atMs),
+    isOnlySlow: isSlow && (before?.troubledSinceMs === null || before?.isOnlySlow === true),
+  }
+}

@@ -1,0 +1,32 @@
+export { type Answer, type History, historyAfter, type Reply } from './history.ts'
+export {
+  type Availability,
+  AVAILABILITIES,
+  gravest,
+  isSymptom,
+  judgeShard,
+  judgeTestnet,
+  type Member,
+  type MemberState,
+  mostSpecific,
+  reachedByAThird,
+  type ShardObservation,
+  type ShardState,
+  type ShardVerdict,
+  SYMPTOMS,
+  type TestnetVerdict,
+} from './judge.ts'
+export { Poller, type PollTarget } from './poll.ts'
+export {
+  EVERY_SHARD_COMMITS,
+  faultSentence,
+  memberSentence,
+  ofShardText,
+  quorumText,
+  secondsText,
+  shardText,
+  starvationText,
+  summaryText,
+  namesText,
+  testnetText,
+} from './sentences.ts'

@@ -1,0 +1,363 @@
+/**
+ * Decides whether a shard commits, and what is wrong with it. `shardnet status`, the operator and
+ * the RPC node each poll validators (`poll.ts`), add what only they know of processes, pods or
+ * confirmed blocks, and call this. It is pure and returns codes, which `sentences.ts` words.
+ *
+ * Every validator reports how long ago it executed a block, and its present view timeout. So one
+ * poll is enough for a verdict, and no clocks are compared. Of every figure the judge takes the
+ * value that more than a third of the answers reach, which is the (f + 1)-th of a whole committee,
+ * so faulty validators cannot choose it. A shard has stalled when its last block is older than the
+ * limit that follows from that timeout. The histories serve only to excuse a validator that is
+ * briefly slow, so that a state does not flap.
+ *
+ * A fault is a cause and never evidence: a partition shows as a stall, as an unplanned one would.
+ */
+import { stallAfterMsOf } from '@shardnet/client/genesis'
+import { quorumOf } from '@shardnet/protocol/wire'
+import type { Answer, History } from './history.ts'
+
+/** One member of a shard's committee, as its observer knows it. */
+export interface Member {
+  readonly name: string
+  /** Undefined if it was not asked. */
+  readonly history?: History | undefined
+  /** Whether its process is known not to run, or to be paused. */
+  readonly isDown?: boolean
+  /** Whether it has lost its keys, and new ones are refused. */
+  readonly isKeyless?: boolean
+  /** What the observer knows of its absence, as a clause such as `is starting`. */
+  readonly note?: string | undefined
+}
+
+/** What an observer knows of one shard. Times are Unix milliseconds by its own clock. */
+export interface ShardObservation {
+  readonly shard: number
+  /** The size of the committee. */
+  readonly size: number
+  /** The whole committee, or with `pods` a sample of it. */
+  readonly members: readonly Member[]
+  readonly nowMs: number
+  /** What Kubernetes counts. Then a failed poll alone does not show that a validator is down. */
+  readonly pods?: {
+    readonly size: number
+    readonly ready: number
+    /** The ready pods without which the shard cannot commit; 0 where the count does not tell. */
+    readonly needed: number
+    /** When `ready` last changed. */
+    readonly sinceMs: number
+  }
+  /** When the observer itself last saw f + 1 validators confirm a block. */
+  readonly confirmedAtMs?: number | undefined
+  /** Whether the shard was started so recently that it need not have a quorum yet. */
+  readonly isNew?: boolean
+  /** Whether validators are expected to be away, as in a rollout. */
+  readonly isChanging?: boolean
+  /** Whether a resharding has stopped it. */
+  readonly isPaused?: boolean
+  /** Whether the previous verdict had the problem `CpuStarved`. */
+  readonly wasStarved?: boolean
+}
+
+/**
+ * The reasons of a shard's availability, the gravest first, each with the state of a testnet that
+ * it decides, the word for the shard's row, and the status of the condition `Available`.
+ */
+export const AVAILABILITIES = {
+  Resharding: { state: 'Unavailable', row: 'paused', status: 'False' },
+  QuorumMissing: { state: 'Unavailable', row: 'noQuorum', status: 'False' },
+  NotCommitting: { state: 'Unavailable', row: 'stalled', status: 'False' },
+  DiskLow: { state: 'Unavailable', row: 'committing', status: 'False' },
+  Starting: { state: 'Starting', row: 'starting', status: 'False' },
+  ClusterUnreachable: { state: 'Unknown', row: 'unknown', status: 'Unknown' },
+  StatusStale: { state: 'Unknown', row: 'unknown', status: 'Unknown' },
+  NoAnswer: { state: 'Unknown', row: 'unknown', status: 'Unknown' },
+  NotObserved: { state: 'Unknown', row: 'unknown', status: 'Unknown' },
+  Committing: { state: 'Available', row: 'committing', status: 'True' },
+} as const
+/** Whether a shard commits transactions, or else why not. */
+export type Availability = keyof typeof AVAILABILITIES
+/** A shard's state in `shardnet status` and on the page. */
+export type ShardState = (typeof AVAILABILITIES)[Availability]['row']
+
+/** The problems that say what is wrong but not why, the gravest first. */
+export const SYMPTOMS = [
+  'QuorumMissing',
+  'NotCommitting',
+  'ValidatorsNotReady',
+  'DiskLow',
+  'NoAnswer',
+  'ValidatorsBehind',
+] as const
+type Symptom = (typeof SYMPTOMS)[number]
+
+/** Any problem that is not listed is a cause that an observer has found, and comes before these. */
+const PROBLEMS: readonly string[] = ['FaultActive', 'CpuStarved', ...SYMPTOMS, 'RpcNodeFails']
+
+/**
+ * A member that is `lagging` votes, but executes late. One that is `behind` is ready, and has no
+ * recent block although its shard has. One that is `moving` still answers from its former shard.
+ */
+export type MemberState =
+  | 'ready'
+  | 'behind'
+  | 'lagging'
+  | 'notReady'
+  | 'moving'
+  | 'silent'
+  | 'down'
+  | 'unasked'
+
+/** A member with its state, and its latest answer unless it is down. */
+export interface JudgedMember extends Member {
+  readonly state: MemberState
+  readonly answer: Answer | undefined
+  /** Whether it refuses transactions for lack of disk space. */
+  readonly isDiskLow: boolean
+}
+
+/** The judgement of one shard, with the figures that it rests on. */
+export interface ShardVerdict {
+  readonly shard: number
+  readonly reason: Availability
+  /** The most specific thing that is wrong; null if nothing is. */
+  readonly problem: string | null
+  readonly members: readonly JudgedMember[]
+  /** The numbers of validators that were counted, that are ready, and that a block needs. */
+  readonly size: number
+  readonly ready: number
+  readonly needed: number
+  /** The most validators that may vote in the newest epoch. */
+  readonly voters: number
+  /** When it was last seen to make a block, or else its start; undefined if that is unknown. */
+  readonly last: Progress | undefined
+  /** The fraction of time that its validators wait for a processor; null if that is below half. */
+  readonly starvation: number | null
+}
+
+interface Progress {
+  readonly atMs: number
+  readonly quietMs: number
+  readonly height: number
+}
+
+/** How long a validator that was ready may be silent or lag before that counts. */
+const EXCUSED_MS = 5_000
+/** The age from which a poll no longer tells a validator's state. */
+const POLL_AGE_MS_MAX = 15_000
+/** The fraction of time spent waiting for a processor from which a validator counts as starved. */
+const STARVED_FROM = 0.5
+const STARVED_FACTOR = 3
+
+/** Judges one shard. */
+export function judgeShard(seen: ShardObservation): ShardVerdict {
+  const { shard, size, pods } = seen
+  const answers = seen.members.flatMap(({ history }) => history?.last?.answer ?? [])
+  const starvation = starvationOf(answers)
+  const timeoutMs = reachedByAThird(answers, (each) => each.timeoutMs)?.timeoutMs ?? 0
+  const limitMs = Math.max(
+    stallAfterMsOf(timeoutMs, size),
+    patienceMsOf(stallAfterMsOf(0, size), starvation),
+  )
+  const last = progressOf(seen, limitMs)
+  const isConfirmed = seen.nowMs - (seen.confirmedAtMs ?? -Infinity) <= limitMs
+  const isRising = isConfirmed || (last !== undefined && last.quietMs <= limitMs)
+  const limits = { excusedMs: patienceMsOf(EXCUSED_MS, starvation), limitMs, isRising }
+  const members = seen.members.map((member) => judgeMember(member, seen, limits))
+  const counts = {
+    size: pods?.size ?? size,
+    ready: pods?.ready ?? countOf(members, 'ready', 'behind'),
+    needed: pods?.needed ?? quorumOf(size),
+    voters: size - nonVotersAmong(members),
+  }
+  const found = { shard, members, ...counts, last, starvation }
+  const reason = availabilityOf(seen, found, isRising)
+  return { ...found, reason, problem: problemOf(seen, { ...found, reason }) }
+}
+
+/** The shard's last block, by the answers that still tell something of it. */
+function progressOf({ members, shard, nowMs }: ShardObservation, limitMs: number) {
+  const reports = members.flatMap(({ history }): Progress[] => {
+    if (history?.last === undefined) return []
+    const { answer, atMs } = history.last
+    const { quietMs, committedHeight: height } = answer
+    const isStalled = quietMs > limitMs
+    // A validator that has just started or moved has no block to report yet.
+    const isNew = answer.counters.blocks === 0 && (!isStalled || answer.notReadyCode !== null)
+    const isCurrent = history.misses <= 1 && nowMs - history.askedAtMs <= POLL_AGE_MS_MAX
+    const isValid = isCurrent || nowMs - atMs + (isStalled ? 0 : quietMs) <= limitMs
+    return answer.shard === shard && !isNew && isValid
+      ? [{ atMs: atMs - quietMs, quietMs, height }]
+      : []
+  })
+  return reachedByAThird(reports, ({ quietMs }) => -quietMs)
+}
+
+interface Limits {
+  readonly excusedMs: number
+  readonly limitMs: number
+  readonly isRising: boolean
+}
+
+function judgeMember(member: Member, seen: ShardObservation, limits: Limits): JudgedMember {
+  const state = memberStateOf(member, seen, limits)
+  const answer = state === 'down' || state === 'unasked' ? undefined : member.history?.last?.answer
+  return { ...member, state, answer, isDiskLow: (answer?.disk ?? 'ample') !== 'ample' }
+}
+
+function memberStateOf(
+  { history, isDown = false }: Member,
+  { shard, nowMs, pods }: ShardObservation,
+  { excusedMs, limitMs, isRising }: Limits,
+): MemberState {
+  if (isDown) return 'down'
+  if (history === undefined || nowMs - history.askedAtMs > POLL_AGE_MS_MAX) return 'unasked'
+  const { reply, askedAtMs, troubledSinceMs, isOnlySlow } = history
+  if (typeof reply !== 'string' && reply.shard !== shard) return 'moving'
+  if (typeof reply !== 'string' && troubledSinceMs === null)
+    return isRising && reply.quietMs > limitMs ? 'behind' : 'ready'
+  // When pods came or went in between, it may have been one of those.
+  const sinceMs = Math.max(troubledSinceMs ?? askedAtMs, pods?.sinceMs ?? -Infinity)
+  const isAllPodsReady = pods !== undefined && pods.ready >= pods.size
+  if ((isOnlySlow || isAllPodsReady) && askedAtMs - sinceMs <= excusedMs) return 'ready'
+  if (typeof reply === 'string') return reply === 'silent' || isAllPodsReady ? 'silent' : 'down'
+  return reply.notReadyCode === 'lagging' ? 'lagging' : 'notReady'
+}
+
+function countOf(members: readonly JudgedMember[], ...states: readonly MemberState[]): number {
+  return members.filter(({ state }) => states.includes(state)).length
+}
+
+/** Counts the members that have no keys, or only observe the newest epoch. */
+function nonVotersAmong(members: readonly JudgedMember[]): number {
+  const seated = members.flatMap(({ state, answer }) => {
+    if (answer === undefined || state === 'moving' || answer.standby !== null) return []
+    return answer.configuration > 0 && answer.notReadyCode === 'joining' ? [] : [answer]
+  })
+  const newest = Math.max(...seated.map(({ epoch }) => epoch))
+  const observers = seated.filter(({ votesFromEpoch }) => (votesFromEpoch ?? Infinity) > newest)
+  return observers.length + members.filter(({ isKeyless }) => isKeyless).length
+}
+
+type Found = Omit<ShardVerdict, 'reason' | 'problem'>
+
+function availabilityOf(seen: ShardObservation, found: Found, isRising: boolean): Availability {
+  const { members, last, voters } = found
+  const quorum = quorumOf(seen.size)
+  if (seen.isPaused === true) return 'Resharding'
+  const present = members.filter(({ state }) => !['down', 'notReady', 'moving'].includes(state))
+  const isStarting = !isRising && last === undefined && voters >= quorum
+  if (isStarting && seen.isNew === true) return 'Starting'
+  if (lacksQuorum(seen, present.length, isRising)) return 'QuorumMissing'
+  if (isRising) {
+    // One that is short of space votes for empty blocks, and acknowledges no batch.
+    const low = present.filter(({ isDiskLow }) => isDiskLow).length
+    const able = seen.size - (members.length - present.length) - low
+    return low > 0 && able < quorum ? 'DiskLow' : 'Committing'
+  }
+  if (last !== undefined) return 'NotCommitting'
+  if (members.some(({ history, state }) => state !== 'unasked' && history?.misses === 0))
+    return 'Starting'
+  return countOf(members, 'unasked') === members.length ? 'NotObserved' : 'NoAnswer'
+}
+
+function lacksQuorum(seen: ShardObservation, present: number, isRising: boolean): boolean {
+  const { pods, size, members } = seen
+  if (pods === undefined) return present < quorumOf(size)
+  // Pods of a node that lost its API server count as not ready, and may go on voting.
+  const areVoting = isRising && present >= Math.min(pods.needed, quorumOf(members.length))
+  return pods.ready < pods.needed && !areVoting
+}
+
+function problemOf(seen: ShardObservation, found: Omit<ShardVerdict, 'problem'>): string | null {
+  const { reason, voters, starvation } = found
+  if (reason === 'Resharding' || reason === 'Starting') return null
+  if (reason === 'QuorumMissing' && voters < quorumOf(seen.size)) return 'VotersMissing'
+  const symptom = isSymptom(reason)
+    ? reason
+    : seen.isChanging === true
+      ? null
+      : symptomOf(seen, found)
+  if (starvation === null || symptom === 'DiskLow') return symptom
+  // The symptoms of starved validators change with each poll, so their cause stays instead.
+  return symptom !== null || seen.wasStarved === true ? 'CpuStarved' : null
+}
+
+function symptomOf({ pods }: ShardObservation, { members }: Pick<Found, 'members'>) {
+  const absent = countOf(members, 'down', 'notReady', 'lagging')
+  if (absent > 0 || (pods !== undefined && pods.ready < pods.size)) return 'ValidatorsNotReady'
+  if (members.some(({ isDiskLow }) => isDiskLow)) return 'DiskLow'
+  if (countOf(members, 'silent') > 0) return 'NoAnswer'
+  return countOf(members, 'behind') > 0 ? 'ValidatorsBehind' : null
+}
+
+/** The judgement of a whole testnet. */
+export interface TestnetVerdict {
+  readonly state: (typeof AVAILABILITIES)[Availability]['state'] | 'Degraded'
+  /** The symptom of an outage, and then the most specific problem; none if nothing is wrong. */
+  readonly reasons: readonly string[]
+}
+
+/**
+ * Judges a testnet by its shards, of which there is at least one.
+ * @param problems what else the observer has found, such as `FaultActive`.
+ */
+export function judgeTestnet(
+  shards: readonly Pick<ShardVerdict, 'reason' | 'problem'>[],
+  problems: readonly string[] = [],
+): TestnetVerdict {
+  const reason = gravest(shards)[0]?.reason ?? 'NotObserved'
+  const { state } = AVAILABILITIES[reason]
+  // Nobody expects blocks of a testnet that starts, so no shard's problem counts.
+  const isExpected = state === 'Starting'
+  const found = [...problems, ...(isExpected ? [] : shards.flatMap(({ problem }) => problem ?? []))]
+  const problem = mostSpecific(found.map((each) => ({ reason: each })))[0]?.reason
+  if (state === 'Available')
+    return problem === undefined
+      ? { state, reasons: [] }
+      : { state: 'Degraded', reasons: [problem] }
+  const isCause = problem !== undefined && !isSymptom(problem) && problem !== 'RpcNodeFails'
+  if (!isExpected)
+    return { state, reasons: isCause && problem !== reason ? [reason, problem] : [reason] }
+  return isCause ? { state: 'Unavailable', reasons: [problem] } : { state, reasons: [] }
+}
+
+/** Sorts by availability, the gravest first. */
+export function gravest<Item extends { readonly reason: Availability }>(items: readonly Item[]) {
+  const order = Object.keys(AVAILABILITIES)
+  return items.toSorted((one, other) => order.indexOf(one.reason) - order.indexOf(other.reason))
+}
+
+/** Sorts problems: causes first, then a fault, a lack of CPU, and the symptoms. */
+export function mostSpecific<Item extends { readonly reason: string }>(items: readonly Item[]) {
+  return items.toSorted(
+    (one, other) => PROBLEMS.indexOf(one.reason) - PROBLEMS.indexOf(other.reason),
+  )
+}
+
+/** Whether a reason says what is wrong, but not why. */
+export function isSymptom(reason: string): reason is Symptom {
+  return SYMPTOMS.some((each) => each === reason)
+}
+
+/** The fraction of time that more than a third of them wait for a processor; null below a half. */
+export function starvationOf(answers: readonly Pick<Answer, 'cpuWait'>[]): number | null {
+  const share = reachedByAThird(answers, ({ cpuWait = 0 }) => cpuWait)?.cpuWait ?? 0
+  return share >= STARVED_FROM ? Math.min(1, share) : null
+}
+
+/** A time limit: `usualMs`, or three times that for validators that are short of CPU. */
+export function patienceMsOf(usualMs: number, starvation: number | null): number {
+  return starvation === null ? usualMs : STARVED_FACTOR * usualMs
+}
+
+/**
+ * The highest answer that more than a third of the validators' answers reach, so that a faulty
+ * minority cannot raise it. Undefined if there is no answer.
+ */
+export function reachedByAThird<Item>(
+  answers: readonly Item[],
+  valueOf: (answer: Item) => number,
+): Item | undefined {
+  const descending = answers.toSorted((one, other) => valueOf(other) - valueOf(one))
+  return descending[Math.floor(answers.length / 3)]
+}

@@ -1,0 +1,68 @@
+import { type Answer, type History, historyAfter, type Reply } from './history.ts'
+import { patienceMsOf, starvationOf } from './judge.ts'
+
+/** A validator to ask. `address` is the `host:port` of its RPC. */
+export interface PollTarget {
+  readonly name: string
+  readonly address: string
+  /** If given, an answer of another network counts as a refusal: ports are reused. */
+  readonly networkId?: string
+}
+
+const ANSWER_MS = 3_000
+const ANSWER_BYTES_MAX = 16_384
+
+/** Polls `shardnet_status`, which wakes no sleeping shard, and keeps each validator's history. */
+export class Poller {
+  readonly #histories = new Map<string, History>()
+  readonly #pending = new Set<string>()
+
+  /** By name, the validators of which a poll has ended. */
+  get histories(): ReadonlyMap<string, History> {
+    return this.#histories
+  }
+
+  /** What a validator answered to its latest poll; undefined if it did not. */
+  answerOf(name: string): Answer | undefined {
+    const reply = this.#histories.get(name)?.reply
+    return typeof reply === 'string' ? undefined : reply
+  }
+
+  /**
+   * Asks these validators, and forgets all others. Each reply counts as soon as it arrives, and a
+   * validator with an open request is not asked again. Resolves within 3 s, or 9 s if validators
+   * are short of CPU.
+   */
+  async poll(targets: readonly PollTarget[]): Promise<void> {
+    const names = new Set(targets.map(({ name }) => name))
+    for (const name of this.#histories.keys()) if (!names.has(name)) this.#histories.delete(name)
+    const asked = targets.filter(({ name }) => !this.#pending.has(name))
+    await Promise.all(asked.map((target) => this.#ask(target)))
+  }
+
+  async #ask(target: PollTarget): Promise<void> {
+    const { name } = target
+    const atMs = Date.now()
+    const starvation = starvationOf([this.#histories.get(name)?.last?.answer ?? {}])
+    this.#pending.add(name)
+    try {
+      const reply = await fetchReply(target, patienceMsOf(ANSWER_MS, starvation))
+      this.#histories.set(name, historyAfter(this.#histories.get(name), reply, atMs))
+    } finally {
+      this.#pending.delete(name)
+    }
+  }
+}
+
+async function fetchReply({ address, networkId }: PollTarget, timeoutMs: number): Promise<Reply> {
+  // A supervisor that never polls does not pay for loading the client.
+  const { RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
+  try {
+    const limits = { timeoutMs, answerBytesMax: ANSWER_BYTES_MAX }
+    const answer = await new RpcClient(address).status(limits)
+    return answer.networkId === (networkId ?? answer.networkId) ? answer : 'refused'
+  } catch (error) {
+    if (!(error instanceof RpcCallError)) throw error
+    return error.failure.kind === 'unreachable' ? 'refused' : 'silent'
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Decides which validators of a Shard the member polls, and when. A committee may have thousands,
+ * so it asks a sample that shifts with each round, and asks more of them more often while something
+ * is wrong.
+ */
+import { type Member, Poller, type PollTarget, reachedByAThird } from '@shardnet/node/observe'
+import { PORTS, validatorHost } from '../objects/names.ts'
+import { shardPlanOf } from '../plan/network/shard-object.ts'
+import { validatorsOf } from '../plan/network/shard-plan.ts'
+import { figuresOf, recentReadings, type ShardReading } from '../plan/shard/shard-figures.ts'
+import { type Judged, shardVerdict, wasReached } from '../plan/shard/shard-health.ts'
+import { NO_FIGURES, type Polls, type ShardSnapshot } from '../plan/shard/shard-snapshot.ts'
+
+const PAUSE_MS = { committing: 10_000, troubled: 4_000, changing: 1_000 } as const
+/** The longest poll interval, reached by validators that never answer, such as fake ones. */
+const PAUSE_MS_MAX = 600_000
+/** How many validators of a shard are asked, and how many while something is wrong. */
+const ASKED = { usually: 4, troubled: 12 } as const
+
+/** What the next sample depends on. */
+export interface LastRound {
+  readonly number: number
+  readonly isWell: boolean
+  /** The validators that were not ready, or were short of space. */
+  readonly suspects: readonly string[]
+  /** The recent readings, oldest first. */
+  readonly readings: readonly ShardReading[]
+}
+
+/** Polls the validators of one Shard, by the names that their headless Service gives them. */
+export class ShardSampler {
+  readonly #poller = new Poller()
+  readonly #namespace: string
+  #round: LastRound = { number: 0, isWell: true, suspects: [], readings: [] }
+  #figures = NO_FIGURES
+  #polls: Polls | null = null
+  #pods = { ready: -1, sinceMs: 0 }
+  #pauseMs = 0
+
+  constructor(namespace: string) {
+    this.#namespace = namespace
+  }
+
+  /** The polls and figures of the Shard, fresh or from the last time. */
+  async observe(known: Omit<Judged, 'polls'>): Promise<Pick<ShardSnapshot, 'figures' | 'polls'>> {
+    const ready = known.set?.ready ?? 0
+    if (ready !== this.#pods.ready) this.#pods = { ready, sinceMs: Date.now() }
+    if (this.#polls === null || this.dueInMs <= 0) await this.#poll(known)
+    const polls = this.#polls && { ...this.#polls, podsSinceMs: this.#pods.sinceMs }
+    return { figures: this.#figures, polls }
+  }
+
+  /** After how long the validators are asked again; soon when pods came or went since. */
+  get dueInMs(): number {
+    if (this.#polls === null) return Number.POSITIVE_INFINITY
+    const { atMs, wasAnswered, podsSinceMs } = this.#polls
+    const hasChanged = wasAnswered && podsSinceMs !== this.#pods.sinceMs
+    return atMs + (hasChanged ? PAUSE_MS.changing : this.#pauseMs) - Date.now()
+  }
+
+  async #poll(known: Omit<Judged, 'polls'>): Promise<void> {
+    const { shard, seats } = known
+    const all = seats?.committee ?? validatorsOf(shardPlanOf(shard)).map(({ name }) => name)
+    const names = namesToAsk(all, this.#round)
+    const atMs = Date.now()
+    await this.#poller.poll(pollTargetsOf(names, this.#namespace))
+    const members = names.map((name): Member => ({
+      name,
+      history: this.#poller.histories.get(name),
+    }))
+    const wasAnswered = this.#polls?.wasAnswered === true || members.some((m) => m.history?.last)
+    const polls = { atMs, members, wasAnswered, podsSinceMs: this.#pods.sinceMs }
+    const { reason, problem, last } = shardVerdict({ ...known, polls })
+    // A block since the round before shows that the shard has not just stopped.
+    const isWell = problem === null && (last?.atMs ?? 0) > (this.#polls?.atMs ?? 0)
+    const reading = { atMs, of: this.#seatedAnswers(names, shard.spec.shard) }
+    const earlier = recentReadings(this.#round.readings, atMs)
+    const suspects = members.flatMap(({ name, history }) => {
+      const answer = reading.of.get(name)
+      const isLate = (answer?.committedHeight ?? 0) < (this.#figures.height ?? 0)
+      return history?.troubledSinceMs === null && answer?.disk === 'ample' && !isLate ? [] : [name]
+    })
+    const number = this.#round.number + 1
+    this.#round = {
+      number,
+      isWell: isWell && suspects.length === 0,
+      suspects,
+      readings: [...earlier, reading],
+    }
+    this.#figures = figuresOf(earlier, reading, this.#figures)
+    this.#polls = polls
+    this.#pauseMs = PAUSE_MS[this.#round.isWell ? 'committing' : 'troubled']
+    if (reason === 'Starting' && this.#pods.ready > 0) this.#pauseMs = PAUSE_MS.changing
+    if (!wasReached({ ...known, polls }))
+      this.#pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS.troubled * 2 ** (number - 1))
+  }
+
+  /** The answers of those that have their seat in this shard, and its state. */
+  #seatedAnswers(names: readonly string[], shard: number) {
+    const answers = names.flatMap((name) => {
+      const answer = this.#poller.answerOf(name)
+      const isSeated = answer?.shard === shard && answer.notReadyCode !== 'joining'
+      return isSeated ? [[name, answer] as const] : []
+    })
+    return new Map(answers)
+  }
+}
+
+/**
+ * Chooses the validators to ask: a sample of the committee that shifts by one in each round, and
+ * from the last round the suspects and one validator that was not behind. Rates and suspicions need
+ * two answers of the same validator.
+ */
+export function namesToAsk(all: readonly string[], last: LastRound): readonly string[] {
+  const count = last.isWell ? ASKED.usually : ASKED.troubled
+  const spread = Array.from({ length: count }, (_, index) => {
+    const place = last.number + Math.floor((index * all.length) / count)
+    return all[place % all.length] ?? []
+  })
+  const answers = [...(last.readings.at(-1)?.of ?? [])]
+  const upToDate = reachedByAThird(answers, ([, reading]) => reading.executedHeight)?.[0] ?? []
+  const suspects = last.suspects.slice(0, ASKED.usually)
+  return [...new Set([...suspects, ...spread, upToDate].flat())].filter((name) =>
+    all.includes(name),
+  )
+}
+
+/** The addresses of these validators inside their cluster. */
+export function pollTargetsOf(names: readonly string[], namespace: string): PollTarget[] {
+  return names.map((name) => ({ name, address: `${validatorHost(name, namespace)}:${PORTS.http}` }))
+}

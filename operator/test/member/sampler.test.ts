@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { answerWith } from '@shardnet/node/answers'
+import { namesToAsk } from '../../src/member/shard-sampler.ts'
+import { figuresOf } from '../../src/plan/shard/shard-figures.ts'
+import { NO_FIGURES } from '../../src/plan/shard/shard-snapshot.ts'
+
+/** Validators that commit 20 transactions a second, of which `v0` is a block behind. */
+function readingAt(seconds: number, names: readonly string[]) {
+  const answerOf = (name: string) => {
+    const height = name === 'v0' ? 10 + seconds : 11 + seconds
+    const counters = { blocks: 1, results: 0, committed: 20 * height, batches: [] }
+    return answerWith({ committedHeight: height, executedHeight: height, counters })
+  }
+  return { atMs: 1_000 * seconds, of: new Map(names.map((name) => [name, answerOf(name)])) }
+}
+
+test('a sample of a large committee has a rate although its first validator is a block behind', () => {
+  const all = Array.from({ length: 100 }, (_, index) => `v${index}`)
+  const round = { number: 0, isWell: true, suspects: [], readings: [] }
+  const first = readingAt(0, namesToAsk(all, round))
+  const second = readingAt(10, namesToAsk(all, { ...round, readings: [first], number: 1 }))
+  assert.deepEqual([first.of.size, second.of.size], [4, 5])
+  assert.equal(figuresOf([first], second, NO_FIGURES).committedPerSecond, 20)
+})
+
+test('a shard has no rate until its readings span ten seconds', () => {
+  const rateAfter = (seconds: number) =>
+    figuresOf([readingAt(0, ['v0'])], readingAt(seconds, ['v0']), NO_FIGURES).committedPerSecond
+  assert.deepEqual([rateAfter(1), rateAfter(10)], [null, 20])
+})
