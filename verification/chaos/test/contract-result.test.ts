@@ -6,8 +6,6 @@ const CLEAN: ContractFacts = {
   attackMs: 60_000,
   effects: { 'looping calls': 40 },
   blocks: { all: 80, full: 70 },
-  executeMs: 600,
-  stallAfterMs: 13_000,
   shardStates: { committing: 100, unknown: 2 },
   paymentMs: 10_000,
   transfers: { accepted: 200, landed: 20 },
@@ -18,9 +16,6 @@ test('a stall or slow payments are violations, and an attack without effect does
   for (const [change, list, expected] of [
     [{ shardStates: { committing: 99, stalled: 1 } }, 'violations', /stalled in 1 polls/],
     [{ paymentMs: 10_100 }, 'violations', /10\.1 s/],
-    [{ executeMs: 2_000, paymentMs: 20_100 }, 'violations', /more than 20\.0 s/],
-    [{ executeMs: 2_000, shardStates: { committing: 78, stalled: 22 } }, 'violations', /stalled/],
-    [{ executeMs: 2_000, shardStates: { committing: 79, stalled: 21 } }, 'violations', /^$/],
     [{ paymentMs: null }, 'violations', /no payment/],
     [{ effects: { 'looping calls': 0 } }, 'missing', /no looping calls/],
     [{ blocks: { all: 80, full: 39 } }, 'missing', /fewer than half/],

@@ -2,13 +2,8 @@ import type { CheckedFigures } from '../result.ts'
 
 /** The highest median latency of payments under attack. */
 const PAYMENT_MS_MAX = 10_000
-/**
- * The limits hold where a block executes within this time, and grow in proportion on a slower
- * machine. View timeouts follow the measured voting time, so a dead proposer costs more there too.
- */
-const EXECUTE_MS = 1_000
-/** The share of polls that must know the shard's state, since `unknown` may hide a stall. */
-const KNOWN_SHARE_MIN = 0.9
+/** The share of polls that must show a committing shard, since `unknown` may hide a stall. */
+const COMMITTING_SHARE_MIN = 0.9
 
 /** What was observed while `hostile-contracts` attacked. */
 export interface ContractFacts {
@@ -17,10 +12,6 @@ export interface ContractFacts {
   readonly effects: Readonly<Record<string, number>>
   /** The shard's blocks, and those of them that had to defer a transaction. */
   readonly blocks: { readonly all: number; readonly full: number }
-  /** The mean wall-clock time in which one validator executed a block. */
-  readonly executeMs: number
-  /** The time without a block after which the shard counts as stalled. */
-  readonly stallAfterMs: number
   /** How often the RPC node gave each state for the shard. */
   readonly shardStates: Readonly<Record<string, number>>
   /** The median time to commit of the payments that were sent meanwhile; null without any. */
@@ -32,25 +23,19 @@ export interface ContractFacts {
 /** The violated figures, and the reasons why the run does not count. */
 export function checkContracts(facts: ContractFacts) {
   const { effects, blocks, shardStates, paymentMs, transfers } = facts
-  const slowness = Math.max(1, facts.executeMs / EXECUTE_MS)
-  const paymentMsMax = slowness * PAYMENT_MS_MAX
-  const polls = Object.values(shardStates).reduce((sum, count) => sum + count, 0)
-  const { committing = 0, stalled = 0 } = shardStates
-  const isStallTooLong = (stalled / polls) * facts.attackMs > (slowness - 1) * facts.stallAfterMs
-  const violations = [...(isStallTooLong ? ['stalled'] : []), 'noQuorum']
+  const violations = ['stalled', 'noQuorum']
     .filter((state) => state in shardStates)
     .map((state) => `the shard's state was ${state} in ${shardStates[state]} polls`)
   if (paymentMs === null) violations.push('no payment of the time of the attack was committed')
-  else if (paymentMs > paymentMsMax)
-    violations.push(
-      `payments took a median of ${secondsOf(paymentMs)}, which is more than ${secondsOf(paymentMsMax)}`,
-    )
+  else if (paymentMs > PAYMENT_MS_MAX)
+    violations.push(`payments took a median of ${secondsOf(paymentMs)}, which is more than 10 s`)
   const missing = Object.keys(effects)
     .filter((name) => effects[name] === 0)
     .map((name) => `there were no ${name}`)
   if (2 * blocks.full < blocks.all) missing.push('fewer than half of the blocks were full')
-  if (committing + stalled <= KNOWN_SHARE_MIN * polls)
-    missing.push('the state of the shard was known in too few polls to rule out a stall')
+  const polls = Object.values(shardStates).reduce((sum, count) => sum + count, 0)
+  if ((shardStates['committing'] ?? 0) <= COMMITTING_SHARE_MIN * polls)
+    missing.push('the shard was seen to commit in too few polls to rule out a stall')
   if (transfers.accepted === 0) missing.push('no honest transfer was accepted')
   return { violations, missing }
 }
@@ -62,7 +47,7 @@ export function contractLines(facts: ContractFacts, checked: CheckedFigures): re
   return [
     `In ${secondsOf(attackMs)} the attacker caused:`,
     ...Object.entries(effects).map(([name, count]) => `${String(count).padStart(7)} ${name}`),
-    `${blocks.full} of ${blocks.all} blocks were full, and one took ${secondsOf(facts.executeMs)} to execute. The shard was ${states.join(', ')} polls.`,
+    `${blocks.full} of ${blocks.all} blocks were full. The shard was ${states.join(', ')} polls.`,
     `Payments: a median of ${secondsOf(paymentMs)} under attack; ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
     `Honest Ethereum transfers: ${transfers.accepted} accepted, of which ${transfers.landed ?? 'an unknown number'} landed under attack.`,
   ]

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalTestnet } from '@shardnet/cli/testing'
-import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -11,7 +10,6 @@ import type { ChaosOptions } from '../options.ts'
 import { scenarioVerdict } from '../result.ts'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
 import { keepDown } from '../testnet/inject.ts'
-import { readMetric } from '../testnet/probes.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
 import { runUnderLoad } from '../workload/under-load.ts'
 import { signingNetworkOf, Workload } from '../workload/workload.ts'
@@ -78,10 +76,6 @@ async function underLoad(run: Run) {
   const { violations, ...checked } = await load.verify(last)
   const facts: ContractFacts | null = attacked && {
     ...attacked.seen,
-    stallAfterMs: stallAfterMsOf(
-      must(status.network, 'the testnet is up').protocol.viewTimeoutMs,
-      status.validators.length,
-    ),
     paymentMs: load.client.medianLatencyMs(attacked.fromMs, attacked.seen.attackMs),
   }
   const verdict = facts === null ? { violations: [], missing: [] } : checkContracts(facts)
@@ -121,7 +115,6 @@ async function attack(run: Run, target: Target, honest: HonestClient, exits: Exi
     await testnet.until('the full chain refuses a transaction', () => attacker.hasFilledChain)
     attacker.startThroughPool()
     await testnet.until('the pool passes dear transactions on', () => attacker.hasPassedPool)
-    const executedBeforeMs = await readExecuteMs(testnet, target)
     say('The flood begins')
     fromMs = performance.now()
     attacker.startFlooding()
@@ -140,19 +133,10 @@ async function attack(run: Run, target: Target, honest: HonestClient, exits: Exi
     const transfers = { accepted: honest.accepted.length, landed }
     const { effects, blocks } = attacker
     const attackMs = performance.now() - fromMs
-    const executedMs = (await readExecuteMs(testnet, target)) - executedBeforeMs
-    const executeMs = executedMs / Math.max(1, blocks.all)
-    return { fromMs, seen: { attackMs, effects, blocks, executeMs, shardStates, transfers } }
+    return { fromMs, seen: { attackMs, effects, blocks, shardStates, transfers } }
   } finally {
     await Promise.all([attacker.stop(), honest.stop()])
   }
-}
-
-/** The total time for which the first validator, which is never killed, has executed blocks. */
-async function readExecuteMs(testnet: LocalTestnet, { validators }: Target): Promise<number> {
-  const address = must(validators[0], 'the testnet has validators')
-  const read = () => readMetric(address, 'shardnet_ledger_execute_seconds_sum')
-  return 1_000 * (await testnet.until('the metrics of a validator', read))
 }
 
 /** The RPC node's overview, which judges a shard as `shardnet status` does; null without answer. */
