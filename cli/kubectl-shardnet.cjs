@@ -1,6 +1,12 @@
 #!/usr/bin/env node
-// kubectl finds its plugins on the PATH by this name: `kubectl shardnet …` is `shardnet kubectl …`.
+// kubectl finds its plugins on the PATH by this name. The plugin is `shardnet … --cluster`.
 'use strict'
 
-process.argv.splice(2, 0, 'kubectl')
+var words = process.argv.slice(2)
+// Before all other flags, so that none of them can take it for its value.
+var place = words.concat('--').findIndex(function (word) {
+  return /^-./.test(word)
+})
+var isHelp = place === 0 || words[0] === 'help' || words.includes('--help')
+if (!isHelp) process.argv.splice(2 + place, 0, '--cluster')
 module.exports = require('./launch.cjs')

@@ -5,8 +5,8 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Run a testnet:': ['start', 'up', 'status', 'scale', 'logs', 'ls', 'down'],
   'Load and measure it:': ['load', 'sweep', 'report'],
   'Break and check it:': ['fault', 'check', 'dump'],
-  'Use it:': ['send', 'balance', 'transaction', 'verify'],
-  'Set up:': ['doctor', 'config', 'kubectl'],
+  'Use it:': ['send', 'balance', 'transaction', 'verify', 'open'],
+  'Set up:': ['doctor', 'config'],
 }
 
 /** Example arguments by command. Those of the empty name are on the first help screen. */
@@ -18,7 +18,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     '--set genesis.keys=Distributed --set workload.deals=20%',
   ],
   up: ['--detach --shards 3', 'testnet.yaml'],
-  status: ['--verbose', '--json -'],
+  status: ['--verbose', '--json -', 'demo --cluster'],
   scale: ['4', '2 --validators 7'],
   logs: ['0/1 --follow', '--lines 100'],
   down: ['--check', '--all'],
@@ -38,7 +38,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   transaction: ['ID', 'ID --target http://127.0.0.1:7400'],
   verify: ['account 0/0', 'transaction ID'],
   config: ['print --shards 4', 'print testnet.yaml'],
-  kubectl: ['status demo', 'logs demo', 'dump demo'],
+  open: ['demo --cluster'],
 }
 
 const FIELDS = '\nFor the fields that --set takes, see: shardnet config print'

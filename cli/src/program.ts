@@ -9,10 +9,10 @@ import { addDown } from './commands/down.ts'
 import { addDump } from './commands/dump.ts'
 import { addFault } from './commands/fault.ts'
 import { addJoin } from './commands/join.ts'
-import { addKubectl } from './commands/kubectl.ts'
 import { addLoad } from './commands/load.ts'
 import { addLogs } from './commands/logs.ts'
 import { addLs } from './commands/ls.ts'
+import { addOpen } from './commands/open.ts'
 import { addOperator } from './commands/operator.ts'
 import { addReport } from './commands/report.ts'
 import { addScale } from './commands/scale.ts'
@@ -52,7 +52,7 @@ const commands: readonly AddCommand[] = [
   addVerify,
   addDoctor,
   addConfig,
-  addKubectl,
+  addOpen,
   addValidator,
   addSnapshot,
   addCommittees,

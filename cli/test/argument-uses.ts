@@ -33,7 +33,6 @@ export type Use = readonly [line: string, expected: RegExp, file?: string]
 const STOPPED = /^3 shardnet: Testnet one does not run/
 const ONLY_RATE = /^2 shardnet: --rate: /
 const ONLY_SHARDS = /^2 shardnet: --shards: /
-const NO_POD = /^2 shardnet: No validator of testnet one has/
 const MISSPELT = /^2 .*spec.shrads/s
 const BAD_PAYEE = /^2 .*:3: column 2 \(to\): expected an address/s
 const SNAPSHOT = /^0 Snapshot of shard 0/
@@ -105,10 +104,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'snapshot export --name': [`${EXPORT} --name %`, SNAPSHOT],
     'snapshot verify --name': [`${CHECK} --name %`, SNAPSHOT],
     'snapshot import --name': ['snapshot import state 0/2 --name %', HAS_LOG],
-    'kubectl status TESTNET': ['kubectl status %', /^0 /],
-    'kubectl logs TESTNET': ['kubectl logs %', NO_POD],
-    'kubectl dump TESTNET': ['kubectl dump % --kubeconfig none', /^2 Reading testnet one\n/],
-    'kubectl open TESTNET': ['kubectl open %', NO_POD],
+    ...inBothPlaces('open', 'TESTNET', ' --cluster --kubeconfig config', /^3 .*testnets\/one\b/s),
   },
   VALIDATOR: {
     'snapshot export VALIDATOR': ['snapshot export % /dev/null', SNAPSHOT],
@@ -148,7 +144,7 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     ],
   },
   REPORT: {
-    'report show REPORT': ['report show %', /^0 .*Transactions/s, 'run/result.json'],
+    'report show REPORT': ['report show %', /^[013] .*Transactions/s, 'run/result.json'],
     'report diff REPORTS_A': ['report diff % run', /^0 .*\(1 and 1 runs/s, 'run/result.json'],
     'report diff REPORTS_B': ['report diff run %', /^0 .*\(1 and 1 runs/s, 'run/result.json'],
     'report rm REPORT': ['report rm %', /^0 Removed /],

@@ -121,7 +121,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     'scale 0 --name demo --validators 3 --set reshard=Maybe --drain-timeout 5',
     [
       ...[/ N: expected a whole number from 1 to 1024, got 0/, /--validators/, / reshard: .*Live/],
-      ...[/--drain-timeout: expected a duration/, /kubectl scale testnet demo --replicas/],
+      ...[/--drain-timeout: expected a duration/, /--name: expected a testnet that exists/],
     ],
   ],
   ['down nowhere', [/There is no testnet named nowhere/]],

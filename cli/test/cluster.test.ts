@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { gzipSync } from 'node:zlib'
@@ -17,7 +17,16 @@ kind: LoadTest
 metadata: { generateName: light- }
 spec: { testnet: demo }`
 
-type Answer = (method: string, path: string) => readonly [status: number, body?: object]
+const FAULT = `apiVersion: shardnet.dev/v1alpha1
+kind: Fault
+metadata: { name: one }
+spec: { testnet: demo, action: kill, selector: { all: true } }`
+
+type Answer = (
+  method: string,
+  path: string,
+  query?: URLSearchParams,
+) => readonly [status: number, body?: object | string]
 
 /** One server for the contexts east and west, which tells them apart by their tokens. */
 async function startClusters(context: TestContext) {
@@ -29,15 +38,21 @@ async function startClusters(context: TestContext) {
   }
   const server = createServer((request, response) => {
     const { method = '', url = '', headers } = request
-    const [path = ''] = url.split('?')
+    const [path = '', query] = url.split('?')
     // A dry run changes nothing, so it counts as a read.
     const verb = url.includes('dryRun=All') ? 'GET' : method
     state.requests.push(`${headers.authorization?.slice('Bearer '.length)} ${verb} ${path}`)
     void (['POST', 'PATCH'].includes(method) ? json(request) : Promise.resolve(null)).then(
       (sent) => {
         if (sent !== null) state.created.push(sent)
-        const [status, body = { message: 'forbidden' }] = state.answer(method, path)
-        return response.writeHead(status).end(JSON.stringify(body))
+        const [status, body = { message: 'forbidden' }] = state.answer(
+          method,
+          path,
+          new URLSearchParams(query),
+        )
+        return response
+          .writeHead(status)
+          .end(typeof body === 'string' ? body : JSON.stringify(body))
       },
     )
   }).listen(0, '127.0.0.1')
@@ -56,19 +71,29 @@ async function startClusters(context: TestContext) {
   }
   await writeFile(join(local.home, 'config'), JSON.stringify(config))
   await writeFile(join(local.home, 'load.yaml'), LOAD)
+  await writeFile(join(local.home, 'fault.yaml'), FAULT)
   process.env['INIT_CWD'] = local.home
   const wordsOf = (line: string) => `${line} --kubeconfig config`.split(' ')
   const start = (line: string) => local.start(wordsOf(line))
   return { local, state, start, run: (line: string) => runHere(context, wordsOf(line)) }
 }
 
-/** Every command that talks to a cluster, but for those that have kubectl do it. */
+/** Every command that talks to a cluster, but for `dump`, which goes on after a refusal. */
 const COMMANDS = [
   'load --cluster load.yaml',
-  'report --from-cluster light',
+  'report show light --cluster',
+  'report --cluster',
   'report ls --cluster',
-  'report fetch',
+  'report fetch --cluster',
   'report rm --cluster --all',
+  'status demo --cluster',
+  'logs demo --cluster',
+  'open demo --cluster',
+  'scale 3 --cluster',
+  ...'kill pause partition delay loss bandwidth ls clear'
+    .split(' ')
+    .map((word) => `fault ${word} --cluster`),
+  'fault apply fault.yaml --cluster',
   'operator',
   'join other',
   'sweep --cluster --vary shards=1',
@@ -102,7 +127,7 @@ test('each command has all of --kubeconfig, --context and --namespace or none, a
       .flatMap(({ long, short }) => [long, short])
       .filter((each) => flags.has(each))
     assert.ok(found.length === 0 || found.length === flags.size, command.name())
-    return found.length === 0 || command.parent?.name() === 'kubectl' ? [] : [command.name()]
+    return found.length === 0 || command.name() === 'dump' ? [] : [command.name()]
   })
   const tested = new Set(COMMANDS.flatMap((line) => line.split(' ')))
   assert.deepEqual(
@@ -135,7 +160,7 @@ test('a command that cannot use the cluster says why and exits with 2', async (c
     ['sweep --cluster --vary shards=1', () => [404], /no CRDs of shardnet/],
     ['sweep --cluster --vary shards=1 far.json', () => [500], /--namespace: expected far, /],
     ['report rm --all', () => [500], /--kubeconfig: expected --cluster as well/],
-    ['report rm --cluster genesis', () => [200, { items: [] }], /NAME: expected a result/],
+    ['report rm --cluster genesis', () => [200, { items: [] }], /REPORT: expected a result/],
   ]
   for (const [line, answer, said] of cases) {
     state.answer = answer
@@ -170,7 +195,7 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
     ['invalid', 3],
   ] as const) {
     state.answer = clusterWith(() => ({ verdict: 'Any', result: 'stored' }), kind)
-    for (const line of ['load --cluster load.yaml --rate 7', 'report --from-cluster light-x7k2p']) {
+    for (const line of ['load --cluster load.yaml --rate 7', 'report show light-x7k2p --cluster']) {
       const outcome = await run(`${line} --out ${kind}`)
       assert.equal(outcome.code, code, outcome.errors)
       assert.match(outcome.output, new RegExp(kind.toUpperCase()))
@@ -268,4 +293,79 @@ test('validator replace deletes one volume claim, and refuses if the keys cannot
   assert.deepEqual(deleted(), [
     `east DELETE /api/v1/namespaces/of-east/persistentvolumeclaims/data-ab-${name}`,
   ])
+})
+
+/** A member cluster, which has no Testnet, with two pods of testnet demo that have one log. */
+function memberWith(log: readonly string[]): Answer {
+  const pod = (name: string, status: string) => ({
+    metadata: { name: `demo-g1-shard-${name}` },
+    status: { conditions: [{ type: 'Ready', status }] },
+  })
+  return (_, path, query) => {
+    if (path.endsWith('/pods')) return [200, { items: [pod('0-0', 'False'), pod('1-2', 'True')] }]
+    if (path.endsWith('0-0/log')) return [400]
+    if (!path.endsWith('/log')) return [404]
+    const since = query?.get('sinceTime')?.slice(0, -1) ?? ''
+    const lines = log.filter((line) => line >= since).slice(-Number(query?.get('tailLines')))
+    return [200, lines.map((line) => `${line}\n`).join('')]
+  }
+}
+
+test('logs --cluster follows the pods that have started, and prints each line once', async (context) => {
+  const { state, start, run } = await startClusters(context)
+  const lineOf = (msg: string, at: number) =>
+    `2027-01-01T00:00:00.00000000${at}Z ${JSON.stringify({ level: 30, time: 0, msg })}`
+  const log = ['old', 'first'].map(lineOf)
+  state.answer = memberWith(log)
+  const running = start('logs demo --cluster --lines 1 --follow')
+  await running.says(/first/)
+  log.push(lineOf('second', 2))
+  await running.says(/second/)
+  running.child.kill()
+  const shown = ['first', 'second'].map((msg) => `1970-01-01T00:00:00.000Z  1/2  info   ${msg}\n`)
+  assert.equal((await running.ended).output, shown.join(''))
+  assert.equal((await run('logs demo --cluster --shard 0')).output, '')
+  assert.match((await run('logs demo 1/3 --cluster')).errors, /expected a validator of demo/)
+})
+
+test('open has kubectl forward a port to a ready validator of a member cluster', async (context) => {
+  const { local, state, start } = await startClusters(context)
+  state.answer = memberWith([])
+  await writeFile(join(local.home, 'kubectl'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 })
+  const { PATH = '' } = process.env
+  process.env['PATH'] = `${local.home}${delimiter}${PATH}`
+  context.after(() => (process.env['PATH'] = PATH))
+  assert.match(
+    textOf(await start('open demo --cluster --port 9000 --context west').ended),
+    /^0 .*port-forward pod\/demo-g1-shard-1-2 9000:8080 --context=west --kubeconfig=/s,
+  )
+})
+
+test('status --cluster says how old it is, and exits with 1 when no operator observes', async (context) => {
+  const { state, run } = await startClusters(context)
+  const testnet = {
+    apiVersion: 'shardnet.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: 'demo' },
+  }
+  const statusAfter = async (ageMs: number) => {
+    const observedTime = new Date(Date.now() - ageMs).toISOString().replace(/\.\d+/, '')
+    const status = { state: 'Available', message: 'Every shard commits blocks.', observedTime }
+    const shard = {
+      metadata: { name: 'demo-g1-shard-0' },
+      status: { phase: 'Serving', observedTime },
+    }
+    state.answer = (_, path) => [
+      200,
+      path.endsWith('/demo') ? { ...testnet, spec: {}, status } : { items: [shard] },
+    ]
+    return textOf(await run('status demo --cluster'))
+  }
+  assert.match(
+    await statusAfter(0),
+    /^0 Testnet demo: Available, .* Serving .*Observed +\d+ s ago/s,
+  )
+  const stale = await statusAfter(600_000)
+  assert.match(stale, /^1 Testnet demo: Unknown: StatusStale, .*Observed +10:\d\d ago/s)
+  assert.doesNotMatch(stale, /commits blocks|Serving/)
 })

@@ -113,9 +113,15 @@ describe('running', () => {
     assert.equal((await launch(['start', 'fail'])).code, 2)
   })
 
-  test('the plugin of kubectl has the commands for clusters', async () => {
-    const { output } = await resultOf(start(['status', 'demo'], {}, 'kubectl-shardnet.cjs'))
-    assert.equal(output, 'ran kubectl status demo\n')
+  test('the plugin of kubectl adds --cluster, where no flag takes it for its value', async () => {
+    for (const [typed, run] of [
+      ['status demo', 'status demo --cluster'],
+      ['fault clear --name', 'fault clear --cluster --name'],
+      ['fault --help', 'fault --help'],
+    ] as const) {
+      const { output } = await resultOf(start(typed.split(' '), {}, 'kubectl-shardnet.cjs'))
+      assert.equal(output, `ran ${run}\n`)
+    }
   })
 
   test('requests to this machine bypass a configured proxy', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, delimiter, dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { API_VERSION } from '@shardnet/operator/api'
 import { reportsHome } from '../src/process/place.ts'
@@ -19,9 +19,13 @@ const FILES = {
   key: randomBytes(32).toString('hex'),
   // The testnet that a command would take if it ignored what was typed.
   'testnets/local/testnet.json': '{}',
-  // Stands in for kubectl, which needs a cluster: it knows a Testnet `one` without pods.
-  'bin/kubectl': `#!/bin/sh
-case "$*" in *" testnets.shardnet.dev/one"* | *--selector*) ;; *) exit 1;; esac`,
+  // A cluster that does not answer, so that the error names what was asked for.
+  config: JSON.stringify({
+    clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:1' } }],
+    users: [{ name: 'a', user: { token: 'a' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+    'current-context': 'a',
+  }),
 }
 
 const hexIn = (text: string) => /[0-9a-f]{64}/.exec(text)?.[0] ?? assert.fail(text)
@@ -73,9 +77,8 @@ async function prepare(context: TestContext) {
   const { home } = user
   for (const [name, text] of Object.entries(FILES)) {
     mkdirSync(dirname(join(home, name)), { recursive: true })
-    writeFileSync(join(home, name), text, { mode: 0o700 })
+    writeFileSync(join(home, name), text)
   }
-  process.env['PATH'] = `${join(home, 'bin')}${delimiter}${process.env['PATH']}`
   const table = new Table(context, user)
   table.values['HASH'] = (await user.status()).networkId ?? ''
   table.values['ID'] = hexIn(await user.expect('send', /^0 .*: OK in block \d+ of shard 0\n/))

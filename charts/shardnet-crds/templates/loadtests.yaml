@@ -2065,7 +2065,7 @@ spec:
                   maxLength: 1024
                 result:
                   type: string
-                  description: ConfigMap with the result, for `shardnet report --from-cluster`. It outlives the LoadTest.
+                  description: ConfigMap with the result, for `shardnet report show --cluster`. It outlives the LoadTest.
                   maxLength: 64
                 observations:
                   type: object

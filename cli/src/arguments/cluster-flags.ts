@@ -25,9 +25,27 @@ export function withClusterFlags(
   })
 }
 
+/** The flags of a command that works on this machine or in a cluster. */
+export interface PlaceFlags extends ClusterFlags {
+  readonly cluster?: boolean
+}
+
+/** Declares `--cluster`, and the flags that choose the cluster. */
+export function withPlaceFlags(command: Command): Command {
+  const text = 'in a Kubernetes cluster, and not on this machine'
+  return withClusterFlags(withFlags(command, 'cluster', { '--cluster': text }))
+}
+
 /** Picks the cluster flags out of a command's flags, and makes the kubeconfig's path absolute. */
 export function clusterChoiceOf({ kubeconfig, context, namespace }: ClusterFlags): ClusterFlags {
   return { namespace, context, kubeconfig: kubeconfig && resolveTyped(kubeconfig, '--kubeconfig') }
+}
+
+/** The cluster flags that were given, as the words of a command line. */
+export function clusterWords(flags: ClusterFlags): readonly string[] {
+  return Object.entries(clusterChoiceOf(flags)).flatMap(([flag, value]) =>
+    value === undefined ? [] : [`--${flag}=${value}`],
+  )
 }
 
 /** One problem for each cluster flag that was passed without the flag `needed`. */

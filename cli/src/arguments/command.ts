@@ -17,11 +17,6 @@ export function withTestnetArgument(command: Command): Command {
     .option('--name <TESTNET>', 'alternative to the TESTNET argument')
 }
 
-/** Declares the flag `--out`, which names the folder of a dump. */
-export function withDumpFlag(command: Command): Command {
-  return command.option('--out <DIR>', 'new folder for the files (default: dump-TESTNET-TIME)')
-}
-
 /** The headings under which a command's help groups its flags, in their order. */
 export const HEADINGS = {
   common: 'Options:',

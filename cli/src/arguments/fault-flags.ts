@@ -1,9 +1,16 @@
 import type { Problem } from '@shardnet/node/config'
-import { API_VERSION, checkDocument, type FaultPlan, hasProblems } from '@shardnet/operator/api'
-import { type LocalPlace, statusOf } from '@shardnet/operator/local'
+import {
+  API_VERSION,
+  checkDocument,
+  type FaultPlan,
+  hasProblems,
+  parseFaults,
+} from '@shardnet/operator/api'
 import { problemsOfSelector } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { testnetName } from './testnet-name.ts'
+import { localPlace } from '../process/place.ts'
+import { parseSettings, withSettings } from './fields.ts'
+import { readTyped } from './typed-file.ts'
 import { parseValidator, VALIDATOR_EXPECTED } from './typed-validator.ts'
 
 /** The flags that describe a fault, as unparsed text. */
@@ -20,6 +27,22 @@ export interface FaultFlags {
   readonly share?: string
   readonly bytesPerSecond?: string
   readonly direction?: string
+}
+
+/** Finds the testnet that faults are for. */
+export interface TestnetLookup {
+  /**
+   * The name of the testnet that is meant. Without any `typed`, it is the only one.
+   * @param typed all that name it, such as an argument and `--name`.
+   * @throws {InputError} when those differ, or it cannot be told which testnet is meant.
+   */
+  nameOf(...typed: readonly (string | undefined)[]): Promise<string>
+  /** The network that serves, or else the one that the testnet's document asks for. */
+  network(name: string): Promise<{
+    readonly generation?: number
+    readonly shards: number
+    readonly validatorsPerShard: number
+  }>
 }
 
 /** The flag for each field of a Fault, so that errors name the flag. */
@@ -62,7 +85,7 @@ const valueOfWord: Readonly<Record<string, string>> = {
  * @throws {InputError} with every problem of the flags.
  */
 export async function faultsOfFlags(
-  place: LocalPlace,
+  testnets: TestnetLookup,
   action: string,
   typed: readonly string[],
   flags: FaultFlags,
@@ -70,17 +93,17 @@ export async function faultsOfFlags(
   const given = typed.flatMap((text) => text.split(','))
   const parts = [...given, ...(flags.validator?.split(',') ?? [])]
   const label = given.length > 0 ? 'VALIDATOR' : '--validator'
-  const parsed = await Promise.all(parts.map((part) => parseValidator(place, part)))
+  const parsed = await Promise.all(parts.map((part) => parseValidator(localPlace(), part)))
   const wrong = given.filter((_, index) => parsed[index] === null)
   if (wrong.length > 0)
     throw new InputError(
       wrong.map((text) => flagProblem(label, VALIDATOR_EXPECTED, JSON.stringify(text))),
     )
   const named = parsed.filter((each) => each !== null)
-  const name = testnetName(place, flags.name, ...named.map(({ testnet }) => testnet))
+  const name = await testnets.nameOf(flags.name, ...named.map(({ testnet }) => testnet))
   if (named.length === 0) {
     const fault = faultOf(action, name, flags)
-    const problems = problemsOfSelector(fault, (await layoutOf(place, name)).committees)
+    const problems = problemsOfSelector(fault, (await layoutOf(testnets, name)).committees)
     if (problems.length > 0) throw flagErrorOf(problems)
     return { name, faults: [fault] }
   }
@@ -90,7 +113,7 @@ export async function faultsOfFlags(
     throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
   if (flags.shard !== undefined)
     throw refuse('--shard', `none when ${label} already names the shard`, flags.shard)
-  const { serving, committees, size } = await layoutOf(place, name)
+  const { serving, committees, size } = await layoutOf(testnets, name)
   if (named.some(({ generation = serving }) => generation !== serving))
     throw refuse(label, `validators of the serving generation ${serving}`)
   const absent = named.findIndex(
@@ -110,12 +133,28 @@ export async function faultsOfFlags(
   return { name, faults }
 }
 
+/** The Faults of a file, each with `--set` on top. @throws {InputError} with every problem. */
+export function faultsOfFile(file: string, set: readonly string[] | undefined) {
+  const problems: string[] = []
+  const settings = parseSettings(set, ['Fault'], problems)
+  const specs = parseFaults(readTyped(file), file).flatMap(
+    ({ testnet, plan }) =>
+      withSettings(faultDocument({ testnet, ...plan }), settings, problems)?.spec ?? [],
+  )
+  if (problems.length > 0) throw new InputError([...new Set(problems)])
+  return specs
+}
+
+/** The document of a fault that has no name of its own. */
+export function faultDocument<Spec extends { readonly action: string }>(spec: Spec) {
+  return { apiVersion: API_VERSION, kind: 'Fault', metadata: { name: spec.action }, spec } as const
+}
+
 /** The serving generation of a testnet, its committees, and the size of each. */
-async function layoutOf(place: LocalPlace, name: string) {
-  const { network, document } = await statusOf(place, name)
-  const { shards, validatorsPerShard: size } = network ?? document.spec
+async function layoutOf(testnets: TestnetLookup, name: string) {
+  const { generation, shards, validatorsPerShard: size } = await testnets.network(name)
   const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
-  return { serving: network?.generation, committees, size }
+  return { serving: generation, committees, size }
 }
 
 /** The error for problems of a Fault's fields, which names the flags that set them. */
@@ -130,11 +169,8 @@ function flagErrorOf(problems: readonly Problem[]): InputError {
 
 function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan {
   const { role, direction } = flags
-  const found = checkDocument({
-    apiVersion: API_VERSION,
-    kind: 'Fault',
-    metadata: { name: 'typed' },
-    spec: {
+  const found = checkDocument(
+    faultDocument({
       testnet,
       action,
       selector: {
@@ -150,8 +186,8 @@ function faultOf(action: string, testnet: string, flags: FaultFlags): FaultPlan 
       share: flags.share,
       bytesPerSecond: flags.bytesPerSecond,
       ...(direction === undefined ? {} : { direction: valueOfWord[direction] ?? direction }),
-    },
-  })
+    }),
+  )
   if (hasProblems(found)) throw flagErrorOf(found)
   if (found.kind !== 'Fault') throw new InputError(['a fault was expected'])
   const { testnet: _, ...plan } = found.spec

@@ -9,9 +9,12 @@
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
-import type { LoadTest, Testnet } from '@shardnet/operator/api'
-import type { LaunchOptions, Mode } from '@shardnet/operator/local'
+import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
+import type { FaultStatus, LaunchOptions, Mode } from '@shardnet/operator/local'
+import type { DumpTarget } from '@shardnet/operator/run'
 import type { readChain } from '../arguments/chain-input.ts'
+import type { TestnetLookup } from '../arguments/fault-flags.ts'
+import type { ExitCode } from '../process/exit-code.ts'
 import type { RunView } from '../view/run-view.ts'
 
 /** A testnet to create. Only this machine uses `mode`, `listen` and `origin`. */
@@ -84,4 +87,70 @@ export interface Backend {
   stop(name: string, context: RunContext): Promise<TestnetData | null>
   /** Kills at once what this process has launched, before it exits at a second Ctrl-C. */
   kill?(): Promise<void>
+}
+
+/** Reads a log: its last lines at the first call, and at each later one what came since. */
+export type LogReader = () => readonly string[] | Promise<readonly string[]>
+
+/** The logs that a testnet has at one time. A validator's is named like the validator. */
+export interface Logs {
+  /** The serving network, whose validators are shown by their ids; null if it is unknown. */
+  readonly network: { readonly generation: number } | null
+  readonly sources: readonly {
+    readonly name: string
+    readonly open: (lines: number) => LogReader
+  }[]
+}
+
+/** One fault of a testnet. Times are Unix milliseconds. */
+export interface FaultRow extends Pick<
+  FaultStatus,
+  'id' | 'fault' | 'targets' | 'startsAtMs' | 'endsAtMs' | 'notes'
+> {
+  /** It is `unknown` while a cluster with selected validators does not report. */
+  readonly state: FaultStatus['state'] | 'unknown'
+  /** The number of validators that it hit, if `targets` may name only the first of them. */
+  readonly hit?: number | undefined
+}
+
+/** A result that is kept, with its size; `result` is null if this version cannot read it. */
+export interface KeptResult {
+  readonly name: string
+  readonly bytes: number
+  readonly result: LoadResult | null
+}
+
+/** A backend whose testnets and results outlast a command: this machine, or a cluster. */
+export interface LastingBackend extends Backend, TestnetLookup {
+  /** What an advised command needs at its end to reach this place, such as ` --cluster`. */
+  readonly flagsText: string
+  /** The folder or namespace that keeps the results. */
+  readonly reportsPlace: string
+  /** A testnet's state for people and for programs. It is stale if nothing observes it any more. */
+  status(
+    name: string,
+    isVerbose: boolean,
+  ): Promise<{ readonly text: string; readonly json: unknown; readonly isStale: boolean }>
+  /** Yields a testnet's logs, or those of one generation, now and again after every short pause. */
+  logs(name: string, generation?: number): AsyncIterable<Logs>
+  /** Saves what is needed to understand a testnet's failure, without its keys. */
+  dump(name: string, target: DumpTarget): Promise<void>
+  /** A testnet's document; null if there is no such testnet. */
+  document(name: string): Promise<Testnet | null>
+  /** Gives a running testnet another document, and prints the change until it has ended. */
+  change(
+    testnet: Testnet,
+    options: { readonly json?: string | undefined; readonly drainTimeoutMs?: number | null },
+  ): Promise<ExitCode>
+  /** Schedules faults, and returns their state. */
+  inject(name: string, faults: readonly FaultPlan[]): Promise<readonly FaultRow[]>
+  faults(name: string): Promise<readonly FaultRow[]>
+  /** Ends one fault early, or all if `id` is null, and returns the state of all. */
+  clearFaults(name: string, id: string | null): Promise<readonly FaultRow[]>
+  /** The results with these names, or all without names, oldest first. */
+  reports(names?: readonly string[]): Promise<readonly KeptResult[]>
+  /** One result, or the newest; `page` is the path of its report.html, if it has one. */
+  report(typed?: string): Promise<{ readonly result: LoadResult; readonly page: string | null }>
+  /** Removes the results with these names, or all without names, and yields a text for each. */
+  removeReports(names: readonly string[]): AsyncIterable<string>
 }

@@ -1,33 +1,60 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { arrivalsOf, durationMs, scheduleMs } from '@shardnet/load-generator/schema'
-import type { LoadTest, Testnet } from '@shardnet/operator/api'
+import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
 import {
   createGenerated,
   createLoadTest,
   createPackedLoadTest,
+  ClusterError,
+  deleteFault,
   deleteLoadTest,
+  dumpCluster,
+  type DumpTarget,
+  editTestnet,
+  findResult,
+  findTestnet,
+  listFaults,
+  listResults,
+  listShards,
+  podLogReader,
+  readTestnet,
+  removeResult,
+  type ServedFault,
+  testnetNames,
+  validatorPods,
   deleteTestnet,
   followLoadTest,
   readResult,
   UserCluster,
 } from '@shardnet/operator/run'
-import { clusterChoiceOf, type ClusterFlags } from '../arguments/cluster-flags.ts'
+import { setTimeout as delay } from 'node:timers/promises'
+import { clusterChoiceOf, clusterWords, type ClusterFlags } from '../arguments/cluster-flags.ts'
+import { faultDocument } from '../arguments/fault-flags.ts'
 import { packedInputOf } from '../arguments/load-input.ts'
+import { textStream, writeJson } from '../arguments/output.ts'
+import { testnetName } from '../arguments/testnet-name.ts'
 import { NoResultError } from '../process/error-report.ts'
 import { exitCode } from '../process/exit-code.ts'
-import { flagProblem, refuse } from '../process/input-error.ts'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { isInterruption } from '../process/interrupt.ts'
-import type { Backend, Launch, Load, Run, RunContext } from './backend.ts'
+import { localPlace } from '../process/place.ts'
+import { clusterStatusText } from '../view/cluster-status-text.ts'
+import { layoutText } from '../view/resharding-text.ts'
+import { sentencesText } from '../view/wrap.ts'
+import type { FaultRow, LastingBackend, Launch, Load, Logs, Run, RunContext } from './backend.ts'
 
 /** The time that a Testnet's `ttl` allows beyond its load, for its start and its safety check. */
 const TTL_MARGIN_MS = 60 * 60_000
 /** The number of trials that a Testnet's `ttl` allows for a search, whose length is unknown. */
 const TRIALS_ALLOWED = 100
+const POLL_EVERY_MS = 1_000
 
 /** One namespace of a Kubernetes cluster, whose operator runs the Testnets and LoadTests. */
-export class ClusterBackend implements Backend {
+export class ClusterBackend implements LastingBackend {
   readonly kind = 'cluster'
   readonly hasPods = true
+  readonly flagsText: string
+  readonly reportsPlace: string
   readonly #cluster: UserCluster
   /** The Testnets that were created for one load, and take its LoadTest with them. */
   readonly #ofOneLoad = new Set<string>()
@@ -35,6 +62,8 @@ export class ClusterBackend implements Backend {
   /** @throws {AccessError} without a usable kubeconfig. */
   constructor(flags: ClusterFlags) {
     this.#cluster = new UserCluster(clusterChoiceOf(flags))
+    this.flagsText = ['', '--cluster', ...clusterWords(flags)].join(' ')
+    this.reportsPlace = this.#cluster.place
   }
 
   place(): string {
@@ -88,6 +117,141 @@ export class ClusterBackend implements Backend {
     return null
   }
 
+  async nameOf(...typed: readonly (string | undefined)[]): Promise<string> {
+    if (typed.some((each) => each !== undefined)) return testnetName(localPlace(), ...typed)
+    const [only, ...others] = await testnetNames(this.#cluster)
+    if (only !== undefined && others.length === 0) return only
+    const there = only === undefined ? 'none' : [only, ...others].join(', ')
+    const expected = `a Testnet: ${this.#cluster.place} has ${there}`
+    throw new InputError([flagProblem('--name', expected, 'nothing')])
+  }
+
+  async network(name: string) {
+    return (await readTestnet(this.#cluster, name)).network
+  }
+
+  async status(name: string) {
+    const shards = await listShards(this.#cluster, name)
+    // A cluster that is only a member has Shards, and no Testnet.
+    const testnet = await (shards.length > 0 ? findTestnet : readTestnet)(this.#cluster, name)
+    const text = clusterStatusText({ name, testnet, shards }, Date.now())
+    const isStale = testnet?.isStale ?? shards.some((each) => each.isStale)
+    return { text, json: { name, status: testnet?.status ?? null, shards }, isStale }
+  }
+
+  async *logs(name: string, generation?: number): AsyncIterable<Logs> {
+    const cluster = this.#cluster
+    const prefix = generation === undefined ? '' : `${name}-g${generation}-`
+    for (; ; await delay(POLL_EVERY_MS)) {
+      const sources = (await validatorPods(cluster, name))
+        .filter((pod) => pod.name.startsWith(prefix))
+        .map((pod) => ({
+          name: pod.name,
+          open: (lines: number) => podLogReader(cluster, pod.name, lines),
+        }))
+      yield { network: (await findTestnet(cluster, name))?.network ?? null, sources }
+    }
+  }
+
+  /** What serves a testnet's RPC here, as kubectl names it. Only the hub has the RPC node. */
+  async rpcObjectOf(name: string): Promise<string> {
+    if ((await findTestnet(this.#cluster, name))?.status.endpoints) return `service/${name}`
+    const pods = await validatorPods(this.#cluster, name)
+    return `pod/${(pods.find(({ isReady }) => isReady) ?? pods[0])?.name}`
+  }
+
+  dump(name: string, target: DumpTarget): Promise<void> {
+    return dumpCluster(this.#cluster, name, target)
+  }
+
+  async document(name: string): Promise<Testnet | null> {
+    return (await findTestnet(this.#cluster, name))?.document ?? null
+  }
+
+  /** The operator does the work, so the end of this process ends nothing. */
+  async change(testnet: Testnet, { json }: { readonly json?: string | undefined }) {
+    const { name } = testnet.metadata
+    const say = (...texts: readonly string[]) =>
+      textStream(json).write(`${sentencesText(...texts)}\n`)
+    await editTestnet(this.#cluster, (await readTestnet(this.#cluster, name)).document, testnet)
+    say(`Testnet ${name} now asks for ${layoutText(testnet.spec)}. Waiting for the operator.`)
+    for (let said = ''; ; await delay(POLL_EVERY_MS)) {
+      const { status, network, isSeen } = await readTestnet(this.#cluster, name)
+      if (!isSeen) continue
+      const { state = '', message = '', conditions = [] } = status
+      const is = (type: string) => conditions.find((each) => each.type === type)?.status
+      const hasEnded = is('Stalled') === 'True' || is('Progressing') === 'False'
+      if (state !== said || hasEnded) say(`${state}. ${message}`)
+      said = state
+      if (!hasEnded) continue
+      say(`Testnet ${name} has ${layoutText(network)}.`)
+      if (json !== undefined) writeJson(json, (await this.status(name)).json)
+      const isDone = is('Stalled') !== 'True' && layoutText(network) === layoutText(testnet.spec)
+      return isDone ? exitCode.passed : exitCode.failed
+    }
+  }
+
+  async inject(testnet: string, faults: readonly FaultPlan[]) {
+    await readTestnet(this.#cluster, testnet)
+    const names = new Set<string>()
+    for (const plan of faults)
+      names.add(await createGenerated(this.#cluster, faultDocument({ testnet, ...plan })))
+    return (await this.faults(testnet)).filter(({ id }) => names.has(id))
+  }
+
+  async faults(name: string): Promise<readonly FaultRow[]> {
+    const faults = await listFaults(this.#cluster, name)
+    // Faults outlast their testnet, but a wrong name must not pass for a testnet without any.
+    if (faults.length === 0) await readTestnet(this.#cluster, name)
+    return faults.map(faultRowOf)
+  }
+
+  async clearFaults(name: string, id: string | null): Promise<readonly FaultRow[]> {
+    const all = await this.faults(name)
+    if (id !== null && !all.some((each) => each.id === id))
+      refuse([flagProblem('FAULT', `the ID of a fault of ${name}`, JSON.stringify(id))])
+    const open = all.filter(
+      (each) => each.id === (id ?? each.id) && !['over', 'failed'].includes(each.state),
+    )
+    for (const each of open) await deleteFault(this.#cluster, each.id)
+    return all.map((each) => (open.includes(each) ? { ...each, state: 'cleared' } : each))
+  }
+
+  async reports(names: readonly string[] = []) {
+    const reports = []
+    for (const { name, bytes } of await this.#storedResults(names)) {
+      const result = await readResult(this.#cluster, name).catch((error: unknown) => {
+        if (error instanceof ClusterError) return null
+        throw error
+      })
+      reports.push({ name, bytes, result })
+    }
+    return reports
+  }
+
+  async report(typed?: string) {
+    const found = await findResult(this.#cluster, typed)
+    if ('name' in found) return { result: await readResult(this.#cluster, found.name), page: null }
+    if (found.isKnown) throw new NoResultError(found.problem, exitCode.platformFailed)
+    throw new InputError([flagProblem('REPORT', 'a LoadTest or a result', found.problem)])
+  }
+
+  async *removeReports(names: readonly string[]) {
+    for (const each of await this.#storedResults(names)) {
+      await removeResult(this.#cluster, each)
+      yield `Removed ${each.name}.\n`
+    }
+  }
+
+  /** The stored results with these names, or all without names. Other ConfigMaps never match. */
+  async #storedResults(names: readonly string[]) {
+    const stored = await listResults(this.#cluster)
+    const unknown = names.filter((name) => !stored.some((each) => each.name === name))
+    const expected = `a result in ${this.#cluster.place}, as report ls names it`
+    refuse(unknown.map((name) => flagProblem('REPORT', expected, name)))
+    return stored.filter(({ name }) => names.length === 0 || names.includes(name))
+  }
+
   async #resultOf(name: string, { view, signal }: RunContext): Promise<LoadResult> {
     const ended = await followLoadTest(this.#cluster, name, {
       signal,
@@ -108,6 +272,25 @@ export class ClusterBackend implements Backend {
     if (namespace !== undefined && namespace !== here)
       refuse([flagProblem('--namespace', `${namespace}, the namespace in the file`, here)])
   }
+}
+
+/** The states of a Fault that has begun. */
+const FAULT_STATES: Readonly<Record<string, FaultRow['state']>> = {
+  Active: 'active',
+  Undone: 'over',
+  Failed: 'failed',
+  Unknown: 'unknown',
+}
+
+function faultRowOf({ name, plan, createdMs, status }: ServedFault): FaultRow {
+  const { state = '', targets = [], count, startTime, conditions = [] } = status
+  const startsAtMs = startTime ? Date.parse(startTime) : createdMs + durationMs(plan.at ?? '0s')
+  const notes = conditions
+    .filter((each) => each.type === 'Succeeded' && (each.status === 'False' || state === 'Unknown'))
+    .map(({ message }) => message)
+  const endsAtMs = startsAtMs + durationMs(plan.for ?? '0s')
+  const row = { id: name, fault: plan, targets, hit: count, startsAtMs, endsAtMs, notes }
+  return { ...row, state: FAULT_STATES[state] ?? 'scheduled' }
 }
 
 /** Gives the Testnet of one load a `ttl`, which removes it if this command is killed. */

@@ -55,7 +55,7 @@ class Dump implements DumpTarget {
 }
 
 /**
- * Runs `shardnet dump` or `kubectl shardnet dump`: lets `collect` fill a new folder, and prints
+ * Runs `shardnet dump`: lets `collect` fill a new folder, and prints
  * what could not be read. Missing files are no failure, because dumps are made of broken testnets.
  * @throws {InputError} when `--out` is not a new or empty folder.
  */

@@ -1,8 +1,18 @@
 import type { LoadResult, SafetyCheck } from '@shardnet/load-generator'
 import { isEvmWorkload } from '@shardnet/load-generator/schema'
+import { folderBytes } from '@shardnet/node/folder-size'
+import type { FaultPlan, Testnet } from '@shardnet/operator/api'
+import type { DumpTarget } from '@shardnet/operator/run'
 import { printWaits } from '@shardnet/node/waits'
 import {
+  clearFaults,
   commandsFor,
+  documentOf,
+  faultsOf,
+  notRunning,
+  type ObservedStatus,
+  observeTestnet,
+  putFaults,
   isSupervised,
   type LaunchedTestnet,
   launchTestnet,
@@ -20,12 +30,21 @@ import {
 import { setTimeout as delay } from 'node:timers/promises'
 import { faultProblems, loadInputOf } from '../arguments/load-input.ts'
 import { refuse } from '../process/input-error.ts'
-import { localPlace } from '../process/place.ts'
+import { testnetName } from '../arguments/testnet-name.ts'
+import { LogTail } from '../process/log-tail.ts'
+import { localPlace, reportsHome } from '../process/place.ts'
+import { removeReport } from '../results/report-files.ts'
+import { listReports } from '../results/stored-reports.ts'
+import { fundedAccount, statusJson } from '../testnet/funded-account.ts'
+import { removedText } from '../view/format.ts'
+import { statusText } from '../view/status-text.ts'
 import { checkRunning, checkSafety } from '../testnet/safety.ts'
 import { accessOfStatus, accessOfUrls } from '../testnet/testnet-access.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
 import { startedText } from '../view/launch-text.ts'
-import type { Backend, Launch, Load, Run, RunContext, TestnetData } from './backend.ts'
+import type { LastingBackend, Launch, Load, Logs, Run, RunContext, TestnetData } from './backend.ts'
+import { type ChangeOptions, changeTestnet } from './change-testnet.ts'
+import { dumpLocal } from './dump-local.ts'
 import { mustServe } from './must-serve.ts'
 
 /** The most runs at once that get a name of their own from the same one. */
@@ -40,9 +59,11 @@ const importLoads = () => import('./local-load.ts')
  * This machine. A supervisor process runs each testnet, and this process makes the load, also that
  * on a testnet or a chain elsewhere.
  */
-export class LocalBackend implements Backend {
+export class LocalBackend implements LastingBackend {
   readonly kind = 'local'
   readonly hasPods = false
+  readonly flagsText = ''
+  readonly reportsPlace = reportsHome()
   readonly #place: LocalPlace
   readonly #launched = new Map<string, LaunchedTestnet>()
   /** Those of them that were created for one load, which may stop them. */
@@ -109,6 +130,93 @@ export class LocalBackend implements Backend {
     await Promise.all(this.#launched.values().map((launched) => launched.kill()))
   }
 
+  async nameOf(...typed: readonly (string | undefined)[]): Promise<string> {
+    return testnetName(this.#place, ...typed)
+  }
+
+  async network(name: string) {
+    const { network, document } = await statusOf(this.#place, name)
+    return network ?? document.spec
+  }
+
+  async status(name: string, isVerbose: boolean) {
+    const seen = await observeTestnet(this.#place, name)
+    const account = isVerbose ? await fundedAccount(seen) : null
+    const text = statusText(seen, { isVerbose, account })
+    return { text, json: await statusJson(seen), isStale: false }
+  }
+
+  async *logs(name: string, generation?: number): AsyncIterable<Logs> {
+    const supervisor = {
+      name: 'supervisor',
+      logFile: testnetFolder(this.#place.home, name).supervisorLog,
+    }
+    // The logs are needed most when the supervisor does not answer.
+    let status: TestnetStatus | ObservedStatus = await observeTestnet(this.#place, name)
+    for (;;) {
+      const files =
+        generation === undefined
+          ? [supervisor, ...status.validators, ...status.otherValidators]
+          : (status.generations.find((each) => each.network.generation === generation)
+              ?.validators ?? [])
+      yield { network: status.network, sources: files.map(logSourceOf) }
+      await delay(POLL_EVERY_MS)
+      try {
+        status = await statusOf(this.#place, name)
+      } catch (error) {
+        // A supervisor that is starting or ending does not answer.
+        if (!(error instanceof LocalError)) throw error
+      }
+    }
+  }
+
+  dump(name: string, target: DumpTarget): Promise<void> {
+    return dumpLocal(this.#place, name, target)
+  }
+
+  async document(name: string): Promise<Testnet | null> {
+    return documentOf(this.#place, name)
+  }
+
+  async change(testnet: Testnet, options: ChangeOptions) {
+    const { name } = testnet.metadata
+    if (!isSupervised(this.#place, name)) throw notRunning(name)
+    return changeTestnet(testnet, options)
+  }
+
+  inject(name: string, faults: readonly FaultPlan[]) {
+    return putFaults(this.#place, name, faults)
+  }
+
+  faults(name: string) {
+    return faultsOf(this.#place, name)
+  }
+
+  clearFaults(name: string, id: string | null) {
+    return clearFaults(this.#place, name, id)
+  }
+
+  async reports(names: readonly string[] = []) {
+    return (await listReports()).filter(({ name }) => names.length === 0 || names.includes(name))
+  }
+
+  async report(typed?: string) {
+    return (await import('../arguments/typed-report.ts')).findReport(typed)
+  }
+
+  async *removeReports(names: readonly string[]) {
+    const { reportFolder } = await import('../arguments/typed-report.ts')
+    const folders =
+      names.length === 0
+        ? (await listReports()).map(({ folder }) => folder)
+        : names.map(reportFolder)
+    for (const folder of folders) {
+      const bytes = folderBytes(folder)
+      const kept = removeReport(folder)
+      yield removedText(folder, bytes - folderBytes(folder), kept)
+    }
+  }
+
   /** A testnet that was created for this load, and so can be stopped for its safety check. */
   async #newTarget(launched: LaunchedTestnet, { loadTest }: Load, { steps, signal }: RunContext) {
     steps.phase('Starting the validators')
@@ -161,6 +269,14 @@ export class LocalBackend implements Backend {
       said = resharding.message
     }
   }
+}
+
+function logSourceOf({ name, logFile }: { readonly name: string; readonly logFile: string }) {
+  const open = (lines: number) => {
+    const tail = new LogTail(logFile, lines)
+    return () => tail.read()
+  }
+  return { name, open }
 }
 
 /** A testnet of which only addresses are known, and whose files are out of reach. */

@@ -2,9 +2,10 @@
 
 import { type ChainFlags, typedChainFlags } from '../arguments/chain-flags.ts'
 import { type ClusterFlags, strayClusterFlags } from '../arguments/cluster-flags.ts'
+import { textStream } from '../arguments/output.ts'
 import type { PriceFlags } from '../arguments/price-flags.ts'
-import { flagProblem } from '../process/input-error.ts'
-import type { Backend } from './backend.ts'
+import { flagProblem, refuse } from '../process/input-error.ts'
+import type { Backend, LastingBackend } from './backend.ts'
 
 /** The flags that choose a backend, and those that only some backends take. */
 export interface BackendFlags extends ClusterFlags, PriceFlags, ChainFlags {
@@ -12,6 +13,7 @@ export interface BackendFlags extends ClusterFlags, PriceFlags, ChainFlags {
   readonly simulate?: boolean
   readonly mode?: string
   readonly listen?: string
+  readonly drainTimeout?: string
   readonly target?: readonly string[]
 }
 
@@ -19,6 +21,7 @@ export interface BackendFlags extends ClusterFlags, PriceFlags, ChainFlags {
 const LOCAL_FLAGS = [
   ['mode', '--mode', 'each validator has a pod'],
   ['listen', '--listen', 'a Testnet has a Service'],
+  ['drainTimeout', '--drain-timeout', 'the operator chooses it'],
   ['target', '--target', 'the LoadTest names its Testnet'],
   ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
   ['budget', '--budget', 'a LoadTest has no budget'],
@@ -48,10 +51,24 @@ export function backendProblems(flags: BackendFlags): readonly string[] {
  * @throws {AccessError} for a cluster without a usable kubeconfig.
  */
 export async function openBackend(flags: BackendFlags, namespace?: string): Promise<Backend> {
-  if (flags.cluster) {
-    const { ClusterBackend } = await import('./cluster.ts')
-    return new ClusterBackend({ ...flags, namespace: flags.namespace ?? namespace })
-  }
   if (flags.simulate) return new (await import('./simulated.ts')).SimulatedBackend()
+  return loadLasting({ ...flags, namespace: flags.namespace ?? namespace })
+}
+
+/** Like `openBackend`, for what exists. @throws {InputError} for flags of another place. */
+export function openLasting(flags: BackendFlags): Promise<LastingBackend> {
+  refuse(backendProblems(flags))
+  return loadLasting(flags)
+}
+
+/** Like `openLasting`. A cluster is named first, since the current context may be another one. */
+export async function openForChange(flags: BackendFlags & { readonly json?: string }) {
+  const backend = await openLasting(flags)
+  if (flags.cluster) textStream(flags.json).write(`Working ${backend.place([])}.\n`)
+  return backend
+}
+
+async function loadLasting(flags: BackendFlags): Promise<LastingBackend> {
+  if (flags.cluster) return new (await import('./cluster.ts')).ClusterBackend(flags)
   return new (await import('./local.ts')).LocalBackend()
 }

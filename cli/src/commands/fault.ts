@@ -1,12 +1,16 @@
+import { commandsFor } from '@shardnet/operator/local'
 import type { Command } from 'commander'
-import type { FaultStatus } from '@shardnet/operator/local'
-import { jsonOption } from '../arguments/command.ts'
+import { type PlaceFlags, withPlaceFlags } from '../arguments/cluster-flags.ts'
+import type { FaultRow } from '../backends/backend.ts'
+import { openForChange, openLasting } from '../backends/open-backend.ts'
+import { jsonOption, withSetFlag } from '../arguments/command.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
-import type { FaultFlags } from '../arguments/fault-flags.ts'
+import { type FaultFlags, faultsOfFile, faultsOfFlags } from '../arguments/fault-flags.ts'
 import { refuse } from '../process/input-error.ts'
 import { placeProblemsOf, writeJson } from '../arguments/output.ts'
 
-interface NamedFlags {
+interface NamedFlags extends PlaceFlags {
+  readonly set?: readonly string[]
   readonly name?: string
   readonly json?: string
 }
@@ -54,8 +58,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
     )
   }
   withName(
-    fault
-      .command('apply')
+    withSetFlag(fault.command('apply'), 'for=1m')
       .argument('<FILE>', 'YAML file with Faults')
       .description('inject the faults of a file'),
   ).action(async (file: string, flags: NamedFlags) => end(await applyFaultFile(file, flags)))
@@ -71,7 +74,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
 }
 
 function withName(command: Command): Command {
-  return command
+  return withPlaceFlags(command)
     .option('--name <TESTNET>', 'name of the testnet (default: the running one)')
     .addOption(jsonOption('write the faults to FILE'))
 }
@@ -110,52 +113,37 @@ async function injectFromFlags(
   typed: readonly string[],
   flags: FaultFlags & NamedFlags,
 ): Promise<ExitCode> {
-  const { faultsOfFlags } = await import('../arguments/fault-flags.ts')
-  const { commandsFor, putFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
   mustHaveOutput(flags)
-  const { name, faults } = await faultsOfFlags(localPlace(), action, typed, flags)
+  const backend = await openForChange(flags)
+  const { name, faults } = await faultsOfFlags(backend, action, typed, flags)
   const { status, clearFaults } = commandsFor(name)
   const next = [
-    ['Watch', status],
-    ['End', clearFaults],
+    ['Watch', status + backend.flagsText],
+    ['End', clearFaults + backend.flagsText],
   ]
-  return printFaults(await putFaults(localPlace(), name, faults), flags, next)
+  return printFaults(await backend.inject(name, faults), flags, next)
 }
 
 async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode> {
-  const { parseFaults } = await import('@shardnet/operator/api')
-  const { putFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { withTestnetName } = await import('../arguments/testnet-name.ts')
-  const { readTyped } = await import('../arguments/typed-file.ts')
   mustHaveOutput(flags)
-  const typed = withTestnetName(localPlace(), flags).name
-  const byTestnet = Map.groupBy(
-    parseFaults(readTyped(file), file),
-    ({ testnet }) => typed ?? testnet,
-  )
-  const all: FaultStatus[] = []
-  for (const [name, faults] of byTestnet) {
-    const plans = faults.map(({ plan }) => plan)
-    all.push(...(await putFaults(localPlace(), name, plans)))
+  const specs = faultsOfFile(file, flags.set)
+  const backend = await openForChange(flags)
+  const all: FaultRow[] = []
+  for (const [typed, own] of Map.groupBy(specs, ({ testnet }) => flags.name ?? testnet)) {
+    const plans = own.map(({ testnet: _, ...plan }) => plan)
+    all.push(...(await backend.inject(await backend.nameOf(typed), plans)))
   }
   return printFaults(all, flags)
 }
 
 async function listFaults(flags: NamedFlags): Promise<ExitCode> {
-  const { faultsOf } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { testnetName } = await import('../arguments/testnet-name.ts')
-  return printFaults(await faultsOf(localPlace(), testnetName(localPlace(), flags.name)), flags)
+  const backend = await openLasting(flags)
+  return printFaults(await backend.faults(await backend.nameOf(flags.name)), flags)
 }
 
 async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCode> {
-  const { clearFaults } = await import('@shardnet/operator/local')
-  const { localPlace } = await import('../process/place.ts')
-  const { testnetName } = await import('../arguments/testnet-name.ts')
-  const name = testnetName(localPlace(), flags.name)
-  return printFaults(await clearFaults(localPlace(), name, id ?? null), flags)
+  const backend = await openForChange(flags)
+  return printFaults(await backend.clearFaults(await backend.nameOf(flags.name), id ?? null), flags)
 }
 
 /**
@@ -170,7 +158,7 @@ const NAMED_MAX = 6
 
 /** @param next rows with the commands that a user may want to type next. */
 async function printFaults(
-  faults: readonly FaultStatus[],
+  faults: readonly FaultRow[],
   { json }: NamedFlags,
   next: readonly (readonly string[])[] = [],
 ): Promise<ExitCode> {
@@ -188,22 +176,24 @@ async function printFaults(
     return exitCode.passed
   }
   const nowMs = Date.now()
-  const rows = faults.map(({ id, fault, state, targets, startsAtMs, endsAtMs, notes }) => [
-    id,
-    state,
-    faultText(fault),
-    state === 'scheduled' && startsAtMs <= nowMs
-      ? 'no validator affected yet; retrying'
-      : targets.length > NAMED_MAX
-        ? `${targets.length} validators`
-        : targets.map(idOfName).join(' '),
-    state === 'active'
-      ? `${clockText(endsAtMs - nowMs)} left`
-      : state === 'scheduled' && startsAtMs > nowMs
-        ? `in ${clockText(startsAtMs - nowMs)}`
-        : '',
-    notes.join('; '),
-  ])
+  const rows = faults.map(
+    ({ id, fault, state, targets, hit = targets.length, startsAtMs, endsAtMs, notes }) => [
+      id,
+      state,
+      faultText(fault),
+      state === 'scheduled' && startsAtMs <= nowMs
+        ? 'no validator affected yet; retrying'
+        : hit > NAMED_MAX
+          ? `${hit} validators`
+          : targets.map(idOfName).join(' '),
+      state === 'active'
+        ? `${clockText(endsAtMs - nowMs)} left`
+        : state === 'scheduled' && startsAtMs > nowMs
+          ? `in ${clockText(startsAtMs - nowMs)}`
+          : '',
+      notes.join('; '),
+    ],
+  )
   const titles = ['ID', 'STATE', 'FAULT', 'VALIDATORS', 'TIME', 'NOTES']
   process.stdout.write(`${wrappedTable([titles, ...rows])}\n`)
   if (next.length > 0) process.stdout.write(`${blockText(next)}\n`)

@@ -1,40 +1,43 @@
 import type { Command } from 'commander'
-import {
-  type ClusterFlags,
-  strayClusterFlags,
-  withClusterFlags,
-} from '../arguments/cluster-flags.ts'
+import { join } from 'node:path'
+import { type PlaceFlags, withPlaceFlags } from '../arguments/cluster-flags.ts'
 import { jsonOption } from '../arguments/command.ts'
+import { textStream, writeJson } from '../arguments/output.ts'
+import { openForChange, openLasting } from '../backends/open-backend.ts'
 import { commandText } from '../process/command-text.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
-import { InputError, refuse } from '../process/input-error.ts'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { reportsHome } from '../process/place.ts'
+import { bytesText, latencyText, tableText } from '../view/format.ts'
 
-/** The flags of `report` and its subcommands. Commander assigns shared ones to `report`. */
-interface ReportFlags extends ClusterFlags {
-  readonly fromCluster?: string
-  readonly cluster?: boolean
+/** The flags of the subcommands of `report`. Commander assigns shared ones to `report`. */
+interface ReportFlags extends PlaceFlags {
   readonly all?: boolean
   readonly out?: string
   readonly json?: string
 }
 
-const inCluster = () => import('../backends/cluster-report.ts')
-
 /** `shardnet report`: the reports on this machine, and the results that a cluster keeps. */
 export function addReport(program: Command, end: (code: ExitCode) => void): void {
-  const report = withClusterFlags(program.command('report'))
-    .description('list, show, fetch, compare and remove reports')
-    .option(
-      '--from-cluster <NAME>',
-      'fetch the report of a LoadTest or a result, and exit with its verdict',
-    )
-    .option('--out <DIR>', 'folder for the report (default: a new one; see report ls)')
-  withClusterFlags(report.command('ls', { isDefault: true }))
-    .description('list the reports with their folders and sizes')
-    .option('--cluster', 'list the results that a cluster keeps')
+  const report = withPlaceFlags(program.command('report')).description(
+    'list, show, fetch, compare and remove reports',
+  )
+  withPlaceFlags(report.command('ls', { isDefault: true }))
+    .description('list the reports with their figures and sizes')
     .addOption(jsonOption('write the list to FILE'))
-    .action(async (_: unknown, command: Command) => end(await ls(command.optsWithGlobals())))
-  withClusterFlags(report.command('fetch'))
+    .action(async (_: unknown, command: Command) => end(await list(command.optsWithGlobals())))
+  withPlaceFlags(report.command('show'))
+    .argument(
+      '[REPORT]',
+      'name, folder, page or result file of a report; in a cluster, a result or a LoadTest (default: the newest)',
+    )
+    .description('print the figures of a report, and exit with its verdict')
+    .option('--out <DIR>', 'also write result.json and report.html to this folder')
+    .addOption(jsonOption('also write the result to FILE'))
+    .action(async (typed: string | undefined, _: unknown, command: Command) =>
+      end(await show(typed, command.optsWithGlobals())),
+    )
+  withPlaceFlags(report.command('fetch'))
     .argument('[NAME...]', 'names of results in a cluster (default: all in the namespace)')
     .option(
       '--out <DIR>',
@@ -42,13 +45,8 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     )
     .description('copy results out of a cluster, each with its report')
     .action(async (names: string[], _: unknown, command: Command) =>
-      end(await (await inCluster()).fetchFromCluster(names, command.optsWithGlobals())),
+      end(await fetchAll(names, command.optsWithGlobals())),
     )
-  report
-    .command('show')
-    .argument('[REPORT]', 'name, folder, page or result file of a report (default: the newest)')
-    .description('print the figures of a report')
-    .action(async (folder: string | undefined) => end(await show(folder)))
   report
     .command('diff')
     .argument(
@@ -65,60 +63,29 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
       const { diff } = await import('./report-diff.ts')
       end(await diff(a, b, flags))
     })
-  withClusterFlags(report.command('rm'))
+  withPlaceFlags(report.command('rm'))
     .argument('[REPORT...]', 'names, folders or files of reports')
-    .option('--cluster', 'remove results that a cluster keeps, by their names')
-    .option('--all', 'remove all local reports, or with --cluster all results in the namespace')
+    .option('--all', 'remove all reports that `report ls` lists')
     .description('remove reports; other files in their folders stay')
     .action(async (names: string[], _: unknown, command: Command) =>
-      end(await removeNamed(names, command.optsWithGlobals())),
+      end(await remove(names, command.optsWithGlobals())),
     )
 }
 
-/** A flag for clusters must not be ignored by what lists or removes reports here. */
-function mustBeLocal(flags: ClusterFlags): void {
-  refuse(strayClusterFlags(flags, '--cluster'))
-}
-
-async function ls(flags: ReportFlags): Promise<ExitCode> {
-  const { fromCluster, cluster } = flags
-  if (fromCluster !== undefined) return (await inCluster()).showFromCluster(fromCluster, flags)
-  if (cluster === true) return (await inCluster()).listInCluster(flags)
-  mustBeLocal(flags)
-  return list(flags.json)
-}
-
-async function removeNamed(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
-  const { all = false, cluster = false } = flags
-  if (names.length > 0 === all) {
-    const got = all ? 'both' : 'nothing'
-    throw new InputError([`REPORT: expected names of reports, or --all, got ${got}`])
-  }
-  if (cluster) return (await inCluster()).removeInCluster(names, flags)
-  mustBeLocal(flags)
-  return remove(names, all)
-}
-
-async function list(json: string | undefined): Promise<ExitCode> {
-  const { listReports } = await import('../results/stored-reports.ts')
-  const { reportsHome } = await import('../process/place.ts')
-  const { bytesText, latencyText, tableText } = await import('../view/format.ts')
-  const { writeJson } = await import('../arguments/output.ts')
-  const reports = await listReports()
-  if (json !== undefined) {
-    writeJson(
-      json,
-      reports.map(({ name, folder, bytes, result }) => ({
-        name,
-        folder,
-        bytes,
-        verdict: result?.verdict.kind ?? null,
-      })),
-    )
+async function list(flags: ReportFlags): Promise<ExitCode> {
+  const backend = await openLasting(flags)
+  const reports = await backend.reports()
+  if (flags.json !== undefined) {
+    const rows = reports.map(({ result, ...row }) => ({
+      ...row,
+      verdict: result?.verdict.kind ?? null,
+    }))
+    writeJson(flags.json, rows)
     return exitCode.passed
   }
   if (reports.length === 0) {
-    process.stdout.write(`No reports in ${reportsHome()}. Try: ${commandText(['start'])}\n`)
+    const advice = commandText(flags.cluster ? ['load', 'FILE'] : ['start']) + backend.flagsText
+    process.stdout.write(`No reports in ${backend.reportsPlace}. Try: ${advice}\n`)
     return exitCode.passed
   }
   const { areKindsNamed, caveatsOf, latencyKinds } = await import('@shardnet/load-generator/schema')
@@ -142,36 +109,54 @@ async function list(json: string | undefined): Promise<ExitCode> {
     `${tableText([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE', 'CAVEATS'], ...rows])}\n`,
   )
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
+  const removal = commandText(['report', 'rm', '--all']) + backend.flagsText
   process.stdout.write(
-    `\n${bytesText(total)} in ${reportsHome()}. To remove them: ${commandText(['report', 'rm', '--all'])}\n`,
+    `\n${bytesText(total)} in ${backend.reportsPlace}. To remove them: ${removal}\n`,
   )
   return exitCode.passed
 }
 
-async function show(typed: string | undefined): Promise<ExitCode> {
-  const { findReport } = await import('../arguments/typed-report.ts')
+async function show(typed: string | undefined, flags: ReportFlags): Promise<ExitCode> {
+  const { exitCodeOfRun, reportFilesFor, writeReport } = await import('../results/results.ts')
   const { summaryText } = await import('../view/summary.ts')
-  const { page, result } = await findReport(typed)
-  const link = page === null ? '' : `\n${page}\n`
-  process.stdout.write(
-    `${result.name}, ${result.startedAt}\n${summaryText(result, process.stdout)}\n${link}`,
-  )
-  return exitCode.passed
+  const { page, result } = await (await openLasting(flags)).report(typed)
+  const stream = textStream(flags.json)
+  stream.write(`${result.name}, ${result.startedAt}\n${summaryText(result, stream)}\n`)
+  const files = flags.out === undefined ? null : await reportFilesFor(flags.out)
+  if (files !== null) await writeReport(files, result)
+  const link = files?.reportFile ?? page
+  stream.write(link === null ? '\nFor its page, add: --out DIR\n' : `\n${link}\n`)
+  if (flags.json !== undefined) writeJson(flags.json, result)
+  return exitCodeOfRun(result)
 }
 
-async function remove(typed: readonly string[], isAll: boolean): Promise<ExitCode> {
-  const { listReports } = await import('../results/stored-reports.ts')
-  const { reportFolder } = await import('../arguments/typed-report.ts')
-  const { folderBytes } = await import('@shardnet/node/folder-size')
-  const { removedText } = await import('../view/format.ts')
-  const { removeReport } = await import('../results/report-files.ts')
-  const folders = isAll
-    ? (await listReports()).map(({ folder }) => folder)
-    : typed.map(reportFolder)
-  for (const folder of folders) {
-    const bytes = folderBytes(folder)
-    const kept = removeReport(folder)
-    process.stdout.write(removedText(folder, bytes - folderBytes(folder), kept))
+/** Writes each result into a folder of its name. One that cannot be read stops no other. */
+async function fetchAll(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
+  const { reportFilesFor, writeReport } = await import('../results/results.ts')
+  if (flags.cluster !== true)
+    refuse([flagProblem('--cluster', 'this flag: local reports need no fetching', 'none')])
+  const backend = await openLasting(flags)
+  const reports = await backend.reports(names)
+  for (const { name, result } of reports) {
+    if (result === null) {
+      process.stderr.write(`shardnet: ${name} holds no result that this version reads.\n`)
+      continue
+    }
+    const files = await reportFilesFor(join(flags.out ?? reportsHome(), name))
+    await writeReport(files, result)
+    process.stdout.write(`${files.reportFile}\n`)
   }
+  if (reports.length === 0) process.stdout.write(`No reports in ${backend.reportsPlace}.\n`)
+  return reports.every(({ result }) => result !== null) ? exitCode.passed : exitCode.platformFailed
+}
+
+async function remove(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
+  const { all = false } = flags
+  if (names.length > 0 === all) {
+    const got = all ? 'both' : 'nothing'
+    throw new InputError([`REPORT: expected names of reports, or --all, got ${got}`])
+  }
+  const backend = await openForChange(flags)
+  for await (const text of backend.removeReports(names)) process.stdout.write(text)
   return exitCode.passed
 }

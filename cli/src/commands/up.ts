@@ -65,8 +65,8 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
     : null
   const testnet = seeded?.document ?? documentFor(file, flags, problems)
   if (seeded === null && isSupervised(localPlace(), testnet.metadata.name)) {
-    const { changeTestnet } = await import('../backends/change-testnet.ts')
-    return changeTestnet(testnet, { json: flags.json, mode, listen: flags.listen })
+    const backend = new (await import('../backends/local.ts')).LocalBackend()
+    return backend.change(testnet, { json: flags.json, mode, listen: flags.listen })
   }
   await refuseUnavailableListen(flags.listen)
   const { launchAndKeep } = await import('./up-launch.ts')

@@ -5,11 +5,9 @@ import { refusalText } from '@shardnet/node/config'
 import { API_VERSION, checkDocument, DEFAULT_NAME, hasProblems } from '@shardnet/operator/api'
 import {
   applyTo,
-  clearFaults,
   createScratchFolder,
   type LaunchedTestnet,
   LocalError,
-  putFaults,
   statusOf,
 } from '@shardnet/operator/local'
 import { must, mustHold } from '@shardnet/protocol/primitives'
@@ -68,12 +66,12 @@ const methods = {
     const document = documentOf('Fault', { ...fieldsOf(options), testnet: DEFAULT_NAME })
     mustHold(document.kind === 'Fault', 'a document has the kind that was checked')
     const { testnet, ...plan } = document.spec
-    const { id, targets } = must((await putFaults(place, testnet, [plan]))[0], 'one fault was put')
+    const { id, targets } = must((await backend.inject(testnet, [plan]))[0], 'one fault was put')
     return { id, targets: targets.map(idOfName) }
   },
 
   async clear(id: unknown) {
-    await clearFaults(place, DEFAULT_NAME, String(id))
+    await backend.clearFaults(DEFAULT_NAME, String(id))
   },
 
   async scale(shards: unknown) {

@@ -294,7 +294,7 @@ export const LoadTestStatus = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'ConfigMap with the result, for `shardnet report --from-cluster`. It outlives the LoadTest.',
+      'ConfigMap with the result, for `shardnet report show --cluster`. It outlives the LoadTest.',
     ),
   observations: Observations.optional().describe(
     'What the operator has seen of the testnet during the run. It moves into the result.',

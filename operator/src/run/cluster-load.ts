@@ -1,12 +1,13 @@
 import { printWaits } from '@shardnet/node/waits'
 import { setTimeout as delay } from 'node:timers/promises'
 import { servedStatus } from '../api/cluster-object.ts'
+import type { Fault } from '../api/fault.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import { AWAY_MS } from '../plan/loads/timeline.ts'
 import { isApiError } from '../client/api-error.ts'
-import { RESOURCES } from '../client/resource.ts'
+import { resourceOf, RESOURCES } from '../client/resource.ts'
 import { explainUnseen } from './operator-search.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
@@ -22,41 +23,48 @@ const GONE_WITHIN_MS = 5 * 60_000
  */
 export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
   const { testnet } = loadTest.spec
-  const listed = await cluster.list(RESOURCES.testnets).catch((error: unknown) => {
-    throw explainRefusal(cluster, loadTest, error)
-  })
-  const names = listed.map((each) => each.metadata.name)
-  if (loadTest.spec.chain === undefined && !names.includes(testnet)) {
-    const there = names.length === 0 ? 'none' : names.join(', ')
-    throw new ClusterError(
-      `There is no Testnet ${testnet} in ${cluster.place}, which has ${there}.`,
-    )
-  }
+  const names = await testnetNames(cluster)
+  if (loadTest.spec.chain === undefined && !names.includes(testnet))
+    throw noSuchTestnet(cluster, testnet, names)
   return createGenerated(cluster, loadTest)
 }
 
+/** The names of the namespace's Testnets. @throws {ClusterError} when the CRDs are missing. */
+export async function testnetNames(cluster: UserCluster): Promise<readonly string[]> {
+  const listed = await cluster.list(RESOURCES.testnets).catch((error: unknown) => {
+    throw explainRefusal(cluster, 'Testnet', error)
+  })
+  return listed.map((each) => each.metadata.name)
+}
+
+/** The error for a Testnet that is not among the `names` of the namespace. */
+export function noSuchTestnet({ place }: UserCluster, name: string, names: readonly string[]) {
+  const there = names.join(', ') || 'none'
+  return new ClusterError(`There is no Testnet ${name} in ${place}, which has ${there}.`)
+}
+
 /**
- * Creates a Testnet or LoadTest under its name plus a generated suffix, and returns that name. With
+ * Creates a document under its name plus a generated suffix, and returns that name. With
  * `isDryRun`, the API server checks the object and does not store it.
  * @throws {ClusterError} when the CRDs are missing, or the object is refused.
  */
 export async function createGenerated(
   cluster: UserCluster,
-  document: Testnet | LoadTest,
+  document: Testnet | LoadTest | Fault,
   { isDryRun = false } = {},
 ): Promise<string> {
   const { name, namespace: _, ...metadata } = document.metadata
   const generateName = `${name.slice(0, PREFIX_CHARACTERS_MAX).replace(/-+$/, '')}-`
-  const resource = document.kind === 'Testnet' ? RESOURCES.testnets : RESOURCES.loadTests
   const body = { ...document, metadata: { ...metadata, generateName } }
   try {
-    return (await cluster.create(resource, body, isDryRun)).metadata.name
+    return (await cluster.create(resourceOf(document), body, isDryRun)).metadata.name
   } catch (error) {
-    throw explainRefusal(cluster, document, error)
+    throw explainRefusal(cluster, document.kind, error)
   }
 }
 
-function explainRefusal({ place }: UserCluster, { kind }: Testnet | LoadTest, error: unknown) {
+/** Makes a ClusterError of the answer that a kind is missing, or that an object is invalid. */
+export function explainRefusal({ place }: UserCluster, kind: string, error: unknown) {
   if (isApiError(error, 404))
     return new ClusterError(
       `There are no CRDs of shardnet in ${place}: install the charts shardnet-crds and shardnet-operator.`,

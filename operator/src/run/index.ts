@@ -1,4 +1,3 @@
-export { statusAsOf } from '../plan/status/testnet-health.ts'
 /**
  * Runs the operator, and the commands that users run against a cluster. Import it lazily, since it
  * loads the Kubernetes client.
@@ -9,10 +8,23 @@ export {
   deleteLoadTest,
   deleteTestnet,
   followLoadTest,
+  testnetNames,
 } from './cluster-load.ts'
 export { createPackedLoadTest } from './packed-load-test.ts'
 export { dumpCluster, type DumpTarget } from './dump-cluster.ts'
-export { explainUnseen } from './operator-search.ts'
+export {
+  deleteFault,
+  editTestnet,
+  findTestnet,
+  listFaults,
+  listShards,
+  podLogReader,
+  readTestnet,
+  type ServedFault,
+  type ServedShard,
+  type ServedTestnet,
+  validatorPods,
+} from './served-testnet.ts'
 export { joinCluster } from './join-cluster.ts'
 export { replacePods } from './replace-pod.ts'
 export { startOperator } from './start-operator.ts'

@@ -20,14 +20,17 @@ export async function listResults(cluster: UserCluster): Promise<readonly Stored
 
 /**
  * Resolves a name to a stored result: the result of that name, that of the LoadTest of that name,
- * or else the newest of the LoadTests that had this name or were generated from it.
+ * or else the newest of the LoadTests that had this name or were generated from it. Without a name,
+ * it is the newest of all.
  * @returns the result's name, or the reason why there is none.
  */
 export async function findResult(
   cluster: UserCluster,
-  name: string,
+  name?: string,
 ): Promise<{ readonly name: string } | { readonly problem: string; readonly isKnown: boolean }> {
   const stored = await listResults(cluster)
+  if (name === undefined)
+    return stored.at(-1) ?? { problem: `no result in ${cluster.place}`, isKnown: false }
   if (stored.some((each) => each.name === name)) return { name }
   const loadTest = await cluster.find(RESOURCES.loadTests, name)
   // An earlier run of its name must not pass for this one.

@@ -117,7 +117,7 @@ export class UserCluster {
         throw new ClusterError(`The credentials for ${this.place} were refused: log in again.`)
       if (!isApiError(error, 403)) throw error
       throw new ClusterError(
-        `Not allowed in ${this.place}: ${error.message}. The role view reads results; edit also runs load tests and removes results.`,
+        `Not allowed in ${this.place}: ${error.message}. The role view reads; changes need the role edit.`,
       )
     }
   }

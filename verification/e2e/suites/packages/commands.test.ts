@@ -155,7 +155,7 @@ describe('every command, installed into a project on Node 24', () => {
     const unseen = await user.run('kubectl shardnet status demo')
     assert.match(`${unseen.code} ${unseen.text}`, /^2 .*No operator has seen .* None is installed/)
     assert.match(await user.must('kubectl shardnet dump demo'), /^Saved \d+ files/m)
-    tried.add('kubectl')
+    assert.match((await user.run(line('open demo --cluster'))).text, /No operator has seen/)
     const operator = spawn(
       BIN,
       line('operator --image registry.example/shardnet:1').split(' ').slice(1),
@@ -170,7 +170,7 @@ describe('every command, installed into a project on Node 24', () => {
     await until('a Shard of the Testnet', () => user.must('kubectl get shards'), {
       holds: (text) => text.includes('demo-g1-shard-0'),
     })
-    await prints('report ls --cluster', /No results/)
+    await prints('report ls --cluster', /No reports/)
     const { code, text } = await user.run(line('join east --context nowhere'))
     assert.equal(code, 2, text)
     assert.match(text, /nowhere/)

@@ -41,7 +41,7 @@ describe('the command, installed globally on Node 20', () => {
       assert.match(await user.must(`shardnet ${words}`), /^Usage: shardnet \[options\]/)
     for (const words of ['up --help', 'help up'])
       assert.match(await user.must(`shardnet ${words}`), /^Usage: shardnet up /)
-    assert.match(await user.must('kubectl-shardnet logs --help'), /^Usage: shardnet kubectl logs /)
+    assert.match(await user.must('kubectl-shardnet logs --help'), /^Usage: shardnet logs /)
     assert.deepEqual(fetchedNodes(), [])
   })
 

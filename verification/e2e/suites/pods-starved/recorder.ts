@@ -103,22 +103,28 @@ export class Recorder implements AsyncDisposable {
     ]
   }
 
-  /** The first table of the command, whose cells begin below their headings. */
+  /** The first line of the command, and the rows of facts at its end. */
   async #statusCommand(): Promise<readonly Shown[]> {
     const generation = this.#generation
     const startedAtMs = Date.now()
-    const { text } = await this.#fixture.shardnet('kubectl', 'status', 'demo', '-n', NAMESPACE)
-    const [head = '', row = ''] = text.split('\n')
-    const cell = (name: string) => /^\S+(?: \S+)*/.exec(row.slice(head.indexOf(name)))?.[0]
-    const numberIn = (name: string) => (cell(name) === undefined ? undefined : Number(cell(name)))
-    const ageSeconds = Number(/^(\d+)s$/.exec(cell('OBSERVED') ?? '')?.[1] ?? 120)
-    const state = cell('STATUS') ?? ''
+    const { text } = await this.#fixture.shardnet('status', 'demo', '--cluster', '-n', NAMESPACE)
+    const fact = (name: string) => new RegExp(`^ {2}${name} +(.*)`, 'm').exec(text)?.[1]
+    const numberIn = (name: string) => (fact(name) === undefined ? undefined : Number(fact(name)))
+    const [, minutes = 0, seconds = 120] =
+      /^(?:(\d+):)?(\d+)(?: s)? ago$/.exec(fact('Observed') ?? '') ?? []
+    const ageSeconds = 60 * Number(minutes) + Number(seconds)
+    const state = /^Testnet demo: (.*), \d+ shards? x/.exec(text)?.[1] ?? ''
     const view = {
-      ...{ source: 'kubectl shardnet status', generation, state, message: `\n${text}` },
+      ...{
+        source: 'kubectl shardnet status',
+        generation,
+        state,
+        message: text.replaceAll(/\s+/g, ' '),
+      },
       observedAtMs: startedAtMs - ageSeconds * 1_000,
-      saysCommitting: /^(Ready|Available) +True/m.test(text),
+      saysCommitting: /\b(Ready|Available)=True/.test(text),
       saysStalled: state.includes('NotCommitting'),
-      ...{ height: numberIn('HEIGHT'), rate: numberIn('TPS') },
+      ...{ height: numberIn('Height'), rate: numberIn('Committed/s') },
     }
     // The table does not say which generation it shows.
     return generation === this.#generation && !state.includes('Resharding: starting') ? [view] : []

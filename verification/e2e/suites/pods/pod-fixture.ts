@@ -114,7 +114,7 @@ export class PodFixture {
   /** Fetches the report of a LoadTest, which need not be there any more. */
   async report(loadTest: string): Promise<LoadResult> {
     await rm(join(this.folder, loadTest), { recursive: true, force: true })
-    const words = ['--from-cluster', loadTest, '--namespace', NAMESPACE, '--out', loadTest]
+    const words = ['show', loadTest, '--cluster', '--namespace', NAMESPACE, '--out', loadTest]
     const { code, text } = await this.shardnet('report', ...words)
     const result = await this.#resultIn(loadTest, text)
     assert.equal(code, exitCodeOf(result.verdict), text)

@@ -335,7 +335,15 @@ describe('a testnet of real pods', () => {
   test('is deleted, and nothing is left but results, which can be fetched and removed', async () => {
     await fixture.kubectl('delete', 'loadtests,faults', '--all', '--timeout=60s')
     await fixture.kubectl('delete', 'testnet', 'demo', '--timeout=120s')
-    const fetched = await fixture.shardnet('report', 'fetch', '-n', NAMESPACE, '--out', 'all')
+    const fetched = await fixture.shardnet(
+      'report',
+      'fetch',
+      '--cluster',
+      '-n',
+      NAMESPACE,
+      '--out',
+      'all',
+    )
     assert.match(fetched.text, /all\/light-\w+-result-\w+\/report\.html/)
     await fixture.shardnet('report', 'rm', '--cluster', '--all', '-n', NAMESPACE)
     let left: readonly string[] = []

@@ -1,0 +1,196 @@
+/** Reads and changes a Testnet, its pods and its Faults for a user's command. */
+
+import type { V1Pod } from '@kubernetes/client-node'
+import { isDeepStrictEqual } from 'node:util'
+import { problemsOfObject, servedDocument, servedStatus } from '../api/cluster-object.ts'
+import type { FaultPlan } from '../api/fault.ts'
+import { FaultStatus } from '../api/fault-status.ts'
+import type { KubernetesObject } from '../api/kubernetes-object.ts'
+import type { Wire } from '../api/schema/wire.ts'
+import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { isApiError } from '../client/api-error.ts'
+import { objectPath, RESOURCES } from '../client/resource.ts'
+import { COMPONENT, LABEL } from '../objects/labels.ts'
+import { isStale, statusAsOf } from '../plan/status/testnet-health.ts'
+import { explainRefusal, noSuchTestnet, testnetNames } from './cluster-load.ts'
+import { explainUnseen } from './operator-search.ts'
+import { ClusterError, type UserCluster } from './user-cluster.ts'
+
+/** A Testnet of a cluster, with what its operator has reported. */
+export interface ServedTestnet {
+  readonly document: Testnet
+  readonly status: TestnetStatus
+  /** The network that serves, or else the one that the document asks for. */
+  readonly network: {
+    readonly generation: number
+    readonly shards: number
+    readonly validatorsPerShard: number
+  }
+  /** Whether the status is about the present `spec`. */
+  readonly isSeen: boolean
+  /** Whether its operator has stopped observing. The status then says so. */
+  readonly isStale: boolean
+}
+
+/** A Shard of a cluster: the part of one shard that runs in one cluster. */
+export interface ServedShard {
+  readonly name: string
+  readonly status: ShardStatus
+  /** Whether its operator has stopped observing, so that the status may no longer be true. */
+  readonly isStale: boolean
+}
+
+/**
+ * Reads a Testnet; null if there is none, as in a cluster that is only a member.
+ * @throws {ClusterError} if no operator has ever seen it, or this version cannot read it.
+ */
+export async function findTestnet(
+  cluster: UserCluster,
+  name: string,
+): Promise<ServedTestnet | null> {
+  const object = await cluster.find(RESOURCES.testnets, name)
+  if (object === null) return null
+  const what = `Testnet ${name} in ${cluster.place}`
+  if (object['status'] === undefined)
+    throw new ClusterError(`No operator has seen ${what}. ${await explainUnseen(cluster)}`)
+  const document = servedDocument(object)
+  if (document?.kind !== 'Testnet')
+    throw new ClusterError(
+      `This version cannot read ${what}: ${problemsOfObject(object).join('; ')}`,
+    )
+  const status = statusAsOf(servedStatus(TestnetStatus, object), Date.now())
+  const { generation = 1, shards, validators } = status
+  const network =
+    shards && validators
+      ? { generation, shards, validatorsPerShard: validators / shards }
+      : {
+          generation,
+          shards: document.spec.shards,
+          validatorsPerShard: document.spec.validatorsPerShard,
+        }
+  const isSeen = status.observedGeneration === object.metadata.generation
+  return { document, status, network, isSeen, isStale: isStale(status, Date.now()) }
+}
+
+/** Like `findTestnet`. @throws {ClusterError} also if there is none. */
+export async function readTestnet(cluster: UserCluster, name: string): Promise<ServedTestnet> {
+  const found = await findTestnet(cluster, name)
+  if (found === null) throw noSuchTestnet(cluster, name, await testnetNames(cluster))
+  return found
+}
+
+/** The Shards of a testnet in this cluster, by generation and shard. */
+export async function listShards(cluster: UserCluster, name: string): Promise<ServedShard[]> {
+  const objects = await cluster
+    .listWhole(RESOURCES.shards, `${LABEL.testnet}=${name}`)
+    .catch((error: unknown) => {
+      throw explainRefusal(cluster, 'Shard', error)
+    })
+  return objects
+    .map((each) => ({ name: each.metadata.name, status: servedStatus(ShardStatus, each) }))
+    .map((each) => ({ ...each, isStale: isStale(each.status, Date.now()) }))
+    .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+}
+
+/**
+ * Writes the fields in which `after` differs from `before`, and leaves all others to their owners.
+ * @throws {ClusterError} when the change is refused.
+ */
+export async function editTestnet(cluster: UserCluster, before: Testnet, after: Testnet) {
+  const body = { spec: mergePatchOf(before.spec, after.spec) }
+  await cluster.patch(RESOURCES.testnets, after.metadata.name, body).catch((error: unknown) => {
+    throw explainRefusal(cluster, 'Testnet', error)
+  })
+}
+
+/** The JSON merge patch (RFC 7386) from one value to another. */
+function mergePatchOf(before: unknown, after: unknown): unknown {
+  if (!isGroup(before) || !isGroup(after)) return after ?? null
+  return Object.fromEntries(
+    Object.keys({ ...before, ...after })
+      .filter((key) => !isDeepStrictEqual(before[key], after[key]))
+      .map((key) => [key, mergePatchOf(before[key], after[key])]),
+  )
+}
+
+function isGroup(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/**
+ * The pods of a testnet's validators in this cluster.
+ * @throws {ClusterError} if there is none, with where to look instead.
+ */
+export async function validatorPods(cluster: UserCluster, name: string) {
+  const selector = `${LABEL.testnet}=${name},app.kubernetes.io/component=${COMPONENT.validator}`
+  const pods: readonly (KubernetesObject & Wire<V1Pod>)[] = await cluster.listWhole(
+    RESOURCES.pods,
+    selector,
+  )
+  if (pods.length > 0)
+    return pods.map(({ metadata, status }) => ({
+      name: metadata.name,
+      isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
+    }))
+  const { clusters = [] } = (await readTestnet(cluster, name)).status
+  const names = clusters.flatMap((each) => each.name || []).join(', ')
+  const advice = names && ` The testnet is in ${names}: select one of these with --context.`
+  throw new ClusterError(`No validator of testnet ${name} has a pod in ${cluster.place}.${advice}`)
+}
+
+/**
+ * Returns a reader of a pod's log. Its first call gives the last `lines` lines, and each later one
+ * what came since. A pod that has not started, or is gone, has none.
+ */
+export function podLogReader(cluster: UserCluster, name: string, lines: number) {
+  const path = `${objectPath(RESOURCES.pods, { namespace: cluster.namespace, name })}/log`
+  // The kubelet stamps each line with a time of fixed width, so stamps compare as text.
+  const stampOf = (line: string) => line.slice(0, line.indexOf(' '))
+  let last = ''
+  return async (): Promise<readonly string[]> => {
+    const isFirst = last === ''
+    // With no line to show, one is still read for its stamp. `sinceTime` has whole seconds.
+    const range = isFirst
+      ? { tailLines: String(Math.max(1, lines)) }
+      : { sinceTime: last.replace(/\.\d+/, '') }
+    const text = await cluster
+      .text(path, { timestamps: 'true', ...range })
+      .catch((error: unknown) => {
+        if (isApiError(error, 400) || isApiError(error, 404)) return ''
+        throw error
+      })
+    const fresh = text.split('\n').filter((line) => stampOf(line) > last)
+    last = stampOf(fresh.at(-1) ?? `${last} `)
+    return isFirst && lines === 0 ? [] : fresh.map((line) => line.slice(line.indexOf(' ') + 1))
+  }
+}
+
+/** A Fault of a cluster, with what its operator has reported. */
+export interface ServedFault {
+  readonly name: string
+  readonly plan: FaultPlan
+  /** When it was created, in Unix milliseconds. */
+  readonly createdMs: number
+  readonly status: FaultStatus
+}
+
+/** The Faults of a testnet, oldest first. */
+export async function listFaults(cluster: UserCluster, name: string): Promise<ServedFault[]> {
+  const objects = await cluster.listWhole(RESOURCES.faults, '')
+  return objects
+    .flatMap((object) => {
+      const document = servedDocument(object)
+      if (document?.kind !== 'Fault') return []
+      const { testnet, ...plan } = document.spec
+      const createdMs = Date.parse(object.metadata.creationTimestamp ?? '')
+      const status = servedStatus(FaultStatus, object)
+      return testnet === name ? { name: object.metadata.name, plan, createdMs, status } : []
+    })
+    .toSorted((a, b) => a.createdMs - b.createdMs)
+}
+
+/** Deletes a Fault, which the operator then undoes. */
+export function deleteFault(cluster: UserCluster, name: string): Promise<void> {
+  return cluster.remove(RESOURCES.faults, name)
+}
