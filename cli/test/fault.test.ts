@@ -10,6 +10,7 @@ const Faults = z.array(
   z.looseObject({ id: z.string(), state: z.string(), targets: z.array(z.string()) }),
 )
 const Status = z.looseObject({
+  shardStates: z.array(z.string()),
   validators: z.array(z.looseObject({ httpAddress: z.string(), height: z.number().nullable() })),
 })
 
@@ -40,20 +41,19 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   assert.equal(fault?.targets.length, 2)
   const heights = async () =>
     (await json(testnet, Status, ['status'])).validators.map(({ height }) => height ?? 0)
-  // Blocks whose last votes were under way may still come.
-  const seen: number[][] = []
-  const isStill = async () => {
-    const now = await heights()
-    return seen.push(now) >= 4 && seen.slice(-4).every((each) => each.join() === now.join()) && now
-  }
-  const stopped = await until('the same heights four times', isStill, { everyMs: 1_000 })
-  const [first] = (await json(testnet, Status, ['status'])).validators
+  const {
+    validators: [first],
+  } = await until('a stall', () => json(testnet, Status, ['status']), {
+    holds: ({ shardStates }) => shardStates[0] === 'stalled',
+    everyMs: 1_000,
+  })
+  const stopped = await heights()
   const metrics = await (await fetch(`http://${first?.httpAddress}/metrics`)).text()
   assert.match(metrics, /shardnet_network_link_rules\{[^}]*\} 2/)
   assert.match(metrics, /shaped_frames_total\{direction="outbound",verdict="dropped"[^}]*\} [1-9]/)
   await testnet.expect(
     'status',
-    /^0 +no quorum +◐◐[●◐]{2} +\d+ +f1\n.*^0\/1 .*fault f1 \(partition\).*fault clear/ms,
+    /^0 +stalled +◐◐[●◐]{2} +\d+ +f1\n.*^0\/1 .*fault f1 \(partition\).*fault clear/ms,
   )
   const cleared = await json(testnet, Faults, ['fault', 'clear'])
   assert.equal(cleared[0]?.state, 'cleared')

@@ -93,6 +93,11 @@ test('a rollout makes a testnet unsteady until a minute after it ends', () => {
   assert.equal(reporter.poll(6 * MINUTE_MS)['Steady'], 'True Stable')
 })
 
+test('a rollout counts from 0, since a Shard that has not seen the edit has no updated validator', () => {
+  const unaware = { ...running, isReported: false }
+  assert.equal(testnetStatus(snapshotOf([unaware, unaware], {}, 0)).state, 'Updating 0/8')
+})
+
 test('validators that come up for the first time are no rollout', () => {
   const young: ShardStatus = { readyValidators: VALIDATORS, updatedValidators: 0 }
   assert.equal(new Reporter().poll(0, young, young)['Progressing'], 'False UpToDate')
