@@ -3,7 +3,7 @@ import type { Answer } from '../../src/client/observe/index.ts'
 /** The answer of a ready validator of shard 0 with a recent block, with these changes. */
 export function answerWith(changes: Partial<Answer> = {}): Answer {
   return {
-    ...{ networkId: '0'.repeat(64) as Answer['networkId'], shards: 2, validatorsPerShard: 4 },
+    ...{ networkId: '0'.repeat(64), shards: 2, validatorsPerShard: 4 },
     ...{ id: { shard: 0, validator: 0 }, shard: 0, validator: 0, softwareVersion: '' },
     ...{ configuration: 0, reconfiguration: null, drain: null, standby: null, inherited: null },
     ...{ view: 9, committedHeight: 9, executedHeight: 9, quietMs: 900, timeoutMs: 2_000 },
