@@ -41,6 +41,7 @@ const HITS_0_2 = /^0 .*"shards": \[\s*0\s*\].*"validators": \[\s*2\s*\]/s
 const EXPORT = 'snapshot export 0/2 /dev/null'
 const CHECK = 'snapshot verify 0/2 --genesis $HASH'
 const EVM = 'load --chain evm --out out --target 127.0.0.1:1'
+const CLUSTER = '--cluster --kubeconfig config'
 const ID = '0'.repeat(64)
 
 const FAULTS = {
@@ -104,7 +105,8 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'snapshot export --name': [`${EXPORT} --name %`, SNAPSHOT],
     'snapshot verify --name': [`${CHECK} --name %`, SNAPSHOT],
     'snapshot import --name': ['snapshot import state 0/2 --name %', HAS_LOG],
-    ...inBothPlaces('open', 'TESTNET', ' --cluster --kubeconfig config', /^3 .*testnets\/one\b/s),
+    'open TESTNET': [`open % --name two ${CLUSTER}`, /^2 .*got one and two/],
+    'open --name': [`open two --name % ${CLUSTER}`, /^2 .*got two and one/],
   },
   VALIDATOR: {
     'snapshot export VALIDATOR': ['snapshot export % /dev/null', SNAPSHOT],

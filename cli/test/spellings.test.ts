@@ -19,7 +19,7 @@ const FILES = {
   key: randomBytes(32).toString('hex'),
   // The testnet that a command would take if it ignored what was typed.
   'testnets/local/testnet.json': '{}',
-  // A cluster that does not answer, so that the error names what was asked for.
+  // A kubeconfig, which `open` reads before its arguments.
   config: JSON.stringify({
     clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:1' } }],
     users: [{ name: 'a', user: { token: 'a' } }],

@@ -17,9 +17,8 @@ export function withTestnetArgument(command: Command): Command {
     .option('--name <TESTNET>', 'alternative to the TESTNET argument')
 }
 
-/** The headings under which a command's help groups its flags, in their order. */
-export const HEADINGS = {
-  common: 'Options:',
+/** The headings under which a command's help groups the less common flags. */
+const HEADINGS = {
   testnet: 'Testnet:',
   workload: 'Workload:',
   output: 'Output:',

@@ -142,7 +142,7 @@ export function faultsOfFile(file: string, set: readonly string[] | undefined) {
       withSettings(faultDocument({ testnet, ...plan }), settings, problems)?.spec ?? [],
   )
   if (problems.length > 0) throw new InputError([...new Set(problems)])
-  return specs
+  return specs.map(({ testnet, ...plan }) => ({ testnet, plan }))
 }
 
 /** The document of a fault that has no name of its own. */

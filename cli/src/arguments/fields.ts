@@ -166,8 +166,9 @@ export function withSettings<K extends Kind>(
   if (!hasProblems(found)) return found as Extract<Document, { kind: K }>
   for (const problem of found) {
     // An entry of a list of values is named like the list.
-    const paths = [problem.keys.join('.'), problem.keys.join('.').replace(/\.\d+$/, '')]
-    const typed = own.findLast(({ field }) => paths.includes(`spec.${field.keys.join('.')}`))
+    const path = problem.keys.join('.')
+    const paths = new Set([path, path.replace(/\.\d+$/, '')])
+    const typed = own.findLast(({ field }) => paths.has(`spec.${field.keys.join('.')}`))
     const label = problem.path === 'metadata.name' ? '--name' : typed?.label
     problems.push(
       label === undefined

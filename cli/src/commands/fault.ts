@@ -130,7 +130,7 @@ async function applyFaultFile(file: string, flags: NamedFlags): Promise<ExitCode
   const backend = await openForChange(flags)
   const all: FaultRow[] = []
   for (const [typed, own] of Map.groupBy(specs, ({ testnet }) => flags.name ?? testnet)) {
-    const plans = own.map(({ testnet: _, ...plan }) => plan)
+    const plans = own.map(({ plan }) => plan)
     all.push(...(await backend.inject(await backend.nameOf(typed), plans)))
   }
   return printFaults(all, flags)
