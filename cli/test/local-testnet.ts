@@ -1,4 +1,4 @@
-/** The harness of every test, chaos scenario and bench that runs a testnet on this machine. */
+/** The harness of every test and chaos scenario that runs a testnet on this machine. */
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -52,8 +52,6 @@ export interface Running {
 export interface LocalTestnetOptions {
   /** The testnet that `status` asks; `local` by default, as for the commands. */
   readonly name?: string
-  /** Where its folder is created; the system's temporary folder by default. */
-  readonly parent?: string
   /** The validator's program for `launch`, if not the real one. */
   readonly program?: string
   /** Environment variables for its commands. */
@@ -84,10 +82,10 @@ export class LocalTestnet {
   #launched: LaunchedTestnet | null = null
 
   constructor(options: LocalTestnetOptions = {}) {
-    const { name = 'local', parent = tmpdir(), env } = options
+    const { name = 'local', env } = options
     const { cacheFolder, program } = localPlace()
     this.name = name
-    this.home = mkdtempSync(join(parent, `shardnet-${name}-`))
+    this.home = mkdtempSync(join(tmpdir(), `shardnet-${name}-`))
     const home = join(this.home, 'testnets')
     this.place = { home, cacheFolder, program: options.program ?? program }
     this.env = { ...env, SHARDNET_HOME: home, INIT_CWD: this.home }

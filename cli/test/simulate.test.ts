@@ -11,7 +11,7 @@ test('start --simulate follows the manifest and the flags, and says that it is s
   const line = 'start slow.json --simulate --rate 50 --duration 3s'
   await testnet.expect(`${line} --out run --json run.json`, /^0 [^]*simulated, not measured/)
   const result = LoadResult.parse(JSON.parse(readFileSync(join(testnet.home, 'run.json'), 'utf8')))
-  assert.deepEqual(result.simulated, { shards: 2, sampledShards: 2 })
+  assert.partialDeepStrictEqual(result.simulated, { shards: 2, sampledShards: 2 })
   assert.ok(result.counts.sent > 100 && result.counts.committed === result.counts.sent)
   // The default interval would give about 90 blocks.
   assert.ok(result.shards.every(({ heightLast }) => heightLast > 5 && heightLast < 30))

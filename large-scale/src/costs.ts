@@ -33,7 +33,7 @@ export const COSTS = {
 
 /**
  * What groups of the times above are multiplied by, so that they are those of a real process
- * on the machine of the calibration (docs/reference/benchmarks.md). `--calibrate` prints the values
+ * on the machine of the calibration (docs/reference/benchmarks.md). That bench prints the values
  * that fit the machine on which it runs.
  */
 export const FACTORS = {

@@ -1,6 +1,5 @@
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import type { LoadResult } from '@shardnet/load-generator/counting'
-import { withKindWords } from '@shardnet/load-generator/schema'
 import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
 import { type LargeScalePlan, scaleOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
@@ -25,53 +24,6 @@ export function describePlan(plan: LargeScalePlan): string[] {
 
 const wholeOf = ({ wholeShards }: LargeScalePlan) =>
   wholeShards === 1 ? 'whole shard' : `${wholeShards} whole shards`
-
-/** The figures of a run, for people; `layout` names the machines of its price. */
-export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
-  const { latency, steadyState, counts, safety, cost } = result.load
-  const scale = scaleOf(result.plan)
-  const ofSample = scale > 1 ? ` in the ${wholeOf(result.plan)}` : ''
-  const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
-  return [
-    fact(
-      'committed',
-      `${committedOf(result)}, as clients count (simulated${scale > 1 ? `: ${short(scale)} times the rate${ofSample}` : ''})`,
-    ),
-    ...latency.byKind.map(({ kind, summary: { p50Ms, p99Ms } }, index, kinds) =>
-      fact(
-        index === 0 ? 'latency' : '',
-        withKindWords(`p50 ${whole(p50Ms)} ms, p99 ${whole(p99Ms)} ms`, kind, kinds),
-      ),
-    ),
-    fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
-    fact('limit', result.load.bottleneck.text),
-    ...(cost?.estimate ? [fact('price', priceText(cost.estimate, cost.pricesAsOf, layout))] : []),
-    fact(
-      'transfers',
-      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a final status${ofSample}`,
-    ),
-    fact(
-      'checks',
-      safety.kind === 'passed'
-        ? `one chain a shard, nobody halted, the supply is conserved${ofSample}`
-        : `VIOLATED: ${safety.findings.join('; ')}`,
-    ),
-    ...detailsOf(result),
-  ].map(lineOf)
-}
-
-/** The rate of the whole network as the testnet of 2018 counted it. */
-export function describeAs2018({ plan, load }: LargeScaleResult): Fact {
-  const perSecond = scaleOf(plan) * (load.counting.style2018?.perSecond ?? 0)
-  return fact('2018-style', `${whole(perSecond)}/s: not a throughput`)
-}
-
-/** Formats the network's committed transfers per second, with the confidence interval. */
-function committedOf({ load }: LargeScaleResult): string {
-  const interval = load.steadyState.committedPerSecond
-  const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
-  return `${whole(load.committedPerSecond)}/s${within}`
-}
 
 /** Returns the result with `command`, and with facts on host, settings, details and `findings`. */
 export function withFacts(
@@ -142,16 +94,6 @@ function detailsOf(result: LargeScaleResult): Fact[] {
       `${whole(result.steps)} steps, ${short(effort.processorSeconds)} s of processor time in ${short(effort.wallSeconds)} s, ${whole(effort.megabytes)} MB, trace ${result.trace}`,
     ),
   ]
-}
-
-function priceText(
-  { perHour, perMillionCommitted }: NonNullable<NonNullable<LoadResult['cost']>['estimate']>,
-  pricesAsOf: string,
-  layout: string | null,
-): string {
-  const each =
-    perMillionCommitted === null ? '' : `, $${short(perMillionCommitted)} a million committed`
-  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${pricesAsOf}, bursts not charged`
 }
 
 function useOf({ validator, plan }: LargeScaleResult): string {

@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
+import { billOfLayout, costSectionOf, priced } from '@shardnet/load-generator/cost'
 import type { LoadResult } from '@shardnet/load-generator/counting'
-import { arrivalsOf, criteriaOf, shareOf } from '@shardnet/load-generator/schema'
+import { arrivalsOf, criteriaOf, durationMs, shareOf } from '@shardnet/load-generator/schema'
 import { InputError, refusalText } from '@shardnet/node/config'
 import {
   defaultLoadTest,
   defaultTestnet,
   oneWayMs,
+  quantityAmount,
   regionOf,
   regionsOf,
   type RunDocuments,
@@ -13,6 +15,8 @@ import {
 } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
 import { type LargeScalePlan, planLargeScale, type Sites } from './plan.ts'
+
+type Spec = RunDocuments['testnet']['spec']
 
 /**
  * The fields of each `spec` that the simulation models. All others must have their defaults, so a
@@ -34,6 +38,7 @@ const MODELLED = {
     'placement.spread',
     'placement.regions',
     'placement.roundTrips',
+    'simulation',
   ],
   LoadTest: [
     'testnet',
@@ -47,11 +52,11 @@ const MODELLED = {
 }
 
 /**
- * Converts a Testnet and a LoadTest to a simulation plan, with a t3.micro for each validator.
- * @throws InputError with a line for each field that the model would ignore.
+ * Converts a Testnet and a LoadTest to a simulation plan.
+ * @throws InputError with a line for each field that the model would ignore or cannot follow.
  */
 export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScalePlan {
-  const { shards, validatorsPerShard: size, protocol, placement } = testnet.spec
+  const { shards, validatorsPerShard: size, protocol } = testnet.spec
   const { workload, arrivals, criteria } = loadTest.spec
   const [phase, ...later] = arrivalsOf(arrivals).schedule
   const { rate = 0, forMs: loadMs = 0, ...shape } = phase ?? {}
@@ -76,17 +81,14 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
     batchAgeMs,
     routing,
     certificates,
-    delayMs: 0,
     sites,
+    ...choicesOf(testnet.spec),
     ...load,
   })
-  if (sites !== undefined && placement.spread === 'Shards' && plan.wholeShards < shards) {
-    const expected =
-      'Validators in a simulation so large that it samples shards, which must be alike'
-    throw new InputError([
-      `Testnet spec.placement.spread: ${refusalText({ expected, got: 'Shards' })}`,
-    ])
-  }
+  const conflicts = conflictsOf(testnet.spec, plan)
+  if (conflicts.length > 0) throw new InputError(conflicts)
+  // A machine without a price is refused before the run.
+  costOf(testnet.spec, plan, 0)
   return {
     ...plan,
     timing: { blockIntervalMs, idleBlockIntervalMs, ...timeoutsOf(testnet.spec) },
@@ -94,6 +96,71 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
     outboxWindow,
     criteria: criteriaOf(criteria),
   }
+}
+
+/** `spec.simulation` in the units of a plan. */
+function choicesOf({ simulation = {} }: Spec) {
+  const { cores, sharedCores, warmUp, drain, places: _, ...plain } = simulation
+  return {
+    ...plain,
+    delayMs: plain.delayMs ?? 0,
+    ...(cores !== undefined && { cores: quantityAmount(cores) }),
+    ...(sharedCores !== undefined && { sharedCores: quantityAmount(sharedCores) }),
+    ...(warmUp !== undefined && { warmUpMs: durationMs(warmUp) }),
+    ...(drain !== undefined && { drainMs: durationMs(drain) }),
+  }
+}
+
+/** An error line for each field of a Testnet that does not fit the rest of its plan. */
+function conflictsOf({ placement, simulation = {} }: Spec, plan: LargeScalePlan): string[] {
+  const { shards, size, wholeShards, sharedCores, warmUpMs } = plan
+  const isSample = wholeShards < shards
+  const machines = simulation.places?.reduce((sum, place) => sum + place.machines, 0)
+  const rules: readonly (readonly [keyof typeof simulation, isBroken: boolean, string])[] = [
+    ['wholeShards', wholeShards > shards, `at most the ${shards} shards`],
+    ['wholeShards', isSample && plan.routing === 'xor', `all ${shards} shards with routing xor`],
+    ['entries', plan.entries > size, `at most the ${size} validators of a shard`],
+    ['warmUp', warmUpMs >= plan.loadMs || warmUpMs % 1_000 !== 0, 'whole seconds within the load'],
+    ['delayMs', plan.sites !== null, 'none with placement.regions'],
+    ['cores', sharedCores !== null, 'none with sharedCores'],
+    ['machine', sharedCores !== null, 'none with sharedCores'],
+    ['cores', plan.cores < 0.01, 'at least 0.01'],
+    ['sharedCores', (sharedCores ?? 1) < 0.01, 'at least 0.01'],
+    ['places', (machines ?? 0) < shards * size, `at least ${shards * size} machines`],
+  ]
+  const lines = rules
+    .filter(([field, isBroken]) => isBroken && simulation[field] !== undefined)
+    .map(([field, , expected]) => {
+      const got = JSON.stringify(field === 'places' ? machines : simulation[field])
+      return `Testnet spec.simulation.${field}: ${refusalText({ expected, got })}`
+    })
+  if (plan.sites === null || placement.spread !== 'Shards' || !isSample) return lines
+  const expected = 'Validators in a simulation that samples shards, which must be alike'
+  return [...lines, `Testnet spec.placement.spread: ${refusalText({ expected, got: 'Shards' })}`]
+}
+
+/**
+ * What a run costs on `simulation.places`, with disks and estimated traffic; null without them.
+ * @throws InputError for a machine without a price.
+ */
+export function costOf(
+  { simulation, placement: { spread } }: Spec,
+  { shards, size, loadMs, crossShare }: LargeScalePlan,
+  committedPerSecond: number,
+): LoadResult['cost'] {
+  const places = simulation?.places
+  if (places === undefined) return null
+  const load = { runMs: loadMs, committedPerSecond, crossShard: crossShare }
+  const bill = priced(billOfLayout({ places, spread, shards, validatorsPerShard: size, ...load }))
+  if (bill.kind === 'unpriced') {
+    throw new InputError(
+      bill.problems.map(({ index, field, expected, got }) => {
+        return `Testnet spec.simulation.places[${index}].${field}: ${refusalText({ expected, got })}`
+      }),
+    )
+  }
+  const cost = costSectionOf(bill, null, null)
+  return cost && { ...cost, notes: [...cost.notes, 'The surcharge for bursts is left out.'] }
 }
 
 /** The regions of validators and clients, and their delays; undefined without regions. */

@@ -69,10 +69,8 @@ export interface LargeScalePlan extends Chosen {
   readonly criteria: RunRequest['criteria']
 }
 
-/** The highest rate that a simulation accepts, in transfers per second. */
-export const RATE_MAX = 10_000_000
 /** The number of validators above which, by default, only a sample of the shards is simulated. */
-export const WHOLE_VALIDATORS_MAX = 2_000
+const WHOLE_VALIDATORS_MAX = 2_000
 /** The number of shards that a sampled simulation runs with all their validators. */
 export const SAMPLE_SHARDS = 2
 /** The largest committee that gets the block interval and the entries of a real testnet. */

@@ -87,13 +87,21 @@ export function resultOf(
   const busy = busyOf(shards.map(({ usage }) => usage))
   const checked = { name: 'checked', value: 'one chain a shard, nobody halted, the supply' }
   const windowSeconds = (plan.loadMs - plan.warmUpMs) / 1_000
+  const validator = {
+    coresMean: sum(({ usage }) => usage.coresMean) / shards.length,
+    coresMax: max(({ usage }) => usage.coresMax),
+    uplinkMbitMean: sum(({ usage }) => usage.uplinkMbitMean) / shards.length,
+    uplinkMbitMax: max(({ usage }) => usage.uplinkMbitMax),
+  }
+  const { coresMean: cores, uplinkMbitMean: uplinkMbit } = validator
+  const used = { threadShareMax: busy.thread, cores, uplinkMbit }
   const figures = {
     ...scaledToNetwork(plan, counted),
     latency: withDebitLegs(
       counted.latency,
       shards.map(({ debits }) => debits),
     ),
-    simulated: { shards: plan.shards, sampledShards: plan.wholeShards },
+    simulated: { shards: plan.shards, sampledShards: plan.wholeShards, usage: used },
     bottleneck: bottleneckOf(busy, counted),
   }
   const kind = findings.length > 0 ? 'failed' : 'passed'
@@ -102,12 +110,7 @@ export function resultOf(
     figures,
     load: loadResultOf(figures, [], { kind, findings, facts: [checked] }),
     busy,
-    validator: {
-      coresMean: sum(({ usage }) => usage.coresMean) / shards.length,
-      coresMax: max(({ usage }) => usage.coresMax),
-      uplinkMbitMean: sum(({ usage }) => usage.uplinkMbitMean) / shards.length,
-      uplinkMbitMax: max(({ usage }) => usage.uplinkMbitMax),
-    },
+    validator,
     blocksPerSecondAndShard: sum(({ usage }) => usage.blocks) / shards.length / windowSeconds,
     steps: sum(({ activity }) => activity.steps),
     skippedViews: sum(({ activity }) => activity.skippedViews),
@@ -116,11 +119,6 @@ export function resultOf(
     trace: hash('sha256', shards.map(({ trace }) => trace).join(), 'hex').slice(0, 16),
     effort: end.effort,
   }
-}
-
-/** The median latency of one kind of transfer in milliseconds; undefined if none committed. */
-export function medianMsOf({ latency }: LoadResult, kind: 'inside' | 'across'): number | undefined {
-  return latency.byKind.find((each) => each.kind === kind)?.summary.p50Ms
 }
 
 /** Scales the offered and committed rates of a sample of shards up to the whole network. */

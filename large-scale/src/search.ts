@@ -33,9 +33,6 @@ type RateRange = Pick<SearchOptions, 'rateMin' | 'rateMax' | 'precision'>
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 type Options = RunOptions & { readonly onTrial?: (trial: Trial) => void }
 
-/** Whether a run has violated an invariant. */
-export const isViolated = ({ load }: LargeScaleResult) => load.safety.kind !== 'passed'
-
 /**
  * Searches for the highest rate that meets the objective, starting at the plan's rate. It returns
  * the trial at that rate, with `search` filled in and the bottleneck of the lowest rate that was
@@ -71,7 +68,7 @@ async function runTrials(
   }
   for (let rate: number | null = firstRate; rate !== null;) {
     const run = await runTrial(rate)
-    if (isViolated(run))
+    if (run.load.safety.kind !== 'passed')
       return ended(run, { limit: 'spoilt', knee: null, endedBecause: 'An invariant was violated.' })
     const purpose = Object.values(boundsOf(state.trials)).includes(null) ? 'ramp' : 'narrow'
     state = afterTrial(state, { rate, purpose, fromMs: elapsedMs }, figuresOf(run))

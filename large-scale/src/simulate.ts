@@ -8,7 +8,7 @@ import {
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import { regionsOf, type RunDocuments } from '@shardnet/operator/api'
 import { type Fact, withFacts } from './describe.ts'
-import { planOfDocuments, resultRegionsOf } from './documents.ts'
+import { costOf, planOfDocuments, resultRegionsOf } from './documents.ts'
 import { SAMPLE_SHARDS } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
 import { searchLargeScale } from './search.ts'
@@ -43,7 +43,9 @@ export async function simulate(
   const result = await (search === null
     ? runLargeScale(planOfDocuments(documents), options)
     : simulateSearch(documents, search, options))
-  return { ...withFacts(result, facts, command).load, ...resultRegionsOf(documents) }
+  const { load } = withFacts(result, facts, command)
+  const cost = costOf(documents.testnet.spec, result.plan, load.committedPerSecond)
+  return { ...load, ...resultRegionsOf(documents), cost }
 }
 
 function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: SimulateOptions) {
@@ -52,7 +54,8 @@ function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: 
   const search = searchInRegions(asked, regions)
   // A search saturates every shard and is costly to simulate, so it samples even small networks.
   const canSample = plan.routing === 'direct' && regions?.by !== 'shard'
-  const wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards
+  const { wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards } =
+    documents.testnet.spec.simulation ?? {}
   const criteria = searchCriteria(plan.criteria, search)
   const first = { ...plan, wholeShards, criteria, rate: search.rateMin }
   return searchLargeScale(first, searchPlanOf(search).search, options)

@@ -4,12 +4,14 @@ import { LoadResult, renderReport, type Trial } from '@shardnet/load-generator'
 import { searchRequestOf, SearchSpec } from '@shardnet/load-generator/schema'
 import { InputError } from '@shardnet/node/config'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
-import { planOfDocuments, simulate } from '../src/index.ts'
+import { describePlan, planOfDocuments, simulate } from '../src/index.ts'
 
 const THREE_REGIONS = {
   spread: 'Validators',
   regions: ['aws-us-east-1', 'aws-eu-west-1', 'aws-ap-northeast-1'],
 }
+
+const MICROS = { cloud: 'aws', region: 'us-east-1', machineType: 't3.micro', machines: 8 }
 
 function documentsOf(testnet: object, loadTest: object) {
   return {
@@ -53,7 +55,49 @@ test('regions give the links their delays, and the timeouts follow from them', (
   assert.deepEqual([timing.networkDelayMs, timing.viewTimeoutMs], [300, 4_000])
 })
 
-test('whatever the model would ignore is refused by name', () => {
+test('spec.simulation sets the machines, the links and the sample', () => {
+  const planWith = (simulation: object) =>
+    planOfDocuments(documentsOf({ shards: 6, simulation }, {}))
+  const plain = { uplinkMbit: 9, delayMs: 200, wholeShards: 3, entries: 2 }
+  const plan = planWith({ ...plain, cores: '250m', warmUp: '4s', drain: '2m' })
+  assert.partialDeepStrictEqual(plan, { ...plain, cores: 0.25, warmUpMs: 4_000, drainMs: 120_000 })
+  assert.equal(plan.timing.networkDelayMs, 400)
+  const baseline = planWith({ machine: 't3.micro-baseline' })
+  assert.partialDeepStrictEqual(baseline, { cores: 0.2, uplinkMbit: 64, delayMs: 0 })
+  assert.partialDeepStrictEqual(planWith({ sharedCores: 12 }), { sharedCores: 12, cores: 0.5 })
+})
+
+test('the result is that of any load, says that it is a sample, and has the price of its places', async () => {
+  const arrivals = { schedule: [{ rate: 120, for: '2s' }] }
+  const simulation = { wholeShards: 2, places: [{ ...MICROS, machines: 30, diskGigabytes: 0 }] }
+  const documents = documentsOf({ shards: 6, simulation }, { arrivals })
+  assert.match(describePlan(planOfDocuments(documents)).join(), /^SIMULATED BY SAMPLING: 6 x 4/)
+  const made = await simulate(documents, { command: 'the command', workers: 1 })
+  const result = LoadResult.parse(JSON.parse(JSON.stringify(made)))
+  const { simulated, configuration, cost, committedPerSecond } = result
+  assert.partialDeepStrictEqual(simulated, { shards: 6, sampledShards: 2 })
+  assert.partialDeepStrictEqual(configuration, { shards: 6, command: 'the command' })
+  assert.ok(Math.abs(result.offeredPerSecond - 120) < 40 && result.counts.sent < 120)
+  assert.match(renderReport(result), /simulated, not measured[^]*2 of 6 shards were simulated/)
+  // Amazon's list price is $0.0104 an hour.
+  assert.equal(cost?.estimate?.perHour.toFixed(4), (30 * 0.0104).toFixed(4))
+  const perMillion = (1e6 * 30 * 0.0104) / (3_600 * committedPerSecond)
+  assert.equal(cost.estimate.perMillionCommitted?.toFixed(4), perMillion.toFixed(4))
+})
+
+test('a search finds the rate that an uplink allows', async () => {
+  // One entry sends 3 x 168 bytes for each transfer: 1 Mbit/s are fewer than 248 a second.
+  const simulation = { entries: 1, uplinkMbit: 1, delayMs: 50 }
+  const protocol = { blockIntervalMs: 300, batchAgeMs: 150, viewTimeoutMs: 3_000 }
+  const documents = documentsOf({ shards: 1, protocol, simulation }, {})
+  const search = searchRequestOf(SearchSpec.parse({ rateMin: 140, p50Max: '1h' }))
+  const result = await simulate(documents, { command: '', search })
+  const rate = result.search?.knee?.value ?? 0
+  assert.ok(rate > 190 && rate < 265, `${rate}/s`)
+  assert.deepEqual([result.counts.lost, result.bottleneck.kind, result.cost], [0, 'network', null])
+})
+
+test('whatever the model would ignore or cannot follow is refused by name', () => {
   const cases: readonly (readonly [string, object, object])[] = [
     ['protocol.reconfiguration', { protocol: { reconfiguration: { every: '20s' } } }, {}],
     ['protocol.epochBlocks', { protocol: { epochBlocks: 50 } }, {}],
@@ -62,6 +106,25 @@ test('whatever the model would ignore is refused by name', () => {
     [
       'placement.spread',
       { shards: 30, validatorsPerShard: 100, placement: { regions: ['aws-us-east-1'] } },
+      {},
+    ],
+    ['simulation.wholeShards', { simulation: { wholeShards: 3 } }, {}],
+    [
+      'simulation.wholeShards',
+      { protocol: { routing: 'xor' }, simulation: { wholeShards: 1 } },
+      {},
+    ],
+    ['simulation.entries', { simulation: { entries: 5 } }, {}],
+    ['simulation.warmUp', { simulation: { warmUp: '30s' } }, {}],
+    ['simulation.warmUp', { simulation: { warmUp: '1500ms' } }, {}],
+    ['simulation.delayMs', { placement: THREE_REGIONS, simulation: { delayMs: 5 } }, {}],
+    ['simulation.cores', { simulation: { cores: 0 } }, {}],
+    ['simulation.cores', { simulation: { cores: 1, sharedCores: 2 } }, {}],
+    ['simulation.machine', { simulation: { machine: 't3.micro', sharedCores: 2 } }, {}],
+    ['simulation.places', { simulation: { places: [{ ...MICROS, machines: 7 }] } }, {}],
+    [
+      'simulation.places[0].region',
+      { simulation: { places: [{ ...MICROS, region: 'moon' }] } },
       {},
     ],
     ['workload.deals', {}, { workload: { deals: '20%' } }],
@@ -102,7 +165,7 @@ test('a search in regions samples shards, has a limit that follows them, and no 
   const documents = documentsOf({ shards: 4, placement: THREE_REGIONS }, {})
   const search = searchRequestOf(SearchSpec.parse({ rateMin: 100, rateMax: 101, trial: '9s' }))
   const result = LoadResult.parse(await simulate(documents, { command: '', search }))
-  assert.deepEqual(result.simulated, { shards: 4, sampledShards: 2 })
+  assert.partialDeepStrictEqual(result.simulated, { shards: 4, sampledShards: 2 })
   assert.deepEqual([result.search?.objective.p99MaxMs, result.search?.knee?.value], [4_300, 101])
   assert.ok(Math.abs(result.offeredPerSecond - 101) < 20, `${result.offeredPerSecond}/s`)
   const { members, pairs = [] } = result.regions ?? {}

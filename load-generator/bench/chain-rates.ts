@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import { type ChainTarget, withNetwork } from '../src/runs/connect.ts'
 import { driverOf, engineOptionsOf } from '../src/runs/session.ts'
 import type { Chain } from '../src/drivers/chain/chain.ts'
@@ -9,39 +8,16 @@ import type { LoadFigures } from '../src/result/result.ts'
 /** Calls per JSON-RPC batch: enough to make HTTP cheap. The nodes must allow that many. */
 const CALLS_MAX = 250
 const POLL_MS = 50
-const SIGNATURES = 10_000
-
-const loadSigning = () => import('../src/drivers/evm/signing.ts')
 
 /** Returns the EVM address of a private key that is given in hexadecimal. */
 export async function evmAddressOf(key: string): Promise<string> {
-  const { Key, parseSecret } = await loadSigning()
+  const { Key, parseSecret } = await import('../src/drivers/evm/signing.ts')
   return new Key(parseSecret(key), 1).address
 }
 
 /** Prepares token transfers on the EVM chain at this URL; see `Erc20Load.prepare`. */
 export async function loadErc20(url: string, signal: AbortSignal) {
   return (await import('./erc20-load.ts')).Erc20Load.prepare(url, signal)
-}
-
-/** Measures how many EIP-1559 transfers are encoded, signed and hashed per CPU second. */
-export async function measureEvmSigning(): Promise<{ perSecond: number; signer: string }> {
-  const { Key, signerName } = await loadSigning()
-  const key = new Key(randomBytes(32), 1)
-  const draft = {
-    to: key.address,
-    value: 1n,
-    gas: 21_000n,
-    fee: { cap: 10n ** 10n, tip: 10n ** 9n },
-  }
-  const signAll = (): number => {
-    const before = process.cpuUsage()
-    for (let nonce = 0; nonce < SIGNATURES; nonce++) key.sign(draft, nonce)
-    const { user, system } = process.cpuUsage(before)
-    return (SIGNATURES * 1e6) / (user + system)
-  }
-  signAll() // V8 compiles meanwhile.
-  return { perSecond: signAll(), signer: signerName }
 }
 
 /**

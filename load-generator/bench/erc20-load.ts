@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { must } from '@shardnet/protocol/primitives'
 import { driverOf, engineOptionsOf, type Session } from '../src/runs/session.ts'
 import { ALONE } from '../src/runs/team.ts'
@@ -13,19 +12,16 @@ import type { LoadFigures } from '../src/result/result.ts'
 const LOAD = { spec: { kind: 'evm', profile: 'erc20' }, seed: 1 } as const
 /** The senders are funded for this load, which exceeds all runs on one chain together. */
 const FUNDED = { process: 'constant', schedule: [{ rate: 10_000, forMs: 100_000 }] } as const
-const HEADERS = { 'content-type': 'application/json' }
 
 type Run = Pick<EngineOptions, 'criteria' | 'onProgress'> & { readonly forMs: number }
 
 /** Token transfers on one EVM chain, with the senders and the driver of `load --profile erc20`. */
 export class Erc20Load implements Disposable {
-  readonly #url: string
   readonly #endpoint: Endpoint
   readonly #session: Session
   readonly #signal: AbortSignal
 
-  private constructor(url: string, endpoint: Endpoint, session: Session, signal: AbortSignal) {
-    this.#url = url
+  private constructor(endpoint: Endpoint, session: Session, signal: AbortSignal) {
     this.#endpoint = endpoint
     this.#session = session
     this.#signal = signal
@@ -46,7 +42,7 @@ export class Erc20Load implements Disposable {
         { arrivals: FUNDED, runs: 1 },
         ALONE,
       )
-      return new Erc20Load(url, endpoint, must(session, 'the chain has a session'), signal)
+      return new Erc20Load(endpoint, must(session, 'the chain has a session'), signal)
     } catch (error) {
       endpoint.close()
       throw error
@@ -68,26 +64,6 @@ export class Erc20Load implements Disposable {
       ...{ ...run, ...engineOptionsOf(LOAD, session), signal: this.#signal, drainMsMax: 0 },
       arrivals: { process: 'constant', schedule: [{ rate, forMs }] },
     })
-  }
-
-  /** The times in ms that Poisson arrivals of `eth_sendRawTransactionSync` take, in their order. */
-  async timeReceipts(rate: number, forMs: number): Promise<number[]> {
-    const signed = await this.#sign(Math.ceil((rate * forMs) / 1_000))
-    let dueMs = performance.now()
-    const calls = signed.map(async ({ wire }) => {
-      dueMs -= (1_000 * Math.log(1 - Math.random())) / rate
-      await delay(dueMs - performance.now(), undefined, { signal: this.#signal })
-      const sentMs = performance.now()
-      const call = { jsonrpc: '2.0', id: 1, method: 'eth_sendRawTransactionSync', params: [wire] }
-      const request = { method: 'POST', headers: HEADERS, body: JSON.stringify(call) }
-      // An endpoint has few connections, and calls that wait for a receipt would queue for them.
-      const response = await fetch(this.#url, request)
-      const answer = await response.text()
-      if (!answer.includes('"status":"0x1"'))
-        throw new LoadError('unreachable', `A transfer got HTTP ${response.status}: ${answer}`)
-      return performance.now() - sentMs
-    })
-    return Promise.all(calls)
   }
 
   [Symbol.dispose](): void {

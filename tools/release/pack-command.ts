@@ -16,6 +16,7 @@ import { commonFields, type PackOptions, writePackage } from './npm-archive.ts'
  * against the sources.
  */
 const READ_AT_RUN_TIME = [
+  'benchmarks/*.yaml',
   'charts/shardnet-monitoring/generated/{alerts,recording-rules}.yaml',
   'load-generator/src/report/*.{css,js}',
   'native/addon/linux-x64.node',

@@ -54,7 +54,14 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
   },
   simulator: {
-    tests: { files: ['verification/simulator/test'], atOnce: CORES },
+    tests: {
+      files: [
+        'verification/simulator/test',
+        'large-scale/test/slow',
+        'verification/bench/test/calibration.test.ts',
+      ],
+      atOnce: CORES,
+    },
     seeds: {
       ...simulation('--seeds', 2_000, 50_000),
       short: { command: 'npm run sim -- --seeds 200' },

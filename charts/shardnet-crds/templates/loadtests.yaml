@@ -633,7 +633,7 @@ spec:
                             type: integer
                             description: Transactions per second, over all shards.
                             minimum: 1
-                            maximum: 1000000
+                            maximum: 10000000
                             format: int32
                           for:
                             type: string
@@ -649,7 +649,7 @@ spec:
                             type: integer
                             description: "A ramp: the rate goes evenly from `rate` to this one."
                             minimum: 1
-                            maximum: 1000000
+                            maximum: 10000000
                             format: int32
                           steps:
                             type: integer
@@ -674,7 +674,7 @@ spec:
                                 type: integer
                                 description: Transactions per second during a burst.
                                 minimum: 1
-                                maximum: 1000000
+                                maximum: 10000000
                                 format: int32
                               every:
                                 type: string
@@ -756,14 +756,14 @@ spec:
                       description: Rate of the first trial.
                       default: 100
                       minimum: 1
-                      maximum: 1000000
+                      maximum: 10000000
                       format: int32
                     rateMax:
                       type: integer
                       description: Highest rate of a trial.
                       default: 1000000
                       minimum: 1
-                      maximum: 1000000
+                      maximum: 10000000
                       format: int32
                     trial:
                       type: string

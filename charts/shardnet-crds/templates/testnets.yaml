@@ -189,9 +189,12 @@ spec:
                   optionalOldSelf: true
                   message: shards x accountsPerShard x balance may be 9007199254740991 at most
                   fieldPath: .genesis.balance
-                - rule: self.shards * self.validatorsPerShard <= 65536
-                  message: shards x validatorsPerShard may be 65536 at most
+                - rule: has(self.simulation) || self.shards * self.validatorsPerShard <= 65536
+                  message: shards x validatorsPerShard may be 65536 at most, except in a simulation
                   fieldPath: .shards
+                - rule: "!has(self.simulation)"
+                  message: "no simulation in a cluster: it runs with `shardnet start --simulate`"
+                  fieldPath: .simulation
               properties:
                 shards:
                   type: integer
@@ -1548,6 +1551,124 @@ spec:
                       message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a duration above zero
+                simulation:
+                  type: object
+                  description: Machines, links and sampling of a run with --simulate. A real testnet refuses the field.
+                  properties:
+                    machine:
+                      type: string
+                      description: Machine of each validator. The default t3.micro always bursts, with 2 cores and 5000 Mbit/s; its baseline
+                        has 0.2 and 64.
+                      enum:
+                        - t3.micro
+                        - t3.micro-baseline
+                    cores:
+                      description: Cores of each validator, instead of the machine’s.
+                      maxLength: 20
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                        - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                          message: a quantity such as "500m", "512Mi" or "10Gi"
+                    sharedCores:
+                      description: Cores of one machine that all validators share, instead of cores of their own.
+                      maxLength: 20
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                        - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                          message: a quantity such as "500m", "512Mi" or "10Gi"
+                    uplinkMbit:
+                      type: integer
+                      description: Mbit/s of each validator, instead of the machine’s.
+                      minimum: 1
+                      maximum: 100000
+                      format: int32
+                    delayMs:
+                      type: integer
+                      description: Mean one-way delay between validators; 0 by default. Not with placement.regions.
+                      minimum: 0
+                      maximum: 10000
+                      format: int32
+                    wholeShards:
+                      type: integer
+                      description: Shards that are simulated with all their validators; stand-ins replace the others. By default all, but two
+                        in a search and above 2000 validators.
+                      minimum: 1
+                      maximum: 1024
+                      format: int32
+                    entries:
+                      type: integer
+                      description: Validators of a shard that clients send to. By default as in a real load up to 16 validators, and above
+                        that 4 or what the rate needs.
+                      minimum: 1
+                      maximum: 512
+                      format: int32
+                    warmUp:
+                      type: string
+                      description: Unmeasured beginning of the load, in whole seconds; a third of it by default.
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                          message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                    drain:
+                      type: string
+                      description: Longest wait for open transfers after the load; 60s by default.
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                          message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                    places:
+                      type: array
+                      description: Cloud machines on which the run is priced. They change no simulated figure.
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - cloud
+                          - region
+                          - machineType
+                          - machines
+                        properties:
+                          cloud:
+                            type: string
+                            description: Cloud of the machines.
+                            enum:
+                              - aws
+                              - gcp
+                              - azure
+                          region:
+                            type: string
+                            description: Region as that cloud names it, such as us-east-1.
+                            maxLength: 64
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[A-Za-z0-9][-_.A-Za-z0-9]*$")
+                                message: a short name of a region, such as "aws-us-east-1"
+                          machineType:
+                            type: string
+                            description: Machine type as that cloud names it.
+                            maxLength: 64
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[-\\w.]+$")
+                                message: a machine type, such as "t3.micro"
+                          machines:
+                            type: integer
+                            description: Number of machines.
+                            minimum: 1
+                            maximum: 1000000
+                            format: int32
+                          purchase:
+                            type: string
+                            description: Which price applies.
+                            default: onDemand
+                            enum:
+                              - onDemand
+                              - spot
+                          diskGigabytes:
+                            type: integer
+                            description: Disk of each machine.
+                            default: 8
+                            minimum: 0
+                            maximum: 100000
+                            format: int32
             status:
               type: object
               description: Observed state, written only by the operator.

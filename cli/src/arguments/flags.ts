@@ -46,6 +46,7 @@ export interface DocumentFlags {
   readonly file?: string
   readonly slo?: string
   readonly search?: boolean
+  readonly simulate?: boolean
   /** The arguments of `--set`. */
   readonly set?: readonly string[]
   /** Whether the documents may go to Kubernetes. `placement.clusters` is then not emulated. */
@@ -71,7 +72,9 @@ export function readRun(
   const settings = parseSettings(flags.set, ['Testnet', 'LoadTest'], problems)
   const testnet = testnetWith(base.testnet, flags, settings, problems)
   const loadTest = loadTestWith(base.loadTest, flags, settings, problems)
-  if (loadTest !== null && hasLocalFiles(loadTest, flags))
+  // The model has no load generator, whose limits these are.
+  const isSimulated = flags.simulate === true || testnet?.spec.simulation !== undefined
+  if (loadTest !== null && !isSimulated && hasLocalFiles(loadTest, flags))
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest !== null && testnet !== null)
     problems.push(...regionProblems(loadTest, testnet.spec.placement.regions))
@@ -176,6 +179,7 @@ function testnetWith(
     ...flag('--regions', 'placement.regions', flags.regions === 'off' ? undefined : flags.regions),
     ...flag('--evm', 'genesis.evm', flags.evm ? { ...base.spec.genesis.evm } : undefined),
     ...flag('--evm-chains', 'genesis.evm.chains', flags.evmChains),
+    ...flag('--simulate', 'simulation', flags.simulate ? { ...base.spec.simulation } : undefined),
   ]
   return withSettings(document, [...ofFlags, ...settings], problems)
 }

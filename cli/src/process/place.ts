@@ -9,6 +9,9 @@ import { flagProblem, InputError } from './input-error.ts'
 /** Absolute path of the clone, or of the installed package. */
 export const PROJECT_ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 
+/** The manifests of the benchmarks page. */
+export const BENCHMARKS_FOLDER = join(PROJECT_ROOT, 'benchmarks')
+
 interface Manifest {
   readonly version: string
   /** The npm workspaces. They are absent in the published package. */

@@ -107,9 +107,10 @@ function isFull({ kind }: LoadResult['bottleneck']): boolean {
 }
 
 /** A result has a cost only if the user has given prices. */
-function costRows({ cost, search }: LoadResult): readonly (readonly string[])[] {
-  if (!cost?.actual) return []
-  const { run, perHour } = cost.actual
+function costRows({ cost, search, simulated }: LoadResult): readonly (readonly string[])[] {
+  const priced = simulated === undefined ? cost?.actual : cost?.estimate
+  if (!priced) return []
+  const { run, perHour } = priced
   return [
     [
       'Cost',

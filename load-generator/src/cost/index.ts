@@ -9,7 +9,7 @@ export {
   type PricedBill,
   type PriceProblem,
 } from './cost.ts'
-export { billOfLayout, Layout } from './layout.ts'
+export { billOfLayout, type Layout } from './layout.ts'
 export { PRICES_AS_OF } from './price-table.ts'
 export { estimatedTraffic, type PlaceOf } from './traffic.ts'
 export type { RunPrices } from './run-cost.ts'

@@ -1,77 +1,50 @@
 import { must } from '@shardnet/protocol/primitives'
-import { z } from 'zod'
-import { checkedDurationMs, Duration } from '../common/duration.ts'
 import type { Bill, MachineGroup } from './cost.ts'
 import { estimatedTraffic } from './traffic.ts'
 
-const Place = z.strictObject({
-  cloud: z.string().min(1).describe('aws, gcp or azure.'),
-  region: z.string().min(1),
-  machineType: z.string().min(1),
-  machines: z.int().min(1).max(1_000_000),
-  purchase: z.enum(['onDemand', 'spot']).default('onDemand'),
-  diskGigabytes: z.int().min(0).max(100_000).default(8).describe('Disk of each machine.'),
-  pricePerHour: z.number().min(0).optional().describe('Of one machine, where the table has none.'),
-})
+/** The length of a transfer with one payee. */
+const TRANSFER_BYTES = 168
 
-/**
- * Schema of a `Layout` document: machines in cloud regions and their load, for a cost estimate
- * only.
- */
-export const Layout = z.strictObject({
-  kind: z.literal('Layout'),
-  name: z.string().min(1).max(100),
-  places: z.array(Place).min(1).max(1_000),
-  shards: z.int().min(1).max(10_000),
-  validators: z.int().min(4).max(10_000_000).describe('Of all shards together.'),
-  spread: z
-    .enum(['Shards', 'Validators'])
-    .default('Shards')
-    .describe('Whether a shard lies in one place, or over all of them.'),
-  for: Duration.describe('How long the machines are there.'),
-  committedPerSecond: z.number().min(0).optional(),
-  crossShard: z.number().min(0).max(1).default(0.3),
-  transactionBytes: z.int().min(1).max(100_000).default(168),
-})
-export type Layout = z.infer<typeof Layout>
+/** Machines in cloud regions and the transfers that they commit, for a cost estimate. */
+export interface Layout {
+  readonly places: readonly (Omit<MachineGroup, 'place' | 'count' | 'pricePerHour'> & {
+    readonly machines: number
+  })[]
+  readonly shards: number
+  readonly validatorsPerShard: number
+  /** Whether a shard lies in one place, or over all of them. */
+  readonly spread: 'Shards' | 'Validators'
+  readonly runMs: number
+  readonly committedPerSecond: number
+  /** The share of transfers to another shard, from 0 to 1. */
+  readonly crossShard: number
+}
 
 /**
  * The bill of a layout, with estimated traffic. Places get validators in proportion to their
  * machines.
  */
 export function billOfLayout(layout: Layout): Bill {
-  const runMs = checkedDurationMs(layout.for)
-  const machines = layout.places.map((place, index): MachineGroup => ({
-    place: `${index + 1}: ${place.cloud} ${place.region}`,
-    cloud: place.cloud,
-    region: place.region,
-    machineType: place.machineType,
-    purchase: place.purchase,
-    count: place.machines,
-    diskGigabytes: place.diskGigabytes,
-    pricePerHour: place.pricePerHour ?? null,
-  }))
-  const committed =
-    layout.committedPerSecond === undefined ? null : (layout.committedPerSecond * runMs) / 1_000
-  const validatorsPerShard = Math.max(4, Math.round(layout.validators / layout.shards))
-  const traffic =
-    committed === null
-      ? []
-      : estimatedTraffic({
-          shards: layout.shards,
-          validatorsPerShard,
-          placeOf: placesByMachines(machines, layout, validatorsPerShard),
-          committed,
-          transactionBytes: layout.transactionBytes,
-          crossShard: layout.crossShard,
-        })
+  const { shards, validatorsPerShard, runMs, crossShard } = layout
+  const machines = layout.places.map(({ machines: count, ...place }, index): MachineGroup => {
+    const name = `${index + 1}: ${place.cloud} ${place.region}`
+    return { ...place, place: name, count, pricePerHour: null }
+  })
+  const committed = (layout.committedPerSecond * runMs) / 1_000
+  const traffic = estimatedTraffic({
+    shards,
+    validatorsPerShard,
+    placeOf: placesByMachines(machines, layout),
+    committed,
+    transactionBytes: TRANSFER_BYTES,
+    crossShard,
+  })
   return { machines, traffic, runMs, committed }
 }
 
 function placesByMachines(
   machines: readonly MachineGroup[],
-  { spread, shards }: Layout,
-  validatorsPerShard: number,
+  { spread, shards, validatorsPerShard }: Layout,
 ): (shard: number, validator: number) => string {
   const total = machines.reduce((sum, { count }) => sum + count, 0)
   const at = (share: number): string => {

@@ -1,7 +1,9 @@
 import { z } from 'zod'
 import { count } from './shapes.ts'
 
-/** The schema of `simulated`, which only simulated results have: total and sampled shards. */
+const amount = z.number().min(0)
+
+/** The schema of `simulated`, which only simulated results have. */
 export const Simulated = z
   .strictObject({
     shards: count.describe('The shards of the whole network.'),
@@ -12,6 +14,13 @@ export const Simulated = z
         'Every other count and rate is that of the sample: `counts`, `counting`, `series`, ' +
         '`shards`, and the trends and batches of `steadyState`.',
     ),
+    usage: z
+      .strictObject({
+        threadShareMax: amount.describe('Share of the time that the busiest main thread worked.'),
+        cores: amount.describe('Cores that a validator used, on average.'),
+        uplinkMbit: amount.describe('Mbit/s that a validator sent, on average.'),
+      })
+      .describe('What the modelled machines did after the warm-up.'),
   })
   .describe(
     'A large-scale simulation: real code of validators on modelled machines, in simulated time.',

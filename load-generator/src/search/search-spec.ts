@@ -1,12 +1,12 @@
 import { z } from 'zod'
 import type { Criteria } from '../analysis/criteria.ts'
 import { checkedDurationMs, Duration } from '../common/duration.ts'
+import { RATE_MAX } from '../workload/arrivals/arrivals.ts'
 import { DEFAULT_OVERLOAD, type OverloadPlan } from './overload.ts'
 import type { SearchOptions } from './search.ts'
 
 /** The minimum length of a search trial; a shorter one is too short for the steady-state test. */
 export const TRIAL_MS_MIN = 8_000
-const RATE_MAX = 1_000_000
 /** The p99 latency objective of a search that names none. */
 export const P99_MAX = '2s'
 /**
@@ -21,7 +21,7 @@ const COMMITTED_SHARE_MIN = 0.98
 /** Schema of `spec.search` of a `LoadTest`: a search for the highest sustainable rate. */
 export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
-  rateMax: z.int().min(1).max(RATE_MAX).default(RATE_MAX).describe('Highest rate of a trial.'),
+  rateMax: z.int().min(1).max(RATE_MAX).default(1_000_000).describe('Highest rate of a trial.'),
   trial: Duration.default('15s').describe(
     'How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.',
   ),

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Cost } from '../../src/result/cost-shape.ts'
 import { costSectionOf, priced, type Bill, type MachineGroup } from '../../src/cost/cost.ts'
-import { billOfLayout, Layout } from '../../src/cost/layout.ts'
+import { billOfLayout, type Layout } from '../../src/cost/layout.ts'
 import { priceSources, regionPrices } from '../../src/cost/price-table.ts'
 import { estimatedTraffic, measuredTraffic } from '../../src/cost/traffic.ts'
 import type { Reading, ValidatorReading } from '../../src/resources/reading.ts'
@@ -190,41 +189,18 @@ test('measured egress follows what validators say they sent, by purpose', () => 
 })
 
 test('a layout becomes a bill, and a bill the section of a result', () => {
-  const layout = Layout.parse({
-    kind: 'Layout',
-    name: 'two',
-    shards: 2,
-    validators: 8,
-    for: '1h',
-    committedPerSecond: 1_000,
+  const each = { machines: 4, purchase: 'onDemand', diskGigabytes: 8 } as const
+  const layout: Layout = {
+    ...{ shards: 2, validatorsPerShard: 4, spread: 'Shards', runMs: HOUR },
+    ...{ committedPerSecond: 1_000, crossShard: 0.3 },
     places: [
-      { cloud: 'aws', region: 'us-east-1', machineType: 't3.medium', machines: 4 },
-      { cloud: 'gcp', region: 'europe-west4', machineType: 'e2-standard-2', machines: 4 },
+      { cloud: 'aws', region: 'us-east-1', machineType: 't3.medium', ...each },
+      { cloud: 'gcp', region: 'europe-west4', machineType: 'e2-standard-2', ...each },
     ],
-  })
+  }
   const section = costSectionOf(priced(billOfLayout(layout)), null, null)
   assert.ok(section !== null)
   assert.deepEqual(Cost.parse(section), section)
   assert.equal(section.estimate?.machinesPerHour.toFixed(5), (4 * 0.0416 + 4 * 0.07377).toFixed(5))
   assert.equal(section.egress.length, 2, 'one link each way')
-})
-
-test('the layout of 2018: 42,000 machines in eleven regions have a price', () => {
-  const file = new URL('../../../operator/examples/layout-2018.yaml', import.meta.url)
-  const text = readFileSync(file, 'utf8')
-  assert.equal(text.match(/cloud: /g)?.length, 11)
-  const machines = [
-    ...text.matchAll(/cloud: (\w+), region: ([\w-]+), machineType: ([\w.]+), machines: (\d+)/g),
-  ].map(([, cloud = '', region = '', machineType = '', count = '0']) =>
-    group({ place: region, cloud, region, machineType, count: Number(count) }),
-  )
-  assert.equal(
-    machines.reduce((sum, { count }) => sum + count, 0),
-    42_000,
-  )
-  const { figures } = pricedBill({ machines })
-  assert.ok(
-    figures.machinesPerHour > 400 && figures.machinesPerHour < 600,
-    `${figures.machinesPerHour}`,
-  )
 })

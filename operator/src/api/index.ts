@@ -14,7 +14,7 @@ export {
   problemText,
   type Sourced,
 } from './parse-documents.ts'
-export { quantityBytes } from './schema/quantity.ts'
+export { quantityAmount, quantityBytes } from './schema/quantity.ts'
 export {
   oneWayMs,
   regionOf,

@@ -7,7 +7,7 @@ import { type FieldProblem, problemAt } from './schema/problem.ts'
 import { nearestNames, parseRoundTrips, type RoundTripTable } from './round-trip-table.ts'
 import { type Testnet, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 
-type Spec = Pick<Testnet['spec'], 'placement' | 'protocol'>
+type Spec = Pick<Testnet['spec'], 'placement' | 'protocol' | 'simulation'>
 
 /** The regions of a testnet. Other functions name a region by its index in `names`. */
 export interface Regions {
@@ -76,11 +76,11 @@ export function oneWayMs({ roundTripsMs }: Regions, from: number, to: number): n
  * trip and the view timeout is the idle interval + 10 Δ, but neither is below the default of a
  * genesis.
  */
-export function timeoutsOf({ placement, protocol }: Spec): {
+export function timeoutsOf({ placement, protocol, simulation }: Spec): {
   readonly networkDelayMs: number
   readonly viewTimeoutMs: number
 } {
-  const roundTripsMs = regionsOf(placement)?.roundTripsMs.flat() ?? []
+  const roundTripsMs = regionsOf(placement)?.roundTripsMs.flat() ?? [2 * (simulation?.delayMs ?? 0)]
   const { networkDelayMs = Math.ceil(Math.max(DEFAULT_PROTOCOL.networkDelayMs, ...roundTripsMs)) } =
     protocol
   const neededMs = Math.min(VIEW_TIMEOUT_MS_MAX, protocol.idleBlockIntervalMs + 10 * networkDelayMs)

@@ -18,8 +18,9 @@ import {
 } from './schema/field.ts'
 import { Metadata } from './metadata.ts'
 import { objectName, PodFields } from './pod.ts'
+import { Simulation } from './simulation.ts'
 
-/** Upper limit of validators in one testnet. */
+/** Upper limit of validators in a testnet that is not simulated. */
 export const VALIDATORS_MAX = 65_536
 
 /** Upper limit of `protocol.viewTimeoutMs`, as in a genesis. */
@@ -202,6 +203,9 @@ const TestnetSpec = z.strictObject({
     .describe(
       'Time without a committed transaction after which the network and its ledger are removed. A resharding suspends it.',
     ),
+  simulation: Simulation.optional().describe(
+    'Machines, links and sampling of a run with --simulate. A real testnet refuses the field.',
+  ),
 })
 
 /**

@@ -33,6 +33,7 @@ import {
   refuseOldData,
   refuseSharedProcess,
   refuseShortEpochs,
+  refuseSimulation,
   refuseSmallDisks,
 } from './refuse-change.ts'
 import { killTestnet, STOPPING } from './take-down.ts'
@@ -124,6 +125,7 @@ export function refuseDocument(
   mode: LaunchOptions['mode'],
   origin?: LaunchOptions['origin'],
 ): void {
+  refuseSimulation(document)
   refuseSmallDisks(document, [], origin)
   refuseSharedProcess(document, mode)
   if (document.spec.paused)

@@ -38,6 +38,13 @@ export function refuseChange(before: Testnet, after: Testnet): void {
   throw new LocalError('unsupported', [...problems.map(problemLine), ...hint].join('\n'))
 }
 
+/** @throws {LocalError} for the document of a simulation, which has no limit on its size. */
+export function refuseSimulation({ spec }: Testnet): void {
+  if (spec.simulation === undefined) return
+  const message = 'spec.simulation: expected none without --simulate, got one'
+  throw new LocalError('unsupported', message)
+}
+
 /** @throws {LocalError} when one process would hold keys that no dealer is to know. */
 export function refuseSharedProcess({ spec }: Testnet, mode: Mode | 'bySize' | undefined): void {
   if (mode !== 'dense' || spec.genesis.keys !== 'Distributed') return

@@ -17,6 +17,7 @@ import {
   refuseChange,
   refuseSharedProcess,
   refuseShortEpochs,
+  refuseSimulation,
   refuseSmallDisks,
 } from './refuse-change.ts'
 import { replaceableIn, spareOf } from './replace-validator.ts'
@@ -97,6 +98,7 @@ export class Supervisor {
    */
   apply(document: Testnet, drainTimeoutMs: number | null): void {
     if (this.#isEnding) throw new LocalError('notRunning', 'The testnet is being taken down.')
+    refuseSimulation(document)
     refuseChange(this.#state.document, document)
     refuseSharedProcess(document, this.#state.mode)
     refuseShortEpochs(document, this.#state.generations)

@@ -151,6 +151,7 @@ test('an edit is refused exactly where it would begin another network', () => {
     paused: true,
     ttl: '1h',
     idleAfter: '1h',
+    simulation: {},
   }
   const before = testnetWith({})
   const { snapshot } = settle(before, NOTHING_OBSERVED)

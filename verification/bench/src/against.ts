@@ -3,12 +3,11 @@ import { must } from '@shardnet/protocol/primitives'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { BenchError } from './bench-error.ts'
-import { benchHome, VALIDATORS } from './bench-testnet.ts'
+import { benchHome } from './bench-testnet.ts'
 import type { AgainstCommand } from './flags.ts'
 import { inOrderOf } from './peers/round.ts'
 import { cellText, spreadText } from './cell-text.ts'
-import { type Baseline, launch, modeFlagsOf, type Side } from './source-tree.ts'
+import { type Baseline, launch, type Side } from './source-tree.ts'
 import { OTHERS_SHARE_MAX } from './window.ts'
 
 /** What one side measured, by the label of each figure. */
@@ -26,18 +25,14 @@ const SaturationJson = z.object({
     othersShare: Median,
   }),
 })
-const StartJson = z.object({
-  latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }) }),
-  resources: z.object({ fromMs: z.number(), toMs: z.number(), cpuSeconds: z.number() }),
-})
 
 /**
- * Measures a commit and the working tree in interleaved pairs, each through its own launcher, and
+ * Saturates a commit and the working tree in interleaved pairs, each through its own launcher, and
  * prints the comparison after every pair.
  * @throws {BenchError} when a run of either side fails.
  */
 export async function compareWithCommit(
-  { bench, pairs: count, rate }: AgainstCommand,
+  { pairs: count }: AgainstCommand,
   { tree, commit }: Baseline,
   signal: AbortSignal,
   log: (line: string) => void,
@@ -56,9 +51,8 @@ export async function compareWithCommit(
     for (let number = 1; number <= count; number++) {
       const pair = { theirs: {}, ours: {} }
       for (const name of inOrderOf(number, ['theirs', 'ours'] as const)) {
-        log(`pair ${number} of ${count}: ${bench} of ${name === 'ours' ? 'this tree' : commit}`)
-        const side = sides[name]
-        pair[name] = await (bench === 'latency' ? latencyOf(side, rate) : saturationOf(side, log))
+        log(`pair ${number} of ${count}: ${name === 'ours' ? 'this tree' : commit}`)
+        pair[name] = await saturationOf(sides[name], log)
       }
       pairs.push(pair)
       process.stdout.write(`${comparisonText(commit, pairs)}\n\n`)
@@ -78,23 +72,6 @@ async function saturationOf(side: Side, log: (line: string) => void): Promise<Me
   return {
     'committed/s': figures.signedCommittedPerSecond.median,
     'CPU µs per transaction': figures.cpuMicrosecondsPerTransaction.median,
-  }
-}
-
-async function latencyOf(side: Side, rate: number): Promise<Measurement> {
-  // Each version gets an empty home, and so never meets the testnet of the other.
-  const home = await mkdtemp(join(side.home, 'run-'))
-  const load = `--shards 1 --validators ${VALIDATORS} --rate ${rate} --duration 30s`.split(' ')
-  const mode = await modeFlagsOf(side, 'processes')
-  const printed = await launch({ ...side, home }, ['start', ...load, ...mode, '--out', home])
-  const run = StartJson.safeParse(JSON.parse(await readFile(join(home, 'result.json'), 'utf8')))
-  if (!run.success) throw new BenchError(`no latency in ${side.tree}:\n${printed.slice(-2_000)}`)
-  const { latency, resources } = run.data
-  return {
-    'p50, ms': latency.summary.p50Ms,
-    'p99, ms': latency.summary.p99Ms,
-    cores: (1_000 * resources.cpuSeconds) / (resources.toMs - resources.fromMs),
-    'first block, s': Number(/First block of every shard (\d+\.\d) s/.exec(printed)?.[1]),
   }
 }
 

@@ -4,7 +4,7 @@ import { figureDefinitions, figureNames, type Figures } from './figures.ts'
 import { Tables } from './tables.ts'
 
 /** Version of the bench's JSON; grows when a reader of the older one would misread it. */
-export const BENCH_FORMAT = 3
+export const BENCH_FORMAT = 4
 
 const FigureNames = z.enum(figureNames)
 

@@ -2,26 +2,16 @@ import { type LoadNetwork, scrape, type Target } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
 import { refuseMemoryFileSystem } from '@shardnet/node/bench'
 import { defaultTestnet, type Testnet } from '@shardnet/operator/api'
-import type { LocalPlace } from '@shardnet/operator/local'
-import { mkdir } from 'node:fs/promises'
-import { InputError, loadNetworkOf, localPlace, targetsOf } from '@shardnet/cli'
-import { LocalTestnet } from '@shardnet/cli/testing'
-import type { TestnetSize } from './context.ts'
+import { type LocalPlace, statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import { mkdir, mkdtempDisposable } from 'node:fs/promises'
+import { join } from 'node:path'
+import { InputError, loadNetworkOf, LocalBackend, localPlace, targetsOf } from '@shardnet/cli'
 
 /** Validators of the one shard that is measured. */
 export const VALIDATORS = 4
 
-/** The size of `benchDocument`. */
-export const defaultSize: TestnetSize = {
-  shards: 1,
-  validators: VALIDATORS,
-  accounts: defaultTestnet().spec.genesis.accountsPerShard,
-}
-
 /** What a bench needs to load and measure a running testnet. */
 export interface BenchSetup {
-  readonly place: LocalPlace
-  readonly document: Testnet
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly pids: readonly number[]
@@ -55,15 +45,19 @@ export async function withBenchTestnet<Result>(
 ): Promise<Result> {
   mustBeLinux()
   const { place, fileSystem } = await benchHome()
-  const testnet = new LocalTestnet({ name: document.metadata.name, parent: place.home })
+  await using home = await mkdtempDisposable(join(place.home, 'bench-'))
+  const own = { ...place, home: home.path }
+  const backend = new LocalBackend(own)
+  const launched = await backend.create({ testnet: document, isEphemeral: true })
   try {
-    const launched = await testnet.launch(document, signal)
+    const { network } = await launched.waitUntilReady(signal)
+    if (network?.evm) await launched.waitUntilServed(signal)
     await launched.waitUntilCommitting(signal)
-    const result = await work(await readSetup(testnet, fileSystem))
-    await mustBeUnbroken(testnet)
+    const result = await work(await readSetup(await statusOf(own, launched.name), fileSystem))
+    mustBeUnbroken(await statusOf(own, launched.name))
     return result
   } finally {
-    await testnet.close()
+    await backend.stop(launched.name)
   }
 }
 
@@ -85,13 +79,10 @@ export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: stri
   return { place, fileSystem: (await refuseMemoryFileSystem(place.home)).name }
 }
 
-async function readSetup(testnet: LocalTestnet, fileSystem: string): Promise<BenchSetup> {
-  const status = await testnet.status()
+async function readSetup(status: TestnetStatus, fileSystem: string): Promise<BenchSetup> {
   const pids = status.validators.flatMap(({ pid }) => pid ?? [])
   const [url, pid] = [status.url, status.rpcNode?.pid]
   return {
-    place: testnet.place,
-    document: status.document,
     fileSystem,
     network: await loadNetworkOf(status),
     targets: targetsOf(status),
@@ -103,8 +94,8 @@ async function readSetup(testnet: LocalTestnet, fileSystem: string): Promise<Ben
 }
 
 /** A restart of a validator during the run would distort every figure. */
-async function mustBeUnbroken(testnet: LocalTestnet): Promise<void> {
-  const died = (await testnet.status()).validators.find(({ restarts }) => restarts > 0)
+function mustBeUnbroken({ validators }: TestnetStatus): void {
+  const died = validators.find(({ restarts }) => restarts > 0)
   if (died === undefined) return
   throw new Error(`validator ${died.name} died while it was measured: ${died.lastEnd ?? 'killed'}`)
 }

@@ -4,32 +4,14 @@ import type { Baseline } from './source-tree.ts'
 import type { Tables } from './tables.ts'
 import type { Timing } from './window.ts'
 
-/** The size of a testnet; validators and accounts are those of each shard. */
-export interface TestnetSize {
-  readonly shards: number
-  readonly validators: number
-  readonly accounts: number
-}
-
 /** The runs of the bench `contracts`. */
-export const contractsParts = [
-  'shardnet',
-  'anvil',
-  'geth',
-  'latency',
-  'calls',
-  'payments',
-  'idle-chains',
-] as const
+export const contractsParts = ['shardnet', 'anvil', 'geth'] as const
 export type ContractsPart = (typeof contractsParts)[number]
 
 /** Settings from the command line; each bench has its own defaults for those that are missing. */
 export interface BenchOptions extends Partial<Timing> {
-  readonly points?: readonly TestnetSize[]
   readonly rows?: readonly LightRowName[]
   readonly parts?: readonly ContractsPart[]
-  /** Transactions a second, rising. */
-  readonly rates?: readonly number[]
   /** A commit, or the folder of a checkout. */
   readonly against?: string
 }

@@ -1,21 +1,18 @@
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type LoadFigures, runLoad } from '@shardnet/load-generator'
+import type { LoadFigures } from '@shardnet/load-generator'
 import { loadErc20 } from '@shardnet/load-generator/bench'
 import type { Scrape } from '@shardnet/node/metrics'
 import { Testnet } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
-import { BenchError } from './bench-error.ts'
-import { spreadOf } from './bench-result.ts'
-import { benchDocument, defaultSize, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
+import { benchDocument, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, ContractsPart } from './context.ts'
 import type { Figures } from './figures.ts'
-import { LIGHT_RATE } from './light/rows.ts'
-import { benchCriteria as criteria, benchWorkload } from './load-settings.ts'
+import { benchCriteria as criteria } from './load-settings.ts'
 import { inOrderOf } from './peers/round.ts'
 import { startAnvil, startGeth } from './peers/token-peers.ts'
-import { saturate, saturationOf } from './saturate.ts'
+import { saturationOf } from './saturate.ts'
 import { OTHERS_SHARE_MAX, type Sample, takeSample, type Timing } from './window.ts'
 
 const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
@@ -23,11 +20,7 @@ const TIMING: Timing = { warmUpMs: 8_000, windowMs: 8_000 }
 const GETH_WINDOW_MS = 24_000
 /** Transfers in flight: for each system, several times what one of its blocks takes. */
 const IN_FLIGHT = { shardnet: 4_000, anvil: 4_000, geth: 12_000 }
-/** Calls and payments across two shards are sent at this rate, per second. */
-const CALL_RATE = 20
 const OVERLOAD_FACTOR = 3
-/** Payments are signed for this rate. A faster machine repeats the run with more. */
-const PAYMENTS_PER_SECOND = 36_000
 
 type Context = BenchContext & { readonly timing: Timing }
 type Load = Awaited<ReturnType<typeof loadErc20>>
@@ -47,12 +40,6 @@ const parts: Record<ContractsPart, (context: Context) => Promise<Figures>> = {
     )
     return { gethPerSecond: committedPerSecond, gethMicroseconds: cpuMicroseconds }
   },
-  latency: measureReceipts,
-  calls: measureCalls,
-  payments: async (context) => ({ plainPaymentsPerSecond: await peakOf(context, benchDocument()) }),
-  'idle-chains': async (context) => ({
-    idlePaymentsPerSecond: await peakOf(context, withChains({})),
-  }),
 }
 
 /** Each ratio with its dividend and its divisor. */
@@ -60,9 +47,6 @@ const RATIOS = [
   ['validatorOverAnvil', 'tokenValidatorMicroseconds', 'anvilMicroseconds'],
   ['rateOverAnvil', 'tokenPerSecond', 'anvilPerSecond'],
   ['rateOverGeth', 'tokenPerSecond', 'gethPerSecond'],
-  ['receiptOverPayment', 'receiptP50Ms', 'paymentP50Ms'],
-  ['callOverPayment', 'callAcrossP50Ms', 'paymentAcrossP50Ms'],
-  ['idleOverPlain', 'idlePaymentsPerSecond', 'plainPaymentsPerSecond'],
 ] as const
 
 /** One round of the chosen parts, with each ratio for which both figures were measured. */
@@ -82,9 +66,9 @@ export async function measureContracts(context: BenchContext): Promise<Figures> 
   return figures
 }
 
-function withChains(evm: { readonly chains?: number }): Testnet {
+function withOneChain(): Testnet {
   const base = benchDocument()
-  const genesis = { ...base.spec.genesis, evm }
+  const genesis = { ...base.spec.genesis, evm: { chains: 1 } }
   return Testnet.parse({ ...base, spec: { ...base.spec, genesis } })
 }
 
@@ -152,76 +136,10 @@ function measureShard(context: Context): Promise<Figures> {
         tokenResentShare: 1 - grown({ result: 'OK' }) / grown(),
       }
     },
-    withChains({ chains: 1 }),
+    withOneChain(),
   )
 }
 
 function resultsIn(scrapes: readonly Scrape[], labels: Record<string, string>): number {
   return scrapes.reduce((sum, each) => sum + each.total('shardnet_ledger_results_total', labels), 0)
-}
-
-/** The median latency of token transfers and then of payments, on one testnet at light load. */
-function measureReceipts({ signal, timing }: Context): Promise<Figures> {
-  const { warmUpMs } = timing
-  const forMs = warmUpMs + timing.windowMs
-  return withBenchTestnet(
-    signal,
-    async ({ network, targets, rpcNode }) => {
-      using load = await loadErc20(`${rpcNode?.url}/evm/0`, signal)
-      // A new testnet compiles its code for half a minute, which would slow only the first kind.
-      await load.timeReceipts(LIGHT_RATE, 2 * forMs)
-      const timesMs = await load.timeReceipts(LIGHT_RATE, forMs)
-      const { latency } = await runLoad({
-        ...{ network, targets, criteria, signal, warmUpMs, workload: benchWorkload(2) },
-        arrivals: { process: 'poisson', schedule: [{ rate: LIGHT_RATE, forMs }] },
-        signs: 'before',
-      })
-      signal.throwIfAborted()
-      if (latency.summary === null) throw new BenchError('no payment was committed in the window')
-      return {
-        receiptP50Ms: spreadOf(timesMs.slice((LIGHT_RATE * warmUpMs) / 1_000)).median,
-        paymentP50Ms: latency.summary.p50Ms,
-      }
-    },
-    withChains({ chains: 1 }),
-  )
-}
-
-/** The median latency of the token's calls and of payments across two shards, in turns. */
-function measureCalls({ signal, timing, repetition }: Context): Promise<Figures> {
-  const { warmUpMs } = timing
-  const schedule = [{ rate: CALL_RATE, forMs: warmUpMs + timing.windowMs }]
-  const turns = [
-    ['callAcrossP50Ms', 'token'],
-    ['paymentAcrossP50Ms', 'payments'],
-  ] as const
-  const base = withChains({ chains: 2 })
-  return withBenchTestnet(
-    signal,
-    async ({ network, targets, rpcNode }) => {
-      const figures: Figures = {}
-      for (const [figure, profile] of inOrderOf(repetition, turns)) {
-        const { latency } = await runLoad({
-          ...{ network, targets, criteria, signal, warmUpMs },
-          workload: { ...benchWorkload(2), profile, crossShard: 1 },
-          arrivals: { process: 'poisson', schedule },
-          evm: { rpcNodeUrl: must(rpcNode, 'an RPC node').url, chains: 2, say: () => undefined },
-        })
-        signal.throwIfAborted()
-        const across = latency.byKind.find(({ kind }) => kind === 'across')
-        if (across === undefined) throw new BenchError(`nothing of ${profile} crossed the shards`)
-        Object.assign(figures, { [figure]: across.summary.p50Ms })
-      }
-      return figures
-    },
-    { ...base, spec: { ...base.spec, shards: 2 } },
-  )
-}
-
-/** Payments at saturation. They run half as long, because signing them takes as long again. */
-async function peakOf(context: Context, base: Testnet): Promise<number> {
-  const timing = { warmUpMs: context.timing.warmUpMs / 2, windowMs: context.timing.windowMs / 2 }
-  const plan = { base, expectedPerSecond: PAYMENTS_PER_SECOND }
-  const { saturation } = await saturate(context, defaultSize, timing, plan)
-  return saturation.committedPerSecond
 }

@@ -34,10 +34,6 @@ export const figureDefinitions = {
   saturationP50Ms: { unit: 'ms', label: 'Latency with full queues, p50' },
   saturationP99Ms: { unit: 'ms', label: 'Latency with full queues, p99' },
   signatureChecksPerCommitted: { unit: 'checks', label: 'Signature checks per transaction' },
-  // evm
-  evmSignedPerSecond: { unit: 'transactions/s', label: 'Signed on one core' },
-  evmCommittedPerSecond: { unit: 'transactions/s', label: 'Committed by geth' },
-  evmCpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'Generator, per transfer' },
   // contracts
   tokenValidatorMicroseconds: { unit: 'CPU µs', label: 'One validator, per token transfer' },
   tokenRpcNodeMicroseconds: { unit: 'CPU µs', label: 'RPC node, per token transfer' },
@@ -52,46 +48,6 @@ export const figureDefinitions = {
   rateOverGeth: { unit: 'ratio', label: 'Rate of the shard, over geth' },
   tokenKeptShare: { unit: 'ratio', label: 'Committed under overload, over the highest rate' },
   tokenResentShare: { unit: 'ratio', label: 'Envelopes sent again, over all ordered' },
-  receiptP50Ms: { unit: 'ms', label: 'eth_sendRawTransactionSync, p50' },
-  paymentP50Ms: { unit: 'ms', label: 'Payment, p50' },
-  receiptOverPayment: { unit: 'ratio', label: 'Latency of a receipt, over a payment' },
-  callAcrossP50Ms: { unit: 'ms', label: 'Call across two shards, p50' },
-  paymentAcrossP50Ms: { unit: 'ms', label: 'Payment across two shards, p50' },
-  callOverPayment: { unit: 'ratio', label: 'Latency of a call across shards, over a payment' },
-  plainPaymentsPerSecond: { unit: 'transactions/s', label: 'Payments without chains' },
-  idlePaymentsPerSecond: { unit: 'transactions/s', label: 'Payments beside four idle chains' },
-  idleOverPlain: { unit: 'ratio', label: 'Payments with idle chains, over none' },
-  // reconfigure
-  dealerStartSeconds: { unit: 's', label: 'Start of eight validators with a dealer' },
-  ceremonySeconds: { unit: 's', label: 'Added by a genesis ceremony' },
-  // overload
-  overloadPeakPerSecond: { unit: 'transactions/s', label: 'Throttled peak' },
-  overloadFactor: { unit: 'ratio', label: 'Sent, over the peak' },
-  overloadKeptShare: { unit: 'ratio', label: 'Committed, over the higher of two peaks' },
-  overloadRecoverySeconds: { unit: 's', label: 'Until latency is normal again' },
-  // large-scale-simulation
-  simulatedPerSecond: { unit: 'transactions/s', label: 'Committed, of 120,000 offered' },
-  simulated2018PerSecond: {
-    unit: 'transactions/s',
-    label: 'As counted in 2018, which claimed 118,357',
-  },
-  simulatedInsideP50Ms: { unit: 'ms', label: 'Latency inside a shard, p50' },
-  simulatedAcrossP50Ms: { unit: 'ms', label: 'Latency across shards, p50' },
-  simulatedP99Ms: { unit: 'ms', label: 'Latency, p99' },
-  simulatedThreadShare: { unit: 'of the time', label: 'Busiest main thread' },
-  simulatedCores: { unit: 'cores', label: 'A validator, mean' },
-  simulatedDollarsPerHour: { unit: 'USD/h', label: 'A t3.micro each, without bursts' },
-  simulationSeconds: { unit: 'CPU s', label: 'The simulation itself' },
-  simulationMegabytes: { unit: 'MB', label: 'Its highest memory (RSS)' },
-  // simulated-peak
-  simulatedPeakPerSecond: { unit: 'transactions/s', label: 'Highest rate that is carried' },
-  simulatedPeakThreadShare: { unit: 'of the time', label: 'Busiest main thread then' },
-  // simulated-million
-  millionPerSecond: { unit: 'transactions/s', label: 'Committed, of 1,100,000 offered' },
-  millionInsideP50Ms: { unit: 'ms', label: 'Latency inside a shard, p50' },
-  millionAcrossP50Ms: { unit: 'ms', label: 'Latency across shards, p50' },
-  millionThreadShare: { unit: 'of the time', label: 'Busiest main thread' },
-  millionSimulationSeconds: { unit: 'CPU s', label: 'The simulation itself' },
 } as const satisfies Readonly<Record<string, { unit: string; label: string }>>
 
 /** Name of a figure, as in the JSON. */

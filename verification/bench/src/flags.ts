@@ -1,15 +1,9 @@
 import { InputError, tableText } from '@shardnet/cli'
-import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { Command, InvalidArgumentError } from 'commander'
-import { defaultSize } from './bench-testnet.ts'
 import { type BenchName, benches, benchNames, defaultBenches } from './benches.ts'
-import {
-  type BenchOptions,
-  type ContractsPart,
-  contractsParts,
-  type TestnetSize,
-} from './context.ts'
+import { type BenchOptions, type ContractsPart, contractsParts } from './context.ts'
 import { type LightRowName, lightRowNames, lightRows } from './light/rows.ts'
+import { manifestSections } from './manifest-sections.ts'
 
 /** A command line that measures this tree. */
 export interface MeasureCommand {
@@ -22,41 +16,38 @@ export interface MeasureCommand {
   readonly isRecorded: boolean
 }
 
-/** A command line that compares this tree with a commit. */
+/** A command line that compares the peak throughput of this tree with a commit. */
 export interface AgainstCommand {
   readonly kind: 'against'
   readonly commit: string
-  readonly bench: 'saturation' | 'latency'
   readonly pairs: number
-  /** Transactions a second, for `latency`. */
-  readonly rate: number
+}
+
+/** A command line that runs and records the manifests of these sections of the page. */
+export interface ManifestsCommand {
+  readonly kind: 'manifests'
+  readonly names: readonly string[]
 }
 
 interface Flags {
   readonly repeat?: number
   readonly json?: string
   readonly record?: true
+  readonly manifests?: true
   readonly warmUp?: number
   readonly window?: number
-  readonly points?: readonly TestnetSize[]
   readonly rows?: readonly LightRowName[]
   readonly parts?: readonly ContractsPart[]
-  readonly rates?: readonly number[]
   readonly against?: string
-  readonly rate?: number
 }
 
-/** Of `curves` and `peers`, which hold all transactions of a run in memory. */
+/** Of `peers`, which holds all transactions of a run in memory. */
 const SIGNED_SECONDS_MAX = 120
-const ACCOUNTS_MAX = 1_000_000
-const RATE_MAX = 1_000_000
 const FLAG_OF = {
   warmUpMs: '--warm-up',
   windowMs: '--window',
-  points: '--points',
   rows: '--rows',
   parts: '--parts',
-  rates: '--rates',
   against: '--against',
 } as const satisfies Record<keyof BenchOptions, string>
 
@@ -65,27 +56,32 @@ const FLAG_OF = {
  * @throws {CommanderError} for a malformed flag, and with exit code 0 after printing the help.
  * @throws {InputError} for an unknown bench, or flags that do not fit the named benches.
  */
-export function parseCommand(args: readonly string[]): MeasureCommand | AgainstCommand {
+export function parseCommand(
+  args: readonly string[],
+): MeasureCommand | AgainstCommand | ManifestsCommand {
   const program = createProgram().parse(args, { from: 'user' })
   const flags = program.opts<Flags>()
-  const names = program.args.map(parseName)
-  const hasBaseline = names.length > 0 && names.every((name) => reads(name, 'against'))
-  if (flags.rate !== undefined && (flags.against === undefined || !names.includes('latency')))
-    throw new InputError(['--rate: expected only with latency --against COMMIT'])
-  if (flags.against === undefined || hasBaseline)
+  const refuseOthers = (purpose: string, allowed: readonly (keyof Flags)[]): void => {
+    const clashes = program.options.filter((option) => {
+      const name = option.attributeName()
+      return name in flags && !allowed.some((each) => each === name)
+    })
+    if (clashes.length > 0)
+      throw new InputError(clashes.map(({ long }) => `${long}: expected none with ${purpose}`))
+  }
+  if (flags.manifests) {
+    refuseOthers('--manifests', ['manifests'])
+    const all = manifestSections.map(({ name }) => name)
+    const names = program.args.map((text) => parseName(all, text))
+    return { kind: 'manifests', names: names.length > 0 ? names : all }
+  }
+  const names = program.args.map((text) => parseName(benchNames, text))
+  if (flags.against === undefined || names.join() === 'light')
     return measureCommand(names.length > 0 ? names : defaultBenches, flags)
-  const [bench = 'saturation'] = names
-  if (names.length > 1 || (bench !== 'saturation' && bench !== 'latency'))
-    throw new InputError([
-      `--against: expected saturation or latency alone, or light and light-curve, got ${names.join(' ')}`,
-    ])
-  const { against: commit, repeat: pairs = 3, rate = 100, ...others } = flags
-  const clashes = program.options.filter((option) => option.attributeName() in others)
-  if (clashes.length > 0)
-    throw new InputError(
-      clashes.map(({ long }) => `${long}: expected none with ${bench} --against`),
-    )
-  return { kind: 'against', commit, bench, pairs, rate }
+  if (names.some((name) => name !== 'saturation'))
+    throw new InputError([`--against: expected saturation or light alone, got ${names.join(' ')}`])
+  refuseOthers('saturation --against', ['against', 'repeat'])
+  return { kind: 'against', commit: flags.against, pairs: flags.repeat ?? 3 }
 }
 
 function reads(name: BenchName, option: keyof BenchOptions): boolean {
@@ -95,6 +91,7 @@ function reads(name: BenchName, option: keyof BenchOptions): boolean {
 function createProgram(): Command {
   const list = tableText(benchNames.map((name) => [`  ${name}`, benches[name].summary]))
   const rows = tableText(lightRowNames.map((name) => [`  ${name}`, lightRows[name].label]))
+  const manifests = tableText(manifestSections.map(({ name, heading }) => [`  ${name}`, heading]))
   return new Command('npm run bench --')
     .description('Measures shardnet on this machine; see docs/how-to/benchmark.md.')
     .argument('[NAME...]', `benches (default: ${defaultBenches.join(' ')})`)
@@ -107,7 +104,7 @@ function createProgram(): Command {
     .option('--record', 'save the named benches for docs/reference/benchmarks.md')
     .option(
       '--warm-up <SECONDS>',
-      'peers, contracts, light, curves: unmeasured load',
+      'peers, contracts, light: unmeasured load',
       wholeUpTo(SIGNED_SECONDS_MAX),
     )
     .option(
@@ -115,34 +112,36 @@ function createProgram(): Command {
       `${benchNames.filter((name) => reads(name, 'windowMs')).join(', ')}: measured load`,
       wholeUpTo(86_400),
     )
-    .option('--points <LIST>', 'curves: SHARDSxVALIDATORS[xACCOUNTS], with commas', parsePoints)
     .option('--rows <LIST>', 'light: only these rows, with commas', someOf(lightRowNames))
     .option(
       '--parts <LIST>',
       `contracts: only some of ${contractsParts.join(',')}`,
       someOf(contractsParts),
     )
-    .option('--rates <LIST>', 'light-curve: transactions/s, with commas', parseRates)
-    .option('--against <COMMIT>', 'saturation, latency, light: compare with a commit or a checkout')
-    .option('--rate <N>', 'latency --against: transactions/s (default: 100)', wholeUpTo(RATE_MAX))
+    .option('--against <COMMIT>', 'saturation, light: compare with a commit or a checkout')
+    .option(
+      '--manifests',
+      'run and record the manifests of the benchmarks page instead, or those named',
+    )
     .option('--operator', 'test the operator at scale instead; see --operator --help')
     .helpOption('--help', 'print this help')
-    .addHelpText('after', `\nBenches:\n${list}\n\nRows of light:\n${rows}`)
+    .addHelpText(
+      'after',
+      `\nBenches:\n${list}\n\nRows of light:\n${rows}\n\nManifests:\n${manifests}`,
+    )
     .configureOutput({ outputError: () => undefined })
     .showSuggestionAfterError(false)
     .exitOverride()
 }
 
 function measureCommand(names: readonly BenchName[], flags: Flags): MeasureCommand {
-  const { json, record, warmUp, window, points, rows, parts, rates, against } = flags
+  const { json, record, warmUp, window, rows, parts, against } = flags
   const repeat = flags.repeat ?? Math.max(...names.map((name) => benches[name].repeat ?? 1))
   const options: BenchOptions = {
     ...(warmUp === undefined ? {} : { warmUpMs: 1_000 * warmUp }),
     ...(window === undefined ? {} : { windowMs: 1_000 * window }),
-    ...(points === undefined ? {} : { points }),
     ...(rows === undefined ? {} : { rows }),
     ...(parts === undefined ? {} : { parts }),
-    ...(rates === undefined ? {} : { rates }),
     ...(against === undefined ? {} : { against }),
   }
   // A flag that no named bench reads would be ignored silently.
@@ -153,11 +152,8 @@ function measureCommand(names: readonly BenchName[], flags: Flags): MeasureComma
       ? []
       : [`${FLAG_OF[option]}: expected only with ${readers.join(' or ')}`]
   })
-  const signsBefore = names.includes('peers') || names.includes('curves')
-  if (signsBefore && window !== undefined && window > SIGNED_SECONDS_MAX)
-    problems.push(
-      `--window: expected at most ${SIGNED_SECONDS_MAX} for peers and curves, got ${window}`,
-    )
+  if (names.includes('peers') && window !== undefined && window > SIGNED_SECONDS_MAX)
+    problems.push(`--window: expected at most ${SIGNED_SECONDS_MAX} for peers, got ${window}`)
   if (record && (rows ?? parts) !== undefined)
     problems.push(
       `--record: expected all rows, because it replaces the table, got ${rows ? '--rows' : '--parts'}`,
@@ -171,21 +167,17 @@ export function commandLineOf(name: BenchName, { repeat, options }: MeasureComma
   const flags = (benches[name].options ?? []).flatMap((option) => {
     const value = options[option]
     if (value === undefined) return []
-    if (typeof value === 'object') return [`${FLAG_OF[option]} ${value.map(itemText).join(',')}`]
+    if (typeof value === 'object') return [`${FLAG_OF[option]} ${value.join(',')}`]
     return [`${FLAG_OF[option]} ${typeof value === 'number' ? value / 1_000 : value}`]
   })
   if (repeat !== (benches[name].repeat ?? 1)) flags.push(`--repeat ${repeat}`)
   return ['npm run bench --', name, ...flags].join(' ')
 }
 
-function itemText(item: TestnetSize | string | number): string {
-  return typeof item === 'object' ? `${item.shards}x${item.validators}x${item.accounts}` : `${item}`
-}
-
-function parseName(text: string): BenchName {
-  const name = benchNames.find((each) => each === text)
+function parseName<Name extends string>(names: readonly Name[], text: string): Name {
+  const name = names.find((each) => each === text)
   if (name !== undefined) return name
-  throw new InputError([`NAME: expected one of ${benchNames.join(', ')}, got ${text}`])
+  throw new InputError([`NAME: expected one of ${names.join(', ')}, got ${text}`])
 }
 
 function wholeUpTo(max: number): (text: string) => number {
@@ -208,26 +200,4 @@ function someOf<Name extends string>(names: readonly Name[]): (list: string) => 
       if (name !== undefined) return name
       throw new InvalidArgumentError(`Expected some of ${names.join(',')}.`)
     })
-}
-
-function parseRates(list: string): readonly number[] {
-  return [...new Set(list.split(',').map(wholeUpTo(RATE_MAX)))].sort((a, b) => a - b)
-}
-
-function parsePoints(list: string): readonly TestnetSize[] {
-  return list.split(',').map((text) => {
-    const [shards = 0, validators = 0, accounts = defaultSize.accounts] = text
-      .split('x')
-      .map(Number)
-    const isValid =
-      /^[1-9]\d*(?:x[1-9]\d*){1,2}$/.test(text) &&
-      shards <= SHARDS_MAX &&
-      validators >= defaultSize.validators &&
-      validators <= VALIDATORS_PER_SHARD_MAX &&
-      accounts <= ACCOUNTS_MAX
-    if (isValid) return { shards, validators, accounts }
-    throw new InvalidArgumentError(
-      `Expected points like 2x4,1x7x100000: 1 to ${SHARDS_MAX} shards, ${defaultSize.validators} to ${VALIDATORS_PER_SHARD_MAX} validators, 1 to ${ACCOUNTS_MAX} accounts.`,
-    )
-  })
 }

@@ -10,8 +10,9 @@ import {
   writeJson,
 } from '@shardnet/cli'
 import { compareWithCommit } from './against.ts'
-import { type AgainstCommand, type MeasureCommand, parseCommand } from './flags.ts'
+import { type MeasureCommand, parseCommand } from './flags.ts'
 import { committedHead, record } from './record.ts'
+import { recordManifests } from './record-manifests.ts'
 import { resultText } from './result-text.ts'
 import { runBenches } from './run-benches.ts'
 import { type Baseline, withBaseline } from './source-tree.ts'
@@ -51,7 +52,9 @@ async function measure(
   return result.problems.length === 0 ? exitCode.passed : exitCode.failed
 }
 
-async function run(command: MeasureCommand | AgainstCommand, signal: AbortSignal): Promise<number> {
+async function run(command: ReturnType<typeof parseCommand>, signal: AbortSignal): Promise<number> {
+  if (command.kind === 'manifests')
+    return (await recordManifests(command.names, signal, log)) ? exitCode.passed : exitCode.failed
   if (command.kind === 'against') {
     await withBaseline(command.commit, (other) => compareWithCommit(command, other, signal, log))
     return exitCode.passed

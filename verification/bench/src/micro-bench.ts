@@ -42,7 +42,8 @@ export async function measureSignatures({ note }: BenchContext): Promise<Figures
 }
 
 /** The CPU time that each part of a validator takes for one transaction, each part alone. */
-export async function measureMicro({ signal, note }: BenchContext): Promise<Figures> {
+export async function measureMicro(context: BenchContext): Promise<Figures> {
+  const { signal, note } = context
   const { place, fileSystem } = await benchHome()
   note('file system', fileSystem)
   const { kernel, ...batch } = await measureBatchCosts()
@@ -53,11 +54,12 @@ export async function measureMicro({ signal, note }: BenchContext): Promise<Figu
   signal.throwIfAborted()
   const execution = measureExecutionCost(TRANSACTIONS_PER_BLOCK)
   const { microseconds: votes } = await measureBlockVotes(VALIDATORS, 'ed25519')
+  await measureCertificates(context)
   return perTransaction({ ...batch, execution, network, log, votes })
 }
 
 /** Both schemes of votes in turns, also at sizes at which a genesis allows only BLS. */
-export async function measureCertificates({ signal, tables }: BenchContext): Promise<Figures> {
+async function measureCertificates({ signal, tables }: BenchContext): Promise<void> {
   for (const validators of COMMITTEE_SIZES) {
     signal.throwIfAborted()
     const list = await measureBlockVotes(validators, 'ed25519')
@@ -65,7 +67,6 @@ export async function measureCertificates({ signal, tables }: BenchContext): Pro
     const times = { listMs: list.microseconds / 1_000, sumMs: sum.microseconds / 1_000 }
     tables.certificates.push({ validators, ...times, listBytes: list.bytes, sumBytes: sum.bytes })
   }
-  return {}
 }
 
 /** The costs for one transaction and one validator of four, of which each admits a quarter. */

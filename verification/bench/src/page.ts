@@ -1,13 +1,16 @@
+import { manifestSections } from './manifest-sections.ts'
 import type { Recording } from './recording.ts'
-import { sections } from './sections.ts'
+import { benchSections, type Section } from './sections.ts'
 
 const INTRODUCTION = `# Benchmarks
 
 <!-- Generated from verification/bench/results; do not edit. -->
 
-Repeated measurements show median (range). "CPU µs" is the CPU time of all
-validators of a shard for one transaction, and "MB" one validator's memory.
-[Measure your own machine](../how-to/benchmark.md).`
+Each \`shardnet\` command on this page works in any folder, since the package has the
+[manifests](../../benchmarks) that it names. From [Saturation](#saturation) on, the figures are those of
+[benches](../how-to/benchmark.md), which need a clone. Repeated measurements show median (range).
+"CPU µs" is the CPU time of all validators of a shard for one transaction, and "MB" one validator's
+memory.`
 
 const LIMITS = `## Limits
 
@@ -17,7 +20,8 @@ const LIMITS = `## Limits
 - On x86-64, rates rest on the signature kernel's own
   [vector arithmetic](../../native/README.md#guards), which has had no outside review. The build
   \`native-portable\` uses only curve25519-dalek.
-- Peak rates use presigned transfers. Signing on the same cores lowers them considerably.
+- The benches' peak rates use presigned transfers. A search signs on the same cores, which lowers
+  its rate considerably.
 - CometBFT runs \`kvstore\` and checks no transaction signatures, but answers each transaction over
   JSON-RPC. Its defaults cap it at 5,000 a second on any machine, so name the row with a ratio.
 - The simulation has no faults or epochs, and links of about 50 ms. Its CPU times are those of
@@ -25,31 +29,32 @@ const LIMITS = `## Limits
 
 /** docs/reference/benchmarks.md; a section without a recording has no table. */
 export function benchmarksPage(load: (name: string) => Recording | null): string {
-  const parts = sections.flatMap(({ name, heading, text, details }) => {
+  const partsOf = ({ name, heading, text, details }: Section, script?: string) => {
     const recording = load(name)
-    const body =
-      recording === null
-        ? [`Not recorded; run \`npm run bench -- ${name}\`.`]
-        : paragraphsOf(name, recording)
-    const list = details?.map((item) => `- ${oneLine(item)}`).join('\n')
-    return [`## ${heading}`, oneLine(text), ...body, ...(list === undefined ? [] : [list])]
-  })
+    return [
+      `## ${heading}`,
+      oneLine(text),
+      ...(script === undefined ? [] : [`\`\`\`sh\n${script}\n\`\`\``]),
+      ...(recording === null ? ['No result is recorded.'] : paragraphsOf(recording, script)),
+      ...(details === undefined ? [] : [details.map((item) => `- ${oneLine(item)}`).join('\n')]),
+    ]
+  }
+  const parts = [
+    ...manifestSections.flatMap((section) => partsOf(section, section.script.join('\n'))),
+    ...benchSections.flatMap((section) => partsOf(section)),
+  ]
   return `${[INTRODUCTION, ...parts, LIMITS].join('\n\n')}\n`
-}
-
-/** The file of a section's plot, from the folder `docs`. */
-export function plotPathOf(name: string): string {
-  return `pictures/${name}.svg`
 }
 
 function oneLine(text: string): string {
   return text.replaceAll(/\s+/g, ' ')
 }
 
-function paragraphsOf(name: string, recording: Recording): readonly string[] {
-  const { command, commit, date, machine, columns, rows, curves, notes } = recording
+/** The table and its source, which names the command unless that is the section's script. */
+function paragraphsOf(recording: Recording, script: string | undefined): readonly string[] {
+  const { command, commit, date, machine, columns, rows, notes } = recording
   const lines = [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
-  const source = `\`${command}\` at \`${commit}\`, ${date}, ${machine}.`
-  const plot = `![The p50 of each system over the offered rate, as in the table](../${plotPathOf(name)})`
-  return [...(curves === undefined ? [] : [plot]), lines.join('\n'), [source, ...notes].join(' ')]
+  const by = command === script ? '' : ` by \`${command}\``
+  const source = `Recorded${by} at \`${commit}\`, ${date}, ${machine}.`
+  return [lines.join('\n'), [source, ...notes].join(' ')]
 }

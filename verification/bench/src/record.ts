@@ -8,7 +8,7 @@ import { commandLineOf, type MeasureCommand } from './flags.ts'
 import { git } from './git.ts'
 import { type Recording, recordingFile, type Summary } from './recording.ts'
 import { type Cell, cellText, spreadText } from './cell-text.ts'
-import { type FigureColumns, sections, type Shown, type TableColumns } from './sections.ts'
+import { benchSections, type FigureColumns, type Shown, type TableColumns } from './sections.ts'
 import { titleOf } from './tables.ts'
 
 /**
@@ -31,24 +31,25 @@ export function saveRecording(name: string, recording: Recording): string {
 
 /** Replaces the recording of each bench that the command names, and returns the files. */
 export function record(command: MeasureCommand, result: BenchResult, commit: string): string[] {
-  return command.names.map((name) => {
-    const made = { command: commandLineOf(name, command), commit, ...recordingOf(name, result) }
-    return saveRecording(name, made)
-  })
+  return command.names.flatMap((bench) =>
+    benchSections
+      .filter((section) => (section.bench ?? section.name) === bench)
+      .map(({ name, shown }) => {
+        const made = recordingOf(bench, must(shown, 'its section has a table'), result)
+        return saveRecording(name, { command: commandLineOf(bench, command), commit, ...made })
+      }),
+  )
 }
 
-/** The table of one bench for the page, with the machine and any reason to distrust it. */
+/** A table of one bench for the page, with the machine and any reason to distrust it. */
 export function recordingOf(
   name: BenchName,
+  shown: Shown,
   result: BenchResult,
 ): Omit<Recording, 'command' | 'commit'> {
-  const shown = must(
-    sections.find((section) => section.name === name)?.shown,
-    'the bench has a section on the page',
-  )
   const fact = (wanted: string, prefix = ''): string[] =>
     result.facts.filter((each) => each.name === wanted).map(({ value }) => prefix + value)
-  const peer = ['peers', 'light', 'light-curve'].includes(name) ? fact('CometBFT', 'CometBFT ') : []
+  const peer = ['peers', 'light'].includes(name) ? fact('CometBFT', 'CometBFT ') : []
   const kernel = ['signatures', 'saturation'].includes(name)
     ? fact('signature kernel', 'kernel ')
     : []

@@ -2,28 +2,19 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 
-/** The line of one system in a plot of latency over the offered rate. */
-const Curve = z.strictObject({
-  name: z.string(),
-  points: z.array(z.strictObject({ rate: z.number().positive(), p50Ms: z.number().positive() })),
-})
-export type Curve = z.infer<typeof Curve>
-
 /**
  * A file of `results/`: one table of docs/reference/benchmarks.md and where it comes from.
  * `--record` writes it.
  */
 export const Recording = z
   .strictObject({
-    /** What reproduces the table. */
+    /** What made the table, at that commit. */
     command: z.string(),
     commit: z.string().regex(/^[0-9a-f]{7,}$/),
     date: z.iso.date(),
     machine: z.string(),
     columns: z.array(z.string()),
     rows: z.array(z.array(z.string())),
-    /** Plotted above the table. */
-    curves: z.array(Curve).optional(),
     /** Sentences below the table. */
     notes: z.array(z.string()),
   })
@@ -33,7 +24,7 @@ export const Recording = z
 export type Recording = z.infer<typeof Recording>
 
 /** What a section shows of a result. */
-export type Summary = Pick<Recording, 'columns' | 'rows' | 'curves'>
+export type Summary = Pick<Recording, 'columns' | 'rows'>
 
 export function recordingFile(name: string): string {
   return join(import.meta.dirname, '..', 'results', `${name}.json`)

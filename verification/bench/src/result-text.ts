@@ -2,7 +2,7 @@ import { tableText } from '@shardnet/cli'
 import type { BenchResult } from './bench-result.ts'
 import { type Cell, cellText, spreadText } from './cell-text.ts'
 import { figureDefinitions, figureNames } from './figures.ts'
-import { curveSummary, lightSummary } from './light/summaries.ts'
+import { lightSummary } from './light/summaries.ts'
 import { type PlainTable, rowShapes, titleOf } from './tables.ts'
 
 /** A result as the terminal shows it. */
@@ -19,10 +19,9 @@ export function resultText(result: BenchResult): string {
     // The keys of the tables are what their type says.
     rowsText(name as PlainTable, rows),
   )
-  const summaries = [curveSummary(result.tables), lightSummary(result.tables)].map(
-    ({ columns, rows }) => (rows.length === 0 ? '' : tableText([columns, ...rows])),
-  )
-  const parts = [facts, tableText(figures), ...tables, ...summaries, ...problems]
+  const { columns, rows: compared } = lightSummary(result.tables)
+  const light = compared.length === 0 ? '' : tableText([columns, ...compared])
+  const parts = [facts, tableText(figures), ...tables, light, ...problems]
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`
 }
 

@@ -1,9 +1,8 @@
 import { type LoadFigures, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
-import type { Testnet } from '@shardnet/operator/api'
 import { BenchError } from './bench-error.ts'
-import { benchDocument, type BenchSetup, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
-import type { BenchContext, TestnetSize } from './context.ts'
+import { benchDocument, type BenchSetup, withBenchTestnet } from './bench-testnet.ts'
+import type { BenchContext } from './context.ts'
 import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
 import { meanPssMegabytes } from './process-readings.ts'
 import {
@@ -15,15 +14,12 @@ import {
   type Timing,
 } from './window.ts'
 
-/** What transactions are signed for at first, with four validators in a shard. */
+/** What transactions are signed for at first. */
 const EXPECTED_PER_SECOND = 12_000
 /** In flight to four validators: what their admission queues hold. With half of it cores idle. */
 const IN_FLIGHT_MAX = 32_000
 /** Transactions that are signed ahead for one account; its window has 64. */
-export const NONCES = 55
-const START_MS_MAX = 120_000
-/** Keys of accounts are derived at the first start, and each validator hashes its state. */
-const START_MS_PER_ACCOUNT = 0.2
+const NONCES = 55
 
 /** One run at saturation, with the metrics of its validators before and after. */
 export interface SaturatedRun {
@@ -34,7 +30,7 @@ export interface SaturatedRun {
 }
 
 interface Attempt extends SaturatedRun {
-  /** Of each shard; more than were asked for where their nonces would not have been enough. */
+  /** More than the default where their nonces would not have been enough. */
   readonly accounts: number
   readonly inFlightMax: number
   readonly fileSystem: string
@@ -44,18 +40,16 @@ interface Attempt extends SaturatedRun {
 /**
  * Brings up a testnet and saturates it with transfers that were signed before. Where they
  * run out before the end of the window, it begins again with more.
- * @throws {BenchError} when the testnet does not come up in time, and as `saturationOf` does;
+ * @throws {BenchError} as `saturationOf` does;
  * LocalError and LoadError as the testnet and its load do.
  */
 export async function saturate(
   context: BenchContext,
-  size: TestnetSize,
   timing: Timing,
-  { base = benchDocument(), expectedPerSecond = EXPECTED_PER_SECOND } = {},
 ): Promise<Attempt & { readonly saturation: Saturation }> {
-  let perSecond = (expectedPerSecond * VALIDATORS) / size.validators
+  let perSecond = EXPECTED_PER_SECOND
   for (;;) {
-    const attempt = await attemptAt(context, size, timing, { perSecond, base })
+    const attempt = await attemptAt(context, timing, perSecond)
     const { result, samples, memoryMegabytes } = attempt
     if (result.window.toMs >= timing.warmUpMs + timing.windowMs) {
       const saturation = saturationOf(samples, timing, memoryMegabytes)
@@ -90,14 +84,14 @@ export function saturationOf(
 
 async function attemptAt(
   { signal, log }: BenchContext,
-  size: TestnetSize,
   { warmUpMs, windowMs }: Timing,
-  { perSecond, base }: { readonly perSecond: number; readonly base: Testnet },
+  perSecond: number,
 ): Promise<Attempt> {
   const forMsMax = warmUpMs + windowMs
-  const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / size.validators)
+  const inFlightMax = IN_FLIGHT_MAX
   const transactions = Math.ceil((perSecond * forMsMax) / 1_000) + inFlightMax
-  const accounts = Math.max(size.accounts, Math.ceil(transactions / size.shards / NONCES))
+  const base = benchDocument()
+  const accounts = Math.max(base.spec.genesis.accountsPerShard, Math.ceil(transactions / NONCES))
   const work = async (testnet: BenchSetup) => {
     const { pids, fileSystem } = testnet
     const before = await testnet.scrapeAll(signal)
@@ -111,7 +105,8 @@ async function attemptAt(
     const after = await testnet.scrapeAll(signal)
     return { result, samples, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
   }
-  return withTestnetOf({ ...size, accounts }, signal, work, base)
+  const genesis = { ...base.spec.genesis, accountsPerShard: accounts }
+  return withBenchTestnet(signal, work, { ...base, spec: { ...base.spec, genesis } })
 }
 
 type LoopPlan = Omit<SaturationOptions, 'network' | 'targets' | 'workload' | 'criteria' | 'signal'>
@@ -126,26 +121,4 @@ export async function runClosedLoop(
   const result = await runSaturation({ network, targets, signal, ...load, ...plan })
   signal.throwIfAborted()
   return result
-}
-
-/** `withBenchTestnet` for any size, with a limit on the time until its first block. */
-export async function withTestnetOf<Result>(
-  { shards, validators, accounts }: TestnetSize,
-  signal: AbortSignal,
-  work: (testnet: BenchSetup) => Promise<Result>,
-  base = benchDocument(),
-): Promise<Result> {
-  const genesis = { ...base.spec.genesis, accountsPerShard: accounts }
-  const spec = { ...base.spec, shards, validatorsPerShard: validators, genesis }
-  const startMsMax = Math.ceil(START_MS_MAX + shards * accounts * START_MS_PER_ACCOUNT)
-  const timeout = AbortSignal.timeout(startMsMax)
-  try {
-    return await withBenchTestnet(AbortSignal.any([signal, timeout]), work, { ...base, spec })
-  } catch (error) {
-    const isLate = error instanceof Error && [error, error.cause].includes(timeout.reason)
-    if (!timeout.aborted || !isLate) throw error
-    throw new BenchError(`no first block within ${Math.round(startMsMax / 1_000)} s`, {
-      cause: error,
-    })
-  }
 }

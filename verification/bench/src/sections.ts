@@ -1,5 +1,6 @@
+import type { BenchName } from './benches.ts'
 import type { FigureName } from './figures.ts'
-import { curveSummary, lightSummary } from './light/summaries.ts'
+import { lightSummary } from './light/summaries.ts'
 import type { Summary } from './recording.ts'
 import type { PlainTable, Row, Tables } from './tables.ts'
 
@@ -21,18 +22,24 @@ export type TableColumns = {
 export type Shown = FigureColumns | TableColumns | ((tables: Tables) => Summary)
 
 /** A section of docs/reference/benchmarks.md. */
-interface Section {
-  /** Of its file in `results/`, and of the bench if the runner makes it. */
+export interface Section {
+  /** Of its file in `results/`. */
   readonly name: string
   readonly heading: string
   /** What is measured, in two sentences. */
   readonly text: string
-  readonly shown?: Shown
   /** A list below the table. */
   readonly details?: readonly string[]
 }
 
-export const sections: readonly Section[] = [
+/** The section of a bench. The operator's has no `shown`: its bench records its own table. */
+interface BenchSection extends Section {
+  /** The bench that measures it, if that has another name. */
+  readonly bench?: BenchName
+  readonly shown?: Shown
+}
+
+export const benchSections: readonly BenchSection[] = [
   {
     name: 'saturation',
     heading: 'Saturation',
@@ -46,17 +53,6 @@ export const sections: readonly Section[] = [
         'portableCpuMicrosecondsPerTransaction',
         'othersShare',
       ],
-    },
-  },
-  {
-    name: 'latency',
-    heading: 'Latency',
-    text: `That shard gets Poisson arrivals at 100 a second, and at half its peak. Latency runs from
-      the scheduled sending until f + 1 validators confirm.`,
-    shown: {
-      table: 'latency',
-      keys: ['load'],
-      values: ['committedPerSecond', 'p50Ms', 'p99Ms', 'cores', 'memoryMegabytes'],
     },
   },
   {
@@ -109,26 +105,8 @@ export const sections: readonly Section[] = [
     ],
   },
   {
-    name: 'light-curve',
-    heading: 'Latency over the offered rate',
-    text: `Four validators of each system, as separate processes with the settings of
-      [Light load](#light-load), get rising rates until they do not keep up, where a line ends.
-      Figures are the p50 in ms; shardnet's load generator signs on the same cores as it sends.`,
-    shown: curveSummary,
-  },
-  {
-    name: 'curves',
-    heading: 'Testnet size',
-    text: `Testnets of several sizes are saturated on one machine. Validators and accounts are per
-      shard.`,
-    shown: {
-      table: 'curves',
-      keys: ['shards', 'validators', 'accounts'],
-      values: ['committedPerSecond', 'cpuMicroseconds', 'memoryMegabytes'],
-    },
-  },
-  {
     name: 'certificates',
+    bench: 'micro',
     heading: 'Certificates',
     text: `A member signs two votes and checks two [certificates](../explanation/consensus.md#votes-and-certificates)
       for each block; whoever collects BLS votes also adds them up. Ed25519 takes less time up to
@@ -138,45 +116,6 @@ export const sections: readonly Section[] = [
       table: 'certificates',
       keys: ['validators'],
       values: ['listMs', 'sumMs', 'listBytes', 'sumBytes'],
-    },
-  },
-  {
-    name: 'reshard',
-    heading: 'Resharding',
-    text: `A testnet is [resharded](../explanation/resharding.md) under 50 transfers a second. The
-      pause runs from the last commit of one to the first in every new shard, and includes the drain.`,
-    shown: {
-      table: 'reshard',
-      keys: ['from', 'to', 'accounts'],
-      values: ['pauseSeconds', 'drainSeconds'],
-    },
-  },
-  {
-    name: 'reconfigure',
-    heading: 'Reconfiguration',
-    text: `Two shards of four [reconfigure](../explanation/reconfiguration.md) under 50 transfers a
-      second, then with one validator frozen throughout, then at half of their peak. A pause runs
-      from a shard's last block with transactions to its first one under the new committee.`,
-    shown: {
-      table: 'reconfigure',
-      keys: ['load', 'everySeconds'],
-      values: [
-        'reconfigurations',
-        'drawSeconds',
-        'pauseP50Seconds',
-        'pauseP99Seconds',
-        'committedPerSecond',
-        'keptShare',
-      ],
-    },
-  },
-  {
-    name: 'evm',
-    heading: 'Load on an EVM chain',
-    text: `The load generator sends 1,000 transfers a second to geth. Its CPU time includes signing
-      them and reading their receipts.`,
-    shown: {
-      figures: ['evmSignedPerSecond', 'evmCommittedPerSecond', 'evmCpuMicrosecondsPerTransaction'],
     },
   },
   {
@@ -200,15 +139,6 @@ export const sections: readonly Section[] = [
         'rateOverGeth',
         'tokenKeptShare',
         'tokenResentShare',
-        'receiptP50Ms',
-        'paymentP50Ms',
-        'receiptOverPayment',
-        'callAcrossP50Ms',
-        'paymentAcrossP50Ms',
-        'callOverPayment',
-        'plainPaymentsPerSecond',
-        'idlePaymentsPerSecond',
-        'idleOverPlain',
       ],
     },
     details: [
@@ -217,28 +147,7 @@ export const sections: readonly Section[] = [
       geth one; both have Osaka's rules, 2 billion gas a block and no log of transactions.`,
       `**Overload** is three times the highest rate, signed before. An envelope counts as sent again
       if a block ordered it without executing it.`,
-      `**Latency** is measured at 100 transactions a second. A token transfer goes through the RPC
-      node and ends with its receipt. A payment goes straight to a validator, and ends when f + 1
-      have confirmed it.`,
-      `**Across two shards** the profile \`token\` and payments take turns on one testnet, at 20
-      transactions a second. A call ends when the RPC node shows its delivery.`,
     ],
-  },
-  {
-    name: 'overload',
-    heading: 'Overload',
-    text: `Four validators with a small CPU quota get ten times their peak for a
-      minute, from clients that then give up. Before and after it, they get half of the peak.
-      The peak is measured again at the end. The time of recovery is rough: it includes some seconds
-      between the loads, and under a quota latency varies severalfold even without an overload.`,
-    shown: {
-      figures: [
-        'overloadPeakPerSecond',
-        'overloadFactor',
-        'overloadKeptShare',
-        'overloadRecoverySeconds',
-      ],
-    },
   },
   {
     name: 'micro',
@@ -270,59 +179,6 @@ export const sections: readonly Section[] = [
         'nodeCryptoChecksPerSecond',
       ],
     },
-  },
-  {
-    name: 'large-scale-simulation',
-    heading: 'Large-scale simulation',
-    text: `112 shards of 370 validators, 41,440 in all, are
-      [simulated](../explanation/large-scale-simulation.md) for a minute, with half of the transfers
-      crossing shards. Two shards run the real replicas and relays on modelled machines, stand-ins
-      replace the other 110, and rates are scaled up.`,
-    shown: {
-      figures: [
-        'simulatedPerSecond',
-        'simulated2018PerSecond',
-        'simulatedInsideP50Ms',
-        'simulatedAcrossP50Ms',
-        'simulatedP99Ms',
-        'simulatedThreadShare',
-        'simulatedCores',
-        'simulatedDollarsPerHour',
-        'simulationSeconds',
-        'simulationMegabytes',
-      ],
-    },
-  },
-  {
-    name: 'simulated-peak',
-    heading: 'Highest simulated rate',
-    text: `The same sample runs at higher rates until its backlog grows or transfers fail.`,
-    shown: { figures: ['simulatedPeakPerSecond', 'simulatedPeakThreadShare'] },
-  },
-  {
-    name: 'simulated-million',
-    heading: 'A million a second',
-    text: `272 shards of 370 validators, 100,640 in all, are sampled in the same way for two minutes,
-      of which the first third is warm-up. Half of the transfers cross shards.
-      The run passes the steady-state test unless a note below
-      says otherwise. The operator plans at most 65,536 validators, so this size can only be
-      simulated.`,
-    shown: {
-      figures: [
-        'millionPerSecond',
-        'millionInsideP50Ms',
-        'millionAcrossP50Ms',
-        'millionThreadShare',
-        'millionSimulationSeconds',
-      ],
-    },
-  },
-  {
-    name: 'sampling',
-    heading: 'Sample against whole run',
-    text: `21 shards of 100 validators are simulated twice, with the block interval and the rate for
-      each shard of the large testnet: two shards among stand-ins, and all shards whole.`,
-    shown: { table: 'sampling', keys: ['figure'], values: ['sample', 'whole', 'percent'] },
   },
   {
     name: 'calibration',

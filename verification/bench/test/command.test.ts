@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { BENCH_FORMAT, BenchResult } from '../src/bench-result.ts'
+import { manifestSections } from '../src/manifest-sections.ts'
+import { recordingOfRuns, runScript } from '../src/record-manifests.ts'
 import { localPlace } from '@shardnet/cli'
 
 const TMPFS = 0x01021994
@@ -30,6 +32,23 @@ test('one bench by name writes its JSON to standard output, text to standard err
     [],
     join(home),
   )
+})
+
+test('a script runs a manifest of the package in an empty folder, and its results make a table', async ({
+  signal,
+}) => {
+  const section = manifestSections.find(({ name }) => name === 'sampling') ?? assert.fail()
+  const smaller = `${section.script.join('')} --validators 4 --rate 210 --duration 3s --set criteria.steady=false --slo p99=1ms`
+  const results = await runScript([smaller], signal)
+  assert.deepEqual(
+    results.map(({ simulated }) => simulated?.sampledShards),
+    [2, 21],
+  )
+  const { rows, notes, machine } = recordingOfRuns(section, results, 'abc1234')
+  assert.deepEqual(rows[0], ['offered/s', '210', '210', '0'])
+  assert.doesNotMatch([...rows.flat(), machine].join(), /NaN|undefined/)
+  assert.match(notes.join(), /^Unreliable in run 1: .*p99/)
+  await assert.rejects(runScript(['shardnet start missing.yaml'], signal), /nothing is recorded/)
 })
 
 test('bad input exits with 2 and one line, and --help with 0', () => {

@@ -2,10 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { comparisonText } from '../src/against.ts'
 import { summarise } from '../src/bench-result.ts'
-import { measureCurves, mustFit } from '../src/curves-bench.ts'
 import { perTransaction } from '../src/micro-bench.ts'
 import { saturationOf } from '../src/saturate.ts'
-import { emptyTables, Tables } from '../src/tables.ts'
 import { commitsIn, costOf } from '../src/window.ts'
 
 /** A block of 3,000 every 3 s, read each second; of two cores the sides take 1.5, 0.1 and 0.2. */
@@ -58,26 +56,6 @@ test('component costs are converted to microseconds per transaction for one of f
     microVotesMicroseconds: '3.00',
     microTotalMicroseconds: '61.20',
   })
-})
-
-test('a point that does not fit the memory has its reason in the table, and the next is tried', async () => {
-  assert.doesNotThrow(() => mustFit({ shards: 1, validators: 31, accounts: 10_000 }, 8e9))
-  const points = [512, 511].map((validators) => ({ shards: 256, validators, accounts: 1_000_000 }))
-  const tables = emptyTables()
-  const problems: string[] = []
-  const ignore = (): void => undefined
-  await measureCurves({
-    ...{ signal: new AbortController().signal, repetition: 1, options: { points }, tables },
-    ...{ log: ignore, note: ignore, earlier: {}, baseline: null },
-    warn: (problem) => problems.push(problem),
-  })
-  assert.equal(problems.length, 2)
-  for (const [index, row] of Tables.parse(tables).curves.entries()) {
-    assert.equal(row.validators, points[index]?.validators)
-    assert.equal(row.committedPerSecond, null)
-    assert.match(row.problem, /^needs .* TB of memory, and .* are free$/)
-  }
-  assert.equal(tables.curves.length, 2)
 })
 
 test('repetitions are summarised by minimum, median and maximum', () => {

@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { commandLineOf, parseCommand } from '../src/flags.ts'
-import { latencyPlot } from '../src/light/plot.ts'
 import { backlogOf, type Reading, UNMEASURED, usageOf } from '../src/light/reading.ts'
 import { compareReadings, type LightRowName, lightRowNames, planRuns } from '../src/light/rows.ts'
-import { curveSummary, lightSummary } from '../src/light/summaries.ts'
-import { benchmarksPage } from '../src/page.ts'
+import { lightSummary } from '../src/light/summaries.ts'
 import { type Flight, outcomeOfFlights } from '../src/peers/cometbft-open-load.ts'
-import { Recording } from '../src/recording.ts'
 import { emptyTables, Tables } from '../src/tables.ts'
 
 const FOR_MS = 10_000
@@ -54,7 +51,7 @@ test('the generator counts neither for the validators nor for other processes', 
 
 test('planRuns shares runs between rows, gives start-up rows no load, and omits a missing baseline', () => {
   const planOf = (names: readonly LightRowName[], hasBaseline: boolean) =>
-    planRuns(names, hasBaseline).map(({ key, rates }) => `${key}: ${rates.join()}`)
+    planRuns(names, hasBaseline).map(({ key, rate }) => `${key}: ${rate ?? ''}`)
   assert.deepEqual(planOf(['first-block', 'sixteen', 'dense-first-block'], true), [
     'baseline, 16 processes: ',
     'shardnet, 16 processes: 100',
@@ -100,60 +97,14 @@ test('the table has each pair, and a ratio only where both systems have a figure
   )
 })
 
-function curvePoints(system: string, pairs: readonly (readonly (number | null)[])[]) {
-  return pairs.flatMap((p50sMs, pair) =>
-    p50sMs.map((p50Ms, index) => ({
-      ...{ ...UNMEASURED, pair, system, testnet: '4 processes', p50Ms },
-      ...{ offeredPerSecond: 100 * 10 ** index, problem: p50Ms === null ? BEHIND : '' },
-    })),
-  )
-}
-
-test('a curve ends where most pairs did not keep up', () => {
-  const own = curvePoints('shardnet', [
-    [30, 90, 500],
-    [50, 300, null],
-  ])
-  const baseline = curvePoints('baseline', [
-    [180, null],
-    [200, 250, 900],
-  ])
-  const summary = curveSummary({ ...emptyTables(), lightCurve: [...own, ...baseline] })
-  assert.deepEqual(summary.rows, [
-    ['100', '40 (30–50)', '190 (180–200)'],
-    ['1,000', '195 (90–300)', '250; did not keep up in 1 of 2'],
-    ['10,000', '500; did not keep up in 1 of 2', '900; did not keep up in 1 of 2'],
-  ])
-  assert.deepEqual(
-    summary.curves?.map(({ points }) => points.map(({ p50Ms }) => p50Ms)),
-    [[40, 195], [190]],
-  )
-
-  const source = { command: '', commit: 'abc1234', date: '2030-01-02', machine: '', notes: [] }
-  const recording = Recording.parse({ ...source, ...summary })
-  const page = benchmarksPage((name) => (name === 'light-curve' ? recording : null))
-  assert.match(page, /!\[.*\]\(\.\.\/pictures\/light-curve\.svg\)/)
-  const bare = benchmarksPage(() => null)
-  assert.doesNotMatch(bare, /\.svg/)
-})
-
-test('the plot is logarithmic on both axes, and takes a system without points', () => {
-  const points = [100, 1_000, 10_000].map((rate) => ({ rate, p50Ms: rate / 10 }))
-  const plot = latencyPlot([{ name: 'shardnet', points }])
-  assert.match(plot, /<polyline points="72,384 400,218 728,52"/)
-  assert.doesNotMatch(latencyPlot([{ name: 'baseline', points: [] }]), /NaN|Infinity/)
-})
-
 test('light has three pairs, takes rows and a baseline, and records only the whole table', () => {
   const parse = (line: string) => parseCommand(line.split(' '))
-  const command = parse('light light-curve --rows four,idle --rates 500,100 --against main')
+  const command = parse('light --rows four,idle --against main')
   assert.ok(command.kind === 'measure')
   assert.equal(command.repeat, 3)
   const line = commandLineOf('light', { ...command, repeat: 1 })
   assert.equal(line, 'npm run bench -- light --rows four,idle --against main --repeat 1')
-  assert.match(commandLineOf('light-curve', command), / --rates 100,500 --against main$/)
   assert.throws(() => parse('light --rows five'), /--rows.*Expected some of idle,four/)
-  assert.throws(() => parse('light --rates 100'), /--rates: expected only with light-curve/)
   assert.throws(() => parse('light --rows four --record'), /--record: expected all rows/)
   assert.throws(() => parse('light peers --against main'), /--against: expected/)
 })

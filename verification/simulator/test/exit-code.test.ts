@@ -105,7 +105,7 @@ test('bad input exits with 2 and one line, and --help with 0', () => {
   assert.match(stderr, /^shardnet sim: .*--seeds.*Expected a whole number.*\n$/)
   const help = sim(['--help'])
   assert.deepEqual([help.status, help.stderr], [0, ''])
-  assert.match(help.stdout, /--mutants.*--size.*Exit codes/s)
+  assert.match(help.stdout, /--mutants.*Exit codes/s)
 })
 
 test('an unwritable --json file exits with 2 before anything runs', (context) => {

@@ -47,18 +47,6 @@ test('a wrong or contradicting flag is refused in one line that names it', () =>
     ['--trace', /^--trace: needs --seed or --twin$/],
     ['--quick', /^--quick: needs --mutants$/],
     ['--json --trace', /--json .*Expected a value/],
-    ['--rate 5', /^--rate: needs --size$/],
-    ['--size 2x3', /--size .*Expected SHARDSxVALIDATORS/],
-    ['--size 2x4 --cross 0.5', /--cross .*Expected a share/],
-    ['--size 2x4 --for 60', /--for .*Expected whole seconds/],
-    ['--size 2x4 --rate', /--rate .*argument missing/],
-    ['--size 2x4 --machine toString', /--machine .*t3\.micro/],
-    ['--size 2x4 --routing ring', /--routing .*direct, xor/],
-    ['--size 2x4 --seed 1 --trace', /--trace.*cannot be used with/],
-    ['--size 1x4 --cross 5%', /^--cross: expected 0%/],
-    ['--size 1x4 --entries 5', /^--entries: expected at most 4/],
-    ['--size 1x4 --warmup 1m', /^--warmup: expected less/],
-    ['--size 1x4 --shared 2 --cores 1', /--shared .*cannot be used with/],
   ] as const
   for (const [words, message] of cases)
     assert.throws(

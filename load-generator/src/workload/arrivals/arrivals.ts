@@ -2,7 +2,8 @@ import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../../common/duration.ts'
 import { RateCurve, type RateSegment } from './rate-curve.ts'
 
-const RATE_MAX = 1_000_000
+/** The highest rate of a load, in transactions per second. Only a simulation comes near it. */
+export const RATE_MAX = 10_000_000
 const rate = () => z.int().min(1).max(RATE_MAX)
 
 const BurstSpec = z.strictObject({

@@ -43,6 +43,11 @@ export function compareQuantities(
   return Math.sign(Number(unitsOf(one, precision) - unitsOf(other, precision)))
 }
 
+/** Converts a validated Kubernetes quantity such as `250m` to a number. */
+export function quantityAmount(quantity: Quantity): number {
+  return Number(unitsOf(quantity, 'stored')) / 1_000
+}
+
 /** Converts a validated Kubernetes quantity such as `512Mi` to whole bytes. */
 export function quantityBytes(quantity: Quantity): number {
   return Number(unitsOf(quantity, 'stored') / 1_000n)

@@ -85,6 +85,7 @@ export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
   paused: false,
   ttl: false,
   idleAfter: false,
+  simulation: false,
 }
 
 /** The time without an observation that is a gap. */

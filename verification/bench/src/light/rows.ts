@@ -12,7 +12,7 @@ import {
 } from './trials.ts'
 
 /** Transactions a second. */
-export const LIGHT_RATE = 100
+const LIGHT_RATE = 100
 
 /** One figure of shardnet, and the run that it is compared with. */
 export interface LightRow {
@@ -57,11 +57,11 @@ export type LightRowName = keyof typeof lightRows
 // The keys of a constant object are what its type says.
 export const lightRowNames = Object.keys(lightRows) as readonly LightRowName[]
 
-/** A trial, and the rates that it is measured at: none for a start alone, 0 for no load. */
+/** A trial, and the rate that it is measured at: null for a start alone, 0 for no load. */
 export interface PlannedRun {
   readonly key: string
   readonly trial: Trial
-  readonly rates: readonly number[]
+  readonly rate: number | null
 }
 
 function keyOf({ system, testnet }: Trial, { isIdle }: LightRow): string {
@@ -77,8 +77,9 @@ export function planRuns(names: readonly LightRowName[], hasBaseline: boolean): 
       if (trial.system === BASELINE && !hasBaseline) continue
       const key = keyOf(trial, row)
       const isUnloaded = row.figure === 'firstBlockSeconds' || trial.kind === 'start'
-      const rates = isUnloaded ? (runs.get(key)?.rates ?? []) : [row.isIdle ? 0 : LIGHT_RATE]
-      runs.set(key, { key, trial, rates })
+      const loaded = row.isIdle ? 0 : LIGHT_RATE
+      const rate = isUnloaded ? (runs.get(key)?.rate ?? null) : loaded
+      runs.set(key, { key, trial, rate })
     }
   }
   return [...runs.values()]

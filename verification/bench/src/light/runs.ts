@@ -62,47 +62,36 @@ export class TrialRunner {
   }
 
   /**
-   * Starts a network, warms it up at the first rate, and measures each rate until it does not keep
-   * up. A rate of 0 is an idle network; without rates only the start is measured. Appends a row to
-   * the table for each reading, and returns the last.
+   * Starts a network, warms it up and measures it at a rate, and appends the reading to the table.
+   * A rate of 0 is an idle network; without a rate only the start is measured.
    */
-  async run(
-    trial: Trial,
-    rates: readonly number[],
-    table: 'lightRuns' | 'lightCurve',
-  ): Promise<Reading> {
-    let last = UNMEASURED
-    let index = 0
-    const add = (reading: Reading): void => {
-      const { repetition: pair, tables } = this.#context
-      const offeredPerSecond = rates[index++] ?? null
-      const { system, testnet } = trial
-      tables[table].push({ pair, system, testnet, offeredPerSecond, ...reading })
-      this.#report(`${nameOf(trial)}${offeredPerSecond ? `, ${offeredPerSecond}/s` : ''}`, reading)
-      last = reading
-    }
+  async run(trial: Trial, rate: number | null): Promise<Reading> {
+    const reading = await this.#read(trial, rate)
+    const { repetition: pair, tables } = this.#context
+    const { system, testnet } = trial
+    tables.lightRuns.push({ pair, system, testnet, offeredPerSecond: rate, ...reading })
+    this.#report(`${nameOf(trial)}${rate ? `, ${rate}/s` : ''}`, reading)
+    return reading
+  }
+
+  async #read(trial: Trial, rate: number | null): Promise<Reading> {
     let firstBlockSeconds: number | null = null
     try {
-      if (trial.kind === 'start') add(await this.#measureStart(trial))
-      else
-        await this.#withSystem(trial, async (system) => {
-          firstBlockSeconds = system.firstBlockSeconds
-          if (rates[0] === undefined) return add({ ...UNMEASURED, firstBlockSeconds })
-          await this.#offer(system, rates[0], this.#timingAt(rates[0]).warmUpMs)
-          for (const rate of rates) {
-            add({ ...(await this.#measure(trial, system, rate)), firstBlockSeconds })
-            if (last.problem !== '') return
-          }
-        })
+      if (trial.kind === 'start') return await this.#measureStart(trial)
+      return await this.#withSystem(trial, async (system) => {
+        firstBlockSeconds = system.firstBlockSeconds
+        if (rate === null) return { ...UNMEASURED, firstBlockSeconds }
+        await this.#offer(system, rate, this.#timingAt(rate).warmUpMs)
+        return { ...(await this.#measure(trial, system, rate)), firstBlockSeconds }
+      })
     } catch (error) {
       this.#context.signal.throwIfAborted()
       if (!(error instanceof BenchError || isProcessGone(error))) throw error
       const problem = firstBlockSeconds === null ? 'did not start' : 'failed under load'
       this.#context.log(error.message)
       this.#warn(`${nameOf(trial)} ${problem}`)
-      add({ ...UNMEASURED, firstBlockSeconds, problem })
+      return { ...UNMEASURED, firstBlockSeconds, problem }
     }
-    return last
   }
 
   /** The first start of a tree installs, bundles and compiles, which no later one does. */
@@ -125,7 +114,10 @@ export class TrialRunner {
     return { tree, signal }
   }
 
-  #withSystem(trial: NetworkTrial, work: (system: RunningSystem) => Promise<void>): Promise<void> {
+  #withSystem(
+    trial: NetworkTrial,
+    work: (system: RunningSystem) => Promise<Reading>,
+  ): Promise<Reading> {
     if (trial.kind === 'shardnet') return withShardnet(this.#sideOf(trial.system), trial, work)
     const { signal, note } = this.#context
     const program = must(this.#cometbft, 'it was built')

@@ -1,6 +1,6 @@
 import { saturateCometbft } from '@shardnet/load-generator/bench'
 import type { Scrape } from '@shardnet/node/metrics'
-import { benchHome, defaultSize, mustBeLinux, VALIDATORS } from '../bench-testnet.ts'
+import { benchHome, mustBeLinux, VALIDATORS } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import { benchCriteria, TRANSFER_BYTES } from '../load-settings.ts'
@@ -80,7 +80,7 @@ export async function measurePeers(context: BenchContext): Promise<Figures> {
 }
 
 async function measureOurs(context: BenchContext, timing: Timing): Promise<Saturation> {
-  const run = await saturate(context, defaultSize, timing)
+  const run = await saturate(context, timing)
   checkCounts(context, run)
   context.note(
     `round ${context.repetition}, ${OUR_SYSTEM}'s load`,

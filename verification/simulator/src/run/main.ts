@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { InputError } from '@shardnet/node/config'
 import { runMutants } from '../mutants/run-mutants.ts'
-import { performLargeScale } from '../large-scale/task.ts'
 import { parseOptions, type SimulatorTask } from './options.ts'
 import { runMany } from './run-many.ts'
 import { describeFailure, runOne } from './run-one.ts'
@@ -62,15 +61,6 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
     case 'mutants': {
       const result = await runMutants(task, log)
       return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : VIOLATED, result }
-    }
-    case 'calibration': {
-      // Only this task needs the validator's network.
-      const { calibrate } = await import('../large-scale/calibration/calibrate.ts')
-      return { code: CLEAN, result: await calibrate(task.plan, log) }
-    }
-    case 'largeScale': {
-      const { load: result } = await performLargeScale(task, log)
-      return { code: result.safety.kind === 'passed' ? CLEAN : VIOLATED, result }
     }
   }
 }

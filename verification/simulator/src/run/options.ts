@@ -1,11 +1,5 @@
 import { Command, CommanderError, Option } from 'commander'
 import { InputError } from '@shardnet/node/config'
-import {
-  type LargeScaleOptions,
-  largeScaleOptions,
-  largeScaleTaskOf,
-} from '../large-scale/options.ts'
-import type { LargeScaleTask } from '../large-scale/task.ts'
 import { integerIn, parseText, SEED_MAX } from './option-values.ts'
 import type { ReplayOptions } from './run-one.ts'
 import {
@@ -35,9 +29,9 @@ export type SimulatorTask =
       readonly seedsMax: number
       readonly isQuick: boolean
     }
-  | ({ readonly kind: 'largeScale' | 'calibration' } & LargeScaleTask)
 
-interface Options extends LargeScaleOptions {
+interface Options {
+  readonly seed?: number
   readonly seeds?: number
   readonly twins?: number
   readonly twin?: number
@@ -65,7 +59,6 @@ const NEEDS: Readonly<Record<string, readonly string[]>> = {
   only: ['mutants'],
   quick: ['mutants'],
   within: ['mutants'],
-  ...Object.fromEntries(largeScaleOptions().map((option) => [option.name(), ['size']])),
 }
 
 const EXIT_CODES = `
@@ -95,7 +88,7 @@ export function parseOptions(words: readonly string[]): {
   for (const [name, others] of Object.entries(NEEDS))
     if (name in options && !others.some((other) => other in options))
       throw new InputError([`--${name}: needs --${others.join(' or --')}`])
-  return { task: taskOf(options, words), json: options.json ?? null }
+  return { task: taskOf(options), json: options.json ?? null }
 }
 
 function createCommand(): Command {
@@ -106,7 +99,7 @@ function createCommand(): Command {
     .addHelpText('after', EXIT_CODES)
   const add = (flags: string, help: string, parse: (text: string) => unknown, not: string[] = []) =>
     command.addOption(new Option(flags, help).argParser(parse).conflicts(not))
-  const notRanges = ['seed', 'twin', 'mutants', 'size']
+  const notRanges = ['seed', 'twin', 'mutants']
   const seeds = `run n seeds on all cores (default ${SEEDS_DEFAULT})`
   add('--seeds <n>', seeds, integerIn(1), ['twins', ...notRanges])
   add('--twins <n>', 'run n Twins scenarios on all cores', integerIn(1), notRanges)
@@ -123,24 +116,20 @@ function createCommand(): Command {
   const rpcNode = 'run seeds whose testnets have an RPC node; --first counts among these'
   const otherKinds = ['reshard', 'reconfigure', 'contracts', 'twins', ...notRanges]
   command.addOption(new Option('--rpc-node', rpcNode).conflicts(otherKinds))
-  add('--seed <n>', 'run one seed; with --size, its seed (default 1)', integerIn(0), ['twin'])
-  add('--twin <n>', 'run one Twins scenario', integerIn(0), ['size'])
-  command.addOption(
-    new Option('--trace', 'with --seed or --twin: print every event').conflicts('size'),
-  )
+  add('--seed <n>', 'run one seed', integerIn(0), ['twin'])
+  add('--twin <n>', 'run one Twins scenario', integerIn(0))
+  command.option('--trace', 'with --seed or --twin: print every event')
   const without =
     'with --seed or --twin: leave out the faults that a shrunk failure lists; with --seed also all variants of one, such as kill or partition'
-  add('--without <list>', without, parseText, ['size'])
+  add('--without <list>', without, parseText)
   add('--json <file>', 'write the result as JSON; - is standard output', parseText)
   const mutants = new Option('--mutants', 'plant each seeded bug, and require that it is caught')
   command
     .optionsGroup('Seeded bugs:')
-    .addOption(mutants.conflicts(['seed', 'twin', 'size']))
+    .addOption(mutants.conflicts(['seed', 'twin']))
     .option('--only <text>', 'only those whose name contains the text', parseText)
     .option('--quick', 'leave out those that take hundreds of seeds')
     .option('--within <n>', `seeds for each bug (default ${MUTANT_SEEDS_DEFAULT})`, integerIn(1))
-    .optionsGroup('Large-scale simulation (docs/explanation/large-scale-simulation.md):')
-  for (const option of largeScaleOptions()) command.addOption(option)
   return command
 }
 
@@ -152,14 +141,9 @@ function firstOf({ first = 1, reshard, reconfigure, contracts, rpcNode }: Option
   return contracts ? contractsSeedOf(seed) : seed
 }
 
-function taskOf(options: Options, words: readonly string[]): SimulatorTask {
-  const { size, seed, twin, twins, seeds = SEEDS_DEFAULT } = options
+function taskOf(options: Options): SimulatorTask {
+  const { seed, twin, twins, seeds = SEEDS_DEFAULT } = options
   const first = firstOf(options)
-  if (size !== undefined)
-    return {
-      kind: options.calibrate ? 'calibration' : 'largeScale',
-      ...largeScaleTaskOf(size, options, `npm run sim -- ${words.join(' ')}`),
-    }
   const replay = { isTraced: options.trace === true, without: options.without?.split(',') ?? [] }
   if (seed !== undefined) return { kind: 'seed', seed, ...replay }
   if (twin !== undefined) return { kind: 'twin', index: twin, ...replay }

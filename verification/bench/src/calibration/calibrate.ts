@@ -4,14 +4,19 @@ import {
   FACTORS,
   type LargeScalePlan,
   lineOf,
+  planLargeScale,
   upkeepMsOf,
 } from '@shardnet/large-scale/parts'
-import { InputError } from '@shardnet/node/config'
 import { SIGNATURE_THREAD } from '@shardnet/node/bench'
-import { percentOf } from '../compare.ts'
+import { mustBeLinux } from '../bench-testnet.ts'
+import type { BenchContext } from '../context.ts'
+import type { Figures } from '../figures.ts'
 import { createRealNetwork } from './real-keys.ts'
 import { record, type Recording } from './record.ts'
 import { replay, type Replayed, runningMsOf } from './replay.ts'
+
+/** From 21 shards on, a member gets as many bundles a second as with 112. */
+const REPLAYED = { shards: 21, size: 370, rate: 22_500, wholeShards: 1, warmUpMs: 30_000 }
 
 type Group = keyof typeof FACTORS
 
@@ -21,9 +26,8 @@ interface Compared {
   readonly replayed: number
 }
 
-/** The result of `--calibrate`, as `--json` writes it. */
-export interface Calibration extends Omit<Replayed, 'threads'> {
-  readonly format: 'shardnet-calibration/1'
+/** The model's CPU times beside those of a real validator. */
+interface Calibration extends Omit<Replayed, 'threads'> {
   readonly all: Compared
   /** Of the real validator, by the kind of thread. */
   readonly threads: Record<string, number>
@@ -35,7 +39,7 @@ export interface Calibration extends Omit<Replayed, 'threads'> {
 }
 
 /** The display name of each group of CPU costs that a calibration measures. */
-export const GROUP_NAMES: Record<Group, string> = {
+const GROUP_NAMES: Record<Group, string> = {
   events: 'steps, frames and log writes',
   wakeUps: 'wake-ups and all else',
   upkeep: 'timers and pings',
@@ -43,24 +47,36 @@ export const GROUP_NAMES: Record<Group, string> = {
   clients: "clients' signatures",
 }
 
+/** Replays a member of a large committee into a real validator. */
+export async function measureCalibration({ log, tables, warn }: BenchContext): Promise<Figures> {
+  const { all, groups, blocks, votes, lateMs } = await calibrate(planLargeScale(REPLAYED), log)
+  if (votes < blocks || lateMs > 3_000) warn('the real validator did not keep up')
+  const parts = Object.entries(groups).map(
+    ([name, part]) => [GROUP_NAMES[name as Group], part] as const,
+  )
+  for (const [work, { simulated, replayed }] of [['all', all] as const, ...parts]) {
+    const percent = 100 * (simulated / replayed - 1)
+    tables.calibration.push({ work, simulated, replayed, percent })
+  }
+  return {}
+}
+
 /**
  * Records one member of a simulation with real signatures, replays its inputs into a real
  * validator, and compares their CPU time after the warm-up. Linux only.
- * @throws InputError as `record` does, or on another system.
+ * @throws {BenchError} as `record` does, and {InputError} on another system.
  */
 export async function calibrate(
   plan: LargeScalePlan,
   log: (line: string) => void,
 ): Promise<Calibration> {
-  if (process.platform !== 'linux')
-    throw new InputError([`--calibrate: expected Linux, got ${process.platform}`])
+  mustBeLinux()
   for (const line of describePlan(plan)) log(line)
-  const progress = (text: string) => process.stderr.write(`${text}\n`)
-  progress('making real keys')
+  log('making real keys')
   const network = createRealNetwork(plan)
-  progress('recording a member')
+  log('recording a member')
   const recording = record(plan, network)
-  progress(`replaying ${recording.frames.length.toLocaleString('en')} frames`)
+  log(`replaying ${recording.frames.length.toLocaleString('en')} frames`)
   const calibration = calibrationOf(recording, await replay(network, recording))
   for (const line of describeCalibration(calibration)) log(line)
   return calibration
@@ -88,7 +104,6 @@ function calibrationOf({ first, last }: Recording, { threads, ...did }: Replayed
   })
   const byThread = [...threads].map(([kind, { running }]) => [kind, running / 1_000 / seconds])
   return {
-    format: 'shardnet-calibration/1',
     all: { simulated: charged('all'), replayed: all },
     groups: Object.fromEntries(groups),
     threads: Object.fromEntries(byThread),
@@ -111,7 +126,7 @@ function describeCalibration(calibration: Calibration): string[] {
     },
     {
       name: 'CPU ms/s',
-      value: `${both(all)} (${percentOf(all.simulated / all.replayed - 1)})`,
+      value: both(all),
     },
     ...parts,
     {

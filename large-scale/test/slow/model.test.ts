@@ -8,7 +8,6 @@ import {
   FACTORS,
   type LargeScaleChoices,
   type LargeScaleResult,
-  medianMsOf,
   planLargeScale,
   resultOf,
   runLargeScale,
@@ -17,11 +16,8 @@ import {
   ShardRun,
   ShardTally,
   windowMsOf,
-} from '@shardnet/large-scale/parts'
+} from '../../src/parts/index.ts'
 import { InputError } from '@shardnet/node/config'
-import { LoadResult, renderReport } from '@shardnet/load-generator'
-import { parseOptions } from '../src/run/options.ts'
-import { performLargeScale } from '../src/large-scale/task.ts'
 
 const END = {
   startedAt: new Date(0),
@@ -69,24 +65,6 @@ test('one and two threads give the same result, in which every transfer counts o
   assert.ok(sent > 250 && sent < 350, `${sent} sent`)
   assert.deepEqual([committed, failed, lost], [sent, 0, 0])
   assert.deepEqual(one.load.safety.findings, [])
-})
-
-test('the result is that of any load, marked as simulated, with its command, commit and machine', async () => {
-  const words = '--size 2x4 --rate 100 --for 3s --workers 1'
-  const { task } = parseOptions(words.split(' '))
-  assert.ok(task.kind === 'largeScale')
-  const result = LoadResult.parse(
-    JSON.parse(JSON.stringify((await performLargeScale(task, () => {})).load)),
-  )
-  assert.deepEqual(result.simulated, { shards: 2, sampledShards: 2 })
-  assert.equal(result.configuration.command, `npm run sim -- ${words}`)
-  const names = result.configuration.facts.map(({ name }) => name)
-  assert.ok(names.includes('commit') && names.includes('processor'), names.join())
-  assert.deepEqual(
-    result.series.heights.at(-1)?.map((height) => height > 0),
-    [true, true],
-  )
-  assert.match(renderReport(result), /simulated, not measured/)
 })
 
 test('a cross-shard transfer counts as committed only with its credit, but in the 2018 count without it', () => {
@@ -187,13 +165,7 @@ test('distant clients wait a round trip longer, and all their transfers count', 
   assert.ok(near && far)
   assert.deepEqual(far.load.counts, near.load.counts)
   const longerMs =
-    (medianMsOf(far.load, 'inside') ?? NaN) - (medianMsOf(near.load, 'inside') ?? NaN)
+    (far.load.latency.byKind[0]?.summary.p50Ms ?? NaN) -
+    (near.load.latency.byKind[0]?.summary.p50Ms ?? NaN)
   assert.ok(Math.abs(longerMs - 600) < 50, `${longerMs} ms longer`)
-})
-
-test('flags of a large-scale simulation become its plan', () => {
-  const { task } = parseOptions('--size=112x370 --rate 120000 --cross 50% --for 1m'.split(' '))
-  assert.ok(task.kind === 'largeScale')
-  const choices = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
-  assert.deepEqual(task.plan, planLargeScale(choices))
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { planLargeScale } from '@shardnet/large-scale/parts'
-import { calibrate } from '../src/large-scale/calibration/calibrate.ts'
+import { calibrate } from '../src/calibration/calibrate.ts'
 
 const skip = process.platform !== 'linux'
 const choices = { shards: 2, size: 17, wholeShards: 1, rate: 100, blockIntervalMs: 925 }
@@ -19,6 +19,6 @@ test('a member that would have to propose is not recorded', { skip }, async () =
   const plan = planLargeScale({ ...choices, size: 5, entries: 1, loadMs: 10_000 })
   await assert.rejects(
     calibrate(plan, () => {}),
-    /--for: expected less than \ds/,
+    /would propose after \d s/,
   )
 })

@@ -1,18 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nextRateOf, partnerOf, planLargeScale, runLargeScale } from '@shardnet/large-scale/parts'
-import { renderReport } from '@shardnet/load-generator'
-import { compareSample } from '../src/large-scale/compare.ts'
-import { performLargeScale } from '../src/large-scale/task.ts'
-import { parseOptions } from '../src/run/options.ts'
-
-async function perform(words: string) {
-  const { task } = parseOptions(words.split(' '))
-  assert.ok(task.kind === 'largeScale')
-  const lines: string[] = []
-  const result = await performLargeScale(task, (line) => lines.push(line))
-  return { ...result, text: lines.join('\n') }
-}
+import { nextRateOf, partnerOf, planLargeScale, runLargeScale } from '../../src/parts/index.ts'
+import type { LargeScaleResult } from '../../src/result.ts'
 
 test('in latency and the busiest thread, a sample is within 5 % of the whole run', async () => {
   // Enough shards for paced bundles, and members for the rules of large committees. With half of
@@ -21,17 +10,17 @@ test('in latency and the busiest thread, a sample is within 5 % of the whole run
   const run = (wholeShards: number) =>
     runLargeScale(planLargeScale({ ...choices, blockIntervalMs: 500, wholeShards }))
   const [sample, all] = [await run(2), await run(9)]
-  const differences = compareSample(sample, all)
-  for (const [name, shareMax] of [
-    ['p50 ms', 0.05],
-    ['p50 ms inside a shard', 0.05],
-    ['p50 ms across shards', 0.05],
-    ['busiest main thread, %', 0.05],
+  const figures: readonly (readonly [(run: LargeScaleResult) => number | undefined, number])[] = [
+    [({ load }) => load.latency.summary?.p50Ms, 0.05],
+    [({ load }) => load.latency.byKind[0]?.summary.p50Ms, 0.05],
+    [({ load }) => load.latency.byKind[1]?.summary.p50Ms, 0.05],
+    [({ load }) => load.simulated?.usage.threadShareMax, 0.05],
     // Among stand-ins, members fetch a third more bundles, and each fetch wakes two of them.
-    ['cores of a validator', 0.1],
-  ] as const) {
-    const difference = differences.find(({ figure }) => figure === name)
-    assert.ok(difference && Math.abs(difference.share) < shareMax, JSON.stringify(differences))
+    [({ load }) => load.simulated?.usage.cores, 0.1],
+  ]
+  for (const [read, shareMax] of figures) {
+    const share = (read(sample) ?? NaN) / (read(all) ?? NaN) - 1
+    assert.ok(Math.abs(share) < shareMax, `${String(read)}: ${share}`)
   }
   assert.ok(sample.steps < 0.3 * all.steps)
 })
@@ -67,19 +56,6 @@ test('partnerOf is its own inverse for every whole shard', () => {
   }
 })
 
-test('summary, result and report say that it is a sample', async () => {
-  const { load, text } = await perform('--size 6x4 --whole 2 --rate 120 --for 2s --workers 1')
-  assert.match(text, /^SIMULATED BY SAMPLING: 6 x 4/)
-  assert.match(text, /3 times the rate in the 2 whole shards/)
-  assert.equal(load.name, 'simulated sample of 2 shards of 6 x 4')
-  assert.match(renderReport(load), /2 of 6 shards were simulated/)
-  assert.deepEqual(
-    [load.simulated, load.configuration.shards],
-    [{ shards: 6, sampledShards: 2 }, 6],
-  )
-  assert.ok(Math.abs(load.offeredPerSecond - 120) < 40 && load.counts.sent < 120)
-})
-
 test('only large networks are sampled by default, and never those with XOR routing', () => {
   const sizes = [
     { shards: 20, size: 100 },
@@ -90,13 +66,6 @@ test('only large networks are sampled by default, and never those with XOR routi
     sizes.map((choices) => planLargeScale(choices).wholeShards),
     [20, 2, 21],
   )
-  for (const [words, error] of [
-    ['--size 4x4 --whole 5', /--whole: expected at most 4, got 5/],
-    ['--size 4x4 --whole 2 --routing xor', /--whole: expected all 4 shards/],
-    ['--size 2x4 --compare', /--compare: expected --whole below/],
-    ['--size 2x4 --calibrate', /--entries: expected less than 4/],
-  ] as const)
-    assert.throws(() => parseOptions(words.split(' ')), error)
 })
 
 function searchRate(first: number, guess: number, highest: number) {
@@ -120,14 +89,4 @@ test('a search encloses the highest rate within 5 % from any guess, and soon fro
     assert.equal(searchRate(100, guess, 30_000).trials.length, 5)
   assert.equal(searchRate(9, 0, 0).missed, 1)
   assert.equal(searchRate(9, 0, Infinity).carried, 10_000_000)
-})
-
-test('--search finds the rate that an uplink allows', async () => {
-  // One entry sends 3 x 168 bytes for each transfer: 1 Mbit/s are fewer than 248 a second.
-  const { plan, load, text } = await perform(
-    '--size 1x4 --entries 1 --uplink 1 --interval 300ms --rate 140 --for 15s --search',
-  )
-  assert.ok(plan.rate > 190 && plan.rate < 265, text)
-  assert.equal(load.counts.lost, 0)
-  assert.match(text, /search +\d+\/s are carried\. \d+\/s missed .* Full: the uplink/)
 })

@@ -6,11 +6,11 @@ import {
   ShardRun,
   windowMsOf,
 } from '@shardnet/large-scale/parts'
-import { InputError } from '@shardnet/node/config'
 import type { Purpose } from '@shardnet/node/peers'
 import { MemoryLog } from '@shardnet/protocol/memory'
 import { must } from '@shardnet/protocol/primitives'
 import { encodePeerMessage, type Seat, seatName } from '@shardnet/protocol/wire'
+import { BenchError } from '../bench-error.ts'
 import { type RealNetwork, RealSigner, simulatedGenesisOf } from './real-keys.ts'
 
 /** A frame that reached the recorded member. */
@@ -46,7 +46,7 @@ export interface Recording {
 
 /**
  * Simulates shard 0 among stand-ins, and records its last seat, whose turn to propose comes last.
- * @throws InputError when that turn comes: a real validator would propose another block.
+ * @throws {BenchError} when that turn comes: a real validator would propose another block.
  */
 export function record(asked: LargeScalePlan, network: RealNetwork): Recording {
   const plan = { ...asked, wholeShards: 1 }
@@ -61,9 +61,9 @@ export function record(asked: LargeScalePlan, network: RealNetwork): Recording {
       nowMs = Math.min(atMs, nowMs + windowMsOf(plan))
       for (const frame of run.runUntil(nowMs)) run.accept(frame)
       if (member.replica.view >= seat.validator - 1)
-        throw new InputError([
-          `--for: expected less than ${Math.floor(nowMs / 1_000)}s, when the recorded member's turn to propose comes; or a larger --size or --interval`,
-        ])
+        throw new BenchError(
+          `the recorded member would propose after ${Math.floor(nowMs / 1_000)} s`,
+        )
     }
     const charged = { ...member.charged, all: member.spentMs }
     return { atMs, height: member.replica.execution.height, charged, signaturesMs: signer.spentMs }

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { planOfDocuments } from '@shardnet/large-scale'
+import { planLargeScale } from '@shardnet/large-scale/parts'
+import type { RunDocuments } from '@shardnet/operator/api'
+import { type DocumentFlags, readRun } from '../../src/arguments/flags.ts'
+import { openBackend } from '../../src/backends/open-backend.ts'
+import { createProgram } from '../../src/program.ts'
+import { PROJECT_ROOT } from '../../src/process/place.ts'
+import { planSweep } from '../../src/sweep/plan.ts'
+
+// The commands have to find their manifests from any folder.
+process.env['INIT_CWD'] = tmpdir()
+
+const read = (path: string) => readFileSync(join(PROJECT_ROOT, path), 'utf8')
+const sections = read('docs/reference/benchmarks.md').split(/^## /m)
+
+/** The words after `shardnet` of each command in the code blocks of a text. */
+function commandsIn(text: string): string[][] {
+  const scripts = (text.match(/^```sh$.*?^```$/gms) ?? []).join('\n').replaceAll('\\\n', '')
+  const lines = scripts.match(/(?<=(?:^|; |npx )shardnet )[^;&#\n]*/gm) ?? []
+  return lines.map((line) => line.trim().split(/ +/))
+}
+
+/** Parses and checks a command as `shardnet` does, and returns the runs that it would make. */
+async function runsOf(words: readonly string[]): Promise<readonly RunDocuments[]> {
+  const program = createProgram(() => undefined)
+  const command = program.commands.find((each) => each.name() === words[0]) ?? assert.fail()
+  command.action(() => undefined)
+  await program.parseAsync(words, { from: 'user' })
+  const [file] = command.args
+  const flags = command.opts<DocumentFlags & { readonly vary: string[] }>()
+  if (words[0] === 'scale' || words[0] === 'down') return []
+  const backend = await openBackend(flags)
+  if (words[0] === 'sweep') {
+    const { runs } = planSweep({ file, flags, vary: flags.vary, repeats: 1, backend })
+    return runs.map(({ testnet, load }) => ({ testnet, loadTest: load.loadTest }))
+  }
+  const { testnet, loadTest } = readRun(file, flags)
+  backend.check({ testnet, isEphemeral: true, load: { loadTest } })
+  return [{ testnet, loadTest }]
+}
+
+async function runsIn(heading: string): Promise<readonly RunDocuments[]> {
+  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? assert.fail(heading)
+  return (await Promise.all(commandsIn(section).map(runsOf))).flat()
+}
+
+function summaryOf({ testnet: { spec }, loadTest }: RunDocuments): string {
+  const { search, workload, arrivals } = loadTest.spec
+  const load = search === undefined ? arrivals.schedule[0]?.rate : 'search'
+  const size = `${spec.shards}x${spec.validatorsPerShard}`
+  const every = spec.protocol.reconfiguration?.every
+  return [size, load, workload.profile, workload.crossShard, every].filter(Boolean).join(' ')
+}
+
+test('the commands of the real benchmarks are accepted, and make the runs that the page describes', async () => {
+  const expected = {
+    Latency: [100, 500, 1_000, 2_000].map((rate) => `1x4 ${rate} payments 0%`),
+    'Testnet size': ['1x4', '2x4', '4x4', '1x7', '1x10'].map(
+      (size) => `${size} search payments 0%`,
+    ),
+    Overload: ['1x4 search payments 0%'],
+    Resharding: ['1x4 50 payments 30%', '1x4 50 payments 30%'],
+    Reconfiguration: [50, 1_000].map((rate) => `2x4 ${rate} payments 30% 10s`),
+    'Calls and payments': ['2x4 40 token 50%', '2x4 40 payments 50%'],
+  }
+  for (const [heading, runs] of Object.entries(expected))
+    assert.deepEqual((await runsIn(heading)).map(summaryOf), runs, heading)
+})
+
+test('the simulated benchmarks have the sizes of the page, and the settings for large committees', async () => {
+  const large = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
+  const small = { shards: 21, size: 100, rate: 22_500, loadMs: 30_000, blockIntervalMs: 925 }
+  const expected = {
+    'Large-scale simulation': [large],
+    'Highest simulated rate': [large],
+    'A million a second': [{ ...large, shards: 272, rate: 1_100_000, loadMs: 120_000 }],
+    'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, wholeShards })),
+  }
+  for (const [heading, plans] of Object.entries(expected))
+    assert.deepEqual((await runsIn(heading)).map(planOfDocuments), plans.map(planLargeScale))
+})
+
+test('the README has commands that are accepted for its sweep and its simulations', async () => {
+  const commands = commandsIn(read('README.md')).filter((words) => words.includes('--simulate'))
+  const runs = (await Promise.all(commands.map(runsOf))).flat()
+  assert.deepEqual(
+    runs.map(({ testnet }) => testnet.spec.shards),
+    [1, 2, 4, 8, 16, 112, 272],
+  )
+})
+
+test('the page names every manifest', () => {
+  const named = new Set(sections.join().match(/(?<= benchmarks\/)\S+/g))
+  assert.deepEqual(named, new Set(readdirSync(join(PROJECT_ROOT, 'benchmarks'))))
+})
+
+test('only a simulation may exceed the limits on validators and rate, and no real testnet takes its fields', async () => {
+  const large = '--shards 272 --validators 370 --rate 1100000'
+  assert.equal((await runsOf(`start ${large} --simulate`.split(' '))).length, 1)
+  await assert.rejects(runsOf(`start ${large}`.split(' ')), /65536 at most, except in a simulation/)
+  await assert.rejects(runsOf(['start', '--rate', '1100000']), /cores can sign/)
+  await assert.rejects(
+    runsOf(['start', 'benchmarks/million.yaml']),
+    /spec\.simulation: expected none without --simulate/,
+  )
+})

@@ -1,0 +1,54 @@
+import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { z } from 'zod'
+import { duration, oneOf, quantity, regionName, textLike, wholeNumber } from './schema/field.ts'
+
+const Place = z.strictObject({
+  cloud: oneOf(['aws', 'gcp', 'azure']).describe('Cloud of the machines.'),
+  region: regionName().describe('Region as that cloud names it, such as us-east-1.'),
+  machineType: textLike(/^[-\w.]+$/, 64, 'a machine type, such as "t3.micro"').describe(
+    'Machine type as that cloud names it.',
+  ),
+  machines: wholeNumber(1, 1_000_000).describe('Number of machines.'),
+  purchase: oneOf(['onDemand', 'spot']).default('onDemand').describe('Which price applies.'),
+  diskGigabytes: wholeNumber(0, 100_000).default(8).describe('Disk of each machine.'),
+})
+
+/** The schema of a Testnet's `spec.simulation`: what the performance model assumes. */
+export const Simulation = z.strictObject({
+  machine: oneOf(['t3.micro', 't3.micro-baseline'])
+    .optional()
+    .describe(
+      'Machine of each validator. The default t3.micro always bursts, with 2 cores and 5000 Mbit/s; its baseline has 0.2 and 64.',
+    ),
+  cores: quantity().optional().describe('Cores of each validator, instead of the machine’s.'),
+  sharedCores: quantity()
+    .optional()
+    .describe('Cores of one machine that all validators share, instead of cores of their own.'),
+  uplinkMbit: wholeNumber(1, 100_000)
+    .optional()
+    .describe('Mbit/s of each validator, instead of the machine’s.'),
+  delayMs: wholeNumber(0, 10_000)
+    .optional()
+    .describe('Mean one-way delay between validators; 0 by default. Not with placement.regions.'),
+  wholeShards: wholeNumber(1, SHARDS_MAX)
+    .optional()
+    .describe(
+      'Shards that are simulated with all their validators; stand-ins replace the others. By default all, but two in a search and above 2000 validators.',
+    ),
+  entries: wholeNumber(1, VALIDATORS_PER_SHARD_MAX)
+    .optional()
+    .describe(
+      'Validators of a shard that clients send to. By default as in a real load up to 16 validators, and above that 4 or what the rate needs.',
+    ),
+  warmUp: duration()
+    .optional()
+    .describe('Unmeasured beginning of the load, in whole seconds; a third of it by default.'),
+  drain: duration()
+    .optional()
+    .describe('Longest wait for open transfers after the load; 60s by default.'),
+  places: z
+    .array(Place)
+    .max(64, { error: 'at most 64 places' })
+    .optional()
+    .describe('Cloud machines on which the run is priced. They change no simulated figure.'),
+})
