@@ -6,7 +6,7 @@ import { flagProblem, refuse } from '../process/input-error.ts'
 
 const HEAD_BYTES = 2_048
 /** How results and pages of every format begin. */
-const RESULT_HEAD = /^\{\s*"format": ?\d+,\s*"name": ?"[^"]*",\s*"startedAt":/
+const RESULT_HEAD = /^\{\s*"format": ?\d+,\s*"name": ?"[^"]*",\s*"(?:startedAt|verdict)":/
 const PAGE_TITLE = / · shardnet load report<\/title>/
 
 /** Whether shardnet wrote this result or page. Users' files have the same names. */

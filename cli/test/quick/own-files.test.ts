@@ -13,12 +13,13 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { exampleResult } from '@shardnet/load-generator/testing'
 import { defaultTestnet } from '@shardnet/operator/api'
 import { launchTestnet, removeOwn } from '@shardnet/operator/local'
 import { writeJson } from '../../src/arguments/output.ts'
 import { reportsHome } from '../../src/process/place.ts'
 import { removeReport, writeReportFile } from '../../src/results/report-files.ts'
-import { reportFilesFor } from '../../src/results/results.ts'
+import { reportFilesFor, writeReport } from '../../src/results/results.ts'
 import { reportFolder } from '../../src/arguments/typed-report.ts'
 import { sourcesIn } from './sources.ts'
 
@@ -96,6 +97,13 @@ test('files of the user are not taken for a report because of their names', asyn
   assert.equal(removeReport(folder).length, 2)
   for (const [name, text] of Object.entries(mine))
     assert.equal(readFileSync(join(folder, name), 'utf8'), text)
+})
+
+test('the report of a run is recognised, so that it can be replaced and removed', async (context) => {
+  const folder = folderWith(context, {})
+  await writeReport(await reportFilesFor(folder), exampleResult())
+  await writeReport(await reportFilesFor(folder), exampleResult())
+  assert.deepEqual(removeReport(folder), [])
 })
 
 test('a path argument selects that folder, even if a stored report has the same name', (context) => {
