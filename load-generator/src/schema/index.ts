@@ -35,7 +35,6 @@ export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { workloadRows } from '../result/workload-text.ts'
 export { WorkloadError } from '../common/workload-error.ts'
 export {
-  P99_MAX,
   searchDefaultsOf,
   type SearchRequest,
   searchRequestOf,

@@ -8,7 +8,7 @@ import type { SearchOptions } from './search.ts'
 /** The minimum length of a search trial; a shorter one is too short for the steady-state test. */
 export const TRIAL_MS_MIN = 8_000
 /** The p99 latency objective of a search that names none. */
-export const P99_MAX = '2s'
+const P99_MAX = '2s'
 /**
  * The minimum default p99 limit with emulated regions, in multiples of their longest round trip. A
  * transfer across shards takes about 6 at light load, and 12 once batches replace the direct path.
