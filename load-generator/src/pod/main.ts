@@ -51,7 +51,7 @@ import { mountedLoad } from './mounted-load.ts'
 const END_SHOWN_WITHIN_MS = 20_000
 
 /**
- * Runs a pod's part of a LoadTest; the first pod prints the figures of all for the operator to read.
+ * Runs a pod's part of a LoadTest; the first pod prints the figures of all for the operator.
  */
 async function main(): Promise<void> {
   const pod = parseWith(
