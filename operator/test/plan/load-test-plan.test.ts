@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { exampleResult } from '@shardnet/load-generator/testing'
+import type { LoadResult } from '@shardnet/load-generator'
+import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { LoadTest } from '../../src/api/load-test.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
 import {
@@ -230,43 +231,39 @@ test('a load test that was made anew waits for the end of the Job that its prede
 })
 
 test('passed, failed, aborted and "the generator was the limit" are told apart', () => {
-  const result = (verdict: object, more: object = {}) =>
-    figuresOfResult({
-      verdict: { reasons: ['because'], ...verdict },
-      committedPerSecond: 499.6,
-      latency: {
-        byKind: [
-          { kind: 'inside', summary: { p50Ms: 100.4, p99Ms: 250.5 } },
-          { kind: 'deal', summary: { p50Ms: 700, p99Ms: 900 } },
-        ],
-      },
-      ...more,
-    })
+  const example = exampleResult({ committedPerSecond: 499.6 })
+  const byKind = example.latency.byKind.map((each) => {
+    return { ...each, summary: { ...each.summary, p50Ms: 100.4, p99Ms: 250.5 } }
+  })
+  const result = (changes: Partial<LoadResult['verdict']>, search = example.search) => {
+    const verdict = { ...example.verdict, reasons: ['because'], notes: [], ...changes }
+    return figuresOfResult({ ...example, verdict, search, latency: { ...example.latency, byKind } })
+  }
+  const search = exampleSearchResult().search ?? assert.fail()
   assert.partialDeepStrictEqual(result({ kind: 'passed' }), {
     verdict: 'Passed',
     committedPerSecond: 500,
-    latency: { inside: { p50: '100ms', p99: '251ms' }, deal: { p50: '700ms', p99: '900ms' } },
+    latency: { inside: { p50: '100ms', p99: '251ms' }, across: { p50: '100ms' } },
     message: 'Every criterion that was checked is met. because.',
   })
-  assert.equal(result({ kind: 'failed' })?.verdict, 'Failed')
-  const long = result({ kind: 'failed', reasons: ['x'.repeat(2_000)] })?.message ?? ''
+  assert.equal(result({ kind: 'failed' }).verdict, 'Failed')
+  const long = result({ kind: 'failed', reasons: ['x'.repeat(2_000)] }).message ?? ''
   assert.match(long, /^(?=.{1000}$).*x… The report has the rest\.$/)
-  assert.equal(result({ kind: 'aborted' })?.verdict, 'Aborted')
+  assert.equal(result({ kind: 'aborted' }).verdict, 'Aborted')
   const limited = result({ kind: 'generatorLimited' })
-  assert.equal(limited?.verdict, 'GeneratorLimited')
+  assert.equal(limited.verdict, 'GeneratorLimited')
   assert.match(limited.message ?? '', /Raise spec\.generators to share the load/)
-  assert.equal(result({ kind: 'invalid' })?.verdict, 'Invalid')
+  assert.equal(result({ kind: 'invalid' }).verdict, 'Invalid')
   assert.equal(limited.knee, undefined, 'there was no search')
-  const searched = result({ kind: 'generatorLimited' }, { search: { knee: { value: 1_234.6 } } })
-  assert.equal(searched?.knee, 1_235)
+  const searched = result({ kind: 'generatorLimited' }, search)
+  assert.equal(searched.knee, 6_250)
   assert.equal(searched.message, 'because.', 'one generator searches, whatever it lacks')
-  assert.equal(result({ kind: 'failed' }, { search: { knee: null } })?.knee, undefined)
-  assert.equal(figuresOfResult({ anything: 'else' }), null)
+  assert.equal(result({ kind: 'failed' }, { ...search, knee: null }).knee, undefined)
 })
 
 test('a status says which figures did not settle, and what was not checked', () => {
   const result = exampleResult()
-  const steadyState = { ...result.steadyState, kind: 'notSteady' }
-  const { caveats } = figuresOfResult({ ...result, steadyState }) ?? {}
+  const steadyState = { ...result.steadyState, kind: 'notSteady' } as const
+  const { caveats } = figuresOfResult({ ...result, steadyState })
   assert.equal(caveats, 'not steady, safety not checked')
 })

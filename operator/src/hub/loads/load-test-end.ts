@@ -42,7 +42,6 @@ export async function collectResult(
     return POLL_MS
   }
   await reportVerdict(host, test, {
-    verdict: 'Error',
     ...figuresOfResult(result),
     startTime: status.startTime ?? momentText(Date.parse(result.startedAt)),
     ...stored,

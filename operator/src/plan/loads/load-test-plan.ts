@@ -1,6 +1,5 @@
 import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'
 import { arrivalsOf, LoadResult, scheduleMs } from '@shardnet/load-generator'
-import { z } from 'zod'
 import type { LoadTest } from '../../api/load-test.ts'
 import type { LoadTestStatus } from '../../api/testnet-status.ts'
 import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
@@ -193,34 +192,9 @@ function outOfReachText(shard: number): string {
 const NO_TESTNET = 'The Testnet that spec.testnet names does not exist in this namespace.'
 const LEFT_BEHIND = 'The Job of an earlier load test of this name is not gone yet.'
 
-/** What the operator reads of a result, whatever else is in it. */
-const Readable = z.looseObject({
-  verdict: z.looseObject({
-    kind: z.string(),
-    reasons: z.array(z.string()),
-    notes: z.array(z.string()).default([]),
-  }),
-  committedPerSecond: z.number().nullable(),
-  search: z.looseObject({ knee: z.looseObject({ value: z.number() }).nullable() }).nullish(),
-  latency: z.looseObject({
-    byKind: z
-      .array(
-        z.looseObject({
-          kind: z.enum(['inside', 'across', 'deal']),
-          summary: z.looseObject({ p50Ms: z.number(), p99Ms: z.number() }),
-        }),
-      )
-      .default([]),
-  }),
-})
-
-/** The figures and the verdict of a result as a status shows them; null when it is none. */
-export function figuresOfResult(
-  result: unknown,
-): (LoadTestStatus & { readonly verdict: string }) | null {
-  const parsed = Readable.safeParse(result)
-  if (!parsed.success) return null
-  const { verdict, committedPerSecond, latency, search } = parsed.data
+/** The figures and the verdict of a result as a status shows them. */
+export function figuresOfResult(result: LoadResult): LoadTestStatus & { readonly verdict: string } {
+  const { verdict, committedPerSecond, latency, search } = result
   const kind = verdict.kind.replace(/^./, (first) => first.toUpperCase())
   const percentiles = latency.byKind.map(
     ({ kind: name, summary: { p50Ms, p99Ms } }) =>
@@ -230,13 +204,12 @@ export function figuresOfResult(
   const mayShare = kind === 'GeneratorLimited' && !search
   const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
   const knee = search?.knee
-  const whole = LoadResult.safeParse(result).data
-  const caveats = whole === undefined ? '' : caveatsOf(whole).join(', ')
+  const caveats = caveatsOf(result).join(', ')
   return {
     verdict: kind,
     ...(caveats === '' ? {} : { caveats }),
     message: shortened(verdictMessage({ ...verdict, reasons })),
-    committedPerSecond: Math.round(committedPerSecond ?? 0),
+    committedPerSecond: Math.round(committedPerSecond),
     ...(knee ? { knee: Math.round(knee.value) } : {}),
     ...(percentiles.length === 0 ? {} : { latency: Object.fromEntries(percentiles) }),
   }
