@@ -1,5 +1,5 @@
 import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'
-import { arrivalsOf, LoadResult, scheduleMs } from '@shardnet/load-generator'
+import { arrivalsOf, type LoadResult, scheduleMs } from '@shardnet/load-generator'
 import type { LoadTest } from '../../api/load-test.ts'
 import type { LoadTestStatus } from '../../api/testnet-status.ts'
 import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
