@@ -1,7 +1,6 @@
 import type { Replica } from '@shardnet/protocol/consensus'
 import {
   bytesOfHash,
-  must,
   ZERO_HASH,
   hashOfBytes,
   type CryptoPort,
@@ -84,8 +83,8 @@ export class Forger implements Actor {
   readonly #chunkForger: ChunkForger
   #isFillingTables = false
   readonly #heard = new Map<PeerMessage['kind'], PeerMessage[]>()
-  /** Which field of a kind is next, so that all have their turn. */
-  readonly #turns = new Map<PeerMessage['kind'], number>()
+  /** The turns that each field has had. One with the fewest is next, such as a rare one. */
+  readonly #turns = new Map<string, number>()
   /** One message is forged for many receivers, and long ones have thousands of fields. */
   readonly #places = new WeakMap<PeerMessage, readonly [string, readonly FieldKeys[]][]>()
 
@@ -315,9 +314,10 @@ export class Forger implements Actor {
     const random = this.#random
     const places = this.#placesOf(message)
     if (places.length === 0) return null
-    const turn = this.#turns.get(message.kind) ?? random.below(places.length)
-    this.#turns.set(message.kind, turn + 1)
-    const [name, all] = must(places[turn % places.length], 'a turn within the fields')
+    const turnsOf = (field: string) => this.#turns.get(field) ?? 0
+    const fewest = Math.min(...places.map(([field]) => turnsOf(field)))
+    const [name, all] = random.pick(places.filter(([field]) => turnsOf(field) === fewest))
+    this.#turns.set(name, fewest + 1)
     const changed = withOneField(message, random.pick(all), random)
     if (changed === null) return null
     const isSigned = this.#random.chance(this.#behaviour.signRate)
