@@ -123,7 +123,7 @@ export async function playRpcNode(context: TestContext, report: RpcNodeReport | 
 }
 
 /** Makes a server answer `/version`. */
-export function answerVersion(server: FakeApiServer): void {
+function answerVersion(server: FakeApiServer): void {
   const body = { major: '1', minor: '36', gitVersion: 'v1.36.1' }
   server.interfere = (_method, path) => (path === '/version' ? { status: 200, body } : null)
 }
