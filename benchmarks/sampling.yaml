@@ -16,4 +16,3 @@ spec:
   testnet: sampling
   workload: { crossShard: 50% }
   arrivals: { schedule: [{ rate: 22500, for: 30s }] }
-  criteria: { steady: true }

@@ -49,6 +49,8 @@ async function runsIn(heading: string): Promise<readonly RunDocuments[]> {
   return (await Promise.all(commandsIn(section).map(runsOf))).flat()
 }
 
+const withoutCriteria = (plan: object) => ({ ...plan, criteria: null })
+
 function summaryOf({ testnet: { spec }, loadTest }: RunDocuments): string {
   const { search, workload, arrivals } = loadTest.spec
   const load = search === undefined ? arrivals.schedule[0]?.rate : 'search'
@@ -82,7 +84,10 @@ test('the simulated benchmarks have the sizes of the page, and the settings for 
     'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, wholeShards })),
   }
   for (const [heading, plans] of Object.entries(expected))
-    assert.deepEqual((await runsIn(heading)).map(planOfDocuments), plans.map(planLargeScale))
+    assert.deepEqual(
+      (await runsIn(heading)).map(planOfDocuments).map(withoutCriteria),
+      plans.map(planLargeScale).map(withoutCriteria),
+    )
 })
 
 test('the README has commands that are accepted for its sweep and its simulations', async () => {

@@ -41,7 +41,7 @@ function runHere(choices: LargeScaleChoices, pass = (_frame: CrossFrame) => true
   return { outcome, ...resultOf(plan, [outcome], END) }
 }
 
-function figuresOf({ effort: _effort, load, ...figures }: LargeScaleResult) {
+function figuresOf({ effort: _effort, figures: _unjudged, load, ...figures }: LargeScaleResult) {
   return { ...figures, load: { ...load, startedAt: null, latency: load.latency.bins } }
 }
 

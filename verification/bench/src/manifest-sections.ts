@@ -148,7 +148,7 @@ export const manifestSections: readonly ManifestSection[] = [
       'shardnet up benchmarks/resharding.yaml --detach',
       'shardnet load benchmarks/resharding.yaml --out resharding &',
       'sleep 30; shardnet scale 2; sleep 30; shardnet scale 4; wait',
-      'shardnet down resharding',
+      'shardnet down resharding --remove-data',
     ],
     table: reshardingTable,
   },

@@ -38,7 +38,7 @@ test('a script runs a manifest of the package in an empty folder, and its result
   signal,
 }) => {
   const section = manifestSections.find(({ name }) => name === 'sampling') ?? assert.fail()
-  const smaller = `${section.script.join('')} --validators 4 --rate 210 --duration 3s --set criteria.steady=false --slo p99=1ms`
+  const smaller = `${section.script.join('')} --validators 4 --rate 210 --duration 3s --slo p99=1ms`
   const results = await runScript([smaller], signal)
   assert.deepEqual(
     results.map(({ simulated }) => simulated?.sampledShards),
