@@ -177,11 +177,10 @@ function testnetLoadsOf(
     })
   const lag = `The RPC node, which executes every transaction again: it was more than a second behind the validators for ${percentText(behindShare ?? 0)} of the run`
   const node = nodeLoadsOf(result, chain)
-  const slow = node.filter(({ kind }) => kind === 'rpc')
   return [
     ...measured.filter(({ kind }) => kind === 'cpu'),
     { kind: 'rpc', load: behindShare, limit: BEHIND_SHARE, text: lag },
-    ...slow.map((each) => ({ ...each, text: each.text.replace('The RPC', 'The RPC node') })),
+    ...node.filter(({ kind }) => kind === 'rpc'),
     ...gasLoadsOf(chain).filter(({ kind }) => kind === 'gasLimit'),
     ...measured.filter(({ kind }) => kind !== 'cpu'),
     ...node.filter(({ kind }) => kind === 'pool'),
@@ -211,7 +210,7 @@ function nodeLoadsOf({ admission, counts, steadyState }: LoadFigures, chain: Cha
       kind: 'rpc',
       load: answerP90Ms && answerP90Ms / slowMs,
       limit: 1,
-      text: `The RPC: a tenth of the transactions waited more than ${timeText(answerP90Ms)} for an answer`,
+      text: `${chain.testnet ? 'The RPC node' : 'The RPC'}: a tenth of the transactions waited more than ${timeText(answerP90Ms)} for an answer`,
     },
   ]
 }

@@ -13,6 +13,8 @@ const KINDS: Readonly<Record<RunEvent['kind'], readonly [word: string, color: Co
   edit: ['Edit', 'open'],
   outage: ['Outage', 'orange'],
   gap: ['Not observed', 'grey'],
+  stall: ['No block', 'open'],
+  lateBlocks: ['Late blocks', 'open'],
   note: ['Note', 'open'],
   reconfiguration: ['Reconfiguration', 'orange'],
   connection: ['Connection', 'grey'],

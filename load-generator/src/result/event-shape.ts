@@ -28,9 +28,17 @@ const Effect = z
 export const RunEvent = z
   .strictObject({
     kind: z
-      .enum([...testnetEventKinds, 'pause', 'epoch', 'reconfiguration', 'connection'])
+      .enum([
+        ...testnetEventKinds,
+        'pause',
+        'epoch',
+        'reconfiguration',
+        'connection',
+        'stall',
+        'lateBlocks',
+      ])
       .describe(
-        'restart: a validator exited, and no fault killed it. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard.',
+        'restart: a validator exited, and no fault killed it. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard. stall, lateBlocks: an Ethereum or other chain showed no block, or showed them late.',
       ),
     atMs: ms,
     untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),

@@ -25,7 +25,7 @@ export function chainVerdictOf(
   const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
   const safety = isOwn ? evidence.safety : checkOf(chain)
   const seen = { ...withLimit(evidence, chain, result.bottleneck), safety }
-  const { kind, reasons, notes, criteria } = withOverload(verdictOf(seen), evidence, result)
+  const { kind, reasons, notes, criteria } = withOverload(seen, result)
   const { money, lostByCause, isIdle, firstFailure } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
   return {
@@ -66,11 +66,9 @@ function withLimit(
 }
 
 /** The latency of an overloaded chain only tells how long the run was, so the run does not pass. */
-function withOverload(
-  verdict: Verdict,
-  { committedShare, steadyState, search }: Evidence,
-  { bottleneck: { kind }, events }: LoadFigures,
-): Verdict {
+function withOverload(evidence: Evidence, { bottleneck: { kind }, events }: LoadFigures): Verdict {
+  const { committedShare, steadyState, search } = evidence
+  const verdict = verdictOf(evidence)
   // Faults and reshardings are meant to cost throughput, and the verdict names them.
   const isDisturbed = events.some((each) => each.kind === 'fault' || each.kind === 'pause')
   // A share can also be low because of a stall, or because a short run ends between two blocks.
@@ -82,7 +80,8 @@ function withOverload(
   const shareMin = isSaturated ? saturated : isUnsteady ? unsteady : 0
   if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict
   const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
-  const notes = verdict.notes.filter((note) => !note.includes('of the offered rate'))
+  // The reason replaces the note on the committed share.
+  const { notes } = verdictOf({ ...evidence, committedShare: 1 })
   return { ...verdict, kind: 'notSteady', reasons: [reason, ...verdict.reasons], notes }
 }
 

@@ -129,7 +129,7 @@ test('a provider that delays sends instead of refusing them does not pass, unlik
     return loadResultOf({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict.kind
   }
   assert.equal(kindWith([]), 'notSteady')
-  assert.equal(kindWith([{ kind: 'note', atMs: 1, text: 'No block was seen for 5 s' }]), 'passed')
+  assert.equal(kindWith([{ kind: 'stall', atMs: 1, text: 'No block was seen for 5 s' }]), 'passed')
 })
 
 test('the user hears once that an endpoint is lost, and once that it is back', () => {

@@ -1,19 +1,17 @@
 import { timeText } from '../../result/number-text.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
 
-const NO_BLOCK = 'No block was seen for'
-const LATE_BLOCKS = 'Blocks were seen late or in bursts for'
 /** Gaps that are at most this far apart belong to one event. */
 const APART_MS_MAX = 1_000
 
 /** The event for a time in which no block was seen. */
 export function gapEvent(atMs: number, untilMs: number): RunEvent {
-  return { kind: 'note', atMs, untilMs, text: `${NO_BLOCK} ${timeText(untilMs - atMs)}` }
+  return { kind: 'stall', atMs, untilMs, text: `No block was seen for ${timeText(untilMs - atMs)}` }
 }
 
 /** Whether an event is about missing or late blocks. */
-export function isGap({ text }: RunEvent): boolean {
-  return text.startsWith(NO_BLOCK) || text.startsWith(LATE_BLOCKS)
+export function isGap({ kind }: RunEvent): boolean {
+  return kind === 'stall' || kind === 'lateBlocks'
 }
 
 /** Joins two gaps, in the order of their starts, into one event; null if they are far apart. */
@@ -22,12 +20,13 @@ export function joinedGaps(first: RunEvent, second: RunEvent): RunEvent | null {
   if (second.atMs > firstEndMs + APART_MS_MAX) return null
   // One stall begins and ends at about the same time on each chain.
   const isOneStall =
-    [first, second].every(({ text }) => text.startsWith(NO_BLOCK)) &&
+    [first, second].every(({ kind }) => kind === 'stall') &&
     second.atMs - first.atMs <= APART_MS_MAX &&
     Math.abs(secondEndMs - firstEndMs) <= APART_MS_MAX
   if (isOneStall) return gapEvent(second.atMs, Math.min(firstEndMs, secondEndMs))
   const untilMs = Math.max(firstEndMs, secondEndMs)
-  return { ...first, untilMs, text: `${LATE_BLOCKS} ${timeText(untilMs - first.atMs)}` }
+  const text = `Blocks were seen late or in bursts for ${timeText(untilMs - first.atMs)}`
+  return { ...first, kind: 'lateBlocks', untilMs, text }
 }
 
 /** The events of several chains, each named after its chains. Overlapping gaps become one event. */
