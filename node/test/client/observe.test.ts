@@ -89,3 +89,29 @@ test('when no validator answers, a shard keeps its state until its stall limit, 
   assert.equal(reasonAt(16_000, 8_000, 12_000, 16_000), 'NoAnswer')
   assert.equal(reasonAt(60_000), 'NotObserved')
 })
+
+test('f validators do not outvote the others that answer while the rest is silent', () => {
+  const [fresh, stopped, patient] = [quiet(0), quiet(30), quiet(30, 900)]
+  const reasonOf = (size: number, ...answers: readonly Partial<Answer>[]) => {
+    const members = Array.from({ length: size }, (_, at) => {
+      const reply = at < answers.length ? answerWith(answers[at]) : 'silent'
+      return { name: `${at}`, history: historyAfter(undefined, reply, 0) }
+    })
+    return judgeShard({ shard: 0, size, members, nowMs: 0 }).reason
+  }
+  assert.equal(reasonOf(4, fresh, stopped), 'NotCommitting')
+  assert.equal(reasonOf(4, patient, stopped), 'NotCommitting')
+  assert.equal(reasonOf(4, { ...stopped, cpuWait: 1 }, stopped), 'NotCommitting')
+  assert.equal(reasonOf(7, fresh, fresh, stopped, stopped, stopped), 'NotCommitting')
+  assert.equal(reasonOf(7, stopped, stopped, fresh, fresh, fresh), 'Committing')
+  assert.equal(reasonOf(4, stopped, fresh, startedAgo(100), startedAgo(100)), 'Committing')
+})
+
+test('a clock that is set back does not make old answers and blocks recent', () => {
+  const hourMs = 3_600_000
+  const first = historyAfter(historyAfter(undefined, answerWith(), hourMs), 'silent', hourMs)
+  const history = [0, 10_000, 20_000].reduce((old, at) => historyAfter(old, 'silent', at), first)
+  const members = [0, 1, 2, 3].map((at) => ({ name: `${at}`, history }))
+  const verdict = judgeShard({ shard: 0, size: 4, members, nowMs: 20_000, confirmedAtMs: hourMs })
+  assert.deepEqual([verdict.reason, verdict.ready], ['NoAnswer', 0])
+})

@@ -26,12 +26,14 @@ export interface History {
 export function historyAfter(before: History | undefined, reply: Reply, atMs: number): History {
   const answer = typeof reply === 'string' ? undefined : reply
   const isSlow = reply === 'silent' || answer?.notReadyCode === 'lagging'
+  // The clock may have been set back.
+  const sinceMs = Math.min(before?.troubledSinceMs ?? atMs, atMs)
   return {
     askedAtMs: atMs,
     reply,
     last: answer === undefined ? before?.last : { answer, atMs },
     misses: answer === undefined ? (before?.misses ?? 0) + 1 : 0,
-    troubledSinceMs: answer?.notReadyCode === null ? null : (before?.troubledSinceMs ?? atMs),
+    troubledSinceMs: answer?.notReadyCode === null ? null : sinceMs,
     isOnlySlow: isSlow && (before?.troubledSinceMs === null || before?.isOnlySlow === true),
   }
 }

@@ -5,10 +5,10 @@
  *
  * Every validator reports how long ago it executed a block, and its present view timeout. So one
  * poll is enough for a verdict, and no clocks are compared. Of every figure the judge takes the
- * value that more than a third of the answers reach, which is the (f + 1)-th of a whole committee,
- * so faulty validators cannot choose it. A shard has stalled when its last block is older than the
- * limit that follows from that timeout. The histories serve only to excuse a validator that is
- * briefly slow, so that a state does not flap.
+ * value that more than a third of those asked reach, which is the (f + 1)-th of a whole committee,
+ * so faulty validators cannot choose it unless they alone answer. A shard has stalled when its last
+ * block is older than the limit that follows from that timeout. The histories serve only to excuse
+ * a validator that is briefly slow, so that a state does not flap.
  *
  * A fault is a cause and never evidence: a partition shows as a stall, as an unplanned one would.
  */
@@ -152,14 +152,15 @@ const STARVED_FACTOR = 3
 export function judgeShard(seen: ShardObservation): ShardVerdict {
   const { shard, size, pods } = seen
   const answers = seen.members.flatMap(({ history }) => history?.last?.answer ?? [])
-  const starvation = starvationOf(answers)
-  const timeoutMs = reachedByAThird(answers, (each) => each.timeoutMs)?.timeoutMs ?? 0
+  const asked = seen.members.filter(({ history }) => history !== undefined).length
+  const starvation = starvationOf(answers, asked)
+  const timeoutMs = reachedByAThird(answers, (each) => each.timeoutMs, asked)?.timeoutMs ?? 0
   const limitMs = Math.max(
     stallAfterMsOf(timeoutMs, size),
     patienceMsOf(stallAfterMsOf(0, size), starvation),
   )
   const last = progressOf(seen, limitMs)
-  const isConfirmed = seen.nowMs - (seen.confirmedAtMs ?? -Infinity) <= limitMs
+  const isConfirmed = ageMsOf(seen.confirmedAtMs ?? -Infinity, seen.nowMs) <= limitMs
   const isRising = isConfirmed || (last !== undefined && last.quietMs <= limitMs)
   const limits = { excusedMs: patienceMsOf(EXCUSED_MS, starvation), limitMs, isRising }
   const members = seen.members.map((member) => judgeMember(member, seen, limits))
@@ -174,22 +175,29 @@ export function judgeShard(seen: ShardObservation): ShardVerdict {
   return { ...found, reason, problem: problemOf(seen, { ...found, reason }) }
 }
 
+/** A time ahead of `nowMs` is from before the clock was set back, and no more recent for that. */
+function ageMsOf(atMs: number, nowMs: number): number {
+  return Math.abs(nowMs - atMs)
+}
+
 /** The shard's last block, by the answers that still tell something of it. */
 function progressOf({ members, shard, nowMs }: ShardObservation, limitMs: number) {
-  const reports = members.flatMap(({ history }): Progress[] => {
-    if (history?.last === undefined) return []
+  // Null stands for one that does not answer: it still counts for the size of a third.
+  const asked = members.flatMap(({ history }): (Progress | null)[] => {
+    if (history === undefined) return []
+    if (history.last === undefined) return [null]
     const { answer, atMs } = history.last
     const { quietMs, committedHeight: height } = answer
     const isStalled = quietMs > limitMs
     // A validator that has just started or moved has no block to report yet.
     const isNew = answer.counters.blocks === 0 && (!isStalled || answer.notReadyCode !== null)
-    const isCurrent = history.misses <= 1 && nowMs - history.askedAtMs <= POLL_AGE_MS_MAX
-    const isValid = isCurrent || nowMs - atMs + (isStalled ? 0 : quietMs) <= limitMs
-    return answer.shard === shard && !isNew && isValid
-      ? [{ atMs: atMs - quietMs, quietMs, height }]
-      : []
+    const isCurrent = history.misses <= 1 && ageMsOf(history.askedAtMs, nowMs) <= POLL_AGE_MS_MAX
+    const isValid = isCurrent || ageMsOf(atMs, nowMs) + (isStalled ? 0 : quietMs) <= limitMs
+    if (!isValid) return [null]
+    return answer.shard === shard && !isNew ? [{ atMs: atMs - quietMs, quietMs, height }] : []
   })
-  return reachedByAThird(reports, ({ quietMs }) => -quietMs)
+  const reports = asked.filter((each) => each !== null)
+  return reachedByAThird(reports, ({ quietMs }) => -quietMs, asked.length)
 }
 
 interface Limits {
@@ -210,7 +218,7 @@ function memberStateOf(
   { excusedMs, limitMs, isRising }: Limits,
 ): MemberState {
   if (isDown) return 'down'
-  if (history === undefined || nowMs - history.askedAtMs > POLL_AGE_MS_MAX) return 'unasked'
+  if (history === undefined || ageMsOf(history.askedAtMs, nowMs) > POLL_AGE_MS_MAX) return 'unasked'
   const { reply, askedAtMs, troubledSinceMs, isOnlySlow } = history
   if (typeof reply !== 'string' && reply.shard !== shard) return 'moving'
   if (typeof reply !== 'string' && troubledSinceMs === null)
@@ -340,8 +348,11 @@ export function isSymptom(reason: string): reason is Symptom {
 }
 
 /** The fraction of time that more than a third of them wait for a processor; null below a half. */
-export function starvationOf(answers: readonly Pick<Answer, 'cpuWait'>[]): number | null {
-  const share = reachedByAThird(answers, ({ cpuWait = 0 }) => cpuWait)?.cpuWait ?? 0
+export function starvationOf(
+  answers: readonly Pick<Answer, 'cpuWait'>[],
+  asked = answers.length,
+): number | null {
+  const share = reachedByAThird(answers, ({ cpuWait = 0 }) => cpuWait, asked)?.cpuWait ?? 0
   return share >= STARVED_FROM ? Math.min(1, share) : null
 }
 
@@ -353,11 +364,13 @@ export function patienceMsOf(usualMs: number, starvation: number | null): number
 /**
  * The highest answer that more than a third of the validators' answers reach, so that a faulty
  * minority cannot raise it. Undefined if there is no answer.
+ * @param asked also counts those without an answer. If too few have one, the lowest is taken.
  */
 export function reachedByAThird<Item>(
   answers: readonly Item[],
   valueOf: (answer: Item) => number,
+  asked = answers.length,
 ): Item | undefined {
   const descending = answers.toSorted((one, other) => valueOf(other) - valueOf(one))
-  return descending[Math.floor(answers.length / 3)]
+  return descending[Math.floor(asked / 3)] ?? descending.at(-1)
 }
