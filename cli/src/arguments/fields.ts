@@ -135,7 +135,8 @@ export function parseValue(text: string, schema: Schema): unknown {
   const { items, anyOf = [schema] } = schema
   if (isGroup(schema)) {
     try {
-      return parseYaml(text, { logLevel: 'error' })
+      // An alias could make a value contain itself.
+      return parseYaml(text, { logLevel: 'error', maxAliasCount: 0 })
     } catch {
       return text
     }

@@ -210,10 +210,15 @@ function loadTestWith(
   settings: readonly Setting[],
   problems: string[],
 ): LoadTest | null {
+  // Removing one of its fields neither asks for a search nor ends one.
+  const last = settings.findLast(
+    ({ field: { keys }, value }) =>
+      keys[0] === 'search' && (keys.length === 1 || value !== undefined),
+  )
   const isSearch =
-    flags.search === true ||
-    base.spec.search !== undefined ||
-    settings.some(({ field }) => field.keys[0] === 'search')
+    last === undefined
+      ? flags.search === true || base.spec.search !== undefined
+      : last.value !== undefined
   const all = [
     ...workloadSettings(flags),
     ...(isSearch ? searchSettings(base, flags, problems) : scheduleSettings(base, flags)),

@@ -73,3 +73,17 @@ test('the flags of a search are fields of spec.search', () => {
     p99Max: '2s',
   })
 })
+
+test('removing the search, or a field of none, leaves --rate to the schedule', () => {
+  for (const [set, flags] of [
+    ['search=', { search: true }],
+    ['search.trial=', {}],
+  ] as const) {
+    const { search, arrivals } = read([set], { ...flags, rate: '77' }).loadTest.spec
+    assert.deepEqual([search, arrivals.schedule[0]?.rate], [undefined, 77], set)
+  }
+})
+
+test('a value that contains itself is refused like any other', () => {
+  assert.throws(() => read(['affinity=&a {nodeAffinity: *a}']), /affinity: expected a group/)
+})
