@@ -42,6 +42,24 @@ test('an exit is a restart, unless a fault killed the validator', () => {
   ])
 })
 
+test('a validator that came back from a kill and exits soon after the fault has restarted', () => {
+  const look = (before: Timeline | undefined, seconds: number, validators: readonly object[]) => {
+    const status = { ...FIRST, validators } as TestnetStatus
+    const faults = [seenFaultOf(KILL, ['f1'])]
+    return timelineAfter(before, observationOf(FIRST, status, faults, at(seconds)))
+  }
+  const killed = { name: VICTIM, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
+  const crashed = { name: VICTIM, lastEnd: 'exit code 1', exitedAtMs: at(15), upAtMs: at(17) }
+  const { events } = look(look(look(undefined, -1, []), 12, [killed]), 20, [crashed])
+  assert.deepEqual(
+    events.map(({ kind, fault }) => [kind, fault]),
+    [
+      ['outage', 'f1'],
+      ['restart', undefined],
+    ],
+  )
+})
+
 test('a fault from outside the LoadTest is unplanned, and an event only if it overlapped the run', () => {
   const before = { ...KILL, id: 'f2', appliedAtMs: at(-10), endedAtMs: at(-5) }
   const waiting = { ...KILL, id: 'f3', targets: [], appliedAtMs: null, endedAtMs: null }

@@ -109,7 +109,7 @@ export function timelineAfter(before: Timeline | undefined, seen: Observation): 
   const known = before === undefined ? [] : [...before.events, ...newsSince(before, seen, spec)]
   const lasting = withLasting(known, [...unplannedFaults(seen, since), ...seen.current], now)
   const events = withOutages(lasting, seen, Date.parse(generationSince))
-  const kept = withinBounds(events.map((event) => attributed(event, seen.faults)))
+  const kept = withinBounds(events.map((event) => attributed(event, seen.faults, events)))
   const fullSince = before?.fullSince ?? (kept.length < events.length ? now : undefined)
   return {
     ...{ observer, since, seenUntil: now, revision, generation, generationSince },
@@ -293,17 +293,24 @@ function outageOf(
 }
 
 /** Attributes an outage to the fault that caused it, which may name its targets only later. */
-function attributed(event: ObservedEvent, faults: readonly SeenFault[]): ObservedEvent {
+function attributed(
+  event: ObservedEvent,
+  faults: readonly SeenFault[],
+  all: readonly ObservedEvent[],
+): ObservedEvent {
   if (!isOfValidator(event) || event.fault !== undefined) return event
   const [shard = -1, validator = -1] = event.subject.split('-').slice(-2).map(Number)
   const fromMs = Date.parse(event.from)
-  const cause = faults.find(({ plan: { action, selector }, course }) => {
+  const cause = faults.find(({ name, plan: { action, selector }, course }) => {
     const { startMs = Infinity, endMs = Infinity, targets, hit } = course
     const isChosen =
       (selector.shards?.includes(shard) ?? true) &&
       (selector.validators?.includes(validator) ?? true)
     const isHit = targets.includes(`${shard}/${validator}`) || (hit > targets.length && isChosen)
-    const isThen = fromMs >= startMs - CLOCKS_MS && fromMs <= endMs + FAULT_SHOWS_WITHIN_MS
+    // Once a fault has shown on a validator, an exit after its end is the validator's own.
+    const hasShown = all.some(({ subject, fault }) => subject === event.subject && fault === name)
+    const lateMs = hasShown && event.kind === 'restart' ? CLOCKS_MS : FAULT_SHOWS_WITHIN_MS
+    const isThen = fromMs >= startMs - CLOCKS_MS && fromMs <= endMs + lateMs
     return isHit && isThen && (action === 'kill' || event.kind === 'outage')
   })
   if (cause === undefined) return event
