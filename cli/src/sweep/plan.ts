@@ -196,8 +196,12 @@ function problemsOfName(name: string, flags: RunFlags, backend: Backend): readon
     const expected = `a flag or a field of the manifest, such as ${nearest.join(', ')}`
     return [flagProblem('--vary', expected, JSON.stringify(name))]
   }
-  const set = parseSettings(flags.set, [field.kind], [])
-  if (set.some((each) => each.field.keys.join() === field.keys.join()))
+  const set = parseSettings(flags.set, ['Testnet', 'LoadTest'], [])
+  if (
+    set.some(
+      ({ field: { kind, keys } }) => kind === field.kind && keys.join() === field.keys.join(),
+    )
+  )
     return [`--set ${name}: not allowed with --vary ${name}, which sets it for each point`]
   return !backend.hasPods && isAmong(field.keys.join('.'), ONLY_IN_CLUSTER)
     ? [flagProblem('--vary', `--cluster with ${name}, which has no effect elsewhere`, 'none')]

@@ -205,3 +205,18 @@ test('the time left follows the runs that have ended, and is unknown before the 
   ]
   assert.equal(estimateLeftMs(runs, timings, real), 21)
 })
+
+test('a field that both manifests have may be set in one and varied in the other', (context) => {
+  const flags = { cluster: true, set: ['resources.limits.cpu=4'] }
+  const runs = plan('LoadTest.resources.limits.cpu=1,2', {
+    flags,
+    backend: clusterBackend(context),
+  })
+  const cpus = runs.map(({ testnet, load }) =>
+    [testnet, load.loadTest].map(({ spec }) => spec.resources?.limits?.cpu),
+  )
+  assert.deepEqual(cpus, [
+    [4, 1],
+    [4, 2],
+  ])
+})
