@@ -94,6 +94,8 @@ async function replaceInCluster(
   }
   const target = { testnet: must(testnet, 'a validator is given'), names: [...names] }
   const { replacePods, UserCluster } = await import('@shardnet/operator/run')
-  await replacePods(new UserCluster(clusterChoiceOf(flags)), target, follower)
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  textStream(flags.json).write(`Working in ${cluster.place}.\n`)
+  await replacePods(cluster, target, follower)
   return target.names.map((name) => `${name} votes with new keys.`)
 }
