@@ -55,7 +55,8 @@ export class ShardSampler {
     if (this.#polls === null) return Number.POSITIVE_INFINITY
     const { atMs, wasAnswered, podsSinceMs } = this.#polls
     const hasChanged = wasAnswered && podsSinceMs !== this.#pods.sinceMs
-    return atMs + (hasChanged ? PAUSE_MS.changing : this.#pauseMs) - Date.now()
+    // A clock that was set back must not suspend the polls.
+    return (hasChanged ? PAUSE_MS.changing : this.#pauseMs) - Math.abs(Date.now() - atMs)
   }
 
   async #poll(known: Omit<Judged, 'polls'>): Promise<void> {
