@@ -283,9 +283,9 @@ test('validator replace deletes one volume claim, and refuses if the keys cannot
     }
     return textOf(await start(`validator replace pod/${name} --cluster`).ended)
   }
-  assert.match(await replace('Dealer', ['1'], []), /^2 .*from a dealer/)
-  assert.match(await replace('Distributed', ['1', '2'], []), /^2 .*resharded/)
-  assert.match(await replace('Distributed', ['1'], []), /^2 .*no pod/)
+  assert.match(await replace('Dealer', ['1'], []), /^2 Working in .* east\.\n.*from a dealer/)
+  assert.match(await replace('Distributed', ['1', '2'], []), /^2 Working in .* east\.\n.*resharded/)
+  assert.match(await replace('Distributed', ['1'], []), /^2 Working in .* east\.\n.*no pod/)
   assert.deepEqual(deleted(), [])
   const pods = ['old True', 'old True', '', 'new False', 'new True']
   assert.match(await replace('Distributed', ['1', '1'], pods), /^0 .*evict.*not ready.*votes/s)

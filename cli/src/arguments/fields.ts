@@ -182,6 +182,8 @@ export function withSettings<K extends Kind>(
 
 function withValueAt(parent: unknown, [key, ...rest]: Field['keys'], value: unknown): unknown {
   if (key === undefined) return value
+  // Validation reports a group that is none.
+  if (typeof parent === 'string') return parent
   const former: unknown = Reflect.get(Object(parent), key)
   if (former === undefined && value === undefined) return parent
   const child = withValueAt(former, rest, value)

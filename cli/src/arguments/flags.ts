@@ -78,6 +78,8 @@ export function readRun(
     problems.push(...problemsOfInput(loadTest, flags, testnet && loadPlaceOfDocument(testnet)))
   if (loadTest !== null && testnet !== null)
     problems.push(...regionProblems(loadTest, testnet.spec.placement.regions))
+  if (settings.some(({ field }) => field.keys[0] === 'testnet'))
+    problems.push('--set testnet: not allowed for a new testnet, which --name names')
   if (loadTest?.spec.chain !== undefined)
     problems.push(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',

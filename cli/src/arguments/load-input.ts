@@ -61,14 +61,15 @@ function asInput<T>(read: () => T): T {
 /** The error lines for a load's files and, given a `place`, for what that testnet cannot run. */
 export function problemsOfInput(
   loadTest: LoadTest,
-  { rate }: { readonly rate?: string },
+  { rate, cluster }: { readonly rate?: string; readonly cluster?: boolean },
   place: LoadPlace | null,
 ): readonly string[] {
   try {
     const input = loadInputOf(loadTest)
     if (rate !== undefined && input.arrivals.process === 'recorded' && !loadTest.spec.search)
       return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
-    return place === null ? [] : impossibleIn(input, place)
+    // A cluster's load generators check their own cores.
+    return place === null ? [] : impossibleIn(input, place, cluster ? Infinity : undefined)
   } catch (error) {
     if (error instanceof InputError) return error.lines
     throw error
@@ -76,8 +77,12 @@ export function problemsOfInput(
 }
 
 /** Everything that makes a load impossible in a place, one line each. */
-export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly string[] {
-  const surroundings = { ...place, cores: availableParallelism() }
+export function impossibleIn(
+  input: PlannedLoad,
+  place: LoadPlace,
+  cores = availableParallelism(),
+): readonly string[] {
+  const surroundings = { ...place, cores }
   return problemsOfLoad(input.workload, input.arrivals, surroundings).map((problem) =>
     fieldProblem(problem),
   )
@@ -104,7 +109,8 @@ export function regionProblems(
     names.length === 0
       ? 'none without a local testnet that has regions'
       : `one of ${names.join(', ')}`
-  return [flagProblem('spec.region', expected, JSON.stringify(spec.region))]
+  const got = JSON.stringify(spec.region)
+  return [fieldProblem({ path: 'spec.region', expected, got, suggested: names[0] ?? '' })]
 }
 
 /** The error lines for faults that select what a local testnet of this size does not have. */

@@ -95,7 +95,7 @@ export class ClusterBackend implements LastingBackend {
     const name = await (packed === null
       ? createLoadTest(cluster, loadTest)
       : createPackedLoadTest(cluster, loadTest, packed))
-    context.steps.say(`LoadTest ${name} was created in ${cluster.place}.`)
+    context.steps.say(`LoadTest ${name} was created.`)
     let isKept = !this.#ofOneLoad.has(loadTest.spec.testnet)
     try {
       return await this.#resultOf(name, context)

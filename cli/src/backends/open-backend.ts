@@ -61,10 +61,17 @@ export function openLasting(flags: BackendFlags): Promise<LastingBackend> {
   return loadLasting(flags)
 }
 
-/** Like `openLasting`. A cluster is named first, since the current context may be another one. */
+/** Like `openLasting`, for a command that changes something. */
 export async function openForChange(flags: BackendFlags & { readonly json?: string }) {
-  const backend = await openLasting(flags)
-  if (flags.cluster) textStream(flags.json).write(`Working ${backend.place([])}.\n`)
+  return announced(await openLasting(flags), flags)
+}
+
+/** Names a cluster before it is changed, since the current context may be another one. */
+export function announced<Opened extends Backend>(
+  backend: Opened,
+  { cluster, json }: { readonly cluster?: boolean; readonly json?: string },
+): Opened {
+  if (cluster) textStream(json).write(`Working ${backend.place([])}.\n`)
   return backend
 }
 

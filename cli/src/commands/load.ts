@@ -30,7 +30,12 @@ import { parsePrices } from '../arguments/price-flags.ts'
 import { fileOrTestnet, testnetName } from '../arguments/testnet-name.ts'
 import { readTyped } from '../arguments/typed-file.ts'
 import type { Load, RunContext } from '../backends/backend.ts'
-import { type BackendFlags, backendProblems, openBackend } from '../backends/open-backend.ts'
+import {
+  announced,
+  type BackendFlags,
+  backendProblems,
+  openBackend,
+} from '../backends/open-backend.ts'
 import { commandText } from '../process/command-text.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { flagProblem, refuse } from '../process/input-error.ts'
@@ -73,7 +78,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   refuse(backendProblems(flags))
   const asked = { ...readAsked(file, flags), prices: parsePrices(flags) }
   const { loadTest, chain } = asked
-  const backend = await openBackend(flags, loadTest.metadata.namespace)
+  const backend = announced(await openBackend(flags, loadTest.metadata.namespace), flags)
   const { interruptibly, reportOn } = await import('../backends/run.ts')
   const isEvm = hasLocalFiles(loadTest, flags) && isEvmWorkload(loadInputOf(loadTest).workload)
   const session = {

@@ -87,3 +87,15 @@ test('removing the search, or a field of none, leaves --rate to the schedule', (
 test('a value that contains itself is refused like any other', () => {
   assert.throws(() => read(['affinity=&a {nodeAffinity: *a}']), /affinity: expected a group/)
 })
+
+test('a setting that cannot take effect is refused once', () => {
+  assert.throws(() => read(['testnet=other']), /--set testnet: .* --name/)
+  assert.throws(() => read(['protocol=abc', 'protocol.batchAgeMs=3']), /^[^\n]*a group[^\n]*$/)
+  assert.throws(() => read(['region=mars'], { regions: 'aws-us-east-1' }), /--set region=aws-us/)
+})
+
+test('the cores of this machine limit no rate in a cluster', () => {
+  const flags = { rate: '5000000', duration: '1m' }
+  assert.throws(() => read([], flags), /cores can sign/)
+  assert.equal(read([], { ...flags, cluster: true }).loadTest.spec.arrivals.schedule[0]?.rate, 5e6)
+})

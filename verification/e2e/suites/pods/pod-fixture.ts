@@ -107,7 +107,7 @@ export class PodFixture {
     await writeFile(join(this.folder, `${name}.yaml`), JSON.stringify(object))
     const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name, ...flags]
     const { code, text } = await this.shardnet('load', ...words)
-    const created = /^LoadTest (\S+) was created/.exec(text)?.[1] ?? ''
+    const created = /^LoadTest (\S+) was created/m.exec(text)?.[1] ?? ''
     return { code, text: unwrapped(text), name: created, result: await this.#resultIn(name, text) }
   }
 
