@@ -20,6 +20,8 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm install .*\.tgz$|^npx shardnet(?: status)?$/, 'release:packages'],
   [/^npm run release$/, 'release'],
   [/^npx shardnet sweep --vary shards=1,2,4,8,16 --simulate --search /, 'cli, with two points'],
+  [/^npx shardnet start benchmarks\/2018\.yaml --simulate$/, 'test, which only plans it'],
+  [/^npx shardnet start benchmarks\/million\.yaml --simulate$/, 'release:packages, for a second'],
   [/^npx shardnet scale 4$/, 'membership:reshard'],
   [
     /^shardnet (?:up --evm|fault kill .* scale 4|load --profile erc20)|^forge create /,

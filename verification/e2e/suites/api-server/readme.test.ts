@@ -12,7 +12,7 @@ import { OperatorProcess } from '../../operator/operator-process.ts'
 import { writeKubernetesFiles } from '../../release/kubernetes-files.ts'
 
 const README = readFileSync(join(import.meta.dirname, '../../../../README.md'), 'utf8')
-const SHARDNET = `'${process.execPath}' '${programFile('cli/src/main.ts')}' kubectl`
+const SHARDNET = `'${process.execPath}' '${programFile('cli/src/main.ts')}'`
 const AMOUNTS = 'requests.cpu=99,requests.memory=99Gi,limits.cpu=99,limits.memory=99Gi'
 
 // The cluster has no nodes and no scheduler, so its pods are admitted and stay pending.
@@ -68,7 +68,7 @@ describe('a user who has the README and the folder of a release', () => {
   test('is told that no operator watches another namespace', async () => {
     await must('kubectl create -n default -f testnet.yaml')
     assert.match(
-      await sh(`${SHARDNET} status demo -n default`),
+      await sh(`${SHARDNET} status demo --cluster -n default`),
       /^2 .*No operator has seen Testnet demo in namespace default .* watches only shardnet\b.* add default to/,
     )
   })
@@ -77,11 +77,11 @@ describe('a user who has the README and the folder of a release', () => {
     const token = await operatorToken(cluster, NAMESPACE)
     await OperatorProcess.start(cluster, { namespace: NAMESPACE, token })
     await untilPrints(MESSAGE, /exceeded quota: all.* has to cover the RPC node/)
-    await untilPrints(`${SHARDNET} status demo`, /The RPC node is not ready/)
+    await untilPrints(`${SHARDNET} status demo --cluster`, /cover\s+the\s+RPC\s+node/)
   })
 
   test('dumps the testnet that does not start, without any of its Secrets', async () => {
-    const printed = await sh(`${SHARDNET} dump demo --out dump`)
+    const printed = await sh(`${SHARDNET} dump demo --cluster --out dump`)
     assert.match(printed, /^0 .*Not saved:\n.*\.log: it does not run \(Pending\)/s)
     const read = (file: string) => readFileSync(join(cwd, 'dump', file), 'utf8')
     assert.match(read('events.txt'), /FailedCreate .* exceeded quota/)
