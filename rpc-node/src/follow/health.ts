@@ -52,7 +52,8 @@ export function shardVerdictOf({ names, ...seen }: SeenShard, around: Circumstan
     const actions = new Set(faultsOn(name, around).map(({ action }) => action))
     // A killed pod may time out instead of refusing connections.
     const isKilled = actions.has('kill') && history?.reply === 'silent'
-    return { name, history, isDown: actions.has('pause') || isKilled }
+    const note = actions.has('pause') && !actions.has('kill') ? 'is paused' : undefined
+    return { name, history, note, isDown: actions.has('pause') || isKilled }
   })
   const isHit = names.some((name) => faultsOn(name, around).length > 0)
   const isNew = seen.confirmedAtMs === undefined && !isHit && nowMs - sinceMs <= START_MS
