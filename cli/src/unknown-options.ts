@@ -1,6 +1,7 @@
 import { nearestNames } from '@shardnet/operator/api'
 import { shardnetCommand } from '@shardnet/operator/local'
 import type { Command } from 'commander'
+import { settingLike } from './arguments/fields.ts'
 import { flagProblem, InputError } from './process/input-error.ts'
 
 /**
@@ -22,7 +23,9 @@ export function unknownOptions(program: Command, words: readonly string[]): void
   )
   if (unknown.length === 0) return
   const longs = [...command.options.flatMap(({ long }) => long ?? []), '--help']
-  const expected = (name: string) => `a flag such as ${nearestNames(name, longs).join(', ')}`
+  const expected = (name: string) =>
+    (known.has('--set') ? settingLike(name) : null) ??
+    `a flag such as ${nearestNames(name, longs).join(', ')}`
   throw new InputError(
     unknown.map((name) => `${name}: expected ${expected(name)}; got an unknown flag`),
   )

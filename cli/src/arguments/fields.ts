@@ -69,6 +69,14 @@ export function fieldPaths(kinds = OF_RUN): readonly string[] {
   return [...new Set(kinds.flatMap((kind) => below('', specOf(kind))))]
 }
 
+/** The `--set` for the only field that is named like a flag, such as `--failed-max`; else null. */
+export function settingLike(flag: string): string | null {
+  const name = flag.slice(2).replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
+  if (/^\w+$/.test(name) && findField(name)?.schema.type === 'object') return `--set '${name}={}'`
+  const [path, ...others] = fieldPaths().filter((each) => `.${each}`.endsWith(`.${name}`))
+  return path === undefined || others.length > 0 ? null : setFlagOf({ path })
+}
+
 /**
  * The field at a path such as `protocol.batchAgeMs` or `spec.faults[0].latency`; null if there is
  * none. It is of the first of `kinds` that has the path, unless that begins with a kind and a dot.

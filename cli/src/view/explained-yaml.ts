@@ -1,7 +1,10 @@
 import { type Document as OurDocument, jsonSchemaOf, kubectlTags } from '@shardnet/operator/api'
 import { Document, isMap, isScalar } from 'yaml'
 
-/** A document as YAML that kubectl reads alike, each field with its description as a comment. */
+/**
+ * A document as YAML that kubectl reads alike, each field with its description as a comment. The
+ * fields that are not set follow their group as comments.
+ */
 export function explainedYaml(document: OurDocument): string {
   const yaml = new Document(document, { compat: kubectlTags })
   const schema = jsonSchemaOf(document.kind)
@@ -21,8 +24,23 @@ function explain(node: unknown, schema: unknown, depth: number): void {
     const isHead = depth === 0 && UNEXPLAINED.has(name)
     if (isScalar(key) && typeof description === 'string' && !isHead)
       key.commentBefore = ` ${description}`
-    explain(value, field, depth + 1)
+    if (!isHead) explain(value, field, depth + 1)
   }
+  const unset = propertiesOf(schema).filter(([name]) => depth > 0 && !node.has(name))
+  if (unset.length > 0) node.comment = unset.flatMap(unsetLines).join('\n')
+}
+
+function unsetLines([name, field]: readonly [string, unknown]): readonly string[] {
+  const inner = propertiesOf(fieldOf(field, 'items') ?? field).map(([each]) => each)
+  const description = fieldOf(field, 'description')
+  return [
+    ` ${name} (not set): ${typeof description === 'string' ? description : ''}`.trimEnd(),
+    ...(inner.length === 0 ? [] : [`   Its fields: ${inner.join(', ')}`]),
+  ]
+}
+
+function propertiesOf(schema: unknown): readonly (readonly [string, unknown])[] {
+  return Object.entries(fieldOf(schema, 'properties') ?? {})
 }
 
 function fieldOf(value: unknown, name: string): unknown {

@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { parse } from 'yaml'
+import { settingLike } from '../../src/arguments/fields.ts'
 import { type DocumentFlags, readChange, readLoad, readRun } from '../../src/arguments/flags.ts'
+import { explainedYaml } from '../../src/view/explained-yaml.ts'
 
 const read = (set: readonly string[], flags: DocumentFlags = {}) =>
   readRun(undefined, { ...flags, set })
@@ -98,4 +101,22 @@ test('the cores of this machine limit no rate in a cluster', () => {
   const flags = { rate: '5000000', duration: '1m' }
   assert.throws(() => read([], flags), /cores can sign/)
   assert.equal(read([], { ...flags, cluster: true }).loadTest.spec.arrivals.schedule[0]?.rate, 5e6)
+})
+
+test('a flag that is named like a field leads to its --set', () => {
+  assert.deepEqual(['--deals', '--failed-max', '--search', '--shard'].map(settingLike), [
+    '--set workload.deals=VALUE',
+    '--set criteria.failedMax=VALUE',
+    "--set 'search={}'",
+    null,
+  ])
+  assert.notEqual(read(['search={}']).loadTest.spec.search, undefined)
+})
+
+test('config print also names the fields that are not set', () => {
+  const { testnet, loadTest } = read([])
+  const text = explainedYaml(testnet) + explainedYaml(loadTest)
+  for (const path of ['simulation.wholeShards', 'search.trial', 'criteria.failedMax'])
+    for (const name of path.split('.')) assert.match(text, new RegExp(`\\b${name}\\b`), path)
+  assert.deepEqual(parse(explainedYaml(testnet)), testnet)
 })

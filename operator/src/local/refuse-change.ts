@@ -41,7 +41,7 @@ export function refuseChange(before: Testnet, after: Testnet): void {
 /** @throws {LocalError} for the document of a simulation, which has no limit on its size. */
 export function refuseSimulation({ spec }: Testnet): void {
   if (spec.simulation === undefined) return
-  const message = 'spec.simulation: expected none without --simulate, got one'
+  const message = 'spec.simulation: expected none without --simulate, got one. Add --simulate'
   throw new LocalError('unsupported', message)
 }
 
