@@ -44,7 +44,7 @@ const MARKS: Record<MemberState, ValidatorMark['state']> = {
   ...{ lagging: 'notReady', notReady: 'notReady', moving: 'notReady' },
 }
 
-/** Judges one shard. */
+/** Whether a shard commits, by the RPC node's polls, its confirmed blocks and the faults. */
 export function shardVerdictOf({ names, ...seen }: SeenShard, around: Circumstances): ShardVerdict {
   const { histories, nowMs, sinceMs, resharding } = around
   const members = names.map((name) => {

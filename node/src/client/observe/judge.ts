@@ -54,7 +54,7 @@ export interface ShardObservation {
   readonly isChanging?: boolean
   /** Whether a resharding has stopped it. */
   readonly isPaused?: boolean
-  /** Whether the previous verdict had the problem `CpuStarved`. */
+  /** Whether the observer last found the shard short of CPU, which then stays its problem. */
   readonly wasStarved?: boolean
 }
 
@@ -148,7 +148,7 @@ const POLL_AGE_MS_MAX = 15_000
 const STARVED_FROM = 0.5
 const STARVED_FACTOR = 3
 
-/** Judges one shard. */
+/** Decides from what an observer knows whether a shard commits, and the state of each member. */
 export function judgeShard(seen: ShardObservation): ShardVerdict {
   const { shard, size, pods } = seen
   const answers = seen.members.flatMap(({ history }) => history?.last?.answer ?? [])
