@@ -79,8 +79,8 @@ test('valid contracts pass through epochs and a resharding, in both engines', as
   assert.deepEqual(
     factsOf(report).filter(({ name }) => name.startsWith('Ethereum')),
     [
-      { name: 'Ethereum blocks replayed', value: '4' },
-      { name: 'Ethereum blocks executed again by ethereumjs', value: '4' },
+      { name: 'Ethereum blocks replayed', value: '4', about: 'ethereum' },
+      { name: 'Ethereum blocks executed again by ethereumjs', value: '4', about: 'ethereum' },
     ],
   )
 })

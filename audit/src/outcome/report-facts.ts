@@ -17,6 +17,8 @@ const EVIDENCE_NAMES = {
 export interface AuditFact {
   readonly name: string
   readonly value: string
+  /** Set for a fact about one generation, or about Ethereum blocks. */
+  readonly about?: 'generation' | 'ethereum'
 }
 
 /**
@@ -43,13 +45,21 @@ export function factsOf(report: AuditReport): AuditFact[] {
     ...(checked.evmBlocks === 0
       ? []
       : ([
-          ['Ethereum blocks replayed', checked.evmBlocks],
-          ['Ethereum blocks executed again by ethereumjs', checked.evmBlocksExecutedAgain],
+          ['Ethereum blocks replayed', checked.evmBlocks, 'ethereum'],
+          [
+            'Ethereum blocks executed again by ethereumjs',
+            checked.evmBlocksExecutedAgain,
+            'ethereum',
+          ],
         ] as const)),
     ...callFactsOf(report),
     ['supply', describeSupply(!isBroken && report.supply.holds)],
   ] as const
-  const totals = facts.map(([name, value]) => ({ name, value: String(value) }))
+  const totals = facts.map(([name, value, about]) => ({
+    name,
+    value: String(value),
+    ...(about && { about }),
+  }))
   return isResharded ? [...totals, ...generations.flatMap(generationFactsOf)] : totals
 }
 
@@ -70,9 +80,10 @@ function describeSupply(holds: boolean | null): string {
 
 function generationFactsOf(report: GenerationReport): AuditFact[] {
   const name = `generation ${report.generation}`
-  const own = { name, value: `${counted(report.shards, 'shard')}, ${describeRun(report)}` }
+  const value = `${counted(report.shards, 'shard')}, ${describeRun(report)}`
+  const own = { name, value, about: 'generation' } as const
   if (report.cut === null) return [own]
-  return [{ name: `inherited by ${name}`, value: describeCut(report.cut) }, own]
+  return [{ ...own, name: `inherited by ${name}`, value: describeCut(report.cut) }, own]
 }
 
 function describeRun(report: GenerationReport): string {

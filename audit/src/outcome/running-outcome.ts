@@ -144,7 +144,8 @@ function shardFactsOf({ generation, shards }: Copied, report: AuditReport | null
       checked === undefined ? 'not checked' : describeChecked(checked),
       ...(copies.missing.size === 0 ? [] : [missingOf(copies)]),
     ]
-    return { name: `shard ${copies.shard} of generation ${generation}`, value: parts.join('; ') }
+    const name = `shard ${copies.shard} of generation ${generation}`
+    return { name, value: parts.join('; '), about: 'generation' }
   })
 }
 

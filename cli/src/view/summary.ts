@@ -20,7 +20,6 @@ import {
 } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText } from './format.ts'
 import { coloured } from './run-view.ts'
-import { factsText } from './safety-text.ts'
 import { searchText } from './search-text.ts'
 import { titledRows, wrappedTable } from './wrap.ts'
 
@@ -54,10 +53,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...chainRows(result),
     ...(result.chain && !result.chain.testnet ? [] : [['Safety', safetyRowText(safety)]]),
     ...safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => ['', finding]),
-    ...safety.facts
-      .filter(({ name }) => name.startsWith('Ethereum blocks'))
-      .map(({ name, value }) => ['', `${name}: ${value}`]),
-    ...factsText(safety.facts).generations.map((line) => ['', line]),
+    ...safety.facts.flatMap(({ name, value, about }) => (about ? [['', `${name}: ${value}`]] : [])),
     ...(isStaged ? [] : doubtRows(result)),
     ...workloadRows(result),
     ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
@@ -93,11 +89,10 @@ function figureRows(result: LoadResult): readonly (readonly string[])[] {
 
 /** The summary's rows on an unsteady rate and a saturated resource; empty if neither applies. */
 function doubtRows(result: LoadResult): readonly (readonly string[])[] {
-  const { steadyState, verdict, bottleneck, chain } = result
-  const isUnexplained =
-    steadyState.kind !== 'steady' && steadyState.reasons.some((each) => !isTold(each, verdict))
+  const { steadyState, bottleneck, chain } = result
+  const isUnexplained = steadyState.kind !== 'steady' && !isInVerdict(steadyState, result)
   return [
-    ...(isUnexplained ? [['Steady', steadyText(steadyState, verdict)]] : []),
+    ...(isUnexplained ? [['Steady', steadyText(steadyState, result)]] : []),
     ...((chain && !chain.testnet) || isFull(bottleneck) ? [['Bottleneck', bottleneck.text]] : []),
   ]
 }
@@ -160,7 +155,7 @@ function plannedRows(result: LoadResult): readonly (readonly string[])[] {
 
 /** The stages of a run that met a resharding, each with the pauses that interrupted or ended it. */
 function stageRows(result: LoadResult): readonly (readonly string[])[] {
-  const { resharding, verdict } = result
+  const { resharding } = result
   if (resharding === null) return []
   const rows = resharding.stages.flatMap((stage, index) => {
     const pauses = resharding.pauses
@@ -181,7 +176,7 @@ function stageRows(result: LoadResult): readonly (readonly string[])[] {
       ...percentileTexts(stage.latencyByKind).map((text) => ['', `latency: ${text}`]),
       ...(steadyState.kind === 'steady'
         ? []
-        : [['', `steady: ${steadyText(steadyState, verdict)}`]]),
+        : [['', `steady: ${steadyText(steadyState, result)}`]]),
       ...(isFull(bottleneck) ? [['', `bottleneck: ${bottleneck.text}`]] : []),
       ...pauses,
     ]
@@ -192,12 +187,9 @@ function stageRows(result: LoadResult): readonly (readonly string[])[] {
 function scenarioRows({ scenario, verdict }: LoadResult): readonly (readonly string[])[] {
   if (scenario === null) return []
   const { name, outcome } = scenario
-  const details = isTold(scenarioText(scenario), verdict) ? '' : ` (${scenarioText(scenario)})`
+  const isReason = outcome === 'broken' || (outcome === 'undecided' && verdict.kind === 'undecided')
+  const details = isReason ? '' : ` (${scenarioText(scenario)})`
   return [['Invariant', `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome}${details}`]]
-}
-
-function isTold(text: string, { reasons, notes }: LoadResult['verdict']): boolean {
-  return [...reasons, ...notes].some((sentence) => sentence.includes(text))
 }
 
 function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] {
@@ -213,10 +205,15 @@ function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] 
   return [['Deals', text]]
 }
 
-function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdict']): string {
+/** Whether the reasons or notes of the verdict say why a run or a stage was not steady. */
+function isInVerdict({ kind }: LoadResult['steadyState'], { verdict, search }: LoadResult) {
+  if (kind === 'notSteady') return search === null
+  return verdict.criteria.some(({ name, outcome }) => name === 'steady' && outcome === 'unknown')
+}
+
+function steadyText(state: LoadResult['steadyState'], result: LoadResult): string {
   const word = state.kind === 'notSteady' ? 'NO' : 'cannot tell'
-  const reasons = state.reasons.filter((reason) => !isTold(reason, verdict))
-  return reasons.length === 0 ? word : `${word}: ${reasons.join('; ')}`
+  return isInVerdict(state, result) ? word : `${word}: ${state.reasons.join('; ')}`
 }
 
 function safetyRowText(safety: LoadResult['safety']): string {

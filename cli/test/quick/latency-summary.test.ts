@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
-import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
+import { loadResultOf } from '@shardnet/load-generator'
+import {
+  exampleFigures,
+  exampleResult,
+  exampleSearchResult,
+} from '@shardnet/load-generator/testing'
 import { summaryText } from '../../src/view/summary.ts'
 import { unwrapped } from '../local-testnet.ts'
 
@@ -55,4 +60,22 @@ test('a rate of zero beside committed transactions is explained', () => {
     unwrapped(summaryText({ ...exampleResult(), committedPerSecond }, process.stdout))
   assert.match(textOf(0), /offered for [^;]+; all commits came before or after that time/)
   assert.doesNotMatch(textOf(1), /all commits/)
+})
+
+test('a summary says once why a run was not steady, whatever the verdict', () => {
+  const { steadyState, configuration } = exampleFigures()
+  for (const kind of ['notSteady', 'unknown'] as const)
+    for (const [steady, interrupted] of [
+      [false, false],
+      [true, false],
+      [true, true],
+    ] as const) {
+      const figures = exampleFigures({
+        interrupted,
+        steadyState: { ...steadyState, kind, reasons: ['because'] },
+        configuration: { ...configuration, criteria: { ...configuration.criteria, steady } },
+      })
+      const text = summaryText(loadResultOf(figures), process.stdout)
+      assert.equal(text.match(/because/g)?.length, 1, text)
+    }
 })

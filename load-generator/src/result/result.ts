@@ -36,7 +36,9 @@ const Safety = z.strictObject({
   findings: z
     .array(z.string())
     .describe('The violations that the check found; empty when it passed.'),
-  facts: z.array(Fact).describe('What the check inspected.'),
+  facts: z
+    .array(Fact.extend({ about: z.enum(['generation', 'ethereum']).optional() }))
+    .describe('What the check inspected. Some facts are about one generation, or Ethereum blocks.'),
   leftOut: z
     .array(z.strictObject({ generation: count, what: z.string() }))
     .min(1)

@@ -64,6 +64,7 @@ export function verdictOf(evidence: Evidence): Verdict {
     ...reasonsOf(basic, 'met'),
     ...toleratedOf(evidence),
     ...doubts.map(({ text }, i) => (kind === 'passed' && i === 0 ? `${text}${aside}` : text)),
+    ...shortnessOf(evidence),
     ...(evidence.pauses?.notes ?? []),
     ...(safety.outcome === 'unknown' && unanswered.length === 0 ? [SAFETY_NOTE] : unanswered),
   ]

@@ -108,12 +108,13 @@ export function provedOf(
 }
 
 async function submitDrainTransaction(address: string, transaction: string): Promise<void> {
+  const { errorCodeOf, RpcCallError, RpcClient } = await import('@shardnet/client/rpc')
   try {
-    const { RpcClient } = await import('@shardnet/client/rpc')
     await new RpcClient(address).sendTransaction(bytesOfHex(transaction), { timeoutMs: ANSWER_MS })
   } catch (error) {
     // It is submitted again until shard 0 proves that it took effect, so copies are refused.
-    if (/NONCE_(?:TAKEN|USED)/.test(errorMessage(error))) return
+    const code = error instanceof RpcCallError ? errorCodeOf(error) : null
+    if (code === 'NONCE_TAKEN' || code === 'NONCE_USED') return
     console.error(`The drain request was not accepted by ${address}: ${errorMessage(error)}`)
   }
 }
