@@ -49,6 +49,7 @@ const GOOD: Evidence = {
   contradictions: 0,
   deviations: [],
   events: [],
+  intervalMs: 1_000,
   generatorReasons: [],
   clockJumps: [],
   hasRestarts: false,

@@ -36,7 +36,12 @@ test('an exit is a restart, unless a fault killed the validator', () => {
   assert.partialDeepStrictEqual(resultWith({ validators: [back] }).events, [
     { kind: 'restart', atMs: 5_000, untilMs: 11_000, text },
   ])
-  assert.partialDeepStrictEqual(resultWith({ validators: [back] }, [KILL]).events, [
+  const { events, verdict } = resultWith({ validators: [back] }, [KILL])
+  assert.match(
+    verdict.reasons.filter((reason) => reason.startsWith('Meanwhile')).join('\n'),
+    /^.* kill for 5s on 1\/0, 1\/3\. Lowest rate: \S+\/s; next block: .+; caught up: .+$/,
+  )
+  assert.partialDeepStrictEqual(events, [
     { kind: 'fault', text: 'kill for 5s on 1/0, 1/3', untilMs: 10_000, hitByShard: [0, 2] },
     { kind: 'outage', atMs: 5_000, untilMs: 11_000, text: `${text}, under Fault f1` },
   ])

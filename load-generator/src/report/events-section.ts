@@ -1,7 +1,8 @@
 import type { LoadResult } from '../result/result.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import type { Chart, Color } from './chart.ts'
-import { countText, rateText, timeText } from '../result/number-text.ts'
+import { countText, timeText } from '../result/number-text.ts'
+import { effectTexts } from '../verdict/effect.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, fold } from './tables.ts'
 
@@ -61,18 +62,4 @@ export function eventsSection(result: LoadResult): Markup {
       : markup`<p class="quiet">Next block is the longest wait of a shard. The testnet has caught up when
         the backlog is at most about twice its level before. Faults that overlap share their effect.</p>`,
   )
-}
-
-function effectTexts(effect: NonNullable<RunEvent['effect']>, intervalMs: number) {
-  const { lowestPerSecond, nextBlockMs, catchUpMs } = effect
-  const never = 'not before the load ended'
-  return [
-    `${rateText(lowestPerSecond)}/s`,
-    nextBlockMs === null
-      ? never
-      : nextBlockMs <= intervalMs
-        ? 'no stall'
-        : `after ${timeText(nextBlockMs)}`,
-    catchUpMs === null ? never : catchUpMs === 0 ? 'no backlog' : `after ${timeText(catchUpMs)}`,
-  ]
 }

@@ -48,6 +48,7 @@ export const RunEvent = z
       .optional()
       .describe('Set if the event makes the run differ from its specification.'),
     unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
+    fault: z.string().optional().describe('For an outage: the Fault that caused it.'),
     hitByShard: z
       .array(count)
       .optional()
@@ -68,6 +69,7 @@ export interface TestnetEvent extends Pick<RunEvent, 'text' | 'hitByShard'> {
   readonly from: string
   /** When it ended; absent while it lasts. */
   readonly until?: string | undefined
+  readonly fault?: string | undefined
   readonly deviation?: boolean | undefined
   readonly unplanned?: boolean | undefined
 }

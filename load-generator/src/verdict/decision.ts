@@ -7,6 +7,7 @@ import {
   performanceChecks,
   safetyCheck,
 } from './checks.ts'
+import { effectTexts } from './effect.ts'
 import type { Evidence } from './evidence.ts'
 import { failureText, isBeyond, MET_FAULT } from './failures.ts'
 import { unseenText } from '../result/unseen-shape.ts'
@@ -127,14 +128,17 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
   return [...texts, `The outcome of ${count} is unknown: ${why}`]
 }
 
-/** What happened to the testnet while the load ran. */
-function eventsOf({ events }: Evidence): readonly string[] {
+/** What happened to the testnet while the load ran. A fault stands for the outages it caused. */
+function eventsOf({ events, intervalMs }: Evidence): readonly string[] {
+  const hasFault = events.some(({ kind }) => kind === 'fault')
   const texts = events
-    .filter(({ deviation }) => !deviation)
-    .map(
-      ({ atMs, text }) =>
-        `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`,
-    )
+    .filter(({ deviation, fault }) => !deviation && !(hasFault && fault !== undefined))
+    .map(({ atMs, text, effect }) => {
+      const event = `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`
+      if (effect === undefined) return event
+      const [lowest, nextBlock, caughtUp] = effectTexts(effect, intervalMs)
+      return `${event}. Lowest rate: ${lowest}; next block: ${nextBlock}; caught up: ${caughtUp}`
+    })
   return firstOf(texts, 'events in the report')
 }
 

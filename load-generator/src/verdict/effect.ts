@@ -1,4 +1,5 @@
 import type { RunEvent } from '../result/event-shape.ts'
+import { rateText, timeText } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 
 /** How long after its end a fault may begin to show. */
@@ -54,4 +55,19 @@ function longestWaitOf(heights: readonly (number | undefined)[], starts: number)
     return next >= 0 ? next - from : heights.length - from > 2 ? Infinity : 0
   })
   return Math.max(0, ...waits)
+}
+
+/** The lowest rate, the time to the next block and the time to catch up, in words. */
+export function effectTexts(effect: NonNullable<RunEvent['effect']>, intervalMs: number) {
+  const { lowestPerSecond, nextBlockMs, catchUpMs } = effect
+  const never = 'not before the load ended'
+  return [
+    `${rateText(lowestPerSecond)}/s`,
+    nextBlockMs === null
+      ? never
+      : nextBlockMs <= intervalMs
+        ? 'no stall'
+        : `after ${timeText(nextBlockMs)}`,
+    catchUpMs === null ? never : catchUpMs === 0 ? 'no backlog' : `after ${timeText(catchUpMs)}`,
+  ]
 }

@@ -48,7 +48,7 @@ export function loadResultOf(
 
 /** The part of an event that lies within a run, if any. */
 function onRunClock(event: TestnetEvent, { startedAt, elapsedMs }: LoadFigures): RunEvent[] {
-  const { kind, text, from, until, deviation, unplanned, hitByShard } = event
+  const { kind, text, from, until, deviation, unplanned, fault, hitByShard } = event
   const sinceStart = (time: string): number => Date.parse(time) - Date.parse(startedAt)
   const [fromMs, endMs] = [sinceStart(from), until === undefined ? elapsedMs : sinceStart(until)]
   // Validators are replaced after an edit, so a deviation just before the load counts as well.
@@ -56,7 +56,9 @@ function onRunClock(event: TestnetEvent, { startedAt, elapsedMs }: LoadFigures):
   const [atMs, untilMs] = [Math.max(0, fromMs), Math.min(elapsedMs, endMs)]
   const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }
   const span = { atMs, ...(untilMs > atMs && { untilMs }) }
-  return [{ kind, ...span, text, ...flags, ...(hitByShard && { hitByShard }) }]
+  return [
+    { kind, ...span, text, ...flags, ...(fault && { fault }), ...(hitByShard && { hitByShard }) },
+  ]
 }
 
 /** The figures of a stage, with what the events in its window mean for them. */
