@@ -29,9 +29,7 @@ export async function diff(
   refuse(problems)
   const comparison = compare(before, after, Number(share) / 100)
   if (flags.json !== undefined) writeJson(flags.json, comparison)
-  const signOf = (runs: typeof before) =>
-    runs.some(({ result }) => figureMarksOf(result).length > 0) ? '*' : ''
-  textStream(flags.json).write(`${comparisonText(comparison, signOf(before), signOf(after))}\n`)
+  textStream(flags.json).write(`${comparisonText(comparison, sideOf(before), sideOf(after))}\n`)
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
 }
 
@@ -46,6 +44,16 @@ function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
     `A and B: expected runs of one mode, got ${dense.name}, which is dense, and ${other.name}, which is not: repeat one side with --mode`,
   ]
 }
+
+/** The sign beside the figures of a side that has caveats, and the words for how it ran. */
+function sideOf(runs: Parameters<typeof compare>[0]) {
+  const kinds = runs.map(({ result }) =>
+    result.simulated ? 'simulated' : result.configuration.mode === 'dense' ? 'dense' : 'measured',
+  )
+  const sign = runs.some(({ result }) => figureMarksOf(result).length > 0) ? '*' : ''
+  return { sign, kind: [...new Set(kinds)].sort().join(' and ') }
+}
+type Side = ReturnType<typeof sideOf>
 
 const SINGLE_RUN = 'The intervals of a single run leave out how much runs differ; use three a side'
 const OUTCOME_WORDS = {
@@ -62,13 +70,13 @@ const METRIC_WORDS: Readonly<Record<Comparison['metrics'][number]['name'], strin
   perCoreSecondUsed: 'Committed per CPU second',
 }
 
-/** Formats the comparison as a table. `signA` and `signB` mark the figures that have caveats. */
-function comparisonText(comparison: Comparison, signA: string, signB: string): string {
+/** Formats the comparison as a table. */
+function comparisonText(comparison: Comparison, a: Side, b: Side): string {
   const kinds = comparison.metrics.flatMap(({ kind }) => (kind === undefined ? [] : { kind }))
   const rows = comparison.metrics.map(({ name, kind, before, after, text, outcome }) => [
     kind === undefined ? METRIC_WORDS[name] : withKindWords(METRIC_WORDS[name], kind, kinds),
-    `${before.value.toFixed(1)}${signA}`,
-    `${after.value.toFixed(1)}${signB}`,
+    `${before.value.toFixed(1)}${a.sign}`,
+    `${after.value.toFixed(1)}${b.sign}`,
     text,
     OUTCOME_WORDS[outcome],
   ])
@@ -84,8 +92,9 @@ function comparisonText(comparison: Comparison, signA: string, signB: string): s
   const isSingle = comparison.before.length === 1 || comparison.after.length === 1
   const notes = [...comparison.warnings, ...(isSingle ? [SINGLE_RUN] : [])]
   return [
+    ...(a.kind === b.kind ? [] : [`A is ${a.kind}, and B is ${b.kind}.`]),
     tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows]),
-    ...(signA + signB === '' ? [] : ['* in doubt: see the notes']),
+    ...(a.sign + b.sign === '' ? [] : ['* in doubt: see the notes']),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
     ...notes.map((note) => `Note: ${note}.`),
     `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,

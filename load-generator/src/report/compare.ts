@@ -204,7 +204,8 @@ function comparedMetric(
   const scale = Math.abs(a.value)
   const effect = {
     value: (b.value - a.value) / scale,
-    low: (b.value - a.value - down) / scale,
+    // No metric is negative, so none can fall by more than all of it.
+    low: Math.max(-1, (b.value - a.value - down) / scale),
     high: (b.value - a.value + up) / scale,
     confidence: CONFIDENCE,
   }
@@ -222,7 +223,7 @@ function comparedMetric(
       before: { value: a.value, runs: a.runs, uncertainty: uncertaintyOf(a) },
       after: { value: b.value, runs: b.runs, uncertainty: uncertaintyOf(b) },
       // JSON has no infinity: an unbounded change is reported as the largest number.
-      effect: { ...effect, low: bounded(effect.low), high: bounded(effect.high) },
+      effect: { ...effect, high: Math.min(EFFECT_MAX, effect.high) },
       outcome,
       text: `${signedPercentText(effect.value)} (${range})`,
     },
@@ -355,11 +356,7 @@ function differencesOf(
 
 const EFFECT_MAX = 1e6
 
-function bounded(share: number): number {
-  return Math.max(-EFFECT_MAX, Math.min(EFFECT_MAX, share))
-}
-
 function signedPercentText(share: number): string {
-  if (Math.abs(share) >= EFFECT_MAX) return share > 0 ? 'anything above' : 'anything below'
+  if (share >= EFFECT_MAX) return 'anything above'
   return `${share >= 0 ? '+' : ''}${(100 * share).toFixed(1)} %`
 }

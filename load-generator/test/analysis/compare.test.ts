@@ -154,10 +154,7 @@ test('with one run on each side, its batch means are the sample', () => {
     unsure.metrics.find(({ name }) => name === 'committedPerSecond')?.outcome,
     'cannotTell',
   )
-  assert.deepEqual(
-    Comparison.parse(JSON.parse(JSON.stringify(unsure))).metrics[0]?.effect.low,
-    -1e6,
-  )
+  assert.deepEqual(Comparison.parse(JSON.parse(JSON.stringify(unsure))).metrics[0]?.effect.low, -1)
 })
 
 test('a significant change below the tolerance counts as the same, but not with tolerance 0', () => {
@@ -167,6 +164,11 @@ test('a significant change below the tolerance counts as the same, but not with 
   ]
   assert.equal(compare(before, after).metrics[0]?.outcome, 'same')
   assert.equal(compare(before, after, 0).metrics[0]?.outcome, 'worse')
+})
+
+test('no interval has a figure fall by more than all of it', () => {
+  const { metrics } = compare([run(1, 1_000, 3_000, 1)], [run(2, 1_000, 30, 1)])
+  assert.equal(Math.min(...metrics.map(({ effect }) => effect.low)), -1)
 })
 
 test('a comparison warns of a run that did not pass, and of different sizes and modes', () => {
