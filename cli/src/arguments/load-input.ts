@@ -23,19 +23,29 @@ export interface LoadPlace {
   readonly hasEvm: boolean
 }
 
+/** The flags that can name a file of the workload. */
+interface FileFlags {
+  readonly replay?: readonly string[]
+  readonly file?: string
+  readonly profile?: string
+}
+
 /** Caches the latest result of `loadInputOf`, since a file may be long, or a pipe. */
 let lastRead: { readonly key: string; readonly load: PlannedLoad } | null = null
 
 /**
  * Workload and arrivals of a LoadTest, with the content of the files that it names.
- * @throws {InputError} with the problems of these files.
+ * @throws {InputError} with the problems of these files, under the flag or field that named each.
  */
-export function loadInputOf({ spec }: LoadTest): PlannedLoad {
+export function loadInputOf({ spec }: LoadTest, flags: FileFlags = {}): PlannedLoad {
   const key = JSON.stringify([spec.workload, spec.arrivals])
-  const { profile } = spec.workload
-  const flag = profile === 'module' ? '--profile' : profile === 'signed' ? '--file' : '--replay'
-  if (lastRead?.key !== key)
-    lastRead = { key, load: asInput(() => plannedLoadOf(spec, (file) => typedChunks(file, flag))) }
+  const open = (file: string) => {
+    const names = ['replay', 'file', 'profile'] as const
+    const flag = names.find((name) => [flags[name]].flat().includes(file))
+    const field = spec.workload.profile === 'replay' ? 'files' : 'file'
+    return typedChunks(file, flag ? `--${flag}` : `spec.workload.${field}`)
+  }
+  if (lastRead?.key !== key) lastRead = { key, load: asInput(() => plannedLoadOf(spec, open)) }
   return lastRead.load
 }
 
@@ -61,11 +71,12 @@ function asInput<T>(read: () => T): T {
 /** The error lines for a load's files and, given a `place`, for what that testnet cannot run. */
 export function problemsOfInput(
   loadTest: LoadTest,
-  { rate, cluster }: { readonly rate?: string; readonly cluster?: boolean },
+  flags: FileFlags & { readonly rate?: string; readonly cluster?: boolean },
   place: LoadPlace | null,
 ): readonly string[] {
+  const { rate, cluster } = flags
   try {
-    const input = loadInputOf(loadTest)
+    const input = loadInputOf(loadTest, flags)
     if (rate !== undefined && input.arrivals.process === 'recorded' && !loadTest.spec.search)
       return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
     // A cluster's load generators check their own cores.

@@ -29,6 +29,8 @@ const REFUSALS = {
   'config print a.gz': 'FILE: expected a file that is not compressed',
   'committees --json b.gz': '--json: expected a name without .gz',
   'logs --json b.gz': '--json: expected a name without .gz',
+  'config print --profile replay --set workload.files=b': 'workload.files: expected a readable',
+  'config print --replay b': '--replay: expected a readable file',
   'status a.json': 'TESTNET: expected the name or folder of a testnet',
   'report diff a.json,a.json a.json': 'A: expected the name, folder, page or result file',
 }
