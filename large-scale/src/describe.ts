@@ -25,15 +25,9 @@ export function describePlan(plan: LargeScalePlan): string[] {
 const wholeOf = ({ wholeShards }: LargeScalePlan) =>
   wholeShards === 1 ? 'whole shard' : `${wholeShards} whole shards`
 
-/** Returns the result with `command`, and with facts on host, settings, details and `findings`. */
-export function withFacts(
-  result: LargeScaleResult,
-  findings: readonly Fact[],
-  command: string,
-): LargeScaleResult {
-  const { plan, load } = result
-  const facts = [...describeMachine(), ...settingsOf(plan), ...detailsOf(result), ...findings]
-  return { ...result, load: { ...load, configuration: { ...load.configuration, facts, command } } }
+/** The facts of a run for its result: the host, the settings, and what the simulation saw. */
+export function factsOf(run: LargeScaleResult): Fact[] {
+  return [...describeMachine(), ...settingsOf(run.plan), ...detailsOf(run)]
 }
 
 /** The machine that ran the simulation, under the names that real runs use. */

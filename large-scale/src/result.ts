@@ -37,7 +37,7 @@ export interface RunEnd {
 /** A simulation's load result, with the resource use that it saw in the fully simulated shards. */
 export interface LargeScaleResult {
   readonly plan: LargeScalePlan
-  /** What `load` was made of, and a search makes its own result of. */
+  /** What `load` was made of, and what a search and `simulate` make their results of. */
   readonly figures: LoadFigures
   readonly load: LoadResult
   readonly busy: Busy

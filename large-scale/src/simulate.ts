@@ -1,5 +1,6 @@
 import {
   type LoadResult,
+  loadResultOf,
   searchCriteria,
   searchInRegions,
   searchPlanOf,
@@ -7,7 +8,7 @@ import {
 } from '@shardnet/load-generator/counting'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import { regionsOf, type RunDocuments } from '@shardnet/operator/api'
-import { type Fact, withFacts } from './describe.ts'
+import { type Fact, factsOf } from './describe.ts'
 import { costOf, planOfDocuments, resultRegionsOf } from './documents.ts'
 import { SAMPLE_SHARDS } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
@@ -43,9 +44,11 @@ export async function simulate(
   const result = await (search === null
     ? runLargeScale(planOfDocuments(documents), options)
     : simulateSearch(documents, search, options))
-  const { load } = withFacts(result, facts, command)
-  const cost = costOf(documents.testnet.spec, result.plan, load.committedPerSecond)
-  return { ...load, ...resultRegionsOf(documents), cost }
+  const { figures, plan, load } = result
+  const configuration = { ...figures.configuration, facts: [...factsOf(result), ...facts], command }
+  const cost = costOf(documents.testnet.spec, plan, figures.committedPerSecond)
+  const whole = { ...figures, ...resultRegionsOf(documents), configuration, cost }
+  return loadResultOf(whole, [], load.safety)
 }
 
 function simulateSearch(documents: RunDocuments, asked: SearchRequest, options: SimulateOptions) {
