@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { billOfLayout, costSectionOf, priced } from '@shardnet/load-generator/cost'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import { arrivalsOf, criteriaOf, durationMs, shareOf } from '@shardnet/load-generator/schema'
-import { InputError, refusalText } from '@shardnet/node/config'
+import { InputError, type Problem, refusalText } from '@shardnet/node/config'
 import {
   defaultLoadTest,
   defaultTestnet,
@@ -11,6 +11,7 @@ import {
   regionOf,
   regionsOf,
   type RunDocuments,
+  setFlagOf,
   timeoutsOf,
 } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
@@ -67,7 +68,8 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
   if (later.length > 0 || Object.keys(shape).length > 0 || rate === 0 || loadMs % 1_000 !== 0) {
     const expected = 'one phase of whole seconds at a constant rate above 0 in a simulation'
     const got = JSON.stringify(arrivals.schedule)
-    problems.push(`LoadTest spec.arrivals.schedule: ${refusalText({ expected, got })}`)
+    const suggested = `[{rate: ${rate || 'RATE'}, for: ${Math.ceil(loadMs / 1_000)}s}]`
+    problems.push(refusal({ path: 'spec.arrivals.schedule', expected, got, suggested }))
   }
   if (problems.length > 0) throw new InputError(problems)
   const { blockIntervalMs, idleBlockIntervalMs } = protocol
@@ -96,6 +98,11 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
     outboxWindow,
     criteria: criteriaOf(criteria),
   }
+}
+
+/** An error line with the `--set` that changes the field. An empty value removes the field. */
+function refusal(problem: Problem): string {
+  return `${problem.path}: ${refusalText(problem)}. Use ${setFlagOf(problem)}`
 }
 
 /** `spec.simulation` in the units of a plan. */
@@ -132,11 +139,12 @@ function conflictsOf({ placement, simulation = {} }: Spec, plan: LargeScalePlan)
     .filter(([field, isBroken]) => isBroken && simulation[field] !== undefined)
     .map(([field, , expected]) => {
       const got = JSON.stringify(field === 'places' ? machines : simulation[field])
-      return `Testnet spec.simulation.${field}: ${refusalText({ expected, got })}`
+      return refusal({ path: `spec.simulation.${field}`, expected, got, suggested: '' })
     })
   if (plan.sites === null || placement.spread !== 'Shards' || !isSample) return lines
   const expected = 'Validators in a simulation that samples shards, which must be alike'
-  return [...lines, `Testnet spec.placement.spread: ${refusalText({ expected, got: 'Shards' })}`]
+  const path = 'spec.placement.spread'
+  return [...lines, refusal({ path, expected, got: 'Shards', suggested: 'Validators' })]
 }
 
 /**
@@ -154,9 +162,9 @@ export function costOf(
   const bill = priced(billOfLayout({ places, spread, shards, validatorsPerShard: size, ...load }))
   if (bill.kind === 'unpriced') {
     throw new InputError(
-      bill.problems.map(({ index, field, expected, got }) => {
-        return `Testnet spec.simulation.places[${index}].${field}: ${refusalText({ expected, got })}`
-      }),
+      bill.problems.map(({ index, field, expected, got }) =>
+        refusal({ path: `spec.simulation.places[${index}].${field}`, expected, got }),
+      ),
     )
   }
   const cost = costSectionOf(bill, null, null)
@@ -216,7 +224,10 @@ function findIgnored(
   const isNone = byDefault === undefined || Array.isArray(byDefault)
   const expected = `${isNone ? 'none' : JSON.stringify(byDefault)} in a simulation, which models nothing else`
   const got = Array.isArray(given) ? String(given.length) : JSON.stringify(given)
-  return [`${kind} spec.${path}: ${refusalText({ expected, got })}`]
+  // Both kinds have fields such as `resources`, and `--set` takes the Testnet's unless it is told.
+  const field = `${kind === 'LoadTest' ? 'LoadTest.' : ''}spec.${path}`
+  const suggested = typeof byDefault === 'string' ? byDefault : JSON.stringify(byDefault)
+  return [refusal({ path: field, expected, got, suggested: isNone ? '' : suggested })]
 }
 
 function isGroup(value: unknown): value is Record<string, unknown> {

@@ -99,7 +99,7 @@ test('a profile that throws, imports or is not deterministic is refused with its
     ['export default 1', /the default export is no function/],
     ['export default () => ({})', /the default export returns no function/],
     ['\ufeffexport default 1', /the default export is no function/],
-    ['export default async () => nobody', /this testnet has no Ethereum chains/],
+    ['export default async () => nobody', /Ethereum chains .*for the profile module/],
     ['export default () => async () => nobody', /draw 1 .*cannot be async$/],
     ["export default () => { throw { why: 'x' } }", /got \{ why: 'x' \}$/],
     ['export default () => () => {}', /draw 1 .*got undefined$/],

@@ -72,7 +72,8 @@ export function fieldPaths(kinds = OF_RUN): readonly string[] {
 /** The `--set` for the only field that is named like a flag, such as `--failed-max`; else null. */
 export function settingLike(flag: string): string | null {
   const name = flag.slice(2).replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
-  if (/^\w+$/.test(name) && findField(name)?.schema.type === 'object') return `--set '${name}={}'`
+  if (/^\w+$/.test(name) && findField(name)?.schema.type === 'object')
+    return setFlagOf({ path: name, suggested: '{}' })
   const [path, ...others] = fieldPaths().filter((each) => `.${each}`.endsWith(`.${name}`))
   return path === undefined || others.length > 0 ? null : setFlagOf({ path })
 }
@@ -207,7 +208,7 @@ function withValueAt(parent: unknown, [key, ...rest]: Field['keys'], value: unkn
 export function fieldProblem(problem: Problem, kinds = OF_RUN): string {
   const line = flagProblem(problem.path, problem.expected, problem.got)
   const field = findField(problem.path, kinds)
-  if (field === null || isGroup(field.schema)) return line
+  if (field === null || (isGroup(field.schema) && problem.suggested === undefined)) return line
   // A load's problem may be with a testnet that runs, and `load` does not change that.
   const verb = field.kind === 'Testnet' && kinds.length > 1 ? 'Start the testnet with' : 'Use'
   return `${line}. ${verb} ${setFlagOf(problem)}`

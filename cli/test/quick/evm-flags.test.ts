@@ -18,7 +18,7 @@ test('the default accounts are the first ten of the test mnemonic', () => {
 
 test('a run is refused before it starts if its profile does not fit its chains', () => {
   const refusals = [
-    [{ profile: 'erc20' }, /no Ethereum chains \(start one with --evm/],
+    [{ profile: 'erc20' }, /Ethereum chains \(--evm\) for the profile erc20, got none/],
     [{ evm: true, profile: 'cells' }, /could overwrite the state of contracts/],
     [{ evm: true, profile: 'mix' }, /could overwrite the state of contracts/],
     [{ evm: true, profile: 'call' }, /expected a contract.* --set workload.contract=/],

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { planOfDocuments } from '@shardnet/large-scale'
 import { parse } from 'yaml'
 import { settingLike } from '../../src/arguments/fields.ts'
 import { type DocumentFlags, readChange, readLoad, readRun } from '../../src/arguments/flags.ts'
@@ -38,6 +39,31 @@ test('--set takes values, lists, groups and keys of maps, on top of the flags', 
     resources: { limits: { cpu: 2 } },
     workload: { profile: 'hot-account', hotShare: '5%' },
   })
+})
+
+test('the --set that a refusal shows makes the documents valid', () => {
+  const cases: readonly (readonly [string, DocumentFlags])[] = [
+    ['workload.profile=token', {}],
+    ['workload.profile=cells', { evm: true }],
+    ['workload.deals=10%', { rate: '900000', duration: '1s' }],
+    ['protocol.blockIntervalMs=500', { rate: '900000', duration: '5m' }],
+    ...[
+      'arrivals.schedule[0].to=9',
+      'workload.profile=market',
+      'protocol.epochBlocks=50',
+      'LoadTest.resources.limits.cpu=2',
+      'simulation.entries=5',
+    ].map((setting) => [setting, { simulate: true }] as const),
+  ]
+  for (const [setting, flags] of cases) {
+    const set = [setting]
+    const check = () => (flags.simulate ? planOfDocuments(read(set, flags)) : read(set, flags))
+    assert.throws(check, ({ message }: Error) => {
+      const [, quoted, plain] = /--set (?:'(.*)'|(\S+))$/m.exec(message) ?? assert.fail(message)
+      return set.push(quoted ?? plain ?? '') > 0
+    })
+    assert.doesNotThrow(check, set.join(' '))
+  }
 })
 
 test('an empty value removes a field, and @FILE reads the value from a file', (context) => {

@@ -76,15 +76,15 @@ export function problemsOfWorkload(
   space: WorkloadPlace,
 ): readonly LoadProblem[] {
   const { profile, replay, module, options = {} } = workload
-  const refusal = (expected: string) => [{ path: 'spec.workload.profile', expected, got: profile }]
-  if (isEvmWorkload(workload) && space.hasEvm !== true)
-    return refusal(
-      'a profile of payments, since this testnet has no Ethereum chains (start one with --evm)',
-    )
-  if (usesCells(workload) && space.hasEvm === true)
-    return refusal(
-      'a profile without put, compareAndSet and get, which a testnet with Ethereum chains refuses because they could overwrite the state of contracts',
-    )
+  if (isEvmWorkload(workload) && space.hasEvm !== true) {
+    const expected = `Ethereum chains (--evm) for the profile ${profile}`
+    return [{ path: 'spec.genesis.evm', expected, got: 'none', suggested: '{}' }]
+  }
+  if (usesCells(workload) && space.hasEvm === true) {
+    const expected =
+      'a profile without put, compareAndSet and get, which a testnet with Ethereum chains refuses because they could overwrite the state of contracts'
+    return [{ path: 'spec.workload.profile', expected, got: profile, suggested: 'payments' }]
+  }
   if (module !== undefined) return problemsOfModule(options, { ...workload, space })
   return replay === undefined ? [] : problemsOfReplay(replay, space)
 }

@@ -1,5 +1,6 @@
 import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
+import { durationText } from '../../common/duration.ts'
 import type { LoadProblem } from '../../common/network.ts'
 import {
   expectedCount,
@@ -80,7 +81,7 @@ function inTimeProblems(
   const rateMax = Math.floor((cores * SIGNATURES_PER_WORKER) / (1 + share))
   if (peakRate(arrivals) > rateMax) {
     problems.push({
-      path: 'spec.arrivals.schedule',
+      ...scheduleAt(rateMax, arrivals),
       expected: `a rate of at most ${rateMax}/s, which ${cores} cores can sign during the run: deals and modules cannot be signed in advance`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
@@ -95,6 +96,13 @@ function inTimeProblems(
     })
   }
   return problems
+}
+
+/** The schedule's field, with one as long at a constant rate. Recorded times have no schedule. */
+function scheduleAt(rate: number, arrivals: Arrivals): Pick<LoadProblem, 'path' | 'suggested'> {
+  const path = 'spec.arrivals.schedule'
+  if (arrivals.process === 'recorded') return { path }
+  return { path, suggested: `[{rate: ${rate}, for: ${durationText(scheduleMs(arrivals))}}]` }
 }
 
 /** Part of all payments that the most popular account makes. */
@@ -125,16 +133,17 @@ function rateProblems(
     `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores can sign during ` +
     'the run'
   const got = `${Math.round(peakRate(arrivals))}/s`
+  const slower = scheduleAt(cores * SIGNATURES_PER_WORKER, arrivals)
   const total = Math.ceil(expectedCount(arrivals))
   const holds = windowsOf(environment)
   if (total > holds) {
     const expected = `${rate}, or at most ${holds} transactions in all, which the accounts can sign in advance`
-    problems.push({ path: 'spec.arrivals.schedule', expected, got: `${total} at up to ${got}` })
+    problems.push({ ...slower, expected, got: `${total} at up to ${got}` })
   }
   const bytes = total * transactionBytesMaxOf(workload)
   if (bytes > SIGNED_BYTES_MAX) {
     const expected = `${rate}, or at most ${SIGNED_BYTES_MAX} bytes of transactions signed in advance`
-    problems.push({ path: 'spec.arrivals.schedule', expected, got: `${bytes} at up to ${got}` })
+    problems.push({ ...slower, expected, got: `${bytes} at up to ${got}` })
   }
   const heights = Math.ceil(scheduleMs(arrivals) / Math.max(BUSY_PAUSE_MS_MIN, blockIntervalMs))
   if (heights > workload.validityHeights) {

@@ -30,8 +30,8 @@ export function setFlagOf({
   suggested = 'VALUE',
 }: Pick<Problem, 'path' | 'suggested'>): string {
   const setting = `${path.replace(/^spec\./, '')}=${suggested}`
-  // A shell reads brackets as a pattern of file names.
-  return `--set ${setting.includes('[') ? `'${setting}'` : setting}`
+  // A shell reads brackets and braces as patterns.
+  return `--set ${/[[{]/.test(setting) ? `'${setting}'` : setting}`
 }
 
 /** Every problem that a schema found with a value, in the words of `expected` and `got`. */
