@@ -14,6 +14,8 @@ export const LABEL = {
   cut: 'shardnet.dev/cut',
   /** The label that names an object's purpose, such as genesis, keys or peers. */
   part: 'shardnet.dev/part',
+  /** The label of a namespace whose pods may read metrics and call validators, if it is `true`. */
+  access: 'shardnet.dev/access',
 } as const
 
 /**

@@ -11,12 +11,9 @@ import type { Manifest } from '../api/kubernetes-object.ts'
 import { COMPONENT, LABEL, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 
-/**
- * Namespaces with this label may read metrics and call validators: a monitoring namespace, for
- * instance.
- */
+/** The namespaces that the user has admitted: a monitoring namespace, for instance. */
 export const ADMITTED: Wire<V1NetworkPolicyPeer> = {
-  namespaceSelector: { matchLabels: { 'shardnet.dev/access': 'true' } },
+  namespaceSelector: { matchLabels: { [LABEL.access]: 'true' } },
 }
 /** The pods of operators, in any namespace. */
 export const OPERATOR: Wire<V1NetworkPolicyPeer> = {
