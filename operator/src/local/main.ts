@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { serialize } from 'node:v8'
 import { errorMessage } from '../common/error-message.ts'
 import { releaseClaim } from './state/claim.ts'
 import { type ControlAnswer, type ControlRequest, serveControl } from './state/control.ts'
@@ -55,6 +56,8 @@ async function answerControlRequest(
   switch (request.kind) {
     case 'status':
       break
+    case 'poll':
+      return { kind: 'polls', histories: serialize(await supervisor.poll()).toString('base64') }
     case 'fault':
     case 'listFaults':
     case 'clearFaults':

@@ -1,13 +1,16 @@
-import { type Answer, Poller } from '@shardnet/node/observe'
+import type { Answer } from '@shardnet/node/observe'
 import type { Seat } from '@shardnet/protocol/wire'
+import { basename, dirname } from 'node:path'
 import { hasDrawnSeats } from '../plan/network/network-plan.ts'
 import { isAbandoned } from './state/claim.ts'
+import { askForPolls } from './state/control.ts'
 import { stoppedStatus } from './network/describe-testnet.ts'
 import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
 import { LocalError } from './state/local-error.ts'
 import type { LocalPlace } from './state/local-place.ts'
 import { answerOf, type Observation } from './observation.ts'
 import { knownFolder, statusOf } from './take-down.ts'
+import { testnetFolder } from './state/testnet-folder.ts'
 import { loadState } from './state/testnet-state.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
@@ -48,8 +51,8 @@ export type ObservedStatus = Health &
 const SUPERVISOR_ANSWER_MS = 15_000
 
 /**
- * Queries the supervisor and the validators of a local testnet, with timeouts of seconds, and
- * returns its status and health.
+ * Asks the supervisor of a local testnet for its status and its polls, with timeouts of seconds,
+ * and judges them.
  * @throws {LocalError} when there is no such testnet, or its state is damaged.
  */
 export async function observeTestnet(place: LocalPlace, name: string): Promise<ObservedStatus> {
@@ -70,15 +73,12 @@ export async function observeTestnet(place: LocalPlace, name: string): Promise<O
   }
 }
 
-/** Queries the validators of a supervisor's status, and adds their answers and the health. */
+/** Has the supervisor of a status poll its validators, and adds their answers and the health. */
 export async function observeStatus(status: TestnetStatus): Promise<ObservedStatus> {
   const nowMs = Date.now()
-  const asked = [...status.validators, ...status.otherValidators].filter(
-    ({ state, upAtMs }) => upAtMs !== null && state !== 'paused',
-  )
-  const poller = new Poller()
-  await poller.poll(asked.map(({ name, httpAddress }) => ({ name, address: httpAddress })))
-  const { histories } = poller
+  const { controlSocket } = testnetFolder(dirname(status.folder), basename(status.folder))
+  const histories =
+    status.supervisor === null ? new Map() : await askForPolls(controlSocket, SUPERVISOR_ANSWER_MS)
   const gone = isAbandoned(status.folder) ? 'died' : 'stopped'
   const supervisor = status.supervisor === null ? gone : 'answers'
   return observedStatusOf({

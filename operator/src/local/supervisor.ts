@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs'
 import { durationMs } from '@shardnet/load-generator/schema'
+import { type History, Poller } from '@shardnet/node/observe'
 import { errorMessage } from '../common/error-message.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action } from '../plan/network/action.ts'
@@ -43,6 +44,8 @@ export interface SupervisorOptions {
 const RETRY_AFTER_FAILURE_MS = 5_000
 /** The poll interval of a resharding that has a problem, which may last for days. */
 const PROBLEM_EVERY_MS = 1_000
+/** After a longer pause a history would excuse a validator that has been slow for long. */
+const POLL_GAP_MS_MAX = 5_000
 const STEPS_MAX = 32
 const ORPHAN_GRACE_MS = 5_000
 const TIMER_MS_MAX = 2_147_483_647
@@ -56,6 +59,8 @@ export class Supervisor {
   #isAgain = false
   #isEnding = false
   #idle = new IdleWatch()
+  #poller = new Poller()
+  #polledAtMs = 0
   #serving: number | null = null
   #steps: TestnetStatus['steps'] = []
   #timer: NodeJS.Timeout | undefined
@@ -166,6 +171,19 @@ export class Supervisor {
     if (this.#isEnding) throw new LocalError('notRunning', 'The testnet is being taken down.')
     if (request.kind === 'clearFaults') await this.#faults.clear(request.id)
     return request.kind === 'fault' ? this.#faults.add(request.faults) : this.#faults.list()
+  }
+
+  /** Polls the validators that take clients. It does so only on request, to leave them the CPU. */
+  async poll(): Promise<ReadonlyMap<string, History>> {
+    const { validators, otherValidators } = describeTestnet(this.#planned())
+    const targets = [...validators, ...otherValidators]
+      .filter(({ state, upAtMs }) => upAtMs !== null && state !== 'paused')
+      .map(({ name, httpAddress }) => ({ name, address: httpAddress }))
+    if (performance.now() - this.#polledAtMs > POLL_GAP_MS_MAX) this.#poller = new Poller()
+    const poller = this.#poller
+    this.#polledAtMs = performance.now()
+    await poller.poll(targets)
+    return poller.histories
   }
 
   status(): TestnetStatus {

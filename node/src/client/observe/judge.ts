@@ -1,7 +1,7 @@
 /**
- * Decides whether a shard commits, and what is wrong with it. `shardnet status`, the operator and
- * the RPC node each poll validators (`poll.ts`), add what only they know of processes, pods or
- * confirmed blocks, and call this. It is pure and returns codes, which `sentences.ts` words.
+ * Decides whether a shard commits, and what is wrong with it. The supervisor, the operator and the
+ * RPC node each poll validators (`poll.ts`). This gets their histories, and what only they know of
+ * processes, pods or confirmed blocks. It is pure and returns codes, which `sentences.ts` words.
  *
  * Every validator reports how long ago it executed a block, and its present view timeout. So one
  * poll is enough for a verdict, and no clocks are compared. Of every figure the judge takes the

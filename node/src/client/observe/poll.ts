@@ -15,7 +15,7 @@ const ANSWER_BYTES_MAX = 16_384
 /** Polls `shardnet_status`, which wakes no sleeping shard, and keeps each validator's history. */
 export class Poller {
   readonly #histories = new Map<string, History>()
-  readonly #pending = new Set<string>()
+  readonly #pending = new Map<string, Promise<void>>()
 
   /** By name, the validators of which a poll has ended. */
   get histories(): ReadonlyMap<string, History> {
@@ -30,21 +30,21 @@ export class Poller {
 
   /**
    * Asks these validators, and forgets all others. Each reply counts as soon as it arrives, and a
-   * validator with an open request is not asked again. Resolves within 3 s, or 9 s if validators
+   * validator's open request is awaited and not repeated. Resolves within 3 s, or 9 s if validators
    * are short of CPU.
    */
   async poll(targets: readonly PollTarget[]): Promise<void> {
     const names = new Set(targets.map(({ name }) => name))
     for (const name of this.#histories.keys()) if (!names.has(name)) this.#histories.delete(name)
-    const asked = targets.filter(({ name }) => !this.#pending.has(name))
-    await Promise.all(asked.map((target) => this.#ask(target)))
+    for (const target of targets)
+      if (!this.#pending.has(target.name)) this.#pending.set(target.name, this.#ask(target))
+    await Promise.all(targets.flatMap(({ name }) => this.#pending.get(name) ?? []))
   }
 
   async #ask(target: PollTarget): Promise<void> {
     const { name } = target
     const atMs = Date.now()
     const starvation = starvationOf([this.#histories.get(name)?.last?.answer ?? {}])
-    this.#pending.add(name)
     try {
       const reply = await fetchReply(target, patienceMsOf(ANSWER_MS, starvation))
       this.#histories.set(name, historyAfter(this.#histories.get(name), reply, atMs))

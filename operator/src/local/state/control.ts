@@ -1,6 +1,8 @@
+import type { History } from '@shardnet/node/observe'
 import { printWaits } from '@shardnet/node/waits'
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
+import { deserialize } from 'node:v8'
 import { z } from 'zod'
 import { FaultPlan } from '../../api/fault.ts'
 import { Testnet } from '../../api/testnet.ts'
@@ -12,6 +14,8 @@ import { TestnetStatus } from './testnet-status.ts'
 /** What commands ask of a supervisor, one JSON line each. */
 export const ControlRequest = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('status') }),
+  /** Poll the validators, and answer with their histories. */
+  z.strictObject({ kind: z.literal('poll') }),
   /** Reconcile the testnet with another document. */
   z.strictObject({
     kind: z.literal('apply'),
@@ -37,12 +41,14 @@ export type FaultRequest = Extract<ControlRequest, { kind: 'fault' | 'listFaults
 const ControlAnswer = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('status'), status: TestnetStatus }),
   z.strictObject({ kind: z.literal('faults'), faults: z.array(FaultStatus) }),
+  /** A map in V8's serialization and base64, since JSON has no bigints for its amounts. */
+  z.strictObject({ kind: z.literal('polls'), histories: z.string() }),
   z.strictObject({ kind: z.literal('refused'), message: z.string() }),
 ])
 /** The supervisor's answer, one JSON line. */
 export type ControlAnswer = z.infer<typeof ControlAnswer>
 
-const LINE_CHARACTERS_MAX = 4_000_000
+const LINE_CHARACTERS_MAX = 16_000_000
 /**
  * For a supervisor that hangs: one that died closes its socket at once. On a busy machine either
  * side can stall for long: the supervisor while it spawns validators and syncs its state, and the
@@ -83,7 +89,7 @@ async function answerControlLine(
  */
 export async function askSupervisor(
   path: string,
-  request: Exclude<ControlRequest, FaultRequest>,
+  request: Exclude<ControlRequest, FaultRequest | { kind: 'poll' }>,
   timeoutMs = ANSWER_TIMEOUT_MS,
 ): Promise<TestnetStatus> {
   const answer = await sendControlRequest(path, request, timeoutMs)
@@ -103,6 +109,15 @@ export async function askAboutFaults(
   const answer = await sendControlRequest(path, request, ANSWER_TIMEOUT_MS)
   if (answer.kind === 'faults') return answer.faults
   throw new LocalError('notRunning', 'The supervisor sent an unexpected reply.')
+}
+
+/**
+ * Has a supervisor poll its validators, and returns their histories by name. There are none if it
+ * does not answer, as when it has just ended.
+ */
+export async function askForPolls(path: string, timeoutMs: number): Promise<Map<string, History>> {
+  const answer = await sendControlRequest(path, { kind: 'poll' }, timeoutMs).catch(() => null)
+  return answer?.kind === 'polls' ? deserialize(Buffer.from(answer.histories, 'base64')) : new Map()
 }
 
 async function sendControlRequest(
