@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { startedAgo } from '@shardnet/node/answers'
 import { type Answer, historyAfter } from '@shardnet/node/observe'
 import { FaultPlan } from '../src/api/index.ts'
-import { healthOf, isStalled, validatorHealth } from '../src/local/health.ts'
+import { healthOf, isStalled, validatorStates } from '../src/local/health.ts'
 import type { ReshardingStatus, TestnetStatus, ValidatorStatus } from '../src/local/index.ts'
 import { answerOf, type Observation } from '../src/local/observation.ts'
 import { healthy, nameOf, NOW, SEATS } from './local/healthy-observation.ts'
@@ -311,7 +311,7 @@ for (const [name, changes, expected, message] of cases) {
     const seen = changes.reduce((each, change) => change(each), healthy())
     const health = healthOf(seen)
     const [first] = seen.status.validators
-    const own = first === undefined ? '-' : validatorHealth(seen, first)
+    const own = first === undefined ? '-' : validatorStates(seen)(first)
     assert.equal(`${health.summary} ${health.ready} ${own}`, expected)
     assert.match(health.message, message)
     const commits = /^(?:Available|Degraded|Resharding: standby)/.test(expected)

@@ -1,5 +1,5 @@
 /** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
-import type { ShardState } from '@shardnet/node/observe'
+import type { ShardState, ShownState } from '@shardnet/node/observe'
 
 /** The answer to `GET /api/overview`: the whole testnet at one moment. */
 export interface Overview {
@@ -100,7 +100,7 @@ export interface ValidatorMark {
   /** Its id as commands take it, such as `0/1`. */
   readonly name: string
   /** `down` does not answer, and `unknown` was not asked or has no address. */
-  readonly state: 'ready' | 'notReady' | 'cutOff' | 'down' | 'unknown'
+  readonly state: ShownState
   /** Why it is not ready, or which fault affects it; null if there is nothing to say. */
   readonly note: string | null
 }

@@ -17,7 +17,7 @@ type Reported = Pick<
 async function localFacts(status: Reported): Promise<StateFacts> {
   const { name, state, createdAtMs, network, validators } = status
   const verdict = await shownVerdict(status)
-  const ready = validators.filter((each) => each.state === 'ready')
+  const ready = validators.filter((each) => each.state === 'ready' || each.state === 'cutOff')
   const shards =
     network === null
       ? []

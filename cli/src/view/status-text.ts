@@ -79,9 +79,9 @@ function isUnusual(seen: ObservedStatus, validator: ObservedValidator): boolean 
 }
 
 /** ● is a ready validator, ◐ one that answers but is not ready or is cut off, ○ any other. */
-function markOf(seen: ObservedStatus, validator: ObservedValidator): string {
-  if (validator.state !== 'ready') return validator.state === 'notReady' ? '◐' : '○'
-  return faultsOn(seen, [validator]).some(({ fault }) => fault.action === 'partition') ? '◐' : '●'
+function markOf({ state }: ObservedValidator): string {
+  if (state === 'ready') return '●'
+  return state === 'notReady' || state === 'cutOff' ? '◐' : '○'
 }
 
 function shardTable(seen: ObservedStatus): string {
@@ -91,7 +91,7 @@ function shardTable(seen: ObservedStatus): string {
   )
   const rows = seen.shardStates.map((state, shard) => {
     const members = seated.get(shard) ?? []
-    const marks = members.map((each) => markOf(seen, each))
+    const marks = members.map(markOf)
     const heights = members.flatMap(({ height }) => height ?? [])
     return [
       String(shard),
@@ -142,7 +142,7 @@ function validatorTable(
 function validatorStateText({ state, drain, standby }: ObservedValidator): string {
   if (standby !== null) return STANDBY_WORDS[standby.phase]
   if (drain !== null && drain.round !== 'open') return `drain: ${drain.round}`
-  return state === 'notReady' ? 'not ready' : state
+  return state === 'notReady' ? 'not ready' : state === 'cutOff' ? 'cut off' : state
 }
 
 function noteOf(seen: ObservedStatus, validator: ObservedValidator): string {

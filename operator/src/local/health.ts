@@ -12,6 +12,7 @@ import {
   secondsText,
   type ShardState,
   type ShardVerdict,
+  shownStateOf,
   summaryText,
   testnetText,
   type TestnetVerdict,
@@ -31,10 +32,11 @@ import {
 import { commandsFor, seedAdvice } from './state/advice.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
-/** `ready` and `notReady` are what `/readyz` says; `unknown` is a process that does not answer. */
+/** `cutOff` is ready, and in a partition; `unknown` is a process that does not answer. */
 export type ValidatorHealth =
   | Exclude<ValidatorStatus['state'], 'running'>
   | 'ready'
+  | 'cutOff'
   | 'notReady'
   | 'crashLooping'
   | 'unknown'
@@ -70,8 +72,23 @@ export const CRASH_LOOP_DEATHS = 3
 /** The phases of a resharding in which no generation takes transactions. */
 export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
 
-/** The state of one validator. */
-export function validatorHealth(seen: Observation, validator: ValidatorStatus): ValidatorHealth {
+/** Judges all shards once, and returns the state of any validator, as the page would show it. */
+export function validatorStates(seen: Observation, verdicts = shardVerdicts(seen)) {
+  const members = new Map(verdicts.flatMap((each) => each.members.map((one) => [one.name, one])))
+  return (validator: ValidatorStatus): ValidatorHealth => {
+    const own = validatorHealth(seen, validator)
+    const member = seen.status.validators.includes(validator) && members.get(seatName(validator))
+    if (!member || own === 'standby') return own
+    const hits = seen.status.faults.filter(({ targets }) => targets.includes(validator.name))
+    const faults = hits.map(({ fault }) => fault)
+    const shown = shownStateOf(member, faults)
+    // The supervisor has more exact words for one that is not ready.
+    return shown === 'ready' || shown === 'cutOff' ? shown : own
+  }
+}
+
+/** The state of one validator by its process and its latest answer alone. */
+function validatorHealth(seen: Observation, validator: ValidatorStatus): ValidatorHealth {
   const { state, name, deathsInRow } = validator
   if (seen.supervisor === 'silent') return 'unknown'
   const answer = answerOf(seen, name)
@@ -86,11 +103,12 @@ export function validatorHealth(seen: Observation, validator: ValidatorStatus): 
 /** The state of a testnet. Pure: `up`, `ls`, `status` and their JSON all print this. */
 export function healthOf(seen: Observation): Health {
   const { validators, resharding, network, document, rpcNode } = seen.status
-  const verdicts = Array.from({ length: network?.shards ?? 1 }, (_, at) => shardVerdict(seen, at))
+  const verdicts = shardVerdicts(seen)
+  const states = validators.map(validatorStates(seen, verdicts))
   const ofAll = supervisorFinding(seen) ?? ceremonyFinding(seen) ?? pauseFinding(seen)
-  const finding = ofAll ?? networkFinding(seen, verdicts)
+  const finding = ofAll ?? networkFinding(seen, verdicts, states)
   const { state, reasons, commits } = finding
-  const ready = validators.filter((each) => validatorHealth(seen, each) === 'ready').length
+  const ready = states.filter((each) => each === 'ready' || each === 'cutOff').length
   const { shards, validatorsPerShard } = network ?? document.spec
   const progress: Partial<Record<Health['state'], string>> = {
     Starting: `Starting ${ready}/${shards * validatorsPerShard}`,
@@ -173,9 +191,12 @@ function pauseFinding({ status }: Observation): Overall | null {
     : { ...paused, state: 'Unavailable', reasons: ['ReshardingStalled'] }
 }
 
-function networkFinding(seen: Observation, shards: readonly ShardVerdict[]): Finding {
-  const { status } = seen
-  const { problem, resharding, faults, validators } = status
+function networkFinding(
+  { status }: Observation,
+  shards: readonly ShardVerdict[],
+  states: readonly ValidatorHealth[],
+): Finding {
+  const { problem, resharding, faults } = status
   const { state } = judgeTestnet(shards)
   const commits = state === 'Unknown' ? null : state === 'Available' || state === 'Degraded'
   const own = [
@@ -183,7 +204,7 @@ function networkFinding(seen: Observation, shards: readonly ShardVerdict[]): Fin
     ...(resharding?.problem && commits ? ['ReshardingStalled'] : []),
   ]
   // One that moves to a shard which has not applied the move is in no committee.
-  const isAway = validators.some((each) => validatorHealth(seen, each) === 'notReady')
+  const isAway = states.includes('notReady')
   const verdict = judgeTestnet(shards, [
     ...own,
     ...(faults.length > 0 ? ['FaultActive'] : []),
@@ -202,6 +223,10 @@ function networkFinding(seen: Observation, shards: readonly ShardVerdict[]): Fin
     return { ...finding, state: 'Resharding', reasons: [] }
   const isAwaited = verdict.state === 'Available' && rpcNodeProblemOf(status) !== null
   return isAwaited ? { ...finding, state: 'Starting', summary: 'Starting: RPC node' } : finding
+}
+
+function shardVerdicts(seen: Observation): readonly ShardVerdict[] {
+  return Array.from({ length: seen.status.network?.shards ?? 1 }, (_, at) => shardVerdict(seen, at))
 }
 
 function shardVerdict(seen: Observation, shard: number): ShardVerdict {

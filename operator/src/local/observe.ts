@@ -5,7 +5,7 @@ import { hasDrawnSeats } from '../plan/network/network-plan.ts'
 import { isAbandoned } from './state/claim.ts'
 import { askForPolls } from './state/control.ts'
 import { stoppedStatus } from './network/describe-testnet.ts'
-import { type Health, healthOf, type ValidatorHealth, validatorHealth } from './health.ts'
+import { type Health, healthOf, type ValidatorHealth, validatorStates } from './health.ts'
 import { LocalError } from './state/local-error.ts'
 import type { LocalPlace } from './state/local-place.ts'
 import { answerOf, type Observation } from './observation.ts'
@@ -108,6 +108,7 @@ function seatOf(seen: Observation, id: ValidatorStatus): Seat {
 }
 
 function observedStatusOf(seen: Observation): ObservedStatus {
+  const stateOf = validatorStates(seen)
   const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
     const answer = answerOf(seen, validator.name)
     const { epoch = null, votesFromEpoch = null } = answer ?? {}
@@ -115,7 +116,7 @@ function observedStatusOf(seen: Observation): ObservedStatus {
     const { disk = null, accounts = null, drain = null, standby = null } = answer ?? {}
     return {
       ...validator,
-      state: validatorHealth(seen, validator),
+      state: stateOf(validator),
       seat: seatOf(seen, validator),
       configuration: answer?.configuration ?? null,
       height: standby === null ? (answer?.committedHeight ?? null) : null,

@@ -1,9 +1,9 @@
 import { answerWith } from '@shardnet/node/answers'
 import { type History, historyAfter, type Reply, summaryText } from '@shardnet/node/observe'
-import { shardVerdictOf, testnetHealthOf } from '@shardnet/rpc-node/health'
+import { marksOf, shardVerdictOf, testnetHealthOf } from '@shardnet/rpc-node/health'
 import { FaultPlan, Testnet } from '../../src/api/index.ts'
 import { ShardStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
-import { healthOf } from '../../src/local/health.ts'
+import { healthOf, validatorStates } from '../../src/local/health.ts'
 import { mergeConditions } from '../../src/plan/kubernetes/conditions.ts'
 import { planHub } from '../../src/plan/testnet/hub-plan.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
@@ -93,7 +93,7 @@ export class OutageWorld {
   }
 
   /** What `shardnet status` prints of the same validators on one machine, after its one poll. */
-  get localState(): string {
+  get local() {
     const seen = healthy()
     const validators = seen.status.validators.map((each, seat) => {
       const isDown = this.#histories[seat]?.reply === 'refused'
@@ -108,11 +108,14 @@ export class OutageWorld {
       return { id, state: 'active' as const, fault, targets: ['v4', 'v5'], ...times, notes: [] }
     })
     const status = { ...seen.status, validators, faults }
-    return healthOf({ ...seen, status, histories: new Map(polled), nowMs: this.#nowMs }).summary
+    const observed = { ...seen, status, histories: new Map(polled), nowMs: this.#nowMs }
+    const states = validators.map(validatorStates(observed))
+    const marks = states.map((state) => (state === 'waiting' ? 'down' : state))
+    return { state: healthOf(observed).summary, marks }
   }
 
   /** What the RPC node's page shows of them. */
-  get pageState(): string {
+  get page() {
     const names = SEATS.map((seat) => `${seat >> 2}/${seat % 4}`)
     const histories = new Map(this.#histories.map((history, seat) => [names[seat] ?? '', history]))
     const around = {
@@ -127,7 +130,8 @@ export class OutageWorld {
       const seen = { shard, names: names.slice(4 * shard, 4 * shard + 4), wasStarved: false }
       return shardVerdictOf({ ...seen, confirmedAtMs }, around)
     })
-    return summaryText(testnetHealthOf(shards, [], around))
+    const marks = shards.flatMap((each) => marksOf(each, around)).map(({ state }) => state)
+    return { state: summaryText(testnetHealthOf(shards, [], around)), marks }
   }
 
   #faults() {

@@ -96,9 +96,10 @@ const EVERYWHERE: readonly Row[] = [
 
 test('the same observations give the same state and reasons in status, in kubectl and on the page', () => {
   for (const [situation, state] of EVERYWHERE) {
-    const { localState, status, pageState } = new OutageWorld('Shards').live({}).live(situation)
-    const seen = [localState, status.state, pageState]
+    const { local, status, page } = new OutageWorld('Shards').live({}).live(situation)
+    const seen = [local.state, status.state, page.state]
     assert.deepEqual(seen, [state, state, state], JSON.stringify(situation))
+    assert.deepEqual(local.marks, page.marks, JSON.stringify(situation))
   }
 })
 

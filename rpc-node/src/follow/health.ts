@@ -9,8 +9,8 @@ import {
   judgeShard,
   judgeTestnet,
   memberSentence,
-  type MemberState,
   type ShardVerdict,
+  shownStateOf,
   testnetText,
 } from '@shardnet/node/observe'
 import { seatName } from '@shardnet/protocol/wire'
@@ -39,11 +39,6 @@ export interface Circumstances extends Pick<TestnetDescription, 'faults' | 'resh
 const START_MS = 30_000
 const FAULTS_NAMED_MAX = 3
 
-const MARKS: Record<MemberState, ValidatorMark['state']> = {
-  ...{ ready: 'ready', behind: 'ready', down: 'down', silent: 'unknown', unasked: 'unknown' },
-  ...{ lagging: 'notReady', notReady: 'notReady', moving: 'notReady' },
-}
-
 /** Whether a shard commits, by the RPC node's polls, its confirmed blocks and the faults. */
 export function shardVerdictOf({ names, ...seen }: SeenShard, around: Circumstances): ShardVerdict {
   const { histories, nowMs, sinceMs, resharding } = around
@@ -65,15 +60,13 @@ export function shardVerdictOf({ names, ...seen }: SeenShard, around: Circumstan
 export function marksOf({ members }: ShardVerdict, around: Circumstances): ValidatorMark[] {
   return members.map((member) => {
     const faults = faultsOn(member.name, around)
-    const state = MARKS[member.state]
-    const isCutOff = state === 'ready' && faults.some(({ action }) => action === 'partition')
     const notes = [
       memberSentence(member) ?? [],
       member.isDiskLow ? 'It is short of disk space.' : [],
       faults.map(({ id, text }) => `Fault ${id}: ${text}.`),
     ]
     const note = notes.flat().join(' ') || null
-    return { name: member.name, state: isCutOff ? 'cutOff' : state, note }
+    return { name: member.name, state: shownStateOf(member, faults), note }
   })
 }
 

@@ -97,7 +97,7 @@ const PROBLEMS: readonly string[] = ['FaultActive', 'CpuStarved', ...SYMPTOMS, '
  * A member that is `lagging` votes, but executes late. One that is `behind` is ready, and has no
  * recent block although its shard has. One that is `moving` still answers from its former shard.
  */
-export type MemberState =
+type MemberState =
   | 'ready'
   | 'behind'
   | 'lagging'
@@ -113,6 +113,23 @@ export interface JudgedMember extends Member {
   readonly answer: Answer | undefined
   /** Whether it refuses transactions for lack of disk space. */
   readonly isDiskLow: boolean
+}
+
+/** A member's state as users see it. One that is `cutOff` is ready, and in a partition. */
+export type ShownState = 'ready' | 'cutOff' | 'notReady' | 'down' | 'unknown'
+
+const SHOWN_STATES: Record<MemberState, ShownState> = {
+  ...{ ready: 'ready', behind: 'ready', down: 'down', silent: 'unknown', unasked: 'unknown' },
+  ...{ lagging: 'notReady', notReady: 'notReady', moving: 'notReady' },
+}
+
+/** The state to show for a member, given the active faults that hit it. */
+export function shownStateOf(
+  { state }: JudgedMember,
+  faults: readonly { readonly action: string }[],
+): ShownState {
+  const shown = SHOWN_STATES[state]
+  return shown === 'ready' && faults.some(({ action }) => action === 'partition') ? 'cutOff' : shown
 }
 
 /** The judgement of one shard, with the figures that it rests on. */
