@@ -14,8 +14,8 @@ import type { FaultStatus, LaunchOptions, Mode } from '@shardnet/operator/local'
 import type { DumpTarget } from '@shardnet/operator/run'
 import type { readChain } from '../arguments/chain-input.ts'
 import type { TestnetLookup } from '../arguments/fault-flags.ts'
-import type { ExitCode } from '../process/exit-code.ts'
 import type { RunView } from '../view/run-view.ts'
+import type { Change } from './change-testnet.ts'
 
 /** A testnet to create. Only this machine uses `mode`, `listen` and `origin`. */
 export interface Launch extends Omit<LaunchOptions, 'document'> {
@@ -137,11 +137,8 @@ export interface LastingBackend extends Backend, TestnetLookup {
   dump(name: string, target: DumpTarget): Promise<void>
   /** A testnet's document; null if there is no such testnet. */
   document(name: string): Promise<Testnet | null>
-  /** Gives a running testnet another document, and prints the change until it has ended. */
-  change(
-    testnet: Testnet,
-    options: { readonly json?: string | undefined; readonly drainTimeoutMs?: number | null },
-  ): Promise<ExitCode>
+  /** Gives a running testnet another document, and waits. Returns why that failed, or null. */
+  change(testnet: Testnet, change: Change): Promise<string | null>
   /** Schedules faults, and returns their state. */
   inject(name: string, faults: readonly FaultPlan[]): Promise<readonly FaultRow[]>
   faults(name: string): Promise<readonly FaultRow[]>

@@ -3,6 +3,7 @@ import {
   applyTo,
   commandsFor,
   LocalError,
+  type LocalPlace,
   type Mode,
   observeStatus,
   rpcNodeProblemOf,
@@ -12,80 +13,67 @@ import {
 } from '@shardnet/operator/local'
 import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
 import { totalmem } from 'node:os'
-import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { textStream, writeJson } from '../arguments/output.ts'
-import { localPlace } from '../process/place.ts'
+import { writeJson } from '../arguments/output.ts'
 import { bytesText } from '../view/format.ts'
 import { blockText, urlRows } from '../view/launch-text.ts'
 import { layoutText } from '../view/resharding-text.ts'
 import { sentencesText } from '../view/wrap.ts'
 import { followChange, stoppedError } from './follow-change.ts'
 import { statusJson } from '../testnet/funded-account.ts'
-import { isInterruption, watchInterrupts } from '../process/interrupt.ts'
 import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
 
 /** Minimum memory that one validator needs in dense mode. */
 const DENSE_VALIDATOR_BYTES_MIN = 8_000_000
 
-/** Options of `changeTestnet`. */
-export interface ChangeOptions {
+/** How a change of a running testnet is made and followed. */
+export interface Change {
+  /** The file for the final status. */
   readonly json?: string | undefined
-  /** Must be the one that the testnet runs in. */
+  /** These two must be what a testnet of this machine runs with. */
   readonly mode?: Mode | 'bySize'
-  /** Must be the `host:port` on which its RPC node listens. */
   readonly listen?: string | undefined
   readonly drainTimeoutMs?: number | null
+  readonly say: (text: string) => void
+  /** Ends the waiting, and not the change. */
+  readonly signal: AbortSignal
 }
 
 /**
  * Gives a running testnet another document, and follows the change. Its supervisor does the work,
- * so the end of this process ends nothing.
+ * so the end of this process ends nothing. Returns why the change failed, or null.
  * @throws {LocalError} when the change is refused, or the testnet does not run.
  */
-export async function changeTestnet(testnet: Testnet, options: ChangeOptions): Promise<ExitCode> {
-  const { json, drainTimeoutMs = null } = options
+export async function changeTestnet(place: LocalPlace, testnet: Testnet, change: Change) {
+  const { json, drainTimeoutMs = null, say, signal } = change
   const { name } = testnet.metadata
-  const stream = textStream(json)
-  const say = (text: string) => void stream.write(`${text}\n`)
-  const before = await statusOf(localPlace(), name)
-  mustKeepLaunchFlags(before, options)
+  const before = await statusOf(place, name)
+  mustKeepLaunchFlags(before, change)
   if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
-  const interrupt = watchInterrupts(() =>
-    say(`The change continues in the background; see: ${commandsFor(name).status}`),
-  )
-  try {
-    const first = await applyTo(localPlace(), testnet, drainTimeoutMs)
-    if (first.network === null) {
-      say(
-        `Testnet ${name} is still starting, and will apply the change; see: ${commandsFor(name).status}`,
-      )
-      if (json !== undefined) writeJson(json, await statusJson(await observeStatus(first)))
-      return exitCode.passed
-    }
-    if (first.resharding !== null) say(sentencesText(headlineOf(before, testnet)))
-    const knownSteps = before.steps.at(-1)?.number ?? 0
-    const read = () => readRunning(name)
-    const { signal } = interrupt
-    const outcome = await followChange({ first, knownSteps, read, say, signal })
-    const status = outcome.isDone ? await waitForRpcNode(read, signal) : outcome.status
-    const problem = outcome.isDone ? rpcNodeProblemOf(status) : null
-    const isDone = outcome.isDone && problem === null
-    if (problem !== null) say(sentencesText(problem))
-    if (isDone) say(blockText([...urlRows(status), ['Next', commandsFor(name).status]]))
-    if (json !== undefined) writeJson(json, await statusJson(await observeStatus(status)))
-    return isDone ? exitCode.passed : exitCode.failed
-  } catch (error) {
-    if (isInterruption(error, interrupt.signal)) return exitCode.interrupted
-    throw error
-  } finally {
-    interrupt.release()
+  const first = await applyTo(place, testnet, drainTimeoutMs)
+  if (first.network === null) {
+    say(
+      `Testnet ${name} is still starting, and will apply the change; see: ${commandsFor(name).status}`,
+    )
+    if (json !== undefined) writeJson(json, await statusJson(await observeStatus(first)))
+    return null
   }
+  if (first.resharding !== null) say(sentencesText(headlineOf(before, testnet)))
+  const knownSteps = before.steps.at(-1)?.number ?? 0
+  const read = () => readRunning(place, name)
+  const outcome = await followChange({ first, knownSteps, read, say, signal })
+  const status = outcome.isDone ? await waitForRpcNode(read, signal) : outcome.status
+  const problem = outcome.isDone ? rpcNodeProblemOf(status) : null
+  if (problem !== null) say(sentencesText(problem))
+  const failure = outcome.reason ?? problem
+  if (failure === null) say(blockText([...urlRows(status), ['Next', commandsFor(name).status]]))
+  if (json !== undefined) writeJson(json, await statusJson(await observeStatus(status)))
+  return failure
 }
 
-async function readRunning(name: string): Promise<TestnetStatus> {
+async function readRunning(place: LocalPlace, name: string): Promise<TestnetStatus> {
   try {
-    return await statusOf(localPlace(), name)
+    return await statusOf(place, name)
   } catch (error) {
     throw error instanceof LocalError && error.code === 'notRunning' ? stoppedError(name) : error
   }
@@ -99,7 +87,7 @@ function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet
     : `Resharding testnet ${name}, ${change}.`
 }
 
-function mustKeepLaunchFlags({ name, mode, rpcNode }: TestnetStatus, options: ChangeOptions): void {
+function mustKeepLaunchFlags({ name, mode, rpcNode }: TestnetStatus, options: Change): void {
   for (const [flag, present, wanted] of [
     ['--mode', mode, options.mode === 'bySize' ? undefined : options.mode],
     ['--listen', rpcNode?.listen, options.listen],
@@ -113,7 +101,7 @@ function mustKeepLaunchFlags({ name, mode, rpcNode }: TestnetStatus, options: Ch
 /**
  * Refuses a successor that does not fit in memory, since the kernel might kill serving validators.
  */
-export function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
+function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
   const wanted = spec.shards * spec.validatorsPerShard
   const eachBytes = mode === 'dense' ? DENSE_VALIDATOR_BYTES_MIN : VALIDATOR_BYTES_MIN
   const room = Math.floor(totalmem() / eachBytes) - validators.length

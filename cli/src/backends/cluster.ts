@@ -31,7 +31,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { clusterChoiceOf, clusterWords, type ClusterFlags } from '../arguments/cluster-flags.ts'
 import { faultDocument } from '../arguments/fault-flags.ts'
 import { packedInputOf } from '../arguments/load-input.ts'
-import { textStream, writeJson } from '../arguments/output.ts'
+import { writeJson } from '../arguments/output.ts'
 import { testnetName } from '../arguments/testnet-name.ts'
 import { NoResultError } from '../process/error-report.ts'
 import { exitCode } from '../process/exit-code.ts'
@@ -42,6 +42,7 @@ import { clusterStatusText } from '../view/cluster-status-text.ts'
 import { layoutText } from '../view/resharding-text.ts'
 import { sentencesText } from '../view/wrap.ts'
 import type { FaultRow, LastingBackend, Launch, Load, Logs, Run, RunContext } from './backend.ts'
+import type { Change } from './change-testnet.ts'
 
 /** The time that a Testnet's `ttl` allows beyond its load, for its start and its safety check. */
 const TTL_MARGIN_MS = 60 * 60_000
@@ -169,13 +170,12 @@ export class ClusterBackend implements LastingBackend {
   }
 
   /** The operator does the work, so the end of this process ends nothing. */
-  async change(testnet: Testnet, { json }: { readonly json?: string | undefined }) {
+  async change(testnet: Testnet, { json, signal, ...change }: Change) {
     const { name } = testnet.metadata
-    const say = (...texts: readonly string[]) =>
-      textStream(json).write(`${sentencesText(...texts)}\n`)
+    const say = (text: string) => change.say(sentencesText(text))
     await editTestnet(this.#cluster, (await readTestnet(this.#cluster, name)).document, testnet)
     say(`Testnet ${name} now asks for ${layoutText(testnet.spec)}. Waiting for the operator.`)
-    for (let said = ''; ; await delay(POLL_EVERY_MS)) {
+    for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
       const { status, network, isSeen } = await readTestnet(this.#cluster, name)
       if (!isSeen) continue
       const { state = '', message = '', conditions = [] } = status
@@ -187,7 +187,7 @@ export class ClusterBackend implements LastingBackend {
       say(`Testnet ${name} has ${layoutText(network)}.`)
       if (json !== undefined) writeJson(json, (await this.status(name)).json)
       const isDone = is('Stalled') !== 'True' && layoutText(network) === layoutText(testnet.spec)
-      return isDone ? exitCode.passed : exitCode.failed
+      return isDone ? null : `${state}. ${message}`
     }
   }
 

@@ -43,7 +43,7 @@ import { accessOfStatus, accessOfUrls } from '../testnet/testnet-access.ts'
 import { tellCeremony } from '../view/ceremony-text.ts'
 import { startedText } from '../view/launch-text.ts'
 import type { LastingBackend, Launch, Load, Logs, Run, RunContext, TestnetData } from './backend.ts'
-import { type ChangeOptions, changeTestnet } from './change-testnet.ts'
+import { type Change, changeTestnet } from './change-testnet.ts'
 import { dumpLocal } from './dump-local.ts'
 import { mustServe } from './must-serve.ts'
 
@@ -178,10 +178,10 @@ export class LocalBackend implements LastingBackend {
     return documentOf(this.#place, name)
   }
 
-  async change(testnet: Testnet, options: ChangeOptions) {
+  async change(testnet: Testnet, change: Change) {
     const { name } = testnet.metadata
     if (!isSupervised(this.#place, name)) throw notRunning(name)
-    return changeTestnet(testnet, options)
+    return changeTestnet(this.#place, testnet, change)
   }
 
   inject(name: string, faults: readonly FaultPlan[]) {

@@ -8,6 +8,7 @@ import type { ExitCode } from '../process/exit-code.ts'
 import { readChange } from '../arguments/flags.ts'
 import { flagProblem, InputError } from '../process/input-error.ts'
 import { placeProblemsOf } from '../arguments/output.ts'
+import { runChange } from './run-change.ts'
 
 interface ScaleFlags extends PlaceFlags {
   readonly name?: string
@@ -51,5 +52,5 @@ async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
   const testnet = readChange(known ?? defaultTestnet(), { ...flags, shards }, problems)
   if (testnet === null || problems.length > 0)
     throw new InputError(problems.map((line) => line.replace(/^--shards:/, 'N:')))
-  return backend.change(testnet, { json: flags.json, drainTimeoutMs })
+  return runChange(backend, testnet, { json: flags.json, drainTimeoutMs })
 }

@@ -18,6 +18,7 @@ import { flagProblem, InputError } from '../process/input-error.ts'
 import { fileOrTestnet } from '../arguments/testnet-name.ts'
 import { localPlace } from '../process/place.ts'
 import type { OriginFlags } from '../testnet/origin.ts'
+import { runChange } from './run-change.ts'
 import type { KeepFlags } from './up-launch.ts'
 
 interface UpFlags extends OriginFlags, KeepFlags {
@@ -66,7 +67,7 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const testnet = seeded?.document ?? documentFor(file, flags, problems)
   if (seeded === null && isSupervised(localPlace(), testnet.metadata.name)) {
     const backend = new (await import('../backends/local.ts')).LocalBackend()
-    return backend.change(testnet, { json: flags.json, mode, listen: flags.listen })
+    return runChange(backend, testnet, { json: flags.json, mode, listen: flags.listen })
   }
   await refuseUnavailableListen(flags.listen)
   const { launchAndKeep } = await import('./up-launch.ts')

@@ -3,22 +3,14 @@
 // closes that input even when the user's process is killed.
 import { refusalText } from '@shardnet/node/config'
 import { API_VERSION, checkDocument, DEFAULT_NAME, hasProblems } from '@shardnet/operator/api'
-import {
-  applyTo,
-  createScratchFolder,
-  type LaunchedTestnet,
-  LocalError,
-  statusOf,
-} from '@shardnet/operator/local'
+import { createScratchFolder, type LaunchedTestnet, LocalError } from '@shardnet/operator/local'
 import { must, mustHold } from '@shardnet/protocol/primitives'
 import { createInterface } from 'node:readline'
 import { describeError } from '../process/error-report.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { LocalBackend } from '../backends/local.ts'
-import { mustFitInMemory } from '../backends/change-testnet.ts'
 import { evmFactsOf } from '../testnet/evm-chains.ts'
-import { followChange } from '../backends/follow-change.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 import { idOfName } from '../arguments/typed-validator.ts'
 import type { HostReply, HostRequest } from './messages.ts'
@@ -27,8 +19,7 @@ import type { HostReply, HostRequest } from './messages.ts'
 const FIRST_LISTEN = '127.0.0.1:7500'
 
 const scratch = createScratchFolder('shardnet-')
-const place = { ...localPlace(), home: scratch.path }
-const backend = new LocalBackend(place)
+const backend = new LocalBackend({ ...localPlace(), home: scratch.path })
 const ending = new AbortController()
 const { signal } = ending
 let launched: LaunchedTestnet | undefined
@@ -75,16 +66,11 @@ const methods = {
   },
 
   async scale(shards: unknown) {
-    const read = () => statusOf(place, DEFAULT_NAME)
-    const before = await read()
+    const { spec } = must(await backend.document(DEFAULT_NAME), 'the library launches first')
     // A missing number must not become the default.
-    const document = documentOf('Testnet', { ...before.document.spec, shards: shards ?? 'nothing' })
+    const document = documentOf('Testnet', { ...spec, shards: shards ?? 'nothing' })
     mustHold(document.kind === 'Testnet', 'a document has the kind that was checked')
-    mustFitInMemory(before, document)
-    const first = await applyTo(place, document)
-    const say = () => undefined
-    const knownSteps = before.steps.at(-1)?.number ?? 0
-    const { reason } = await followChange({ first, knownSteps, read, say, signal })
+    const reason = await backend.change(document, { say: () => undefined, signal })
     // Further lines advise commands, which do not find a testnet in a temporary folder.
     if (reason) throw new LocalError('launchFailed', reason.replace(/\n.*/s, ''))
     await must(launched, 'the library launches first').waitUntilCommitting(signal)
