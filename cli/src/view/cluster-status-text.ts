@@ -13,11 +13,14 @@ export interface ClusterView {
 
 /** A testnet's state as its operator has reported it, and a row for each Shard in this cluster. */
 export function clusterStatusText({ name, testnet, shards }: ClusterView, nowMs: number): string {
-  const ageOf = (time: string | undefined) => time && `${clockText(nowMs - Date.parse(time))} ago`
+  const ageOf = (time: string | undefined, isStale: boolean) => {
+    const ageMs = nowMs - Date.parse(time ?? '')
+    return time && (isStale && ageMs < 0 ? 'unknown' : `${clockText(ageMs)} ago`)
+  }
   const rows = shards.map(({ name: shard, status, isStale }) => {
     const { phase, ready, height, committedPerSecond, lag, observedTime } = status
     const [state, rate] = isStale ? ['Unknown'] : [phase, committedPerSecond]
-    const cells = [shard, state, ready, height, rate, lag, ageOf(observedTime)]
+    const cells = [shard, state, ready, height, rate, lag, ageOf(observedTime, isStale)]
     return cells.map((cell) => String(cell ?? '–'))
   })
   const titles = ['SHARD', 'STATE', 'READY', 'HEIGHT', 'TPS', 'LAG', 'OBSERVED']
@@ -31,7 +34,7 @@ export function clusterStatusText({ name, testnet, shards }: ClusterView, nowMs:
     return each.name === '' ? [] : `${each.name}: ${each.reachable ? ready : 'cannot be reached'}`
   })
   const facts = Object.entries({
-    Observed: ageOf(status.observedTime),
+    Observed: ageOf(status.observedTime, testnet.isStale),
     Height: status.height,
     'Committed/s': status.committedPerSecond,
     Conditions: status.conditions?.map((each) => `${each.type}=${each.status}`).join(' '),

@@ -209,6 +209,9 @@ test('a status that no operator renews is unknown to its reader after 90 seconds
   const stale = after(90_000)
   assert.deepEqual([stale.state, lettersOf(stale)], ['Unknown: StatusStale', 'UUUUU'])
   assert.doesNotMatch(JSON.stringify(stale), /Every shard commits|committedPerSecond/)
+  assert.equal(after(-30_000), status, 'clocks differ a little')
+  assert.equal(after(-90_000).state, 'Unknown: StatusStale')
+  assert.match(after(-90_000).message ?? '', /unknown time .* future/)
 })
 
 const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')

@@ -31,12 +31,16 @@ const UNCLAIMED_MS = 60_000
  */
 const STALE_AFTER_MS = 90_000
 
-/** Whether the operator that wrote this status has stopped observing. */
+/** Whether a status is too old, or so far ahead of `nowMs` that its age is unknown. */
 export function isStale(
   { observedTime = '' }: Pick<ShardStatus, 'observedTime'>,
   nowMs: number,
 ): boolean {
-  return nowMs - Date.parse(observedTime) >= STALE_AFTER_MS
+  return Math.abs(nowMs - Date.parse(observedTime)) >= STALE_AFTER_MS
+}
+
+function sinceText({ observedTime: time = '' }: ShardStatus | TestnetStatus, nowMs: number) {
+  return Date.parse(time) <= nowMs ? time : `an unknown time (${time} lies in the future)`
 }
 
 /**
@@ -46,7 +50,7 @@ export function isStale(
 export function statusAsOf(status: TestnetStatus, nowMs: number): TestnetStatus {
   if (!isStale(status, nowMs)) return status
   const { committedPerSecond: _rate, p99: _p99, conditions = [], ...rest } = status
-  const message = `No operator has observed the testnet since ${status.observedTime}, when it was "${status.state}". Check the operator.`
+  const message = `No operator has observed the testnet since ${sinceText(status, nowMs)}, when it was "${status.state}". Check the operator.`
   const unknown = { status: 'Unknown', reason: 'StatusStale', message } as const
   const stale = conditions.map((each) => ({ ...each, ...unknown }))
   return { ...rest, state: 'Unknown: StatusStale', message, conditions: stale }
@@ -63,7 +67,7 @@ export function whyUnseen(
   if (clusters.find(({ name }) => name === plan.cluster)?.isReachable === false)
     return { reason: 'ClusterUnreachable', message: `${clusterSubject(plan)} cannot be reached.` }
   if (!isStale(status, nowMs)) return null
-  const message = `${clusterSubject(plan)} has not reported since ${status.observedTime}. Check its operator.`
+  const message = `${clusterSubject(plan)} has not reported since ${sinceText(status, nowMs)}. Check its operator.`
   return { reason: 'StatusStale', message }
 }
 
