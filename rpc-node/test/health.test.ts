@@ -39,6 +39,7 @@ test('the page counts confirmed blocks, active faults and a resharding beside it
     [judge('rrrr', 500, fault('kill', [3], -1)), /^Available/],
     [judge('rrss', 500, fault('kill', [2, 3])), /^Unavailable: Shard 0: 2 of 4 .* needs 3/],
     [judge('rrrr', 500, fault('pause', [2, 3])), /^Unavailable: Shard 0: 2 of 4 .* needs 3/],
+    [judge('rrrs', 500, fault('pause', [3])), /Validator 0\/3 is paused\./],
     [judge('xxxx', null, { sinceMs: NOW - 1_000 }), /^Starting/],
     [judge('xxxx', null), /^Unavailable/],
     [judge('rrrr', 500, paused), /^Resharding: Resharding to 4 shards; transactions wait\./],
