@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { answerWith } from '@shardnet/node/answers'
-import { namesToAsk } from '../../src/member/shard-sampler.ts'
+import { defaultTestnet } from '../../src/api/index.ts'
+import { namesToAsk, ShardSampler } from '../../src/member/shard-sampler.ts'
+import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
+import { shardObject } from '../../src/plan/network/shard-object.ts'
+import { shardPlansOf } from '../../src/plan/network/shard-plan.ts'
 import { figuresOf } from '../../src/plan/shard/shard-figures.ts'
 import { NO_FIGURES } from '../../src/plan/shard/shard-snapshot.ts'
 
@@ -28,4 +32,15 @@ test('a shard has no rate until its readings span ten seconds', () => {
   const rateAfter = (seconds: number) =>
     figuresOf([readingAt(0, ['v0'])], readingAt(seconds, ['v0']), NO_FIGURES).committedPerSecond
   assert.deepEqual([rateAfter(1), rateAfter(10)], [null, 20])
+})
+
+test('a shard is polled again after the clock was set back', async (context) => {
+  context.mock.timers.enable({ apis: ['Date'], now: 3_600_000 })
+  const testnet = defaultTestnet()
+  const shard = shardObject(shardPlansOf(testnet, networkPlanOf(testnet, 1))[0] ?? assert.fail())
+  const known = { shard, set: null, before: {}, seats: { configuration: 0, committee: [] } }
+  const sampler = new ShardSampler('default')
+  assert.equal((await sampler.observe(known)).polls?.atMs, 3_600_000)
+  context.mock.timers.setTime(0)
+  assert.equal((await sampler.observe(known)).polls?.atMs, 0)
 })
