@@ -326,6 +326,7 @@ test('logs --cluster follows the pods that have started, and prints each line on
   assert.equal((await running.ended).output, shown.join(''))
   assert.equal((await run('logs demo --cluster --shard 0')).output, '')
   assert.match((await run('logs demo 1/3 --cluster')).errors, /expected a validator of demo/)
+  assert.match((await run('logs --cluster demo --shard 3')).errors, /a shard .* 0\/0 to 1\/2/)
 })
 
 test('open has kubectl forward a port to a ready validator of a member cluster', async (context) => {

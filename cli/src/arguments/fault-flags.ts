@@ -63,10 +63,18 @@ const flagOfField: Readonly<Record<string, string>> = {
 
 /** What errors say was expected, for flags that are spelled differently from their fields. */
 const expectationOfFlag: Readonly<Record<string, string>> = {
-  selector: 'one of them, to select the validators',
+  selector: 'one of them, to select the validators, such as 0/1',
   all: 'either --all or VALIDATOR, --shard, --validator and --role: it selects every validator',
   role: 'one of proposer, minority',
   direction: 'one of both, outbound, inbound',
+}
+
+/** What errors say was expected of a flag that the action needs, and that is missing. */
+const expectationOfMissing: Readonly<Record<string, string>> = {
+  for: 'the duration of the fault, such as 30s',
+  latency: 'the latency to add, such as 100ms',
+  share: 'the share of messages to drop, such as 5%',
+  bytesPerSecond: 'the limit of each link, such as 64Ki',
 }
 
 /** The values of `--role` and `--direction` as a Fault spells them. */
@@ -162,7 +170,9 @@ function flagErrorOf(problems: readonly Problem[]): InputError {
   return new InputError(
     problems.map(({ path, expected, got }) => {
       const field = path.replace(/^(spec\.)?(selector\.)?/, '').replace(/\[\d+\]$/, '')
-      return flagProblem(flagOfField[field] ?? path, expectationOfFlag[field] ?? expected, got)
+      const typed = field === 'selector' ? 'nothing' : field === 'all' ? 'both' : got
+      const own = (got === 'nothing' ? expectationOfMissing : expectationOfFlag)[field]
+      return flagProblem(flagOfField[field] ?? path, own ?? expected, typed)
     }),
   )
 }

@@ -3,7 +3,7 @@ import { type PlaceFlags, withPlaceFlags } from '../arguments/cluster-flags.ts'
 import { jsonOption, withTestnetArgument } from '../arguments/command.ts'
 import { gzipNameProblems, newFileProblems, writeTyped } from '../arguments/typed-file.ts'
 import { parseValidator, VALIDATOR_EXPECTED, withIds } from '../arguments/typed-validator.ts'
-import type { LogReader } from '../backends/backend.ts'
+import type { LogReader, Logs } from '../backends/backend.ts'
 import { openLasting } from '../backends/open-backend.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { flagProblem, refuse } from '../process/input-error.ts'
@@ -42,10 +42,11 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
 async function logs(first: string | undefined, second: string | undefined, flags: LogFlags) {
   const last = second ?? first
   const validator = last === undefined ? null : await parseValidator(localPlace(), last)
-  const isWrong = second !== undefined && validator === null
-  const problems = isWrong
-    ? [flagProblem('VALIDATOR', VALIDATOR_EXPECTED, JSON.stringify(second))]
-    : []
+  const problems: string[] = []
+  if (second !== undefined && validator === null)
+    problems.push(flagProblem('VALIDATOR', VALIDATOR_EXPECTED, JSON.stringify(second)))
+  if (validator !== null && flags.shard !== undefined)
+    problems.push(flagProblem('--shard', 'none when VALIDATOR names the shard', flags.shard))
   refuse([...flagProblems(flags), ...problems])
   const backend = await openLasting(flags)
   const typed = second !== undefined || validator === null ? first : undefined
@@ -64,13 +65,23 @@ async function logs(first: string | undefined, second: string | undefined, flags
     for (const { name: source, open } of sources)
       if (!readers.has(source) && marks.every((mark) => mark.test(source)))
         readers.set(source, open(Number(flags.lines)))
-    const [label, got] = validator === null ? ['--shard', flags.shard] : ['VALIDATOR', last]
-    if (readers.size === 0)
-      refuse([flagProblem(label, `a validator of ${name}`, JSON.stringify(got))])
+    if (readers.size === 0) {
+      const of = `of ${name}, which has ${validatorsText(sources)} here`
+      if (validator) refuse([flagProblem('VALIDATOR', `a validator ${of}`, JSON.stringify(last))])
+      if (flags.shard) refuse([flagProblem('--shard', `a shard ${of}`, flags.shard)])
+      refuse([flagProblem('TESTNET', 'a testnet with validators here', name)])
+    }
     await printNew(readers, (text) => withIds(text, { name, network }), flags)
     if (flags.follow !== true || unread.signal.aborted) break
   }
   return exitCode.passed
+}
+
+/** The first and the last id of the validators that have a log. */
+function validatorsText(sources: Logs['sources']): string {
+  const ids = sources.flatMap(({ name }) => /\d+-\d+$/.exec(name)?.[0].replace('-', '/') ?? [])
+  ids.sort(new Intl.Collator('en', { numeric: true }).compare)
+  return ids.length === 0 ? 'no such validators' : `the validators ${ids[0]} to ${ids.at(-1)}`
 }
 
 /** `--json` needs a new file, or standard output with `--follow`. */
