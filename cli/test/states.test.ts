@@ -90,6 +90,23 @@ test('every command reports the same testnet state, under faults and after the s
   await testnet.expect('status', new RegExp(`Network id +${networkId}`))
 })
 
+test('the supervisor’s history excuses a validator that has just become silent, but not for long', async (context) => {
+  const testnet = LocalTestnet.forTest(context)
+  const pid = (await upSmall(testnet)).validators[1]?.pid ?? assert.fail('no process')
+  // On a busy machine the two polls may lie too far apart, and are then repeated.
+  await until('an excuse', async () => {
+    process.kill(pid, 'SIGCONT')
+    await untilSummary(testnet, 'Available')
+    process.kill(pid, 'SIGSTOP')
+    const seen = (await observeTestnet(testnet.place, 'st')).validators[1]
+    return seen?.state === 'ready' && seen.height === null
+  })
+  await until('its end', () => observeTestnet(testnet.place, 'st'), {
+    holds: ({ validators }) => validators[1]?.state === 'unknown',
+  })
+  process.kill(pid, 'SIGCONT')
+})
+
 test('import and up refuse a shard that lost its quorum of logs, and restoring the logs repairs it', async (context) => {
   const testnet = LocalTestnet.forTest(context)
   const { networkId, validators } = await upSmall(testnet)
