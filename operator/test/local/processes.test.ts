@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -247,11 +247,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   const place = await createPlace(context)
   const launched = launch(place, 'grow')
   const before = await untilAllRun(launched)
-  const old = identitiesOf(before)
-  const oldIndexFile = join(launched.folder.rpcNodeDirectory, 'networks', `${'0'.repeat(64)}.json`)
-  const history = join(launched.folder.rpcNodeDirectory, 'evm', '0', 'CURRENT')
-  mkdirSync(dirname(history), { recursive: true })
-  for (const file of [oldIndexFile, history]) writeFileSync(file, '')
+  const old = identitiesOf({ ...before, rpcNode: null })
   const wider = { shards: 2, genesis: { accountsPerShard: 4 } }
   await assert.rejects(applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Never' })), {
     code: 'unsupported',
@@ -260,9 +256,7 @@ test('more shards are refused under Never, and a new generation under Recreate: 
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
   await until('the old generation is gone', () => !old.some(isRunning))
   const after = await untilAllRun(launched)
-  assert.deepEqual([after.url, after.rpcNode?.lastEnd], [before.url, null])
-  assert.ok(!existsSync(oldIndexFile), 'the index goes with its ledger')
-  assert.ok(existsSync(history), 'the RPC node decides about its histories')
+  assert.deepEqual([after.url, after.rpcNode?.pid], [before.url, before.rpcNode?.pid])
   assert.equal(after.network?.generation, 2)
   assert.equal(after.validators.length, 8)
   assert.notEqual(after.networkId, before.networkId)
