@@ -55,6 +55,7 @@ function hubSeries(networks: readonly Network[]): readonly (readonly [string, st
   return [
     [`shardnet_testnets{${hub}}`, always(1)],
     [`shardnet_testnet_phase{${hub}, testnet="demo"}`, always(1)],
+    ['up{job="shardnet-rpc-node", instance="rpc", testnet="demo"}', always(1)],
     ...networks.flatMap((network) =>
       shardsOf(network).map((shard) => {
         const labels = `${hub}, testnet="demo", generation="${network.generation}", shard="${shard}"`
