@@ -223,10 +223,11 @@ describe('a testnet of real pods', () => {
     await fixture.apply('Fault', 'away', { testnet: 'demo', action: 'kill', selector, for: '10m' })
     await fixture.until('condition=Ready=False', 'testnet/demo')
     const arrivals = { schedule: [{ rate: 10, for: '20s' }] }
-    const { code, text } = await fixture.load('short', { testnet: 'demo', arrivals })
+    const { code, text, result } = await fixture.load('short', { testnet: 'demo', arrivals })
     assert.match(text, /Waiting: \w+\. Testnet demo: .* stay unready for a minute/)
     assert.match(text, /PASSED[^]*Fault away, which does not belong to this load test/)
-    assert.match(text, /PASSED[^]*demo-g1-shard-0-3 /)
+    assert.match(text, /PASSED[^]*kill for 10m on validator 3 of shard 0/)
+    assert.match(JSON.stringify(result.events), /demo-g1-shard-0-3 [^"]*under Fault away/)
     assert.equal(code, 0, text)
     await fixture.kubectl('delete', 'fault', 'away', WAIT)
     await fixture.until('condition=Ready', 'testnet/demo')
