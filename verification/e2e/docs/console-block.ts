@@ -61,8 +61,9 @@ export function typedInBlock(block: string): readonly Typed[] {
 }
 
 /** The caveats of a load that depend on the speed of the machine. */
-const CAVEATS =
-  /(may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a stall),?/g
+const CAVEAT =
+  '(?:may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a stall)'
+const CAVEATS = new RegExp(`, ${CAVEAT}|${CAVEAT},?`, 'g')
 
 /**
  * Normalises a command's output: keeps lines and words, and drops numbers, times, column widths and
