@@ -17,7 +17,7 @@ const EVIDENCE_NAMES = {
 export interface AuditFact {
   readonly name: string
   readonly value: string
-  /** Set for a fact about one generation, or about Ethereum blocks. */
+  /** The subject of the fact: one generation, or Ethereum blocks. Other totals have none. */
   readonly about?: 'generation' | 'ethereum'
 }
 

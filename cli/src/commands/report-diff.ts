@@ -45,7 +45,10 @@ function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
   ]
 }
 
-/** The sign beside the figures of a side that has caveats, and the words for how it ran. */
+/**
+ * Describes the runs on one side of a comparison: `sign` is `*` if a figure has a caveat, and
+ * `kind` says whether they were simulated, dense or measured.
+ */
 function sideOf(runs: Parameters<typeof compare>[0]) {
   const kinds = runs.map(({ result }) =>
     result.simulated ? 'simulated' : result.configuration.mode === 'dense' ? 'dense' : 'measured',

@@ -32,7 +32,10 @@ import {
 import { commandsFor, seedAdvice } from './state/advice.ts'
 import type { TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
 
-/** `cutOff` is ready, and in a partition; `unknown` is a process that does not answer. */
+/**
+ * The state of a local validator as `status` shows it. One that is `cutOff` is ready but in a
+ * partition, and one that is `unknown` does not answer.
+ */
 export type ValidatorHealth =
   | Exclude<ValidatorStatus['state'], 'running'>
   | 'ready'
