@@ -50,6 +50,19 @@ test('a copy has log and snapshots as they were when it was asked for, and nothi
   assert.deepEqual([offer.height, errors], [7, []])
 })
 
+test('a copy leads to the height that it names, although a commit is written late', async (context) => {
+  const { api, data, copy, ask } = await validatorWithFiles(context)
+  api.height = 7
+  api.syncLog = async () => {
+    await appendFile(join(data, 'log/00000005.log'), 'commit 7')
+    api.height = 8
+  }
+  const offer = await ask()
+  await offer.saveTo(copy)
+  const last = await readFile(join(copy, 'log/00000005.log'), 'utf8')
+  assert.deepEqual([offer.height, last], [7, 'commit 7'])
+})
+
 test('only its own data token gets the files of a validator, and none if it has no token', async (context) => {
   const { ask } = await validatorWithFiles(context)
   const others = [{ generation: 2 }, { shard: 1 }, { validator: 1 }].map((change) =>

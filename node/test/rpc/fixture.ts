@@ -134,6 +134,8 @@ export class FakeApi implements ValidatorApi {
     return this.ring.at(height)
   }
 
+  syncLog = (): Promise<void> => Promise.resolve()
+
   keepAwake(): void {
     this.wakes += 1
   }

@@ -135,9 +135,12 @@ async function serveData(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  if (data?.isAllowed(request) === true)
-    await data.serve(response, api.identity.shard, api.status().executedHeight)
-  else sendText(response, 401, 'expected Authorization: Bearer TOKEN\n')
+  if (data?.isAllowed(request) !== true)
+    return sendText(response, 401, 'expected Authorization: Bearer TOKEN\n')
+  const { executedHeight } = api.status()
+  // The newest commit certificate may still wait for the log's next write.
+  await api.syncLog()
+  await data.serve(response, api.identity.shard, executedHeight)
 }
 
 async function serveRpc(

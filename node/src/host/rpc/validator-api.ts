@@ -34,6 +34,8 @@ export interface ValidatorApi {
   status(): ValidatorStatus
   /** Keeps the shard from sleeping before its next block, because a client may ask again. */
   keepAwake(): void
+  /** Resolves once the log's files hold every block that was committed, or the log has failed. */
+  syncLog(): Promise<void>
   /** How far a join or a standby is, as a sentence; null without one. */
   joining(): string | null
   /** The predecessor's decision for this network, an epoch link as hexadecimal text; or null. */

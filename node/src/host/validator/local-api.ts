@@ -107,6 +107,11 @@ export class LocalApi implements ValidatorApi {
     }
   }
 
+  async syncLog(): Promise<void> {
+    // A failed log stops the validator by itself, and its files are worth reading until then.
+    await this.#parts.chain.log.synced().catch(() => {})
+  }
+
   keepAwake(): void {
     this.#parts.runtime.keepAwake()
   }
