@@ -1,4 +1,4 @@
-import { exitCode, otherProgramsShareOf, PROJECT_ROOT, tableText } from '@shardnet/cli'
+import { otherProgramsShareOf, PROJECT_ROOT, tableText } from '@shardnet/cli'
 import { LoadResult } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { spawn } from 'node:child_process'
@@ -14,8 +14,10 @@ import type { Recording } from './recording.ts'
 import { launch } from './source-tree.ts'
 import { OTHERS_SHARE_MAX } from './window.ts'
 
-/** Defines the command for a script. A run that misses its criteria still has a result. */
-const PRELUDE = `set -e; shardnet() { "$NODE" "$LAUNCHER" "$@" || [ $? = ${exitCode.failed} ]; }`
+/** Defines the command for a script. One that did not pass is recorded if it wrote a result. */
+const PRELUDE = `set -e; shardnet() {
+  touch began; "$NODE" "$LAUNCHER" "$@" || [ -n "$(find . -name result.json -newer began)" ]
+}`
 
 /**
  * Runs the scripts of these sections, and replaces the recording of each as soon as it has ended.
