@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { gapEvent } from '../src/drivers/chain/block-gaps.ts'
 import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { failuresOf, MET_FAULT } from '../src/verdict/failures.ts'
@@ -51,6 +52,12 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     /^1 failed: REFUSED \(an outbox was full/,
   ],
   'expiry in a fault': [{ ends: [EXPIRED], events: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
+  'a chain without blocks': [{ events: [gapEvent(9_000, 14_000)] }, 'passed', /No block was seen/],
+  'a chain with late blocks': [
+    { events: [{ kind: 'lateBlocks', atMs: 9_000, text: 'Late' }] },
+    'passed',
+    /Meanwhile, at 9\.00 s: Late/,
+  ],
   'expiry before a fault': [{ ends: [EXPIRED], events: [fault(30, 35)] }, 'failed', /^1 expired/],
   'no money in a fault': [
     { ends: [failed('INSUFFICIENT')], events: [fault(15, 25)] },

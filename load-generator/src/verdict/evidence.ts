@@ -56,7 +56,7 @@ export interface Evidence {
   }
 }
 
-const EVENTS: ReadonlySet<RunEvent['kind']> = new Set(testnetEventKinds)
+const EVENTS: ReadonlySet<RunEvent['kind']> = new Set([...testnetEventKinds, 'stall', 'lateBlocks'])
 
 /** Extracts the inputs of a verdict from the figures of a run, which have all its events. */
 export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
