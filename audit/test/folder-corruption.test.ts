@@ -40,7 +40,7 @@ testCorruptions({
     code: 'logFormatNewer',
     damage: (written) =>
       changeLog(written, 0, (bytes) => {
-        bytes.writeUInt32BE(4, 8)
+        bytes.writeUInt32BE(5, 8)
         bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
         return bytes
       }),

@@ -3,7 +3,6 @@ import { nodeOf, sha256Of, ZERO_NODE } from './own-hash.ts'
 /** Levels above a message's leaf. */
 const DEPTH = 32
 const HASH_BYTES = 32
-const MESSAGE_DOMAIN = Buffer.from('\u0013shardnet/message/v1', 'latin1')
 
 /** Roots of empty subtrees by height: 32 zero bytes, then each the hash of two of the one below. */
 const EMPTY: readonly Uint8Array[] = emptySubtrees()
@@ -19,7 +18,7 @@ function emptySubtrees(): Uint8Array[] {
 
 /** Hashes a cross-shard message into its leaf in the outbox's Merkle tree. */
 export function messageLeafOf(message: Uint8Array): Uint8Array {
-  return sha256Of(Buffer.concat([MESSAGE_DOMAIN, message]))
+  return nodeOf(sha256Of(message.subarray(0, 64)), message.subarray(64))
 }
 
 /**

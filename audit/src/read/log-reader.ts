@@ -44,7 +44,7 @@ type RecordVisitor = (bytes: Buffer, place: RecordLocation) => Promise<void> | u
 const SEGMENT_MAGIC = 'shardlog'
 const SEGMENT_HEADER_BYTES = 64
 const SEGMENT_BYTES_MAX = 67_108_864
-const FORMAT_VERSION = 3
+const FORMAT_VERSION = 4
 const GROUP_MAGIC = 'SGRP'
 const GROUP_HEADER_BYTES = 24
 const RECORD_HEADER_BYTES = 8

@@ -44,7 +44,7 @@ export async function writeLogFolder(
 function segmentHeader(networkId: Hash, segment: number): Buffer {
   const header = Buffer.alloc(64)
   header.write('shardlog', 0, 'latin1')
-  header.writeUInt32BE(3, 8)
+  header.writeUInt32BE(4, 8)
   header.writeUInt32BE(segment, 12)
   header.write(networkId, 16, 'hex')
   header.writeBigUInt64BE(BigInt(segment), 48)
@@ -77,7 +77,7 @@ function groupBytes(sequence: number, records: readonly Uint8Array[]): Buffer {
 function shutdownMark(networkId: Hash, segment: number, length: number, sequence: number): Buffer {
   const mark = Buffer.alloc(68)
   mark.write('shardend', 0, 'latin1')
-  mark.writeUInt32BE(3, 8)
+  mark.writeUInt32BE(4, 8)
   mark.write(networkId, 12, 'hex')
   mark.writeUInt32BE(segment, 44)
   mark.writeBigUInt64BE(BigInt(length), 48)

@@ -1,7 +1,6 @@
 import type { Effect, Input, Purpose, Replica, step, Uplink } from '@shardnet/protocol/consensus'
-import type { HashRows } from '@shardnet/protocol/ledger'
 import type { AppendMode } from '@shardnet/protocol/log'
-import type { KeyedHash } from '@shardnet/protocol/primitives'
+import type { HashRows, KeyedHash } from '@shardnet/protocol/primitives'
 import type { Lookup } from './chain/log-lookup.ts'
 import type { SignatureJob } from './signature-job.ts'
 

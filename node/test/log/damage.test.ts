@@ -149,11 +149,11 @@ test('the folder of another network or a newer format is refused with one senten
     isLogError('otherNetwork', /belongs to network/),
   )
   const newer = changed(files, segmentPath(1), (bytes) => {
-    bytes.writeUInt32BE(4, 8)
+    bytes.writeUInt32BE(5, 8)
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
     return bytes
   })
-  await assert.rejects(openLog(new FaultyFiles(newer)), isLogError('newerFormat', /log format 4/))
+  await assert.rejects(openLog(new FaultyFiles(newer)), isLogError('newerFormat', /log format 5/))
 })
 
 test('a log from before epochs is refused with one sentence, and stays as it is', async () => {

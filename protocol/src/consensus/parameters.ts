@@ -2,7 +2,7 @@ import type { Configurations } from '../membership/configurations.ts'
 import type { CoderPort } from '../primitives/coder-port.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
-import type { Hash } from '../primitives/hash.ts'
+import type { Hash, HashRows } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 import {
   genesisBlockHashOf,
@@ -76,6 +76,8 @@ export interface ReplicaOptions {
   readonly crypto: CryptoPort
   /** The erasure coder. Without it the replica neither sends nor accepts chunks. */
   readonly coder?: CoderPort
+  /** Hashes the messages of bundles. */
+  readonly hashRows?: HashRows
   /** Switches for tests and the simulator; a real validator never sets them. */
   readonly testing?: TestingOptions
 }

@@ -1,6 +1,12 @@
 import { digest2Bytes32, hashInto } from '@chainsafe/as-sha256'
 import { mustHold } from '../primitives/errors.ts'
-import { bytesOfHash, HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
+import {
+  bytesOfHash,
+  HASH_BYTES,
+  hashOfBytes,
+  type Hash,
+  type HashRows,
+} from '../primitives/hash.ts'
 import { RowDeque } from './row-deque.ts'
 
 /** Levels of hashing between a message leaf and the root. */
@@ -57,7 +63,7 @@ export class Accumulator {
   }
 
   /** Appends packed leaf hashes. */
-  append(leaves: Uint8Array): void {
+  append(leaves: Uint8Array, hashRows: HashRows = hashInto): void {
     const base = this.#levelAt(0)
     const offset = base.extend(leaves.length / HASH_BYTES)
     base.bytes.set(leaves, offset)
@@ -70,7 +76,7 @@ export class Accumulator {
       if (end === from) return
       const to = level.extend(end - from)
       const children = below.view(from * 2, end * 2)
-      hashInto(children, level.bytes.subarray(to, to + (end - from) * HASH_BYTES))
+      hashRows(children, level.bytes.subarray(to, to + (end - from) * HASH_BYTES))
     }
   }
 

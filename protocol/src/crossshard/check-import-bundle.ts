@@ -1,7 +1,7 @@
 import { rootOfPath, merkleDepthOf } from '../ledger/merkle.ts'
 import { decodeWith, type ByteReader } from '../primitives/byte-reader.ts'
 import { must } from '../primitives/errors.ts'
-import type { Hash } from '../primitives/hash.ts'
+import type { Hash, HashRows } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 import { shardOfKey } from '../wire/committee.ts'
 import {
@@ -34,6 +34,7 @@ export type BundleRejection =
 /** What `checkImportBundle` needs: the known committees, and the shard that receives. */
 export interface BundleContext extends Trust {
   readonly ourShard: number
+  readonly hashRows?: HashRows | undefined
 }
 
 export type BundleVerdict =
@@ -51,7 +52,7 @@ interface Checked extends Omit<BundleContext, 'verifyAggregate'> {
  * Verifies a bundle of another shard: commit certificate, Merkle path to the pair, range proof and
  * the form of each message. The verdict depends on the bundle and the known configurations alone;
  * whether its messages come next is decided by `ImportOrder`. The certificate is checked before the
- * messages, because hashing 4,096 of them costs as much as eight signature checks.
+ * messages, because hashing 4,096 of them can cost as much as eight signature checks.
  */
 export function checkImportBundle(bundle: ImportBundle, context: BundleContext): BundleVerdict {
   return checkOnce(bundle, context).verdict
@@ -108,7 +109,7 @@ function checkPlace(bundle: ImportBundle, context: BundleContext): BundleRejecti
 
 function checkMessages(bundle: ImportBundle, context: BundleContext): BundleRejection | null {
   // mutant: unproved-range
-  if (!isRangeProved(bundle)) return 'badRangeProof'
+  if (!isRangeProved(bundle, context)) return 'badRangeProof'
   return areMessagesGood(bundle, context) ? null : 'badMessage'
 }
 
@@ -122,11 +123,13 @@ function isRange(first: number, count: number): boolean {
   )
 }
 
-function isRangeProved(bundle: ImportBundle): boolean {
+function isRangeProved(bundle: ImportBundle, { hashRows }: BundleContext): boolean {
   const { first, count, proof, pair } = bundle
   if (count === 0) return proof.length === 0
-  const leaves = messageLeavesOf(bundle.messages)
-  return rootOfRange({ size: pair.outSequence, first, leaves, proof }) === pair.accumulator
+  const leaves = messageLeavesOf(bundle.messages, hashRows)
+  return (
+    rootOfRange({ size: pair.outSequence, first, leaves, proof }, hashRows) === pair.accumulator
+  )
 }
 
 function areMessagesGood(bundle: ImportBundle, context: BundleContext): boolean {

@@ -1,24 +1,39 @@
-import { digest } from '@chainsafe/as-sha256'
-import { asciiBytes } from '../primitives/bytes.ts'
-import { HASH_BYTES } from '../primitives/hash.ts'
+import { hashInto } from '@chainsafe/as-sha256'
+import { HASH_BYTES, type HashRows } from '../primitives/hash.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 
-const DOMAIN = asciiBytes('shardnet/message/v1')
+const ROW_BYTES = 2 * HASH_BYTES
 
 /**
  * The accumulator leaves of packed outbox messages: for each 96 bytes, the 32 bytes of
- * `domainHash('shardnet/message/v1', message)`.
+ * SHA-256(SHA-256(first 64 bytes) || last 32 bytes). Both steps hash rows of 64 bytes, which vector
+ * code does many at a time. A leaf needs no domain tag, since all leaves lie at the same depth.
  */
-export function messageLeavesOf(messages: Uint8Array): Uint8Array {
+export function messageLeavesOf(messages: Uint8Array, hashRows: HashRows = hashInto): Uint8Array {
   const count = messages.length / OUTBOX_MESSAGE_BYTES
   const leaves = new Uint8Array(count * HASH_BYTES)
-  const start = 1 + DOMAIN.length
-  const preimage = new Uint8Array(start + OUTBOX_MESSAGE_BYTES)
-  preimage[0] = DOMAIN.length
-  preimage.set(DOMAIN, 1)
+  if (count === 0) return leaves
+  const rows = new Uint8Array(count * ROW_BYTES)
+  const [from, to, heads] = [viewOf(messages), viewOf(rows), viewOf(leaves)]
   for (let i = 0; i < count; i++) {
-    preimage.set(messages.subarray(i * OUTBOX_MESSAGE_BYTES, (i + 1) * OUTBOX_MESSAGE_BYTES), start)
-    leaves.set(digest(preimage), i * HASH_BYTES)
+    copyHash(to, i * ROW_BYTES, from, i * OUTBOX_MESSAGE_BYTES)
+    copyHash(to, i * ROW_BYTES + HASH_BYTES, from, i * OUTBOX_MESSAGE_BYTES + HASH_BYTES)
   }
+  hashRows(rows, leaves)
+  for (let i = 0; i < count; i++) {
+    copyHash(to, i * ROW_BYTES, heads, i * HASH_BYTES)
+    copyHash(to, i * ROW_BYTES + HASH_BYTES, from, i * OUTBOX_MESSAGE_BYTES + ROW_BYTES)
+  }
+  hashRows(rows, leaves)
   return leaves
+}
+
+function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length)
+}
+
+/** Copies 32 bytes without the view that `set` would need for each. */
+function copyHash(to: DataView, toOffset: number, from: DataView, fromOffset: number): void {
+  for (let i = 0; i < HASH_BYTES; i += 4)
+    to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true)
 }

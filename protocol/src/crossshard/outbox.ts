@@ -1,5 +1,5 @@
 import { mustHold } from '../primitives/errors.ts'
-import type { Hash } from '../primitives/hash.ts'
+import type { Hash, HashRows } from '../primitives/hash.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 import { Accumulator, ACCUMULATOR_SIZE_MAX } from './accumulator.ts'
 import { messageLeavesOf } from './message-leaf.ts'
@@ -27,8 +27,10 @@ export class Outbox {
   totalOut: number
   readonly #messages: RowDeque
   readonly #accumulator: Accumulator
+  readonly #hashRows: HashRows | undefined
 
-  constructor(snapshot?: OutboxSnapshot) {
+  constructor(snapshot?: OutboxSnapshot, hashRows?: HashRows) {
+    this.#hashRows = hashRows
     const acknowledged = snapshot?.acknowledged ?? 0
     this.totalOut = snapshot?.totalOut ?? 0
     this.#messages = new RowDeque(OUTBOX_MESSAGE_BYTES, acknowledged)
@@ -84,7 +86,8 @@ export class Outbox {
   seal(): boolean {
     const from = this.#accumulator.size
     if (from === this.outSequence) return false
-    this.#accumulator.append(messageLeavesOf(this.#messages.view(from, this.outSequence)))
+    const leaves = messageLeavesOf(this.#messages.view(from, this.outSequence), this.#hashRows)
+    this.#accumulator.append(leaves, this.#hashRows)
     return true
   }
 

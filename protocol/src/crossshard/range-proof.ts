@@ -1,5 +1,11 @@
-import { digest2Bytes32, hashInto } from '@chainsafe/as-sha256'
-import { bytesOfHash, HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
+import { digest64, hashInto } from '@chainsafe/as-sha256'
+import {
+  bytesOfHash,
+  HASH_BYTES,
+  hashOfBytes,
+  type Hash,
+  type HashRows,
+} from '../primitives/hash.ts'
 import { ACCUMULATOR_DEPTH, zeroNodeOf } from './accumulator.ts'
 
 /**
@@ -14,7 +20,7 @@ export interface RangeClaim {
 }
 
 /** Computes the Merkle root from a range of leaves and its proof; null if they do not fit. */
-export function rootOfRange(claim: RangeClaim): Hash | null {
+export function rootOfRange(claim: RangeClaim, hashRows?: HashRows): Hash | null {
   const { size, first, proof } = claim
   const count = claim.leaves.length / HASH_BYTES
   if (count < 1 || first < 0 || first + count > size || size >= 2 ** ACCUMULATOR_DEPTH) return null
@@ -26,7 +32,7 @@ export function rootOfRange(claim: RangeClaim): Hash | null {
     const left = from % 2 === 1 ? proof[used++] : null
     const right = to % 2 === 0 ? null : to * 2 ** height < size ? proof[used++] : zeroNodeOf(height)
     if (left === undefined || right === undefined) return null
-    nodes = parentsOf(widened(nodes, left === null ? null : bytesOfHash(left), asBytes(right)))
+    nodes = parentsOf(widened(nodes, asBytes(left), asBytes(right)), hashRows)
     from = Math.floor(from / 2)
     to = Math.ceil(to / 2)
   }
@@ -53,10 +59,9 @@ export function widened(
 }
 
 /** Hashes an even number of packed nodes pairwise into the level above. */
-export function parentsOf(nodes: Uint8Array): Uint8Array {
-  if (nodes.length === 2 * HASH_BYTES)
-    return digest2Bytes32(nodes.subarray(0, HASH_BYTES), nodes.subarray(HASH_BYTES))
+export function parentsOf(nodes: Uint8Array, hashRows: HashRows = hashInto): Uint8Array {
+  if (nodes.length === 2 * HASH_BYTES) return digest64(nodes)
   const parents = new Uint8Array(nodes.length / 2)
-  hashInto(nodes, parents)
+  hashRows(nodes, parents)
   return parents
 }

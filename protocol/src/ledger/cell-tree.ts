@@ -1,11 +1,18 @@
 import { must } from '../primitives/errors.ts'
-import { HASH_BYTES, hashOfBytes, sha256, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import {
+  HASH_BYTES,
+  hashOfBytes,
+  sha256,
+  ZERO_HASH,
+  type Hash,
+  type HashRows,
+} from '../primitives/hash.ts'
 import type { KeyBranch } from './key-walk.ts'
 import { CELL_TAG, CELL_VALUE_HASH_BYTES } from './cell-leaf.ts'
 import type { CellTable } from './cell-table.ts'
 import type { Row } from './key-table.ts'
 import { KeyTries, placeOf, type TrieNode } from './key-trie.ts'
-import { copyDigest, RowHasher, SLICE_ROWS, type HashRows } from './row-hasher.ts'
+import { copyDigest, RowHasher, SLICE_ROWS } from './row-hasher.ts'
 
 const HASH_WORDS = 8
 const ROW_BYTES = 64

@@ -44,7 +44,7 @@ export function genesisPartsOf(
   hash: KeyedHash,
 ): LedgerParts {
   const cells = new CellTable(hash, parameters)
-  const pairs = new PairTable(parameters.shard, parameters.shards)
+  const pairs = new PairTable(parameters)
   new EvmPass(parameters, { cells, pairs }).writeGenesis()
   return {
     accounts,

@@ -18,7 +18,6 @@ export { ACCOUNTS_MAX, type LedgerParameters, feeAddressOf } from './ledger-para
 export { Ledger } from './ledger.ts'
 export { merklePathOf, merkleRootOf, rootOfPath } from './merkle.ts'
 export { ESCROWS_MAX } from './escrow.ts'
-export { type HashRows } from './row-hasher.ts'
 export { PayerAddresses } from './payer-addresses.ts'
 export {
   type BatchEffects,

@@ -1,10 +1,9 @@
 import type { EvmSetup } from '../evm/engine.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
-import type { Hash } from '../primitives/hash.ts'
+import type { Hash, HashRows } from '../primitives/hash.ts'
 import { type Committee, slotRangeOf } from '../wire/committee.ts'
 import type { ClaimVerifier } from '../wire/register-request.ts'
 import { ADDRESS_BYTES } from '../wire/transaction.ts'
-import type { HashRows } from './row-hasher.ts'
 
 /**
  * The maximum number of accounts in a shard. Anybody creates one by paying to a new address, and

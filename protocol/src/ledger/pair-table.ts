@@ -9,8 +9,9 @@ import {
   readPairState,
   writePairState,
 } from '../wire/import-bundle.ts'
-import { Outbox } from '../crossshard/outbox.ts'
+import { Outbox, type OutboxSnapshot } from '../crossshard/outbox.ts'
 import type { BundleRange } from './ledger-answers.ts'
+import type { LedgerParameters } from './ledger-parameters.ts'
 import { merklePathOf, merkleRootOf, packHashes } from './merkle.ts'
 
 /** Executed heights whose pair states stay provable. */
@@ -61,9 +62,12 @@ export class PairTable {
   readonly #changed: Uint8Array
   readonly #history: PairRecord[] = []
 
-  constructor(shard: number, shards: number, restored: readonly (Outbox | undefined)[] = []) {
+  constructor(
+    { shard, shards, hashRows }: LedgerParameters,
+    restored: readonly (OutboxSnapshot | undefined)[] = [],
+  ) {
     this.outboxes = Array.from({ length: shards }, (_, other) =>
-      other === shard ? null : (restored[other] ?? new Outbox()),
+      other === shard ? null : new Outbox(restored[other], hashRows),
     )
     this.inNext = new Float64Array(shards)
     this.totalIn = new Float64Array(shards)

@@ -1,4 +1,5 @@
 import { must, mustHold } from '../primitives/errors.ts'
+import type { HashRows } from '../primitives/hash.ts'
 import {
   ADDRESS_BYTES,
   ADDRESS_TAG,
@@ -7,7 +8,7 @@ import {
   transactionLengthAt,
   type Arena,
 } from '../wire/transaction.ts'
-import { copyDigest, RowHasher, type HashRows } from './row-hasher.ts'
+import { copyDigest, RowHasher } from './row-hasher.ts'
 
 const SLOT_BYTES = 2
 /** The first half of a row, with space for the slot. */

@@ -1,4 +1,5 @@
 import { hashInto } from '@chainsafe/as-sha256'
+import type { HashRows } from '../primitives/hash.ts'
 
 const ROW_WORDS = 16
 const DIGEST_WORDS = 8
@@ -9,12 +10,6 @@ const DIGEST_WORDS = 8
 const LANES = 4
 /** Rows to hash in one go. A hasher never shrinks: a whole state would keep 96 bytes a row. */
 export const SLICE_ROWS = 4_096
-
-/**
- * Writes the SHA-256 of each 64 bytes of `rows` (one row or more) to `digests`, which is half as
- * long. A host may know a faster way than the WebAssembly that runs everywhere.
- */
-export type HashRows = (rows: Uint8Array, digests: Uint8Array) => void
 
 /**
  * SHA-256 over many 64-byte rows at once: the caller fills `rows`, runs, and reads `digests`.

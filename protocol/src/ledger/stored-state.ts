@@ -1,5 +1,5 @@
 import { ACCUMULATOR_DEPTH } from '../crossshard/accumulator.ts'
-import { Outbox } from '../crossshard/outbox.ts'
+import type { OutboxSnapshot } from '../crossshard/outbox.ts'
 import { ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { joinBytes } from '../primitives/bytes.ts'
 import type { Hash } from '../primitives/hash.ts'
@@ -159,7 +159,7 @@ function pairTableOf(
     if (pair === undefined) throw new StateStoreError(`no outbox to shard ${other} is stored`)
     return outboxOf(pair, messages.get(other) ?? new Map<number, Uint8Array>())
   })
-  const table = new PairTable(shard, shards, outboxes)
+  const table = new PairTable(parameters, outboxes)
   for (const [other, pair] of pairs) {
     table.inNext[other] = pair.inNext
     // mutant: forgotten-total
@@ -168,7 +168,7 @@ function pairTableOf(
   return table
 }
 
-function outboxOf(pair: StoredPair, messages: ReadonlyMap<number, Uint8Array>): Outbox {
+function outboxOf(pair: StoredPair, messages: ReadonlyMap<number, Uint8Array>): OutboxSnapshot {
   const { acknowledged, outSequence, totalOut, frontier } = pair
   if (messages.size !== outSequence - acknowledged)
     throw new StateStoreError('messages of an outbox are missing')
@@ -181,7 +181,7 @@ function outboxOf(pair: StoredPair, messages: ReadonlyMap<number, Uint8Array>): 
       throw new StateStoreError(`message ${sequence} of an outbox is missing`)
     packed.push(message)
   }
-  return new Outbox({ acknowledged, frontier, totalOut, messages: joinBytes(packed) })
+  return { acknowledged, frontier, totalOut, messages: joinBytes(packed) }
 }
 
 /** The number of set bits, which is the number of hashes in the frontier at that boundary. */

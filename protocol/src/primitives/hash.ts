@@ -27,6 +27,12 @@ export function bytesOfHash(hash: Hash): Uint8Array {
   return bytesOfHex(hash)
 }
 
+/**
+ * Writes the SHA-256 of each 64 bytes of `rows` (one row or more) to `digests`, which is half as
+ * long. A host may know a faster way than the WebAssembly that runs everywhere.
+ */
+export type HashRows = (rows: Uint8Array, digests: Uint8Array) => void
+
 /** SHA-256 as raw bytes. */
 export function sha256(bytes: Uint8Array): Uint8Array {
   return digest(bytes)

@@ -11,6 +11,7 @@ export {
   bytesOfHash,
   domainHash,
   hashOfBytes,
+  type HashRows,
   sha256,
 } from './hash.ts'
 export { KeyedHash } from './keyed-hash.ts'

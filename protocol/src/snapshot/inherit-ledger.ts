@@ -152,7 +152,7 @@ export function inheritedLedgerOf(
   const inboxes = new Inboxes(parameters, cells)
   for (const fragment of fragments)
     if (shardOfKey(fragment.to, shards) === shard) inboxes.append(fragment)
-  const pairs = new PairTable(shard, shards)
+  const pairs = new PairTable(parameters)
   const escrows = new EscrowTable(parameters.escrowsMax)
   const parts = { accounts, cells, pairs, escrows, height: 0, resultRoot: ZERO_HASH }
   return Ledger.ofStored(parameters, parts)

@@ -116,7 +116,7 @@ export function* pieceHashOf(
   }
   if (shape.kind !== 'messages')
     return yield* subtreeHashOf(shape.kind, shape.level, rows, parameters.hashRows)
-  const leaves = messageLeavesOf(rows)
+  const leaves = messageLeavesOf(rows, parameters.hashRows)
   yield 4 * shape.count
   return foldNodes(leaves, shape, 0, shape.level)
 }

@@ -1,4 +1,3 @@
-import { Outbox } from '../crossshard/outbox.ts'
 import { AccountTable } from '../ledger/account-table.ts'
 import { CellTable } from '../ledger/cell-table.ts'
 import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
@@ -87,9 +86,9 @@ function readTables(
     if (pair === null) return undefined
     const { acknowledged, outSequence, totalOut } = pair.state
     const messages = rows.raw((outSequence - acknowledged) * ROW_BYTES.messages)
-    return new Outbox({ acknowledged, frontier: pair.frontier, totalOut, messages })
+    return { acknowledged, frontier: pair.frontier, totalOut, messages }
   })
-  const pairs = new PairTable(parameters.shard, parameters.shards, outboxes)
+  const pairs = new PairTable(parameters, outboxes)
   for (const [other, pair] of manifest.pairs.entries()) {
     pairs.inNext[other] = pair?.state.inNext ?? 0
     pairs.totalIn[other] = pair?.state.totalIn ?? 0

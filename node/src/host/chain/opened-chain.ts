@@ -11,6 +11,7 @@ import { type DiskReserve, diskReserveOf, evmBlockBytesOf } from '../../config/d
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
+import { rowHashing } from '../crypto/row-hashing.ts'
 import { dataFoldersOf } from '../storage/data-folders.ts'
 import { freeBytesOf } from '../storage/disk-capacity.ts'
 import { asLogError } from '../storage/disk-error.ts'
@@ -23,7 +24,6 @@ import {
 import { assignmentOf } from '../membership/mover.ts'
 import type { SharedWork } from './shared-work.ts'
 import type { Inherited } from '../snapshot/inheritance-files.ts'
-import { rowHashing } from '../crypto/row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-manager.ts'
@@ -186,5 +186,6 @@ function replicaOptionsOf(
     epochLimits: genesis.protocol,
     crypto: withProvenKeys(crypto, provenKeys),
     coder: erasureCoder,
+    hashRows: rowHashing.hashRows,
   }
 }

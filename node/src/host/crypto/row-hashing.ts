@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { hashInto } from '@chainsafe/as-sha256'
 import type * as Hashtree from '@chainsafe/hashtree'
-import type { HashRows } from '@shardnet/protocol/ledger'
+import type { HashRows } from '@shardnet/protocol/primitives'
 
 /** A way to hash the ledger's rows of 64 bytes; all ways give the same digests. */
 export interface RowHashing {

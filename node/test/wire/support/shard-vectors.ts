@@ -136,8 +136,8 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
     digests: [
       ...messages.map((message, index) =>
         digestOf(`leaf of message ${index}`, hexOf(leaves.subarray(index * 32, index * 32 + 32)), [
-          domainOf('shardnet/message/v1'),
-          message,
+          sha256(message.subarray(0, 64)),
+          message.subarray(64),
         ]),
       ),
       digestOf('leaf of the pair', pairLeafOf(pair), [

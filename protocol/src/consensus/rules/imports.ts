@@ -210,9 +210,8 @@ function takeChecked(
   sender: Sender | null,
   cost: number,
 ): BundleRejection | null {
-  const { shard, self } = replica.parameters
-  const { networkId, committees, configurations, verifyAggregate } = trustOf(replica.parameters)
-  const context = { ourShard: shard, networkId, committees, configurations, verifyAggregate }
+  const { shard, self, hashRows } = replica.parameters
+  const context = { ourShard: shard, hashRows, ...trustOf(replica.parameters) }
   const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict

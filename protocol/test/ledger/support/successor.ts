@@ -26,7 +26,7 @@ export function ledgerAfter(drained: readonly Ledger[], parameters: LedgerParame
   return Ledger.ofStored(parameters, {
     accounts,
     cells: new CellTable(hash, {}),
-    pairs: new PairTable(parameters.shard, parameters.shards),
+    pairs: new PairTable(parameters),
     escrows: new EscrowTable(parameters.escrowsMax),
     height: 0,
     resultRoot: ZERO_HASH,
