@@ -19,6 +19,8 @@ const UNPACED_SHARDS_MAX = 8
  * checks 20 certificates of other shards a second, and two blocks in 3 s can name all bundles.
  */
 const PACE_PER_SHARD_MS = 50
+/** So many messages for each member cost about as much as their bundle, which is then not paced. */
+const UNPACED_PER_MEMBER = 32
 /** What a block counts for in that pace while the times of headers stand still. */
 const STILL_BLOCK_MS = 250
 /**
@@ -205,7 +207,7 @@ export class Relay {
   /**
    * Whether the pace lets a bundle go with this block. Headers decide, so that all validators
    * choose the same block, and each pair has its own moment. A pair with much to say does not wait:
-   * its window would fill up.
+   * that would save little, and its window could fill up.
    */
   #isDue(route: Route, before: BlockHeader, header: BlockHeader): boolean {
     const pair = this.#pairOf(route)
@@ -216,7 +218,8 @@ export class Relay {
     const periodOf = ({ height, timeMs }: BlockHeader) =>
       Math.floor(((isStill ? height * STILL_BLOCK_MS : timeMs) + offsetMs) / this.#paceMs)
     const waiting = Math.max(pair.outSequence - route.sent, pair.inNext - route.reported)
-    return periodOf(header) !== periodOf(before) || this.#isMuch(waiting)
+    const isLarge = waiting >= UNPACED_PER_MEMBER * this.#size || this.#isMuch(waiting)
+    return isLarge || periodOf(header) !== periodOf(before)
   }
 
   #isMuch(messages: number): boolean {

@@ -209,3 +209,18 @@ test('a long outbox has at most four unacknowledged bundles in flight', () => {
   committee.acknowledge(2 * 4096)
   assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
 })
+
+test('among many shards a few messages wait for the pace, and 32 for each member do not', () => {
+  const committeeSizes = Array.from({ length: 16 }, () => 4)
+  const pushesOf = (messages: number) =>
+    [0, 1, 2, 3].flatMap((validator) => {
+      const relay = new Relay({ ...PARAMETERS, outboxWindow: 16_384, committeeSizes, validator })
+      const commit = (height: number, pair: PairState) => {
+        const header = { ...headerOf(source, height), timeMs: 10 * height }
+        return relay.onCommitted({ header, certificate, pairs: [null, pair], nowMs: 10 * height })
+      }
+      commit(2, pairOf(0))
+      return commit(3, pairOf(messages))
+    }).length
+  assert.deepEqual([pushesOf(127), pushesOf(128)], [0, 2])
+})
