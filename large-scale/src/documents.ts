@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { billOfLayout, costSectionOf, priced } from '@shardnet/load-generator/cost'
 import type { LoadResult } from '@shardnet/load-generator/counting'
 import { arrivalsOf, criteriaOf, durationMs, shareOf } from '@shardnet/load-generator/schema'
-import { InputError, type Problem, refusalText } from '@shardnet/node/config'
+import { InputError, outboxWindowOf, type Problem, refusalText } from '@shardnet/node/config'
 import {
   defaultLoadTest,
   defaultTestnet,
@@ -73,7 +73,7 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
   }
   if (problems.length > 0) throw new InputError(problems)
   const { blockIntervalMs, idleBlockIntervalMs } = protocol
-  const { batchAgeMs, batchBytesMax, outboxWindow, routing, certificates } = protocol
+  const { batchAgeMs, batchBytesMax, routing, certificates } = protocol
   const crossShare = shards === 1 ? 0 : shareOf(workload.crossShard ?? '0%')
   const load = { seed: workload.seed, rate, loadMs, crossShare }
   const sites = sitesOf({ testnet, loadTest })
@@ -95,7 +95,7 @@ export function planOfDocuments({ testnet, loadTest }: RunDocuments): LargeScale
     ...plan,
     timing: { blockIntervalMs, idleBlockIntervalMs, ...timeoutsOf(testnet.spec) },
     batchBytesMax,
-    outboxWindow,
+    outboxWindow: outboxWindowOf(testnet.spec),
     criteria: criteriaOf(criteria),
   }
 }

@@ -1,5 +1,5 @@
 import { entrySeatsOf, type RunRequest } from '@shardnet/load-generator/counting'
-import { certificateSchemeOf, DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { certificateSchemeOf, DEFAULT_PROTOCOL, outboxWindowOf } from '@shardnet/node/config'
 import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
 import type { CertificateScheme, Seat } from '@shardnet/protocol/wire'
@@ -127,7 +127,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     sharedCores,
     timing: timingOf(intervalMs, delayMs),
     batchBytesMax: DEFAULT_PROTOCOL.batchBytesMax,
-    outboxWindow: DEFAULT_PROTOCOL.outboxWindow,
+    outboxWindow: outboxWindowOf({ shards, protocol: {} }),
     criteria: CRITERIA,
   }
 }

@@ -106,7 +106,6 @@ spec:
                   batchBytesMax: 524288
                   batchAgeMs: 50
                   payloadBytesMax: 65536
-                  outboxWindow: 16384
                   epochBlocks: 10800
                 genesis:
                   seed: shardnet
@@ -219,7 +218,6 @@ spec:
                     batchBytesMax: 524288
                     batchAgeMs: 50
                     payloadBytesMax: 65536
-                    outboxWindow: 16384
                     epochBlocks: 10800
                   x-kubernetes-validations:
                     - rule: "!has(self.reconfiguration) || self.epochBlocks > 0"
@@ -281,8 +279,8 @@ spec:
                       format: int32
                     outboxWindow:
                       type: integer
-                      description: Maximum number of unacknowledged messages from one shard to another.
-                      default: 16384
+                      description: Maximum number of unacknowledged messages from one shard to another. By default 245760 / (shards - 1), and
+                        at least 16384.
                       minimum: 16
                       maximum: 1048576
                       format: int32

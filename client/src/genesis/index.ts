@@ -22,6 +22,7 @@ export {
 } from './network-id.ts'
 export {
   certificateSchemeOf,
+  outboxWindowOf,
   EPOCH_BYTES_MIN,
   ProtocolParameters,
   sleepMsOf,

@@ -11,6 +11,10 @@ import {
 /** The smallest `epochBytes` that a genesis may have. */
 export const EPOCH_BYTES_MIN = 65_536
 
+/** The default `outboxWindow` from 16 shards on. Fewer shards divide as much among their pairs. */
+const PAIR_WINDOW_MIN = 16_384
+const SHARD_WINDOW = 15 * PAIR_WINDOW_MIN
+
 const milliseconds = (minimum: number, maximum: number) => z.int().min(minimum).max(maximum)
 
 /** Schema of the protocol parameters in a genesis. Every field has a default. */
@@ -49,7 +53,7 @@ export const ProtocolParameters = z
       .int()
       .min(PAYEES_MAX)
       .max(1_048_576)
-      .default(16_384)
+      .default(PAIR_WINDOW_MIN)
       .describe('Maximum number of unacknowledged messages from one shard to another.'),
     networkDelayMs: milliseconds(1, 60_000)
       .default(100)
@@ -103,6 +107,15 @@ export function certificateSchemeOf(network: {
 }): CertificateScheme {
   const { protocol, validatorsPerShard } = network
   return protocol.certificates ?? (validatorsPerShard <= LISTED_VOTES_MAX ? 'ed25519' : 'bls')
+}
+
+/** The `outboxWindow` of a testnet: the one that it names, or the default for its shards. */
+export function outboxWindowOf(testnet: {
+  readonly shards: number
+  readonly protocol: { readonly outboxWindow?: number | undefined }
+}): number {
+  const shared = Math.floor(SHARD_WINDOW / Math.max(1, testnet.shards - 1))
+  return testnet.protocol.outboxWindow ?? Math.max(PAIR_WINDOW_MIN, shared)
 }
 
 /**

@@ -15,6 +15,7 @@ export {
   ProtocolParameters,
   type Genesis,
   certificateSchemeOf,
+  outboxWindowOf,
   committeesOf,
   networkIdOf,
   accountSeed,

@@ -143,9 +143,9 @@ const Reconfiguration = z.strictObject({
 const { reconfigureEveryMs: _, ...protocolFields } = ProtocolParameters.unwrap().shape
 
 /**
- * The schema of a Testnet's `spec.protocol`. It differs from that of a genesis in that `epochBytes`
- * and the two timeouts are optional (disk-budget.ts and regions.ts derive them), and
- * `reconfiguration` replaces `reconfigureEveryMs`.
+ * The schema of a Testnet's `spec.protocol`. Unlike in a genesis, `epochBytes`, `outboxWindow` and
+ * the two timeouts are optional, since their defaults follow other fields, and `reconfiguration`
+ * replaces `reconfigureEveryMs`.
  */
 const TestnetProtocol = z
   .strictObject({
@@ -161,6 +161,12 @@ const TestnetProtocol = z
       .optional()
       .describe(
         'Assumed longest delay of a message while the network is healthy. By default the longest round trip of placement.regions, and at least 100.',
+      ),
+    outboxWindow: protocolFields.outboxWindow
+      .unwrap()
+      .optional()
+      .describe(
+        'Maximum number of unacknowledged messages from one shard to another. By default 245760 / (shards - 1), and at least 16384.',
       ),
     epochBytes: protocolFields.epochBytes
       .unwrap()

@@ -66,7 +66,7 @@ test('a network that was recorded before epochs is not replaced for their parame
     ownerReferences: [{ ...owner, controller: true, blockOwnerDeletion: true }],
   }
   const { hub } = await startHub(context, {
-    spec: { storage: { size: '64Mi' } },
+    spec: { storage: { size: '64Mi' }, protocol: { outboxWindow: 16_384 } },
     prepare: (servers) =>
       servers.hub.put(GENESIS, { apiVersion: 'v1', kind: 'ConfigMap', metadata }),
   })

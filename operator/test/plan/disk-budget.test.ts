@@ -6,6 +6,7 @@ import { launchTestnet } from '../../src/local/index.ts'
 import { generationFiles, testnetFolder } from '../../src/local/state/testnet-folder.ts'
 import { newState } from '../../src/local/state/testnet-state.ts'
 import { diskProblem } from '../../src/plan/network/disk-budget.ts'
+import { successorPlanOf } from '../../src/plan/network/network-plan.ts'
 import { planHub } from '../../src/plan/testnet/hub-plan.ts'
 import { networkPlanOf, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { smallTestnet, createPlace } from '../local/local-fixture.ts'
@@ -20,14 +21,27 @@ const sized = (size: string, spec: object = {}) =>
 test('the default epochBytes fits the disks, from the smallest network to that of 2018', () => {
   assert.equal(networkPlanOf(sized('10Gi'), 1).protocol.epochBytes, 512 * MEBIBYTE)
   assert.equal(networkPlanOf(sized('600Mi'), 1).protocol.epochBytes, 80 * MEBIBYTE)
-  const smallest = sized('64Mi', { protocol: { epochBlocks: 3_600 } })
+  const smallest = sized('64Mi', { protocol: { epochBlocks: 3_600, outboxWindow: 16_384 } })
   assert.equal(diskProblem(networkPlanOf(smallest, 1, 'local'), '64Mi', 'local'), null)
-  assert.equal(diskProblem(networkPlanOf(sized('96Mi'), 1, 'local'), '96Mi', 'local'), null)
+  assert.equal(diskProblem(networkPlanOf(sized('128Mi'), 1, 'local'), '128Mi', 'local'), null)
   for (const shards of [112, 592]) {
     const large = sized('10Gi', { shards, validatorsPerShard: 41_440 / shards })
     assert.equal(diskProblem(networkPlanOf(large, 1), '10Gi', 'pods'), null)
     assert.equal(networkPlanOf(large, 1).protocol.epochBytes, 512 * MEBIBYTE)
   }
+})
+
+test('the default outboxWindow follows the shards through a resharding, and a named one stays', () => {
+  const first = networkPlanOf(sized('10Gi'), 1)
+  const from = { network: first, networkId: 'ab'.repeat(32), accounts: 100 }
+  const windowOf = (spec: object) =>
+    successorPlanOf(sized('10Gi', spec), 2, from, 'pods').protocol.outboxWindow
+  assert.equal(first.protocol.outboxWindow, 245_760)
+  assert.deepEqual(
+    [4, 16, 112].map((shards) => windowOf({ shards })),
+    [81_920, 16_384, 16_384],
+  )
+  assert.equal(windowOf({ shards: 4, protocol: { outboxWindow: 64 } }), 64)
 })
 
 test('growing the disks keeps the genesis; setting `epochBytes` changes it', () => {

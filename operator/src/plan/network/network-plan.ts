@@ -1,5 +1,10 @@
 import { durationMs } from '@shardnet/load-generator/schema'
-import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
+import {
+  DEFAULT_PROTOCOL,
+  outboxWindowOf,
+  type DiskFactors,
+  type ProtocolParameters,
+} from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
 import { type EvmSettings, newChainId } from '../../api/evm.ts'
 import { timeoutsOf } from '../../api/regions.ts'
@@ -139,6 +144,7 @@ function networkWith(
     protocol: {
       ...protocol,
       ...timeoutsOf(testnet.spec),
+      outboxWindow: outboxWindowOf(testnet.spec),
       epochBytes: protocol.epochBytes ?? chosenEpochBytes,
       reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
     },

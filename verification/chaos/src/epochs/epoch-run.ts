@@ -25,7 +25,7 @@ const document = Testnet.parse({
     shards: 2,
     validatorsPerShard: 4,
     genesis: { accountsPerShard: 256 },
-    protocol: { epochBlocks: 3 },
+    protocol: { epochBlocks: 3, outboxWindow: 16_384 },
     storage: { size: '64Mi' },
   },
 })
