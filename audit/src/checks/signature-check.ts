@@ -49,7 +49,7 @@ export function ownVerifier(perBatchMax: number = Number.POSITIVE_INFINITY): Tra
     name: `OpenSSL, then noble ZIP-215${checksAll ? '' : `, first ${perBatchMax} of each batch`}`,
     checksAll,
     perBatchMax,
-    concurrency: 8,
+    concurrency: 32,
     verify: async ({ prefix, bytes, rows }) => {
       const verdicts = new Uint8Array(rows.length / SIGNATURE_ROW_WORDS)
       await Promise.all(

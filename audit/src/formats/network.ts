@@ -164,16 +164,11 @@ export function rulesInEpoch(rules: ShardRules, epoch: number): ShardRules {
   return { ...rules, epoch, committee, context }
 }
 
-/** DER of an ed25519 public key up to its 32 bytes (RFC 8410). */
-const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
-
 /** A raw ed25519 public key as node:crypto takes it. */
 export function peerKeyOf(key: Uint8Array): KeyObject {
-  return createPublicKey({
-    key: Buffer.concat([ED25519_SPKI_PREFIX, key]),
-    format: 'der',
-    type: 'spki',
-  })
+  // OpenSSL's decoders for DER take longer than a verification does.
+  const x = Buffer.from(key).toString('base64url')
+  return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })
 }
 
 const claimVerifier: ClaimVerifier = {

@@ -25,13 +25,20 @@ export function addressOfKey(slot: Uint8Array, key: Uint8Array): string {
   return Buffer.concat([slot, digest.subarray(0, 30)]).toString('latin1')
 }
 
-const pair = new Uint8Array(64)
+const pair = Buffer.alloc(64)
 
 /** SHA-256 of two 32-byte nodes side by side. */
 export function nodeOf(left: Uint8Array, right: Uint8Array): Uint8Array {
   pair.set(left)
   pair.set(right, 32)
   return sha256Of(pair)
+}
+
+/** `nodeOf` for nodes as latin1 text, which is several times cheaper to make than a buffer. */
+export function textNodeOf(left: string, right: string): string {
+  pair.write(left, 0, 'latin1')
+  pair.write(right, 32, 'latin1')
+  return hash('sha256', pair, 'binary')
 }
 
 /**

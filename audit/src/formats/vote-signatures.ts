@@ -2,9 +2,11 @@ import blst from '@chainsafe/blst'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { bytesOfHex, must } from '@shardnet/protocol/primitives'
 import { verify } from 'node:crypto'
+import { promisify } from 'node:util'
 import type { ShardRules } from './network.ts'
 
 const ED25519_BYTES = 64
+const verifyOffThread = promisify(verify)
 
 /** The signature of a vote or a certificate, with the seats of its signers in ascending order. */
 export interface Signed {
@@ -12,21 +14,44 @@ export interface Signed {
   readonly signature: Uint8Array
 }
 
-/** Whether each signature is its signers' valid vote on `preimage`, in the shard's scheme. */
-export function areSigned(rules: ShardRules, preimage: Uint8Array, all: Iterable<Signed>): boolean {
-  const isListed = rules.certificates === 'ed25519'
+/** Whether a signature is its signers' valid vote on `preimage`, in the shard's scheme. */
+export function isSigned(rules: ShardRules, preimage: Uint8Array, signed: Signed): boolean {
+  if (rules.certificates === 'bls') return isSum(rules, preimage, signed)
+  return votesIn(signed)?.every(([signer, vote]) => isVote(rules, signer, preimage, vote)) ?? false
+}
+
+/**
+ * Whether OpenSSL accepts every vote of these Ed25519 lists, on other threads. If it does not,
+ * `isSigned` decides.
+ */
+export async function areListsSigned(
+  rules: ShardRules,
+  preimage: Uint8Array,
+  all: Iterable<Signed>,
+): Promise<boolean> {
   // The lists in all logs repeat the same few votes.
-  const valid = new Set<string>()
-  return Iterator.from(all).every(({ signers, signature }) => {
-    if (!isListed) return isSum(rules, preimage, { signers, signature })
-    if (signature.length !== signers.length * ED25519_BYTES) return false
-    return signers.every((signer, at) => {
-      const vote = Buffer.from(signature.subarray(at * ED25519_BYTES, (at + 1) * ED25519_BYTES))
-      const name = `${signer} ${vote.toString('latin1')}`
-      if (!valid.has(name) && isVote(rules, signer, preimage, vote)) valid.add(name)
-      return valid.has(name)
-    })
-  })
+  const distinct = new Map<string, ListedVote>()
+  for (const signed of all) {
+    const votes = votesIn(signed)
+    if (votes === null) return false
+    for (const one of votes) distinct.set(`${one[0]} ${one[1].toString('latin1')}`, one)
+  }
+  const verdicts = Array.from(distinct.values(), ([signer, vote]) =>
+    verifyOffThread(null, preimage, must(rules.peerKeys[signer], 'a signer has a key'), vote),
+  )
+  return (await Promise.all(verdicts)).every(Boolean)
+}
+
+type ListedVote = readonly [signer: number, vote: Buffer]
+
+/** The votes of a list; null if its length does not fit its signers. */
+function votesIn({ signers, signature }: Signed): readonly ListedVote[] | null {
+  if (signature.length !== signers.length * ED25519_BYTES) return null
+  const bytes = Buffer.from(signature)
+  return signers.map((signer, at) => [
+    signer,
+    bytes.subarray(at * ED25519_BYTES, (at + 1) * ED25519_BYTES),
+  ])
 }
 
 function isSum(rules: ShardRules, preimage: Uint8Array, { signers, signature }: Signed): boolean {

@@ -10,7 +10,7 @@ import {
   type VoteEvidence,
 } from '@shardnet/protocol/wire'
 import type { ShardRules } from '../formats/network.ts'
-import { areSigned } from '../formats/vote-signatures.ts'
+import { isSigned } from '../formats/vote-signatures.ts'
 
 type Evidence = Extract<LogRecord, { kind: 'evidence' }>
 
@@ -46,7 +46,7 @@ function isSignedBy(
     )
   }
   const preimage = votePreimage(rules.context, side.kind, by.view, side.value)
-  return areSigned(rules, preimage, [{ signers: [by.validator], signature: side.signature }])
+  return isSigned(rules, preimage, { signers: [by.validator], signature: side.signature })
 }
 
 /**

@@ -10,7 +10,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { ShardRules } from '../formats/network.ts'
-import { areSigned, type Signed } from '../formats/vote-signatures.ts'
+import { areListsSigned, isSigned, type Signed } from '../formats/vote-signatures.ts'
 
 /** Whose log showed a signature first: with an import, that of another shard's validator. */
 interface Holder {
@@ -35,7 +35,7 @@ interface Message {
   isCertified: boolean
 }
 
-/** Messages whose signatures are checked by one multi-pairing. */
+/** Messages whose signatures are checked at once, with BLS by one multi-pairing. */
 const MESSAGES_PER_CHECK = 64
 
 /**
@@ -95,8 +95,9 @@ export class VoteIndex {
    */
   async settle(): Promise<void> {
     const messages = [...this.#messages.values()].filter((message) => message.entries.size > 0)
-    if (this.#rules.certificates === 'bls') await this.#checkSums(messages)
-    else for (const message of messages) this.#checkLists(message)
+    await (this.#rules.certificates === 'bls'
+      ? this.#checkSums(messages)
+      : this.#checkLists(messages))
     for (const message of messages) this.#settleMessage(message)
     this.#checkExclusion()
   }
@@ -182,15 +183,20 @@ export class VoteIndex {
     }
   }
 
-  #checkLists(message: Message): void {
-    if (!areSigned(this.#rules, this.#preimageOf(message), message.entries.values()))
-      this.#dropForged(message)
+  async #checkLists(messages: readonly Message[]): Promise<void> {
+    for (let at = 0; at < messages.length; at += MESSAGES_PER_CHECK) {
+      const some = messages.slice(at, at + MESSAGES_PER_CHECK)
+      const verdicts = await Promise.all(
+        some.map((one) => areListsSigned(this.#rules, this.#preimageOf(one), one.entries.values())),
+      )
+      for (const [i, message] of some.entries()) if (!verdicts[i]) this.#dropForged(message)
+    }
   }
 
   /** Verifies signatures one by one. It runs only after a check of all has failed. */
   #dropForged(message: Message): void {
     for (const [key, entry] of message.entries) {
-      if (areSigned(this.#rules, this.#preimageOf(message), [entry])) continue
+      if (isSigned(this.#rules, this.#preimageOf(message), entry)) continue
       message.entries.delete(key)
       const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
       const text = `${describe(message)}: the signature of ${entry.signers.join(', ')} is invalid`

@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import { nodeOf, sha256Of, ZERO_NODE } from '../formats/own-hash.ts'
+import { sha256Of, textNodeOf } from '../formats/own-hash.ts'
 import { treePositionOf, ReplayTree, type TreeEntry } from './tree.ts'
 
 /** An account in the audit's own execution. */
@@ -15,6 +15,7 @@ export interface ReplayAccount extends TreeEntry {
 }
 
 const SLOT_LEVELS = 16
+const ZERO = '\0'.repeat(32)
 const ACCOUNT_TAG = Buffer.from('account1', 'latin1')
 
 /**
@@ -26,10 +27,10 @@ export class ReplayAccounts {
   readonly #accounts = new Map<string, ReplayAccount>()
   readonly #slots = new Map<number, ReplayTree<ReplayAccount>>()
   readonly #dirtySlots = new Set<number>()
-  /** By depth 0..16: nodes by index; absent is zero. */
-  readonly #levels: Map<number, Uint8Array>[] = Array.from(
+  /** By depth 0..16: nodes by index, as latin1 text; absent is zero. */
+  readonly #levels: Map<number, string>[] = Array.from(
     { length: SLOT_LEVELS + 1 },
-    () => new Map<number, Uint8Array>(),
+    () => new Map<number, string>(),
   )
 
   get count(): number {
@@ -110,23 +111,21 @@ export class ReplayAccounts {
   root(): Uint8Array {
     let dirty = this.#dirtySlots
     const bottom = must(this.#levels[SLOT_LEVELS], 'the level of slots')
-    for (const slot of dirty)
-      bottom.set(slot, must(this.#slots.get(slot), 'a dirty slot has accounts').root())
+    for (const slot of dirty) {
+      const tree = must(this.#slots.get(slot), 'a dirty slot has accounts')
+      bottom.set(slot, Buffer.from(tree.root()).toString('latin1'))
+    }
     for (let depth = SLOT_LEVELS - 1; depth >= 0; depth--) {
       const own = must(this.#levels[depth], 'a level')
       const below = must(this.#levels[depth + 1], 'a level')
       const parents = new Set<number>()
       for (const index of dirty) parents.add(index >> 1)
-      for (const index of parents) {
-        own.set(
-          index,
-          nodeOf(below.get(2 * index) ?? ZERO_NODE, below.get(2 * index + 1) ?? ZERO_NODE),
-        )
-      }
+      for (const index of parents)
+        own.set(index, textNodeOf(below.get(2 * index) ?? ZERO, below.get(2 * index + 1) ?? ZERO))
       dirty = parents
     }
     this.#dirtySlots.clear()
-    return this.#levels[0]?.get(0) ?? ZERO_NODE
+    return Buffer.from(this.#levels[0]?.get(0) ?? ZERO, 'latin1')
   }
 
   /** The tree of the account's slot, whose hash is out of date from now on. */
