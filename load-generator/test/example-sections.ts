@@ -2,6 +2,8 @@ import type { LoadResult } from '../src/result/result.ts'
 
 type Section<Name extends keyof LoadResult> = NonNullable<LoadResult[Name]>
 
+const LEVEL = { tau: 0.05, matters: false, isSignificant: false }
+
 /** A run that was steady from 5 s on. */
 export const steadySection: Section<'steadyState'> = {
   kind: 'steady',
@@ -15,8 +17,9 @@ export const steadySection: Section<'steadyState'> = {
   stepMs: 100,
   blockIntervalMs: 100,
   observations: 250,
-  rateTrend: { perSecond: 0.2, low: -0.6, high: 1.1, pValue: 0.61, isSignificant: false },
-  backlogTrend: { perSecond: -0.1, low: -0.9, high: 0.8, pValue: 0.83, isSignificant: false },
+  rateTrend: { perSecond: 0.2, low: -0.6, high: 1.1, pValue: 0.61, ...LEVEL },
+  backlogTrend: { perSecond: -0.1, low: -0.9, high: 0.8, pValue: 0.83, ...LEVEL },
+  latencyTrend: { perSecond: 0.001, low: -0.002, high: 0.004, pValue: 0.5, ...LEVEL },
   batches: {
     count: 10,
     lengthMs: 2_500,
@@ -34,7 +37,15 @@ export const notSteadySection: Section<'steadyState'> = {
   kind: 'notSteady',
   causes: ['backlogGrows'],
   reasons: ['the backlog grows by 120 transactions/s, 24 % of what is offered'],
-  backlogTrend: { perSecond: 120, low: 117, high: 124, pValue: 0.0001, isSignificant: true },
+  backlogTrend: {
+    perSecond: 120,
+    low: 117,
+    high: 124,
+    pValue: 0.0001,
+    tau: 1,
+    matters: true,
+    isSignificant: true,
+  },
 }
 
 export const countingSection: Section<'counting'> = {

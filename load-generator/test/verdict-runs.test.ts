@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { gapEvent } from '../src/drivers/chain/block-gaps.ts'
+import type { LoadFigures } from '../src/result/result.ts'
+import { loadResultOf } from '../src/verdict/verdict.ts'
 import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { failuresOf, MET_FAULT } from '../src/verdict/failures.ts'
@@ -233,4 +235,16 @@ test('a late generator is not the bottleneck of a run that a fault brought to a 
 test('a generator is not blamed for a latency that its lateness cannot explain', () => {
   const { bottleneck, generator } = resultOf({ isLate: true, latencyMs: 3_000 })
   assert.deepEqual([bottleneck.kind, generator.wasLimit], ['unknown', false])
+})
+
+test('a full processor is the bottleneck only of a run that it limited, and a full outbox always', () => {
+  const kindOf = (script: RunScript, changes: Partial<LoadFigures> = {}) => {
+    const { verdict: _, ...figures } = resultOf(script)
+    const bottleneck = { ...figures.bottleneck, kind: 'cpu' } as const
+    return loadResultOf({ ...figures, bottleneck, ...changes }).bottleneck.kind
+  }
+  assert.equal(kindOf({}), 'none')
+  assert.equal(kindOf({ criteria: { p99MaxMs: 100 } }), 'cpu')
+  assert.equal(kindOf({}, { committedPerSecond: 0.5 }), 'cpu')
+  assert.match(resultOf({ ends: [failed('BUSY')] }).bottleneck.text, /^Full: an outbox; 1 /)
 })

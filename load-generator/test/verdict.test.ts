@@ -53,18 +53,20 @@ const GOOD: Evidence = {
   generatorReasons: [],
   clockJumps: [],
   hasRestarts: false,
-  steadyState: { kind: 'steady', reasons: [], isDisturbed: false },
+  steadyState: { kind: 'steady', causes: [], reasons: [], isDisturbed: false },
   search: null,
   budgetEndedTheRun: false,
   interrupted: false,
 }
 const drifting: Evidence['steadyState'] = {
   kind: 'notSteady',
+  causes: ['backlogGrows'],
   reasons: ['the backlog grows'],
   isDisturbed: false,
 }
 const short: Evidence['steadyState'] = {
   kind: 'unknown',
+  causes: ['tooShort'],
   reasons: ['too short'],
   isDisturbed: false,
 }

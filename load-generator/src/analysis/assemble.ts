@@ -3,6 +3,7 @@ import { entrySeatsOf } from '../counting/entries.ts'
 import type { z } from 'zod'
 import { must } from '@shardnet/protocol/primitives'
 import { style2018Of } from './block-count.ts'
+import { withOutbox } from './bottleneck.ts'
 import { countingOf } from './counting.ts'
 import type { Arrivals, Phase } from '../workload/arrivals/arrivals.ts'
 import { withChain } from './chain.ts'
@@ -113,7 +114,7 @@ export function assembleFigures(
       resources,
     }),
     resources,
-    bottleneck: stage.bottleneck,
+    bottleneck: withOutbox(stage.bottleneck, tally.failedByCode.get('BUSY')),
     search: null,
     cost: null,
     admission: answersOf(tally, end),

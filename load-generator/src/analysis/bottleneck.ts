@@ -1,3 +1,4 @@
+import { countText } from '../result/number-text.ts'
 import type { Bottleneck, ResourceKind, Resources } from '../result/resources-shape.ts'
 
 /** Load from which a resource counts as full; docs/explanation/measurement.md says why. */
@@ -90,6 +91,15 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   if (first === undefined) return { kind: 'unknown', text: 'Nothing was measured.', loads }
   const text = `No resource was saturated; the closest was ${NAMES[first.kind]}: ${first.text}.`
   return { kind: 'none', text, loads }
+}
+
+/** Names the outbox as the bottleneck if `busy` transactions, more than none, found one full. */
+export function withOutbox(bottleneck: Bottleneck, busy = 0): Bottleneck {
+  const { kind, text, loads } = bottleneck
+  if (busy === 0 || kind === 'otherPrograms') return bottleneck
+  const own = `Full: an outbox; ${countText(busy)} transactions found no room in protocol.outboxWindow.`
+  const isAlone = kind === 'none' || kind === 'unknown'
+  return { kind: 'outbox', text: isAlone ? own : `${own} ${text}`, loads }
 }
 
 /**

@@ -25,6 +25,6 @@ export function modeSentences({ mode, shared = [] }: ModeFields): readonly strin
   if (mode === 'processes') return ['one process per validator.']
   return [
     `dense: the validators share ${shared.join('; ')}.`,
-    'Processor time, memory and latency are not those of real validators.',
+    'Processor time, memory and latency are not those of real validators; --mode processes gives each a process with libp2p.',
   ]
 }

@@ -23,6 +23,7 @@ import type { LoadResult } from '../result/result.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import type { SeriesColumns } from '../result/series-shape.ts'
 import type { SteadyState } from '../result/steady-state-shape.ts'
+import { type Arrivals, warmUpOf } from '../workload/arrivals/arrivals.ts'
 
 /** What a finished run knows beside its tally. */
 export interface LoadRunEnd {
@@ -49,6 +50,7 @@ export interface LoadRunEnd {
 /** What the stages of a run are analysed from. */
 export interface CountedRun {
   readonly network: NetworkFacts
+  readonly arrivals: Arrivals
   /** The warm-up of the first stage; null to detect it, as is done for every later stage. */
   readonly warmUpMs: number | null
   readonly standbyStartsMs?: readonly number[]
@@ -90,7 +92,8 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const warmUpMs = index === 0 ? run.warmUpMs : null
   // The pause before it lasts until the first commits, which come after the first sends.
   const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
-  const warmUpMsMin = Math.max(0, (before?.untilMs ?? 0) - fromMs)
+  const rampMs = warmUpOf(run.arrivals.schedule)?.forMs ?? 0
+  const warmUpMsMin = Math.max(0, Math.max(rampMs, before?.untilMs ?? 0) - fromMs)
   const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
   const steadyState = steadyStateOf({
     columns,

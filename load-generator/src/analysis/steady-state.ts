@@ -3,18 +3,18 @@ import { durationText } from '../common/duration.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
 import { areBlocksSlow } from './block-average.ts'
 import { normalQuantile } from './distributions.ts'
-import { groupMeans, meanOf } from './moments.ts'
+import { groupMeans, meanOf, medianOf } from './moments.ts'
 import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
-import { trendOf } from './trend-test.ts'
+import { latencyKinds } from '../result/latency-shape.ts'
+import { trendOrDriftOf } from './trend-test.ts'
 import { truncationOf } from './truncation.ts'
 
-/** A trend counts only if its p-value is below this, or its Kendall's τ reaches `TAU_MIN`. */
+/** A trend is significant if its p-value is below this. */
 const P_VALUE_MAX = 0.01
-/**
- * The Kendall's τ at which a trend counts whatever its p-value: three pairs of values in four
- * agree. A drifting backlog is so autocorrelated that the test alone would dismiss any trend.
- */
+/** From this Kendall's τ on, three pairs of values in four agree, which leaves a doubt. */
 const TAU_MIN = 0.5
+/** The smallest change of the median latency over the window that matters, as a fraction of it. */
+const LATENCY_CHANGE_MAX = 0.25
 /** The smallest trend of the backlog that matters, as a fraction of the offered rate. */
 const BACKLOG_SHARE_MAX = 0.02
 /** The smallest change of the rate over the window that matters, as a fraction of the rate. */
@@ -38,7 +38,7 @@ export function advisedRunMs(blockIntervalMs: number): number {
 const SURE_WARM_UP_SHARE = 0.2
 
 const METHOD =
-  'Mann–Kendall with Hamed–Rao correction and Theil–Sen slopes test rate and backlog for trends; intervals by batch means'
+  'Mann–Kendall with Hamed–Rao correction, and a t-test of the steps, test rate, backlog and median latency for trends; intervals by batch means'
 
 /** The input of the tests. */
 export interface SteadyStateRequest {
@@ -61,6 +61,8 @@ interface Settled {
   readonly rates: readonly number[]
   readonly offered: readonly number[]
   readonly backlog: readonly number[]
+  /** The median latency of each slice, for each kind of transaction. */
+  readonly latencies: readonly (readonly number[])[]
 }
 
 /**
@@ -76,7 +78,8 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
     (perStep) => (perStep * STEPS_PER_SLICE * 1_000) / columns.sliceMs,
   )
   const backlog = groupMeans(columns.backlog, STEPS_PER_SLICE)
-  const found = [truncationOf(rates), truncationOf(backlog)]
+  const latencies = mediansOf(columns)
+  const found = [rates, backlog, ...latencies].map(truncationOf)
   // The first block is not full, and an average has it for one more interval.
   const filledMs = Math.min(2 * slowBlockMsOf(request), (rates.length * columns.sliceMs) / 2)
   const earliestMs = Math.max(warmUpMsMin, filledMs)
@@ -90,6 +93,7 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
     rates: rates.slice(first),
     offered: offered.slice(first),
     backlog: backlog.slice(first),
+    latencies: latencies.map((medians) => medians.slice(first)),
   })
   // What has not settled by the middle may be on its way all along: then the middle is too late to
   // look for a trend.
@@ -98,6 +102,16 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
     ? after(Math.max(earliest, Math.floor(rates.length * SURE_WARM_UP_SHARE)))
     : after(firstSlice)
   return settledState(request, { settled: after(firstSlice), examined, isAtLimit })
+}
+
+/** The medians of the kinds that most slices have. A slice without one repeats the one before. */
+function mediansOf({ latency }: SliceColumns): readonly (readonly number[])[] {
+  return latencyKinds.flatMap((kind) => {
+    const medians = latency.map((slice) => slice.percentileMs(kind, 50))
+    const known = medians.filter((ms) => ms !== null)
+    let [last = 0] = known
+    return 2 * known.length > medians.length ? [medians.map((ms) => (last = ms ?? last))] : []
+  })
 }
 
 /** The block interval if blocks are slow, else zero. */
@@ -123,19 +137,15 @@ function settledState(
   const isShort = settled.rates.length < SLICES_MIN
   const rateTrend = isShort || hasFewBlocks ? null : rateTrendOf(examined, blockMs)
   const backlogTrend = isShort ? null : backlogTrendOf(examined, hasFewBlocks ? blockMs : 0)
+  const latencyTrend = isShort || hasFewBlocks ? null : latencyTrendOf(examined)
+  const trends = { rateTrend, backlogTrend, latencyTrend }
   const batching = batchingOf(settled.rates)
   const batches = batching === null ? null : batchesOf(columns, settled, batching)
   const committedPerSecond = batches === null ? null : estimateOf(batches.committedPerSecond)
-  const findings = findingsOf({
-    settled: examined,
-    rateTrend,
-    backlogTrend,
-    isAtLimit,
-    generatorReasons,
-  })
+  const findings = findingsOf({ settled: examined, ...trends, isAtLimit, generatorReasons })
   const doubts = hasFewBlocks
     ? [fewBlocks(blockMs)]
-    : tooShortFindingsOf(settled, committedPerSecond)
+    : [...tooShortFindingsOf(settled, committedPerSecond), ...unclearFindingsOf(trends)].slice(0, 1)
   const all = findings.length > 0 ? findings : doubts
   return {
     kind: findings.length > 0 ? 'notSteady' : doubts.length > 0 ? 'unknown' : 'steady',
@@ -148,8 +158,7 @@ function settledState(
     stepMs: columns.sliceMs / STEPS_PER_SLICE,
     blockIntervalMs,
     observations: settled.rates.length * STEPS_PER_SLICE,
-    rateTrend,
-    backlogTrend,
+    ...trends,
     batches,
     committedPerSecond,
   }
@@ -160,19 +169,19 @@ interface Finding {
   readonly reason: string
 }
 
-interface Tested {
+type Trends = Pick<SteadyState, 'rateTrend' | 'backlogTrend' | 'latencyTrend'>
+
+interface Tested extends Trends {
   readonly settled: Settled
-  readonly rateTrend: Trend | null
-  readonly backlogTrend: Trend | null
   readonly isAtLimit: boolean
   readonly generatorReasons: readonly string[]
 }
 
 /** Why the run was not steady. */
 function findingsOf(tested: Tested): readonly Finding[] {
-  const { settled, rateTrend, backlogTrend, isAtLimit, generatorReasons } = tested
+  const { settled, rateTrend, backlogTrend, latencyTrend, isAtLimit, generatorReasons } = tested
   const findings: Finding[] = []
-  if (backlogTrend?.isSignificant === true) {
+  if (backlogTrend?.isSignificant && backlogTrend.matters) {
     const grows = backlogTrend.perSecond > 0
     const share = (100 * Math.abs(backlogTrend.perSecond)) / meanOf(settled.offered)
     // Both are estimates, so their ratio can exceed what is possible.
@@ -182,11 +191,19 @@ function findingsOf(tested: Tested): readonly Finding[] {
       reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s, ${part} of what is offered`,
     })
   }
-  if (rateTrend?.isSignificant === true) {
+  if (rateTrend?.isSignificant && rateTrend.matters) {
     const change = (100 * rateTrend.perSecond * settled.seconds) / meanOf(settled.rates)
     findings.push({
       cause: 'rateDrifts',
       reason: `the committed rate ${change > 0 ? 'rises' : 'falls'} by ${Math.abs(change).toFixed(0)} % within ${settled.seconds.toFixed(0)} s`,
+    })
+  }
+  // Latency follows the backlog, so a trend of both is told once.
+  if (findings.length === 0 && latencyTrend?.isSignificant && latencyTrend.matters) {
+    const change = 100 * latencyTrend.perSecond * settled.seconds
+    findings.push({
+      cause: change > 0 ? 'latencyRises' : 'latencyFalls',
+      reason: `the median latency ${change > 0 ? 'rises' : 'falls'} by ${Math.abs(change).toFixed(0)} % of its usual value within ${settled.seconds.toFixed(0)} s`,
     })
   }
   if (findings.length > 0 && isAtLimit) {
@@ -230,6 +247,16 @@ function tooShortFindingsOf(
   return [{ cause: 'tooShort', reason }]
 }
 
+/** The trends that would matter, and that the run is too short to prove or to rule out. */
+function unclearFindingsOf(trends: Trends): readonly Finding[] {
+  const { rateTrend: rate, backlogTrend: backlog, latencyTrend: latency } = trends
+  return Object.entries({ backlog, latency, rate }).flatMap(([name, trend]) => {
+    if (!trend?.matters || Math.abs(trend.tau) < TAU_MIN) return []
+    const reason = `too short: the ${name} seems to ${trend.tau > 0 ? 'rise' : 'fall'}, which may be chance (p = ${Number(trend.pValue.toPrecision(2))}); try a longer run`
+    return { cause: 'tooShort', reason }
+  })
+}
+
 function fewBlocks(blockMs: number): Finding {
   const reason = `too short: blocks are ${durationText(blockMs)} apart, so a run needs ${durationText(advisedRunMs(blockMs))}`
   return { cause: 'tooShort', reason }
@@ -250,12 +277,22 @@ function rateTrendOf({ rates, seconds }: Settled, blockMs: number): Trend | null
   return trendIn(rates, seconds, (perSecond) => Math.abs(perSecond) * seconds > changeMax * rate)
 }
 
+function latencyTrendOf({ latencies, seconds }: Settled): Trend | null {
+  const trends = latencies.flatMap((medians) => {
+    const usual = Math.max(1, medianOf(medians))
+    const shares = medians.map((ms) => ms / usual)
+    return trendIn(shares, seconds, (slope) => Math.abs(slope) * seconds > LATENCY_CHANGE_MAX) ?? []
+  })
+  const [clearest] = trends.sort((a, b) => +b.matters - +a.matters || a.pValue - b.pValue)
+  return clearest ?? null
+}
+
 function trendIn(
   values: readonly number[],
   seconds: number,
   matters: (perSecond: number) => boolean,
 ): Trend | null {
-  const found = trendOf(values)
+  const found = trendOrDriftOf(values)
   if (found === null) return null
   const perSecond = values.length / seconds
   return {
@@ -263,9 +300,9 @@ function trendIn(
     low: found.low * perSecond,
     high: found.high * perSecond,
     pValue: found.pValue,
-    isSignificant:
-      (found.pValue < P_VALUE_MAX || Math.abs(found.tau) >= TAU_MIN) &&
-      matters(found.slope * perSecond),
+    tau: found.tau,
+    matters: matters(found.slope * perSecond),
+    isSignificant: found.pValue < P_VALUE_MAX,
   }
 }
 

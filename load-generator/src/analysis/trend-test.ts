@@ -1,6 +1,11 @@
 import { must } from '@shardnet/protocol/primitives'
-import { CONFIDENCE, normalQuantile, twoSidedNormalTail } from './distributions.ts'
-import { autocorrelationOf, medianOf } from './moments.ts'
+import {
+  CONFIDENCE,
+  normalQuantile,
+  studentQuantile95,
+  twoSidedNormalTail,
+} from './distributions.ts'
+import { autocorrelationOf, groupMeans, meanOf, medianOf } from './moments.ts'
 
 /** A monotonic trend of a series, per observation. */
 export interface TrendFound {
@@ -62,6 +67,33 @@ export function trendOf(values: readonly number[]): TrendFound | null {
     tau: (2 * score) / (count * (count - 1)),
     pValue: Math.min(1, twoSidedNormalTail(z)),
   }
+}
+
+/** The batches whose steps `trendOrDriftOf` tests. */
+const DRIFT_BATCHES = 12
+
+/**
+ * `trendOf`, or the drift of a random walk if that is clearer. An overloaded queue is such a walk:
+ * its values are so correlated that no rank test is ever sure of them, while its steps are
+ * independent. So the steps between batch means get Student's t-test (with approximation 26.7.8 of
+ * Abramowitz and Stegun), and the smaller p-value is doubled, since there are two tests.
+ */
+export function trendOrDriftOf(values: readonly number[]): TrendFound | null {
+  const trend = trendOf(values)
+  if (trend === null) return null
+  const size = Math.max(1, Math.floor(values.length / DRIFT_BATCHES))
+  const means = groupMeans(values, size)
+  const steps = means.slice(1).map((mean, i) => (mean - must(means[i], 'i is an index')) / size)
+  const [mean, freedom] = [meanOf(steps), steps.length - 1]
+  const error = Math.sqrt(meanOf(steps.map((step) => (step - mean) ** 2)) / freedom)
+  const t = mean / Math.max(error, ROUNDING)
+  const pValue = twoSidedNormalTail(
+    (t * (1 - 0.25 / freedom)) / Math.sqrt(1 + t ** 2 / 2 / freedom),
+  )
+  const half = studentQuantile95(freedom) * error
+  const drift = { ...trend, slope: mean, low: mean - half, high: mean + half, pValue }
+  const clearer = pValue < trend.pValue ? drift : trend
+  return { ...clearer, pValue: Math.min(1, 2 * clearer.pValue) }
 }
 
 /** The variance of Kendall's score for independent observations, corrected for ties. */

@@ -58,13 +58,13 @@ export class KindLatencies {
     const proposedMs = clamp(ends.proposedMs, scheduledMs, executedMs)
     const relayedMs = isAcross ? clamp(ends.relayedMs, executedMs, nowMs) : nowMs
     const isClamped = proposedMs !== ends.proposedMs || (isAcross && relayedMs !== ends.relayedMs)
-    const sumsMs = [
-      Math.max(0, proposedMs - scheduledMs),
-      executedMs - proposedMs,
-      relayedMs - executedMs,
-      nowMs - relayedMs,
-    ]
-    addLegs(legs, { count: 1, clamped: Number(isClamped), sumsMs })
+    const { sumsMs } = legs
+    sumsMs[0] = (sumsMs[0] ?? 0) + Math.max(0, proposedMs - scheduledMs)
+    sumsMs[1] = (sumsMs[1] ?? 0) + (executedMs - proposedMs)
+    sumsMs[2] = (sumsMs[2] ?? 0) + (relayedMs - executedMs)
+    sumsMs[3] = (sumsMs[3] ?? 0) + (nowMs - relayedMs)
+    legs.count += 1
+    if (isClamped) legs.clamped += 1
   }
 
   /** Returns a new histogram of all kinds together. */

@@ -11,3 +11,4 @@ export { searchCriteria, searchInRegions, searchPlanOf } from '../search/search-
 export { trialFiguresOf } from '../search/trial-figures.ts'
 export { loadResultOf } from '../verdict/verdict.ts'
 export { entrySeatsOf } from '../counting/entries.ts'
+export { withOutbox } from '../analysis/bottleneck.ts'

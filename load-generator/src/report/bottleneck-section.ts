@@ -38,7 +38,8 @@ export function bottleneckSection({ bottleneck, resources }: LoadResult): Markup
         )
   return fold(
     { id: 'bottleneck', title: 'Bottleneck', gist: bottleneck.text },
-    bottleneck.loads.some(({ load, limit }) => load !== null && load >= limit),
+    bottleneck.kind !== 'none' &&
+      bottleneck.loads.some(({ load, limit }) => load !== null && load >= limit),
     table,
     resourceDetails(resources),
   )

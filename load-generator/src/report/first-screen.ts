@@ -1,3 +1,4 @@
+import { warmUpOf } from '../workload/arrivals/arrivals.ts'
 import { copiesText, figureMarksOf, verdictMarksOf } from '../verdict/caveats.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
@@ -36,7 +37,8 @@ export function titleOf(result: LoadResult): string {
   const isOwn = workload.profile === 'module' && typeof file === 'string'
   const profile = isOwn ? `profile ${file.replace(/.*[/\\]/, '')}` : workload.profile
   if (search !== null) return `Highest rate of ${profile} on ${place}`
-  const rates = arrivals.schedule.flatMap(({ rate, toRate = rate }) => [rate, toRate])
+  const measured = arrivals.schedule.slice(warmUpOf(arrivals.schedule) === null ? 0 : 1)
+  const rates = measured.flatMap(({ rate, toRate = rate }) => [rate, toRate])
   const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))
   const pace = rates.length === 0 ? '' : ` at ${[...range].join(' to ')}/s`
   const faults = events.filter(({ kind }) => kind === 'fault').length

@@ -45,6 +45,7 @@ function testRows(steady: SteadyState): readonly Row[] {
     ['Time between blocks', blockIntervalText(steady.blockIntervalMs)],
     ['Trend of the committed rate', trendText(steady.rateTrend)],
     ['Trend of the backlog', trendText(steady.backlogTrend)],
+    ['Trend of the median latency, in %', trendText(steady.latencyTrend, 100)],
     ...(steady.isDisturbed
       ? [['Disturbed', 'a fault, a restart or a pause lies in the window'] satisfies Row]
       : []),
@@ -56,15 +57,12 @@ function blockIntervalText(ms: number | null): string {
   return `${timeText(ms)}${areBlocksSlow(ms) ? ', over which rate and backlog are averaged' : ''}`
 }
 
-function trendText(trend: SteadyState['rateTrend']): string {
+function trendText(trend: SteadyState['rateTrend'], scale = 1): string {
   if (trend === null) return 'not tested'
-  const { perSecond, low, high, pValue, isSignificant } = trend
-  const word = isSignificant ? 'a trend' : 'no trend'
-  return `${word}: ${signedRateText(perSecond)} per second, between ${signedRateText(low)} and ${signedRateText(high)} (p = ${Number(pValue.toPrecision(2))})`
-}
-
-function signedRateText(value: number): string {
-  return `${value < 0 ? '−' : '+'}${rateText(Math.abs(value))}`
+  const { perSecond, low, high, pValue, isSignificant, matters } = trend
+  const word = !isSignificant ? 'not significant' : matters ? 'a trend' : 'too small to matter'
+  const text = (value: number) => `${value < 0 ? '−' : '+'}${rateText(Math.abs(scale * value))}`
+  return `${word}: ${text(perSecond)} per second, between ${text(low)} and ${text(high)} (p = ${Number(pValue.toPrecision(2))})`
 }
 
 function intervalRows(

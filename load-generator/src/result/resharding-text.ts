@@ -40,7 +40,9 @@ export function comparisonNotes({ stages }: Pick<Resharding, 'stages'>): string[
     ({ committedPerSecond, offeredPerSecond, steadyState }) =>
       steadyState.kind !== 'notSteady' && committedPerSecond >= KEPT_UP_SHARE * offeredPerSecond,
   )
-  const hasFullCores = measured.some(({ bottleneck }) => bottleneck.kind === 'cpu')
+  const hasFullCores = measured.some(({ bottleneck }) =>
+    bottleneck.loads.some(({ kind, load, limit }) => kind === 'cpu' && (load ?? 0) >= limit),
+  )
   const keptUp =
     'Every stage committed what was offered, so the stages compare latency, not capacity.'
   const fullCores = 'A stage had no core to spare: more shards need more cores to commit more.'

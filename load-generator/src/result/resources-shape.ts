@@ -64,9 +64,9 @@ const chainKinds = ['requestLimit', 'rpc', 'pool', 'gasLimit', 'baseFee'] as con
 export const Bottleneck = z
   .strictObject({
     kind: z
-      .enum([...resourceKinds, ...chainKinds, 'otherPrograms', 'none', 'unknown'])
+      .enum([...resourceKinds, ...chainKinds, 'outbox', 'otherPrograms', 'none', 'unknown'])
       .describe(
-        'otherPrograms: they took much of a full machine. none: every resource had capacity left. unknown: it was not measured.',
+        'outbox: transactions found the window of an outbox full. otherPrograms: they took much of a full machine. none: the offered rate was carried, or every resource had capacity left. unknown: it was not measured.',
       ),
     text: z.string(),
     loads: z

@@ -2,13 +2,15 @@ import { z } from 'zod'
 import { count, Estimate, ms } from './shapes.ts'
 
 const Trend = z.strictObject({
-  perSecond: z.number().describe('Slope: change per second (Theil–Sen).'),
+  perSecond: z.number().describe('Slope: change per second.'),
   low: z.number().describe('Lower end of the slope’s interval.'),
   high: z.number().describe('Upper end of the slope’s interval.'),
-  pValue: z.number().min(0).max(1).describe('The p-value of the Mann–Kendall test for a trend.'),
+  pValue: z.number().min(0).max(1).describe('The p-value of the test for a trend.'),
+  tau: z.number().describe('Kendall’s τ: 1 if the values only rise, and -1 if they only fall.'),
+  matters: z.boolean().describe('Whether the slope is large enough to matter.'),
   isSignificant: z
     .boolean()
-    .describe('Whether the trend is statistically significant and large enough to matter.'),
+    .describe('Whether the p-value is below 0.01. With `matters`, the run is then not steady.'),
 })
 export type Trend = z.infer<typeof Trend>
 
@@ -24,6 +26,8 @@ export const SteadyState = z
           'backlogGrows',
           'backlogShrinks',
           'rateDrifts',
+          'latencyRises',
+          'latencyFalls',
           'baseFeeRises',
           'warmUpNeverEnds',
           'generatorLimit',
@@ -51,6 +55,9 @@ export const SteadyState = z
     observations: count.describe('Observations after the warm-up.'),
     rateTrend: Trend.nullable().describe('Trend of the committed rate over the window.'),
     backlogTrend: Trend.nullable().describe('Trend of the backlog over the window.'),
+    latencyTrend: Trend.nullable().describe(
+      'Trend of the median latency over the window, as a fraction of that median; of the kind of transaction with the clearest trend.',
+    ),
     batches: z
       .strictObject({
         count,

@@ -1,5 +1,5 @@
 /** The schemas of a `LoadTest` alone: light enough for a command line and a supervisor. */
-export { ArrivalsSpec, arrivalsOf, scheduleMs } from '../workload/arrivals/arrivals.ts'
+export { ArrivalsSpec, arrivalsOf, scheduleMs, warmUpOf } from '../workload/arrivals/arrivals.ts'
 export {
   ChainInputError,
   type ChainInputs,

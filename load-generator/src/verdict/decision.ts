@@ -188,10 +188,18 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
     doubts.push({ kind: 'generatorLimited', text: search.endedBecause })
   if (steadyState.kind === 'notSteady' && search === null) {
     const cause = steadyState.isDisturbed ? ', as is expected of a disturbed testnet' : ''
-    const text = `Rate and latency did not reach a steady state${cause}, and describe this run only: ${steadyState.reasons.join('; ')}`
+    const text = `Rate and latency did not reach a steady state${cause}, and describe this run only: ${[...steadyState.reasons, ...remedyOf(steadyState)].join('; ')}`
     doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', text })
   }
   return [...doubts, ...shortfallOf(evidence)]
+}
+
+/** What to change in a run that was not steady, unless a fault made it so. */
+function remedyOf({ causes, isDisturbed }: Evidence['steadyState']): readonly string[] {
+  if (isDisturbed) return []
+  const overloads = ['backlogGrows', 'latencyRises', 'baseFeeRises', 'generatorLimit']
+  const isOverloaded = causes.some((cause) => overloads.includes(cause))
+  return [isOverloaded ? 'try a lower rate' : 'try a longer run at one rate']
 }
 
 /** A run that is too short for the test of its backlog must not hide an overload. */

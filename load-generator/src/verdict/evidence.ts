@@ -42,7 +42,10 @@ export interface Evidence {
   readonly clockJumps: LoadFigures['generator']['clockJumps']
   /** Whether validators exited and were restarted in the window, without a planned fault. */
   readonly hasRestarts: boolean
-  readonly steadyState: Pick<LoadFigures['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
+  readonly steadyState: Pick<
+    LoadFigures['steadyState'],
+    'kind' | 'causes' | 'reasons' | 'isDisturbed'
+  >
   readonly search: Pick<
     NonNullable<LoadFigures['search']>,
     'limit' | 'knee' | 'endedBecause' | 'overload'
@@ -159,6 +162,7 @@ function worstSteadyState(
   const worst = measured.filter(({ steadyState }) => steadyState.kind === kind)
   return {
     kind,
+    causes: worst.flatMap(({ steadyState }) => steadyState.causes),
     reasons: worst.flatMap((stage) =>
       stage.steadyState.reasons.map((reason) => `${nameOf(stage, stages)}: ${reason}`),
     ),

@@ -61,8 +61,13 @@ function onRunClock(event: TestnetEvent, { startedAt, elapsedMs }: LoadFigures):
   ]
 }
 
+type StageFigures = Pick<
+  Stage,
+  'window' | 'steadyState' | 'bottleneck' | 'offeredPerSecond' | 'committedPerSecond'
+>
+
 /** The figures of a stage, with what the events in its window mean for them. */
-function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottleneck'>>(
+function disturbed<Figures extends StageFigures>(
   figures: Figures,
   result: LoadFigures,
   index: number,
@@ -85,10 +90,35 @@ function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottl
   return {
     ...figures,
     steadyState: { ...figures.steadyState, isDisturbed },
+    ...(isUnlimited(figures, result) && { bottleneck: { ...figures.bottleneck, ...UNLIMITED } }),
     ...(hasStood ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_PROGRESS } } : {}),
     ...(hasRestarts ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
   }
 }
+
+/**
+ * Whether a stage carried its schedule, although a resource of the validators may look full: they
+ * spend what is free on more blocks.
+ */
+function isUnlimited(stage: StageFigures, result: LoadFigures): boolean {
+  const { steadyState, bottleneck, offeredPerSecond, committedPerSecond } = stage
+  const { arrivals, criteria } = result.configuration
+  const isLate = (result.latency.summary?.p99Ms ?? 0) > (criteria.p99MaxMs ?? Infinity)
+  const isBehind =
+    steadyState.causes.some((cause) => cause === 'backlogGrows' || cause === 'latencyRises') ||
+    committedPerSecond < CARRIED_SHARE_MIN * offeredPerSecond ||
+    result.generator.wasLimit ||
+    result.counts.lost + result.counts.expired > 0
+  const isScheduled = result.search === null && arrivals.process !== 'saturation'
+  return isScheduled && !isLate && !isBehind && OF_VALIDATORS.includes(bottleneck.kind)
+}
+
+const CARRIED_SHARE_MIN = 0.9
+const OF_VALIDATORS = ['cpu', 'eventLoop', 'signatures', 'network', 'disk']
+const UNLIMITED = {
+  kind: 'none',
+  text: 'None: the testnet carried the offered rate. A search finds its limit.',
+} as const
 
 /** The bottleneck of a run in which validators exited, so that resource use says little. */
 const WITHOUT_VALIDATORS = {

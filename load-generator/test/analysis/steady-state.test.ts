@@ -44,6 +44,7 @@ test('a backlog that grows is named with its rate, near the truth', () => {
       Math.abs((state.backlogTrend?.perSecond ?? 0) - 400) < 80,
       `seed ${seed}: ${state.backlogTrend?.perSecond}`,
     )
+    assert.ok((state.backlogTrend?.pValue ?? 1) < 0.01 && (state.backlogTrend?.low ?? 0) > 0)
     assert.match(state.reasons.join(), /the backlog grows by \d+ transactions\/s/)
   }
 })
@@ -82,6 +83,34 @@ test('a rate that falls through the run drifts, whatever the backlog', () => {
     const state = steadyStateOf({ columns, warmUpMs: null, generatorReasons: [] })
     assert.equal(state.kind, 'notSteady', `seed ${seed}`)
     assert.ok(state.causes.includes('rateDrifts'))
+  }
+})
+
+test('a median latency that changes by a third is not steady, though rate and backlog are', () => {
+  for (const [change, causes] of [
+    [-0.5, ['latencyFalls']],
+    [0.9, ['latencyRises']],
+    [-0.1, []],
+  ] as const)
+    for (const seed of SEEDS.slice(0, 5)) {
+      const server = new QueueServer({ seed, capacity: 2_000, noise: 0.05 })
+      const served = server.load(500, 30_000).map(({ scheduledMs, committedMs }) => ({
+        scheduledMs,
+        committedMs: committedMs && committedMs + 400 * (1 + (change * scheduledMs) / 30_000),
+      }))
+      const columns = observed(served, 30_000)
+      const state = steadyStateOf({ columns, warmUpMs: 10_000, generatorReasons: [] })
+      assert.deepEqual(state.causes, causes, `${change}, seed ${seed}`)
+    }
+})
+
+test('no trend is named that its p-value or its interval denies', () => {
+  for (const seed of SEEDS) {
+    const { kind, rateTrend, backlogTrend, latencyTrend } = run(1_020, 30_000, { seed, noise: 0.1 })
+    const proved = [rateTrend, backlogTrend, latencyTrend].filter(
+      (trend) => trend?.matters && trend.pValue < 0.01 && trend.low * trend.high > 0,
+    )
+    assert.equal(kind === 'notSteady', proved.length > 0, `seed ${seed}`)
   }
 })
 

@@ -107,6 +107,17 @@ export function curveOf(schedule: readonly Phase[]): RateCurve {
   return new RateCurve(schedule.flatMap(segmentsOf))
 }
 
+/**
+ * The first phase of a schedule if it is a warm-up: a ramp up to the rate of the second, within the
+ * first half of the run. The figures of the run leave it out.
+ */
+export function warmUpOf(schedule: readonly Phase[]): Phase | null {
+  const [first, next] = schedule
+  if (first === undefined || first.toRate !== next?.rate || next === undefined) return null
+  const isEarly = 2 * first.forMs <= scheduleMs({ process: 'constant', schedule })
+  return isEarly && first.rate < next.rate ? first : null
+}
+
 /** Length of the whole schedule in milliseconds. */
 export function scheduleMs({ schedule, timesMs }: Arrivals): number {
   if (timesMs !== undefined) return timesMs.at(-1) ?? 0
