@@ -1,4 +1,4 @@
-import type { LoadFigures } from '@shardnet/load-generator/counting'
+import { type LoadFigures, withOutbox } from '@shardnet/load-generator/counting'
 import { COSTS, FACTORS } from './costs.ts'
 import { TRANSFER_BYTES } from './entry.ts'
 import { type Resource, RESOURCES, type Usage } from './meter.ts'
@@ -12,6 +12,8 @@ export type Busy = Record<Resource | 'blockCapacity', number>
 /** A resource is full from this share of the time on; blocks, when this share of them is. */
 const FULL = 0.85
 const FULL_BLOCKS = 0.5
+/** The share of the time that the fullest resource usually works at the highest rate. */
+const BUSY_AT_KNEE = 0.93
 
 const KINDS = {
   processor: ['cpu', 'the processor'],
@@ -39,7 +41,8 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
   const sentBytes = (TRANSFER_BYTES * (size - 1)) / entries
   const signatures = FACTORS.clients * COSTS.checkTransactionMs
   const thread =
-    COSTS.executeMs * (1 + crossShare) +
+    COSTS.executeMs +
+    COSTS.creditMs * crossShare +
     COSTS.admitTransactionMs / entries +
     (COSTS.frameKibMs * (sentBytes + TRANSFER_BYTES)) / 1_024
   const costsMs: Record<Resource, number> = {
@@ -49,7 +52,9 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
     uplink: (8 * sentBytes) / (1_000 * uplinkMbit),
     disk: (COSTS.diskKibMs * TRANSFER_BYTES) / 1_024,
   }
-  const more = Math.min(...RESOURCES.map((name) => (1_000 * (FULL - busy[name])) / costsMs[name]))
+  const more = Math.min(
+    ...RESOURCES.map((name) => (1_000 * (BUSY_AT_KNEE - busy[name])) / costsMs[name]),
+  )
   return plan.rate + plan.shards * Math.max(0, more)
 }
 
@@ -58,10 +63,14 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
  * that it slows down.
  * @param isMissed whether a search has judged that the run did not carry its rate.
  */
-export function bottleneckOf(
+export function bottleneckOf(busy: Busy, figures: LoadFigures, isMissed = false): Bottleneck {
+  return withOutbox(fullestOf(busy, figures, isMissed), figures.counts.failedByCode['BUSY'])
+}
+
+function fullestOf(
   busy: Busy,
   { steadyState, counts }: LoadFigures,
-  isMissed = false,
+  isMissed: boolean,
 ): Bottleneck {
   const rank = (name: Resource) => (name === 'processor' && busy[name] >= FULL ? 2 : busy[name])
   const loads = RESOURCES.toSorted((a, b) => rank(b) - rank(a)).map((name) => {
@@ -77,8 +86,6 @@ export function bottleneckOf(
   if (fullest !== undefined && fullest.load >= FULL)
     return { kind: fullest.kind, text: `Full: ${fullest.text}.`, loads }
   if (busy.blockCapacity >= FULL_BLOCKS) return none('The capacity of a block.')
-  // These clients' transfers can fail in no other way.
-  if (counts.failed > 0) return none('The window of an outbox (protocol.outboxWindow).')
   return isKept
     ? offered
     : none(`No resource was full: transfers waited for views, quotas or relays; ${fullest?.text}.`)

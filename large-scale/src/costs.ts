@@ -22,8 +22,10 @@ export const COSTS = {
   checkTransactionMs: 0.08,
   /** Client stream, nonce and packing, at the validator where a transaction enters. */
   admitTransactionMs: 0.01,
-  /** Execution, state root, log, checkpoint and commit event; also of a credit, with its proof. */
+  /** Execution, state root, log, checkpoint and commit event of a transfer. */
   executeMs: 0.014,
+  /** The same of a credit, with its part of the bundle's proof and digest. */
+  creditMs: 0.009,
   /** The processor's part of one write to the log. */
   persistMs: 0.1,
   /** The disk's part: a sync, and 125 MiB a second. */

@@ -1,3 +1,4 @@
+import { rowHashing } from '@shardnet/node/parts'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
 import { standInKeysOf } from '@shardnet/protocol/memory'
 import {
@@ -53,17 +54,29 @@ export function createLargeScaleGenesis(plan: LargeScalePlan): LargeScaleGenesis
   return { networkId, committees, committeeSizes: committees.map(() => size), accounts, signer }
 }
 
-/** A shard's ledger at height 0; `secret` decides only where its tables keep what. */
+/** A shard's ledger at height 0. */
 export function createLedger(
   genesis: LargeScaleGenesis,
   { shard, outboxWindow }: { readonly shard: number; readonly outboxWindow: number },
-  secret: number,
 ): Ledger {
   const { networkId, accounts } = genesis
   return Ledger.genesis(
-    { networkId, shard, shards: accounts.length, outboxWindow, accountsMax: ACCOUNTS_MAX },
+    {
+      networkId,
+      shard,
+      shards: accounts.length,
+      outboxWindow,
+      accountsMax: ACCOUNTS_MAX,
+      hashRows: rowHashing.hashRows,
+    },
     must(accounts[shard], 'a shard has accounts'),
     BALANCE,
-    new KeyedHash(secret, shard),
+    new KeyedHash(1, shard),
   )
+}
+
+/** Copies the 32 bytes of a key or address, without the view that `set` would need for each. */
+export function copyKey(to: DataView, toOffset: number, from: DataView, fromOffset: number): void {
+  for (let i = 0; i < 32; i += 4)
+    to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true)
 }

@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { RelayPusher } from '@shardnet/node/parts'
+import { RelayPusher, rowHashing } from '@shardnet/node/parts'
 import {
   type CommitEffect,
   isCrowdedAt,
@@ -115,6 +115,7 @@ export class Member {
       epochLimits: { epochBlocks: 0, epochBytes: DEFAULT_PROTOCOL.epochBytes },
       crypto: this.#crypto,
       coder: createChargedCoder(this.#crypto),
+      hashRows: rowHashing.hashRows,
       testing: { isLean: true },
     }
     const recovery = new Recovery(options, [])
@@ -323,13 +324,12 @@ export class Member {
     return this.uplink.take(readyMs, (bytes * 8) / (this.#context.plan.uplinkMbit * 1_000))
   }
 
-  /** Simulates verifying a batch or a parcel. A parcel always passes, since everyone is honest. */
+  /** Simulates verifying a batch or a parcel. It always passes, since everyone is honest. */
   #answerCheck(effect: EffectOf<'checkBatch' | 'checkParcel'>): void {
-    const { chain } = this.#context
     const isBatch = effect.kind === 'checkBatch'
     const count = isBatch ? effect.signed.header.count : effect.count
     const input: Input = isBatch
-      ? { kind: 'batchChecked', digest: effect.digest, verdict: chain.checkBatch(effect) }
+      ? { kind: 'batchChecked', digest: effect.digest, verdict: 'valid' }
       : { kind: 'parcelChecked', check: effect.check, from: effect.from, count, verdict: 'valid' }
     this.at(this.thread.freeAtMs, () => this.at(this.check(count), () => this.feed(input, 0)))
   }

@@ -8,12 +8,17 @@ import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'
 import { resultOf, type LargeScaleResult } from './result.ts'
 import { Threads } from './threads.ts'
 
-/** The window of a simulation with one shard, in simulated ms. It only paces progress reports. */
-const ALONE_WINDOW_MS = 250
+/** The simulated time between the progress reports of a single thread, in ms. */
+const STRIDE_MS = 250
+/**
+ * The fewest validators that are worth a thread. Fewer have work in so few windows that their
+ * threads would mostly wait for each other.
+ */
+const VALIDATORS_PER_THREAD_MIN = 32
 
 /** The resource limits, abort signal and progress callback of a simulation run. */
 export interface RunOptions {
-  /** The number of threads, by default one per core. It changes only `effort` in the result. */
+  /** The number of threads, by default at most one per core. It changes only `effort`. */
   readonly workers?: number
   /** The memory limit of the run in megabytes; by default the machine's free memory. */
   readonly megabytesMax?: number
@@ -49,7 +54,9 @@ export async function runOn(
   const signal = AbortSignal.any(options.signal ? [options.signal] : [])
   setMaxListeners(0, signal)
   signal.throwIfAborted()
-  const count = Math.min(options.workers ?? availableParallelism(), plan.wholeShards)
+  const useful = Math.ceil((plan.wholeShards * plan.size) / VALIDATORS_PER_THREAD_MIN)
+  const { workers: wanted = Math.min(availableParallelism(), useful) } = options
+  const count = Math.min(wanted, plan.wholeShards)
   const { megabytesMax = Math.floor(process.availableMemory() / 1e6) } = options
   const megabytes = memoryMegabytesOf(plan, count)
   if (megabytes > megabytesMax)
@@ -87,27 +94,27 @@ export async function runOn(
 
 /**
  * Advances all shards window by window until the run ends. No frame reaches another shard within
- * the window in which it was sent. Frames are handed on in the order of their shards, so the result
- * does not depend on the number of threads.
+ * the window in which it was sent, so the result does not depend on the number of threads.
  */
 async function runWindows(
   plan: LargeScalePlan,
   workers: readonly Worker[],
   options: RunOptions,
 ): Promise<{ readonly nowMs: number; readonly violations: readonly string[] }> {
-  const windowMs = plan.shards === 1 ? ALONE_WINDOW_MS : windowMsOf(plan)
+  const windowMs = windowMsOf(plan)
+  const strideMs = windowMs * (workers.length === 1 ? Math.ceil(STRIDE_MS / windowMs) : 1)
   const lastMs = plan.loadMs + plan.drainMs
   // A transfer counts as sent only when it has reached its validator.
   const sentMs = plan.loadMs + Math.max(0, ...(plan.sites?.delaysMs[plan.sites.ofClients] ?? []))
   let frames: readonly CrossFrame[] = []
-  for (let window = 1; ; window++) {
-    const endMs = Math.min(window * windowMs, lastMs)
+  for (let endMs = 0; ;) {
+    endMs = Math.min(endMs + (endMs + strideMs < sentMs ? strideMs : windowMs), lastMs)
     const orders = workers.map((worker, index) => {
       const own = frames.filter(({ to }) => to.shard % workers.length === index)
       return ask<WindowReport>(worker, { endMs, frames: own }, options.signal)
     })
     const reports = await Promise.all(orders)
-    frames = reports.flatMap((report) => report.frames).sort((a, b) => a.from.shard - b.from.shard)
+    frames = reports.flatMap((report) => report.frames)
     const violations = reports.flatMap((report) => report.violation ?? [])
     const open = reports.reduce((sum, report) => sum + report.open, 0)
     options.onProgress?.(endMs, open)

@@ -21,8 +21,8 @@ import { Threads } from './threads.ts'
 /** The backlog growth, as a fraction of the offered rate, that is too fast to be chance. */
 const FAST_GROWTH_SHARE = 0.1
 
-/** The factor of the first step from the estimated rate. Two bisections narrow it to 5 %. */
-const FIRST_STEP = 1.21
+/** The factor of the first step from the estimated rate. One bisection narrows it to 5 %. */
+const FIRST_STEP = 1.1
 const STEP_MAX = 2
 /** The time that a trial waits for its last transfers, as a multiple of its p99 limit. */
 const DRAIN_LIMITS = 1.5
@@ -158,7 +158,7 @@ export function nextRateOf(
 ): number | null {
   const { rateMin, rateMax, precision } = range
   const { carried, missed } = boundsOf(trials)
-  const step = Math.min(STEP_MAX, FIRST_STEP ** Math.max(1, trials.length - 1))
+  const step = Math.min(STEP_MAX, FIRST_STEP ** (2 ** Math.max(0, trials.length - 2)))
   if (missed === null) {
     const highest = must(carried, 'a trial was made')
     return highest >= rateMax ? null : Math.min(rateMax, Math.ceil(Math.max(guess, step * highest)))

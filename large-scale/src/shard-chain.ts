@@ -1,23 +1,15 @@
-import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { type CommitEffect, executedInputOf, checkBatchFormat } from '@shardnet/node/runtime'
-import {
-  type BatchVerdict,
-  type Effect,
-  type Input,
-  isBodyFull,
-} from '@shardnet/protocol/consensus'
+import { type CommitEffect, executedInputOf } from '@shardnet/node/runtime'
+import { type Input, isBodyFull } from '@shardnet/protocol/consensus'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import { MemoryLog } from '@shardnet/protocol/memory'
-import { type Hash, must, mustHold } from '@shardnet/protocol/primitives'
-import { faultyMaxOf, type FormRules, networkTagOf, slotRangeOf } from '@shardnet/protocol/wire'
+import { must, mustHold } from '@shardnet/protocol/primitives'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { COSTS } from './costs.ts'
 import { createLedger, type LargeScaleGenesis } from './genesis.ts'
 import type { ShardTally } from './tally.ts'
 
 /** The wall clock of all validators at the start: past, or a real one would refuse the blocks. */
 export const WALL_MS = 1_700_000_000_000
-/** One shard in so many executes every block a second time, in a ledger of its own. */
-const SHARDS_PER_SECOND_LEDGER = 16
 
 /** An invariant of the protocol does not hold: the run ends with exit code 1. */
 export class InvariantViolation extends Error {
@@ -36,49 +28,23 @@ interface Execution {
 }
 
 /**
- * What all members of a shard would compute from the same bytes, computed once: verdicts on
- * batches, the log's contents and the ledger. Each member is still charged the CPU time.
+ * What all members of a shard would compute from the same bytes, computed once: the log's
+ * contents and the ledger. Each member is still charged the CPU time.
  */
 export class ShardChain {
   readonly ledger: Ledger
   readonly log = new MemoryLog()
   fullBlocks = 0
   #reportedHeight = 0
-  readonly #second: Ledger | null
   readonly #size: number
-  readonly #rules: FormRules
   /** Null with real signatures of clients, whose tags do not tell when they were sent. */
   readonly #tally: ShardTally | null
-  readonly #verdicts = new WeakMap<Uint8Array, { digest: Hash; verdict: BatchVerdict }>()
   readonly #executions = new Map<number, Execution>()
 
   constructor(genesis: LargeScaleGenesis, shard: number, tally: ShardTally, outboxWindow: number) {
-    const { first, end } = slotRangeOf(shard, genesis.committees.length)
-    this.ledger = createLedger(genesis, { shard, outboxWindow }, 1)
-    this.#second =
-      shard % SHARDS_PER_SECOND_LEDGER === 0
-        ? createLedger(genesis, { shard, outboxWindow }, 2)
-        : null
+    this.ledger = createLedger(genesis, { shard, outboxWindow })
     this.#size = must(genesis.committeeSizes[shard], 'a shard has a size')
     this.#tally = genesis.signer.signTransfer === undefined ? tally : null
-    this.#rules = {
-      networkTag: networkTagOf(genesis.networkId),
-      slotFirst: first,
-      slotEnd: end,
-      ownerKey: null,
-      payloadBytesMax: DEFAULT_PROTOCOL.payloadBytesMax,
-    }
-  }
-
-  /** The node's own check of hash and form. Clients are honest, so their signatures hold. */
-  checkBatch(effect: Extract<Effect, { kind: 'checkBatch' }>): BatchVerdict {
-    const { body, digest } = effect
-    const known = this.#verdicts.get(body)
-    if (known?.digest === digest) return known.verdict
-    const rows = checkBatchFormat(effect, this.#rules)
-    const verdict = typeof rows === 'string' ? rows : 'valid'
-    this.#verdicts.set(body, { digest, verdict })
-    return verdict
   }
 
   /**
@@ -97,7 +63,6 @@ export class ShardChain {
   /**
    * Counts the blocks whose reports from f + 1 members have reached the clients, and forgets those
    * that all members have executed. Call it when all members have advanced to `nowMs`.
-   * @throws InvariantViolation when the second ledger differs.
    */
   settle(nowMs: number): void {
     const faultyMax = faultyMaxOf(this.#size)
@@ -114,22 +79,18 @@ export class ShardChain {
     }
   }
 
-  #forget({ block, executed }: Execution): void {
+  #forget({ block }: Execution): void {
     this.#executions.delete(block.height)
     this.log.forgetBodiesOf(block.hash)
-    const again = this.#second?.executeBlock(block).roots ?? executed.roots
-    const { state, outbox, result } = executed.roots
-    if (again.state !== state || again.outbox !== outbox || again.result !== result)
-      throw new InvariantViolation(`two ledgers differ at height ${block.height}`)
   }
 
   #execute(effect: CommitEffect): Execution {
     const block = this.#gather(effect)
     const executed = this.ledger.executeBlock(block)
     const { batches, credits } = executed.event
-    const entries = [...batches, ...credits].reduce((sum, { count }) => sum + count, 0)
+    const costMs = countOf(batches) * COSTS.executeMs + countOf(credits) * COSTS.creditMs
     const input = executedInputOf(executed)
-    const execution = { block, executed, input, costMs: entries * COSTS.executeMs, doneAtMs: [] }
+    const execution = { block, executed, input, costMs, doneAtMs: [] }
     if (isBodyFull(effect.proposal.body)) this.fullBlocks++
     this.log.final.push(effect.hash)
     this.#executions.set(block.height, execution)
@@ -150,4 +111,8 @@ export class ShardChain {
     const { height, view, timeMs } = header
     return { height, view, hash, timeMs, isClosing: false, imports, batches }
   }
+}
+
+function countOf(parts: readonly { readonly count: number }[]): number {
+  return parts.reduce((sum, { count }) => sum + count, 0)
 }

@@ -4,7 +4,7 @@ import { InvariantViolation } from './shard-chain.ts'
 import type { CrossFrame } from './shard-context.ts'
 import { type ShardOutcome, ShardRun } from './shard-run.ts'
 import { createLargeScaleGenesis } from './genesis.ts'
-import type { LargeScalePlan } from './plan.ts'
+import { type LargeScalePlan, windowMsOf } from './plan.ts'
 import { createTally, openOf } from './tally.ts'
 
 /** The first message to a worker thread: the plan, and the shards that the thread simulates. */
@@ -13,13 +13,14 @@ export interface GroupSetup {
   readonly shards: readonly number[]
 }
 
-/** Take these frames, in this order, and run to that time. */
+/** Take these frames of other threads, and run to that time. */
 export interface WindowOrder {
   readonly endMs: number
   readonly frames: readonly CrossFrame[]
 }
 
 export interface WindowReport {
+  /** The frames for the shards of other threads. */
   readonly frames: readonly CrossFrame[]
   /** Transfers sent here, less those that ended here; only the sum over groups has a meaning. */
   readonly open: number
@@ -39,24 +40,39 @@ export class ShardGroup {
   readonly #runs: ReadonlyMap<number, ShardRun>
   readonly #networkId: Hash
   readonly #tally: Tally
+  readonly #windowMs: number
+  /** The frames that its shards sent to each other in the last window. */
+  #own: readonly CrossFrame[] = []
+  #nowMs = 0
 
   constructor({ plan, shards }: GroupSetup) {
     const genesis = createLargeScaleGenesis(plan)
     this.#networkId = genesis.networkId
     this.#tally = createTally(plan)
+    this.#windowMs = windowMsOf(plan)
     this.#runs = new Map(shards.map((at) => [at, new ShardRun(plan, genesis, at, this.#tally)]))
   }
 
+  /** `endMs` may lie more than one window ahead only if no other thread has shards. */
   run({ endMs, frames }: WindowOrder): WindowReport {
-    const runs = [...this.#runs.values()]
-    for (const frame of frames) must(this.#runs.get(frame.to.shard), 'our shard').accept(frame)
     try {
-      const outgoing = runs.flatMap((run) => run.runUntil(endMs))
-      return { frames: outgoing, open: openOf(this.#tally), violation: null }
+      let foreign = frames
+      while (this.#nowMs < endMs) foreign = this.#runWindow(foreign, endMs)
+      return { frames: foreign, open: openOf(this.#tally), violation: null }
     } catch (error) {
       if (!(error instanceof InvariantViolation)) throw error
       return { frames: [], open: 0, violation: error.message }
     }
+  }
+
+  /** Frames are taken in the order of their shards, however the threads divide these. */
+  #runWindow(foreign: readonly CrossFrame[], endMs: number): readonly CrossFrame[] {
+    for (const frame of [...this.#own, ...foreign].sort((a, b) => a.from.shard - b.from.shard))
+      must(this.#runs.get(frame.to.shard), 'our shard').accept(frame)
+    this.#nowMs = Math.min(endMs, this.#nowMs + this.#windowMs)
+    const sent = [...this.#runs.values()].flatMap((run) => run.runUntil(this.#nowMs))
+    this.#own = sent.filter(({ to }) => this.#runs.has(to.shard))
+    return sent.filter(({ to }) => !this.#runs.has(to.shard))
   }
 
   outcome(): GroupOutcome {

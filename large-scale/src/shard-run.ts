@@ -57,7 +57,8 @@ export class ShardRun implements ShardContext {
   readonly #meter: Meter
   readonly #links: Links
   readonly #windowMs: number
-  readonly #lastOfSource = new Map<number, { bytes: Uint8Array; bundle: ImportBundle }>()
+  /** By source shard: its bundles under the header that came last. */
+  readonly #lastOfSource = new Map<number, readonly ImportBundle[]>()
   readonly #standIns = new Map<number, StandIn>()
   #outgoing: CrossFrame[] = []
   #nowMs = 0
@@ -150,14 +151,16 @@ export class ShardRun implements ShardContext {
     return standIn
   }
 
-  /** Several senders push the same bytes to several receivers, who share one decoding. */
+  /** Several senders push the same bundle to several receivers, who share its hashes. */
   #bundleOf({ from, bytes }: CrossFrame): ImportBundle {
-    const last = this.#lastOfSource.get(from.shard)
-    if (last !== undefined && Buffer.compare(last.bytes, bytes) === 0) return last.bundle
     const decoded = decodeWith(bytes, readPeerMessage)
     mustHold(decoded.kind === 'value' && decoded.value.kind === 'import', 'relays push bundles')
-    this.#lastOfSource.set(from.shard, { bytes, bundle: decoded.value.bundle })
-    return decoded.value.bundle
+    const { bundle } = decoded.value
+    const last = this.#lastOfSource.get(from.shard) ?? []
+    const alike = last.filter(({ header }) => header.height === bundle.header.height)
+    const same = alike.find(({ first, count }) => first === bundle.first && count === bundle.count)
+    if (same === undefined) this.#lastOfSource.set(from.shard, [...alike, bundle])
+    return same ?? bundle
   }
 
   #runApart(endMs: number): void {

@@ -1,8 +1,10 @@
+import { rowHashing } from '@shardnet/node/parts'
 import { Accumulator, messageLeavesOf } from '@shardnet/protocol/crossshard'
 import { type Ledger, rootOfPath } from '@shardnet/protocol/ledger'
-import { ByteWriter, decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
+import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
+  arenaOf,
   blockHashOf,
   committeeHashOf,
   contextHashOf,
@@ -10,16 +12,17 @@ import {
   type ImportBundle,
   OUTBOX_MESSAGE_BYTES,
   pairLeafOf,
-  readOutboxMessage,
   readPeerMessage,
   signersOf,
   votePreimage,
-  writeOutboxMessage,
 } from '@shardnet/protocol/wire'
-import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
+import { ACCOUNTS_PER_SHARD, copyKey, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
 import { busyIntervalMsOf, partnerOf, phaseMsOf } from './plan.ts'
 import type { ShardContext } from './shard-context.ts'
-import { laterTag } from './tally.ts'
+import { delayTag } from './tally.ts'
+
+/** Where a cross-shard message has the fields that a stand-in changes. */
+const OFFSET = { source: 2, tag: 8, to: 56 }
 
 /**
  * What a whole shard sees of a shard that is not simulated. All shards have the same load and the
@@ -86,26 +89,22 @@ export class StandIn {
     while (accumulator.size < size) {
       const range = this.#source.bundleRange(height, this.#shard, accumulator.size, Infinity)
       const { messages } = must(range, 'messages are acknowledged only after they were sent')
-      accumulator.append(messageLeavesOf(this.#readdress(messages)))
+      const { hashRows } = rowHashing
+      accumulator.append(messageLeavesOf(this.#readdress(messages), hashRows), hashRows)
     }
     accumulator.acknowledge(this.#source.acknowledgedOf(this.#shard))
   }
 
   #readdress(messages: Uint8Array): Uint8Array {
     const accounts = must(this.#genesis.accounts[this.#partner], 'a shard has accounts')
-    const writer = new ByteWriter(messages.length)
-    const decoded = decodeWith(messages, (reader) => {
-      for (let at = 0; at < messages.length; at += OUTBOX_MESSAGE_BYTES) {
-        const message = readOutboxMessage(reader)
-        const random = 256 * (message.to.at(-2) ?? 0) + (message.to.at(-1) ?? 0)
-        const end = ((random % ACCOUNTS_PER_SHARD) + 1) * ROW_BYTES
-        const to = accounts.subarray(end - ADDRESS_BYTES, end)
-        const tag = laterTag(message.tag, this.lagMs)
-        writeOutboxMessage(writer, { ...message, source: this.#shard, to, tag })
-      }
-    })
-    mustHold(decoded.kind === 'value', 'an outbox has whole messages')
-    return writer.finish()
+    const [rows, { bytes, view }] = [arenaOf(accounts).view, arenaOf(new Uint8Array(messages))]
+    for (let at = 0; at < bytes.length; at += OUTBOX_MESSAGE_BYTES) {
+      const account = view.getUint16(at + OFFSET.to + ADDRESS_BYTES - 2) % ACCOUNTS_PER_SHARD
+      view.setUint16(at + OFFSET.source, this.#shard)
+      delayTag(view, at + OFFSET.tag, this.lagMs)
+      copyKey(view, at + OFFSET.to, rows, (account + 1) * ROW_BYTES - ADDRESS_BYTES)
+    }
+    return bytes
   }
 
   #certify(

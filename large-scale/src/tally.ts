@@ -19,11 +19,9 @@ export function writeTag(view: DataView, at: number, sentMs: number, isCross: bo
   view.setFloat64(at, isCross ? -sentMs : sentMs)
 }
 
-/** The tag of a transfer to another shard, had it been sent so much later. */
-export function laterTag(tag: Uint8Array, laterMs: number): Uint8Array {
-  const { bytes, view } = arenaOf(tag.slice())
-  writeTag(view, 0, laterMs - view.getFloat64(0), true)
-  return bytes
+/** Changes the tag of a transfer to another shard, as if it had been sent so much later. */
+export function delayTag(view: DataView, at: number, laterMs: number): void {
+  writeTag(view, at, laterMs - view.getFloat64(at), true)
 }
 
 /** An empty tally with the plan's window. */

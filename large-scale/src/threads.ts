@@ -3,7 +3,9 @@ import { Worker } from 'node:worker_threads'
 
 const WORKER = new URL('worker.ts', import.meta.url)
 /** The size of V8's semi-space in each worker. A large one makes garbage collection rare. */
-const HALF_SPACE_MB = 64
+const HALF_SPACE_MB = 16
+/** The size of the old generation below which it is not collected. Batches count towards it. */
+const OLD_SPACE_MB = 256
 /** The heap limit as a multiple of the memory estimate. Slack makes garbage collection rarer. */
 const HEAP_SLACK = 1.2
 /** Threads are reused for a run whose memory estimate is at most this multiple of their first. */
@@ -27,6 +29,7 @@ export class Threads {
       maxOldGenerationSizeMb: Math.min(HEAP_SLACK * megabytes, megabytesMax) / count,
     }
     setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
+    setFlagsFromString(`--initial-old-space-size=${OLD_SPACE_MB}`)
     this.#megabytes = megabytes
     this.#workers = Array.from({ length: count }, () => new Worker(WORKER, { resourceLimits }))
     return this.#workers

@@ -85,8 +85,8 @@ test('a search encloses the highest rate within 5 % from any guess, and soon fro
         const { carried, missed } = searchRate(first, guess, highest)
         assert.ok(carried > 0 && missed <= Math.max(carried + 1, 1.05 * carried))
       }
-  for (const guess of [26_000, 35_000])
-    assert.equal(searchRate(100, guess, 30_000).trials.length, 5)
+  for (const guess of [28_000, 32_000])
+    assert.equal(searchRate(100, guess, 30_000).trials.length, 4)
   assert.equal(searchRate(9, 0, 0).missed, 1)
   assert.equal(searchRate(9, 0, Infinity).carried, 10_000_000)
 })
