@@ -44,6 +44,19 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
   },
   test: {
     quick: { command: 'npm test', exhaustive: 'npm test -- --exhaustive', short: {} },
+    // These mostly wait for timers and threads, so more run at once than there are cores.
+    slow: {
+      files: [
+        'operator/test/hub',
+        'operator/test/member',
+        'load-generator/test/chain',
+        'large-scale/test/*.test.ts',
+        'tools/test/image*.test.ts',
+      ],
+      atOnce: CORES + 1,
+      isBatched: true,
+      short: {},
+    },
     start: { command: 'npm start -- --rate 50 --duration 10s', short: {} },
   },
   audit: {
