@@ -8,6 +8,11 @@ test('a testnet is dense above 12 validators and 4 a core', () => {
   assert.deepEqual([modeBySize(13, 2), modeBySize(33, 8)], ['dense', 'dense'])
 })
 
+test('a brief run is dense above 2 validators a core', () => {
+  const modes = [modeBySize(4, 2, true), modeBySize(8, 2, true), modeBySize(8, 4, true)]
+  assert.deepEqual(modes, ['processes', 'dense', 'processes'])
+})
+
 test('validators begin when the last one is prepared or has ended, and a later one at once', () => {
   const gate = new StartGate()
   const begun: string[] = []

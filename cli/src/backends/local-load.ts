@@ -21,7 +21,7 @@ import {
   searchRequestOf,
   type Trial,
 } from '@shardnet/load-generator'
-import { searchDefaultsOf } from '@shardnet/load-generator/schema'
+import { searchDefaultsOf, warmUpOf } from '@shardnet/load-generator/schema'
 import { openWebSocketStream } from '@shardnet/node/follow'
 import { type LoadTest, oneWayMs, regionOf } from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
@@ -40,6 +40,7 @@ import { localPlace } from '../process/place.ts'
 import { successorFinder } from '../testnet/load-network.ts'
 import { announceLoad, isMonitored, showingVerdict } from '../testnet/monitor-files.ts'
 import { evmOptionsOf, loadPlaceOf, type TestnetAccess } from '../testnet/testnet-access.ts'
+import { clockText, countText } from '../view/format.ts'
 import { trialText } from '../view/search-text.ts'
 import type { Load, RunContext } from './backend.ts'
 import { factsOf } from './facts.ts'
@@ -168,6 +169,7 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
     accounts: isFresh && search === undefined ? 'fresh' : 'used',
     facts: factsOf({ keys: access.keys, ...access.protocol }),
   } as const
+  if (search === undefined) sayWarmUp(input.arrivals.schedule, context)
   context.steps.phase('Signing the first transactions')
   const figures = await (search
     ? runSearch({
@@ -189,6 +191,13 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
   const events = (await watch?.events(figures)) ?? []
   await meter?.showEnd()
   return { figures: { ...figures, ...regions.result }, events }
+}
+
+function sayWarmUp(schedule: Parameters<typeof warmUpOf>[0], { steps }: RunContext): void {
+  const ramp = warmUpOf(schedule)
+  if (ramp === null) return
+  const [from, to] = [ramp.rate, ramp.toRate ?? ramp.rate].map(countText)
+  steps.say(`Warm-up: the rate rises from ${from} to ${to} a second for ${clockText(ramp.forMs)}.`)
 }
 
 /** Serves the metrics of a load to the testnet's Prometheus until it is disposed, if it has one. */

@@ -1,7 +1,9 @@
 import type { Command } from 'commander'
-import { isEvmWorkload } from '@shardnet/load-generator/schema'
+import { durationMs, isEvmWorkload } from '@shardnet/load-generator/schema'
 import { folderBytes } from '@shardnet/node/folder-size'
-import { commandsFor } from '@shardnet/operator/local'
+import type { LoadTest } from '@shardnet/operator/api'
+import { commandsFor, modeOfNew } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
 import {
   withListenFlag,
   withLoadFlags,
@@ -23,6 +25,8 @@ import { textStream, placeProblemsOf } from '../arguments/output.ts'
 import { softwareVersion } from '../process/place.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
+
+const WARM_UP_SECONDS = 6
 
 interface StartFlags extends DocumentFlags {
   readonly mode?: string
@@ -50,10 +54,13 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
   const problems = [...backendProblems(flags), ...placeProblemsOf(flags)]
-  const mode = parseMode(flags.mode, problems)
+  const typedMode = parseMode(flags.mode, problems)
   const { listen, out, json } = flags
   checkListen(listen, problems)
-  const { testnet, loadTest } = readRun(file, flags, problems)
+  const { testnet, loadTest: asked } = readRun(file, flags, problems)
+  const isBrief = asked.spec.faults.length === 0 && asked.spec.search === undefined
+  const mode = typedMode === 'bySize' ? modeOfNew(testnet, isBrief) : typedMode
+  const loadTest = isBrief && hasDefaultSchedule(file, flags) ? withWarmUp(asked) : asked
   const mayRename = flags.name === undefined && file === undefined
   const run = { testnet, isEphemeral: true, mayRename, mode, listen, load: { loadTest } }
   const backend = await openBackend(flags)
@@ -72,6 +79,24 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   })
   stream.write(afterword)
   return code
+}
+
+/** Whether real validators get a schedule of which the user has written no part. */
+function hasDefaultSchedule(file: string | undefined, flags: StartFlags): boolean {
+  const { rate, duration, replay, simulate, set = [] } = flags
+  const isSet = set.some((text) => /^[^=]*(?:arrivals|simulation|workload\.files)/.test(text))
+  return !isSet && [file, rate, duration, replay, simulate].every((each) => each === undefined)
+}
+
+/** Lets the rate rise in the first part of a schedule, while the validators' code is still cold. */
+function withWarmUp(loadTest: LoadTest): LoadTest {
+  const { arrivals } = loadTest.spec
+  const { rate, for: length } = must(arrivals.schedule[0], 'the default schedule has a phase')
+  const schedule = [
+    { rate: Math.ceil(rate / 10), to: rate, for: `${WARM_UP_SECONDS}s` },
+    { rate, for: `${durationMs(length) / 1_000 - WARM_UP_SECONDS}s` },
+  ]
+  return { ...loadTest, spec: { ...loadTest.spec, arrivals: { ...arrivals, schedule } } }
 }
 
 function dataText({ name, folder }: TestnetData): string {

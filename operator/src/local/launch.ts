@@ -136,9 +136,9 @@ export function refuseDocument(
 }
 
 /** The mode in which this machine runs a new testnet unless the user chooses one. */
-export function modeOfNew(document: Testnet): Mode {
+export function modeOfNew(document: Testnet, isBrief = false): Mode {
   if (document.spec.genesis.keys === 'Distributed') return 'processes'
-  return modeBySize(sizeOf(document), availableParallelism())
+  return modeBySize(sizeOf(document), availableParallelism(), isBrief)
 }
 
 function sizeOf({ spec }: Testnet): number {
@@ -148,7 +148,8 @@ function sizeOf({ spec }: Testnet): number {
 function modeOf(known: TestnetState | null, options: LaunchOptions): Mode {
   const { document, isEphemeral, mode = 'processes' } = options
   if (mode !== 'bySize') return mode
-  const isResumed = known !== null && !isEphemeral && sizeOf(known.document) === sizeOf(document)
+  const isResumed =
+    known?.isEphemeral === false && !isEphemeral && sizeOf(known.document) === sizeOf(document)
   return isResumed && document.spec.genesis.keys === 'Dealer' ? known.mode : modeOfNew(document)
 }
 
