@@ -197,8 +197,8 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
 /** What to change in a run that was not steady, unless a fault made it so. */
 function remedyOf({ causes, isDisturbed }: Evidence['steadyState']): readonly string[] {
   if (isDisturbed) return []
-  const overloads = ['backlogGrows', 'latencyRises', 'baseFeeRises', 'generatorLimit']
-  const isOverloaded = causes.some((cause) => overloads.includes(cause))
+  const overloads = new Set(['backlogGrows', 'latencyRises', 'baseFeeRises', 'generatorLimit'])
+  const isOverloaded = causes.some((cause) => overloads.has(cause))
   return [isOverloaded ? 'try a lower rate' : 'try a longer run at one rate']
 }
 

@@ -110,11 +110,11 @@ function isUnlimited(stage: StageFigures, result: LoadFigures): boolean {
     result.generator.wasLimit ||
     result.counts.lost + result.counts.expired > 0
   const isScheduled = result.search === null && arrivals.process !== 'saturation'
-  return isScheduled && !isLate && !isBehind && OF_VALIDATORS.includes(bottleneck.kind)
+  return isScheduled && !isLate && !isBehind && OF_VALIDATORS.has(bottleneck.kind)
 }
 
 const CARRIED_SHARE_MIN = 0.9
-const OF_VALIDATORS = ['cpu', 'eventLoop', 'signatures', 'network', 'disk']
+const OF_VALIDATORS = new Set(['cpu', 'eventLoop', 'signatures', 'network', 'disk'])
 const UNLIMITED = {
   kind: 'none',
   text: 'None: the testnet carried the offered rate. A search finds its limit.',
