@@ -29,16 +29,28 @@ const END = {
 /** Runs the load on this thread, without a drain; `pass` decides which frames reach their shard. */
 function runHere(choices: LargeScaleChoices, pass = (_frame: CrossFrame) => true) {
   const plan = planLargeScale(choices)
-  const group = new ShardGroup({ plan, shards: [...Array(plan.wholeShards).keys()] })
+  const groups = Array.from(
+    { length: plan.wholeShards },
+    (_, at) => new ShardGroup({ plan, shards: [at] }),
+  )
   let frames: readonly CrossFrame[] = []
   for (let endMs = 0; endMs < plan.loadMs;) {
     endMs = Math.min(endMs + windowMsOf(plan), plan.loadMs)
-    const report = group.run({ endMs, frames })
-    assert.equal(report.violation, null)
-    frames = report.frames.filter(pass)
+    const reports = groups.map((group, at) =>
+      group.run({ endMs, frames: frames.filter(({ to }) => to.shard === at) }),
+    )
+    assert.deepEqual(
+      reports.flatMap(({ violation }) => violation ?? []),
+      [],
+    )
+    frames = reports.flatMap((report) => report.frames).filter(pass)
   }
-  const outcome = group.outcome()
-  return { outcome, ...resultOf(plan, [outcome], END) }
+  const outcomes = groups.map((group) => group.outcome())
+  const outcome = {
+    ...(outcomes[0] ?? assert.fail()),
+    shards: outcomes.flatMap(({ shards }) => shards),
+  }
+  return { outcome, ...resultOf(plan, outcomes, END) }
 }
 
 function figuresOf({ effort: _effort, figures: _unjudged, load, ...figures }: LargeScaleResult) {
