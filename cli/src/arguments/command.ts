@@ -70,7 +70,7 @@ export function withTestnetFlags(command: Command): Command {
 export function withModeFlag(command: Command): Command {
   return withFlags(command, 'testnet', {
     '--mode <MODE>':
-      'processes: one process per validator; dense: one process for all (default: dense for more than 12 validators and more than 4 per core)',
+      'processes: one process per validator; dense: one process for all (default: dense above 12 validators and 4 per core; for start without faults or a search, above 2 per core)',
   })
 }
 

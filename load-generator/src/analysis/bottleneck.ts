@@ -96,10 +96,15 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
 /** Names the outbox as the bottleneck if `busy` transactions, more than none, found one full. */
 export function withOutbox(bottleneck: Bottleneck, busy = 0): Bottleneck {
   const { kind, text, loads } = bottleneck
-  if (busy === 0 || kind === 'otherPrograms') return bottleneck
+  if (busy === 0) return bottleneck
   const own = `Full: an outbox; ${countText(busy)} transactions found no room in protocol.outboxWindow.`
   const isAlone = kind === 'none' || kind === 'unknown'
-  return { kind: 'outbox', text: isAlone ? own : `${own} ${text}`, loads }
+  // The kind `otherPrograms` marks all figures of the run as doubtful, and so stays.
+  return {
+    kind: kind === 'otherPrograms' ? kind : 'outbox',
+    text: isAlone ? own : `${own} ${text}`,
+    loads,
+  }
 }
 
 /**

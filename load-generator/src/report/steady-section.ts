@@ -35,7 +35,10 @@ export function steadySection({ steadyState, latency }: LoadResult): Markup {
 }
 
 function testRows(steady: SteadyState): readonly Row[] {
-  const by = { test: 'found by the test', request: 'as requested' } as const
+  const found = steady.causes.includes('warmUpNeverEnds')
+    ? 'the latest possible'
+    : 'found by the test'
+  const by = { test: found, request: 'as requested' }
   return [
     ['Warm-up', `until ${timeText(steady.warmUpMs)}, ${by[steady.warmUpChosenBy]}`],
     [
@@ -53,16 +56,20 @@ function testRows(steady: SteadyState): readonly Row[] {
 }
 
 function blockIntervalText(ms: number | null): string {
-  if (ms === null) return 'no block was seen'
+  if (ms === null) return 'not measured'
   return `${timeText(ms)}${areBlocksSlow(ms) ? ', over which rate and backlog are averaged' : ''}`
 }
 
 function trendText(trend: SteadyState['rateTrend'], scale = 1): string {
   if (trend === null) return 'not tested'
   const { perSecond, low, high, pValue, isSignificant, matters } = trend
-  const word = !isSignificant ? 'not significant' : matters ? 'a trend' : 'too small to matter'
+  const word = !isSignificant
+    ? 'not significant at 1 %'
+    : matters
+      ? 'a trend'
+      : 'too small to matter'
   const text = (value: number) => `${value < 0 ? '−' : '+'}${rateText(Math.abs(scale * value))}`
-  return `${word}: ${text(perSecond)} per second, between ${text(low)} and ${text(high)} (p = ${Number(pValue.toPrecision(2))})`
+  return `${word}: ${text(perSecond)} per second, with 95 % between ${text(low)} and ${text(high)} (p = ${Number(pValue.toPrecision(2))})`
 }
 
 function intervalRows(

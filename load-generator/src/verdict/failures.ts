@@ -29,7 +29,8 @@ const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
 const TOO_LATE =
   'no block ordered them while they were valid; lower the rate, or raise workload.validityHeights'
-const NO_ROOM = 'an outbox was full; lower the rate or the cross-shard share'
+const NO_ROOM =
+  'an outbox was full; lower the rate or the cross-shard share, or raise protocol.outboxWindow'
 
 const CAUSES: Readonly<Record<string, string>> = {
   INSUFFICIENT: `the accounts have too little money; ${MONEY}`,
