@@ -21,6 +21,8 @@ const UNPACED_SHARDS_MAX = 8
 const PACE_PER_SHARD_MS = 50
 /** So many messages for each member cost about as much as their bundle, which is then not paced. */
 const UNPACED_PER_MEMBER = 32
+/** It also needs so many for each shard, or blocks would have no room to name all such bundles. */
+const UNPACED_PER_SHARD = 8
 /** What a block counts for in that pace while the times of headers stand still. */
 const STILL_BLOCK_MS = 250
 /**
@@ -218,7 +220,9 @@ export class Relay {
     const periodOf = ({ height, timeMs }: BlockHeader) =>
       Math.floor(((isStill ? height * STILL_BLOCK_MS : timeMs) + offsetMs) / this.#paceMs)
     const waiting = Math.max(pair.outSequence - route.sent, pair.inNext - route.reported)
-    const isLarge = waiting >= UNPACED_PER_MEMBER * this.#size || this.#isMuch(waiting)
+    const shards = this.#parameters.committeeSizes.length
+    const unpacedMin = Math.max(UNPACED_PER_MEMBER * this.#size, UNPACED_PER_SHARD * shards)
+    const isLarge = waiting >= unpacedMin || this.#isMuch(waiting)
     return isLarge || periodOf(header) !== periodOf(before)
   }
 

@@ -210,10 +210,10 @@ test('a long outbox has at most four unacknowledged bundles in flight', () => {
   assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
 })
 
-test('among many shards a few messages wait for the pace, and 32 for each member do not', () => {
-  const committeeSizes = Array.from({ length: 16 }, () => 4)
-  const pushesOf = (messages: number) =>
+test('among many shards a few messages wait for the pace, and a large bundle does not', () => {
+  const pushesOf = (messages: number, shards = 16) =>
     [0, 1, 2, 3].flatMap((validator) => {
+      const committeeSizes = Array.from({ length: shards }, () => 4)
       const relay = new Relay({ ...PARAMETERS, outboxWindow: 16_384, committeeSizes, validator })
       const commit = (height: number, pair: PairState) => {
         const header = { ...headerOf(source, height), timeMs: 10 * height }
@@ -223,4 +223,5 @@ test('among many shards a few messages wait for the pace, and 32 for each member
       return commit(3, pairOf(messages))
     }).length
   assert.deepEqual([pushesOf(127), pushesOf(128)], [0, 2])
+  assert.deepEqual([pushesOf(511, 64), pushesOf(512, 64)], [0, 2])
 })
