@@ -64,7 +64,7 @@ export function fullRateOf(plan: LargeScalePlan, busy: Busy): number {
  * @param isMissed whether a search has judged that the run did not carry its rate.
  */
 export function bottleneckOf(busy: Busy, figures: LoadFigures, isMissed = false): Bottleneck {
-  return withOutbox(fullestOf(busy, figures, isMissed), figures.counts.failedByCode['BUSY'])
+  return withOutbox(fullestOf(busy, figures, isMissed), figures.counts.overdue)
 }
 
 function fullestOf(

@@ -245,6 +245,9 @@ test('a full processor is the bottleneck only of a run that it limited, and a fu
   }
   assert.equal(kindOf({}), 'none')
   assert.equal(kindOf({ criteria: { p99MaxMs: 100 } }), 'cpu')
-  assert.equal(kindOf({}, { committedPerSecond: 0.5 }), 'cpu')
+  const steadyState = { ...resultOf({}).steadyState, kind: 'unknown' } as const
+  assert.equal(kindOf({}, { steadyState, committedPerSecond: 0.91 }), 'cpu')
+  const refused = { kind: 'failed', code: 'REFUSED', foundNoRoom: true } as const
+  assert.equal(resultOf({ ends: [refused] }).bottleneck.kind, 'outbox')
   assert.match(resultOf({ ends: [failed('BUSY')] }).bottleneck.text, /^Full: an outbox; 1 /)
 })

@@ -114,7 +114,7 @@ export function assembleFigures(
       resources,
     }),
     resources,
-    bottleneck: withOutbox(stage.bottleneck, tally.failedByCode.get('BUSY')),
+    bottleneck: withOutbox(stage.bottleneck, tally.overdue.groups),
     search: null,
     cost: null,
     admission: answersOf(tally, end),

@@ -1,3 +1,4 @@
+import type { OverdueGroup } from '../counting/overdue-log.ts'
 import { countText } from '../result/number-text.ts'
 import type { Bottleneck, ResourceKind, Resources } from '../result/resources-shape.ts'
 
@@ -93,8 +94,11 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   return { kind: 'none', text, loads }
 }
 
-/** Names the outbox as the bottleneck if `busy` transactions, more than none, found one full. */
-export function withOutbox(bottleneck: Bottleneck, busy = 0): Bottleneck {
+/** Names the outbox as the bottleneck if transfers or deals of the run found one full. */
+export function withOutbox(bottleneck: Bottleneck, overdue: readonly OverdueGroup[]): Bottleneck {
+  const busy = overdue
+    .filter(({ result }) => result === 'BUSY' || result === 'REFUSED')
+    .reduce((sum, { count }) => sum + count, 0)
   const { kind, text, loads } = bottleneck
   if (busy === 0) return bottleneck
   const own = `Full: an outbox; ${countText(busy)} transactions found no room in protocol.outboxWindow.`

@@ -6,6 +6,7 @@ import { normalQuantile } from './distributions.ts'
 import { groupMeans, meanOf, medianOf } from './moments.ts'
 import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { latencyKinds } from '../result/latency-shape.ts'
+import { timeText } from '../result/number-text.ts'
 import { trendOrDriftOf } from './trend-test.ts'
 import { truncationOf } from './truncation.ts'
 
@@ -15,6 +16,8 @@ const P_VALUE_MAX = 0.01
 const TAU_MIN = 0.5
 /** The smallest change of the median latency over the window that matters, as a fraction of it. */
 const LATENCY_CHANGE_MAX = 0.25
+/** The median absolute deviations by which both sides of a step in the latency are apart. */
+const STEP_DEVIATIONS = 2
 /** The smallest trend of the backlog that matters, as a fraction of the offered rate. */
 const BACKLOG_SHARE_MAX = 0.02
 /** The smallest change of the rate over the window that matters, as a fraction of the rate. */
@@ -145,7 +148,11 @@ function settledState(
   const findings = findingsOf({ settled: examined, ...trends, isAtLimit, generatorReasons })
   const doubts = hasFewBlocks
     ? [fewBlocks(blockMs)]
-    : [...tooShortFindingsOf(settled, committedPerSecond), ...unclearFindingsOf(trends)].slice(0, 1)
+    : [
+        ...tooShortFindingsOf(settled, committedPerSecond),
+        ...unclearFindingsOf(trends),
+        ...settled.latencies.flatMap(stepFindingsOf),
+      ].slice(0, 1)
   const all = findings.length > 0 ? findings : doubts
   return {
     kind: findings.length > 0 ? 'notSteady' : doubts.length > 0 ? 'unknown' : 'steady',
@@ -186,9 +193,10 @@ function findingsOf(tested: Tested): readonly Finding[] {
     const share = (100 * Math.abs(backlogTrend.perSecond)) / meanOf(settled.offered)
     // Both are estimates, so their ratio can exceed what is possible.
     const part = grows && share > 100 ? 'about all' : `${share.toFixed(0)} %`
+    const ofOffered = Number.isFinite(share) ? `, ${part} of what is offered` : ''
     findings.push({
       cause: grows ? 'backlogGrows' : 'backlogShrinks',
-      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s, ${part} of what is offered`,
+      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s${ofOffered}`,
     })
   }
   if (rateTrend?.isSignificant && rateTrend.matters) {
@@ -255,6 +263,22 @@ function unclearFindingsOf(trends: Trends): readonly Finding[] {
     const reason = `too short: the ${name} seems to ${trend.tau > 0 ? 'rise' : 'fall'}, which may be chance (p = ${Number(trend.pValue.toPrecision(2))}); try a longer run`
     return { cause: 'tooShort', reason }
   })
+}
+
+/**
+ * A single step of the latency, which no test for a trend finds: the first and the last quarter of
+ * the window differ by enough to matter, and by more than the values within each of them do.
+ */
+function stepFindingsOf(medians: readonly number[]): readonly Finding[] {
+  const length = Math.ceil(medians.length / 4)
+  const [first, last] = [medians.slice(0, length), medians.slice(-length)]
+  const [from, to] = [medianOf(first), medianOf(last)]
+  const spreadOf = (values: readonly number[], median: number) =>
+    medianOf(values.map((value) => Math.abs(value - median)))
+  const noise = STEP_DEVIATIONS * (spreadOf(first, from) + spreadOf(last, to))
+  const isStep = Math.abs(to - from) > Math.max(noise, LATENCY_CHANGE_MAX * medianOf(medians))
+  const reason = `too short: the median latency went from ${timeText(from)} to ${timeText(to)}; try a longer run`
+  return isStep ? [{ cause: 'tooShort', reason }] : []
 }
 
 function fewBlocks(blockMs: number): Finding {

@@ -104,16 +104,16 @@ function isUnlimited(stage: StageFigures, result: LoadFigures): boolean {
   const { steadyState, bottleneck, offeredPerSecond, committedPerSecond } = stage
   const { arrivals, criteria } = result.configuration
   const isLate = (result.latency.summary?.p99Ms ?? 0) > (criteria.p99MaxMs ?? Infinity)
-  const isBehind =
-    steadyState.causes.some((cause) => cause === 'backlogGrows' || cause === 'latencyRises') ||
-    committedPerSecond < CARRIED_SHARE_MIN * offeredPerSecond ||
-    result.generator.wasLimit ||
-    result.counts.lost + result.counts.expired > 0
+  const isCarried =
+    steadyState.kind === 'steady' ||
+    (committedPerSecond >= CARRIED_SHARE_MIN * offeredPerSecond &&
+      !steadyState.causes.some((cause) => cause === 'backlogGrows' || cause === 'latencyRises'))
+  const isBehind = result.generator.wasLimit || result.counts.lost + result.counts.expired > 0
   const isScheduled = result.search === null && arrivals.process !== 'saturation'
-  return isScheduled && !isLate && !isBehind && OF_VALIDATORS.has(bottleneck.kind)
+  return isScheduled && isCarried && !isLate && !isBehind && OF_VALIDATORS.has(bottleneck.kind)
 }
 
-const CARRIED_SHARE_MIN = 0.9
+const CARRIED_SHARE_MIN = 0.98
 const OF_VALIDATORS = new Set(['cpu', 'eventLoop', 'signatures', 'network', 'disk'])
 const UNLIMITED = {
   kind: 'none',

@@ -104,6 +104,21 @@ test('a median latency that changes by a third is not steady, though rate and ba
     }
 })
 
+test('a latency that steps once within the window does not pass for steady', () => {
+  const steps = [(ms: number) => (ms < 16_000 ? 400 : 200), (ms: number) => (ms < 24_000 ? 0 : 800)]
+  for (const addedMs of steps)
+    for (const seed of SEEDS.slice(0, 5)) {
+      const server = new QueueServer({ seed, capacity: 2_000, noise: 0.05 })
+      const served = server.load(200, 30_000).map(({ scheduledMs, committedMs }) => ({
+        scheduledMs,
+        committedMs: committedMs && committedMs + addedMs(scheduledMs),
+      }))
+      const columns = observed(served, 30_000)
+      const state = steadyStateOf({ columns, warmUpMs: 8_000, generatorReasons: [] })
+      assert.notEqual(state.kind, 'steady', `seed ${seed}`)
+    }
+})
+
 test('no trend is named that its p-value or its interval denies', () => {
   for (const seed of SEEDS) {
     const { kind, rateTrend, backlogTrend, latencyTrend } = run(1_020, 30_000, { seed, noise: 0.1 })
