@@ -8,6 +8,7 @@ import {
   curveOf,
   expectedCount,
   peakRate,
+  warmUpOf,
   scheduleMs,
   type Arrivals,
   type Phase,
@@ -262,4 +263,20 @@ test('an arrivals document with every kind of mistake names each of them', () =>
   )
   const right = arrivalsOf(ArrivalsSpec.parse({ schedule: [{ rate: 2_000, for: '5m' }] }))
   assert.deepEqual(right, { process: 'poisson', schedule: [{ rate: 2_000, forMs: 300_000 }] })
+})
+
+test('a warm-up is a first phase that ramps up to the second, within half of the schedule', () => {
+  const [ramp, level] = [
+    { rate: 50, toRate: 500, forMs: 6_000 },
+    { rate: 500, forMs: 24_000 },
+  ]
+  assert.equal(warmUpOf([ramp, level]), ramp)
+  const others = [
+    [],
+    [ramp],
+    [level, level],
+    [{ ...ramp, rate: 900 }, level],
+    [ramp, { ...level, forMs: 5_000 }],
+  ]
+  for (const schedule of others) assert.equal(warmUpOf(schedule), null)
 })

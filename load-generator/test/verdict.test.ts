@@ -154,6 +154,7 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['disturbed by a fault, criteria met', { steadyState: disturbed }, 'passed'],
   ['disturbed by a fault, too slow', { steadyState: disturbed, p99: p99Of(9_000) }, 'failed'],
   ['too short to tell', { steadyState: short }, 'undecided'],
+  ['a fault hides the trend', { steadyState: { ...short, isDisturbed: true } }, 'passed'],
   ['too short to tell, but too slow', { steadyState: short, p99: p99Of(9_000) }, 'failed'],
   [
     'too short to tell, nothing depends on rate',

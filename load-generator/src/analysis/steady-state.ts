@@ -82,7 +82,8 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   )
   const backlog = groupMeans(columns.backlog, STEPS_PER_SLICE)
   const latencies = mediansOf(columns)
-  const found = [rates, backlog, ...latencies].map(truncationOf)
+  // Latency peaks where a stall begins, so it would have the stall cut off as a warm-up.
+  const found = [rates, backlog].map(truncationOf)
   // The first block is not full, and an average has it for one more interval.
   const filledMs = Math.min(2 * slowBlockMsOf(request), (rates.length * columns.sliceMs) / 2)
   const earliestMs = Math.max(warmUpMsMin, filledMs)

@@ -211,7 +211,8 @@ function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): 
 }
 
 function shortnessOf({ criteria, steadyState, search }: Evidence): readonly string[] {
-  if (!criteria.steady || steadyState.kind !== 'unknown' || search !== null) return []
+  const { kind, isDisturbed } = steadyState
+  if (!criteria.steady || kind !== 'unknown' || isDisturbed || search !== null) return []
   return [
     'It is not known whether rate and latency reached a steady ' +
       `state: ${steadyState.reasons.join('; ')}`,

@@ -119,6 +119,16 @@ test('a latency that steps once within the window does not pass for steady', () 
     }
 })
 
+test('a stall that lasts beyond the middle of a run is not cut off as a warm-up', () => {
+  const served = Array.from({ length: 24 * 60 }, (_, i) => {
+    const scheduledMs = (1_000 * i) / 60
+    const isStalled = scheduledMs >= 8_000 && scheduledMs < 16_000
+    return { scheduledMs, committedMs: (isStalled ? 16_000 : scheduledMs) + 200 }
+  })
+  const columns = observed(served, 24_000)
+  assert.ok(steadyStateOf({ columns, warmUpMs: null, generatorReasons: [] }).warmUpMs <= 8_000)
+})
+
 test('no trend is named that its p-value or its interval denies', () => {
   for (const seed of SEEDS) {
     const { kind, rateTrend, backlogTrend, latencyTrend } = run(1_020, 30_000, { seed, noise: 0.1 })
