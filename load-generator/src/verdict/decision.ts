@@ -47,13 +47,14 @@ export function verdictOf(evidence: Evidence): Verdict {
   const missed = reasonsOf([safety, ...checks], 'missed')
   const open = [...reasonsOf(basic, 'unknown'), ...gap]
   const unanswered = safety.outcome === 'unknown' ? safety.reasons : []
+  const shortness = evidence.steadyState.isDisturbed ? [] : shortnessOf(evidence)
   const decisions: readonly Decision[] = [
     ['failed', missed.length > 0 ? [...missed, ...deviations] : []],
     ['invalid', deviations],
     ['aborted', end],
     ['undecided', isOpen(basic) || gap.length > 0 ? [...unobservedNotesOf(evidence), ...open] : []],
     [doubt?.kind ?? 'undecided', doubt === undefined ? [] : [doubt.text]],
-    ['undecided', [...reasonsOf(checks, 'unknown'), ...shortnessOf(evidence), ...unanswered]],
+    ['undecided', [...reasonsOf(checks, 'unknown'), ...shortness, ...unanswered]],
   ]
   const [kind, why] = decisions.find(([, reasons]) => reasons.length > 0) ?? ['passed', []]
   const reasons = [...new Set([...why, ...eventsOf(evidence)])]
@@ -211,8 +212,7 @@ function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): 
 }
 
 function shortnessOf({ criteria, steadyState, search }: Evidence): readonly string[] {
-  const { kind, isDisturbed } = steadyState
-  if (!criteria.steady || kind !== 'unknown' || isDisturbed || search !== null) return []
+  if (!criteria.steady || steadyState.kind !== 'unknown' || search !== null) return []
   return [
     'It is not known whether rate and latency reached a steady ' +
       `state: ${steadyState.reasons.join('; ')}`,
