@@ -8,7 +8,7 @@ import {
   type Uplink,
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
-import { type Hash, joinBytes, must, Random } from '@shardnet/protocol/primitives'
+import { copyHash, type Hash, joinBytes, must, Random } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
   arenaOf,
@@ -22,7 +22,7 @@ import {
 import { AGE_GROWTH, blockDueAtMs, parcelDueAtMs, LEAD_MS } from '@shardnet/node/runtime'
 import { COSTS } from './costs.ts'
 import type { ShardContext } from './shard-context.ts'
-import { ACCOUNTS_PER_SHARD, copyKey, ROW_BYTES } from './genesis.ts'
+import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
 import { writeTag } from './tally.ts'
 
 /** The encoded length of a simulated transfer in bytes. */
@@ -236,8 +236,8 @@ export class Entry {
       const to = isCross ? (shard + 1 + this.#payees.below(plan.shards - 1)) % plan.shards : shard
       const payee = this.#payees.below(ACCOUNTS_PER_SHARD) * ROW_BYTES + 32
       const theirs = must(accounts[to], 'a shard has accounts')
-      copyKey(view, at + offsetOf.payerKey, own, payer)
-      copyKey(view, at + offsetOf.items, theirs, payee)
+      copyHash(view, at + offsetOf.payerKey, own, payer)
+      copyHash(view, at + offsetOf.items, theirs, payee)
       view.setUint16(at + offsetOf.payerSlot, own.getUint16(payer + 32))
       view.setUint32(at + offsetOf.nonce + 4, Math.floor(this.#made++ / payers))
       writeTag(view, at + TRANSFER_BYTES - SIGNATURE_BYTES, times[i] ?? 0, isCross)

@@ -74,9 +74,3 @@ export function createLedger(
     new KeyedHash(1, shard),
   )
 }
-
-/** Copies the 32 bytes of a key or address, without the view that `set` would need for each. */
-export function copyKey(to: DataView, toOffset: number, from: DataView, fromOffset: number): void {
-  for (let i = 0; i < 32; i += 4)
-    to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true)
-}

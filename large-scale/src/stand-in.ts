@@ -1,7 +1,7 @@
 import { rowHashing } from '@shardnet/node/parts'
 import { Accumulator, messageLeavesOf } from '@shardnet/protocol/crossshard'
 import { type Ledger, rootOfPath } from '@shardnet/protocol/ledger'
-import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
+import { copyHash, decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
   arenaOf,
@@ -16,12 +16,12 @@ import {
   signersOf,
   votePreimage,
 } from '@shardnet/protocol/wire'
-import { ACCOUNTS_PER_SHARD, copyKey, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
+import { ACCOUNTS_PER_SHARD, type LargeScaleGenesis, ROW_BYTES } from './genesis.ts'
 import { busyIntervalMsOf, partnerOf, phaseMsOf } from './plan.ts'
 import type { ShardContext } from './shard-context.ts'
 import { delayTag } from './tally.ts'
 
-/** Where a cross-shard message has the fields that a stand-in changes. */
+/** The byte offsets, in a cross-shard message, of the fields that a stand-in changes. */
 const OFFSET = { source: 2, tag: 8, to: 56 }
 
 /**
@@ -102,7 +102,7 @@ export class StandIn {
       const account = view.getUint16(at + OFFSET.to + ADDRESS_BYTES - 2) % ACCOUNTS_PER_SHARD
       view.setUint16(at + OFFSET.source, this.#shard)
       delayTag(view, at + OFFSET.tag, this.lagMs)
-      copyKey(view, at + OFFSET.to, rows, (account + 1) * ROW_BYTES - ADDRESS_BYTES)
+      copyHash(view, at + OFFSET.to, rows, (account + 1) * ROW_BYTES - ADDRESS_BYTES)
     }
     return bytes
   }

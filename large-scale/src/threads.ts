@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads'
 const WORKER = new URL('worker.ts', import.meta.url)
 /** The size of V8's semi-space in each worker. A large one makes garbage collection rare. */
 const HALF_SPACE_MB = 16
-/** The size of the old generation below which it is not collected. Batches count towards it. */
+/** The megabytes that a worker's heap and buffers may reach before V8 runs a full collection. */
 const OLD_SPACE_MB = 256
 /** The heap limit as a multiple of the memory estimate. Slack makes garbage collection rarer. */
 const HEAP_SLACK = 1.2

@@ -34,7 +34,7 @@ export function nodeOf(left: Uint8Array, right: Uint8Array): Uint8Array {
   return sha256Of(pair)
 }
 
-/** `nodeOf` for nodes as latin1 text, which is several times cheaper to make than a buffer. */
+/** SHA-256 of two 32-byte nodes, all as latin1 text, which is cheaper to make than a buffer. */
 export function textNodeOf(left: string, right: string): string {
   pair.write(left, 0, 'latin1')
   pair.write(right, 32, 'latin1')

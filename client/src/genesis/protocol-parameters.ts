@@ -11,8 +11,9 @@ import {
 /** The smallest `epochBytes` that a genesis may have. */
 export const EPOCH_BYTES_MIN = 65_536
 
-/** The default `outboxWindow` from 16 shards on. Fewer shards divide as much among their pairs. */
+/** The smallest default of `outboxWindow`, in messages; it holds from 16 shards on. */
 const PAIR_WINDOW_MIN = 16_384
+/** The messages that the default windows of a shard hold together, up to 16 shards. */
 const SHARD_WINDOW = 15 * PAIR_WINDOW_MIN
 
 const milliseconds = (minimum: number, maximum: number) => z.int().min(minimum).max(maximum)

@@ -69,7 +69,7 @@ export function trendOf(values: readonly number[]): TrendFound | null {
   }
 }
 
-/** The batches whose steps `trendOrDriftOf` tests. */
+/** The number of batch means into which the test for a drift divides a series. */
 const DRIFT_BATCHES = 12
 
 /**

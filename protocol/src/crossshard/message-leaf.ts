@@ -1,5 +1,5 @@
 import { hashInto } from '@chainsafe/as-sha256'
-import { HASH_BYTES, type HashRows } from '../primitives/hash.ts'
+import { copyHash, HASH_BYTES, type HashRows } from '../primitives/hash.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 
 const ROW_BYTES = 2 * HASH_BYTES
@@ -30,10 +30,4 @@ export function messageLeavesOf(messages: Uint8Array, hashRows: HashRows = hashI
 
 function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
   return new DataView(buffer, byteOffset, length)
-}
-
-/** Copies 32 bytes without the view that `set` would need for each. */
-function copyHash(to: DataView, toOffset: number, from: DataView, fromOffset: number): void {
-  for (let i = 0; i < HASH_BYTES; i += 4)
-    to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true)
 }

@@ -33,6 +33,12 @@ export function bytesOfHash(hash: Hash): Uint8Array {
  */
 export type HashRows = (rows: Uint8Array, digests: Uint8Array) => void
 
+/** Copies the 32 bytes of a hash, key or address, without the view that `set` would need. */
+export function copyHash(to: DataView, toOffset: number, from: DataView, fromOffset: number): void {
+  for (let i = 0; i < HASH_BYTES; i += 4)
+    to.setInt32(toOffset + i, from.getInt32(fromOffset + i, true), true)
+}
+
 /** SHA-256 as raw bytes. */
 export function sha256(bytes: Uint8Array): Uint8Array {
   return digest(bytes)

@@ -10,6 +10,7 @@ export {
   ZERO_HASH,
   bytesOfHash,
   domainHash,
+  copyHash,
   hashOfBytes,
   type HashRows,
   sha256,
