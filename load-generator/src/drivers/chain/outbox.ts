@@ -28,6 +28,8 @@ interface Sender {
   /** The sender's transactions that are in no block, sorted by nonce. */
   readonly open: Flight[]
   isBusy: boolean
+  /** It has left the endpoint of its request under way, whose answers then say nothing. */
+  hasMoved: boolean
   /** The round of its last transaction in a block. */
   round: number
   patience: number
@@ -82,6 +84,7 @@ export class Outbox {
       home: number % this.#ready.length,
       open: [],
       isBusy: false,
+      hasMoved: false,
       round: this.#round,
       patience: PATIENCE.first,
     }
@@ -140,7 +143,8 @@ export class Outbox {
     const refused = flights.filter((flight, index) => !this.#onAnswer(flight, answers[index]))
     for (const { signed } of refused) this.remove(signed.id)
     for (const sender of senders) {
-      sender.isBusy = false
+      if (sender.hasMoved) this.#resend(sender)
+      sender.isBusy = sender.hasMoved = false
       if (sender.open.some(({ state }) => state !== 'submitted')) this.#enqueue(sender)
     }
     return refused
@@ -171,7 +175,11 @@ export class Outbox {
 
   /** Resends everything for an endpoint, whose pool may have been lost. */
   resendAllOf(home: number): void {
-    for (const sender of this.#senders.values()) if (sender.home === home) this.#resend(sender)
+    for (const sender of this.#senders.values()) {
+      if (sender.home !== home) continue
+      sender.hasMoved = sender.isBusy
+      this.#resend(sender)
+    }
   }
 
   /** Whether an earlier nonce of its sender is in no block either. */
