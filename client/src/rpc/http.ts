@@ -52,6 +52,7 @@ export function redactorOf(url: URL, headers: HeaderValues): (text: string) => s
 const CAUSES: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection reset',
+  EPIPE: 'connection reset',
   UND_ERR_SOCKET: 'connection closed',
   ENOTFOUND: 'host name not found',
   EAI_AGAIN: 'host name not resolved',

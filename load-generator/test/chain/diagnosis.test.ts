@@ -149,6 +149,11 @@ test('the user hears once that an endpoint is lost or behind, and once that it i
   ])
   const spans = timeLine.events.map(({ atMs, untilMs }) => `${atMs}-${untilMs}`)
   assert.deepEqual([spans, timeLine.unseen.length], [['1-3', '5-7'], 1])
+  for (const nowMs of [8, 9]) timeLine.onEndpoints(nowMs, [{ ...behind, sinceMs: 6 }])
+  assert.deepEqual(
+    timeLine.events.slice(1).map(({ atMs, untilMs }) => [atMs, untilMs]),
+    [[5, 9]],
+  )
 })
 
 test('a closed endpoint is not asked again, so that a load that failed ends at once', async () => {

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
 import { test } from 'node:test'
+import { z } from 'zod'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { outcomesOf } from '../../src/drivers/chain/response.ts'
 import { Throttle } from '../../src/drivers/chain/throttle.ts'
@@ -44,6 +46,28 @@ test('batches grow again after a refusal, and a pause counts once however many r
     throttle.onAnswer(attempt, { kind: 'rate', words: 'later', askedMs: 3_000 }, nowMs)
   assert.equal(throttle.pauseMs('read', 1_000), 2_000)
   assert.deepEqual(throttle.take(5_000), { words: 'later', sends: 6, reads: 0, waitedMs: 3_000 })
+})
+
+test('a long batch that is reset gets shorter, unless single calls are reset too', async () => {
+  let callsMax = 2
+  await using server = createServer(async (request, response) => {
+    const calls = [await json(request)].flat()
+    if (calls.length > callsMax) response.destroy()
+    else response.end(JSON.stringify(calls.map((_, id) => ({ id, result: 1 }))))
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const endpoint = new Endpoint(new URL(`http://127.0.0.1:${port}`), 8)
+  const read = () => endpoint.readAll(z.number(), 'any', Array.from({ length: 8 }))
+  try {
+    assert.equal((await read()).length, 8)
+    assert.equal(endpoint.takeLimit()?.words, 'it reset a batch')
+    callsMax = 0
+    await assert.rejects(read(), { code: 'silent' })
+    assert.equal(endpoint.takeLimit(), null)
+  } finally {
+    endpoint.close()
+  }
 })
 
 test('of the codes of the Cosmos SDK, only some are refusals for good, with their log', async () => {

@@ -1,3 +1,4 @@
+import { until } from '@shardnet/node/until'
 import { must } from '@shardnet/protocol/primitives'
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -6,6 +7,8 @@ import type { AddressInfo } from 'node:net'
 import { test, type TestContext } from 'node:test'
 import { refundSenders, runChainLoad, runChainPart } from '../../src/runs/chain-load.ts'
 import type { ChainSpec } from '../../src/workload/profiles/chain-spec.ts'
+import { Follower } from '../../src/drivers/chain/follower.ts'
+import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
 import { type Hex, Key, parseSecret } from '../../src/drivers/evm/signing.ts'
 import { alone } from '../../src/runs/rendezvous.ts'
@@ -82,6 +85,25 @@ test('replacing the transactions of an earlier load counts against spendMax', as
   }
   assert.match(await outcomeWith(60), /could not be replaced.*--spend-max/)
   assert.equal(await outcomeWith(2), 'interrupted')
+})
+
+test('a long pause that a limit asks for is that endpoint’s outage, and no stall', async (context) => {
+  const node = new FeeNode({})
+  const network = await node.listen(context)
+  const [startMs, ignore] = [performance.now(), () => undefined]
+  const events = { isAwaited: () => false, onBlock: ignore, onRewind: ignore }
+  const follower = await Follower.start(network, () => performance.now() - startMs, events)
+  context.after(() => follower.close())
+  node.rejects = () => ({ status: 429, retryAfter: '60' })
+  await until('an outage', () => follower.outages()[0] !== null)
+  const timeLine = new TimeLine({ ...network, isIdle: false })
+  timeLine.onEndpoints(4_000, follower.outages())
+  const header = { height: 1, hash: '', parent: '', transactions: 0, gas: null }
+  timeLine.onBlock({ header, seenMs: 60_000 })
+  assert.deepEqual(
+    [timeLine.events.map(({ text }) => text.replace(/^\S+ /, '')), timeLine.unseen.length],
+    [['limits requests (HTTP 429)'], 1],
+  )
 })
 
 test('optional methods that a proxy forbids count as missing', async (context) => {

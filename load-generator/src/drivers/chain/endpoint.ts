@@ -37,6 +37,9 @@ const UNAVAILABLE_MS = 3_000
 const LIMITED_POLL_MS = 250
 /** Sends are queued this long before a pause ends, so that reads do not use up the quota first. */
 const PAUSE_AHEAD_MS = 100
+const RESET = 'connection reset'
+/** A call that changes nothing. A node that lacks the method answers it all the same. */
+const PROBE = '{"jsonrpc":"2.0","id":0,"method":"web3_clientVersion","params":[]}'
 
 /** A call without a usable result. The message may be shown: it has no secret. */
 export class RpcError extends Error {
@@ -120,6 +123,13 @@ export class Endpoint {
     const nowMs = performance.now()
     if (this.#throttle.pauseMs('send', nowMs) > PAUSE_AHEAD_MS) return 0
     return this.#throttle.isLimiting('send', nowMs) ? 1 : SENDS_MAX
+  }
+
+  /** The words of a rate limit that is holding reads back; null if there is none. */
+  get readLimit(): string | null {
+    return this.#throttle.pauseMs('read', performance.now() - LIMITED_POLL_MS) > 0
+      ? this.#throttle.words
+      : null
   }
 
   /** Returns the limits that were met since the last call; null if there were none. */
@@ -217,21 +227,33 @@ export class Endpoint {
       this.signal?.throwIfAborted()
     }
     this.signal?.throwIfAborted()
+    const outcomes = await this.#exchange(calls, use)
+    const limits = outcomes.filter((each) => 'kind' in each)
+    const limit = limits.find(({ kind }) => kind === 'rate') ?? limits[0] ?? null
+    const [method, served] = [calls[0]?.[0] ?? '', calls.length - limits.length]
+    throttle.onAnswer({ use, method, calls: calls.length, served }, limit, performance.now())
+    if (limit?.kind === 'rate') {
+      this.#say?.(`Warning: ${this.name} limits requests (${limit.words}), so they wait.`)
+      this.#say = undefined
+    }
+    return outcomes
+  }
+
+  async #exchange(calls: readonly Call[], use: Use): Promise<Outcomes> {
     const batch = calls.map(([method, params], id) => ({ jsonrpc: '2.0', id, method, params }))
-    const response = await this.#post(JSON.stringify(batch.length === 1 ? batch[0] : batch), use)
+    const body = JSON.stringify(batch.length === 1 ? batch[0] : batch)
+    const response = await this.#post(body, use).catch(rpcErrorOf)
+    if (response instanceof RpcError) {
+      // A proxy resets a batch that is too long, and also everything if its node is dead.
+      const isLimit = batch.length > 1 && response.message === RESET
+      if (!isLimit || (await this.#post(PROBE, 'read')).status >= 500) throw response
+      return calls.map(() => ({ kind: 'size', words: 'it reset a batch', askedMs: null }))
+    }
     const nowMs = performance.now()
     if (response.status !== 503 || response.askedMs !== null) this.#answeredMs = nowMs
     else if (nowMs - this.#answeredMs > UNAVAILABLE_MS) throw new RpcError('silent', 'HTTP 503')
     const outcomes = outcomesOf(response, calls.length, (text) => this.printable(text))
     if ('code' in outcomes) throw new RpcError(outcomes.code, outcomes.words)
-    const limits = outcomes.filter((each) => 'kind' in each)
-    const limit = limits.find(({ kind }) => kind === 'rate') ?? limits[0] ?? null
-    const [method, served] = [calls[0]?.[0] ?? '', calls.length - limits.length]
-    throttle.onAnswer({ use, method, calls: calls.length, served }, limit, nowMs)
-    if (limit?.kind === 'rate') {
-      this.#say?.(`Warning: ${this.name} limits requests (${limit.words}), so they wait.`)
-      this.#say = undefined
-    }
     return outcomes
   }
 

@@ -15,6 +15,8 @@ const HEAD_POLLS = 32
 const DOWN_AFTER_MS = { once: 5_000, twice: 500 }
 /** An endpoint that has lacked a confirmed block for this long is behind. */
 const BEHIND_MS = 5_000
+/** A rate limit that has kept the head from being read for this long is an outage. */
+const LIMITED_MS = 3_000
 /** How many blocks a head may fall back harmlessly. */
 const FALL_BLOCKS = 2
 /** Bounds what is kept of an endpoint that runs ahead of the quorum. */
@@ -29,7 +31,7 @@ export interface FollowerEvents {
 
 /** Why an endpoint gets no transactions, and since when, on the clock of the run. */
 export interface Outage {
-  readonly kind: 'silent' | 'behind'
+  readonly kind: 'silent' | 'limited' | 'behind'
   readonly reason: string
   readonly sinceMs: number
 }
@@ -142,7 +144,14 @@ export class Follower {
     while ((this.#recent[1]?.atMs ?? Infinity) <= sinceMs) this.#recent.shift()
     const [old] = this.#recent
     const due = old !== undefined && old.atMs <= sinceMs ? Math.min(old.height, this.height) : 0
-    return this.#watched.map(({ problem, head }) => {
+    return this.#watched.map(({ problem, head, answeredMs, endpoint: { readLimit } }) => {
+      const waitedMs = performance.now() - answeredMs
+      if (problem === null && readLimit !== null && waitedMs > LIMITED_MS)
+        return {
+          kind: 'limited',
+          reason: readLimit,
+          sinceMs: Math.max(0, this.#nowMs() - waitedMs),
+        }
       if (problem !== null || head >= due) return problem
       const reason = `it last showed block ${head}, and others ${this.height}`
       return { kind: 'behind', reason, sinceMs: Math.max(0, sinceMs) }
@@ -171,7 +180,7 @@ export class Follower {
         const silentMs = performance.now() - watched.answeredMs
         if (silentMs > DOWN_AFTER_MS[++watched.failures > 1 ? 'twice' : 'once'])
           watched.problem = {
-            kind: 'silent',
+            kind: error.code === 'limited' ? 'limited' : 'silent',
             reason: error.message,
             sinceMs: Math.max(0, this.#nowMs() - silentMs),
           }

@@ -11,6 +11,17 @@ const SAMPLES_MAX = 4_096
 /** A gap between blocks is a stall if it exceeds both this time and this many usual intervals. */
 const STALL = { ms: 2_000, blocks: 3 }
 
+const OUTAGE_WORDS = {
+  silent: 'stopped answering',
+  limited: 'limits requests',
+  behind: 'fell behind',
+}
+
+interface OpenOutage {
+  readonly kind: Outage['kind']
+  readonly event: RunEvent
+}
+
 type Watched = Pick<Network, 'endpoints' | 'quorum' | 'blockMs' | 'lagBlocks' | 'isIdle'>
 
 /**
@@ -26,7 +37,9 @@ export class TimeLine {
   connectionsLost = 0
   readonly #network: Watched
   readonly #say: ((text: string) => void) | undefined
-  readonly #outages = new Map<number, { readonly kind: Outage['kind']; event: RunEvent }>()
+  readonly #outages = new Map<number, OpenOutage>()
+  /** By endpoint, its last outage that has ended. */
+  readonly #ended = new Map<number, OpenOutage>()
   #stride = 1
   #blockMs = 0
 
@@ -37,7 +50,9 @@ export class TimeLine {
   }
 
   onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
-    if (seenMs - this.#blockMs > this.stallMs && !this.#network.isIdle) {
+    const unseenUntilMs = this.unseen.length === 0 ? 0 : (this.unseen.at(-1)?.untilMs ?? seenMs)
+    const isStall = seenMs - Math.max(this.#blockMs, unseenUntilMs) > this.stallMs
+    if (isStall && !this.#network.isIdle) {
       const [gap, last] = [gapEvent(this.#blockMs, seenMs), this.events.findLast(isGap)]
       const joined = last && joinedGaps(last, gap)
       if (last && joined) Object.assign(last, joined)
@@ -80,19 +95,24 @@ export class TimeLine {
       if (outage?.kind === open?.kind) continue
       if (outage === null) {
         this.#outages.delete(index)
+        if (open !== undefined) this.#ended.set(index, open)
         this.#say?.(`${name} ${open?.kind === 'behind' ? 'has caught up' : 'answers again'}.`)
         continue
       }
       const { kind, reason, sinceMs } = outage
-      const text = `${name} ${kind === 'behind' ? 'fell behind' : 'stopped answering'} (${reason})`
+      const text = `${name} ${OUTAGE_WORDS[kind]} (${reason})`
       const atMs = open === undefined ? sinceMs : nowMs
-      this.#outages.set(index, { kind, event: this.#add({ kind: 'note', atMs, text }) })
+      // A node that is catching up may fall behind again, as from a time when it still was.
+      const last = this.#ended.get(index)
+      const goesOn = last?.kind === kind && atMs < (last.event.untilMs ?? 0)
+      const event = goesOn ? last.event : this.#add({ kind: 'note', atMs, text })
+      this.#outages.set(index, { kind, event })
       if (kind === 'silent') this.connectionsLost += 1
       this.#say?.(`Warning: ${text}.`)
     }
     const [given, answered] = [outages.length, this.#answering]
     // An endpoint that hangs is noticed late, and the chain must not be blamed for that time.
-    const fromMs = Math.max(...outages.map((each) => (each?.kind === 'silent' ? each.sinceMs : 0)))
+    const fromMs = Math.max(...outages.map((each) => (isUnread(each) ? each.sinceMs : 0)))
     const last = this.unseen.at(-1)
     if (last?.untilMs === null) last.untilMs = answered >= quorum ? nowMs : null
     else if (answered >= quorum) return
@@ -111,12 +131,16 @@ export class TimeLine {
   }
 
   get #answering(): number {
-    const silent = [...this.#outages.values()].filter(({ kind }) => kind === 'silent')
-    return this.#network.endpoints.length - silent.length
+    return this.#network.endpoints.length - [...this.#outages.values()].filter(isUnread).length
   }
 
   #add(event: RunEvent): RunEvent {
     if (this.events.length < EVENTS_MAX) this.events.push(event)
     return event
   }
+}
+
+/** Whether it hides the chain. An endpoint that is behind still shows what it has. */
+function isUnread<Of extends Pick<Outage, 'kind'>>(outage: Of | null): outage is Of {
+  return outage !== null && outage.kind !== 'behind'
 }

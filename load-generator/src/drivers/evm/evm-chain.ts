@@ -45,6 +45,10 @@ const MISSES_MAX = 3
 /** For each endpoint, the number of consecutive failures of `eth_getBlockReceipts`. */
 const misses = new WeakMap<Endpoint, number>()
 
+/** A node's own limit on gas times fee cap, which protects its users from a mistake. */
+const FEE_LIMIT = /exceeds the configured cap/i
+const FEE_ADVICE = '; lower the fee cap (--fee-cap), or raise the node’s --rpc.txfeecap'
+
 /** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes. */
 const ERRORS: ErrorWords = [
   ['known', /already known|already imported|\bknown transaction/i],
@@ -55,7 +59,8 @@ const ERRORS: ErrorWords = [
   ['full', /^transaction underpriced$/i],
   ['fee', /less than block base fee|underpriced|below minimum|too low for the next block/i],
   ['fee', /(?:gas ?price|tip|fee).{0,40}too low|insufficient fee/i],
-  ['invalid', /insufficient funds|intrinsic gas|floor data gas|gas limit|configured cap/i],
+  ['invalid', /insufficient funds|intrinsic gas|floor data gas|gas limit/i],
+  ['invalid', FEE_LIMIT],
   [
     'invalid',
     /enough funds|insufficient balance|at least \d+ gas|(?:transaction|tx) type|eip-?1559/i,
@@ -116,7 +121,8 @@ export const evmChain: Chain = {
     const calls = transactions.map(({ wire }) => ['eth_sendRawTransaction', [wire]] as const)
     return (await endpoint.send(calls)).map((reply) => {
       if ('kind' in reply) return { kind: 'limited', text: reply.words }
-      if ('error' in reply) return answerOfError(reply.error, ERRORS)
+      if ('error' in reply)
+        return answerOfError(reply.error + (FEE_LIMIT.test(reply.error) ? FEE_ADVICE : ''), ERRORS)
       if (typeof reply.result === 'string') return { kind: 'accepted' }
       throw new RpcError('malformed', 'eth_sendRawTransaction: no hash')
     })

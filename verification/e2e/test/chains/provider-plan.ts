@@ -1,6 +1,6 @@
 import { Random } from '@shardnet/protocol/primitives'
 
-const BATCH_FORMS = ['oneError', 'eachError', 'cut', 'tooLarge', '413', '400'] as const
+const BATCH_FORMS = ['oneError', 'eachError', 'cut', 'tooLarge', '413', '400', 'reset'] as const
 const RATE_FORMS = ['429', '429Date', '429Page', '503', '503Page', 'oneError', 'eachError'] as const
 const NOISE = ['502', 'reset', 'page', 'cutJson', 'null', 'empty', 'stale', 'timedOut'] as const
 const OPTIONAL = ['eth_getBlockReceipts', 'eth_maxPriorityFeePerGas', 'web3_clientVersion']

@@ -94,6 +94,7 @@ export class Provider implements AsyncDisposable {
       const words = `at most ${batch.callsMax} calls for ${who}`
       if (batch.form === 'oneError') return { body: { id: null, ...failure(-32_000, words) } }
       if (batch.form === '413') return { status: 413, body: page('Request Entity Too Large') }
+      if (batch.form === 'reset') return null
       if (batch.form === '400') return { status: 400, body: words }
       count = batch.form === 'eachError' ? 0 : batch.callsMax
       if (batch.form === 'eachError') rest = failure(-32_600, words)

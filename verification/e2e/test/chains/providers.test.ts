@@ -115,6 +115,7 @@ async function check(seed: number, context: TestContext): Promise<void> {
       mustNameLimit(
         run,
         provider.limitedMs.map((atMs) => atMs - sending.fromMs),
+        plan.noise !== null,
       )
       // Only a fee above the load's cap may need the command that the summary advises.
       let money = run.chain?.money
@@ -186,10 +187,12 @@ function mustCount(
 }
 
 /** @param limitedMs the times at which the provider turned calls away, since the run began. */
-function mustNameLimit(run: LoadResult, limitedMs: readonly number[]): void {
+function mustNameLimit(run: LoadResult, limitedMs: readonly number[], isNoisy: boolean): void {
   const seconds = limitedMs
     .filter((ms) => ms > 0 && ms < run.window.toMs)
     .map((ms) => Math.floor(ms / 1_000))
+  const blamed = /stopped answering|stalled|made no block/
+  if (!isNoisy) assert.doesNotMatch(JSON.stringify([run.events, run.verdict.reasons]), blamed)
   const isNamed = run.bottleneck.kind === 'requestLimit'
   if (limitedMs.length === 0) assert.ok(!isNamed, run.bottleneck.text)
   if (new Set(seconds).size < 2) return
