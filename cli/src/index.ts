@@ -3,6 +3,7 @@
 export { describeError } from './process/error-report.ts'
 export { exitCode } from './process/exit-code.ts'
 export { InputError } from './process/input-error.ts'
+export { readRun } from './arguments/flags.ts'
 export { textStream, writeJson } from './arguments/output.ts'
 export { localPlace, PROJECT_ROOT, resolveTyped } from './process/place.ts'
 export { factsOf } from './backends/facts.ts'

@@ -19,12 +19,12 @@ import {
   quantityAmount,
   regionOf,
   regionsOf,
+  resultRegionsOf,
   type RunDocuments,
   setFlagOf,
   timeoutsOf,
 } from '@shardnet/operator/api'
 import { problemsOfSelector, windowOf } from '@shardnet/operator/plan'
-import { must } from '@shardnet/protocol/primitives'
 import { Draws } from './draws.ts'
 import { MODELLED_FAULTS } from './faults.ts'
 import { type LargeScalePlan, planLargeScale, type Sites, whyNoSample } from './plan.ts'
@@ -259,22 +259,14 @@ function sitesOf({ testnet: { spec }, loadTest }: RunDocuments): Sites | undefin
   }
 }
 
-/** The `regions` field of a simulated result, without measured pings; empty without regions. */
-export function resultRegionsOf({ testnet, loadTest }: RunDocuments): Pick<LoadResult, 'regions'> {
-  const regions = regionsOf(testnet.spec.placement)
+/** The `regions` field of a simulated result; empty without regions. */
+export function simulatedRegionsOf({ testnet: { spec }, loadTest }: RunDocuments) {
+  const [regions, size] = [regionsOf(spec.placement), spec.validatorsPerShard]
   if (regions === undefined) return {}
-  const { names, source } = regions
-  const { ofValidators, ofClients } = must(sitesOf({ testnet, loadTest }), 'it has regions')
-  const members = names.map((name, site) => {
-    return { name, validators: ofValidators.flat().filter((each) => each === site).length }
+  const validators = Array.from({ length: spec.shards * size }, (_, index) => {
+    return { shard: Math.floor(index / size), validator: index % size }
   })
-  const pairs = names.flatMap((a, from) =>
-    names.slice(from).map((b, offset) => {
-      return { a, b, roundTripMs: 2 * oneWayMs(regions, from, from + offset), measuredMs: null }
-    }),
-  )
-  const generator = must(names[ofClients], 'the load is in a region')
-  return { regions: { source, generator, members, pairs } }
+  return { regions: resultRegionsOf(regions, validators, loadTest.spec.region) }
 }
 
 /** An error line for each field below `path` that is not modelled and differs from its default. */

@@ -9,7 +9,7 @@ import {
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import { regionsOf } from '@shardnet/operator/api'
 import { type Fact, factsOf } from './describe.ts'
-import { costOf, planOfDocuments, resultRegionsOf, type SimulatedRun } from './documents.ts'
+import { costOf, planOfDocuments, simulatedRegionsOf, type SimulatedRun } from './documents.ts'
 import { SAMPLE_SHARDS, whyNoSample } from './plan.ts'
 import { type RunOptions, runLargeScale } from './run.ts'
 import { searchLargeScale } from './search.ts'
@@ -49,7 +49,7 @@ export async function simulate(
   const { committedPerSecond, counts } = figures
   const crossShard = counts.committedCrossShard / Math.max(1, counts.committed)
   const cost = costOf(documents.testnet.spec, plan, { committedPerSecond, crossShard })
-  const whole = { ...figures, ...resultRegionsOf(documents), configuration, cost }
+  const whole = { ...figures, ...simulatedRegionsOf(documents), configuration, cost }
   return loadResultOf(whole, events, load.safety)
 }
 

@@ -1643,13 +1643,15 @@ spec:
                           format: int32
                         profile:
                           type: string
-                          description: "What is sent. EVM: transfer (if left out), erc20, call, signed, token, kitties, jackpot, poker, market,
-                            access, map. CometBFT: kvstore (if left out) or signed."
+                          description: "What is sent. EVM: transfer (if left out), erc20, call, signed, none, token, kitties, jackpot, poker,
+                            market, access, map. CometBFT: kvstore (if left out), signed or none, which only watches
+                            blocks."
                           enum:
                             - transfer
                             - erc20
                             - call
                             - signed
+                            - none
                             - token
                             - kitties
                             - jackpot

@@ -3,6 +3,7 @@ import {
   arrivalsOf,
   durationMs,
   ENDPOINTS_MAX,
+  needsFunder,
   problemsOfChain,
   scheduleMs,
 } from '@shardnet/load-generator/schema'
@@ -62,7 +63,7 @@ export function programProblems(program: Program, documents: RunDocuments): read
       { length: Math.min(ENDPOINTS_MAX, Math.max(1, honest)) },
       (_, index) => `127.0.0.1:${index + 1}`,
     ),
-    ...(isSigned ? { file: '' } : program.chain.kind === 'evm' && { funder: '' }),
+    ...(isSigned ? { file: '' } : needsFunder(program.chain) && { funder: '' }),
   }
   for (const { path, expected, got } of problemsOfChain(program.chain, inputs))
     expect(false, `program.chain.${path}`, expected, got)

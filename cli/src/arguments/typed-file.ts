@@ -15,7 +15,7 @@ import {
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { BENCHMARKS_FOLDER, mayWrite, resolveTyped } from '../process/place.ts'
+import { mayWrite, PROJECT_ROOT, resolveTyped } from '../process/place.ts'
 
 const UNREADABLE: ReadonlySet<unknown> = new Set(['ENOENT', 'EISDIR', 'EACCES', 'ENOTDIR'])
 const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_BUFFER_TOO_LARGE', 'ERR_FS_FILE_TOO_LARGE'])
@@ -66,11 +66,11 @@ function readUpTo(file: string, name: string, bytesMax: number, mayBeGzip: boole
   }
 }
 
-/** A manifest of the benchmarks page is the package's own, unless the user has such a file. */
+/** An example or a benchmark's manifest is the package's own, unless the user has such a file. */
 function pathToRead(file: string, name: string): string {
   const typed = resolveTyped(file, name)
-  const [, own] = /^benchmarks\/([\w-]+\.yaml)$/.exec(file) ?? []
-  return own === undefined || existsSync(typed) ? typed : join(BENCHMARKS_FOLDER, own)
+  const isShipped = /^(?:benchmarks|examples)\/[\w-]+\.yaml$/.test(file)
+  return isShipped && !existsSync(typed) ? join(PROJECT_ROOT, file) : typed
 }
 
 function readRaw(path: string): Buffer {

@@ -23,11 +23,10 @@ import {
 } from '@shardnet/load-generator'
 import { searchDefaultsOf, warmUpOf } from '@shardnet/load-generator/schema'
 import { openWebSocketStream } from '@shardnet/node/follow'
-import { type LoadTest, oneWayMs, regionOf } from '@shardnet/operator/api'
+import { type LoadTest, oneWayMs, regionOf, resultRegionsOf } from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { LocalError, pingRegions, type TestnetStatus } from '@shardnet/operator/local'
 import { firstFaultMsOf } from '@shardnet/operator/plan'
-import { must } from '@shardnet/protocol/primitives'
 import { join } from 'node:path'
 import { withChainProblems } from '../arguments/chain-input.ts'
 import {
@@ -246,17 +245,14 @@ async function prepareRegions(status: TestnetStatus | null, loadTest: LoadTest) 
   refuse(regionProblems(loadTest, status?.regions?.names))
   if (status?.regions === undefined) return { options: {}, result: {} }
   const { regions, validators } = status
-  const generator = loadTest.spec.region ?? must(regions.names[0], 'there is a region')
-  const own = regions.names.indexOf(generator)
+  const planned = resultRegionsOf(regions, validators, loadTest.spec.region)
+  const own = regions.names.indexOf(planned.generator)
   const openStream = delayedStreams(openWebSocketStream, (target) =>
     oneWayMs(regions, own, regionOf(regions, target)),
   )
-  const members = regions.names.map((name, index) => {
-    return { name, validators: validators.filter((id) => regionOf(regions, id) === index).length }
-  })
   const pairs = [...(await pingRegions(localPlace(), status, regions))]
   return {
     options: { openStream },
-    result: { regions: { source: regions.source, generator, members, pairs } },
+    result: { regions: { ...planned, pairs } },
   }
 }

@@ -5,9 +5,21 @@
  */
 import type { LoadFigures, LoadResult, TestnetEvent } from '@shardnet/load-generator'
 import { loadResultOf } from '@shardnet/load-generator'
-import { catchUpOf, type CatchUp, newFunder } from '@shardnet/load-generator/chain'
-import { ChainInputError, durationMs } from '@shardnet/load-generator/schema'
-import { portsOf, type Program, regionsOf, type Testnet } from '@shardnet/operator/api'
+import {
+  catchUpOf,
+  type CatchUp,
+  clientsOf,
+  evidenceAt,
+  newFunder,
+} from '@shardnet/load-generator/chain'
+import { ChainInputError, durationMs, needsFunder } from '@shardnet/load-generator/schema'
+import {
+  portsOf,
+  type Program,
+  regionsOf,
+  resultRegionsOf,
+  type Testnet,
+} from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { LOCAL_HOST, LocalError, removeScriptsFolder } from '@shardnet/operator/local'
 import { faultyMax, plannedFaultEvents } from '@shardnet/operator/plan'
@@ -43,6 +55,8 @@ export class ProgramRun {
   readonly #scriptsFolder: string
   readonly #folder: string
   readonly #host
+  /** The port of each validator's RPC, once they run. */
+  #ports: readonly number[] = []
 
   /** @throws {LocalError} if a program of that name is running. */
   constructor({ testnet, manifestFolder }: Launch, home: string) {
@@ -69,11 +83,12 @@ export class ProgramRun {
     const chain = await this.#start(load, context)
     const { faults } = load.loadTest.spec
     let begun: Promise<void> | undefined
-    const figures = await chainFigures({ ...load, chain }, context, (elapsedMs) => {
+    const measured = await chainFigures({ ...load, chain }, context, (elapsedMs) => {
       begun ??= this.#host.call('beginLoad', { faults: faultsFrom(faults, elapsedMs), elapsedMs })
       begun.catch(() => undefined) // It is awaited after the load.
     }).catch(refuseChain)
     await begun
+    const figures = { ...measured, ...this.#regionsOf(load) }
     const events = await this.#endLoad(load, figures)
     if (figures.interrupted) return loadResultOf(figures, events)
     context.steps.phase('Waiting for all validators to have the same new block')
@@ -94,13 +109,30 @@ export class ProgramRun {
     return all.filter((validator) => this.#program.twins?.includes(validator) !== true)
   }
 
+  get #regions() {
+    return regionsOf({ ...this.#testnet.spec.placement, spread: 'Validators' })
+  }
+
+  #regionsOf({ loadTest }: Load) {
+    const regions = this.#regions
+    const seats = [...this.#ports.keys()].map((validator) => ({ shard: 0, validator }))
+    return regions && { regions: resultRegionsOf(regions, seats, loadTest.spec.region) }
+  }
+
+  #endpointsOf(validators: readonly number[]) {
+    return {
+      endpoints: validators.map((validator) => `http://${LOCAL_HOST}:${this.#ports[validator]}`),
+      names: validators.map((validator) => `validator ${validator}`),
+    }
+  }
+
   async #start({ loadTest }: Load, { steps, view, signal }: RunContext) {
     const [program, honest] = [this.#program, this.#honest]
-    const { validatorsPerShard: validators, placement } = this.#testnet.spec
+    const { validatorsPerShard: validators } = this.#testnet.spec
     const [logs, net] = [join(this.#folder, 'logs'), join(this.#folder, 'net')]
     const isSigned = program.chain.profile === 'signed'
-    const funder = program.chain.kind === 'evm' && !isSigned ? await newFunder() : undefined
-    const regions = regionsOf({ ...placement, spread: 'Validators' })
+    const funder = needsFunder(program.chain) ? await newFunder() : undefined
+    const regions = this.#regions
     const isIsolated = namespaceRemedy() === null
     if (!isIsolated) await refuseUsedPorts(program, validators)
     if (validators - honest.length > faultyMax(validators))
@@ -121,10 +153,10 @@ export class ProgramRun {
       ])
     }
     steps.phase('Waiting for a first block at every validator')
-    const ports = await this.#host.call('start')
+    this.#ports = await this.#host.call('start')
     const inputs = {
-      endpoints: honest.map((validator) => `http://${LOCAL_HOST}:${ports[validator]}`),
-      names: honest.map((validator) => `validator ${validator}`),
+      ...this.#endpointsOf(honest),
+      isOneNetwork: true,
       funder: funder?.secret,
       file: isSigned
         ? readTypedTransactions(join(net, 'signed.ndjson'), 'spec.program.setup')
@@ -252,7 +284,14 @@ export class ProgramRun {
     ]
     const { findings } = chain.agreement
     const agreement = { ...chain.agreement, findings: fork === null ? findings : [fork] }
-    const recovery = { height, reached: honest.length - lacking.length, failures }
+    const { spec } = target
+    const all = { spec, inputs: this.#endpointsOf([...this.#ports.keys()]) }
+    const hasEvidence = spec.kind === 'cometbft' && this.#program.twins !== undefined
+    const recovery = {
+      ...{ height, reached: honest.length - lacking.length, failures },
+      clients: await clientsOf(target),
+      duplicateVotes: hasEvidence ? await evidenceAt(all, must(honest[0], 'two are')) : undefined,
+    }
     return { ...figures, chain: { ...chain, agreement, recovery } }
   }
 

@@ -1,5 +1,5 @@
 import { programFile } from '@shardnet/node/config'
-import { accessSync, constants, readFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,9 +8,6 @@ import { flagProblem, InputError } from './input-error.ts'
 
 /** Absolute path of the clone, or of the installed package. */
 export const PROJECT_ROOT = fileURLToPath(new URL('../../../', import.meta.url))
-
-/** The manifests of the benchmarks page. */
-export const BENCHMARKS_FOLDER = join(PROJECT_ROOT, 'benchmarks')
 
 interface Manifest {
   readonly version: string
@@ -42,9 +39,10 @@ export function resolveTyped(path: string, field = 'FILE'): string {
   return resolve((isInstalled ? undefined : process.env['INIT_CWD']) ?? process.cwd(), path)
 }
 
-/** The folder of a typed file; undefined without one. */
+/** The folder of a typed file; undefined without one, and for one that the package ships. */
 export function folderOfTyped(file: string | undefined): string | undefined {
-  return file === undefined ? undefined : dirname(resolveTyped(file))
+  const isTyped = file !== undefined && existsSync(resolveTyped(file))
+  return isTyped ? dirname(resolveTyped(file)) : undefined
 }
 
 /**

@@ -202,7 +202,8 @@ function parseAxes({ file, vary, flags, backend }: SweepRequest): readonly Axis[
   if (count > POINTS_MAX)
     problems.push(flagProblem('--vary', `at most ${POINTS_MAX} points`, String(count)))
   refuse(problems)
-  return axes
+  // Files have no order, so they are the lines of a plot and not its x axis.
+  return axes.toSorted((a, b) => Number(a.name === 'file') - Number(b.name === 'file'))
 }
 
 function problemsOfName(name: string, flags: RunFlags, backend: Backend): readonly string[] {

@@ -153,7 +153,22 @@ export function workloadNotes(points: readonly Point[]): readonly string[] {
   })
   const passes = spreadOf({ results }, runMetric('tracePasses').of)?.max ?? 0
   const repeated = passes > 1 ? [`A run sent the trace up to ${passes.toFixed(1)} times over.`] : []
-  return [...new Set(notes), ...repeated]
+  return [...new Set(notes), ...repeated, ...programNotes(results)]
+}
+
+/** What keeps the runs of programs from being compared like with like. */
+function programNotes(results: readonly LoadResult[]): readonly string[] {
+  if (results.every(({ chain }) => chain?.recovery === undefined)) return []
+  const workloads = new Set(
+    results.map(({ chain, configuration }) => {
+      const system = chain === undefined || chain.testnet ? 'shardnet' : chain.kind
+      return `${configuration.workload.profile} on ${system}`
+    }),
+  )
+  return [
+    ...(workloads.size > 1 ? [`The workloads differ: ${[...workloads].join(', ')}.`] : []),
+    'The latency of a program includes the polling of its blocks.',
+  ]
 }
 
 const NO_NONCES =

@@ -6,6 +6,7 @@ import {
   failuresOf,
   failureText,
   figureMarksOf,
+  isUnloaded,
   layoutText,
   modeSentences,
   pauseText,
@@ -42,9 +43,10 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const isStaged = (result.resharding?.stages.length ?? 1) > 1
   const reconfigured = reconfiguredText(result)
   const sample = sampleText(result.simulated)
+  // A run on several networks has these figures for each of its stages instead.
+  const hasFigures = !isStaged && !isUnloaded(result)
   const rows = [
-    // A run on several networks has these figures for each of its stages instead.
-    ...(isStaged ? [] : figureRows(result)),
+    ...(hasFigures ? figureRows(result) : []),
     ...stageRows(result),
     ['Transactions', transactionsText(result)],
     ...dealRows(counts),
@@ -54,7 +56,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...(result.chain && !result.chain.testnet ? [] : [['Safety', safetyRowText(result)]]),
     ...safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => ['', finding]),
     ...safety.facts.flatMap(({ name, value, about }) => (about ? [['', `${name}: ${value}`]] : [])),
-    ...(isStaged ? [] : doubtRows(result)),
+    ...(hasFigures ? doubtRows(result) : []),
     ...workloadRows(result),
     ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
     ...(result.regions ? [['Regions', regionsText(result.regions)]] : []),

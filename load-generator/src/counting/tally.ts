@@ -81,6 +81,8 @@ export class Tally {
   scheduledInWindow = 0
   /** Transactions never sent because a resharding still paused the testnet when the run ended. */
   unsentInPause = 0
+  /** Set in a run that sends nothing, and expects blocks all the same. */
+  isOnlyWatching = false
   /** The number of sweeps at which a slow testnet kept the generator at its limit in flight. */
   heldBackSweeps = 0
   sent = 0
@@ -199,7 +201,7 @@ export class Tally {
     this.#tips = heights.map((height, shard) => {
       const tip = this.#tips[shard]
       // A shard without load may sleep.
-      const isLoaded = sentByShard[shard] || creditedByShard[shard]
+      const isLoaded = sentByShard[shard] || creditedByShard[shard] || this.isOnlyWatching
       if (tip === undefined || !isLoaded) return { height, sinceMs: nowMs }
       gapMs = Math.max(gapMs, nowMs - tip.sinceMs)
       return tip.height === height ? tip : { height, sinceMs: nowMs }

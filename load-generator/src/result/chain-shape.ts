@@ -160,6 +160,13 @@ export const ChainResult = z
         height: count.describe('The block that all had to reach after the load.'),
         reached: count.describe('Number of endpoints that did.'),
         failures: z.array(z.string()).describe('Validators that exited, or did not reach it.'),
+        clients: z.array(z.string()).describe('What each endpoint then reported as its client.'),
+        duplicateVotes: z
+          .record(z.string(), count)
+          .optional()
+          .describe(
+            'On CometBFT with twins: the evidence in blocks, by the validator that it accuses.',
+          ),
       })
       .optional()
       .describe('Set for a run of spec.program that was not interrupted.'),
@@ -172,3 +179,8 @@ export const ChainResult = z
     'Results that are specific to an EVM or CometBFT chain. The rest of the result treats the chain as one shard, and its endpoints as validators.',
   )
 export type ChainResult = z.infer<typeof ChainResult>
+
+/** Whether a run sent nothing on purpose, and only watched the blocks. */
+export function isUnloaded({ chain }: { readonly chain?: ChainResult | undefined }): boolean {
+  return chain?.profile === 'none'
+}

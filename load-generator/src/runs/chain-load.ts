@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
 import { randomBytes } from 'node:crypto'
+import { catchUp } from '../drivers/chain/catch-up.ts'
 import { interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { kvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
@@ -44,10 +45,12 @@ export async function runChainPart(
 ): Promise<LoadFigures | null> {
   const { spec, inputs, arrivals, criteria, seed } = options
   mustBeValid(options, true)
+  if (spec.profile === 'none' && options.search !== null)
+    throw ChainInputError.of('profile', 'one that sends something in a search', 'none')
   const chain = await chainOf(spec)
   const signed = inputs.file === undefined ? null : parseSigned(inputs.file, chain)
   const secret = inputs.funder === undefined ? null : (await loadEvm()).parseSecret(inputs.funder)
-  return withNetwork(options, chain, async (network) => {
+  const run = async (network: Network) => {
     if (options.search === null) mustSpanBlocks(arrivals, criteria, network)
     if (secret !== null) return runFunded(options, network, secret, team)
     const search = options.search && searchFor(options.search, network)
@@ -60,7 +63,19 @@ export async function runChainPart(
     const source = signed === null ? kvstoreSource(KVSTORE_BYTES) : fileSource(signed)
     await team.rendezvous.present()
     return runSession(options, { network, source, senders: null }, search, team)
-  })
+  }
+  return withNetwork(options, chain, async (network) => withOlderFork(await run(network), network))
+}
+
+/** A run compares only new blocks, and so misses a node that has stayed on an older fork. */
+async function withOlderFork(result: LoadFigures | null, network: Network) {
+  const { isFinal, endpoints } = network
+  if (!result?.chain || result.interrupted || !isFinal || endpoints.length === 1) return result
+  const once = { isFinal, heightFor: (highest: number) => highest, mayWait: async () => false }
+  const { fork } = await catchUp(network, once)
+  if (fork === null) return result
+  const agreement = { ...result.chain.agreement, findings: [fork] }
+  return { ...result, chain: { ...result.chain, agreement } }
 }
 
 /**

@@ -1,7 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { type CatchUp, catchUp, type CatchUpOptions } from '../drivers/chain/catch-up.ts'
 import type { Chain } from '../drivers/chain/chain.ts'
-import { Endpoint } from '../drivers/chain/endpoint.ts'
+import { Endpoint, RpcError, rpcErrorOf } from '../drivers/chain/endpoint.ts'
 import {
   type Access,
   type BlockTiming,
@@ -12,7 +12,11 @@ import {
   networkOf,
   timeBlocks,
 } from '../drivers/chain/network.ts'
-import { cometbftChain, discardsResults } from '../drivers/cometbft/cometbft-chain.ts'
+import {
+  cometbftChain,
+  discardsResults,
+  duplicateVotesOf,
+} from '../drivers/cometbft/cometbft-chain.ts'
 import { timeText } from '../result/number-text.ts'
 import {
   ChainInputError,
@@ -49,7 +53,7 @@ export async function withNetwork<Result>(
   try {
     const hasFunder = inputs.funder !== undefined
     const network = await interruptibly(access, signal, async () => {
-      const identities = await identify(access, spec, say)
+      const identities = await identify(access, spec, say, inputs.isOneNetwork)
       if (chain === cometbftChain) await mustKeepResults(endpoints)
       if (spec.kind === 'evm')
         await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
@@ -68,11 +72,7 @@ export async function withNetwork<Result>(
   }
 }
 
-function accessTo(
-  { spec, inputs }: Pick<ChainTarget, 'spec' | 'inputs'>,
-  chain: Chain,
-  say: ChainTarget['say'],
-): Access {
+function accessTo({ spec, inputs }: Nodes, chain: Chain, say: ChainTarget['say']): Access {
   const headers = Object.fromEntries(
     (inputs.headers ?? []).map((text) => must(headerOf(text), 'headers were checked')),
   )
@@ -84,17 +84,42 @@ function accessTo(
   return { chain, endpoints, tag, confirmations }
 }
 
-/** Waits until all endpoints of a chain have the same block; they need not answer at first. */
-export async function catchUpOf(
-  target: Pick<ChainTarget, 'spec' | 'inputs'>,
-  options: Omit<CatchUpOptions, 'isFinal'>,
-): Promise<CatchUp> {
-  const access = accessTo(target, await chainOf(target.spec), () => undefined)
+type Nodes = Pick<ChainTarget, 'spec' | 'inputs'>
+
+async function withAccess<Result>(nodes: Nodes, work: (access: Access) => Promise<Result>) {
+  const access = accessTo(nodes, await chainOf(nodes.spec), () => undefined)
   try {
-    return await catchUp(access, { ...options, isFinal: hasFinality(access, target.spec) })
+    return await work(access)
   } finally {
     for (const endpoint of access.endpoints) endpoint.close()
   }
+}
+
+/** Waits until all endpoints of a chain have the same block; they need not answer at first. */
+export function catchUpOf(
+  nodes: Nodes,
+  options: Omit<CatchUpOptions, 'isFinal'>,
+): Promise<CatchUp> {
+  return withAccess(nodes, (access) =>
+    catchUp(access, { ...options, isFinal: hasFinality(access, nodes.spec) }),
+  )
+}
+
+/** The name and version that each endpoint reports, or `unknown`. */
+export function clientsOf(nodes: Nodes): Promise<string[]> {
+  return withAccess(nodes, async ({ chain, endpoints }) => {
+    const found = await Promise.all(endpoints.map((each) => chain.identify(each).catch(rpcErrorOf)))
+    return found.map((each) => (each instanceof RpcError ? 'unknown' : each.client))
+  })
+}
+
+/** The duplicate votes in the blocks of one endpoint of CometBFT; undefined if it does not tell. */
+export function evidenceAt(nodes: Nodes, reader: number) {
+  return withAccess(nodes, ({ endpoints }) =>
+    duplicateVotesOf(must(endpoints[reader], 'it is an endpoint'), endpoints).catch(
+      (error: unknown) => void rpcErrorOf(error),
+    ),
+  )
 }
 
 /** Describes a chain's block interval, or that it makes blocks on demand, in one sentence. */

@@ -8,6 +8,7 @@ export {
   ENDPOINTS_MAX,
   accessOf,
   endpointUrlOf,
+  needsFunder,
   problemsOfChain,
 } from '../workload/profiles/chain-spec.ts'
 export { chainRows, hasRefundFailed, moneyText } from '../verdict/chain-text.ts'
@@ -59,3 +60,4 @@ export {
   WorkloadSpec,
   workloadOf,
 } from '../workload/workload.ts'
+export { isUnloaded } from '../result/chain-shape.ts'

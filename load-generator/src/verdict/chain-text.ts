@@ -149,9 +149,29 @@ export function chainRows({
       recovery === undefined || chain.agreement.findings.length > 0
         ? null
         : `${recovery.reached} of ${endpoints.length} validators have the same block ${recovery.height} after the load`,
+    Versions: recovery === undefined ? null : changedClientsText(endpoints, recovery.clients),
+    Evidence: recovery?.duplicateVotes === undefined ? null : evidenceText(recovery.duplicateVotes),
     Money: money && moneyText(money),
   }
   return Object.entries(rows).flatMap(([name, text]) => (text === null ? [] : [[name, text]]))
+}
+
+/** Null if all nodes still are what they were. */
+function changedClientsText(before: ChainResult['endpoints'], after: readonly string[]) {
+  const changed = before.flatMap(({ name, client }, index) =>
+    after[index] === client || after[index] === 'unknown' ? [] : { name, now: after[index] },
+  )
+  const texts = [...Map.groupBy(changed, ({ now }) => now)].map(
+    ([now, all]) => `${now} at ${all.map(({ name }) => name).join(', ')}`,
+  )
+  return texts.length === 0 ? null : `after the load ${texts.join('; ')}`
+}
+
+function evidenceText(duplicateVotes: Readonly<Record<string, number>>): string {
+  const texts = Object.entries(duplicateVotes).map(([name, votes]) => `${votes} of ${name}`)
+  return texts.length === 0
+    ? 'none in the blocks, so no equivocation was observed'
+    : `duplicate votes in the blocks: ${texts.join(', ')}`
 }
 
 function testnetRows({ chainId, pollMs, gas }: ChainResult, chains: readonly number[]) {

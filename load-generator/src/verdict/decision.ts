@@ -132,7 +132,7 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
 const NO_RECOVERY = 'Figures of recovery need a second of load before it, and three after'
 
 /** What happened to the testnet while the load ran. A fault stands for the outages it caused. */
-function eventsOf({ events }: Evidence): readonly string[] {
+function eventsOf({ events, isUnloaded }: Evidence): readonly string[] {
   const hasFault = events.some(({ kind }) => kind === 'fault')
   const texts = events
     .filter(({ deviation, fault }) => !deviation && !(hasFault && fault !== undefined))
@@ -142,6 +142,7 @@ function eventsOf({ events }: Evidence): readonly string[] {
       const event = `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`
       if (effect === undefined) return kind === 'fault' ? `${event}. ${NO_RECOVERY}` : event
       const [lowest, gap, caughtUp] = effectTexts(effect)
+      if (isUnloaded) return `${event}. Longest gap between blocks: ${gap}`
       return `${event}. Lowest rate: ${lowest}; longest gap between blocks: ${gap}; caught up: ${caughtUp}`
     })
   return firstOf(texts, 'events in the report')
@@ -230,7 +231,9 @@ function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): r
 }
 
 /** Why there are no figures; nothing when something was measured. */
-function gapOf({ sent, committedPerSecond, p99, pauses }: Evidence): readonly string[] {
+function gapOf(evidence: Evidence): readonly string[] {
+  const { sent, committedPerSecond, p99, pauses } = evidence
+  if (evidence.isUnloaded) return []
   if (sent === 0) return ['Nothing was measured: the load sent no transaction']
   if (committedPerSecond > 0) return []
   // After a resharding, the latency may be that of another stage than the one without a rate.

@@ -1,3 +1,4 @@
+import { isUnloaded } from '../result/chain-shape.ts'
 import type { Criteria } from '../analysis/criteria.ts'
 import { type Failure, failuresOf } from './failures.ts'
 import { percentilesOf, slowestOf } from '../result/latency-shape.ts'
@@ -21,6 +22,8 @@ export interface Evidence {
   /** The 99th percentile of the slowest kind of transaction; null if none committed. */
   readonly p99: ReturnType<typeof slowestOf>
   readonly sent: number
+  /** Whether it sent nothing on purpose. */
+  readonly isUnloaded?: boolean
   readonly failures: readonly Failure[]
   readonly lost: number
   /** Single refusals by their code, whatever became of the transaction. */
@@ -73,6 +76,7 @@ export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
     committedShare: offeredPerSecond > 0 ? committedPerSecond / offeredPerSecond : 1,
     p99: slowestOf(percentilesOf(result.latency.byKind), 'p99Ms'),
     sent: counts.sent,
+    isUnloaded: isUnloaded(result),
     failures: failuresOf(result),
     lost: counts.lost,
     refusals: result.admission.refusalsByCode,

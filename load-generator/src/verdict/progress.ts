@@ -1,6 +1,7 @@
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { timeText } from '../result/number-text.ts'
 import { RECOVERY_MS } from './failures.ts'
+import { isUnloaded } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { termsOf } from '../result/terms.ts'
@@ -61,12 +62,15 @@ export function progressOf(result: LoadFigures): readonly ShardProgress[] {
       const name = `${terms.shard(shard.shard)}${stage}`
       const rows = rowsOf(result, part, shard)
       const hasBlocks = hasDrained === true || shard.heightLast > shard.heightFirst
-      const usualGap = usualGapOf(rows, Math.min(blocksMax, shard.sent))
+      const usualGap = usualGapOf(
+        rows,
+        isUnloaded(result) ? blocksMax : Math.min(blocksMax, shard.sent),
+      )
       const told = hasBlocks
         ? standstillOf(name, rows, {
             intervalMs: result.series.intervalMs,
             usualGap,
-            isLoaded: shard.sent > 0,
+            isLoaded: shard.sent > 0 || isUnloaded(result),
           })
         : withoutBlock(name, shard, result)
       return [...told, ...unobservedProgressOf(rows)]
@@ -171,7 +175,7 @@ function rowsOf(result: LoadFigures, part: Part, { shard, heightFirst }: Part['s
       hasBlock: (heights[i]?.[shard] ?? 0) !== (heights[i - 1]?.[shard] ?? heightFirst),
       isUnseen: unseen.some(({ fromMs, untilMs }) => touches(fromMs, untilMs ?? Infinity)),
       isPaused,
-      isAwaited: (inFlight[i] ?? 0) > 0 && !isPaused,
+      isAwaited: ((inFlight[i] ?? 0) > 0 || isUnloaded(result)) && !isPaused,
       isExplained: hit > faultyMaxOf(part.validatorsPerShard),
     }
     return [row]

@@ -19,6 +19,7 @@ export { quantityAmount, quantityBytes } from './schema/quantity.ts'
 export {
   oneWayMs,
   regionOf,
+  resultRegionsOf,
   type Regions,
   regionsForClusters,
   regionsOf,

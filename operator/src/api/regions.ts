@@ -72,6 +72,23 @@ export function oneWayMs({ roundTripsMs }: Regions, from: number, to: number): n
 }
 
 /**
+ * The `regions` of a run's result, without measured round trips.
+ * @param generator the region of the load; the first by default.
+ */
+export function resultRegionsOf(regions: Regions, validators: readonly Seat[], generator?: string) {
+  const { names, source } = regions
+  const members = names.map((name, index) => {
+    return { name, validators: validators.filter((id) => regionOf(regions, id) === index).length }
+  })
+  const pairs = names.flatMap((a, from) =>
+    names.slice(from).map((b, offset) => {
+      return { a, b, roundTripMs: 2 * oneWayMs(regions, from, from + offset), measuredMs: null }
+    }),
+  )
+  return { source, generator: generator ?? must(names[0], 'there is a region'), members, pairs }
+}
+
+/**
  * A Testnet's `networkDelayMs` (Δ) and `viewTimeoutMs`. Unless they are set, Δ is the longest round
  * trip and the view timeout is the idle interval + 10 Δ, but neither is below the default of a
  * genesis.

@@ -77,6 +77,8 @@ class Agent {
   readonly call: Caller<AgentMethods>
   readonly end: () => Promise<unknown>
   readonly onAccepted = new Map<number, (socket: Socket) => void>()
+  /** The process group of its script, as its own namespace numbers it; null without a script. */
+  group: number | null = null
 
   constructor(name: string, isIsolated: boolean) {
     const file = programFile('operator/src/program/agent.ts')
@@ -84,15 +86,14 @@ class Agent {
       ? isolated([process.execPath, file])
       : [process.execPath, [file]]
     const child = spawn(command, words, { stdio: ['pipe', 'inherit', 'inherit', 'ipc'] })
-    let group: number | null = null
     child.on('message', (notice: Notice, socket: Socket | undefined) => {
-      if (notice.group !== undefined) group = notice.group
+      if (notice.group !== undefined) this.group = notice.group
       if (notice.accepted !== undefined && socket) this.onAccepted.get(notice.accepted)?.(socket)
     })
     const ended = once(child, 'exit').finally(() => {
       try {
         // An agent that was killed leaves its script, unless a namespace ends with it.
-        if (!isIsolated && group !== null) process.kill(-group, 'SIGKILL')
+        if (!isIsolated && this.group !== null) process.kill(-this.group, 'SIGKILL')
       } catch {
         // The agent has ended it.
       }
@@ -314,12 +315,12 @@ const methods = {
     return { faults, idlePartitions, upgrades: upgraded, busyShare }
   },
 
-  /** The exits so far, and for each validator those from which it has got bytes. */
+  /** The exits so far, and each validator's process group and those from which it has got bytes. */
   state() {
     const heard = instances.map((to) =>
       instances.flatMap((from) => ((from.links.get(to)?.carried ?? 0) > 0 ? from.name : [])),
     )
-    return { exits, heard }
+    return { exits, heard, groups: instances.map(({ agent }) => agent.group) }
   },
 }
 

@@ -71,3 +71,14 @@ test('a limit on bandwidth is never exceeded, and leaves no queue when it ends',
   there.change(OPEN)
   assert.equal((await received).length, 2 * HELD_BYTES_MAX)
 })
+
+test('the quickest of three transfers has the bandwidth of its limit within 10 %', async (context) => {
+  const rates: number[] = []
+  while (rates.length < 3 && !rates.some((rate) => rate > 900_000)) {
+    const { first, second } = await relayed(context, { bytesPerSecond: 1_000_000 })
+    const startMs = performance.now()
+    first.end(Buffer.alloc(500_000))
+    rates.push((1_000 * (await buffer(second)).length) / (performance.now() - startMs))
+  }
+  assert.ok(Math.abs(Math.max(...rates) - 1_000_000) < 100_000, rates.join())
+})

@@ -88,6 +88,7 @@ export class ChainDriver implements Driver {
     const { network } = options
     this.#options = options
     this.#context = context
+    context.tally.isOnlyWatching = options.setting.profile === 'none'
     const patience = network.lagBlocks + (network.chain.keepsAccepted ? KEEPING_ROUNDS : 0)
     this.#outbox = new Outbox(network.endpoints.length, patience)
     this.#submitter = new Submitter(network, context, this.#outbox, (each) => this.#refuse(each))
@@ -122,6 +123,11 @@ export class ChainDriver implements Driver {
     const due = application?.due ?? arrivals
     const { tally, clock, inFlightMax, demand } = this.#context
     const [startMs, sentBefore] = [clock.nowMs(), tally.sent]
+    if (tally.isOnlyWatching) {
+      // The arrivals only say how long the blocks are watched.
+      while (arrivals.take(startMs) !== NOTHING_DUE) continue
+      return true
+    }
     if (demand.mode === 'open' && startMs < this.#gathersUntilMs) return true
     // A closed loop that is not filled at once would measure the generator, and not say so.
     const untilMs = demand.mode === 'open' ? startMs + SIGN_MS_MAX : Infinity

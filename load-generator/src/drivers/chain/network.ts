@@ -175,6 +175,7 @@ export async function identify(
   { chain, endpoints }: Access,
   spec: ChainSpec,
   say: (text: string) => void,
+  isOneNetwork = false,
 ): Promise<Identity[]> {
   const found = await Promise.all(
     endpoints.map(async (endpoint) => {
@@ -193,6 +194,7 @@ export async function identify(
     }),
   )
   for (const field of ['chainId', 'genesis'] as const) {
+    if (field === 'genesis' && isOneNetwork) continue
     const known = found.filter((each) => each[field] !== null)
     if (new Set(known.map((each) => each[field])).size <= 1) continue
     const got = known.map((each) => `${field} ${each[field]} at ${each.name}`).join(', ')

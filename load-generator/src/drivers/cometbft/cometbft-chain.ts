@@ -44,6 +44,11 @@ const Block = z.object({
   block_id: BlockId,
   block: z.object({ data: z.object({ txs: z.array(z.string()) }) }),
 })
+const Voter = z.object({ validator_info: z.object({ address: Hash }) })
+const Accused = z.object({ vote_a: z.object({ validator_address: Hash }).optional() })
+const Evidence = z.object({
+  block: z.object({ evidence: z.object({ evidence: z.array(z.object({ value: Accused })) }) }),
+})
 const Result = z.object({
   code: z.int().default(0),
   codespace: z.string().default(''),
@@ -76,6 +81,7 @@ export const cometbftChain: Chain = {
       // Not `printable`: gateways have the name of the chain in their paths.
       chainId: node.network,
       genesis: sync.earliest_block_height === 1 ? sync.earliest_block_hash : null,
+      // See findings/cometbft-version-of-other-release.sh.
       client: endpoint.printable(`CometBFT, which calls itself ${node.version}`),
     }
   },
@@ -120,6 +126,29 @@ export async function includedIn(endpoint: Endpoint, header: Header): Promise<re
   if (block_id.hash !== header.hash)
     throw new RpcError('malformed', 'block: the node returned a different hash')
   return block.data.txs.map((tx) => ({ id: idOf(Buffer.from(tx, 'base64')), failure: null }))
+}
+
+/**
+ * Counts the evidence of duplicate votes in all blocks of `reader`, by the endpoint that has the
+ * accused key, or else by that key's address.
+ * @throws {RpcError}
+ */
+export async function duplicateVotesOf(reader: Endpoint, endpoints: readonly Endpoint[]) {
+  const names = new Map<string, string>()
+  for (const each of endpoints) {
+    const status = await each.read(Voter, 'status', {}).catch(rpcErrorOf)
+    if (!(status instanceof RpcError)) names.set(status.validator_info.address, each.name)
+  }
+  const length = await cometbftChain.head(reader, 'latest')
+  const heights = Array.from({ length }, (_, index) => ({ height: String(index + 1) }))
+  const counts: Record<string, number> = {}
+  for (const { block } of await reader.readAll(Evidence, 'block', heights)) {
+    for (const { vote_a: vote } of block.evidence.evidence.map(({ value }) => value)) {
+      const name = vote && (names.get(vote.validator_address) ?? vote.validator_address)
+      if (name !== undefined) counts[name] = (counts[name] ?? 0) + 1
+    }
+  }
+  return counts
 }
 
 /** Whether a node is configured to keep no results of its blocks. */

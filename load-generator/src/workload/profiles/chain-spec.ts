@@ -12,8 +12,8 @@ const applicationNames = Object.keys(applications).filter(isApplicationName)
 
 /** The workload profiles that each kind of chain supports; the first is its default. */
 export const chainProfiles = {
-  evm: ['transfer', 'erc20', 'call', 'signed', ...applicationNames],
-  cometbft: ['kvstore', 'signed'],
+  evm: ['transfer', 'erc20', 'call', 'signed', 'none', ...applicationNames],
+  cometbft: ['kvstore', 'signed', 'none'],
 } as const
 
 function matching(pattern: RegExp, lengthMax: number, form: string) {
@@ -49,7 +49,7 @@ export const ChainSpec = z.strictObject({
     .enum([...chainProfiles.evm, 'kvstore'])
     .optional()
     .describe(
-      `What is sent. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out) or signed.`,
+      `What is sent. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out), signed or none, which only watches blocks.`,
     ),
   contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
     .optional()
@@ -106,6 +106,8 @@ export interface ChainInputs {
   readonly endpoints: readonly string[]
   /** What messages and results call the endpoints; by default their origins. */
   readonly names?: readonly string[]
+  /** They were started from one genesis, so different first blocks are a fork and no mistake. */
+  readonly isOneNetwork?: boolean
   /** HTTP headers for all endpoints, each as `Name: value`. */
   readonly headers?: readonly string[]
   /** The funder's private key, in hexadecimal. */
@@ -116,6 +118,11 @@ export interface ChainInputs {
 
 export function chainProfileOf({ kind, profile }: ChainSpec): NonNullable<ChainSpec['profile']> {
   return profile ?? chainProfiles[kind][0]
+}
+
+/** Whether the load signs with accounts that a funder has to pay. */
+export function needsFunder({ kind, profile }: ChainSpec): boolean {
+  return kind === 'evm' && profile !== 'signed' && profile !== 'none'
 }
 
 /** Splits the text of a target file or Secret into URLs and header lines (`Name: value`). */
@@ -166,7 +173,7 @@ export function problemsOfChain(
   const given = { ...spec, ...inputs }
   const urls = inputs.endpoints.map(endpointUrlOf)
   const isRemote = urls.some((url) => url !== null && !isLoopbackUrl(url))
-  const isFunded = kind === 'evm' && profile !== 'signed'
+  const isFunded = needsFunder(spec)
   const needs = (applies: boolean, path: keyof typeof given, expected: string) =>
     applies && given[path] === undefined ? [{ path, expected, got: 'none' }] : []
   const refuses = (applies: boolean, paths: readonly (keyof typeof given)[], beside: string) =>
