@@ -8,7 +8,7 @@ spec:
   program:
     chain: { kind: cometbft }
     ports: { rpc: 26657, peers: [26656], step: 10 }
-    env: { PROGRAM: cometbft }
+    env: { PROGRAM: cometbft, CMT_PROXY_APP: e2e }
     setup: |
       $PROGRAM testnet --v $VALIDATORS --o "$NET" --node-dir-prefix ''
       for i in $(seq 0 $((VALIDATORS - 1))); do
@@ -17,8 +17,7 @@ spec:
         echo "$($PROGRAM show-node-id --home "$NET/$i")@127.0.0.1:$((26656 + 10 * i))"
       done | paste -sd, - > "$NET/peers"
     start: |
-      exec $PROGRAM node --home "$DIR" --proxy_app e2e \
-        --p2p.persistent_peers "$(cat "$NET/peers")" \
+      exec $PROGRAM node --home "$DIR" --p2p.persistent_peers "$(cat "$NET/peers")" \
         --p2p.laddr tcp://127.0.0.1:$((26656 + 10 * INDEX)) \
         --rpc.laddr tcp://127.0.0.1:$((26657 + 10 * INDEX))
 ---

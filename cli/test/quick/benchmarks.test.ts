@@ -69,6 +69,7 @@ test('the commands of the real benchmarks are accepted, and make the runs that t
     Resharding: ['1x4 50 payments 30%', '1x4 50 payments 30%'],
     Reconfiguration: [50, 1_000].map((rate) => `2x4 ${rate} payments 30% 10s`),
     'Calls and payments': ['2x4 40 token 50%', '2x4 40 payments 50%'],
+    'Recovery beside CometBFT': [4, 4, 7, 7, 10, 10].map((size) => `1x${size} 50 payments 30%`),
   }
   for (const [heading, runs] of Object.entries(expected))
     assert.deepEqual((await runsIn(heading)).map(summaryOf), runs, heading)

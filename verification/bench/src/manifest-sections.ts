@@ -15,6 +15,8 @@ import type { Section } from './sections.ts'
 export interface ManifestSection extends Section {
   /** Lines for `sh`. Each command writes its results below the working folder. */
   readonly script: readonly string[]
+  /** The plot that the script writes, which is kept as `docs/pictures/NAME.svg`. */
+  readonly plot?: string
   /** @param results in the order in which their runs began. */
   readonly table: (results: readonly LoadResult[]) => Summary
 }
@@ -66,6 +68,9 @@ const SIMULATED: Readers = {
   'cores of a validator': ({ simulated }) => simulated?.usage.cores,
   'Mbit/s of a validator': ({ simulated }) => simulated?.usage.uplinkMbit,
 }
+
+const faultOf = ({ events }: LoadResult) => events.find(({ kind }) => kind === 'fault')
+const secondsOf = (ms: number | null | undefined) => ms && ms / 1_000
 
 function pausesOf({ reconfigurations = [] }: LoadResult) {
   const pausesMs = reconfigurations.flatMap((each) => each.pausesMs).filter((ms) => ms !== null)
@@ -179,6 +184,42 @@ export const manifestSections: readonly ManifestSection[] = [
       profile: ({ configuration }) => configuration.workload.profile,
       ...BY_KIND,
     }),
+  },
+  {
+    name: 'recovery',
+    heading: 'Recovery beside CometBFT',
+    text: `One shard and a network of [CometBFT](../how-to/programs.md), which has to be on the
+      \`PATH\`, get 50 transactions a second in three regions. Validators 0 and 1 are cut off from the
+      others for 15 seconds, which stops four validators and is tolerated by seven and ten. A system
+      has caught up when its backlog is at most about twice its level before.`,
+    script: [
+      'shardnet sweep --vary file=examples/cometbft.yaml,examples/shardnet.yaml --vary validators=4,7,10 \\',
+      '  --regions aws-us-east-1,aws-eu-west-1,aws-ap-northeast-1 --out recovery',
+    ],
+    plot: 'recovery/gap.svg',
+    table: rowPerRun({
+      system: ({ chain }) => (chain === undefined ? 'shardnet' : 'CometBFT'),
+      validators: ({ configuration }) => configuration.validatorsPerShard,
+      'p50 ms': ({ latency }) => latency.summary?.p50Ms,
+      ...P99,
+      'longest gap between blocks, s': (result) => secondsOf(faultOf(result)?.effect?.blockGapMs),
+      'caught up, s after the partition’s end': (result) => {
+        const { atMs = 0, untilMs = 0, effect } = faultOf(result) ?? {}
+        const ms = effect?.catchUpMs
+        return secondsOf(ms && Math.max(0, atMs + ms - untilMs))
+      },
+    }),
+    details: [
+      `**Settings.** CometBFT has its defaults, with a second between blocks and 3 s for a proposal,
+      while shardnet derives its timeouts from the regions. [Light load](#light-load) has a tuned
+      CometBFT.`,
+      `**Work.** CometBFT sets a key and checks no signature. shardnet checks and executes a
+      transfer.`,
+      `**Links.** CometBFT's partition withholds bytes, and delivers them at its end. shardnet's drops
+      messages, which have to be sent again.`,
+      `**Clients.** CometBFT is polled, and its senders leave a node that has lacked a block for 5 s.
+      shardnet's validators push their blocks, and its senders have their own rule for leaving one.`,
+    ],
   },
   {
     name: 'large-scale-simulation',

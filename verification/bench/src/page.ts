@@ -29,18 +29,23 @@ const LIMITS = `## Limits
 
 /** docs/reference/benchmarks.md; a section without a recording has no table. */
 export function benchmarksPage(load: (name: string) => Recording | null): string {
-  const partsOf = ({ name, heading, text, details }: Section, script?: string) => {
+  const partsOf = ({ name, heading, text, details }: Section, script?: string, plot?: string) => {
     const recording = load(name)
     return [
       `## ${heading}`,
       oneLine(text),
       ...(script === undefined ? [] : [`\`\`\`sh\n${script}\n\`\`\``]),
       ...(recording === null ? ['No result is recorded.'] : paragraphsOf(recording, script)),
+      ...(recording === null || plot === undefined
+        ? []
+        : [`![${heading}](../pictures/${name}.svg)`]),
       ...(details === undefined ? [] : [details.map((item) => `- ${oneLine(item)}`).join('\n')]),
     ]
   }
   const parts = [
-    ...manifestSections.flatMap((section) => partsOf(section, section.script.join('\n'))),
+    ...manifestSections.flatMap((section) =>
+      partsOf(section, section.script.join('\n'), section.plot),
+    ),
     ...benchSections.flatMap((section) => partsOf(section)),
   ]
   return `${[INTRODUCTION, ...parts, LIMITS].join('\n\n')}\n`

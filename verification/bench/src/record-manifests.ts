@@ -4,7 +4,7 @@ import { LoadResult } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { globSync, readFileSync } from 'node:fs'
+import { copyFileSync, globSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { BenchError } from './bench-error.ts'
@@ -33,7 +33,11 @@ export async function recordManifests(
   const commit = committedHead()
   let isReliable = true
   for (const section of manifestSections.filter(({ name }) => names.includes(name))) {
-    const recording = recordingOfRuns(section, await runScript(section.script, signal), commit)
+    const { script, plot, name } = section
+    const keepPlot = (folder: string) =>
+      plot &&
+      copyFileSync(join(folder, plot), join(PROJECT_ROOT, 'docs', 'pictures', `${name}.svg`))
+    const recording = recordingOfRuns(section, await runScript(script, signal, keepPlot), commit)
     log([tableText([recording.columns, ...recording.rows]), ...recording.notes].join('\n'))
     log(`Recorded ${saveRecording(section.name, recording)}`)
     isReliable &&= recording.notes.length === 0
@@ -49,6 +53,7 @@ export async function recordManifests(
 export async function runScript(
   script: readonly string[],
   signal: AbortSignal,
+  onWritten?: (folder: string) => unknown,
 ): Promise<readonly LoadResult[]> {
   const folder = await mkdtemp(join((await benchHome()).place.home, 'manifests-'))
   const home = join(folder, 'testnets')
@@ -65,6 +70,7 @@ export async function runScript(
     const files = globSync(join(folder, '**', 'result.json'))
     if (shell.exitCode !== 0 || files.length === 0)
       throw new BenchError(`nothing is recorded, because this failed: ${script.join('\n')}`)
+    onWritten?.(folder)
     return files
       .map((file) => LoadResult.parse(JSON.parse(readFileSync(file, 'utf8'))))
       .sort((a, b) => a.startedAt.localeCompare(b.startedAt))

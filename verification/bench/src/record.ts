@@ -16,7 +16,7 @@ import { titleOf } from './tables.ts'
  * @throws {InputError} when tracked files differ from it, other than pages and recorded results.
  */
 export function committedHead(): string {
-  const ignored = [':!*.md', ':!verification/bench/results']
+  const ignored = [':!*.md', ':!docs/pictures', ':!verification/bench/results']
   const [changed = ''] = git('diff', '--name-only', 'HEAD', '--', '.', ...ignored).split('\n')
   if (changed === '') return git('rev-parse', '--short=7', 'HEAD')
   throw new InputError([`--record: expected committed sources, got a change of ${changed}`])

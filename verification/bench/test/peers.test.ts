@@ -11,12 +11,7 @@ import {
   parseTransactions,
 } from '../src/peers/cometbft-answers.ts'
 import { kvNumberOf, kvTransactionOf } from '../src/peers/cometbft-open-load.ts'
-import {
-  defaultTuning,
-  fastTuning,
-  localSettingsOf,
-  withSettings,
-} from '../src/peers/cometbft-settings.ts'
+import { defaultTuning, fastTuning } from '../src/peers/cometbft-settings.ts'
 import { inOrderOf, OUR_SYSTEM, rowsOfRound } from '../src/peers/round.ts'
 import { rowsText } from '../src/result-text.ts'
 
@@ -55,26 +50,6 @@ test('transactions for CometBFT are as long as ours, differ, and set one key eac
     assert.equal(text.length, TRANSFER_BYTES)
     assert.match(text, /^\d{1,4}=[^=:]+$/)
   }
-})
-
-test('a setting changes its own section alone, and one that the file lacks is an error', () => {
-  const toml =
-    'log_level = "info"\n[rpc]\nladdr = "a"\n[p2p]\n# laddr = "b"\nladdr = "c"\npex = true'
-  assert.equal(
-    withSettings(toml, { log_level: 'error', 'p2p.laddr': 'd', 'p2p.pex': false }),
-    'log_level = "error"\n[rpc]\nladdr = "a"\n[p2p]\n# laddr = "b"\nladdr = "d"\npex = false',
-  )
-  assert.throws(() => withSettings(toml, { 'rpc.pex': false }), /has no setting rpc\.pex/)
-})
-
-test('a node of CometBFT listens where it is put and dials only the others', () => {
-  const own = { id: 'a', peerAddress: '127.0.0.1:1', rpcAddress: '127.0.0.1:2' }
-  const other = { id: 'b', peerAddress: '127.0.0.1:3', rpcAddress: '127.0.0.1:4' }
-  const settings = localSettingsOf(own, [own, other])
-  assert.equal(settings['p2p.laddr'], 'tcp://127.0.0.1:1')
-  assert.equal(settings['rpc.laddr'], 'tcp://127.0.0.1:2')
-  assert.equal(settings['p2p.persistent_peers'], 'b@127.0.0.1:3')
-  assert.equal(settings['p2p.pex'], false)
 })
 
 test('the table of a round has a ratio for each tuning', () => {

@@ -1,27 +1,26 @@
-import { findFreePorts, LOCAL_HOST } from '@shardnet/operator/local'
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { once, setMaxListeners } from 'node:events'
-import { rmSync } from 'node:fs'
-import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { PROJECT_ROOT, readRun } from '@shardnet/cli'
+import { until } from '@shardnet/node/until'
+import { portsOf } from '@shardnet/operator/api'
+import { LOCAL_HOST } from '@shardnet/operator/local'
+import { isFree } from '@shardnet/operator/ports'
+import { type ProgramHost, startProgramHost } from '@shardnet/operator/program'
+import { must } from '@shardnet/protocol/primitives'
+import { setMaxListeners } from 'node:events'
+import { readFileSync, rmSync } from 'node:fs'
+import { mkdtemp, readFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { promisify } from 'node:util'
-import { must } from '@shardnet/protocol/primitives'
-import { until } from '@shardnet/node/until'
+import { setTimeout as delay } from 'node:timers/promises'
 import { BenchError } from '../bench-error.ts'
 import { benchHome } from '../bench-testnet.ts'
 import { parseStatus } from './cometbft-answers.ts'
-import {
-  localSettingsOf,
-  type NodeAddress,
-  type Settings,
-  withSettings,
-} from './cometbft-settings.ts'
+import { COMMON_SETTINGS, type Settings } from './cometbft-settings.ts'
 import { PINS_FOLDER, toolFolder } from './tools.ts'
 
 const START_MS_MAX = 60_000
 const POLL_EVERY_MS = 100
+const EXITS_EVERY_MS = 500
 const LOG_CHARACTERS_KEPT = 2_000
 
 /** What to start. */
@@ -58,51 +57,50 @@ async function pinnedVersion(): Promise<string> {
 }
 
 /**
- * Starts a local CometBFT network, runs `work` on it, and then kills its nodes and deletes their
- * files, also when this process exits meanwhile.
+ * Starts `examples/cometbft.yaml` with direct links, so that no relay is in a figure, runs `work` on
+ * it, and then kills its nodes and deletes their files.
  * @throws {BenchError} when it makes no block within a minute, or a node exits.
  */
 export async function withCometbft<Result>(
   plan: CometbftPlan,
   work: (network: CometbftNetwork, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  const { program, signal } = plan
   const folder = await mkdtemp(join((await benchHome()).place.home, 'bench-cometbft-'))
-  const nodes: RunningNode[] = []
-  const over = new AbortController()
-  const remove = (): void => {
-    for (const { child } of nodes) child.kill('SIGKILL')
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
-  }
-  process.once('exit', remove)
-  try {
+  const [host, over, killed] = [startProgramHost(), new AbortController(), new Set<number>()]
+  const signal = AbortSignal.any([plan.signal, over.signal])
+  setMaxListeners(0, signal) // Each node is waited for.
+  const measure = async (): Promise<Result> => {
     const version = await pinnedVersion()
-    const prepared = await prepare(plan, folder)
+    await setUp(host, plan, folder)
+    const rpcAddresses = (await host.call('start')).map((port) => `${LOCAL_HOST}:${port}`)
     const startMs = performance.now()
-    nodes.push(...prepared.map(({ home }) => startNode(program, home)))
-    const rpcAddresses = prepared.map(({ rpcAddress }) => rpcAddress)
-    const pids = nodes.flatMap(({ child }) => child.pid ?? [])
-    const kill = (index: number) => void nodes[index]?.child.kill('SIGKILL')
-    const either = AbortSignal.any([signal, over.signal])
-    setMaxListeners(0, either) // Each node is waited for.
-    const measured = Promise.all(rpcAddresses.map((each) => firstBlockAt(each, either))).then(
-      (starts) => {
-        const blockMs = Math.min(...starts.map((each) => each.blockMs))
-        const upMs = Math.max(blockMs, ...starts.map((each) => each.answeredMs))
-        const firstBlockSeconds = (upMs - startMs) / 1_000
-        return work({ version, firstBlockSeconds, pids, rpcAddresses, kill }, either)
-      },
-    )
-    return await Promise.race([measured, ...nodes.map(failureOf)])
+    const starts = await Promise.all(rpcAddresses.map((each) => firstBlockAt(each, signal)))
+    const blockMs = Math.min(...starts.map((each) => each.blockMs))
+    const upMs = Math.max(blockMs, ...starts.map((each) => each.answeredMs))
+    const pids = (await host.call('state')).groups.flatMap((group) => group ?? [])
+    const kill = (index: number): void => {
+      killed.add(index)
+      process.kill(must(pids[index], 'it is a node'), 'SIGKILL')
+    }
+    const firstBlockSeconds = (upMs - startMs) / 1_000
+    return work({ version, firstBlockSeconds, pids, rpcAddresses, kill }, signal)
+  }
+  const failure = async (): Promise<never> => {
+    for (;;) {
+      await delay(EXITS_EVERY_MS, undefined, { signal })
+      const exit = (await host.call('state')).exits.find(({ validator }) => !killed.has(validator))
+      if (exit !== undefined) throw failureOf('A node', exit.log)
+    }
+  }
+  try {
+    return await Promise.race([measure(), failure()])
   } catch (error) {
-    signal.throwIfAborted()
+    plan.signal.throwIfAborted()
     throw error
   } finally {
     over.abort()
-    for (const { child } of nodes) child.kill('SIGKILL')
-    await Promise.allSettled(nodes.map(({ closed }) => closed))
-    process.off('exit', remove)
-    remove()
+    await host.stop()
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
   }
 }
 
@@ -123,50 +121,34 @@ export function callOf(method: string, params: object = {}): string {
   return JSON.stringify({ jsonrpc: '2.0', id: 1, method, params })
 }
 
-/** Writes keys, genesis and configuration of the nodes below a folder. */
-async function prepare({ program, validators, settings }: CometbftPlan, folder: string) {
-  // Every command also writes a configuration into its home, so that is never the user's.
-  const run = async (home: string, ...words: string[]): Promise<string> =>
-    (await promisify(execFile)(program, [...words, '--home', home], { env: {} })).stdout.trim()
-  await run(folder, 'testnet', '--v', String(validators), '--o', folder)
-  const ports = await findFreePorts(2 * validators, folder, new Set())
-  const nodes: (NodeAddress & { readonly home: string })[] = []
-  for (let index = 0; index < validators; index++) {
-    const home = join(folder, `node${index}`)
-    nodes.push({
-      home,
-      id: await run(home, 'show-node-id'),
-      peerAddress: `${LOCAL_HOST}:${ports[2 * index]}`,
-      rpcAddress: `${LOCAL_HOST}:${ports[2 * index + 1]}`,
-    })
+/** Runs the example's setup. CometBFT takes each setting from a variable named `CMT_…`. */
+async function setUp(host: ProgramHost, plan: CometbftPlan, folder: string): Promise<void> {
+  const { spec } = readRun(join(PROJECT_ROOT, 'examples', 'cometbft.yaml'), {}).testnet
+  const [example, { validators }] = [must(spec.program, 'it is a program'), plan]
+  const settings = Object.entries({ ...COMMON_SETTINGS, ...plan.settings })
+  const env: Record<string, string> = { PROGRAM: plan.program }
+  for (const [key, value] of settings)
+    env[`CMT_${key.replace('.', '_').toUpperCase()}`] = `${value}`
+  for (let validator = 0; validator < validators; validator++) {
+    for (const port of Object.values(portsOf(example, validator)).flat())
+      if (!(await isFree(port)))
+        throw new BenchError(`CometBFT needs port ${port}, which is in use`)
   }
-  for (const node of nodes) {
-    const file = join(node.home, 'config', 'config.toml')
-    const all = { ...localSettingsOf(node, nodes), ...settings }
-    await writeFile(file, withSettings(await readFile(file, 'utf8'), all))
-  }
-  return nodes
+  const end = await host.call('setUp', {
+    ...{ program: { ...example, env }, validators, folder, logs: folder, net: folder },
+    ...{ env: { PATH: process.env['PATH'] ?? '' }, isIsolated: false },
+    ...{ regions: undefined, loadRegion: 0 },
+  })
+  if (end !== 0) throw failureOf('The setup', join(folder, 'setup.log'))
+  // It ignores the variable of a key that its file lacks.
+  const toml = await readFile(join(folder, '0', 'config', 'config.toml'), 'utf8')
+  const [unknown] = settings.find(([key]) => !toml.includes(`\n${key.split('.').at(-1)} = `)) ?? []
+  if (unknown !== undefined) throw new BenchError(`CometBFT has no setting ${unknown}`)
 }
 
-interface RunningNode {
-  readonly child: ChildProcess
-  /** Resolves with the end of its log when it has ended. */
-  readonly closed: Promise<string>
-}
-
-function startNode(program: string, home: string): RunningNode {
-  // Without variables, because those named CMT_… would override the file. Ctrl-C is for us alone.
-  const child = spawn(program, ['node', '--home', home], { env: {}, detached: true })
-  let log = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (chunk) => (log = `${log}${chunk}`.slice(-LOG_CHARACTERS_KEPT)))
-  return { child, closed: once(child, 'close').then(() => log) }
-}
-
-async function failureOf({ child, closed }: RunningNode): Promise<never> {
-  await closed
-  if (child.killed) return new Promise(() => {})
-  throw new BenchError(`A node of CometBFT ended. The end of its log:\n${await closed}`)
+function failureOf(what: string, log: string): BenchError {
+  const end = readFileSync(log, 'utf8').slice(-LOG_CHARACTERS_KEPT)
+  return new BenchError(`${what} of CometBFT ended. The end of its log:\n${end}`)
 }
 
 /** Waits until a node has a block; resolves with when it was seen to answer. */

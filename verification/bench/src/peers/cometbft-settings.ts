@@ -1,5 +1,3 @@
-import { BenchError } from '../bench-error.ts'
-
 /** Values of CometBFT's `config.toml`, by `section.key`. */
 export type Settings = Readonly<Record<string, string | number | boolean>>
 
@@ -54,43 +52,10 @@ export function settingsText(settings: Settings): string {
     .join(' ')
 }
 
-/** `host:port` of one node's two servers, and its identity among peers. */
-export interface NodeAddress {
-  readonly id: string
-  readonly peerAddress: string
-  readonly rpcAddress: string
-}
-
-/** What every tuning needs, so that the nodes share one machine and the load costs them little. */
-export function localSettingsOf(own: NodeAddress, all: readonly NodeAddress[]): Settings {
-  const peers = all.filter(({ id }) => id !== own.id)
-  return {
-    // A few lines for each block: a node whose reader was killed ends on the broken pipe.
-    log_level: 'state:info,*:error',
-    proxy_app: 'kvstore',
-    'rpc.laddr': `tcp://${own.rpcAddress}`,
-    'rpc.max_request_batch_size': 0,
-    'p2p.laddr': `tcp://${own.peerAddress}`,
-    'p2p.persistent_peers': peers.map(({ id, peerAddress }) => `${id}@${peerAddress}`).join(','),
-    'p2p.addr_book_strict': false,
-    'p2p.allow_duplicate_ip': true,
-    'p2p.pex': false,
-  }
-}
-
-/**
- * The text of a `config.toml` with these values in place of its own.
- * @throws {BenchError} when it lacks one of the keys: CometBFT would ignore that key silently.
- */
-export function withSettings(toml: string, settings: Settings): string {
-  const left = new Map(Object.entries(settings))
-  let section = ''
-  const lines = toml.split('\n').map((line) => {
-    section = /^\[(\w+)\]$/.exec(line)?.[1]?.concat('.') ?? section
-    const key = /^(\w+) = /.exec(line)?.[1] ?? ''
-    const value = left.get(section + key)
-    return left.delete(section + key) ? `${key} = ${JSON.stringify(value)}` : line
-  })
-  if (left.size > 0) throw new BenchError(`CometBFT has no setting ${[...left.keys()].join(', ')}`)
-  return lines.join('\n')
+/** What every tuning needs, so that the load and the log cost the nodes little. */
+export const COMMON_SETTINGS: Settings = {
+  log_level: 'state:info,*:error',
+  proxy_app: 'kvstore',
+  'rpc.max_request_batch_size': 0,
+  'p2p.pex': false,
 }

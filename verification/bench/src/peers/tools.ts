@@ -13,10 +13,10 @@ export const PINS_FOLDER = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster')
  * @throws {InputError} without Go; {BenchError} when the build fails.
  */
 export async function toolFolder(
-  name: 'CometBFT' | 'geth' | 'anvil' | 'hardhat',
+  name: 'CometBFT' | 'CometBFT-old' | 'geth' | 'geth-clique' | 'anvil' | 'hardhat',
   signal: AbortSignal,
 ): Promise<string> {
-  if (['CometBFT', 'geth'].includes(name) && spawnSync('go', ['version']).status !== 0)
+  if (!['anvil', 'hardhat'].includes(name) && spawnSync('go', ['version']).status !== 0)
     throw new InputError([
       `${name}: expected Go 1.26 or newer on the PATH, to build it (https://go.dev/dl)`,
     ])
