@@ -29,7 +29,7 @@ export async function compile(set: CompiledTools, folder: string): Promise<void>
   const tags = set.tags.length === 0 ? [] : [`-tags=${set.tags.join(',')}`]
   const versions =
     set.versionOf === null ? [] : versionFlags(await moduleField(set, set.versionOf, 'Version'))
-  const link = `-ldflags=${[...LINK_FLAGS, ...versions].join(' ')}`
+  const link = `-ldflags=${[...LINK_FLAGS, ...(set.linkFlags ?? []), ...versions].join(' ')}`
   await go(set, ['build', ...BUILD_FLAGS, ...tags, link, '-o', `${folder}/`, ...set.packages])
   for (const [link, program] of Object.entries(set.links))
     await symlink(program, join(folder, link))

@@ -30,6 +30,7 @@ export interface CompiledTools {
   /** What `go build` is given; `tool` stands for the module's tool directives. */
   readonly packages: readonly string[]
   readonly tags: readonly string[]
+  readonly linkFlags?: readonly string[]
   /** The module whose version the programs give as their own, where they have to be told. */
   readonly versionOf: string | null
   /** Links by which a program that is several goes under all its names. */
@@ -164,6 +165,22 @@ const cometbftTools: ToolSet = {
   data: {},
 }
 
+/** The release from which a rolling upgrade of the example starts. */
+const oldCometbftTools: ToolSet = {
+  ...cometbftTools,
+  name: 'cometbft-old',
+  module: join(import.meta.dirname, '..', 'cometbft-old'),
+}
+
+/** The last geth that makes blocks without a consensus client, for `examples/geth.yaml`. */
+const cliqueTools: ToolSet = {
+  ...cometbftTools,
+  name: 'geth-clique',
+  module: join(import.meta.dirname, '..', 'geth-clique'),
+  // One of its dependencies uses a part of the runtime that Go has hidden since 1.23.
+  linkFlags: ['-checklinkname=0'],
+}
+
 /** The EVM nodes that `shardnet load --chain evm` is tested against. */
 const gethTools: ToolSet = {
   ...cometbftTools,
@@ -199,7 +216,9 @@ export const toolSets: readonly ToolSet[] = [
   oldNodeTools,
   pulumiTools,
   cometbftTools,
+  oldCometbftTools,
   gethTools,
+  cliqueTools,
   anvilTools,
   hardhatTools,
   ethereumClientTools,

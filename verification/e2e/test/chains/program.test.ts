@@ -1,18 +1,27 @@
-/** The shipped example of `spec.program`, on real validators of CometBFT. */
-import { buildCometbft } from '@shardnet/bench/peers'
+/** The shipped examples of `spec.program`, on real CometBFT and geth, by a user other than root. */
+import { toolFolder } from '@shardnet/bench/peers'
 import { LoadResult } from '@shardnet/load-generator'
 import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
-import { chmodSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { chmodSync, copyFileSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { ROOT, User, WAIT_MS } from './user.ts'
 
-const EXAMPLE = readFileSync(join(ROOT, 'examples', 'cometbft.yaml'), 'utf8')
+/** The programs of each example: the name on the path, the set of tools, and the file there. */
+const PROGRAMS = {
+  cometbft: [
+    ['cometbft', 'CometBFT', 'cometbft'],
+    ['cometbft-old', 'CometBFT-old', 'cometbft'],
+  ],
+  geth: [['geth', 'geth-clique', 'geth']],
+} as const
 
 interface Scenario {
+  readonly example?: keyof typeof PROGRAMS
   readonly flags: string
-  readonly faults?: readonly string[]
+  /** In place of the example's own, unless it is null. */
+  readonly faults?: readonly string[] | null
   /** A text of the example, and what takes its place. */
   readonly edit?: readonly [string, string]
   readonly hasNamespaces?: boolean
@@ -20,25 +29,32 @@ interface Scenario {
 
 async function start(context: TestContext, scenario: Scenario) {
   const { flags, faults = [], edit: [text, edited] = ['', ''], hasNamespaces = true } = scenario
-  const user = new User(context)
-  const folders = [user.folder, dirname(await buildCometbft(context.signal)), process.env['PATH']]
-  user.env['PATH'] = folders.join(':')
+  const { example = 'cometbft' } = scenario
+  const manifest = readFileSync(join(ROOT, 'examples', `${example}.yaml`), 'utf8')
+  const user = new User(context, { isUnprivileged: true })
+  for (const [name, tools, file] of PROGRAMS[example])
+    copyFileSync(join(await toolFolder(tools, context.signal), file), join(user.folder, name))
+  user.env['PATH'] = `${user.folder}:/usr/bin:/bin`
   if (!hasNamespaces) {
     user.write('unshare', '#!/bin/sh\necho Operation not permitted >&2; exit 1\n')
     chmodSync(join(user.folder, 'unshare'), 0o755)
   }
-  assert.ok(EXAMPLE.includes(text))
+  assert.ok(manifest.includes(text))
   user.write(
     'chain.yaml',
-    EXAMPLE.replace(text, () => edited),
+    manifest.replace(text, () => edited),
   )
-  user.write('faults', `[${faults.map((each) => `{ ${each} }`).join(', ')}]`)
-  const command = user.type(`start chain.yaml --out run --set faults=@faults ${flags}`)
+  user.write('faults', `[${faults?.map((each) => `{ ${each} }`).join(', ')}]`)
+  const file = text === '' ? `examples/${example}.yaml` : 'chain.yaml'
+  const command = user.type(
+    `start ${file} --out run ${faults ? '--set faults=@faults' : ''} ${flags}`,
+  )
   const report = async () => {
     const { code, output } = await command.ended
     assert.ok(user.has('run/result.json'), output)
     const json = readFileSync(join(user.folder, 'run', 'result.json'), 'utf8')
     assert.deepEqual(processesOf(user), [])
+    context.diagnostic(output.replaceAll(/^\d+:\d+ of .*\n/gm, ''))
     return { code, output, ...LoadResult.parse(JSON.parse(json)) }
   }
   return { ...command, user, report }
@@ -71,13 +87,43 @@ test('a partition holds for peers that found each other, and the senders leave w
   assert.deepEqual([counts.committed, chain?.recovery?.reached], [counts.sent, 4])
 })
 
+test('two against two make no block for two minutes, and then go on', async (context) => {
+  const { report } = await start(context, {
+    flags: '--rate 5 --duration 170s',
+    faults: ['action: partition, selector: { validators: [0, 1] }, at: 5s, for: 120s'],
+  })
+  const { code, output, events, chain } = await report()
+  assert.deepEqual([code, chain?.recovery?.reached], [0, 4], output)
+  const gapMs = events.find(({ kind }) => kind === 'fault')?.effect?.blockGapMs ?? 0
+  assert.ok(gapMs > 118_000, output)
+})
+
+test('a rolling upgrade from one release to another loses nothing', async (context) => {
+  const steps = [0, 1, 2, 3].map(
+    (index) => `{ validators: [${index}], at: ${3 + 8 * index}s, env: { PROGRAM: cometbft } }`,
+  )
+  const { report } = await start(context, {
+    flags: '--rate 20 --duration 38s --set program.env.PROGRAM=cometbft-old',
+    edit: ['setup: |', `upgrades: [${steps.join(', ')}]\n    setup: |`],
+  })
+  const { code, output, counts, chain } = await report()
+  assert.deepEqual([code, counts.committed], [0, counts.sent], output)
+  const isOld = (client: string) => / 0\.38\./.test(client)
+  assert.deepEqual(
+    chain?.endpoints.map(({ client }) => isOld(client)),
+    [true, true, true, true],
+  )
+  assert.deepEqual(chain.recovery?.clients.map(isOld), [false, false, false, false])
+  assert.match(output, /Versions +after the load CometBFT.* at validator 0, validator 1/)
+})
+
 test('a validator that does not come back from its upgrade fails the run, unlike one that does', async (context) => {
   const upgrades = `upgrades:
       - { validators: [2], at: 2s, env: { UNUSED: '1' } }
       - { validators: [3], at: 12s, env: { PROGRAM: 'false' } }`
   const { report } = await start(context, {
     flags: '--rate 20 --duration 15s',
-    edit: ['env: { PROGRAM: cometbft }', `env: { PROGRAM: cometbft }\n    ${upgrades}`],
+    edit: ['setup: |', `${upgrades}\n    setup: |`],
     faults: ['action: kill, selector: { validators: [1] }, at: 7s, for: 1s'],
     hasNamespaces: false,
   })
@@ -90,11 +136,64 @@ test('a validator that does not come back from its upgrade fails the run, unlike
   assert.deepEqual([chain?.recovery?.reached, chain?.recovery?.failures.length], [3, 1])
 })
 
-test('two twins of four fork the chain, and the run names the block', async (context) => {
+test('one twin of four is tolerated, and the blocks have evidence against it alone', async (context) => {
   const { report } = await start(context, {
-    flags: '--rate 20 --duration 25s --set program.twins=2,3',
-    faults: ['action: partition, selector: { validators: [0, 2, 3] }, at: 1s, for: 22s'],
+    flags: '--rate 20 --duration 30s --set program.twins=3',
   })
+  const { code, output, chain } = await report()
+  const accused = Object.keys(chain?.recovery?.duplicateVotes ?? {})
+  assert.deepEqual([code, accused], [0, ['validator 3']], output)
+})
+
+test('a fork from before the load fails the run', async (context) => {
+  const { report } = await start(context, {
+    flags: '--duration 10s --set program.twins=2,3 --set program.env.CMT_P2P_PEX=false',
+    edit: ['"$(cat "$NET/peers")"', '"$(cut -d, -f3,4 "$NET/peers")"'],
+  })
+  const { code, output } = await report()
+  assert.match(`${code} ${output}`, /^1 .*FAILED: .*block [12] is \w{64} at validator \d and/s)
+})
+
+test('without a load, the blocks alone are judged', async (context) => {
+  const { report } = await start(context, {
+    flags: '--duration 20s --set program.chain.profile=none',
+    faults: ['action: pause, selector: { validators: [0, 1] }, at: 4s, for: 8s'],
+  })
+  const { code, output, counts, events } = await report()
+  assert.deepEqual([code, counts.sent], [0, 0], output)
+  assert.ok((events.find(({ kind }) => kind === 'fault')?.effect?.blockGapMs ?? 0) > 7_000, output)
+})
+
+test('four signers of geth recover from the example’s partition, in two regions', async (context) => {
+  const flags = '--regions aws-us-east-1,aws-eu-west-1'
+  const { report } = await start(context, { example: 'geth', flags, faults: null })
+  const { code, output, counts, events, chain, regions } = await report()
+  assert.deepEqual([code, counts.committed, chain?.recovery?.reached], [0, counts.sent, 4], output)
+  assert.ok(
+    events.some(({ text }) => text.startsWith('validator 3 fell behind')),
+    output,
+  )
+  assert.deepEqual(
+    regions?.members.map(({ validators }) => validators),
+    [2, 2],
+  )
+})
+
+test('two twins of four fork the chain, and the run names the block', async (context) => {
+  // A copy that has met a vote of its twin refuses its own, so the second ones wait for the split.
+  const wait = 'case $DIR in *-twin) until [ -e go ]; do sleep 0.1; done; esac'
+  const { report, user } = await start(context, {
+    flags: '--rate 20 --duration 70s --set program.twins=2,3',
+    faults: ['action: partition, selector: { validators: [0, 2, 3] }, at: 1s, for: 65s'],
+    edit: ['exec $PROGRAM', `${wait}\n      exec $PROGRAM`],
+  })
+  const blocksAt = (index: number) => {
+    const log = `.programs/cometbft/logs/${index}.log`
+    const text = user.has(log) ? readFileSync(join(user.folder, log), 'utf8') : ''
+    return text.split(/committed state/i).length
+  }
+  await until('the split', () => blocksAt(0) > blocksAt(1) + 2, { withinMs: WAIT_MS })
+  user.write('go', '')
   const { code, output } = await report()
   assert.equal(code, 1, output)
   assert.match(output, /FAILED: .*block \d+ is \w{64} at validator \d and \w{64} at validator \d/)
@@ -109,6 +208,10 @@ test('a script that fails or leaves, and a fault without namespaces, are bad inp
       /first block at validator 0 within 5s.*heard from no peer/,
     ],
     [
+      { example: 'geth', flags: '--set program.chain.feeCap=0.001ether --rate 1 --duration 20s' },
+      /exceeds the configured cap.*lower the fee cap/,
+    ],
+    [
       { flags: '--regions aws-us-east-1', hasNamespaces: false },
       /regions: .*needs permission for user namespaces/,
     ],
@@ -121,16 +224,19 @@ test('a script that fails or leaves, and a fault without namespaces, are bad inp
   }
 })
 
-for (const [victim, hasNamespaces] of [
-  ['cli/src/main', true],
-  ['program/host', false],
-  ['program/agent', false],
+for (const [victim, hasNamespaces, example] of [
+  ['cli/src/main', true, 'geth'],
+  ['cli/src/main', false, 'cometbft'],
+  ['program/host', true, 'cometbft'],
+  ['program/host', false, 'cometbft'],
+  ['program/agent', true, 'cometbft'],
+  ['program/agent', false, 'cometbft'],
 ] as const)
-  test(`SIGKILL of ${victim} during a pause leaves no process`, async (context) => {
+  test(`SIGKILL of ${victim} ${hasNamespaces ? 'with' : 'without'} namespaces during a pause leaves no process`, async (context) => {
     const { user, ended } = await start(context, {
-      flags: '--rate 5 --duration 6s',
+      flags: `--rate 5 --duration ${example === 'geth' ? 20 : 6}s`,
       faults: ['action: pause, selector: { validators: [0] }, for: 5s'],
-      hasNamespaces,
+      ...{ hasNamespaces, example },
     })
     const isPaused = () => processesOf(user).some((each) => each.isPaused)
     await until('the pause', isPaused, { withinMs: WAIT_MS })

@@ -1,15 +1,16 @@
 import { unwrapped } from '@shardnet/cli/testing'
 import { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 
 export const ROOT = join(import.meta.dirname, '../../../..')
 export const WAIT_MS = 300_000
+const NOBODY = 65_534
 const LAUNCHER = join(ROOT, 'cli', 'launch.cjs')
 
 /** Somebody who types commands in an empty folder. They run bundled, as the installed one does. */
@@ -18,10 +19,19 @@ export class User {
   /** Variables of their shell, beside those of this process. */
   readonly env: NodeJS.ProcessEnv = { INIT_CWD: this.folder, SHARDNET_HOME: this.folder }
   readonly #context: TestContext
+  readonly #ids: { readonly uid?: number; readonly gid?: number } = {}
   #loads = 0
 
-  constructor(context: TestContext) {
+  /** @param options.isUnprivileged makes them `nobody` if this process is root. */
+  constructor(context: TestContext, { isUnprivileged = false } = {}) {
     this.#context = context
+    if (isUnprivileged && process.getuid?.() === 0) {
+      // The launcher keeps its bundle in the clone, where only its owner can write.
+      execFileSync(process.execPath, [LAUNCHER, '--version'])
+      this.#ids = { uid: NOBODY, gid: NOBODY }
+      this.env['HOME'] = this.folder
+      chownSync(this.folder, NOBODY, NOBODY)
+    }
     context.after(() => rmSync(this.folder, { recursive: true, force: true }))
   }
 
@@ -45,7 +55,7 @@ export class User {
 
   #start(program: string, words: readonly string[]) {
     const env = { ...process.env, ...this.env }
-    const child = spawn(program, words, { env, cwd: this.folder, detached: true })
+    const child = spawn(program, words, { env, cwd: this.folder, detached: true, ...this.#ids })
     const kill = (signal: NodeJS.Signals): void => {
       if (child.pid !== undefined && (child.exitCode ?? child.signalCode) === null)
         process.kill(-child.pid, signal)
