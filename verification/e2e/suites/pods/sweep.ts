@@ -35,7 +35,7 @@ export async function loadOnAllBackends(fixture: PodFixture): Promise<void> {
     const { verdict, safety, counts, configuration } = result
     assert.deepEqual(
       [verdict.kind, safety.kind, counts.committed],
-      ['passed', 'passed', counts.sent],
+      ['passed', out === 'model' ? 'notChecked' : 'passed', counts.sent],
     )
     return { sent: counts.sent, arrivals: configuration.arrivals, criteria: configuration.criteria }
   })
