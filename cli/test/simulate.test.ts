@@ -29,3 +29,15 @@ test('start --simulate refuses by name what the model would ignore', async (t) =
     /^2 [^]*spec\.protocol\.reconfiguration: expected none[^]*spec\.workload\.deals: expected "0%"/,
   )
 })
+
+test('the faults that a run has drawn are repeated from its file', async (t) => {
+  const testnet = LocalTestnet.forTest(t)
+  const line = 'start --simulate --shards 1 --rate 5 --duration 65s'
+  await testnet.expect(`${line} --random-faults 10s --out one`, /^0 /)
+  await testnet.expect(`${line} --set faults=@one/faults.yaml --out two`, /^0 /)
+  const [one, two] = ['one', 'two'].map((name) => {
+    const json = readFileSync(join(testnet.home, name, 'result.json'), 'utf8')
+    return LoadResult.parse(JSON.parse(json)).events.filter(({ kind }) => kind === 'fault')
+  })
+  assert.deepEqual([one?.length, one], [3, two])
+})

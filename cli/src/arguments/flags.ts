@@ -136,7 +136,8 @@ export function withRandomFaults(
     faults.length + periods > FAULTS_MAX && `a time that gives at most ${FAULTS_MAX} faults`,
   ].find((text) => text !== false)
   if (expected !== undefined) {
-    problems.push(flagProblem('--random-faults', expected, JSON.stringify(every)))
+    const got = `${JSON.stringify(every)} in a load of ${loadMs / 1_000}s`
+    problems.push(flagProblem('--random-faults', expected, got))
     return null
   }
   const drawn = randomFaults({ seed: workload.seed, everyMs, loadMs, shards, validatorsPerShard })

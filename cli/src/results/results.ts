@@ -3,6 +3,7 @@ import type { FaultPlan } from '@shardnet/operator/api'
 import { rmdirSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { stringify } from 'yaml'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { reportsHome, resolveTyped } from '../process/place.ts'
 import { FAULTS_HEAD, mustBeReplaceable, writeReportFile } from './report-files.ts'
@@ -69,7 +70,6 @@ export async function writeReport(files: ReportFiles, result: LoadResult): Promi
 
 /** Writes faults.yaml, with a line for each fault, and returns its path. */
 export async function writeFaults({ folder }: ReportFiles, faults: readonly FaultPlan[]) {
-  const { stringify } = await import('yaml')
   const lines = faults.map(
     (each) => `- ${stringify(each, { collectionStyle: 'flow', lineWidth: 0 })}`,
   )
