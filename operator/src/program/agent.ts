@@ -8,6 +8,7 @@ import { closeSync, openSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { serve, tell } from './calls.ts'
+import { signalScript } from './namespaces.ts'
 
 /** A shell script, with the file that gets its output. */
 export interface Script {
@@ -29,11 +30,7 @@ let group: number | undefined
 let ended: Promise<unknown> = Promise.resolve()
 
 function signal(name: NodeJS.Signals): void {
-  try {
-    if (group !== undefined) process.kill(-group, name)
-  } catch {
-    // Its last process has ended.
-  }
+  if (group !== undefined) signalScript(group, name)
 }
 
 const methods = {

@@ -28,7 +28,7 @@ import { LOCAL_HOST } from '../local/state/ports.ts'
 import { type FaultStep, type LinkRuleShape, targetName } from '../plan/faults/fault-plan.ts'
 import type { AgentMethods, Notice } from './agent.ts'
 import { type Caller, callerOf, serve } from './calls.ts'
-import { isolated } from './namespaces.ts'
+import { isolated, signalScript } from './namespaces.ts'
 import { type Condition, Link } from './relay.ts'
 
 /** A network of a program. */
@@ -91,12 +91,8 @@ class Agent {
       if (notice.accepted !== undefined && socket) this.onAccepted.get(notice.accepted)?.(socket)
     })
     const ended = once(child, 'exit').finally(() => {
-      try {
-        // An agent that was killed leaves its script, unless a namespace ends with it.
-        if (!isIsolated && this.group !== null) process.kill(-this.group, 'SIGKILL')
-      } catch {
-        // The agent has ended it.
-      }
+      // An agent that was killed leaves its script, unless a namespace ends with it.
+      if (!isIsolated && this.group !== null) signalScript(this.group, 'SIGKILL')
     })
     this.call = callerOf(child, `the agent of ${name}`)
     this.end = () => (child.stdin?.destroy(), ended)
