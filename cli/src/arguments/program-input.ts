@@ -54,6 +54,7 @@ export function programProblems(program: Program, documents: RunDocuments): read
   expect(Math.max(0, ...twins) < size, 'program.twins', `indexes below ${size}`, twins)
   const honest = size - new Set(twins).size
   expect(honest >= 2, 'program.twins', 'a list that leaves two honest validators', twins)
+  expect(!/(?<!\\)\\u0000/.test(JSON.stringify(program)), 'program', 'text without a NUL', 'one')
   const clash = portProblem(program, size)
   expect(clash === null, 'program.ports', `ports that differ, up to ${PORT_MAX}`, clash)
   // These stand for what the run supplies.

@@ -154,6 +154,9 @@ export class ProgramRun {
     }
     steps.phase('Waiting for a first block at every validator')
     this.#ports = await this.#host.call('start')
+    view.say(
+      `The RPC of the validators is at ${LOCAL_HOST}, on the ports ${this.#ports.join(', ')}.`,
+    )
     const inputs = {
       ...this.#endpointsOf(honest),
       isOneNetwork: true,
@@ -232,6 +235,7 @@ export class ProgramRun {
   /** Ends the faults, and returns the events of the load. */
   async #endLoad({ loadTest }: Load, figures: LoadFigures): Promise<readonly TestnetEvent[]> {
     const { faults, idlePartitions, upgrades, busyShare } = await this.#host.call('endLoad')
+    const { exits } = await this.#host.call('state')
     const deviation = (text: string) =>
       ({
         kind: 'note',
@@ -251,6 +255,14 @@ export class ProgramRun {
         const text = `upgrade of ${whom} with another ${Object.keys(env).join(', ')}`
         const span = { from: moment(fromMs), until: moment(untilMs ?? fromMs) }
         return { kind: 'fault', ...span, text, hitByShard: [validators.length] }
+      }),
+      ...exits.flatMap((exit): readonly TestnetEvent[] => {
+        if (this.#honest.includes(exit.validator)) return []
+        const [text, from] = [exitText(exit, Date.parse(figures.startedAt)), moment(exit.atMs)]
+        // A twin that was gone before the load has tested nothing.
+        return [
+          from < figures.startedAt ? deviation(text) : { kind: 'note', from, until: from, text },
+        ]
       }),
       ...idlePartitions.map((index) =>
         deviation(
@@ -272,7 +284,8 @@ export class ProgramRun {
     const found = await this.#catchUp(
       target,
       signal,
-      (highest) => highest + (chain.isIdle ? 0 : 1),
+      // Validators that have restarted may show less than they had.
+      (highest) => Math.max(highest, figures.shards[0]?.heightLast ?? 0) + (chain.isIdle ? 0 : 1),
       (lacking, exits) => lacking.length > 0 && lacking.every((each) => hasExited(each, exits)),
     )
     if (signal.aborted) return { ...figures, interrupted: true }
@@ -286,11 +299,12 @@ export class ProgramRun {
     const agreement = { ...chain.agreement, findings: fork === null ? findings : [fork] }
     const { spec } = target
     const all = { spec, inputs: this.#endpointsOf([...this.#ports.keys()]) }
-    const hasEvidence = spec.kind === 'cometbft' && this.#program.twins !== undefined
+    const reader = honest.find((_, index) => lacking.every(({ endpoint }) => endpoint !== index))
+    const hasEvidence = spec.kind === 'cometbft' && this.#program.twins && reader !== undefined
     const recovery = {
       ...{ height, reached: honest.length - lacking.length, failures },
       clients: await clientsOf(target),
-      duplicateVotes: hasEvidence ? await evidenceAt(all, must(honest[0], 'two are')) : undefined,
+      duplicateVotes: hasEvidence ? await evidenceAt(all, reader) : undefined,
     }
     return { ...figures, chain: { ...chain, agreement, recovery } }
   }

@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import { type CatchUp, catchUp, type CatchUpOptions } from '../drivers/chain/catch-up.ts'
+import { briefly, type CatchUp, catchUp, type CatchUpOptions } from '../drivers/chain/catch-up.ts'
 import type { Chain } from '../drivers/chain/chain.ts'
 import { Endpoint, RpcError, rpcErrorOf } from '../drivers/chain/endpoint.ts'
 import {
@@ -108,7 +108,7 @@ export function catchUpOf(
 /** The name and version that each endpoint reports, or `unknown`. */
 export function clientsOf(nodes: Nodes): Promise<string[]> {
   return withAccess(nodes, async ({ chain, endpoints }) => {
-    const found = await Promise.all(endpoints.map((each) => chain.identify(each).catch(rpcErrorOf)))
+    const found = await Promise.all(endpoints.map((each) => briefly(chain.identify(each))))
     return found.map((each) => (each instanceof RpcError ? 'unknown' : each.client))
   })
 }

@@ -5,7 +5,7 @@ import type { Chain } from '../../src/drivers/chain/chain.ts'
 import { Endpoint, RpcError } from '../../src/drivers/chain/endpoint.ts'
 import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
 
-/** Looks once at nodes whose chains have one letter for the hash of each block; null is dead. */
+/** Looks once at nodes with one letter for each block's hash. Null is dead, and a dot is pruned. */
 const lookAt = (...chains: (string | null)[]) => follow(chains, () => false)
 
 /** @param next may change the chains, and says whether to look again. */
@@ -23,6 +23,7 @@ function follow(chains: readonly (string | null)[], next: () => boolean) {
     headers: async (endpoint, heights) =>
       heights.map((height) => {
         const hash = hashesOf(endpoint).charAt(height - 1)
+        if (hash === '.') throw new RpcError('refused', 'pruned')
         return { height, hash, parent: '', transactions: 0, gas: null }
       }),
   }
@@ -54,4 +55,9 @@ test('the first block of a fork is found, however old, also at a node that is st
       assert.equal(fork, `block ${same + 1} is ${chain[same]} at 0 and ${other[same]} at 2`)
     }
   }
+})
+
+test('a fork is found although the furthest node has pruned that block', async () => {
+  const { fork, lacking } = await lookAt('....efg', 'abcdef', 'abC')
+  assert.deepEqual([fork, lacking.length], ['block 3 is c at 1 and C at 2', 2])
 })

@@ -7,6 +7,13 @@ import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'
 import { type Access, finalHead } from './network.ts'
 
 const LOOK_EVERY_MS = 250
+const ANSWER_MS = 3_000
+
+/** The answer or its error, without waiting for an endpoint that hangs or asks for a pause. */
+export function briefly<Answer>(answer: Promise<Answer>): Promise<Answer | RpcError> {
+  const late = new RpcError('silent', `no answer in ${ANSWER_MS / 1_000} s`)
+  return Promise.race([answer.catch(rpcErrorOf), delay(ANSWER_MS, late, { ref: false })])
+}
 
 /** How far the endpoints of a chain have come. */
 export interface CatchUp {
@@ -33,8 +40,10 @@ export interface CatchUpOptions {
  * `mayWait` returns false. An endpoint below that height is checked for a fork at its own head.
  */
 export async function catchUp(access: Access, options: CatchUpOptions): Promise<CatchUp> {
-  const headOf = (each: Endpoint) =>
-    finalHead(access, each).catch((error: unknown) => rpcErrorOf(error).message)
+  const headOf = async (each: Endpoint) => {
+    const head = await briefly(finalHead(access, each))
+    return head instanceof RpcError ? head.message : head
+  }
   const firsts = access.endpoints.map(() => -1)
   for (;;) {
     const heads = await Promise.all(access.endpoints.map(headOf))
@@ -57,37 +66,39 @@ export async function catchUp(access: Access, options: CatchUpOptions): Promise<
   }
 }
 
-/** Compares each endpoint, at the height that is given for it, with the one that is furthest. */
+/** Compares each endpoint, at the height that is given for it, with one that is as far and has it. */
 async function compare({ chain, endpoints }: Access, heights: readonly number[]) {
   const unread = new Map<number, string>()
-  const first = endpoints[heights.indexOf(Math.max(...heights))]
-  for (const [index, other] of endpoints.entries()) {
-    const height = heights[index] ?? -1
-    if (first === undefined || other === first || height < chain.firstHeight) continue
-    const hashesAt = (at: number) =>
-      Promise.all(
-        [first, other].map((each) =>
-          chain.headers(each, [at]).then(([header]) => header?.hash ?? '', rpcErrorOf),
-        ),
-      )
-    const differ = (pair: readonly (string | RpcError)[]): pair is readonly string[] =>
-      pair.every((each) => typeof each === 'string') && pair[0] !== pair[1]
-    const hashes: readonly (string | RpcError)[] = await hashesAt(height)
-    for (const [place, each] of hashes.entries())
-      if (each instanceof RpcError)
-        unread.set(place === 0 ? endpoints.indexOf(first) : index, each.message)
-    if (!differ(hashes)) continue
-    let [same, found] = [chain.firstHeight - 1, { height, hashes }]
-    while (found.height - same > 1) {
-      const middle = Math.floor((same + found.height) / 2)
-      const there: readonly (string | RpcError)[] = await hashesAt(middle)
-      // A node may have pruned its early blocks, and those count as the same.
-      if (differ(there)) found = { height: middle, hashes: there }
-      else same = middle
+  const nodes = endpoints
+    .map((endpoint, index) => ({ endpoint, index, height: heights[index] ?? -1 }))
+    .filter(({ height }) => height >= chain.firstHeight)
+    .sort((a, b) => b.height - a.height)
+  type Node = (typeof nodes)[number]
+  const hashAt = async (node: Node, height: number): Promise<string | null> => {
+    if (unread.has(node.index)) return null
+    const read = await briefly(chain.headers(node.endpoint, [height]))
+    if (!(read instanceof RpcError)) return read[0]?.hash ?? null
+    // A node may have pruned its earlier blocks.
+    if (height === node.height) unread.set(node.index, read.message)
+    return null
+  }
+  for (const [place, other] of nodes.entries()) {
+    for (const first of nodes.slice(0, place)) {
+      const hashesAt = (at: number) => Promise.all([hashAt(first, at), hashAt(other, at)])
+      const hashes = await hashesAt(other.height)
+      if (hashes.includes(null)) continue
+      if (hashes[0] === hashes[1]) break
+      let [same, found] = [chain.firstHeight - 1, { height: other.height, hashes }]
+      while (found.height - same > 1) {
+        const middle = Math.floor((same + found.height) / 2)
+        const there = await hashesAt(middle)
+        if (there.includes(null) || there[0] === there[1]) same = middle
+        else found = { height: middle, hashes: there }
+      }
+      const [one, two] = found.hashes
+      const at = `${one} at ${first.endpoint.name} and ${two} at ${other.endpoint.name}`
+      return { fork: `block ${found.height} is ${at}`, unread }
     }
-    const [one, two] = found.hashes
-    const fork = `block ${found.height} is ${one} at ${first.name} and ${two} at ${other.name}`
-    return { fork, unread }
   }
   return { fork: null, unread }
 }

@@ -189,6 +189,7 @@ export class ChainDriver implements Driver {
     this.#countUpTo(Number.POSITIVE_INFINITY)
     if (this.#next !== null) this.#options.source.giveBack(this.#next)
     const lostByCause = this.#endOpen(this.#hasSeenAll() ? sentByMs : -1)
+    if (follower !== null) timeLine.endGap(this.#context.clock.nowMs())
     const { blocks, events, reorganisations, connectionsLost, unseen } = timeLine
     const { findings = [], compared = 0 } = follower?.agreement ?? {}
     const chain = {

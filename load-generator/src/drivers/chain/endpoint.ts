@@ -298,6 +298,7 @@ function resultOf<Result>(
     )
   const parsed = shape.safeParse(reply.result)
   if (parsed.success) return parsed.data
-  const got = (reply.result ?? null) === null ? 'no result' : 'a result with an unexpected format'
+  const field = parsed.error.issues[0]?.path.join('.') || 'format'
+  const got = (reply.result ?? null) === null ? 'no result' : `a result with an unexpected ${field}`
   return new RpcError('malformed', `${method}: ${got}`)
 }

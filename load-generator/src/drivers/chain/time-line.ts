@@ -49,7 +49,8 @@ export class TimeLine {
     this.stallMs = Math.max(STALL.ms, (STALL.blocks + network.lagBlocks) * network.blockMs)
   }
 
-  onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
+  /** Ends the time without a block: at the next one, or with the run. */
+  endGap(seenMs: number): void {
     const unseenUntilMs = this.unseen.length === 0 ? 0 : (this.unseen.at(-1)?.untilMs ?? seenMs)
     const isStall = seenMs - Math.max(this.#blockMs, unseenUntilMs) > this.stallMs
     if (isStall && !this.#network.isIdle) {
@@ -59,6 +60,10 @@ export class TimeLine {
       else this.#add(gap)
     }
     this.#blockMs = seenMs
+  }
+
+  onBlock({ header: { height, transactions, gas }, seenMs }: Sighting): void {
+    this.endGap(seenMs)
     if (gas === null) return
     const baseFee = gas.baseFee === null ? null : Number(gas.baseFee)
     const parent = this.blocks.at(-1)

@@ -1,5 +1,6 @@
 import { hash, randomBytes } from 'node:crypto'
 import { z } from 'zod'
+import { briefly } from '../chain/catch-up.ts'
 import {
   type Answer,
   answerOfError,
@@ -136,7 +137,7 @@ export async function includedIn(endpoint: Endpoint, header: Header): Promise<re
 export async function duplicateVotesOf(reader: Endpoint, endpoints: readonly Endpoint[]) {
   const names = new Map<string, string>()
   for (const each of endpoints) {
-    const status = await each.read(Voter, 'status', {}).catch(rpcErrorOf)
+    const status = await briefly(each.read(Voter, 'status', {}))
     if (!(status instanceof RpcError)) names.set(status.validator_info.address, each.name)
   }
   const length = await cometbftChain.head(reader, 'latest')

@@ -145,6 +145,15 @@ test('one twin of four is tolerated, and the blocks have evidence against it alo
   assert.deepEqual([code, accused], [0, ['validator 3']], output)
 })
 
+test('a twin that never ran makes the run invalid', async (context) => {
+  const { report } = await start(context, {
+    flags: '--rate 5 --duration 6s --set program.twins=3',
+    edit: ['exec $PROGRAM', 'case $DIR in *-twin) exit 7; esac; exec $PROGRAM'],
+  })
+  const { code, output } = await report()
+  assert.match(`${code} ${output}`, /^3 .*INVALID: Validator 3-twin ended unasked \(exit code 7/s)
+})
+
 test('a fork from before the load fails the run', async (context) => {
   const { report } = await start(context, {
     flags: '--duration 10s --set program.twins=2,3 --set program.env.CMT_P2P_PEX=false',
@@ -236,9 +245,12 @@ for (const [victim, hasNamespaces, example] of [
     const { user, ended } = await start(context, {
       flags: `--rate 5 --duration ${example === 'geth' ? 20 : 6}s`,
       faults: ['action: pause, selector: { validators: [0] }, for: 5s'],
+      // This puts the node into a process group of its own.
+      edit: ['exec $PROGRAM', 'timeout 600 $PROGRAM'],
       ...{ hasNamespaces, example },
     })
-    const isPaused = () => processesOf(user).some((each) => each.isPaused)
+    const isPaused = () =>
+      processesOf(user).some((each) => each.isPaused && each.words.startsWith(example))
     await until('the pause', isPaused, { withinMs: WAIT_MS })
     const found = processesOf(user).findLast(({ words }) => words.includes(victim))
     assert.ok(found !== undefined)
