@@ -50,10 +50,12 @@ test('batches grow again after a refusal, and a pause counts once however many r
 
 test('a long batch that is reset gets shorter, unless single calls are reset too', async () => {
   let callsMax = 2
-  await using server = createServer(async (request, response) => {
-    const calls = [await json(request)].flat()
-    if (calls.length > callsMax) response.destroy()
-    else response.end(JSON.stringify(calls.map((_, id) => ({ id, result: 1 }))))
+  await using server = createServer((request, response) => {
+    void json(request).then((body) => {
+      const calls = [body].flat()
+      if (calls.length > callsMax) return response.destroy()
+      return response.end(JSON.stringify(calls.map((_, id) => ({ id, result: 1 }))))
+    })
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo

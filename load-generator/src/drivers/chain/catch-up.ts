@@ -66,7 +66,7 @@ export async function catchUp(access: Access, options: CatchUpOptions): Promise<
   }
 }
 
-/** Compares each endpoint, at the height that is given for it, with one that is as far and has it. */
+/** Compares each endpoint, at the height given for it, with one that is as far and has it. */
 async function compare({ chain, endpoints }: Access, heights: readonly number[]) {
   const unread = new Map<number, string>()
   const nodes = endpoints

@@ -57,8 +57,8 @@ async function pinnedVersion(): Promise<string> {
 }
 
 /**
- * Starts `examples/cometbft.yaml` with direct links, so that no relay is in a figure, runs `work` on
- * it, and then kills its nodes and deletes their files.
+ * Starts `examples/cometbft.yaml` with direct links, so that no relay is in a figure, runs `work`
+ * on it, and then kills its nodes and deletes their files.
  * @throws {BenchError} when it makes no block within a minute, or a node exits.
  */
 export async function withCometbft<Result>(
