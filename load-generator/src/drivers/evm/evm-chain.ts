@@ -46,7 +46,7 @@ const MISSES_MAX = 3
 const misses = new WeakMap<Endpoint, number>()
 
 /** A node's own limit on gas times fee cap, which protects its users from a mistake. */
-const FEE_LIMIT = /exceeds the configured cap/i
+export const FEE_LIMIT = /exceeds the configured cap/i
 const FEE_ADVICE = '; lower the fee cap (--fee-cap), or raise the node’s --rpc.txfeecap'
 
 /** The error messages of geth, anvil and Hardhat by kind, since the protocol has no codes. */

@@ -5,7 +5,7 @@ import { RpcError, rpcErrorOf } from '../chain/endpoint.ts'
 import { ask, type BlockTiming, type Network, timingByWait } from '../chain/network.ts'
 import { balancesOf, marketOf, noncesOf, pause, stuckMsOf } from './accounts.ts'
 import { deliver, type Undelivered, undeliveredText } from './delivery.ts'
-import { Receipt } from './evm-chain.ts'
+import { FEE_LIMIT, Receipt } from './evm-chain.ts'
 import { type FeeSettings, greatestOf, legacyFeeOf } from './fees.ts'
 import type { Prices } from './plan.ts'
 import type { Draft, Key } from './signing.ts'
@@ -88,6 +88,8 @@ function errorOf(failure: Undelivered, { fee, gas }: Draft): Error {
   if (objection === 'gas') return ChainInputError.of('gas', 'a higher gas limit', `${gas}, ${why}`)
   if (objection === 'funds')
     return ChainInputError.of('funder', 'an account with more money', `one ${why}`)
+  if (FEE_LIMIT.test(words ?? ''))
+    return ChainInputError.of('feeCap', 'a lower fee', `${amountText(fee.cap)}, ${why}`)
   const isAboutCap = fee.tip === null || /base ?fee/i.test(words ?? '')
   if (objection === 'price' || (objection === 'stuck' && words !== null && isAboutCap))
     return isAboutCap
