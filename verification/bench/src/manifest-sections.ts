@@ -191,7 +191,8 @@ export const manifestSections: readonly ManifestSection[] = [
     text: `One shard and a network of [CometBFT](../how-to/programs.md), which has to be on the
       \`PATH\`, get 50 transactions a second in three regions. Validators 0 and 1 are cut off from the
       others for 15 seconds, which stops four validators and is tolerated by seven and ten. A system
-      has caught up when its backlog is at most about twice its level before.`,
+      has caught up when its backlog is at most about twice its level before. Each figure is of one
+      run, and the list below says where the comparison is unfair.`,
     script: [
       'shardnet sweep --vary file=examples/cometbft.yaml,examples/shardnet.yaml --vary validators=4,7,10 \\',
       '  --regions aws-us-east-1,aws-eu-west-1,aws-ap-northeast-1 --out recovery',
@@ -218,7 +219,7 @@ export const manifestSections: readonly ManifestSection[] = [
       `**Links.** CometBFT's partition withholds bytes, and delivers them at its end. shardnet's drops
       messages, which have to be sent again.`,
       `**Clients.** CometBFT is polled, and its senders leave a node that has lacked a block for 5 s.
-      shardnet's validators push their blocks, and its senders have their own rule for leaving one.`,
+      shardnet's validators push their blocks to the load.`,
     ],
   },
   {
