@@ -147,6 +147,7 @@ export async function openChain(
     JSON.parse(JSON.stringify(await api.call(method, params, from))) as Json
   return {
     api,
+    pool,
     history,
     follower,
     session,

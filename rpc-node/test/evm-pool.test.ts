@@ -33,6 +33,8 @@ const BLOCK_MS = 250
 const BURN = '0xfe'
 /** Init code that stores into slot 0. */
 const STORE = '0x600160005500'
+/** Init code that calls ecrecover until the meter aborts it. */
+const RECOVER = '0x5b5f5f5f5f60015afa505f56'
 
 /** A lying validator claims to have a transaction already. */
 type Behaviour = 'honest' | 'silent' | 'refusing' | 'busy' | 'lying'
@@ -255,6 +257,15 @@ test('a gap expires, and nonces behind gaps leave room for others', async (t) =>
   await step()
   assert.deepEqual([pool.size, world.dropped.size], [0, 5])
   add(transfer(ALICE, 1, large))
+})
+
+test('what the meter aborts behind another transaction is dropped with that reason', async (t) => {
+  const { pool, drain, add, refusalOf } = await start(t)
+  add(transfer(ALICE, 0))
+  const { hash, raw } = add(transfer(ALICE, 1, { to: undefined, data: RECOVER, gas: 500_000n }))
+  await drain()
+  assert.match(pool.dropOf(hash)?.refusal ?? '', /^execution aborted/)
+  assert.match(refusalOf(raw) ?? '', /^execution aborted/)
 })
 
 test('a transaction that meets a full chain is dropped with that reason', async (t) => {

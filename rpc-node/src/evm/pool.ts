@@ -1,4 +1,4 @@
-import { type EvmAccount, type EvmTransaction, readAccount } from '@shardnet/node/evm'
+import { type EvmAccount, type EvmTransaction, keccak, readAccount } from '@shardnet/node/evm'
 import { equalBytes, type Hash, must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, PAYLOAD_BYTES_MAX, resultCode } from '@shardnet/protocol/wire'
 import type { Links } from '../ports.ts'
@@ -19,12 +19,20 @@ const GAP_MS_MAX = 600_000
 /** Minimum time between reads of the account of a sender whose next nonce is missing. */
 const SETTLE_EVERY_MS = 1_000
 const SETTLED_IN_A_TICK = 64
+/** The number of dropped transactions that the pools of all chains together remember. */
+const DROPS_MAX = 65_536
+/**
+ * Up to this gas limit a transaction cannot exceed the meter, which allows a surcharge of 4 million
+ * and adds at most 12 for one gas (native/evm/src/meter.rs).
+ */
+const WITHIN_METER_GAS_MAX = 4_000_000 / 12
+const ABORTED = 'execution aborted: the transaction needs more work than the meter allows'
 
 /** Why a transaction is dropped, by the result that it had in a block. */
 const DROP_REASONS: Readonly<Record<number, string>> = {
   [resultCode.unpayable]:
     'insufficient funds for gas * price + value, or the sender is not an externally owned account',
-  [resultCode.aborted]: 'execution aborted: the transaction needs more work than the meter allows',
+  [resultCode.aborted]: ABORTED,
   [resultCode.chainFull]: 'the chain is full: it has no room for new accounts, storage or code',
 }
 
@@ -42,6 +50,8 @@ export class TransactionPool {
   readonly #links: Links
   /** The senders whose last run was refused or got no results, until their account is read. */
   readonly #failed = new Set<Sender>()
+  /** Why transactions were dropped, the oldest first. */
+  readonly #drops = new Map<Hash, PoolRefusal>()
   /** The last block by which senders were settled. */
   #settledNumber = -1
   #state: 'idle' | 'sendDue' | 'stopped' = 'idle'
@@ -77,6 +87,11 @@ export class TransactionPool {
     return this.#waiting.size
   }
 
+  /** The accounts with transactions that wait. */
+  get senders(): Iterable<Readonly<Sender>> {
+    return this.#waiting.senders
+  }
+
   /**
    * Accepts a signed transaction from the client with this IP address, or refuses it. A repeated
    * transaction is accepted again, also when it is in a block already.
@@ -98,11 +113,14 @@ export class TransactionPool {
       client,
       account,
       nowMs: this.#context.clock.nowMs(),
+      checkLast: () => (this.#wouldAbort(transaction, account) ? ABORTED : null),
     })
     if ('refusal' in added) return added
+    this.#drops.delete(transaction.hash)
     if (added.replaced !== undefined)
-      this.#listener.onDropped(added.replaced.transaction.hash, {
-        refusal: 'the transaction was replaced',
+      this.#onDropped(added.replaced, {
+        refusal: `the transaction was replaced by 0x${transaction.hash}`,
+        isReplaced: true,
       })
     this.#listener.onAccepted(transaction)
     this.#dispatcher.offer(added.sender)
@@ -112,6 +130,11 @@ export class TransactionPool {
 
   find(hash: Hash): EvmTransaction | null {
     return this.#waiting.find(hash)?.transaction ?? null
+  }
+
+  /** Why a transaction was dropped; null if it was not, or if that is no longer remembered. */
+  dropOf(hash: Hash): PoolRefusal | null {
+    return this.#drops.get(hash) ?? null
   }
 
   /** The sender's nonce after all its transactions that wait without a gap. */
@@ -161,6 +184,22 @@ export class TransactionPool {
   stop(): void {
     this.#state = 'stopped'
     this.#links.close()
+  }
+
+  /**
+   * Executes a transaction as the only one of the next block. One that follows others of its sender
+   * is not tried, because it may depend on them, and running them again would be quadratic work.
+   */
+  #wouldAbort({ sender, raw, nonce, gasLimit }: EvmTransaction, account: EvmAccount): boolean {
+    if (gasLimit <= WITHIN_METER_GAS_MAX || nonce !== account.nonce) return false
+    const { chain, clock, engine, history, parameters } = this.#context
+    const input = {
+      timestamp: Math.floor(clock.wallMs() / 1_000),
+      chains: [{ chain, random: keccak(raw) }],
+      candidates: [{ chain, sender, raw }],
+    }
+    const state = must(history.stateAt(history.head.number), 'the head has a state')
+    return engine.execute(parameters, input, state).results[0] === resultCode.aborted
   }
 
   /** After blocks that the pool has not seen, any sender's nonce may have been used. */
@@ -235,7 +274,14 @@ export class TransactionPool {
   #drop(sender: Sender, entry: Entry, why: PoolRefusal): void {
     if (this.#waiting.find(entry.transaction.hash) !== entry) return
     this.#waiting.remove(sender, entry)
-    this.#listener.onDropped(entry.transaction.hash, why)
+    this.#onDropped(entry, why)
+  }
+
+  #onDropped({ transaction: { hash } }: Entry, why: PoolRefusal): void {
+    this.#drops.set(hash, why)
+    if (this.#drops.size > DROPS_MAX / this.#context.parameters.chains)
+      this.#drops.delete(must(this.#drops.keys().next().value, 'there are drops'))
+    this.#listener.onDropped(hash, why)
   }
 
   /** The refusal of a transaction whose nonce is used, and which no block of the history has. */
@@ -244,7 +290,10 @@ export class TransactionPool {
     // mutant: dropped-in-gap
     const isUnknown = oldest > 0 && nonce < this.#accountOf(sender, oldest).nonce
     if (!isUnknown)
-      return { refusal: `nonce too low: next nonce ${account.nonce}, tx nonce ${nonce}` }
+      return {
+        refusal: `nonce too low: next nonce ${account.nonce}, tx nonce ${nonce}`,
+        isReplaced: true,
+      }
     const refusal = `it is unknown whether this transaction ran: its nonce was used by block ${oldest}, and the history lacks blocks before that`
     return { refusal, isUnknown }
   }

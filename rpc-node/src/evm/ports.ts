@@ -74,6 +74,8 @@ export interface PoolRefusal {
   readonly refusal: string
   /** Set if its nonce was used in a block that the history lacks, so that it may have run. */
   readonly isUnknown?: true
+  /** Set if another transaction of the sender has taken its nonce. */
+  readonly isReplaced?: true
 }
 
 /** Receives what happens to a chain, for filters, subscriptions and calls that wait. */

@@ -3,18 +3,17 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import type { TransactionPool } from '../pool.ts'
 import type { Clock } from '../../ports.ts'
 import type { ChainContext, ChainHistory, StoredBlock } from '../ports.ts'
-import { EthError, prunedError } from './answers.ts'
+import { errorCode, EthError, prunedError } from './answers.ts'
 import { BlockView } from './block-view.ts'
-import { decodeTransaction } from './decoding.ts'
+import { decodeWaiting } from './decoding.ts'
 import type { BlockName } from './params.ts'
 
 const CACHE_BYTES_MAX = 16 * 2 ** 20
-const NOT_IN_A_BLOCK = { blockHash: null, blockNumber: null, transactionIndex: null }
 
 /**
  * Finds blocks, states and transactions by the names that requests use, and caches the blocks that
  * were used last. Reading something that is pruned, or may be, throws an {@link EthError} that
- * says so.
+ * says so, and so does asking for a transaction that the pool has dropped.
  */
 export class ChainReader {
   readonly history: ChainHistory
@@ -74,24 +73,22 @@ export class ChainReader {
 
   /** The transaction in a block or in the pool; null if it is in neither. */
   transaction(hash: Hash): object | null {
-    return this.knownTransaction(hash) ?? this.#absent('transaction')
+    return this.knownTransaction(hash) ?? this.#absentTransaction(hash)
   }
 
-  /** The same, but null also if it may be in a block that the history lacks. */
+  /** The same, but null also if it was dropped, or may be in a block that the history lacks. */
   knownTransaction(hash: Hash): object | null {
     const place = this.history.placeOfTransaction(hash)
     if (place !== null) return this.blockAt(place.number).transactionAt(place.index)
     const waiting = this.#pool.find(hash)
-    if (waiting === null) return null
-    const json = decodeTransaction(waiting, `0x${hash}`)
-    return { ...json, gasPrice: json.maxFeePerGas ?? json.gasPrice, ...NOT_IN_A_BLOCK }
+    return waiting && decodeWaiting(waiting)
   }
 
   /** The receipt of a transaction; null if it is in no block. */
   receipt(hash: Hash): object | null {
     const place = this.history.placeOfTransaction(hash)
     if (place !== null) return this.blockAt(place.number).receiptAt(place.index)
-    return this.#pool.find(hash) === null ? this.#absent('transaction') : null
+    return this.#pool.find(hash) === null ? this.#absentTransaction(hash) : null
   }
 
   /** The number of the block with this hash; null if the chain has none. */
@@ -122,6 +119,17 @@ export class ChainReader {
     if (typeof name === 'object') return this.numberOfHash(name.hash)
     const number = this.numberOf(name)
     return number > this.history.head.number ? null : number
+  }
+
+  /**
+   * Tools wait on while they get null, and stop at an error. But they find a replacement themselves
+   * by its nonce, and only after null.
+   */
+  #absentTransaction(hash: Hash): null {
+    const drop = this.#pool.dropOf(hash)
+    if (drop === null || drop.isUnknown) return this.#absent('transaction')
+    if (drop.isReplaced) return null
+    throw new EthError(`transaction dropped: ${drop.refusal}`, errorCode.dropped, `0x${hash}`)
   }
 
   /** Only a complete history can tell that a hash is in no block. */

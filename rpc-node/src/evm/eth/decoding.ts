@@ -1,5 +1,5 @@
 import * as Rlp from 'ox/Rlp'
-import { keccak } from '@shardnet/node/evm'
+import { type EvmTransaction, keccak } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, type SentTransaction } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { bufferOf, dataOf, quantityOf } from './answers.ts'
@@ -34,6 +34,7 @@ const HEADER: Layout = [
 /** The fields before a header's bloom have fixed lengths, so it is always at this offset. */
 const BLOOM_OFFSET = 192
 const BLOOM_BYTES = 256
+const NOT_IN_A_BLOCK = { blockHash: null, blockNumber: null, transactionIndex: null }
 
 const CALL: Layout = [
   ['gas', quantity],
@@ -85,6 +86,8 @@ export interface TransactionJson {
   from: string
   to: string | null
   nonce: string
+  gas: string
+  value: string
   gasPrice: string
   maxFeePerGas?: string
   maxPriorityFeePerGas?: string
@@ -126,6 +129,12 @@ export function decodeTransaction({ sender, raw }: SentTransaction, hash: string
     json.gasPrice = offered < BigInt(json.maxFeePerGas) ? quantityOf(offered) : json.maxFeePerGas
   }
   return json
+}
+
+/** Decodes a transaction of the pool. Its `gasPrice` is its fee cap, as in geth. */
+export function decodeWaiting(transaction: EvmTransaction): TransactionJson {
+  const json = decodeTransaction(transaction, `0x${transaction.hash}`)
+  return { ...json, gasPrice: json.maxFeePerGas ?? json.gasPrice, ...NOT_IN_A_BLOCK }
 }
 
 /** Decodes a receipt in the encoding of EIP-2718. */

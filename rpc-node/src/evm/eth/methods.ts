@@ -28,6 +28,7 @@ import {
 import type { Submitter } from './sending.ts'
 import { type EthSession, runInSlices, type Searches } from './session.ts'
 import { call, estimateGas } from './simulation.ts'
+import { poolContentOf, poolStatusOf, senderContentOf, summaryOf } from './txpool.ts'
 import type { Interest, Watches } from './watches.ts'
 
 const FEE_HISTORY_BLOCKS_MAX = 1_024
@@ -140,7 +141,7 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
   }
 }
 
-function transactionMethods({ reader, submitter }: MethodParts): Methods {
+function transactionMethods({ pool, reader, submitter }: MethodParts): Methods {
   return {
     eth_getTransactionByHash: (params) => reader.transaction(...parseParams(params, parseHash)),
     eth_getTransactionReceipt: (params) => reader.receipt(...parseParams(params, parseHash)),
@@ -149,6 +150,13 @@ function transactionMethods({ reader, submitter }: MethodParts): Methods {
     eth_sendRawTransactionSync: (params, session) => {
       const [raw, timeoutMs = 0] = parseParams(params, parseBytes, optional(parseCountOrNumber))
       return submitter.sendAndWait(raw, timeoutMs, session)
+    },
+    txpool_status: withoutParams(() => poolStatusOf([...pool.senders])),
+    txpool_content: withoutParams(() => poolContentOf([...pool.senders])),
+    txpool_inspect: withoutParams(() => poolContentOf([...pool.senders], summaryOf)),
+    txpool_contentFrom: (params) => {
+      const [address] = parseParams(params, parseAddress)
+      return senderContentOf([...pool.senders].filter((sender) => address.equals(sender.address)))
     },
   }
 }

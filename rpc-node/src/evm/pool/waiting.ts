@@ -36,6 +36,15 @@ export interface Sender {
   settledAtMs: number
 }
 
+/** The circumstances in which a transaction arrives. */
+interface Arrival {
+  readonly client: string
+  readonly account: EvmAccount
+  readonly nowMs: number
+  /** An expensive check that returns a refusal or null. It runs only if all others pass. */
+  readonly checkLast: () => string | null
+}
+
 /** The transactions of one chain's pool by sender and nonce, with the rules for accepting one. */
 export class WaitingTransactions {
   readonly #senders = new Map<string, Sender>()
@@ -70,7 +79,7 @@ export class WaitingTransactions {
    */
   add(
     transaction: EvmTransaction,
-    { client, account, nowMs }: { client: string; account: EvmAccount; nowMs: number },
+    { client, account, nowMs, checkLast }: Arrival,
   ): { readonly sender: Sender; readonly replaced: Entry | undefined } | EvmRefusal {
     const { sender: address, nonce } = transaction
     const sender = this.senderOf(address) ?? newSender(address, account.nonce, nowMs)
@@ -79,7 +88,7 @@ export class WaitingTransactions {
     const refusal =
       (replaced && checkReplacement(replaced, transaction)) ??
       checkFunds(account.balance, sender.cost - (replaced?.transaction.cost ?? 0n), transaction) ??
-      (budget.hasRoom(client, bytesOf(transaction)) ? null : 'txpool is full')
+      (budget.hasRoom(client, bytesOf(transaction)) ? checkLast() : 'txpool is full')
     if (refusal !== null) return { refusal }
     if (replaced !== undefined) this.remove(sender, replaced)
     const entry = { transaction, client, budget, hasLeft: false }
@@ -134,6 +143,7 @@ function newSender(address: Uint8Array, nonce: number, nowMs: number): Sender {
   return { address, entries: new Map(), next: nonce, end: nonce, cost: 0n, ...times }
 }
 
-function bytesOf({ raw }: EvmTransaction): number {
+/** The memory that a transaction takes in the pool. */
+export function bytesOf({ raw }: EvmTransaction): number {
   return raw.length + OVERHEAD_BYTES
 }

@@ -15,6 +15,7 @@ export const RPC_INVARIANT = { answers: 'I37 RPC answers', outcomes: 'I38 RPC ou
 /** The errors that say what is missing. */
 const LACK =
   /^(pruned history unavailable|historical state is not available|this chain is not served)/
+const DROPPED = 'transaction dropped: '
 const WAIT_MS = 60_000
 const NO_BYTES = new Uint8Array(0)
 
@@ -101,12 +102,7 @@ export class EthereumClient {
       ask('eth_getBlockByNumber', quantityOf(past), false),
       ask('eth_getBlockByHash', `0x${some.hash}`, false),
       ask('eth_getLogs', { fromBlock: 'earliest' }),
-      ...calls.map(({ signed }, at) =>
-        ask(
-          isAwaited[at] ? 'eth_getTransactionByHash' : 'eth_getTransactionReceipt',
-          `0x${signed.hash}`,
-        ),
-      ),
+      ...calls.map((call, at) => this.#lookUp(chain, call, isAwaited[at] === true)),
     ])
     if (latest === undefined) return
     const head = Number(fieldOf(latest, 'number'))
@@ -147,6 +143,14 @@ export class EthereumClient {
     await this.#pollFilter(chain, model)
   }
 
+  /** A transaction that is awaited, or else its receipt; null also if it was dropped. */
+  async #lookUp(chain: ChainTask, call: Call, isAwaited: boolean): Promise<unknown> {
+    const method = isAwaited ? 'eth_getTransactionByHash' : 'eth_getTransactionReceipt'
+    const answer = await callChain(chain, method, `0x${call.signed.hash}`)
+    const isDropped = 'error' in answer && answer.error.message.startsWith(DROPPED)
+    return isDropped ? null : this.#resultOf(method, answer)
+  }
+
   /** A filter reports every block in order, or says that it has missed some. */
   async #pollFilter(chain: ChainTask, { blocks }: ChainModel): Promise<void> {
     const memory = this.#memoryOf(chain)
@@ -179,10 +183,12 @@ export class EthereumClient {
     this.#count(`transaction ends: ${/^[a-zA-Z ]{1,26}/.exec(message)?.[0].trim()}`)
     if (message.startsWith('nonce too low')) judge(isUsed && block === undefined)
     else if (message.startsWith('pruned history')) judge(isUsed)
-    else if (message.startsWith('execution aborted')) judge(call.intent.kind === 'too dear')
-    else if (message.startsWith('insufficient funds')) {
-      judge(call.intent.kind === 'unpayable')
+    else if (message.startsWith('execution aborted')) {
+      judge(call.intent.kind === 'too dear')
       // Its client then replaces it, as after that result in a block.
+      call.results.add('ABORTED')
+    } else if (message.startsWith('insufficient funds')) {
+      judge(call.intent.kind === 'unpayable')
       call.results.add('UNPAYABLE')
     } else judge(message !== 'internal error')
   }
