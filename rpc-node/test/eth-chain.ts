@@ -44,6 +44,10 @@ export const code = {
   spinner: '0x5b5f56',
   /** Calls ecrecover until the meter aborts it. */
   recoverer: '0x5b5f5f5f5f60015afa505f56',
+  /** Stores the block's time, and reverts if it has that time already. */
+  checkpoint: '0x5f544211600a575f5ffd5b425f5500',
+  /** Stores the block's time, which takes more gas in a new second, like a swap of Uniswap. */
+  stamper: '0x425f5500',
 } as const
 
 /** The address of each contract of {@link code}. */
@@ -134,7 +138,7 @@ export async function openChain(
   const genesis = engine.genesis(parameters, chain)
   const history = await openHistory(machine.disk, { chain, genesis, bytesMax })
   const parts = { chain, parameters, engine, history, shards: () => [], log: assert.fail }
-  const context = { ...machine, ...parts }
+  const context = { ...machine, clock: { ...machine.clock }, ...parts }
   const pool = new TransactionPool(context, {
     onAccepted: (transaction) => api.onAccepted(transaction),
     onDropped: (hash, reason) => api.onDropped(hash, reason),
@@ -145,9 +149,25 @@ export async function openChain(
   const session = openSession()
   const answer = async (method: string, params: unknown, from: EthSession = session) =>
     JSON.parse(JSON.stringify(await api.call(method, params, from))) as Json
+  const mineAt = async (timestamp: number, transactions: Hex[]): Promise<void> => {
+    const { number } = history.head
+    const sender = bytesOf(ALICE)
+    const input = {
+      timestamp,
+      chains: [{ chain, random: bytesOf(words(number + 1)) }],
+      candidates: transactions.map((raw) => ({ chain, sender, raw: bytesOf(raw) })),
+    }
+    const { blocks } = engine.execute(parameters, input, must(history.stateAt(number), 'state'))
+    const block = must(blocks[0], 'a new second or a transaction makes a block')
+    assert.equal(block.transactions.length, transactions.length)
+    await history.append(block, ZERO_HASH)
+    pool.onBlock(block)
+    api.onBlock(block)
+  }
   return {
     api,
     pool,
+    clock: context.clock,
     history,
     follower,
     session,
@@ -165,20 +185,8 @@ export async function openChain(
       return `${String(error['code'])} ${String(error['message'])}`
     },
     /** Appends a block with these transactions of Alice, a second after the last. */
-    mine: async (...transactions: Hex[]): Promise<void> => {
-      const { number } = history.head
-      const sender = bytesOf(ALICE)
-      const input = {
-        timestamp: START_TIME + number,
-        chains: [{ chain, random: bytesOf(words(number + 1)) }],
-        candidates: transactions.map((raw) => ({ chain, sender, raw: bytesOf(raw) })),
-      }
-      const { blocks } = engine.execute(parameters, input, must(history.stateAt(number), 'state'))
-      const block = must(blocks[0], 'a new second makes a block')
-      assert.equal(block.transactions.length, transactions.length)
-      await history.append(block, ZERO_HASH)
-      pool.onBlock(block)
-      api.onBlock(block)
-    },
+    mine: (...transactions: Hex[]) => mineAt(START_TIME + history.head.number, transactions),
+    /** The same at a time in Unix seconds. */
+    mineAt,
   }
 }

@@ -26,7 +26,7 @@ import {
   parseString,
 } from './params.ts'
 import type { Submitter } from './sending.ts'
-import { type EthSession, runInSlices, type Searches } from './session.ts'
+import type { EthSession, Searches } from './session.ts'
 import { call, estimateGas } from './simulation.ts'
 import { poolContentOf, poolStatusOf, senderContentOf, summaryOf } from './txpool.ts'
 import type { Interest, Watches } from './watches.ts'
@@ -136,8 +136,7 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
       return dataOf(value.length === 0 ? new Uint8Array(32) : value)
     },
     eth_call: (params) => call(context, reader, params),
-    eth_estimateGas: (params, session) =>
-      runInSlices(estimateGas(context, reader, params), session),
+    eth_estimateGas: (params, session) => estimateGas(context, reader, params, session),
   }
 }
 

@@ -18,7 +18,7 @@ import {
 import type { ChainReader } from './chain-reader.ts'
 import { decodeHeader } from './decoding.ts'
 import { optional, parseBlockName, parseBytes, parseParams } from './params.ts'
-import type { Steps } from './session.ts'
+import { type EthSession, runInSlices, type Steps } from './session.ts'
 
 const TRANSFER_GAS = 21_000
 const CALL_STIPEND = 2_300
@@ -28,6 +28,8 @@ const ESTIMATE_ERROR = 0.015
 const SURCHARGE_MAX = 4_000_000
 /** The work after which an estimate's search settles for the lowest limit that has succeeded. */
 const SEARCH_WORK_MAX = 64_000_000
+/** How long an estimate may wait for the next second, and its margin for timers that are early. */
+const SECOND_WAIT_MS = { most: 2_000, margin: 10 }
 
 const ERROR_SELECTOR = '08c379a0'
 const PANIC_SELECTOR = '4e487b71'
@@ -51,7 +53,10 @@ interface Simulation {
   /** The gas that the request allows, within the limit of a transaction. */
   readonly gasMax: number
   readonly state: () => ReadCell
-  readonly run: (gasLimit: number) => EvmCallResult
+  /** Whether it runs in the next block, and the clock has not passed the head's second yet. */
+  readonly isInHeadSecond: boolean
+  /** Runs the call at its block's time, or at another one in Unix seconds. */
+  readonly run: (gasLimit: number, timestamp?: number) => EvmCallResult
 }
 
 /** Answers `eth_call`. It runs in the named block, and for `pending` in the next one. */
@@ -63,15 +68,39 @@ export function call(context: ChainContext, reader: ChainReader, params: unknown
   throw new EthError(`err: ${result.reason} (supplied gas ${gasMax})`)
 }
 
-/** Answers `eth_estimateGas` by geth's search. At the head, it runs in the next block. */
-export function* estimateGas(
+/**
+ * Answers `eth_estimateGas`. At the head, it runs in the next block, which can have the head's
+ * second or a later one. Contracts that store the time behave differently in the two. So the search
+ * assumes a new second, and a result that fails in the head's is held back until that has ended.
+ */
+export async function estimateGas(
   context: ChainContext,
   reader: ChainReader,
   params: unknown,
-): Steps<string> {
+  session: EthSession,
+): Promise<string> {
   const simulation = prepare(context, reader, params, 'estimate')
+  const { timestamp } = simulation.call.block
+  const leftMs = () => 1_000 * (timestamp + 1) - context.clock.wallMs()
+  function* steps(): Steps<{ gas: number; isEarly: boolean }> {
+    if (!simulation.isInHeadSecond)
+      return { gas: yield* searchGas(simulation, timestamp), isEarly: false }
+    const gas = yield* searchGas(simulation, timestamp + 1)
+    yield
+    const isEarly = simulation.run(gas).kind !== 'returned'
+    if (!isEarly || leftMs() <= SECOND_WAIT_MS.most) return { gas, isEarly }
+    // A proposer has set the time far ahead, so the next block does have the head's second.
+    return { gas: Math.max(gas, yield* searchGas(simulation, timestamp)), isEarly: false }
+  }
+  const { gas, isEarly } = await runInSlices(steps(), session)
+  if (isEarly) await context.clock.pause(Math.max(0, leftMs() + SECOND_WAIT_MS.margin))
+  return quantityOf(gas)
+}
+
+/** Geth's search for a gas limit with which the call succeeds at this time. */
+function* searchGas(simulation: Simulation, timestamp: number): Steps<number> {
   let high = affordableGasOf(simulation)
-  const first = simulation.run(high)
+  const first = simulation.run(high, timestamp)
   if (first.kind !== 'returned') {
     const reason = 'reason' in first ? first.reason : ''
     if (/^out of gas|intrinsic gas|floor data gas/.test(reason)) {
@@ -86,12 +115,12 @@ export function* estimateGas(
   let gas = first.gasUsed === TRANSFER_GAS ? TRANSFER_GAS : Math.min(likely, high - 1)
   for (let work = 0; work < SEARCH_WORK_MAX && high - low > high * ESTIMATE_ERROR;) {
     yield
-    if (simulation.run(gas).kind === 'returned') high = gas
+    if (simulation.run(gas, timestamp).kind === 'returned') high = gas
     else low = gas
     work += gas + SURCHARGE_MAX
     gas = Math.min(Math.floor((low + high) / 2), 2 * low)
   }
-  return quantityOf(high)
+  return high
 }
 
 function prepare(
@@ -137,18 +166,24 @@ function prepare(
     call,
     gasMax: Math.min(allowed, EVM_TRANSACTION_GAS_MAX, parameters.gasLimit),
     state,
-    run: (gasLimit) => engine.call(parameters, { ...call, gasLimit }, state()),
+    isInHeadSecond: usual.isInHeadSecond && blockOverrides?.time === undefined,
+    run: (gasLimit, timestamp = block.timestamp) =>
+      engine.call(parameters, { ...call, block: { ...block, timestamp }, gasLimit }, state()),
   }
 }
 
-function environmentOf(reader: ChainReader, number: number, isNext: boolean): EvmCall['block'] {
+function environmentOf(
+  reader: ChainReader,
+  number: number,
+  isNext: boolean,
+): EvmCall['block'] & Pick<Simulation, 'isInHeadSecond'> {
   const header = decodeHeader(reader.headerAt(number))
   const [timestamp, random] = [Number(header.timestamp), parseBytes(header.mixHash)]
-  if (!isNext) return { number, timestamp, random }
-  // The head of an idle chain can be old. And a contract that stores the time needs more gas in a
-  // new second, so the estimate assumes one.
-  const next = Math.max(timestamp + 1, Math.floor(reader.clock.wallMs() / 1_000))
-  return { number: number + 1, timestamp: next, random: keccak(random) }
+  if (!isNext) return { number, timestamp, random, isInHeadSecond: false }
+  // The head of an idle chain can be old, and a proposer can have set its time ahead.
+  const next = Math.max(timestamp, Math.floor(reader.clock.wallMs() / 1_000))
+  const isInHeadSecond = next === timestamp
+  return { number: number + 1, timestamp: next, random: keccak(random), isInHeadSecond }
 }
 
 function affordableGasOf({ call, gasMax, state }: Simulation): number {
