@@ -15,7 +15,7 @@ import {
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { flagProblem, InputError } from '../process/input-error.ts'
-import { mayWrite, PROJECT_ROOT, resolveTyped } from '../process/place.ts'
+import { MANIFEST_FOLDERS, mayWrite, resolveTyped } from '../process/place.ts'
 
 const UNREADABLE: ReadonlySet<unknown> = new Set(['ENOENT', 'EISDIR', 'EACCES', 'ENOTDIR'])
 const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_BUFFER_TOO_LARGE', 'ERR_FS_FILE_TOO_LARGE'])
@@ -69,8 +69,9 @@ function readUpTo(file: string, name: string, bytesMax: number, mayBeGzip: boole
 /** An example or a benchmark's manifest is the package's own, unless the user has such a file. */
 function pathToRead(file: string, name: string): string {
   const typed = resolveTyped(file, name)
-  const isShipped = /^(?:benchmarks|examples)\/[\w-]+\.yaml$/.test(file)
-  return isShipped && !existsSync(typed) ? join(PROJECT_ROOT, file) : typed
+  const [, folder = '', own = ''] = /^(\w+)\/([\w-]+\.yaml)$/.exec(file) ?? []
+  const shipped = MANIFEST_FOLDERS.get(folder)
+  return shipped === undefined || existsSync(typed) ? typed : join(shipped, own)
 }
 
 function readRaw(path: string): Buffer {

@@ -9,6 +9,12 @@ import { flagProblem, InputError } from './input-error.ts'
 /** Absolute path of the clone, or of the installed package. */
 export const PROJECT_ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 
+/** The folders of the manifests that the package ships, by the names that the docs give them. */
+export const MANIFEST_FOLDERS = new Map([
+  ['benchmarks', join(PROJECT_ROOT, 'benchmarks')],
+  ['examples', join(PROJECT_ROOT, 'examples')],
+])
+
 interface Manifest {
   readonly version: string
   /** The npm workspaces. They are absent in the published package. */
