@@ -15,16 +15,20 @@ const errorOf = (id: unknown, code: number, message: string) => ({
 
 const answerMemory = new Budget(64 * 2 ** 20)
 
-async function ask(request: unknown, resultOf = (params: unknown) => params, client = 'a') {
+function answerTo(request: unknown, resultOf = (params: unknown) => params, client = 'a') {
   const [turns, connection] = [new Turns(), connectionOf(client)]
   const body = Buffer.from(typeof request === 'string' ? request : JSON.stringify(request))
-  const text = await answerRequest(body, {
+  return answerRequest(body, {
     client,
     answerMemory,
     inTurn: (work) => turns.run(connection, work),
     charged: (work) => turns.charged(connection, work),
     call: async (_, params) => ({ result: await resultOf(params) }),
   })
+}
+
+async function ask(...given: Parameters<typeof answerTo>) {
+  const text = await answerTo(...given)
   return text === null ? null : (JSON.parse(text) as unknown)
 }
 
@@ -37,6 +41,16 @@ test('requests, notifications and malformed JSON get the answers of geth', async
     ...[null, null, 4].map((id) => errorOf(id, -32_600, 'invalid request')),
     { jsonrpc: '2.0', id: 5, result: [] },
   ])
+})
+
+test('an id is echoed as it was written, also in a batch and in an error', async () => {
+  for (const id of ['9007199254740993', '-9007199254740993', '1.0', '1E3', '1e999', '-0', '7']) {
+    const call = `{"jsonrpc":"2.0","id": ${id},"method":"m","params":[]}`
+    const answer = `{"jsonrpc":"2.0","id":${id},"result":[]}`
+    const error = `{"jsonrpc":"2.0","id":${id},"error":{"code":-32600,"message":"invalid request"}}`
+    assert.equal(await answerTo(call), answer)
+    assert.equal(await answerTo(`[${call},{"id":${id}}]`), `[${answer},${error}]`)
+  }
 })
 
 test('a batch is bounded in calls and in the size of its answers', async () => {

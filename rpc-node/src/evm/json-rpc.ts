@@ -18,7 +18,18 @@ export interface RequestHost {
   call(method: string, params: unknown): Promise<EthAnswer>
 }
 
-type Id = string | number | null
+/** An object is the result of `JSON.rawJSON`: a number that is written as it was read. */
+type Id = string | number | object | null
+
+/** The parts of ES2026 that Node has, and the types of ES2025 lack. */
+const json = JSON as unknown as {
+  parse(
+    text: string,
+    revive: (key: string, value: unknown, at: { source: string }) => unknown,
+  ): unknown
+  rawJSON(text: string): object
+  isRawJSON(value: unknown): boolean
+}
 
 const BATCH_CALLS_MAX = 1_000
 /** Parsing cannot be interrupted, and takes up to half a microsecond for each value. */
@@ -27,6 +38,8 @@ const VALUES_MAX = 65_536
 const ANSWER_BYTES_MAX = 16 * 2 ** 20
 /** An answer of up to this length is about as small as the error that would replace it. */
 const SMALL_ANSWER_BYTES = 256
+/** A field's number that a double may not give back as it was written, such as 1.0 or 2^53 + 1. */
+const INEXACT_NUMBER = /:\s*(?:-0|-?\d+[.eE]|-?\d{16})/
 const decoder = new TextDecoder()
 
 /**
@@ -78,7 +91,7 @@ function parseCalls(body: Uint8Array): { calls: readonly unknown[]; isBatch: boo
     return errorText(null, errorCode.invalidRequest, `more than ${VALUES_MAX} JSON values`)
   let value: unknown
   try {
-    value = JSON.parse(decoder.decode(body))
+    value = parseKeepingIds(decoder.decode(body))
   } catch {
     return errorText(null, errorCode.parse, 'parse error')
   }
@@ -89,6 +102,14 @@ function parseCalls(body: Uint8Array): { calls: readonly unknown[]; isBatch: boo
   return `[${errorText(isId(id) ? id : null, errorCode.invalidRequest, 'batch too large')}]`
 }
 
+/** A reviver makes parsing several times slower, so only a text that may need it gets one. */
+function parseKeepingIds(text: string): unknown {
+  if (!INEXACT_NUMBER.test(text)) return JSON.parse(text)
+  return json.parse(text, (key, value, { source }) =>
+    key === 'id' && typeof value === 'number' ? json.rawJSON(source) : value,
+  )
+}
+
 function isId(id: unknown): id is Id {
-  return id === null || typeof id === 'string' || typeof id === 'number'
+  return id === null || typeof id === 'string' || typeof id === 'number' || json.isRawJSON(id)
 }
