@@ -6,6 +6,7 @@ import { parse } from 'yaml'
 import * as z from 'zod'
 import { must } from '@shardnet/protocol/primitives'
 import { ALICE, at, hashOf, type Json, openChain, signEveryKind, words } from './eth-chain.ts'
+import { STANDARD_METHODS } from './eth-standard.ts'
 
 /** A checkout of github.com/ethereum/execution-apis. */
 const FOLDER = process.env['SHARDNET_EXECUTION_APIS']
@@ -26,11 +27,19 @@ function loadResultSchemas(): Map<string, z.ZodType> {
       // zod ignores the properties of a schema that does not name its type.
       return value?.['properties'] === undefined ? value : { type: 'object', ...value }
     })
-  const methods = readAll<{ name: string; result: Json }[]>('eth/*.yaml').flat()
+  const methods = readAll<{ name: string; result: Json }[]>(
+    '{eth/*,txpool/*,debug/getters}.yaml',
+  ).flat()
   const schemaOf = (result: Json) =>
     z.lazy(() => z.fromJSONSchema(resolve(result['schema']) as Json))
   return new Map(methods.map(({ name, result }) => [name, schemaOf(result)]))
 }
+
+test('the list of standard methods is that of execution-apis', { skip }, () => {
+  const methods = readAll<{ name?: string }>('**/*.yaml').flat()
+  const names = methods.flatMap(({ name }) => name?.replace(/^engine_.*/, 'engine_*') ?? [])
+  assert.deepEqual(new Set(names), new Set(STANDARD_METHODS))
+})
 
 test('every answer fits the schema of execution-apis', { skip }, async (t) => {
   const schemas = loadResultSchemas()
@@ -48,7 +57,11 @@ test('every answer fits the schema of execution-apis', { skip }, async (t) => {
   const others = [await check('eth_newBlockFilter'), await check('eth_newPendingTransactionFilter')]
   const raws = signEveryKind()
   for (const raw of raws) await check('eth_sendRawTransaction', raw)
+  for (const name of ['status', 'content']) await check(`txpool_${name}`)
+  await check('txpool_contentFrom', ALICE)
   await mine(...raws)
+  for (const name of ['Header', 'Block', 'Receipts']) await check(`debug_getRaw${name}`, '0x1')
+  await check('debug_getRawTransaction', raws.map(hashOf)[0])
   for (const id of [logs, ...others]) await check('eth_getFilterChanges', id)
   await check('eth_getFilterLogs', logs)
   await check('eth_uninstallFilter', logs)
@@ -69,13 +82,17 @@ test('every answer fits the schema of execution-apis', { skip }, async (t) => {
   }
   for (const name of ['Balance', 'Code', 'TransactionCount']) await check(`eth_get${name}`, ALICE)
   await check('eth_getStorageAt', at.store, '0x0')
+  await check('eth_getStorageValues', { [at.store]: ['0x0'] })
   for (const name of ['call', 'estimateGas']) await check(`eth_${name}`, { to: at.clock })
   await check('eth_feeHistory', '0x2', 'latest', [25, 75])
   const plain = [
     'chainId',
     'accounts',
     'blockNumber',
+    'coinbase',
     'gasPrice',
+    'baseFee',
+    'blobBaseFee',
     'maxPriorityFeePerGas',
     'syncing',
   ]

@@ -69,6 +69,11 @@ export class BlockView {
     }
   }
 
+  /** The block as the history has it, whose parts are in Ethereum's encodings. */
+  get stored(): StoredBlock {
+    return this.#block
+  }
+
   hashAt(index: number): string {
     return (this.#hashes[index] ??= dataOf(keccak(this.#sentAt(index).raw)))
   }

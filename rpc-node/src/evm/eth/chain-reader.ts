@@ -84,6 +84,15 @@ export class ChainReader {
     return waiting && decodeWaiting(waiting)
   }
 
+  /** The signed bytes of what {@link transaction} finds. */
+  rawTransaction(hash: Hash): Uint8Array | null {
+    const place = this.history.placeOfTransaction(hash)
+    const found = place
+      ? this.blockAt(place.number).stored.transactions[place.index]
+      : this.#pool.find(hash)
+    return found?.raw ?? this.#absentTransaction(hash)
+  }
+
   /** The receipt of a transaction; null if it is in no block. */
   receipt(hash: Hash): object | null {
     const place = this.history.placeOfTransaction(hash)

@@ -69,6 +69,7 @@ const TRANSACTION_BY_TYPE: Readonly<Record<number, Layout>> = {
 export type HeaderJson = Readonly<
   Record<
     | 'parentHash'
+    | 'miner'
     | 'transactionsRoot'
     | 'extraData'
     | 'gasLimit'
@@ -154,7 +155,16 @@ export function integerBytesOf(value: bigint): Uint8Array {
   return Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex')
 }
 
-/** The length of a block in Ethereum's RLP, with empty lists of uncles and withdrawals. */
+/** A block in Ethereum's RLP, with empty lists of uncles and withdrawals. */
+export function encodeBlock(
+  header: Uint8Array,
+  transactions: readonly SentTransaction[],
+): Uint8Array {
+  const body = transactions.map(({ raw }) => (typeOf(raw) === 0 ? decodeList(raw) : raw))
+  return Rlp.fromBytes([Rlp.toBytes(header), body, [], []])
+}
+
+/** The length of what {@link encodeBlock} returns, without encoding it. */
 export function blockSizeOf(header: Uint8Array, transactions: readonly SentTransaction[]): number {
   const prefixed = (length: number) =>
     length + 1 + (length < 56 ? 0 : Math.ceil(length.toString(16).length / 2))

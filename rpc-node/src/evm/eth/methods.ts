@@ -1,14 +1,15 @@
-import { evmKeyOf, readAccount, readCode } from '@shardnet/node/evm'
-import { EVM_BASE_FEE, evmCellKind } from '@shardnet/protocol/evm'
+import { evmKeyOf, keccak, readAccount, readCode } from '@shardnet/node/evm'
+import { EVM_BASE_FEE, evmCellKind, type ReadCell } from '@shardnet/protocol/evm'
 import manifest from '../../../package.json' with { type: 'json' }
 import type { TransactionPool } from '../pool.ts'
 import type { ChainContext } from '../ports.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import type { ChainReader } from './chain-reader.ts'
-import { decodeHeader } from './decoding.ts'
+import { decodeHeader, encodeBlock } from './decoding.ts'
 import { getLogs, parseLogFilter } from './logs.ts'
 import {
   type BlockName,
+  entriesOf,
   listOf,
   optional,
   parseAddress,
@@ -33,6 +34,8 @@ import type { Interest, Watches } from './watches.ts'
 
 const FEE_HISTORY_BLOCKS_MAX = 1_024
 const PERCENTILES_MAX = 100
+/** The slots that `eth_getStorageValues` reads at most, as in geth. */
+const SLOTS_MAX = 1_024
 /** A chain counts as syncing when its history is more than this many blocks behind. */
 const SYNCED_LAG_MAX = 32
 
@@ -54,7 +57,14 @@ type Methods = Record<string, Method>
 
 /** All methods of a chain by name. */
 export function createMethods(parts: MethodParts): ReadonlyMap<string, Method> {
-  const groups = [chainMethods, blockMethods, stateMethods, transactionMethods, filterMethods]
+  const groups = [
+    chainMethods,
+    blockMethods,
+    rawMethods,
+    stateMethods,
+    transactionMethods,
+    filterMethods,
+  ]
   return new Map(groups.flatMap((group) => Object.entries(group(parts))))
 }
 
@@ -70,10 +80,12 @@ function chainMethods({ context, confirmed, reader }: MethodParts): Methods {
   const chainId = context.parameters.chainId + context.chain
   return {
     web3_clientVersion: withoutParams(() => `shardnet/v${manifest.version}`),
+    web3_sha3: (params) => dataOf(keccak(...parseParams(params, parseBytes))),
     net_version: withoutParams(() => String(chainId)),
     net_listening: withoutParams(() => true),
     eth_chainId: withoutParams(() => quantityOf(chainId)),
     eth_accounts: withoutParams(() => []),
+    eth_coinbase: withoutParams(() => decodeHeader(reader.headerAt(history.head.number)).miner),
     eth_blockNumber: withoutParams(() => quantityOf(history.head.number)),
     eth_syncing: withoutParams(() => {
       const [current, highest] = [history.head.number, confirmed()]
@@ -82,6 +94,9 @@ function chainMethods({ context, confirmed, reader }: MethodParts): Methods {
       return { startingBlock: '0x0', currentBlock, highestBlock }
     }),
     eth_gasPrice: withoutParams(() => quantityOf(EVM_BASE_FEE)),
+    eth_baseFee: withoutParams(() => quantityOf(EVM_BASE_FEE)),
+    // No block has blobs, so their fee stays at the minimum of EIP-4844.
+    eth_blobBaseFee: withoutParams(() => '0x1'),
     eth_maxPriorityFeePerGas: withoutParams(() => '0x0'),
     eth_feeHistory: (params) => feeHistory(reader, params),
   }
@@ -113,8 +128,29 @@ function blockMethods({ reader }: MethodParts): Methods {
   }
 }
 
+function rawMethods({ reader }: MethodParts): Methods {
+  const blockOf = (params: unknown) =>
+    reader.blockAt(reader.existingNumberOf(...parseParams(params, parseBlockName))).stored
+  return {
+    debug_getRawHeader: (params) => dataOf(blockOf(params).header),
+    debug_getRawBlock: (params) => {
+      const { header, transactions } = blockOf(params)
+      return dataOf(encodeBlock(header, transactions))
+    },
+    debug_getRawReceipts: (params) => blockOf(params).receipts.map(dataOf),
+    debug_getRawTransaction: (params) => {
+      const raw = reader.rawTransaction(...parseParams(params, parseHash))
+      return raw && dataOf(raw)
+    },
+  }
+}
+
 function stateMethods({ context, pool, reader }: MethodParts): Methods {
   const { chain } = context
+  const storageAt = (read: ReadCell, address: Uint8Array, slot: Uint8Array) => {
+    const value = read(evmKeyOf(chain, evmCellKind.storage, address, slot))
+    return dataOf(value.length === 0 ? new Uint8Array(32) : value)
+  }
   return {
     eth_getBalance: (params) => {
       const [address, name] = parseParams(params, parseAddress, parseBlockName)
@@ -132,8 +168,23 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
     },
     eth_getStorageAt: (params) => {
       const [address, slot, name] = parseParams(params, parseAddress, parseSlot, parseBlockName)
-      const value = reader.state(name)(evmKeyOf(chain, evmCellKind.storage, address, slot))
-      return dataOf(value.length === 0 ? new Uint8Array(32) : value)
+      return storageAt(reader.state(name), address, slot)
+    },
+    eth_getStorageValues: (params) => {
+      const [asked, name] = parseParams(
+        params,
+        entriesOf(parseAddress, listOf(parseSlot)),
+        parseBlockName,
+      )
+      if (asked.flatMap(([, slots]) => slots).length > SLOTS_MAX)
+        throw new EthError(`too many slots (max ${SLOTS_MAX})`, errorCode.limitExceeded)
+      const read = reader.state(name)
+      return Object.fromEntries(
+        asked.map(([address, slots]) => [
+          dataOf(address),
+          slots.map((slot) => storageAt(read, address, slot)),
+        ]),
+      )
     },
     eth_call: (params) => call(context, reader, params),
     eth_estimateGas: (params, session) => estimateGas(context, reader, params, session),
