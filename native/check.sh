@@ -11,7 +11,7 @@ trap 'exit 130' INT TERM
 mkdir "$fresh/addon"
 "$native/build.sh" "$@" "$fresh/kernel.wasm"
 "$native/build-addon.sh" "$@" "$fresh/addon"
-"$native/build-evm.sh" "$@" "$fresh/evm.wasm"
+"$native/build-evm.sh" "$@" "$fresh"
 # The names of both sides: an artefact that no recipe makes fails too.
 for artefact in $(for side in "$fresh" "$native"; do (cd "$side" && ls -- *.wasm addon/*.node); done | sort -u); do
   if ! cmp "$fresh/$artefact" "$native/$artefact"; then

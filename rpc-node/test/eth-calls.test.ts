@@ -62,13 +62,78 @@ test('state overrides apply to one call', async (t) => {
   assert.equal(await ask('eth_call', read), words(5))
   const deployed = { [NOBODY]: { code: code.store, state: slots } }
   assert.equal(await ask('eth_call', { to: NOBODY }, 'latest', deployed), words(9))
-  assert.match(
-    await refusal('eth_call', read, 'latest', { [at.store]: { state: {} } }),
-    /stateDiff/,
+  assert.equal(await ask('eth_call', read, 'latest', { [at.store]: { state: slots } }), words(9))
+  const other = { [words(1)]: words(9) }
+  assert.equal(await ask('eth_call', read, 'latest', { [at.store]: { state: other } }), words(0))
+  assert.equal(
+    await ask('eth_call', read, 'latest', { [at.store]: { stateDiff: other } }),
+    words(5),
   )
   const pay = { from: NOBODY, to: ALICE, value: '0x1' }
   assert.match(await refusal('eth_call', pay), /insufficient funds/)
   assert.equal(await ask('eth_call', pay, 'latest', { [NOBODY]: { balance: '0x1' } }), '0x')
+})
+
+test('an override replaces a precompile, and can move it', async (t) => {
+  const { ask, refusal } = await openChain(t)
+  const identity = `0x${'4'.padStart(40, '0')}`
+  const moved = { [identity]: { code: code.greedy, movePrecompileToAddress: NOBODY } }
+  assert.equal(await ask('eth_call', { to: identity, data: words(1) }, 'latest', moved), '0x')
+  assert.equal(await ask('eth_call', { to: NOBODY, data: words(1) }, 'latest', moved), words(1))
+  assert.equal(await ask('eth_call', { to: identity, data: words(1) }), words(1))
+  const wrong = { [at.store]: { movePrecompileToAddress: NOBODY } }
+  assert.match(await refusal('eth_call', {}, 'latest', wrong), /is not a precompile/)
+  const taken = { ...moved, [NOBODY]: {} }
+  assert.match(await refusal('eth_call', {}, 'latest', taken), /is already overridden/)
+})
+
+test('block overrides change what a call sees of its block', async (t) => {
+  const { ask } = await openChain(t)
+  const fields = [
+    ['43', '0x7', 'number'],
+    ['44', words(7), 'prevRandao', 'random'],
+    ['45', '0x7', 'gasLimit'],
+    ['41', NOBODY, 'feeRecipient', 'coinbase'],
+    ['48', '0x7', 'baseFeePerGas', 'baseFee'],
+    ['4a', '0x7', 'blobBaseFee'],
+  ] as const
+  const call = { from: ALICE, to: at.store, gasPrice: hex(EVM_BASE_FEE) }
+  for (const [opcode, value, ...names] of fields) {
+    const program = { [at.store]: { code: `0x${opcode}5f5260205ff3` } }
+    for (const name of names) {
+      const seen = await ask<string>('eth_call', call, 'latest', program, { [name]: value })
+      assert.equal(BigInt(seen), BigInt(value), name)
+    }
+  }
+})
+
+test('a call has one budget for gas and surcharge, and an estimate the limits of a block', async (t) => {
+  const { ask, refusal } = await openChain(t, { gasLimit: 5_000_000 })
+  // Counts its first word down for 26 gas a step, and recovers as many signatures as its second says.
+  const [count, recover] = ['5f355b6001900380600257', '6020355b5f5f5f5f60015afa506001900380600e57']
+  const program = { [NOBODY]: { code: `0x${count}${recover}455f5260205ff3` } }
+  const paramsFor = (steps: number, signatures: number, gas?: string) =>
+    [{ to: NOBODY, data: words(steps, signatures), gas }, 'latest', program] as const
+  for (const params of [
+    paramsFor(1_500_000, 1),
+    paramsFor(800_000, 1, hex(5e7)),
+    paramsFor(1, 600),
+  ])
+    assert.equal(await ask('eth_call', ...params), words(5_000_000))
+  assert.match(await refusal('eth_call', ...paramsFor(900_000, 600)), /work that a call may do/)
+  assert.equal(await refusal('eth_call', ...paramsFor(1_600_000, 1)), '-32000 out of gas')
+  assert.match(await refusal('eth_estimateGas', ...paramsFor(800_000, 1)), /allowance \(5000000\)/)
+  assert.match(await refusal('eth_estimateGas', ...paramsFor(1, 150)), /that a transaction may do/)
+})
+
+test('the budget counts gas after a surcharge, but not the gas that a failure forfeits', async (t) => {
+  const { ask, refusal } = await openChain(t)
+  const paramsFor = (code: string) => [{ to: NOBODY }, 'latest', { [NOBODY]: { code } }] as const
+  const recoversThenLoops = '0x60c85b5f5f5f5f60015afa5060019003806002575b601456'
+  assert.match(await refusal('eth_call', ...paramsFor(recoversThenLoops)), /that a call may do/)
+  // The pairing's input has a wrong length, so it fails and takes all the gas that it got.
+  const failsPairing = '0x5f5f60015f60085afa155f5260205ff3'
+  assert.equal(await ask('eth_call', ...paramsFor(failsPairing)), words(1))
 })
 
 test('an estimate suffices, and counts refunds, access lists and authorizations', async (t) => {
@@ -107,13 +172,12 @@ test('an estimate stays within the limits of gas, funds and work', async (t) => 
   assert.ok(runs.mock.callCount() <= 14, `${runs.mock.callCount()} runs`)
 })
 
-test('the meter and a full chain are named, and a full chain can still be read', async (t) => {
+test('the meter and a full chain are named, and a call is not held to a full chain', async (t) => {
   const { ask, refusal } = await openChain(t, { cellsMax: 1 })
   const write = { from: ALICE, to: at.store, data: words(1) }
-  for (const method of ['eth_call', 'eth_estimateGas']) {
-    assert.match(await refusal(method, { to: at.recoverer }), /^-32000 execution aborted/)
-    assert.match(await refusal(method, write), /^-32000 the chain is full/)
-  }
+  assert.match(await refusal('eth_estimateGas', { to: at.recoverer }), /^-32000 execution aborted/)
+  assert.match(await refusal('eth_estimateGas', write), /^-32000 the chain is full/)
+  assert.equal(await ask('eth_call', write), '0x')
   assert.equal(await ask('eth_call', { to: at.store }), words(0))
 })
 

@@ -149,17 +149,18 @@ export async function openChain(
   const session = openSession()
   const answer = async (method: string, params: unknown, from: EthSession = session) =>
     JSON.parse(JSON.stringify(await api.call(method, params, from))) as Json
-  const mineAt = async (timestamp: number, transactions: Hex[]): Promise<void> => {
+  const mineAt = async (timestamp: number, transactions: Hex[], messages: Buffer[] = []) => {
     const { number } = history.head
     const sender = bytesOf(ALICE)
     const input = {
       timestamp,
       chains: [{ chain, random: bytesOf(words(number + 1)) }],
+      deliveries: messages.map((bytes) => ({ source: 0, destination: chain, bytes })),
       candidates: transactions.map((raw) => ({ chain, sender, raw: bytesOf(raw) })),
     }
     const { blocks } = engine.execute(parameters, input, must(history.stateAt(number), 'state'))
     const block = must(blocks[0], 'a new second or a transaction makes a block')
-    assert.equal(block.transactions.length, transactions.length)
+    assert.equal(block.transactions.length, messages.length + transactions.length)
     await history.append(block, ZERO_HASH)
     pool.onBlock(block)
     api.onBlock(block)
@@ -186,7 +187,7 @@ export async function openChain(
     },
     /** Appends a block with these transactions of Alice, a second after the last. */
     mine: (...transactions: Hex[]) => mineAt(START_TIME + history.head.number, transactions),
-    /** The same at a time in Unix seconds. */
+    /** The same at a time in Unix seconds, after the deliveries of messages from chain 0. */
     mineAt,
   }
 }

@@ -27,9 +27,7 @@ function loadResultSchemas(): Map<string, z.ZodType> {
       // zod ignores the properties of a schema that does not name its type.
       return value?.['properties'] === undefined ? value : { type: 'object', ...value }
     })
-  const methods = readAll<{ name: string; result: Json }[]>(
-    '{eth/*,txpool/*,debug/getters}.yaml',
-  ).flat()
+  const methods = readAll<{ name: string; result: Json }[]>('{eth,txpool,debug}/*.yaml').flat()
   const schemaOf = (result: Json) =>
     z.lazy(() => z.fromJSONSchema(resolve(result['schema']) as Json))
   return new Map(methods.map(({ name, result }) => [name, schemaOf(result)]))
@@ -82,6 +80,11 @@ test('every answer fits the schema of execution-apis', { skip }, async (t) => {
   }
   for (const name of ['Balance', 'Code', 'TransactionCount']) await check(`eth_get${name}`, ALICE)
   await check('eth_getStorageAt', at.store, '0x0')
+  await check('eth_createAccessList', { to: at.store })
+  const tracer = { tracer: 'callTracer', tracerConfig: { withLog: true } }
+  for (const raw of raws) await check('debug_traceTransaction', hashOf(raw), tracer)
+  await check('debug_traceBlockByNumber', '0x1', tracer)
+  await check('debug_traceBlockByHash', hash, tracer)
   await check('eth_getStorageValues', { [at.store]: ['0x0'] })
   for (const name of ['call', 'estimateGas']) await check(`eth_${name}`, { to: at.clock })
   await check('eth_feeHistory', '0x2', 'latest', [25, 75])

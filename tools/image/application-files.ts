@@ -36,6 +36,7 @@ export async function application(platform: Platform, version: string): Promise<
     manifestOf(version),
     ...ownFiles('LICENSE'),
     ...ownFiles('examples/clpa.js'),
+    ...ownFiles('native/evm-rpc.wasm'),
     ...ownFiles('native/evm.wasm'),
     ...ownFiles('native/kernel.wasm'),
     ...(platform.nodeArchitecture === 'x64' ? ownFiles('native/addon/linux-x64.node') : []),

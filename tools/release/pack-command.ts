@@ -22,6 +22,7 @@ const READ_AT_RUN_TIME = [
   'examples/*.yaml',
   'load-generator/src/report/*.{css,js}',
   'native/addon/linux-x64.node',
+  'native/evm-rpc.wasm',
   'native/evm.wasm',
   'native/kernel.wasm',
   // lit-html depends on it, and npm fetches no dependency of a bundled package.

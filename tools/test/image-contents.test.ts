@@ -53,6 +53,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
         'app/rpc-node/src/evm/chain-worker.js',
         'app/node/src/host/main.js',
         'app/node/src/host/crypto/signature-worker.js',
+        'app/native/evm-rpc.wasm',
         'app/native/evm.wasm',
         'app/native/kernel.wasm',
         'app/rpc-node/src/page/index.html',

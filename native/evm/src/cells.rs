@@ -60,6 +60,8 @@ pub struct Cells {
     pub count: usize,
     /// The meter of the running transaction.
     pub meter: Meter,
+    /// The accounts whose whole storage the overrides of a call replace.
+    pub replaced_storage: BTreeMap<Address, BTreeMap<U256, U256>>,
 }
 
 impl Cells {
@@ -207,6 +209,9 @@ impl revm::Database for Cells {
     }
 
     fn storage(&mut self, address: Address, slot: U256) -> Result<U256, Aborted> {
+        if let Some(slots) = self.replaced_storage.get(&address) {
+            return Ok(slots.get(&slot).copied().unwrap_or_default());
+        }
         Ok(U256::from_be_slice(self.read(STORAGE, &slot_name_of(&address, &slot)).1))
     }
 

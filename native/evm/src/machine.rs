@@ -1,27 +1,32 @@
 //! Runs one transaction in revm, under the meter and the limit of cells.
 use crate::cells::Cells;
 use crate::gateway;
-use crate::meter::{Meter, MeteredPrecompiles};
+use crate::meter::{Aborted, Meter, MeteredPrecompiles};
 use crate::wire::Reader;
-use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction};
+use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction, ResultAndState};
 use revm::context::{BlockEnv, CfgEnv, Evm, TxEnv};
+use revm::context_interface::block::BlobExcessGasAndPrice;
 use revm::handler::{instructions::EthInstructions, EthFrame, EthPrecompiles, MainnetContext};
 use revm::interpreter::interpreter::EthInterpreter;
-use revm::primitives::{hardfork::SpecId, Address, B256, U256};
+use revm::primitives::{eip7825::TX_GAS_LIMIT_CAP, hardfork::SpecId, Address, B256, U256};
 use revm::ExecuteEvm;
 use std::mem;
 
 pub type Context = MainnetContext<Cells>;
 type Instructions = EthInstructions<EthInterpreter, Context>;
+type MeteredEvm<Inspector> = Evm<Context, Inspector, Instructions, MeteredPrecompiles, EthFrame<EthInterpreter>>;
 
 /// What is the same for all blocks of a testnet's chains.
 #[derive(Clone, Copy)]
 pub struct Rules {
     pub fork: SpecId,
     pub base_fee: u64,
+    pub blob_base_fee: u128,
     pub beneficiary: Address,
-    first_chain_id: u64,
+    pub first_chain_id: u64,
     pub gas_limit: u64,
+    /// The most gas of one transaction.
+    pub gas_cap: u64,
     pub cells_max: usize,
 }
 
@@ -31,9 +36,11 @@ impl Rules {
             // Ethereum's state tests are for Cancun.
             fork: [SpecId::OSAKA, SpecId::CANCUN][usize::from(request.u8())],
             base_fee: request.u64(),
+            blob_base_fee: 1,
             beneficiary: request.address(),
             first_chain_id: request.u64(),
             gas_limit: request.u64(),
+            gas_cap: TX_GAS_LIMIT_CAP,
             cells_max: request.u32() as usize,
         }
     }
@@ -61,28 +68,32 @@ pub enum Outcome {
     ChainFull,
 }
 
-pub struct Machine {
+pub struct Machine<Inspector = ()> {
     rules: Rules,
-    evm: Evm<Context, (), Instructions, MeteredPrecompiles, EthFrame<EthInterpreter>>,
+    pub evm: MeteredEvm<Inspector>,
 }
 
-impl Machine {
+impl<Inspector: Default> Machine<Inspector> {
     pub fn new(rules: Rules) -> Self {
         let context = Context::new(Cells::default(), rules.fork).with_cfg(CfgEnv::new_with_spec(rules.fork));
-        let precompiles = MeteredPrecompiles(EthPrecompiles::new(rules.fork));
-        Self { rules, evm: Evm::new(context, Instructions::new_mainnet_with_spec(rules.fork), precompiles) }
-    }
-
-    /// A machine for simulated calls, which need no nonce and may come from a contract.
-    pub fn for_calls(rules: Rules) -> Self {
-        let mut this = Self::new(rules);
-        this.evm.ctx.cfg.disable_nonce_check = true;
-        this.evm.ctx.cfg.disable_eip3607 = true;
-        this
+        let instructions = Instructions::new_mainnet_with_spec(rules.fork);
+        let precompiles = MeteredPrecompiles { all: EthPrecompiles::new(rules.fork), overridden: vec![] };
+        Self { rules, evm: Evm::new_with_inspector(context, Inspector::default(), instructions, precompiles) }
     }
 
     /// Returns the outcome and the work: the gas before refunds, plus the surcharge.
     pub fn transact(&mut self, cells: &mut Cells, block: &Environment, transaction: TxEnv) -> (Outcome, u64) {
+        self.transact_by(MeteredEvm::transact, cells, block, transaction)
+    }
+
+    /// The same, with one of revm's ways to run a transaction.
+    pub fn transact_by(
+        &mut self,
+        run: impl FnOnce(&mut MeteredEvm<Inspector>, TxEnv) -> Result<ResultAndState, EVMError<Aborted>>,
+        cells: &mut Cells,
+        block: &Environment,
+        transaction: TxEnv,
+    ) -> (Outcome, u64) {
         let is_closed = |chain: u8| block.closed_chains >> chain & 1 == 1;
         let gas_limit = transaction.gas_limit;
         self.evm.ctx.cfg.chain_id = self.rules.chain_id_of(block.chain);
@@ -93,12 +104,16 @@ impl Machine {
             gas_limit: self.rules.gas_limit,
             basefee: self.rules.base_fee,
             beneficiary: self.rules.beneficiary,
+            blob_excess_gas_and_price: Some(BlobExcessGasAndPrice {
+                excess_blob_gas: 0,
+                blob_gasprice: self.rules.blob_base_fee,
+            }),
             ..BlockEnv::default()
         };
         mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
-        let ran = self.evm.transact(transaction);
+        let ran = run(&mut self.evm, transaction);
         mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
-        let Meter { surcharge, is_exceeded } = mem::take(&mut cells.meter);
+        let Meter { surcharge, is_exceeded, .. } = mem::take(&mut cells.meter);
         let (outcome, gas) = match ran {
             _ if is_exceeded => {
                 // revm stopped in the middle of a frame. Nothing of that may reach the next one.

@@ -23,22 +23,33 @@ fn weight_of(precompile: &Address) -> u64 {
 }
 
 /// The surcharge of one transaction.
-#[derive(Default)]
 pub struct Meter {
     pub surcharge: u64,
+    /// Only the budget of a call changes it.
+    pub surcharge_max: u64,
     pub is_exceeded: bool,
 }
 
+impl Default for Meter {
+    fn default() -> Self {
+        Self { surcharge: 0, surcharge_max: SURCHARGE_MAX, is_exceeded: false }
+    }
+}
+
 impl Meter {
+    fn room(&self) -> u64 {
+        self.surcharge_max - self.surcharge
+    }
+
     fn charge(&mut self, units: u64) -> Result<(), Aborted> {
-        if units > SURCHARGE_MAX - self.surcharge {
+        if units > self.room() {
             return Err(self.abort());
         }
         self.surcharge += units;
         Ok(())
     }
 
-    fn abort(&mut self) -> Aborted {
+    pub fn abort(&mut self) -> Aborted {
         self.is_exceeded = true;
         Aborted
     }
@@ -62,23 +73,32 @@ impl core::error::Error for Aborted {}
 impl revm::database_interface::DBErrorMarker for Aborted {}
 
 /// Ethereum's precompiles under the meter.
-pub struct MeteredPrecompiles(pub EthPrecompiles);
+pub struct MeteredPrecompiles {
+    pub all: EthPrecompiles,
+    /// The addresses at which the overrides of a call put another precompile, or none.
+    pub overridden: Vec<(Address, Option<Address>)>,
+}
 
 impl PrecompileProvider<Context> for MeteredPrecompiles {
     type Output = InterpreterResult;
 
     fn set_spec(&mut self, spec: SpecId) -> bool {
-        PrecompileProvider::<Context>::set_spec(&mut self.0, spec)
+        PrecompileProvider::<Context>::set_spec(&mut self.all, spec)
     }
 
     /// A precompile compares its price with its gas before it works. So it gets no more gas than
     /// the remaining surcharge covers, and a call that is too dear costs no time.
     fn run(&mut self, context: &mut Context, inputs: &CallInputs) -> Result<Option<InterpreterResult>, String> {
-        let Some(precompile) = self.0.precompiles.get(&inputs.bytecode_address) else {
+        let address = match self.overridden.iter().find(|(address, _)| *address == inputs.bytecode_address) {
+            None => &inputs.bytecode_address,
+            Some((_, Some(moved))) => moved,
+            Some((_, None)) => return Ok(None),
+        };
+        let Some(precompile) = self.all.precompiles.get(address) else {
             return Ok(None);
         };
-        let weight = weight_of(&inputs.bytecode_address);
-        let gas = inputs.gas_limit.min((SURCHARGE_MAX - context.db().meter.surcharge) / weight);
+        let weight = weight_of(address);
+        let gas = inputs.gas_limit.min(context.db().meter.room() / weight);
         let output = precompile.execute(&inputs.input.as_bytes(context), gas, inputs.reservoir);
         let output = output.map_err(|error| error.to_string())?;
         let meter = &mut context.db_mut().meter;
@@ -93,6 +113,6 @@ impl PrecompileProvider<Context> for MeteredPrecompiles {
     }
 
     fn warm_addresses(&self) -> &AddressSet {
-        self.0.warm_addresses()
+        self.all.warm_addresses()
     }
 }

@@ -8,7 +8,7 @@ use alloy_eips::Typed2718;
 use revm::context::TxEnv;
 use revm::context_interface::{cfg::gas::calculate_initial_tx_gas_for_tx, either::Either};
 use revm::primitives::alloy_primitives::Signature;
-use revm::primitives::{eip3860::MAX_INITCODE_SIZE, eip7825::TX_GAS_LIMIT_CAP, keccak256, Address, U256};
+use revm::primitives::{eip3860::MAX_INITCODE_SIZE, keccak256, Address, U256};
 
 /// The host adds a window of 64 to a nonce, and its numbers are exact below 2^53.
 const NONCE_MAX: u64 = (1 << 53) - 65;
@@ -94,8 +94,8 @@ pub fn check(rules: &Rules, transaction: &TxEnv) -> Result<(), String> {
     let (intrinsic, floor) = (needed.initial_total_gas(), needed.floor_gas());
     Err(if transaction.kind.is_create() && size > MAX_INITCODE_SIZE {
         format!("max initcode size exceeded: code size {size} limit {MAX_INITCODE_SIZE}")
-    } else if gas > TX_GAS_LIMIT_CAP {
-        format!("transaction gas limit too high (cap: {TX_GAS_LIMIT_CAP}, tx: {gas})")
+    } else if gas > rules.gas_cap {
+        format!("transaction gas limit too high (cap: {}, tx: {gas})", rules.gas_cap)
     } else if gas > rules.gas_limit {
         "exceeds block gas limit".into()
     } else if transaction.gas_priority_fee.is_some_and(|tip_cap| tip_cap > fee_cap) {

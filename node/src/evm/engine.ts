@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import {
   type CellWrite,
@@ -17,17 +16,38 @@ import {
 import { ByteReader, ByteWriter, Defect, type Hash } from '@shardnet/protocol/primitives'
 import { CELL_KEY_BYTES, type ResultCode, resultCode } from '@shardnet/protocol/wire'
 import { accountCellOf, codeCellsOf, evmKeyOf, keccak } from './cells.ts'
-import { EngineInstance, type NameListener, type Panic } from './instance.ts'
+import { EngineModule, type NameListener, type Panic } from './instance.ts'
 import { BENEFICIARY, genesisAccountsOf } from './predeploys.ts'
-import type { EvmCall, EvmCallResult, EvmRefusal, EvmTransaction, HostEvmEngine } from './types.ts'
+import type {
+  CallTracer,
+  EvmCall,
+  EvmCallResult,
+  EvmEnvironment,
+  EvmRefusal,
+  EvmReplay,
+  EvmTransaction,
+  HostEvmEngine,
+  InspectedCall,
+  ReplayedTransaction,
+} from './types.ts'
 
 const ARTEFACT = new URL('../../../native/evm.wasm', import.meta.url)
+/** The same engine with calls and inspectors, which a validator never loads. */
+const RPC_ARTEFACT = new URL('../../../native/evm-rpc.wasm', import.meta.url)
 const SYSTEM_SENDER = bytesOf(EVM_SYSTEM_SENDER)
 const WORD_BYTES = 32
 const WORD_MAX = 2n ** 256n - 1n
 
 /** The first byte of a request. native/evm/src/lib.rs names the code that reads the rest. */
-const operation = { genesis: 0, execute: 1, call: 2, parse: 3, recover: 4, trieRoot: 5 } as const
+const operation = {
+  genesis: 0,
+  execute: 1,
+  parse: 2,
+  recover: 3,
+  trieRoot: 4,
+  call: 5,
+  replay: 6,
+} as const
 const FORKS = ['osaka', 'cancun'] as const
 const CALL_KINDS = ['returned', 'reverted', 'halted', 'invalid', 'aborted', 'chainFull'] as const
 
@@ -52,7 +72,6 @@ export interface EngineSettings {
   readonly onName?: NameListener
 }
 
-let compiled: WebAssembly.Module | undefined
 let engineOfThread: HostEvmEngine | undefined
 
 /** The engine of this thread. The first call compiles its WebAssembly. */
@@ -62,18 +81,17 @@ export function loadEvmEngine(): HostEvmEngine {
 
 /** A new engine with the settings of version 1, except for those that are given. */
 export function createEvmEngine(changes: Partial<EngineSettings>): HostEvmEngine {
-  compiled ??= new WebAssembly.Module(readFileSync(ARTEFACT))
   const fees = { baseFee: EVM_BASE_FEE, beneficiary: bytesOf(BENEFICIARY) }
-  return new WebAssemblyEngine(compiled, { fork: 'osaka', ...fees, curve: loadCurve(), ...changes })
+  return new WebAssemblyEngine({ fork: 'osaka', ...fees, curve: loadCurve(), ...changes })
 }
 
 class WebAssemblyEngine implements HostEvmEngine {
-  readonly #module: WebAssembly.Module
+  readonly #module: EngineModule
   readonly #settings: EngineSettings
-  #idle: EngineInstance | null = null
+  #rpcModule: EngineModule | null = null
 
-  constructor(module: WebAssembly.Module, settings: EngineSettings) {
-    this.#module = module
+  constructor(settings: EngineSettings) {
+    this.#module = new EngineModule(ARTEFACT, settings.onName)
     this.#settings = settings
   }
 
@@ -110,25 +128,36 @@ class WebAssemblyEngine implements HostEvmEngine {
   }
 
   call(parameters: EvmParameters, call: EvmCall, read: ReadCell): EvmCallResult {
-    const { block, accessList } = call
-    const request = this.#request(operation.call, parameters).u8(call.chain)
-    request.u64(block.number).u64(block.timestamp).raw(block.random).raw(call.from)
-    request.optional(call.to, (writer, to) => writer.raw(to)).u64(call.gasLimit)
-    for (const amount of [call.feeCap, call.tipCap, call.value]) request.raw(wordOf(amount))
-    request.sized(call.data).u32(accessList.length)
-    for (const { address, storageKeys } of accessList) {
-      request.raw(address).u32(storageKeys.length)
-      for (const key of storageKeys) request.raw(key)
-    }
-    request.optional(call.authorizations, (writer, list) => writer.sized(list))
-    const outcome = this.#run(request, read)
-    if (!(outcome instanceof ByteReader) && outcome.candidate !== null) return { kind: 'aborted' }
-    const answer = answerOf(outcome)
+    return this.inspect(parameters, call, read, null).result
+  }
+
+  inspect(
+    parameters: EvmParameters,
+    call: EvmCall,
+    read: ReadCell,
+    inspector: CallTracer | 'accessList' | null,
+  ): InspectedCall {
+    const request = this.#request(operation.call, parameters)
+    writeCall(request, call)
+    writeInspection(request, inspector)
+    const answer = this.#simulate(request, read)
+    if (answer === null) return { result: { kind: 'aborted' }, gasUsed: 0, report: null }
     const kind = CALL_KINDS[answer.u8()] ?? 'aborted'
-    const output = readSized(answer)
-    if (kind === 'aborted' || kind === 'chainFull') return { kind }
-    if (kind === 'halted' || kind === 'invalid') return { kind, reason: textOf(output) }
-    return { kind, output, gasUsed: answer.u64(), gasSpent: answer.u64() }
+    const [output, gasUsed, gasSpent] = [readSized(answer), answer.u64(), answer.u64()]
+    const rest = { gasUsed, report: readReport(answer) }
+    if (kind === 'aborted' || kind === 'chainFull') return { result: { kind }, ...rest }
+    if (kind === 'halted' || kind === 'invalid')
+      return { result: { kind, reason: textOf(output) }, ...rest }
+    return { result: { kind, output, gasUsed, gasSpent }, ...rest }
+  }
+
+  replay(parameters: EvmParameters, replay: EvmReplay, read: ReadCell): ReplayedTransaction | null {
+    const request = this.#request(operation.replay, parameters)
+    writeEnvironment(request, replay.chain, replay.block)
+    writeInspection(request.raw(replay.sender).sized(replay.raw), replay.tracer)
+    const answer = this.#simulate(request, read)
+    if (answer === null || answer.u8() === 0) return null
+    return { trace: readReport(answer), writes: readWrites(answer) }
   }
 
   parseTransaction(
@@ -196,13 +225,15 @@ class WebAssemblyEngine implements HostEvmEngine {
     return request.u64(chainId).u64(gasLimit).u32(cellsMax)
   }
 
-  /** An instance becomes idle again only after an orderly answer, so no failure leaves a trace. */
   #run(request: ByteWriter, read?: ReadCell): ByteReader | Panic {
-    const instance = this.#idle ?? new EngineInstance(this.#module, this.#settings.onName)
-    this.#idle = null
-    const outcome = instance.run(request.finish(), read)
-    if (instance.isReusable) this.#idle = instance
-    return outcome
+    return this.#module.run(request.finish(), read)
+  }
+
+  /** Runs a request in the RPC node's module; null if its transaction made the engine panic. */
+  #simulate(request: ByteWriter, read: ReadCell): ByteReader | null {
+    this.#rpcModule ??= new EngineModule(RPC_ARTEFACT, this.#settings.onName)
+    const outcome = this.#rpcModule.run(request.finish(), read)
+    return outcome instanceof ByteReader || outcome.candidate === null ? answerOf(outcome) : null
   }
 }
 
@@ -230,6 +261,46 @@ function cellsOf(chain: number, addressText: string, account: EvmGenesisAccount)
   }))
   const accountCell = accountCellOf(chain, address, { ...fields, codeHash: keccak(code) })
   return [accountCell, ...codeCellsOf(chain, code), ...slots]
+}
+
+function writeEnvironment(request: ByteWriter, chain: number, block: EvmEnvironment): void {
+  request.u8(chain).u64(block.number).u64(block.timestamp).raw(block.random)
+}
+
+function writeCall(request: ByteWriter, call: EvmCall): void {
+  const { block, accessList, overrides = [] } = call
+  writeEnvironment(request, call.chain, block)
+  request.optional(block.gasLimit ?? null, (writer, gas) => writer.u64(gas))
+  request.optional(block.beneficiary ?? null, writeRaw)
+  for (const fee of [block.baseFee, block.blobBaseFee])
+    request.optional(fee ?? null, (writer, amount) => writer.raw(wordOf(amount)))
+  request.optional(call.workMax ?? null, (writer, work) => writer.u64(work))
+  request.raw(call.from).optional(call.to, writeRaw).u64(call.gasLimit)
+  for (const amount of [call.feeCap, call.tipCap, call.value]) request.raw(wordOf(amount))
+  request.sized(call.data).u32(accessList.length)
+  for (const { address, storageKeys } of accessList) {
+    request.raw(address).u32(storageKeys.length)
+    for (const key of storageKeys) request.raw(key)
+  }
+  request.optional(call.authorizations, (writer, list) => writer.sized(list)).u32(overrides.length)
+  for (const { address, movedTo, storage } of overrides) {
+    request.raw(address).optional(movedTo, writeRaw)
+    request.optional(storage, (writer, slots) => {
+      writer.u32(slots.length)
+      for (const [slot, value] of slots) writer.raw(slot).raw(value)
+    })
+  }
+}
+
+function writeInspection(request: ByteWriter, inspector: CallTracer | 'accessList' | null): void {
+  request.u8(Number(inspector === 'accessList'))
+  request.optional(inspector === 'accessList' ? null : inspector, (writer, tracer) =>
+    writer.u8(Number(tracer.onlyTopCall)).u8(Number(tracer.withLog)),
+  )
+}
+
+function writeRaw(writer: ByteWriter, bytes: Uint8Array): void {
+  writer.raw(bytes)
 }
 
 function readOutput(answer: ByteReader, candidates: EvmInput['candidates']) {
@@ -272,8 +343,16 @@ function readBlock(
     ],
     cellCount: answer.u32(),
     receipts: readList(answer, () => readSized(answer)),
-    writes: readList(answer, () => ({ key: answer.raw(CELL_KEY_BYTES), value: readSized(answer) })),
+    writes: readWrites(answer),
   }
+}
+
+function readWrites(answer: ByteReader): CellWrite[] {
+  return readList(answer, () => ({ key: answer.raw(CELL_KEY_BYTES), value: readSized(answer) }))
+}
+
+function readReport(answer: ByteReader): string | null {
+  return textOf(readSized(answer)) || null
 }
 
 function readList<T>(answer: ByteReader, readItem: () => T): T[] {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import type { ReadCell } from '@shardnet/protocol/evm'
 import { ByteReader, mustHold } from '@shardnet/protocol/primitives'
 import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '@shardnet/protocol/wire'
@@ -26,8 +27,36 @@ export interface Panic {
 /** Sees the key of each cell that the engine reads, and the name of which it is a hash. */
 export type NameListener = (key: Uint8Array, name: Uint8Array) => void
 
-/** One instance of native/evm.wasm. */
-export class EngineInstance {
+/** The files that this thread has compiled, by their URLs. */
+const compiled = new Map<string, WebAssembly.Module>()
+
+/** One of the engine's WebAssembly files, with an instance that it keeps between operations. */
+export class EngineModule {
+  readonly #module: WebAssembly.Module
+  readonly #onName: NameListener | undefined
+  #idle: EngineInstance | null = null
+
+  constructor(file: URL, onName?: NameListener) {
+    this.#module = compiled.get(file.href) ?? new WebAssembly.Module(readFileSync(file))
+    compiled.set(file.href, this.#module)
+    this.#onName = onName
+  }
+
+  /**
+   * Runs one operation. An instance is kept only after an orderly answer, so no failure leaves a
+   * trace.
+   * @throws what `read` throws, and any trap that is no panic, such as lack of memory or stack.
+   */
+  run(request: Uint8Array, read?: ReadCell): ByteReader | Panic {
+    const instance = this.#idle ?? new EngineInstance(this.#module, this.#onName)
+    this.#idle = null
+    const outcome = instance.run(request, read)
+    if (instance.isReusable) this.#idle = instance
+    return outcome
+  }
+}
+
+class EngineInstance {
   readonly #exports: Exports
   #memory = new Uint8Array(0)
   #read = readNothing
@@ -58,11 +87,7 @@ export class EngineInstance {
     return this.#panic === null && this.#memory.length <= MEMORY_BYTES_KEPT
   }
 
-  /**
-   * Runs one operation, and returns a copy of its answer.
-   * @throws what `read` throws, and any trap that is no panic, such as lack of memory or stack.
-   *   The instance must not be used again.
-   */
+  /** Returns a copy of the answer. After it has thrown, the instance must not be used again. */
   run(request: Uint8Array, read = readNothing): ByteReader | Panic {
     const { resize_buffer: resizeBuffer, run } = this.#exports
     this.#bytesAt(resizeBuffer(request.length), request.length).set(request)

@@ -1,4 +1,10 @@
-import type { EvmEngine, EvmParameters, ReadCell, SentTransaction } from '@shardnet/protocol/evm'
+import type {
+  CellWrite,
+  EvmEngine,
+  EvmParameters,
+  ReadCell,
+  SentTransaction,
+} from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 
 /** An Ethereum transaction that passed every check that needs no state. */
@@ -32,15 +38,35 @@ export interface AccessListItem {
   readonly storageKeys: readonly Uint8Array[]
 }
 
+/** The block of a chain in which a transaction runs. */
+export interface EvmEnvironment {
+  readonly number: number
+  /** In Unix seconds. */
+  readonly timestamp: number
+  readonly random: Uint8Array
+}
+
+/** Values that a call sees in place of the constants of its chain. Fees are in wei for one gas. */
+export interface ConstantOverrides {
+  readonly gasLimit?: number | undefined
+  readonly beneficiary?: Uint8Array | undefined
+  readonly baseFee?: bigint | undefined
+  readonly blobBaseFee?: bigint | undefined
+}
+
+/** What no cell can express of an overridden account. Its address is no precompile any more. */
+export interface AccountOverride {
+  readonly address: Uint8Array
+  /** The address at which its precompile runs instead. */
+  readonly movedTo: Uint8Array | null
+  /** Slots and values of 32 bytes that replace its whole storage. */
+  readonly storage: readonly (readonly [Uint8Array, Uint8Array])[] | null
+}
+
 /** An unsigned transaction to simulate, as for `eth_call`. Its nonce is the sender's next. */
 export interface EvmCall {
   readonly chain: number
-  /** The environment of the block in which it runs. */
-  readonly block: {
-    readonly number: number
-    readonly timestamp: number
-    readonly random: Uint8Array
-  }
+  readonly block: EvmEnvironment & ConstantOverrides
   readonly from: Uint8Array
   /** Null creates a contract. */
   readonly to: Uint8Array | null
@@ -53,6 +79,12 @@ export interface EvmCall {
   readonly accessList: readonly AccessListItem[]
   /** The authorization list of EIP-7702 in RLP; null if the call has none. */
   readonly authorizations: Uint8Array | null
+  readonly overrides?: readonly AccountOverride[]
+  /**
+   * A limit for the sum of its gas and the meter's surcharge. It replaces the limits of a
+   * transaction in a block: those of its gas, of its surcharge, and of the chain's cells.
+   */
+  readonly workMax?: number | undefined
 }
 
 /** The result of an {@link EvmCall}. `gasSpent` is before refunds, and `gasUsed` after them. */
@@ -68,10 +100,48 @@ export type EvmCallResult =
   /** The meter or a panic stopped it, or it needs a new cell in a full chain. */
   | { readonly kind: 'aborted' | 'chainFull' }
 
+/** The options of geth's `callTracer`. */
+export interface CallTracer {
+  readonly onlyTopCall: boolean
+  readonly withLog: boolean
+}
+
+/** A simulated call with the report of an inspector. */
+export interface InspectedCall {
+  readonly result: EvmCallResult
+  /** After refunds, also for a call that halted. */
+  readonly gasUsed: number
+  /** In geth's JSON; null if the call did not run to its end, or its trace exceeds 4 MiB. */
+  readonly report: string | null
+}
+
+/** A transaction of a block, which is to run again on the cells before it. */
+export interface EvmReplay extends SentTransaction {
+  readonly chain: number
+  readonly block: EvmEnvironment
+  readonly tracer: CallTracer | null
+}
+
+/** What a transaction did when it ran again. */
+export interface ReplayedTransaction {
+  readonly writes: readonly CellWrite[]
+  /** In geth's JSON; null without a tracer, or if it exceeds 4 MiB. */
+  readonly trace: string | null
+}
+
 /** The engine with what hosts need beyond the ledger's port. */
 export interface HostEvmEngine extends EvmEngine {
   /** Simulates a call under the meter, and changes nothing. */
   call(parameters: EvmParameters, call: EvmCall, read: ReadCell): EvmCallResult
+  /** Simulates a call, and traces it or collects the accounts and slots that it uses. */
+  inspect(
+    parameters: EvmParameters,
+    call: EvmCall,
+    read: ReadCell,
+    inspector: CallTracer | 'accessList',
+  ): InspectedCall
+  /** Runs a transaction of a block again; null if it does not run on these cells. */
+  replay(parameters: EvmParameters, replay: EvmReplay, read: ReadCell): ReplayedTransaction | null
   /** Decodes a transaction, checks what needs no state, and recovers its sender. */
   parseTransaction(
     parameters: EvmParameters,

@@ -7,7 +7,7 @@ export interface TurnTaker {
   readonly isOpen: boolean
 }
 
-/** The share of the thread's time for calls. The burst covers the most expensive call. */
+/** The share of the thread's time for calls. The burst covers a transaction's most work. */
 const CALLS = { share: { least: 0.6, most: 0.6 }, burstMs: 500 }
 /** Estimated time for the promises around a turn, which its clock misses. */
 const UNSEEN_MS = 0.01

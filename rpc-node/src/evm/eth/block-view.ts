@@ -52,6 +52,11 @@ export class BlockView {
     this.bytes = parts.reduce((sum, part) => sum + part.length + 256, 4_096)
   }
 
+  /** The encoded transactions with their senders. */
+  get transactions(): StoredBlock['transactions'] {
+    return this.#block.transactions
+  }
+
   /** The header with its hash, as `newHeads` sends it. */
   header(): object {
     return { ...this.#header, hash: this.#hash }

@@ -1,8 +1,11 @@
 import * as Rlp from 'ox/Rlp'
 import {
   accountCellOf,
+  type AccountOverride,
   codeCellsOf,
+  type ConstantOverrides,
   type EvmCall,
+  type EvmEnvironment,
   evmKeyOf,
   keccak,
   readAccount,
@@ -25,7 +28,9 @@ import {
 } from './params.ts'
 
 const parseAmount = optional((value) => parseQuantity(value))
-const unsupported = optional(() => refuseParams('unsupported value'))
+const parseFee = optional((value) => parseQuantity(value, 64))
+/** Accepts only a missing value or null. */
+export const unsupported = optional(() => refuseParams('unsupported value'))
 const parseInteger = (bits: number) => (value: unknown) =>
   integerBytesOf(parseQuantity(value, bits))
 
@@ -39,7 +44,12 @@ const parseAuthorization = objectOf({
   s: parseInteger(256),
 })
 
-/** Accepts the transaction object of `eth_call` and `eth_estimateGas`. */
+/** Accepts an access list of EIP-2930. */
+export const parseAccessList = listOf(
+  objectOf({ address: parseAddress, storageKeys: listOf(parseWord) }),
+)
+
+/** Accepts the transaction object of `eth_call` and its relatives. */
 export const parseCallRequest = objectOf({
   from: optional(parseAddress),
   to: optional(parseAddress),
@@ -51,7 +61,7 @@ export const parseCallRequest = objectOf({
   data: optional(parseBytes),
   input: optional(parseBytes),
   chainId: parseAmount,
-  accessList: optional(listOf(objectOf({ address: parseAddress, storageKeys: listOf(parseWord) }))),
+  accessList: optional(parseAccessList),
   authorizationList: optional(listOf(parseAuthorization)),
   blobVersionedHashes: optional(listOf(unsupported)),
 })
@@ -67,19 +77,24 @@ export const parseStateOverrides = entriesOf(
     code: optional(parseBytes),
     state: parseStorage,
     stateDiff: parseStorage,
-    movePrecompileToAddress: unsupported,
+    movePrecompileToAddress: optional(parseAddress),
   }),
 )
 
-/** Accepts those of geth's block overrides that are not constants of the chain. */
+/** Accepts geth's block overrides, also by the three older names that Foundry sends. */
 export const parseBlockOverrides = objectOf({
   number: optional(parseCount),
   time: optional(parseCount),
   prevRandao: optional(parseWord),
-  gasLimit: unsupported,
-  feeRecipient: unsupported,
-  baseFeePerGas: unsupported,
-  blobBaseFee: unsupported,
+  random: optional(parseWord),
+  gasLimit: optional(parseCount),
+  feeRecipient: optional(parseAddress),
+  coinbase: optional(parseAddress),
+  baseFeePerGas: parseFee,
+  baseFee: parseFee,
+  blobBaseFee: parseFee,
+  beaconRoot: unsupported,
+  withdrawals: unsupported,
 })
 
 /** Checks that the fields of a request agree with each other, and fills in geth's defaults. */
@@ -109,6 +124,34 @@ export function callOf(
   }
 }
 
+/** A block's environment after the overrides. */
+export function overriddenBlockOf(
+  usual: EvmEnvironment,
+  overrides: ReturnType<typeof parseBlockOverrides> | undefined,
+): EvmEnvironment & ConstantOverrides {
+  return {
+    number: overrides?.number ?? usual.number,
+    timestamp: overrides?.time ?? usual.timestamp,
+    random: overrides?.prevRandao ?? overrides?.random ?? usual.random,
+    gasLimit: overrides?.gasLimit,
+    beneficiary: overrides?.feeRecipient ?? overrides?.coinbase,
+    baseFee: overrides?.baseFeePerGas ?? overrides?.baseFee,
+    blobBaseFee: overrides?.blobBaseFee,
+  }
+}
+
+/** The part of state overrides that the engine applies, since no cell expresses it. */
+export function overriddenAccountsOf(
+  overrides: ReturnType<typeof parseStateOverrides>,
+): AccountOverride[] {
+  const addresses = new Set(overrides.map(([address]) => dataOf(address)))
+  return overrides.map(([address, { state, movePrecompileToAddress: movedTo }]) => {
+    if (movedTo !== undefined && addresses.has(dataOf(movedTo)))
+      throw new EthError(`account ${dataOf(movedTo)} is already overridden`)
+    return { address, movedTo: movedTo ?? null, storage: state ?? null }
+  })
+}
+
 /** The cells that state overrides replace, by their keys as DATA. */
 export function overriddenCellsOf(
   chain: number,
@@ -121,16 +164,12 @@ export function overriddenCellsOf(
     if (state !== undefined && stateDiff !== undefined) {
       throw new EthError(`account ${dataOf(address)} has both 'state' and 'stateDiff'`)
     }
-    // A storage cell's key is a hash, so an overlay cannot hide the other slots of one account.
-    if (state !== undefined && (account.nonce > 0 || !keccak().equals(account.codeHash))) {
-      throw new EthError(`account ${dataOf(address)} may have storage: override it by 'stateDiff'`)
-    }
     const changed = accountCellOf(chain, address, {
       balance: override.balance ?? account.balance,
       nonce: override.nonce ?? account.nonce,
       codeHash: code === undefined ? account.codeHash : keccak(code),
     })
-    const slots = (state ?? stateDiff ?? []).map(([slot, value]) => ({
+    const slots = (stateDiff ?? []).map(([slot, value]) => ({
       key: evmKeyOf(chain, evmCellKind.storage, address, slot),
       value,
     }))

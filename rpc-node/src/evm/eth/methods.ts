@@ -28,7 +28,8 @@ import {
 } from './params.ts'
 import type { Submitter } from './sending.ts'
 import type { EthSession, Searches } from './session.ts'
-import { call, estimateGas } from './simulation.ts'
+import { call, createAccessList, estimateGas } from './simulation.ts'
+import { traceBlock, traceCall, traceTransaction } from './tracing.ts'
 import { poolContentOf, poolStatusOf, senderContentOf, summaryOf } from './txpool.ts'
 import type { Interest, Watches } from './watches.ts'
 
@@ -62,6 +63,7 @@ export function createMethods(parts: MethodParts): ReadonlyMap<string, Method> {
     blockMethods,
     rawMethods,
     stateMethods,
+    inspectionMethods,
     transactionMethods,
     filterMethods,
   ]
@@ -188,6 +190,23 @@ function stateMethods({ context, pool, reader }: MethodParts): Methods {
     },
     eth_call: (params) => call(context, reader, params),
     eth_estimateGas: (params, session) => estimateGas(context, reader, params, session),
+  }
+}
+
+function inspectionMethods({ context, reader, searches }: MethodParts): Methods {
+  return {
+    eth_createAccessList: (params, session) =>
+      searches.run(createAccessList(context, reader, params), session),
+    debug_traceCall: (params) => traceCall(context, reader, params),
+    debug_traceTransaction: (params, session) =>
+      searches.run(traceTransaction(context, reader, params), session),
+    debug_traceBlockByNumber: (params, session) =>
+      searches.run(traceBlock(context, reader, params, parseBlockNumber), session),
+    debug_traceBlockByHash: (params, session) =>
+      searches.run(
+        traceBlock(context, reader, params, (value) => ({ hash: parseHash(value) })),
+        session,
+      ),
   }
 }
 

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
-  accountCellOf,
+  type CallTracer,
   type EvmCall,
   type EvmCallResult,
+  type InspectedCall,
   keccak,
   readAccount,
 } from '@shardnet/node/evm'
@@ -10,17 +12,24 @@ import type { ChainContext } from '../ports.ts'
 import { bufferOf, dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import {
   callOf,
+  overriddenAccountsOf,
+  overriddenBlockOf,
   overriddenCellsOf,
+  parseAccessList,
   parseBlockOverrides,
   parseCallRequest,
   parseStateOverrides,
 } from './call-params.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { decodeHeader } from './decoding.ts'
-import { optional, parseBlockName, parseBytes, parseParams } from './params.ts'
+import { type BlockName, optional, parseBlockName, parseBytes, parseParams } from './params.ts'
 import { type EthSession, runInSlices, type Steps } from './session.ts'
 
 const TRANSFER_GAS = 21_000
+/** The gas of a call, and its gas and surcharge together, which take about a second at most. */
+const CALL_MAX = { gas: 40_000_000, work: 44_000_000 }
+/** An access list changes the gas that is left, and so perhaps what the call uses, without end. */
+const ACCESS_LIST_RUNS_MAX = 8
 const CALL_STIPEND = 2_300
 /** An estimate may exceed the least sufficient gas by this share, as in geth. */
 const ESTIMATE_ERROR = 0.015
@@ -47,10 +56,18 @@ const PANICS: Readonly<Record<number, string>> = {
   0x51: 'uninitialized function',
 }
 
+/** The parameters of `eth_call`. */
+export type CallParams = readonly [
+  request: ReturnType<typeof parseCallRequest>,
+  name: BlockName,
+  stateOverrides: ReturnType<typeof parseStateOverrides> | undefined,
+  blockOverrides: ReturnType<typeof parseBlockOverrides> | undefined,
+]
+
 /** A call on the state of one block, which can run with different gas limits. */
 interface Simulation {
   readonly call: Omit<EvmCall, 'gasLimit'>
-  /** The gas that the request allows, within the limit of a transaction. */
+  /** The gas that the request allows, within the limit of a call or of a transaction. */
   readonly gasMax: number
   readonly state: () => ReadCell
   /** Whether it runs in the next block, and the clock has not passed the head's second yet. */
@@ -61,11 +78,57 @@ interface Simulation {
 
 /** Answers `eth_call`. It runs in the named block, and for `pending` in the next one. */
 export function call(context: ChainContext, reader: ChainReader, params: unknown): string {
-  const { run, gasMax } = prepare(context, reader, params, 'call')
+  const { run, gasMax } = prepare(context, reader, parseCallParams(params), 'call')
   const result = run(gasMax)
   if (result.kind === 'returned') return dataOf(result.output)
+  if (result.kind === 'aborted') throw overBudgetError()
   if (result.kind !== 'invalid') throw errorOf(result)
   throw new EthError(`err: ${result.reason} (supplied gas ${gasMax})`)
+}
+
+/** Runs what `eth_call` runs, and returns its trace in JSON; null if that is too large. */
+export function traceOfCall(
+  context: ChainContext,
+  reader: ChainReader,
+  params: CallParams,
+  tracer: CallTracer,
+): string | null {
+  const simulation = prepare(context, reader, params, 'call')
+  const { result, report } = inspect(context, simulation, tracer)
+  if (result.kind === 'aborted') throw overBudgetError()
+  if (result.kind === 'invalid') throw new EthError(`tracing failed: ${result.reason}`)
+  return report
+}
+
+/**
+ * Answers `eth_createAccessList`. Like geth, it runs the call with the list of the last run until
+ * that stays the same. The list is for a transaction, so it runs as an estimate does.
+ */
+export function* createAccessList(
+  context: ChainContext,
+  reader: ChainReader,
+  params: unknown,
+): Steps<object> {
+  const simulation = prepare(context, reader, parseCallParams(params), 'estimate')
+  const gasMax = affordableGasOf(simulation)
+  let { accessList } = simulation.call
+  for (let runs = 0; runs < ACCESS_LIST_RUNS_MAX; runs++) {
+    const listed = { ...simulation, gasMax, call: { ...simulation.call, accessList } }
+    const { result, gasUsed, report } = inspect(context, listed, 'accessList')
+    if (result.kind === 'invalid')
+      throw new EthError(`failed to apply transaction: ${result.reason}`)
+    if (report === null) throw errorOf(result)
+    const json: unknown = JSON.parse(report)
+    const used = parseAccessList(json)
+    if (isDeepStrictEqual(used, accessList)) {
+      const error = 'reason' in result ? result.reason : 'execution reverted'
+      const failure = result.kind === 'returned' ? {} : { error }
+      return { accessList: json, ...failure, gasUsed: quantityOf(gasUsed) }
+    }
+    accessList = used
+    yield
+  }
+  throw new EthError(`the access list still grows after ${ACCESS_LIST_RUNS_MAX} runs`)
 }
 
 /**
@@ -79,7 +142,7 @@ export async function estimateGas(
   params: unknown,
   session: EthSession,
 ): Promise<string> {
-  const simulation = prepare(context, reader, params, 'estimate')
+  const simulation = prepare(context, reader, parseCallParams(params), 'estimate')
   const { timestamp } = simulation.call.block
   const leftMs = () => 1_000 * (timestamp + 1) - context.clock.wallMs()
   function* steps(): Steps<{ gas: number; isEarly: boolean }> {
@@ -123,38 +186,34 @@ function* searchGas(simulation: Simulation, timestamp: number): Steps<number> {
   return high
 }
 
+function parseCallParams(params: unknown): CallParams {
+  const overrides = [optional(parseStateOverrides), optional(parseBlockOverrides)] as const
+  return parseParams(params, parseCallRequest, parseBlockName, ...overrides)
+}
+
+function inspect(
+  { engine, parameters }: ChainContext,
+  { call, gasMax, state }: Simulation,
+  inspector: CallTracer | 'accessList',
+): InspectedCall {
+  return engine.inspect(parameters, { ...call, gasLimit: gasMax }, state(), inspector)
+}
+
 function prepare(
   context: ChainContext,
   reader: ChainReader,
-  params: unknown,
+  [request, name, stateOverrides = [], blockOverrides]: CallParams,
   purpose: 'call' | 'estimate',
 ): Simulation {
   const { chain, parameters, engine } = context
-  const [request, name, stateOverrides = [], blockOverrides] = parseParams(
-    params,
-    parseCallRequest,
-    parseBlockName,
-    optional(parseStateOverrides),
-    optional(parseBlockOverrides),
-  )
   const number = reader.existingNumberOf(name)
   const isNext = name === 'pending' || (name === 'latest' && purpose === 'estimate')
   const usual = environmentOf(reader, number, isNext)
-  const block = {
-    number: blockOverrides?.number ?? usual.number,
-    timestamp: blockOverrides?.time ?? usual.timestamp,
-    random: blockOverrides?.prevRandao ?? usual.random,
-  }
-  const call = { ...callOf(request, context), block }
+  const block = overriddenBlockOf(usual, blockOverrides)
+  const workMax = purpose === 'call' ? CALL_MAX.work : undefined
+  const overrides = overriddenAccountsOf(stateOverrides)
+  const call = { ...callOf(request, context), block, overrides, workMax }
   const cells = overriddenCellsOf(chain, stateOverrides, reader.state(number))
-  const sender = accountCellOf(
-    chain,
-    call.from,
-    readAccount(chain, call.from, reader.state(number)),
-  )
-  // A full chain still answers calls that only read, although their sender may have no cell.
-  if (purpose === 'call' && !cells.has(dataOf(sender.key)))
-    cells.set(dataOf(sender.key), sender.value)
   // The state is looked up for each run, since the history moves on while an estimate pauses.
   const state = (): ReadCell => {
     const read = reader.state(number)
@@ -162,9 +221,11 @@ function prepare(
   }
   const { gas = Infinity } = request
   const allowed = purpose === 'estimate' && gas < TRANSFER_GAS ? Infinity : gas
+  const blockGas = Math.min(parameters.gasLimit, block.gasLimit ?? Infinity)
+  const transactionGasMax = Math.min(EVM_TRANSACTION_GAS_MAX, blockGas)
   return {
     call,
-    gasMax: Math.min(allowed, EVM_TRANSACTION_GAS_MAX, parameters.gasLimit),
+    gasMax: Math.min(allowed, purpose === 'call' ? CALL_MAX.gas : transactionGasMax),
     state,
     isInHeadSecond: usual.isInHeadSecond && blockOverrides?.time === undefined,
     run: (gasLimit, timestamp = block.timestamp) =>
@@ -191,6 +252,11 @@ function affordableGasOf({ call, gasMax, state }: Simulation): number {
   const available = readAccount(call.chain, call.from, state()).balance - call.value
   if (available <= 0n) throw new EthError('insufficient funds for transfer')
   return Math.min(gasMax, Number(available / call.feeCap))
+}
+
+function overBudgetError(): EthError {
+  const units = `${CALL_MAX.work / 1e6} million units`
+  return new EthError(`execution aborted: it exceeds the work that a call may do, ${units}`)
 }
 
 function errorOf(result: EvmCallResult): EthError {
