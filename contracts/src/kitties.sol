@@ -49,6 +49,7 @@ contract Kitties is ERC721Crosschain, Linked, Credits {
 
     /// @notice Like `crosschainTransferFrom`, with the recipient as a chain id and an address.
     function moveTo(uint256 chainId, address to, uint256 kitty) external {
+        _requireLink(chainId);
         crosschainTransferFrom(msg.sender, InteroperableAddress.formatEvmV1(chainId, to), kitty);
     }
 

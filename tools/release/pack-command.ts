@@ -30,6 +30,9 @@ const READ_AT_RUN_TIME = [
   'rpc-node/src/page/*.{css,html,js,svg}',
 ]
 
+/** The contracts that a user's Solidity imports. */
+const SOLIDITY = 'contracts/src/*.sol'
+
 const LAUNCHER =
   'cli/{find-node.cjs,install-lock.cjs,kubectl-shardnet.cjs,packaged-nodes.json,processes.cjs}'
 
@@ -39,7 +42,8 @@ const LIBRARY = 'cli/src/library/launch.ts'
 /** The files that the package has as the clone has them, by their paths from the root. */
 export function copiedPaths(): readonly string[] {
   const packages = LOADED_AS_FILES.map((name) => `node_modules/${name}/**`)
-  return globSync([...READ_AT_RUN_TIME, LAUNCHER, ...packages], { cwd: projectRoot }).filter(
+  const patterns = [...READ_AT_RUN_TIME, SOLIDITY, LAUNCHER, ...packages]
+  return globSync(patterns, { cwd: projectRoot }).filter(
     (path) => !/\.(?:d\.ts|map|md)$/.test(path) && statSync(join(projectRoot, path)).isFile(),
   )
 }
@@ -87,6 +91,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     types: declarations,
     exports: {
       '.': { types: declarations, default: `./${library}` },
+      './contracts/*': './contracts/*',
       './package.json': './package.json',
       './profile': { types: './profile.d.ts' },
     },
