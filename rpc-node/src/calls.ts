@@ -47,6 +47,7 @@ interface CallsParts {
 const TRIES_MAX = 3
 /** Maximum time that a search waits for one validator to report a balance. */
 const BALANCE_WITHIN_MS = 1_000
+const ETHEREUM_ADVICE = 'GET /api/search?q=HASH also finds those of the Ethereum chains'
 const Account = z.object({ balance: z.string().regex(/^\d{1,20}$/) })
 const Answer = z.union([
   z.object({ error: z.object({ code: z.int(), message: z.string(), data: z.json().optional() }) }),
@@ -103,7 +104,8 @@ export class Calls {
           if (found?.kind === 'executed')
             return ok({ ...found.result, receipt: params.receipt ? found.result.receipt : null })
           const { kind: _, ...lack } = found ?? { kind: null }
-          return fault(rpcErrorCode.notIndexed, 'the index has no such transaction', lack)
+          const advice = archived?.genesis.evm ? `; ${ETHEREUM_ADVICE}` : ''
+          return fault(rpcErrorCode.notIndexed, `the index has no such transaction${advice}`, lack)
         })
       case 'shardnet_callSigned':
         return withParams(rpcMethods.shardnet_callSigned.params, raw, async (params) => {

@@ -18,6 +18,7 @@ import {
 } from '@shardnet/node/rpc'
 import type { Caller, Calls } from './calls.ts'
 import type { RpcNodeReport } from './description.ts'
+import { findTransaction } from './evm/calls/follow.ts'
 import type { ChainThread } from './evm/chain-thread.ts'
 import type { Chains } from './evm/chains.ts'
 import { chainOfPath, EvmRoutes } from './evm/routes.ts'
@@ -134,7 +135,7 @@ export class Server {
       return this.#turns.run(client, () => sendText(response, 200, this.#overview.get(), JSON_TYPE))
     }
     if (path === '/api/search') {
-      const found = await this.#find(query.get('q') ?? '', this.#callerOf(client, query))
+      const found = await this.#find(client, query)
       return sendText(response, 200, JSON.stringify(found), JSON_TYPE)
     }
     const file = this.#files.get(path)
@@ -147,14 +148,34 @@ export class Server {
    * Answers a search. Validators are asked before and after the search's turn, so that a slow
    * validator does not occupy one of the few slots for searches.
    */
-  async #find(text: string, caller: Caller): Promise<SearchResult | null> {
+  async #find(client: HttpClient, query: URLSearchParams): Promise<SearchResult | null> {
     const { testnet, search, calls } = this.#parts
+    const [text, caller] = [query.get('q') ?? '', this.#callerOf(client, query)]
     await testnet.refresh()
-    const found = await caller.search((charged) => search.find(text, charged))
-    if (found?.kind !== 'address') return found
-    const balance = await calls.balanceOf(found, caller)
-    if (balance === null && found.transactions.length === 0) return search.unknown()
-    return { ...found, balance }
+    const found = query.has('ethereum')
+      ? ({ kind: 'unknown', coverage: '' } as const)
+      : await caller.search((charged) => search.find(text, charged))
+    if (found?.kind !== 'address' && found?.kind !== 'unknown') return found
+    const onChains = await this.#findOnChains(text, client)
+    if (onChains?.found.length) return { kind: 'ethereum', found: onChains.found }
+    if (found.kind === 'address') {
+      const balance = await calls.balanceOf(found, caller)
+      if (balance !== null || found.transactions.length > 0) return { ...found, balance }
+    }
+    const { coverage } = found.kind === 'unknown' ? found : search.unknown()
+    return { kind: 'unknown', coverage: `${onChains?.coverage ?? ''} ${coverage}`.trim() }
+  }
+
+  /** Null if the text is no hash, or the testnet has no Ethereum chains. */
+  async #findOnChains(text: string, client: HttpClient) {
+    const digits = /^(?:0x)?([0-9a-f]{64})$/.exec(text.trim().toLowerCase())?.[1]
+    const chains = this.#parts.chains.rows()
+    if (digits === undefined || chains.length === 0) return null
+    return findTransaction(`0x${digits}`, {
+      chains,
+      shardStates: () => this.#parts.testnet.overview().shards.map(({ state }) => state),
+      ask: (chain, method, params) => this.#evm.ask(chain, client, method, params),
+    })
   }
 
   #callerOf(client: HttpClient, query: URLSearchParams): Caller {

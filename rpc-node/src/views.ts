@@ -1,5 +1,6 @@
 /** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
 import type { ShardState, ShownState } from '@shardnet/node/observe'
+import type { TransactionOutcome } from './evm/calls/outcome.ts'
 
 /** The answer to `GET /api/overview`: the whole testnet at one moment. */
 export interface Overview {
@@ -92,7 +93,39 @@ export interface ChainTransaction {
   readonly from: string
   /** Null if it creates a contract. */
   readonly to: string | null
-  readonly isReverted: boolean
+  /** `call` has sent a call to another chain, of whose end its own chain knows nothing. */
+  readonly status: 'ok' | 'reverted' | 'call' | 'delivery' | 'failedDelivery'
+}
+
+/** An Ethereum transaction that a search has found. */
+export interface EthereumTransaction {
+  readonly outcome: TransactionOutcome
+  /** Null if it was dropped. */
+  readonly details: EthereumDetails | null
+}
+
+/** Fields of an Ethereum transaction and of its receipt, encoded as in Ethereum's JSON-RPC. */
+export interface EthereumDetails {
+  readonly from: string
+  readonly to: string | null
+  readonly value: string
+  readonly nonce: string
+  readonly gas: string
+  readonly input: string
+  /** Whether a shard has made it for a message from another chain. */
+  readonly isDelivery: boolean
+  /** Null while it waits. */
+  readonly gasUsed: string | null
+  readonly contractAddress: string | null
+  readonly logCount: number
+  /** Its first 100 logs. Those of the gateway have their `event` decoded. */
+  readonly logs: readonly {
+    readonly logIndex: string
+    readonly address: string
+    readonly topics: readonly string[]
+    readonly data: string
+    readonly event: { readonly name: string; readonly values: Record<string, string> } | null
+  }[]
 }
 
 /** One member of a shard's committee. */
@@ -128,8 +161,10 @@ export interface Period {
   readonly untilMs: number | null
 }
 
-/** The answer to `GET /api/search?q=TEXT`, where the text is an id, an address or a height. */
+/** The answer to `GET /api/search?q=TEXT`, for an id, a hash, an address or a height. */
 export type SearchResult =
+  /** The hash of an Ethereum transaction, with an entry for each chain that has it. */
+  | { readonly kind: 'ethereum'; readonly found: readonly EthereumTransaction[] }
   /** The id of a transaction, or of a deal, which finds the lock of its first payer. */
   | { readonly kind: 'transaction'; readonly transaction: TransactionView }
   | {

@@ -105,7 +105,7 @@ export class Search {
   }
 
   /** The answer for something that was not found, with what the index covers. */
-  unknown(): SearchResult {
+  unknown(): Extract<SearchResult, { kind: 'unknown' }> {
     const [{ fromMs }, { missed }] = [this.#segments, this.#parts.indexer]
     const { serving } = this.#parts.networks
     const since = `${new Date(fromMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`

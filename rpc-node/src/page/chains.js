@@ -1,13 +1,19 @@
 /* global location */
 // The Ethereum chains: a row for each, and their newest transactions.
-import { SYSTEM_SENDER } from './call-search.js'
 import { html, nothing } from './lit-html.js'
 import { SHARD_STATES } from './shards.js'
 import { clockText, numberText, shortLinkTo } from './words.js'
 
 const NEWEST_MAX = 8
 /** A chain under load is always a few blocks behind the validators. */
-export const BEHIND_FROM = 10
+const BEHIND_FROM = 10
+const STATUSES = {
+  ok: { word: 'OK', tone: 'good' },
+  reverted: { word: 'reverted', tone: 'bad' },
+  call: { word: 'call sent', tone: 'blue' },
+  delivery: { word: 'delivery', tone: 'blue' },
+  failedDelivery: { word: 'failed delivery', tone: 'bad' },
+}
 
 /** Each cell has its column's name, which a phone shows instead of the table's head. */
 export function tableView(names, rows) {
@@ -69,23 +75,17 @@ function stateView({ head, confirmed, failure, isFull, gap }, shard) {
   return problems.map((problem, at) => html`${at > 0 ? ', ' : ''}${problem}`)
 }
 
-/** A delivery succeeds as a transaction even if its call fails, so it is not marked OK. */
-function statusView(from, isReverted) {
-  if (from === SYSTEM_SENDER) return html`<span class="blue">delivery</span>`
-  return html`<span class=${isReverted ? 'bad' : 'good'}>${isReverted ? 'reverted' : 'OK'}</span>`
-}
-
 function newestView(chains) {
   const rows = chains
     .flatMap(({ index, newest }) => newest.map((each) => ({ ...each, index })))
     .toSorted((a, b) => b.timeMs - a.timeMs)
     .slice(0, NEWEST_MAX)
     .map(
-      ({ hash, index, block, isReverted, from, to, timeMs }) =>
+      ({ hash, index, block, status, from, to, timeMs }) =>
         html`<li>
           <span>${shortLinkTo(hash)}</span>
           <span>chain ${index}, block ${numberText(block)}</span>
-          ${statusView(from, isReverted)}
+          <span class=${STATUSES[status].tone}>${STATUSES[status].word}</span>
           <span
             >from ${shortLinkTo(from)}
             ${to === null ? 'for a new contract' : html`to ${shortLinkTo(to)}`}</span

@@ -15,7 +15,6 @@ export function pageFiles(): ReadonlyMap<string, { type: string; body: Uint8Arra
     ['/page/icon.svg', read('image/svg+xml', import.meta.resolve('./icon.svg'))],
     ['/page/page.css', read(STYLES, import.meta.resolve('./page.css'))],
     ['/page/main.js', read(SCRIPT, import.meta.resolve('./main.js'))],
-    ['/page/call-search.js', read(SCRIPT, import.meta.resolve('./call-search.js'))],
     ['/page/calls.js', read(SCRIPT, import.meta.resolve('./calls.js'))],
     ['/page/chain-search.js', read(SCRIPT, import.meta.resolve('./chain-search.js'))],
     ['/page/chains.js', read(SCRIPT, import.meta.resolve('./chains.js'))],

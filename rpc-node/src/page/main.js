@@ -1,6 +1,6 @@
 /* global document, history, location, window */
 // Polls the RPC node for the JSON of ../views.ts, follows the URL, and renders the page.
-import { isEthereumText, searchChains } from './chain-search.js'
+import { isEthereumAddress, searchAccounts } from './chain-search.js'
 import { chainsView } from './chains.js'
 import { chartView, drawChart } from './chart.js'
 import { html, nothing, render } from './lit-html.js'
@@ -52,12 +52,12 @@ async function refreshSearch() {
   const asked = search
   if (asked === null || asked.isAsking || isSettled(asked.result)) return
   // Only an overview with a network says whether the testnet has chains.
-  const isEthereum = isEthereumText(asked.text)
+  const isEthereum = isEthereumAddress(asked.text)
   if (isEthereum && !overview?.network) return
   asked.isAsking = true
   const answer =
     isEthereum && overview.chains.length > 0
-      ? await searchChains(asked, overview.chains, fetchJson)
+      ? await searchAccounts(asked.text, overview.chains, fetchJson)
       : await fetchJson(`api/search${searchUrl(asked.text)}`)
   asked.isAsking = false
   asked.hasFailed = answer === null

@@ -1,5 +1,5 @@
 // The result of a search: a transaction with its legs, an address, or the blocks of a height.
-import { chainResultView } from './chain-search.js'
+import { ethereumAddressView, ethereumTransactionView } from './chain-search.js'
 import { html, nothing } from './lit-html.js'
 import {
   clockText,
@@ -10,14 +10,9 @@ import {
   numberText,
   searchUrl,
   shortLinkTo,
+  STATES,
 } from './words.js'
 
-const STATES = {
-  waiting: { word: 'Waiting', tone: 'open' },
-  done: { word: 'Done', tone: 'good' },
-  failed: { word: 'Failed', tone: 'bad' },
-  unknown: { word: 'Unknown', tone: 'quiet' },
-}
 const LEGS = {
   proposed: 'from the RPC node into a block',
   executed: 'until its block is confirmed',
@@ -29,7 +24,11 @@ const LEGS = {
 /** Whether a result waits for nothing, so that the page need not ask again. */
 export function isSettled(result) {
   if (result === null || result.kind === 'unknown') return false
-  if (result.kind === 'ethereum') return result.isSettled
+  if (result.kind === 'accounts') return result.silent.length === 0
+  if (result.kind === 'ethereum')
+    return result.found.every(
+      ({ outcome }) => outcome.isSettled && outcome.calls.every((call) => !call.retryRequest),
+    )
   if (result.kind === 'transaction') return result.transaction.state !== 'waiting'
   if (result.kind === 'blocks') return result.blocks.length > 0
   return result.kind === 'invalid' || result.transactions.every((each) => each.result !== null)
@@ -45,14 +44,15 @@ export function searchView({ text, result, hasFailed }, overview) {
 
 function resultView(text, result, overview) {
   if (result.kind === 'transaction') return transactionView(result.transaction, overview)
-  if (result.kind === 'ethereum') return chainResultView(text, result, overview)
+  if (result.kind === 'ethereum') return result.found.map(ethereumTransactionView)
+  if (result.kind === 'accounts') return ethereumAddressView(text, result)
   if (result.kind === 'address') return addressView(result)
   if (result.kind === 'blocks') return blocksView(result)
   const isInvalid = result.kind === 'invalid'
   return html`<h2>${isInvalid ? 'Cannot search for this' : 'Not found'}</h2>
     <p><code>${text}</code></p>
     <p>${isInvalid ? `Expected ${result.expected}.` : result.coverage}</p>
-    ${overview?.chains.length > 0 ? html`<p>An Ethereum hash or address begins with 0x.</p>` : ''}`
+    ${isInvalid && overview?.chains.length > 0 ? html`<p>An Ethereum address begins with 0x.</p>` : ''}`
 }
 
 function transactionView(transaction, overview) {

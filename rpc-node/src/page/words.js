@@ -3,6 +3,14 @@ import { html } from './lit-html.js'
 
 const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
 
+/** The headline of a transaction, by its state. */
+export const STATES = {
+  waiting: { word: 'Waiting', tone: 'open' },
+  done: { word: 'Done', tone: 'good' },
+  failed: { word: 'Failed', tone: 'bad' },
+  unknown: { word: 'Unknown', tone: 'quiet' },
+}
+
 export const numberText = (value) => (value === null ? '–' : whole.format(value))
 
 export const countText = (count, noun) => `${numberText(count)} ${noun}${count === 1 ? '' : 's'}`

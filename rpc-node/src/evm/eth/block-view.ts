@@ -1,6 +1,8 @@
 import { keccak } from '@shardnet/node/evm'
+import { EVM_GATEWAY, EVM_SYSTEM_SENDER } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import type { ChainTransaction } from '../../views.ts'
+import { selectorOf } from '../calls/gateway.ts'
 import type { StoredBlock } from '../ports.ts'
 import { dataOf, quantityOf } from './answers.ts'
 import {
@@ -118,7 +120,7 @@ export class BlockView {
   summaryAt(index: number): Omit<ChainTransaction, 'timeMs'> {
     const { hash, from, to } = decodeTransaction(this.#sentAt(index), this.hashAt(index))
     const receipt = decodeReceipt(must(this.#block.receipts[index], 'the index is in the block'))
-    return { hash, block: this.#block.number, from, to, isReverted: receipt.status !== '0x1' }
+    return { hash, block: this.#block.number, from, to, status: statusOf(from, receipt) }
   }
 
   receipts(): object[] {
@@ -160,4 +162,16 @@ export class BlockView {
   #sentAt(index: number) {
     return must(this.#block.transactions[index], 'the index is in the block')
   }
+}
+
+/** A delivery succeeds as a transaction even if its call fails, so only its logs tell. */
+function statusOf(from: string, { status, logs }: Receipt): ChainTransaction['status'] {
+  const has = (event: string) =>
+    logs.some(
+      ([address, [topic]]) =>
+        dataOf(address) === EVM_GATEWAY && topic && dataOf(topic) === selectorOf(event),
+    )
+  if (status !== '0x1') return 'reverted'
+  if (from === EVM_SYSTEM_SENDER) return has('Failed') ? 'failedDelivery' : 'delivery'
+  return has('Posted') ? 'call' : 'ok'
 }

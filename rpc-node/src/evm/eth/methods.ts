@@ -1,6 +1,7 @@
 import { evmKeyOf, keccak, readAccount, readCode } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, evmCellKind, type ReadCell } from '@shardnet/protocol/evm'
 import manifest from '../../../package.json' with { type: 'json' }
+import { ChainFacts } from '../calls/chain-facts.ts'
 import type { TransactionPool } from '../pool.ts'
 import type { ChainContext } from '../ports.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
@@ -66,6 +67,7 @@ export function createMethods(parts: MethodParts): ReadonlyMap<string, Method> {
     inspectionMethods,
     transactionMethods,
     filterMethods,
+    factMethods,
   ]
   return new Map(groups.flatMap((group) => Object.entries(group(parts))))
 }
@@ -227,6 +229,15 @@ function transactionMethods({ pool, reader, submitter }: MethodParts): Methods {
       const [address] = parseParams(params, parseAddress)
       return senderContentOf([...pool.senders].filter((sender) => address.equals(sender.address)))
     },
+  }
+}
+
+function factMethods({ context, reader, pool, searches }: MethodParts): Methods {
+  const facts = new ChainFacts(context, reader, pool)
+  return {
+    shardnet_getTransactionFacts: (params) => facts.transaction(params),
+    shardnet_getDeliveries: (params, session) => searches.run(facts.deliveries(params), session),
+    shardnet_getSentCalls: (params, session) => searches.run(facts.sentCalls(params), session),
   }
 }
 

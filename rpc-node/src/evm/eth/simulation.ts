@@ -274,7 +274,7 @@ function errorOf(result: EvmCallResult): EthError {
 }
 
 /** Decodes Solidity's `Error(string)` and `Panic(uint256)`; null for any other output. */
-function revertReasonOf(output: Buffer): string | null {
+export function revertReasonOf(output: Buffer): string | null {
   const [selector, body] = [output.toString('hex', 0, 4), output.subarray(4)]
   const wordAt = (offset: number) =>
     offset + 32 <= body.length ? Number(dataOf(body.subarray(offset, offset + 32))) : Infinity

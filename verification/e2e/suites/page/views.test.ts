@@ -67,7 +67,7 @@ test('the page shows what an RPC node answers', async (context) => {
     ])
     await untilShown(page, '#newest', 'No block has had one')
     await assertReadable(page, 'chains-troubled')
-    await searchFor(page, `0x${DONE.id}`)
+    await searchFor(page, `0x${DONE.id.slice(0, 40)}`)
     await untilShown(page, '#result', 'no answer from chain 0, 1, 2, 3')
     await page.getByRole('link', { name: 'Whole testnet' }).click()
   })

@@ -1,0 +1,273 @@
+/**
+ * What one chain knows of a transaction and of calls, for `follow.ts`. It needs no index: the
+ * gateway's counters only rise, so the block of a call's step is found by bisection of the states.
+ */
+import { EVM_GATEWAY, EVM_SYSTEM_SENDER, type ReadCell } from '@shardnet/protocol/evm'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { EthereumDetails } from '../../views.ts'
+import type { LogJson } from '../eth/block-view.ts'
+import type { ChainReader } from '../eth/chain-reader.ts'
+import { parseLogFilter, searchLogs } from '../eth/logs.ts'
+import { listOf, parseCountOrNumber, parseHash, parseParams, refuseParams } from '../eth/params.ts'
+import type { Steps } from '../eth/session.ts'
+import type { TransactionPool } from '../pool.ts'
+import type { ChainContext } from '../ports.ts'
+import {
+  countsOf,
+  decodeCall,
+  decodeLog,
+  headOf,
+  type Hex,
+  idOf,
+  inputOf,
+  isRetriable,
+  selectorOf,
+} from './gateway.ts'
+import type { CallOutcome, CallStep, Failure } from './outcome.ts'
+import { Replays, unexplained } from './replay.ts'
+
+const LOGS_MAX = 100
+const CALLS_MAX = 1_000
+/** A replay can take as long as its block, so only this many calls of a request get one. */
+const REPLAYS_MAX = 16
+/** Refunds are searched in ranges of this many blocks, and in at most so many ranges. */
+const REFUND_SEARCH = { blocks: 256, rangesMax: 256 }
+
+/** A call as one of its transactions names it. */
+export type NamedCall = Pick<
+  CallOutcome,
+  'id' | 'number' | 'source' | 'destination' | 'from' | 'to' | 'value'
+>
+
+/** The answer of `shardnet_getTransactionFacts`, unless the chain does not know the hash. */
+export interface TransactionFacts {
+  /** Null if it was dropped. */
+  readonly details: EthereumDetails | null
+  /** Why the pool has dropped it; null if it has not. */
+  readonly dropped: string | null
+  readonly block: number | null
+  readonly failure: Failure | null
+  readonly calls: readonly NamedCall[]
+}
+
+/** The answer of `shardnet_getDeliveries`, with an entry for each call that was asked for. */
+export interface Deliveries {
+  /** The number of calls from that source that have had their first attempt. */
+  readonly taken: number
+  readonly calls: readonly (Pick<
+    CallOutcome,
+    'delivery' | 'failure' | 'retry' | 'retryRequest'
+  > | null)[]
+}
+
+/** The answer of `shardnet_getSentCalls`, with an entry for each call that was asked for. */
+export type SentCalls = readonly Pick<CallOutcome, 'sent' | 'to' | 'refund'>[]
+
+interface PlacedLog extends LogJson {
+  readonly transactionHash: Hex
+  readonly transactionIndex: string
+  readonly blockNumber: string
+  readonly logIndex: string
+}
+
+/** The fields of a transaction and its receipt that are read. */
+type Fields = Omit<EthereumDetails, 'logs' | 'logCount' | 'isDelivery'> & {
+  readonly status?: string
+  readonly logs?: readonly PlacedLog[]
+}
+
+/** Finds the gateway's log with one of these names and a call's id in a block. */
+type FindLog = (block: number, names: readonly string[], id: Hex) => PlacedLog | undefined
+
+/** The three methods by which the RPC node asks a chain. Their parameters are a client's. */
+export class ChainFacts {
+  readonly #context: ChainContext
+  readonly #reader: ChainReader
+  readonly #pool: TransactionPool
+  readonly #replays: Replays
+
+  constructor(context: ChainContext, reader: ChainReader, pool: TransactionPool) {
+    this.#context = context
+    this.#reader = reader
+    this.#pool = pool
+    this.#replays = new Replays(context)
+  }
+
+  /** Takes a hash. It answers null if neither the history nor the pool knows it. */
+  transaction(params: unknown): TransactionFacts | null {
+    const [hash] = parseParams(params, parseHash)
+    const nothing = { details: null, dropped: null, block: null, failure: null, calls: [] }
+    const place = this.#context.history.placeOfTransaction(hash)
+    const transaction = this.#reader.knownTransaction(hash) as Fields | null
+    if (transaction === null) return this.#dropped(hash, nothing)
+    if (place === null) return { ...nothing, details: detailsOf(transaction) }
+    const view = this.#reader.blockAt(place.number)
+    const fields = { ...transaction, ...view.receiptAt(place.index) }
+    return {
+      ...{ ...nothing, details: detailsOf(fields), block: place.number },
+      failure: fields.status === '0x1' ? null : this.#replays.failureOf(view, place.index, null),
+      calls: this.#callsOf(fields),
+    }
+  }
+
+  /** Takes the index of a source, and the numbers of calls from there. */
+  *deliveries(params: unknown): Steps<Deliveries> {
+    const [source, numbers] = parseParams(params, parseCountOrNumber, parseNumbers)
+    const { chain, history } = this.#context
+    const [sourceId, findLog] = [this.#idOf(source), this.#logFinder()]
+    const takenIn = (read: ReadCell) => countsOf(chain, sourceId, read).taken
+    const taken = takenIn(this.#reader.state('latest'))
+    const calls: Deliveries['calls'][number][] = []
+    let replays = 0
+    for (const number of numbers) {
+      yield
+      const id = idOf(sourceId, this.#idOf(chain), number)
+      const block = this.#firstBlock(history.oldest, (read) => takenIn(read) > number)
+      const log = block === null ? undefined : findLog(block, ['Delivered', 'Failed'], id)
+      const event = log && decodeLog(log)
+      const first = { delivery: stepOf(log), failure: null, retry: null, retryRequest: null }
+      if (block === null || log === undefined || event?.name !== 'Failed') {
+        calls.push(log === undefined ? null : first)
+        continue
+      }
+      const failure =
+        replays++ < REPLAYS_MAX
+          ? this.#replays.failureOf(this.#reader.blockAt(block), Number(log.transactionIndex), id)
+          : unexplained('ask for the hash of its delivery')
+      const end = this.#firstBlock(block, (read) => !isRetriable(chain, id, read))
+      const data = inputOf('retry', BigInt(sourceId), event.values['message'])
+      const retry = end === null ? null : stepOf(findLog(end, ['Delivered'], id))
+      const retryRequest = end === null ? ({ to: EVM_GATEWAY, data } as const) : null
+      calls.push({ ...first, failure, retry, retryRequest })
+    }
+    return { taken, calls }
+  }
+
+  /** Takes the index of a destination, the numbers of calls to it, and those with a refund due. */
+  *sentCalls(params: unknown): Steps<SentCalls> {
+    const [other, numbers, due] = parseParams(
+      params,
+      parseCountOrNumber,
+      parseNumbers,
+      parseNumbers,
+    )
+    const { chain, history } = this.#context
+    const [otherId, findLog] = [this.#idOf(other), this.#logFinder()]
+    const idAt = (number: number) => idOf(this.#idOf(chain), otherId, number)
+    const calls = []
+    for (const number of numbers) {
+      yield
+      const isSent = (read: ReadCell) => countsOf(chain, otherId, read).sent > number
+      const block = this.#firstBlock(history.oldest, isSent)
+      const log = block === null ? undefined : findLog(block, ['Posted'], idAt(number))
+      const to = log ? headOf(decodeLog(log)?.values['message']).to : null
+      calls.push({ number, sent: stepOf(log), to })
+    }
+    const first = Math.min(...calls.map(({ sent }) => sent?.block ?? 0))
+    const { refunds, isWhole } = yield* this.#refunds(due.map(idAt), first)
+    return calls.map(({ number, sent, to }) => {
+      const absence = isWhole && sent !== null ? 'waiting' : 'unknown'
+      const refund = due.includes(number) ? (stepOf(refunds.get(idAt(number))) ?? absence) : null
+      return { sent, to, refund }
+    })
+  }
+
+  #dropped(hash: Hash, nothing: TransactionFacts): TransactionFacts | null {
+    const drop = this.#pool.dropOf(hash)
+    return drop === null || drop.isUnknown ? null : { ...nothing, dropped: drop.refusal }
+  }
+
+  /** No counter tells of a refund, so its log is searched from the call's block on. */
+  *#refunds(ids: readonly Hex[], block: number) {
+    const { history } = this.#context
+    const refunds = new Map<string, PlacedLog>()
+    const filter = parseLogFilter({ address: EVM_GATEWAY, topics: [selectorOf('Refunded'), ids] })
+    let next = Math.max(block, history.oldest)
+    for (let ranges = 0; refunds.size < ids.length && next <= history.head.number; ranges++) {
+      if (ranges === REFUND_SEARCH.rangesMax) return { refunds, isWhole: false }
+      const last = Math.min(history.head.number, next + REFUND_SEARCH.blocks - 1)
+      const found = yield* searchLogs(this.#reader, filter, next, last)
+      for (const log of found.logs) refunds.set(log.topics[1] ?? '', log as PlacedLog)
+      next = found.next
+    }
+    return { refunds, isWhole: true }
+  }
+
+  #callsOf({ to, input, logs = [] }: Fields): NamedCall[] {
+    const { chain, parameters } = this.#context
+    const named = (message: unknown, source: number, destination: number): NamedCall => {
+      const { number, from, to, value } = headOf(message)
+      const id = idOf(this.#idOf(source), this.#idOf(destination), number)
+      return { id, number, source, destination, from, to, value }
+    }
+    const events = logs.flatMap((log) => decodeLog(log) ?? [])
+    const sent = events
+      .filter(({ name, values }) => name === 'Posted' && headOf(values['message']).kind === 'call')
+      .map(({ values }) =>
+        named(values['message'], chain, Number(values['destination']) - parameters.chainId),
+      )
+    const hasEnded = events.some(({ name }) => ['Delivered', 'Failed', 'Refunded'].includes(name))
+    const called = hasEnded && to === EVM_GATEWAY ? decodeCall(input, 'function') : null
+    if (called === null) return sent
+    const { message, source } = called.values
+    const [other, head] = [Number(source) - parameters.chainId, headOf(message)]
+    if (head.kind === 'call') return [named(message, other, chain), ...sent]
+    return [{ ...named(message, chain, other), from: head.to, to: null }]
+  }
+
+  /** The first block from `low` on after which a lasting condition holds; null if there is none. */
+  #firstBlock(low: number, holds: (read: ReadCell) => boolean): number | null {
+    let high = this.#context.history.head.number
+    if (!holds(this.#reader.state(high))) return null
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2)
+      if (holds(this.#reader.state(middle))) high = middle
+      else low = middle + 1
+    }
+    return high
+  }
+
+  /** Consecutive calls mostly share a block, so the logs of the last one are kept. */
+  #logFinder(): FindLog {
+    let last = { block: -1, logs: [] as readonly PlacedLog[] }
+    return (block, names, id) => {
+      if (last.block !== block)
+        last = { block, logs: this.#reader.blockAt(block).logs() as PlacedLog[] }
+      const selectors = new Set(names.map(selectorOf))
+      return last.logs.find(
+        ({ address, topics }) =>
+          address === EVM_GATEWAY && selectors.has(topics[0] ?? '') && topics.includes(id),
+      )
+    }
+  }
+
+  #idOf(chain: number): number {
+    const { chainId, chains } = this.#context.parameters
+    return chain < chains ? chainId + chain : refuseParams(`expected a chain below ${chains}`)
+  }
+}
+
+function parseNumbers(value: unknown): number[] {
+  const numbers = listOf(parseCountOrNumber)(value)
+  return numbers.length <= CALLS_MAX ? numbers : refuseParams(`more than ${CALLS_MAX} calls`)
+}
+
+function stepOf(log: PlacedLog | undefined): CallStep | null {
+  return log === undefined ? null : { hash: log.transactionHash, block: Number(log.blockNumber) }
+}
+
+function detailsOf(fields: Fields): EthereumDetails {
+  const { from, to, value, nonce, gas, input, gasUsed, contractAddress, logs = [] } = fields
+  const shown = logs.slice(0, LOGS_MAX).map((log) => {
+    const { logIndex, address, topics, data } = log
+    const decoded = decodeLog(log)
+    const texts = Object.entries(decoded?.values ?? {}).map(([name, each]) => [name, String(each)])
+    const event = decoded && { name: decoded.name, values: Object.fromEntries(texts) }
+    return { logIndex, address, topics, data, event }
+  })
+  return {
+    ...{ from, to, value, nonce, gas, input, isDelivery: from === EVM_SYSTEM_SENDER },
+    ...{ gasUsed: gasUsed ?? null, logs: shown, logCount: logs.length },
+    contractAddress: fields.status === '0x1' ? contractAddress : null,
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * The one answer about an Ethereum transaction, which the page, the commands and a load share. The
+ * chains of a call may run in different threads, so it asks each for its part (`chain-facts.ts`),
+ * as the client would and in the client's turns, and puts the parts together. It keeps no state.
+ */
+import type { ChainRow, EthereumTransaction, ShardRow } from '../../views.ts'
+import type { Deliveries, NamedCall, SentCalls, TransactionFacts } from './chain-facts.ts'
+import type { CallOutcome, TransactionOutcome } from './outcome.ts'
+
+/** A chain under load is always a few blocks behind the validators. */
+const BEHIND_FROM = 10
+const STOPS: Partial<Record<ShardRow['state'], string>> = {
+  noQuorum: 'has no quorum',
+  stalled: 'has stalled',
+  paused: 'is stopped for a resharding',
+}
+/** The states of calls, the worst first, each with the state that it gives their transaction. */
+const RANKS = [
+  [['reverted', 'outOfGas', 'failed'], 'failed'],
+  [['unknown'], 'unknown'],
+  [['waiting'], 'waiting'],
+] as const
+
+/** The chains of a testnet, as one client reaches them. */
+export interface ChainAccess {
+  readonly chains: readonly Pick<ChainRow, 'index' | 'shard' | 'head' | 'confirmed' | 'oldest'>[]
+  /** The state of each shard. It is asked for only if a call waits. */
+  shardStates(): readonly ShardRow['state'][]
+  /** The result of a method of a chain; undefined if there is none. */
+  ask(chain: number, method: string, params: readonly unknown[]): Promise<unknown>
+}
+
+/**
+ * Finds a hash on every chain that has it, which are several only for a transaction without a
+ * chain id. `coverage` says in sentences what it means that none has.
+ */
+export async function findTransaction(hash: `0x${string}`, access: ChainAccess) {
+  const asking = access.chains.map(({ index }) =>
+    access.ask(index, 'shardnet_getTransactionFacts', [hash]),
+  )
+  const answers = (await Promise.all(asking)) as (TransactionFacts | null | undefined)[]
+  const found: EthereumTransaction[] = []
+  for (const [chain, facts] of answers.entries()) {
+    if (!facts) continue
+    const calls = await followCalls(facts.calls, access)
+    found.push({ outcome: outcomeOf({ hash, chain }, facts, calls), details: facts.details })
+  }
+  const gaps = access.chains.flatMap(({ index, oldest }) => {
+    if (answers[index] === undefined) return [`chain ${index} does not answer`]
+    return oldest > 1 ? [`the blocks of chain ${index} before ${oldest} are missing`] : []
+  })
+  const coverage =
+    gaps.length === 0
+      ? 'No Ethereum chain has a transaction with this hash in a block or in its pool.'
+      : `It may be an Ethereum transaction, because ${gaps.join(', and ')}.`
+  return { found, coverage }
+}
+
+/** The calls between two chains share their requests, so hundreds cost no more of them than one. */
+async function followCalls(calls: readonly NamedCall[], access: ChainAccess) {
+  const outcomes = new Map<NamedCall, CallOutcome>()
+  const routes = Map.groupBy(calls, ({ source, destination }) => `${source} ${destination}`)
+  let states: readonly ShardRow['state'][] | undefined
+  const around = { ...access, shardStates: () => (states ??= access.shardStates()) }
+  for (const route of routes.values()) {
+    const { source = 0, destination = 0 } = route[0] ?? {}
+    const numbers = route.map(({ number }) => number)
+    const asked = await access.ask(destination, 'shardnet_getDeliveries', [source, numbers])
+    const there = asked as Deliveries | undefined
+    const due = route
+      .filter(({ value }, at) => value !== '0' && there?.calls[at]?.failure)
+      .map(({ number }) => number)
+    const here = await access.ask(source, 'shardnet_getSentCalls', [destination, numbers, due])
+    for (const [at, call] of route.entries()) {
+      const refund = due.includes(call.number) ? 'unknown' : null
+      const sent = (here as SentCalls | undefined)?.[at] ?? { sent: null, to: null, refund }
+      const steps = there?.calls[at] ?? NO_ATTEMPT
+      const state = stateOf(call, steps, there?.taken, around)
+      outcomes.set(call, { ...call, ...state, ...steps, ...sent, to: call.to ?? sent.to })
+    }
+  }
+  return calls.flatMap((call) => outcomes.get(call) ?? [])
+}
+
+const NO_ATTEMPT = { delivery: null, failure: null, retry: null, retryRequest: null }
+type CallState = Pick<CallOutcome, 'status' | 'sentence'>
+
+/** @param taken the number of calls that have had their turn; undefined without an answer. */
+function stateOf(
+  call: NamedCall,
+  { delivery, failure, retry, retryRequest }: NonNullable<Deliveries['calls'][number]>,
+  taken: number | undefined,
+  access: ChainAccess,
+): CallState {
+  const chain = `chain ${call.destination}`
+  if (delivery !== null && (failure === null || retry !== null)) {
+    const sentence = `The recipient has accepted it${retry === null ? '' : ' at a retry'}.`
+    return { status: 'delivered', sentence }
+  }
+  if (failure !== null) {
+    const next = retryRequest === null ? 'It cannot be retried' : 'Anybody can retry it'
+    return { status: failure.status, sentence: `The recipient ${failure.reason}. ${next}.` }
+  }
+  if (taken === undefined)
+    return { status: 'unknown', sentence: `There is no answer from ${chain}.` }
+  if (taken > call.number) {
+    const sentence = `It has had its turn, but the history of ${chain} lacks its delivery.`
+    return { status: 'unknown', sentence }
+  }
+  const earlier = call.number - taken
+  const queue = ` It comes after ${earlier} earlier call${earlier === 1 ? '' : 's'}.`
+  const { status, sentence } = waitOf(call, access)
+  return { status, sentence: earlier > 0 ? sentence + queue : sentence }
+}
+
+function waitOf(call: NamedCall, access: ChainAccess): CallState {
+  const { head, confirmed = 0 } = access.chains[call.destination] ?? {}
+  const lag = head ? confirmed - head.number : 0
+  if (lag >= BEHIND_FROM) {
+    const behind = `${lag} blocks behind on chain ${call.destination}`
+    return { status: 'unknown', sentence: `The RPC node is ${behind}, and has seen no delivery.` }
+  }
+  const ends = (['destination', 'source'] as const).map((end) => {
+    const shard = access.chains[call[end]]?.shard ?? -1
+    return { end, shard, state: access.shardStates()[shard] }
+  })
+  for (const { end, shard, state } of ends) {
+    const stop = state && STOPS[state]
+    if (stop)
+      return {
+        status: 'waiting',
+        sentence: `It waits for shard ${shard}, its ${end}, which ${stop}.`,
+      }
+  }
+  const isWell = ends.every(({ state }) => state === 'committing')
+  const sentence = isWell ? 'It is on its way.' : 'What it waits for is unknown.'
+  return { status: 'waiting', sentence }
+}
+
+function outcomeOf(
+  { hash, chain }: Pick<TransactionOutcome, 'hash' | 'chain'>,
+  { block, failure, dropped }: TransactionFacts,
+  calls: readonly CallOutcome[],
+): TransactionOutcome {
+  const isOpen = ({ status, refund }: CallOutcome) =>
+    status === 'waiting' || status === 'unknown' || refund === 'waiting'
+  const isSettled = dropped !== null || (block !== null && !calls.some(isOpen))
+  const say = (status: TransactionOutcome['status'], sentence: string) => {
+    return { hash, chain, status, sentence, isSettled, block, failure, calls }
+  }
+  if (dropped !== null) return say('failed', `Chain ${chain} has dropped it: ${dropped}.`)
+  if (block === null) return say('waiting', `It is in the pool of chain ${chain}.`)
+  const place = `It is in block ${block} of chain ${chain}`
+  if (failure !== null) return say('failed', `${place}, and ${failure.reason}.`)
+  for (const [states, status] of RANKS) {
+    const worst = calls.filter((call) => states.some((state) => state === call.status))
+    const [first] = worst
+    if (first === undefined) continue
+    const which =
+      calls.length === 1 ? 'The call' : `${worst.length} of ${calls.length} calls, the first`
+    const route = `from chain ${first.source} to chain ${first.destination}`
+    return say(status, `${which} ${route}: ${first.sentence.replace(/^T|^I|^W/, lowerCase)}`)
+  }
+  const delivered = calls.length === 1 ? 'its call was' : `its ${calls.length} calls were`
+  return say('done', calls.length === 0 ? `${place}.` : `${place}, and ${delivered} delivered.`)
+}
+
+function lowerCase(text: string): string {
+  return text.toLowerCase()
+}

@@ -1,0 +1,140 @@
+/** The formats of contracts/src/gateway.sol, and the errors that can be decoded without an ABI. */
+import * as AbiItem from 'ox/AbiItem'
+import * as AbiParameters from 'ox/AbiParameters'
+import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
+import { evmKeyOf, keccak } from '@shardnet/node/evm'
+import { EVM_GATEWAY, evmCellKind, type ReadCell } from '@shardnet/protocol/evm'
+import { must } from '@shardnet/protocol/primitives'
+import { bufferOf, dataOf } from '../eth/answers.ts'
+
+/** DATA of JSON-RPC. */
+export type Hex = `0x${string}`
+
+/** A log of the gateway, or a call of one of its functions. */
+export interface Decoded {
+  readonly name: string
+  readonly values: Readonly<Record<string, unknown>>
+}
+
+interface Item {
+  readonly type: string
+  readonly name: string
+  readonly inputs: readonly (AbiParameters.Parameter & { readonly indexed?: boolean })[]
+}
+
+/** Solidity's own errors, and those with which a contract that inherits `Linked` refuses. */
+const OTHER_ERRORS = [
+  'error Error(string)',
+  'error Panic(uint256)',
+  'error NotLinked(uint256)',
+  'error ERC7786RecipientUnauthorizedGateway(address, bytes)',
+]
+const ITEMS = [...gateway.abi, ...OTHER_ERRORS.map((each) => AbiItem.from(each))] as Item[]
+const BY_SELECTOR = new Map<string, Item>(
+  ITEMS.map((item) => {
+    const hash = AbiItem.getSignatureHash(item as AbiItem.AbiItem)
+    return [item.type === 'event' ? hash : hash.slice(0, 10), item]
+  }),
+)
+const SELECTORS = new Map([...BY_SELECTOR].map(([selector, { name }]) => [name, selector]))
+const UNKNOWN_ERROR_WORDS_MAX = 8
+
+/** The first topic of one of the gateway's events, or the selector of one of its functions. */
+export function selectorOf(name: string): string {
+  return must(SELECTORS.get(name), 'the gateway has this name')
+}
+
+/** The input of a call of one of the gateway's functions. */
+export function inputOf(name: string, ...values: unknown[]): Hex {
+  const { inputs } = must(BY_SELECTOR.get(selectorOf(name)), 'a selector has its item')
+  return `0x${selectorOf(name).slice(2)}${AbiParameters.encode(inputs, values).slice(2)}`
+}
+
+/** Decodes the input of a call of the gateway, or an error; null if it is unknown or malformed. */
+export function decodeCall(data: string, type: 'function' | 'error'): Decoded | null {
+  const item = BY_SELECTOR.get(data.slice(0, 10))
+  if (item?.type !== type) return null
+  try {
+    return { name: item.name, values: valuesOf(item.inputs, data.slice(10)) }
+  } catch {
+    return null
+  }
+}
+
+/** Decodes a log; null if it is not the gateway's. */
+export function decodeLog(log: {
+  readonly address: string
+  readonly topics: readonly string[]
+  readonly data: string
+}): Decoded | null {
+  if (log.address !== EVM_GATEWAY) return null
+  const [first = '', ...topics] = log.topics
+  const { name, inputs } = must(BY_SELECTOR.get(first), 'the ABI has all events of the gateway')
+  const where = (isIndexed: boolean) => inputs.filter(({ indexed }) => indexed === isIndexed)
+  const indexed = valuesOf(where(true), topics.map((topic) => topic.slice(2)).join(''))
+  return { name, values: { ...indexed, ...valuesOf(where(false), log.data.slice(2)) } }
+}
+
+/** Revert data as `Name(values)`. An unknown error has its selector and its first words. */
+export function errorTextOf(data: string): string {
+  const known = decodeCall(data, 'error')
+  if (known !== null) {
+    const quoted = (value: unknown) => (known.name === 'Error' ? JSON.stringify(value) : value)
+    return `${known.name}(${Object.values(known.values).map(quoted).join(', ')})`
+  }
+  const words = (data.slice(10).match(/.{1,64}/g) ?? []).map((digits) => {
+    const word = BigInt(`0x${digits}`)
+    return word < 2n ** 128n && digits.length === 64 ? word : `0x${digits.replace(/^0{24}/, '')}`
+  })
+  const rest = words.length > UNKNOWN_ERROR_WORDS_MAX ? ', …' : ''
+  const shown = words.slice(0, UNKNOWN_ERROR_WORDS_MAX).join(', ')
+  return `the custom error ${data.slice(0, 10)}(${shown}${rest})`
+}
+
+/** The head of a packed message. A refund has only `to`, which is the call's sender. */
+export function headOf(message: unknown) {
+  const field = (from: number, to: number): Hex =>
+    `0x${String(message).slice(2 + 2 * from, 2 + 2 * to)}`
+  return {
+    kind: (['call', 'refund', 'credit'] as const)[Number(field(0, 1))],
+    gas: Number(field(1, 5)),
+    number: Number(field(5, 12)),
+    from: field(12, 32),
+    to: field(32, 52),
+    value: String(BigInt(field(52, 68))),
+  }
+}
+
+/** The id of a call, from the ids of its chains. */
+export function idOf(sourceId: number, destinationId: number, number: number): Hex {
+  return dataOf(keccak(...[sourceId, destinationId, number].map(wordOf))) as Hex
+}
+
+/** How many calls a chain has sent to the chain with this id, and taken from it. */
+export function countsOf(chain: number, otherId: number, read: ReadCell) {
+  const pair = entryOf(chain, [0, otherId], read)
+  const field = (bit: bigint) => Number(BigInt.asUintN(56, pair >> bit))
+  return { sent: field(96n), taken: field(152n) }
+}
+
+/** Whether the gateway keeps the call with this id for a retry. */
+export function isRetriable(chain: number, id: Hex, read: ReadCell): boolean {
+  return entryOf(chain, [1, id], read) !== 0n
+}
+
+/** An entry of the mapping in a slot of the gateway. */
+function entryOf(chain: number, [slot, key]: [number, number | Hex], read: ReadCell): bigint {
+  const address = Buffer.from(EVM_GATEWAY.slice(2), 'hex')
+  const cell = evmKeyOf(chain, evmCellKind.storage, address, keccak(wordOf(key), wordOf(slot)))
+  return BigInt(`0x0${bufferOf(read(cell)).toString('hex')}`)
+}
+
+function wordOf(value: number | Hex): Buffer {
+  return Buffer.from(BigInt(value).toString(16).padStart(64, '0'), 'hex')
+}
+
+function valuesOf(inputs: Item['inputs'], digits: string): Decoded['values'] {
+  if (inputs.length === 0) return {}
+  const values = AbiParameters.decode(inputs, `0x${digits}`, { checksumAddress: false })
+  return Object.fromEntries(inputs.map(({ name }, at) => [name || `_${at}`, values[at]]))
+}

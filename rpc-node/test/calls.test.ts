@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Deliveries, TransactionFacts } from '../src/evm/calls/chain-facts.ts'
+import { type ChainAccess, findTransaction } from '../src/evm/calls/follow.ts'
+import { errorTextOf } from '../src/evm/calls/gateway.ts'
+import type { ShardRow } from '../src/views.ts'
+import { ALICE, at, hashOf, openChain, sign, words } from './eth-chain.ts'
+
+const HASH = words(1)
+const CHAIN = { head: { number: 9, timeMs: 0 }, confirmed: 9, oldest: 0 }
+const CHAINS = [0, 1].map((index) => ({ ...CHAIN, index, shard: index }))
+
+test('a failed transaction has its reason, on the state that it found in its block', async (t) => {
+  const { ask, mine } = await openChain(t)
+  const text = `0x08c379a0${words(32, 3).slice(2)}${'6e6f0a'.padEnd(64, '0')}` as const
+  const sent = [
+    sign(0, { to: at.reverter, data: text }),
+    sign(1, { to: at.spinner }),
+    sign(2, { to: at.reverter, gasPrice: 10n ** 10n }),
+    // This creation reverts with its sender's balance, which the others have lowered.
+    sign(3, { to: undefined, data: '0x33315f5260205ffd', gasPrice: 10n ** 10n }),
+    sign(4),
+  ]
+  await mine(...sent)
+  const facts = sent.map((raw) =>
+    ask<TransactionFacts>('shardnet_getTransactionFacts', hashOf(raw)),
+  )
+  const failures = (await Promise.all(facts)).map(({ failure }) => failure)
+  assert.deepEqual(
+    failures.slice(0, 3).map((failure) => failure?.reason),
+    ['reverted with Error("no\\n")', 'ran out of gas', 'reverted without a reason'],
+  )
+  const receipts = await ask<Record<string, string>[]>('eth_getBlockReceipts', 'latest')
+  const paid = receipts
+    .slice(0, 3)
+    .reduce(
+      (sum, it) => sum + BigInt(it['gasUsed'] ?? 0) * BigInt(it['effectiveGasPrice'] ?? 0),
+      0n,
+    )
+  assert.equal(BigInt(failures[3]?.revertData ?? 0), 10n ** 21n - paid - 200_000n * 10n ** 10n)
+  assert.equal(failures[4], null)
+  assert.equal(await ask('shardnet_getTransactionFacts', HASH), null)
+})
+
+test('an error of the gateway has its name, and a malformed one its selector', () => {
+  assert.equal(errorTextOf(`0x51cf29eb${words(1).slice(2)}`), 'UnknownChain(1)')
+  assert.equal(errorTextOf('0x08c379a0ff'), 'the custom error 0x08c379a0(0xff)')
+})
+
+/** The outcome of a transaction of chain 0 that has sent call 2 to chain 1. */
+async function outcomeWith(there: Deliveries | undefined, changes: Partial<ChainAccess> = {}) {
+  const call = {
+    id: HASH,
+    number: 2,
+    source: 0,
+    destination: 1,
+    from: ALICE,
+    to: ALICE,
+    value: '0',
+  }
+  const answers: Record<string, unknown> = {
+    '0 shardnet_getTransactionFacts': { dropped: null, block: 1, failure: null, calls: [call] },
+    '1 shardnet_getDeliveries': there,
+  }
+  const { found } = await findTransaction(HASH, {
+    chains: CHAINS,
+    shardStates: () => ['committing', 'committing'],
+    ask: async (chain, method) => answers[`${chain} ${method}`],
+    ...changes,
+  })
+  return `${found[0]?.outcome.status}: ${found[0]?.outcome.calls[0]?.sentence}`
+}
+
+test('a call without a delivery says what it waits for, or that this is unknown', async () => {
+  const next = { taken: 2, calls: [null] }
+  const withStates = (...states: ShardRow['state'][]) =>
+    outcomeWith(next, { shardStates: () => states })
+  const behind = CHAINS.map((chain) => ({ ...chain, confirmed: 19 }))
+  assert.match(await outcomeWith(next), /^waiting: It is on its way\.$/)
+  assert.match(await outcomeWith({ ...next, taken: 0 }), /^waiting.*after 2 earlier calls/)
+  assert.match(await withStates('stalled', 'committing'), /shard 0, its source, which has stalled/)
+  assert.match(await withStates('paused', 'paused'), /its destination.*for a resharding/)
+  assert.match(await withStates('committing', 'unknown'), /What it waits for is unknown/)
+  assert.match(await outcomeWith(next, { chains: behind }), /^unknown.*10 blocks behind on chain 1/)
+  assert.match(await outcomeWith({ ...next, taken: 3 }), /^unknown.*lacks its delivery/)
+  assert.match(await outcomeWith(undefined), /^unknown: There is no answer from chain 1/)
+})
+
+test('a call that failed in a full chain cannot be retried', async () => {
+  const failure = { status: 'failed', reason: 'was aborted', revertData: null } as const
+  const call = { delivery: { hash: HASH, block: 1 }, failure, retry: null, retryRequest: null }
+  assert.match(await outcomeWith({ taken: 3, calls: [call] }), /^failed.*cannot be retried/)
+})
+
+test('a dropped transaction has its reason, and a hash is absent only from whole histories', async () => {
+  const find = (answers: readonly unknown[], chains = CHAINS) =>
+    findTransaction(HASH, { chains, shardStates: () => [], ask: async (chain) => answers[chain] })
+  const dropped = { dropped: 'execution aborted', block: null, failure: null, calls: [] }
+  const { status, sentence, isSettled } = (await find([null, dropped])).found[0]?.outcome ?? {}
+  assert.deepEqual(
+    [status, sentence, isSettled],
+    ['failed', 'Chain 1 has dropped it: execution aborted.', true],
+  )
+  assert.match((await find([null, null])).coverage, /^No Ethereum chain has/)
+  assert.match((await find([null])).coverage, /^It may be.*chain 1 does not answer/)
+  const pruned = CHAINS.map((chain) => ({ ...chain, oldest: 5 }))
+  assert.match((await find([null, null], pruned)).coverage, /^It may be.*before 5 are missing/)
+})
