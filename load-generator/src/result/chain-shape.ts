@@ -83,7 +83,9 @@ const counted = {
   firstFailure: z
     .string()
     .optional()
-    .describe('Hash of a chain’s first failure; for an application also function and chain.'),
+    .describe(
+      'Hash of a chain’s first failure; for an application also function, chain and reason.',
+    ),
   answerP90Ms: ms
     .nullable()
     .describe('90th percentile of the time from a transaction’s arrival to a node’s answer.'),

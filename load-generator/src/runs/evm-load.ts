@@ -1,5 +1,6 @@
 /** Loads on the Ethereum chains of a testnet. This module imports Ethereum's libraries. */
 import { must } from '@shardnet/protocol/primitives'
+import { z } from 'zod'
 import type { OpenDriver } from '../engine/driver.ts'
 import type { Source } from '../drivers/chain/chain.ts'
 import { Endpoint } from '../drivers/chain/endpoint.ts'
@@ -40,6 +41,12 @@ import { ALONE, sharePlans, type Team } from './team.ts'
  * up its nonces.
  */
 const FUNDER_KEY = '0x2a871d0798f97d79848a013d4936a73bf4cc922c825d33c1cf7073dff6d409c6'
+const EXPLAIN_MS_MAX = 5_000
+const FoundFailure = z.object({
+  found: z.tuple([
+    z.object({ outcome: z.object({ status: z.literal('failed'), sentence: z.string() }) }),
+  ]),
+})
 /** Blocks follow the load, so this only sets how patiently they are awaited. */
 const TIMING = { blockMs: 100, isTimed: true, isIdle: false, lagBlocks: 0 }
 /** The interval between polls of a chain's head grows with their number: one node serves all. */
@@ -142,7 +149,8 @@ async function withChains<Result>(
         source instanceof Senders ? { network: each, senders: source } : [],
       )
       const name = workload.module?.file ?? workload.profile
-      return new ApplicationDriver({ name, application, chains, open }, context)
+      const explain = (hash: string) => failureSentenceOf(rpcNodeUrl, hash)
+      return new ApplicationDriver({ name, application, chains, open, explain }, context)
     }
     return await work({ openDriver, network: { ...network, shards: sessions.length } })
   } catch (error) {
@@ -153,6 +161,14 @@ async function withChains<Result>(
   } finally {
     for (const endpoint of endpoints) endpoint.close()
   }
+}
+
+/** What the RPC node says of a transaction that has failed; null if it does not say so in time. */
+async function failureSentenceOf(rpcNodeUrl: string, hash: string): Promise<string | null> {
+  const signal = AbortSignal.timeout(EXPLAIN_MS_MAX)
+  return fetch(`${rpcNodeUrl}/api/search?ethereum&q=${hash}`, { signal })
+    .then(async (response) => FoundFailure.parse(await response.json()).found[0].outcome.sentence)
+    .catch(() => null)
 }
 
 /** Loads a workload's application; null if it is none. @throws {WorkloadError} */

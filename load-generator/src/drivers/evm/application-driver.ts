@@ -34,6 +34,8 @@ export interface ApplicationLoad {
   readonly name: string
   readonly application: Application
   readonly chains: readonly { readonly network: Network; readonly senders: Senders }[]
+  /** Why a transaction or its call failed, in sentences; null if that is unknown. Never rejects. */
+  explain?(hash: string): Promise<string | null>
   /** Opens the driver of all chains with a source for each. A testnet's knows its `shards`. */
   open(sources: readonly Source[]): Driver & { readonly shards?: number }
 }
@@ -65,6 +67,8 @@ export class ApplicationDriver implements Driver {
   #scenario: ScenarioResult | null = null
   #doubt: string | null = null
   #firstFailure: string | null = null
+  /** Ends when the reason has been added to the first failure. */
+  #explaining: Promise<void> | undefined
 
   constructor(load: ApplicationLoad, context: DriverContext) {
     const signal = AbortSignal.any([context.signal, this.#closing.signal])
@@ -171,6 +175,7 @@ export class ApplicationDriver implements Driver {
   async #check(): Promise<void> {
     const doubt = this.#context.signal.aborted ? 'the run was interrupted' : this.#doubt
     this.#scenario = await (doubt === null ? this.#run.conclude() : this.#run.undecided(doubt))
+    await this.#explaining
     this.#state = 'checked'
   }
 
@@ -236,11 +241,19 @@ export class ApplicationDriver implements Driver {
     })
   }
 
+  async #explain(which: string, hash: string): Promise<void> {
+    const why = await this.#load.explain?.(hash)
+    if (why) this.#firstFailure = `${which}. ${why.replace(/\.$/, '')}`
+  }
+
   #count({ transaction, id }: Drawn, completion: Completion): void {
     const isLostRace = completion.status.kind === 'failed' && transaction.call?.mayRevert === true
     const status = isLostRace ? ({ kind: 'failed', code: LOST_RACE } as const) : completion.status
-    if (status.kind === 'failed' && !isLostRace)
-      this.#firstFailure ??= `${transaction.call?.name} on chain ${transaction.chain}, ${id}`
+    if (status.kind === 'failed' && !isLostRace && this.#firstFailure === null) {
+      const which = `${transaction.call?.name} on chain ${transaction.chain}, ${id}`
+      this.#firstFailure = which
+      this.#explaining = this.#explain(which, id ?? '')
+    }
     this.#context.tally.onFinalStatus({ ...completion, status })
   }
 }
