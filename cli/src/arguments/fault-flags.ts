@@ -6,7 +6,7 @@ import {
   hasProblems,
   parseFaults,
 } from '@shardnet/operator/api'
-import { problemsOfSelector } from '@shardnet/operator/plan'
+import { chainsOf, problemsOfSelector } from '@shardnet/operator/plan'
 import { flagProblem, InputError } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { parseSettings, withSettings } from './fields.ts'
@@ -18,6 +18,7 @@ export interface FaultFlags {
   readonly name?: string
   readonly all?: boolean
   readonly shard?: string
+  readonly chain?: string
   readonly validator?: string
   readonly role?: string
   readonly at?: string
@@ -38,11 +39,40 @@ export interface TestnetLookup {
    */
   nameOf(...typed: readonly (string | undefined)[]): Promise<string>
   /** The network that serves, or else the one that the testnet's document asks for. */
-  network(name: string): Promise<{
-    readonly generation?: number
-    readonly shards: number
-    readonly validatorsPerShard: number
-  }>
+  network(name: string): Promise<Layout>
+}
+
+interface Layout {
+  readonly generation?: number
+  readonly shards: number
+  readonly evm?: { readonly chains: number; readonly chainId: number } | undefined
+  readonly validatorsPerShard: number
+}
+
+/**
+ * The shards that hold Ethereum chains at present, each given by its index or its chain id.
+ * @param shards what was given as shards, which excludes chains.
+ * @throws {InputError} which names `flag`.
+ */
+export function shardsOfChains(
+  flag: string,
+  typed: readonly unknown[],
+  shards: unknown,
+  network: Layout,
+): number[] {
+  const chains = chainsOf(network)
+  const refuse = (expected: string): never => {
+    throw new InputError([flagProblem(flag, expected, JSON.stringify(typed.join(',')))])
+  }
+  if (shards !== undefined) refuse('either chains or shards')
+  const [first, last] = [chains[0], chains.at(-1)]
+  if (first === undefined || last === undefined)
+    return refuse('none, because the testnet runs no Ethereum chains')
+  const expected = `indexes from 0 to ${last.index}, or ids from ${first.chainId} to ${last.chainId}`
+  const shardOf = (text: string) =>
+    chains.find(({ index, chainId }) => text === `${index}` || text === `${chainId}`)?.shard
+  if (typed.length === 0) refuse(expected)
+  return [...new Set(typed.map((each) => shardOf(String(each)) ?? refuse(expected)))]
 }
 
 /** The flag for each field of a Fault, so that errors name the flag. */
@@ -96,10 +126,10 @@ export async function faultsOfFlags(
   testnets: TestnetLookup,
   action: string,
   typed: readonly string[],
-  flags: FaultFlags,
+  typedFlags: FaultFlags,
 ): Promise<{ readonly name: string; readonly faults: readonly FaultPlan[] }> {
   const given = typed.flatMap((text) => text.split(','))
-  const parts = [...given, ...(flags.validator?.split(',') ?? [])]
+  const parts = [...given, ...(typedFlags.validator?.split(',') ?? [])]
   const label = given.length > 0 ? 'VALIDATOR' : '--validator'
   const parsed = await Promise.all(parts.map((part) => parseValidator(localPlace(), part)))
   const wrong = given.filter((_, index) => parsed[index] === null)
@@ -108,7 +138,8 @@ export async function faultsOfFlags(
       wrong.map((text) => flagProblem(label, VALIDATOR_EXPECTED, JSON.stringify(text))),
     )
   const named = parsed.filter((each) => each !== null)
-  const name = await testnets.nameOf(flags.name, ...named.map(({ testnet }) => testnet))
+  const name = await testnets.nameOf(typedFlags.name, ...named.map(({ testnet }) => testnet))
+  const flags = await withShardsOfChains(typedFlags, testnets, name)
   if (named.length === 0) {
     const fault = faultOf(action, name, flags)
     const problems = problemsOfSelector(fault, (await layoutOf(testnets, name)).committees)
@@ -120,7 +151,11 @@ export async function faultsOfFlags(
   if (named.length < parts.length)
     throw refuse('--validator', `either only indexes, or in every item ${VALIDATOR_EXPECTED}`)
   if (flags.shard !== undefined)
-    throw refuse('--shard', `none when ${label} already names the shard`, flags.shard)
+    throw refuse(
+      flags.chain === undefined ? '--shard' : '--chain',
+      `none when ${label} already names the shard`,
+      flags.chain ?? flags.shard,
+    )
   const { serving, committees, size } = await layoutOf(testnets, name)
   if (named.some(({ generation = serving }) => generation !== serving))
     throw refuse(label, `validators of the serving generation ${serving}`)
@@ -139,6 +174,14 @@ export async function faultsOfFlags(
     return faultOf(action, name, { ...flags, ...selector })
   })
   return { name, faults }
+}
+
+/** The flags with the shards that `--chain` stands for. */
+async function withShardsOfChains(flags: FaultFlags, testnets: TestnetLookup, name: string) {
+  if (flags.chain === undefined) return flags
+  const network = await testnets.network(name)
+  const shards = shardsOfChains('--chain', flags.chain.split(','), flags.shard, network)
+  return { ...flags, shard: shards.join(',') }
 }
 
 /** The Faults of a file, each with `--set` on top. @throws {InputError} with every problem. */

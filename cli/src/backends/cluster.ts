@@ -130,7 +130,10 @@ export class ClusterBackend implements LastingBackend {
   }
 
   async network(name: string) {
-    return (await readTestnet(this.#cluster, name)).network
+    const { network, status } = await readTestnet(this.#cluster, name)
+    const { chains = [] } = status
+    const [first] = chains
+    return { ...network, ...(first && { evm: { chains: chains.length, chainId: first.chainId } }) }
   }
 
   async status(name: string) {

@@ -29,6 +29,8 @@ export interface Target {
   readonly words: readonly string[]
   /** The URL of the testnet's page; absent with `--target`, which may name validators. */
   readonly url?: string | null
+  /** Where its RPC node may be: the testnet's URL, or the first address of `--target`. */
+  readonly rpcNode: string | null
 }
 
 /**
@@ -50,14 +52,21 @@ export async function openTarget(flags: TargetFlags, found: readonly string[]): 
   if (target !== undefined) {
     const pinned = networkId === undefined ? [] : ['--genesis', networkId]
     const words = ['--target', urls.map(withoutSecrets).join(','), ...pinned]
-    return { testnet: await connect(urls, { networkId, timeoutMs, bls }), timeoutMs, words }
+    const testnet = await connect(urls, { networkId, timeoutMs, bls })
+    return { testnet, timeoutMs, words, rpcNode: urls[0] ?? null }
   }
   const status = await statusOf(localPlace(), testnetName(localPlace(), name))
   await mustServe(status)
   mustNotBePredecessor(status, networkId)
   const options = { networkId: networkId ?? upNetworkOf(status).networkId, timeoutMs, bls }
   const testnet = await connect(rpcAddresses(status), options)
-  return { testnet, timeoutMs, words: ['--name', status.name], url: status.url }
+  return {
+    testnet,
+    timeoutMs,
+    words: ['--name', status.name],
+    url: status.url,
+    rpcNode: status.url,
+  }
 }
 
 /** The RPC node, and in case it is down the validators: running ones first, and a successor's. */

@@ -4,10 +4,14 @@ import {
   type Testnet,
   type TransactionState,
 } from '@shardnet/client'
+import { httpUrlOf } from '@shardnet/client/rpc'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { textStream, writeJson } from '../arguments/output.ts'
 import { parseHash } from '../arguments/typed-hash.ts'
+import { withoutSecrets } from '../arguments/typed-url.ts'
+import { awaitEthereumOutcome } from '../testnet/ethereum-outcome.ts'
+import { ethereumLines } from '../view/ethereum-text.ts'
 import { transactionLines } from '../view/outcome-text.ts'
 import { isComplete } from './outcome.ts'
 import { openTarget, type TargetFlags } from './target.ts'
@@ -16,8 +20,6 @@ const TIMEOUT_MS = 10_000
 const ASK_EVERY_MS = 1_000
 const UNSEEN = 'was not seen: it is still in flight, or older than the history that validators keep'
 const OTHERWISE = 'It may have run earlier, still be pending, or belong to another testnet.'
-const NOT_ETHEREUM =
-  'Ethereum chains were not searched: for those, use the testnet’s page or `cast receipt`.'
 
 interface Known {
   state: TransactionState | null
@@ -27,11 +29,24 @@ interface Known {
   stopped: string | null
 }
 
-/** `shardnet transaction`. An id does not show whether it is of a transaction or of a deal. */
+/** `shardnet transaction`. An id does not show whether it is of a payment, a deal or a chain. */
 export async function runTransaction(typed: string, flags: TargetFlags): Promise<ExitCode> {
   const problems: string[] = []
   const id = parseHash('ID', typed, problems)
-  const { testnet, timeoutMs = TIMEOUT_MS } = await openTarget(flags, problems)
+  const { testnet, rpcNode, timeoutMs = TIMEOUT_MS } = await openTarget(flags, problems)
+  const say = (text: string, fact: object, isGood: boolean): ExitCode => {
+    textStream(flags.json).write(`${text}\n`)
+    if (flags.json !== undefined) writeJson(flags.json, { id, ...fact })
+    return isGood ? exitCode.passed : exitCode.failed
+  }
+  const onChains = await awaitEthereumOutcome(rpcNode ?? '', id, timeoutMs)
+  if ('outcomes' in onChains) {
+    const { outcomes } = onChains
+    const url = withoutSecrets(httpUrlOf(rpcNode ?? '')?.href ?? '').replace(/\/$/, '')
+    const worst = outcomes.find(({ status }) => status !== 'done') ?? outcomes[0]
+    const lines = outcomes.flatMap((outcome) => ethereumLines(outcome, url))
+    return say(lines.join('\n'), worst, worst.status === 'done')
+  }
   const known: Known = { state: null, problem: null, stopped: null }
   const over = new AbortController()
   const options = { timeoutMs, signal: over.signal }
@@ -41,11 +56,6 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   ])
     .catch(nullIfUnanswered)
     .finally(() => over.abort())
-  const say = (text: string, fact: object, isGood: boolean): ExitCode => {
-    textStream(flags.json).write(`${text}\n`)
-    if (flags.json !== undefined) writeJson(flags.json, { id, ...fact })
-    return isGood ? exitCode.passed : exitCode.failed
-  }
   if (found !== null && 'decision' in found) {
     const { decision, height } = found
     const shard = testnet.shardOf(id)
@@ -56,7 +66,7 @@ export async function runTransaction(typed: string, flags: TargetFlags): Promise
   if (state !== null)
     return say(transactionLines(state, UNSEEN).join('\n'), state, isComplete(state))
   const reason = known.problem?.reason ?? known.stopped ?? 'no validator sent a proof in time'
-  const advice = typed.startsWith('0x') ? `${OTHERWISE}\n${NOT_ETHEREUM}` : OTHERWISE
+  const advice = `${OTHERWISE}\n${onChains.absence}`.trimEnd()
   const text = `Transaction or deal ${id}: UNKNOWN; ${reason}.\n${advice}`
   return say(text, { status: 'unknown', reason }, false)
 }

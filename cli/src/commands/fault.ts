@@ -87,6 +87,10 @@ function withSelector(command: Command, action: string): Command {
       'only validators whose id has one of these shards (0 in 0/2), wherever they serve now; with --role proposer, the current proposers of these shards',
     )
     .option(
+      '--chain <N,…>',
+      'as --shard, with the shards that now hold these Ethereum chains (index or id)',
+    )
+    .option(
       '--validator <N|VALIDATOR,…>',
       'only the validators with these indexes in each shard, or with these ids, such as 0/2',
     )

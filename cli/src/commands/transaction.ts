@@ -6,8 +6,8 @@ import type { TargetFlags } from '../client/target.ts'
 /** `shardnet transaction`: prints the outcome of a transaction or a deal. */
 export function addTransaction(program: Command, end: (code: ExitCode) => void): void {
   withTargetFlags(program.command('transaction'), { timeout: '10s' })
-    .description('print the outcome of a transaction and its credits, or of a deal')
-    .argument('<ID>', 'id that `send` printed (64 hexadecimal characters)')
+    .description('print the outcome of a transaction with its credits or calls, or of a deal')
+    .argument('<ID>', 'id that `send` printed, or hash of an Ethereum transaction')
     .addOption(jsonOption('also write the outcome to FILE'))
     .action(async (id: string, flags: TargetFlags) => {
       const { runTransaction } = await import('../client/transaction.ts')

@@ -10,19 +10,24 @@ import { describeError } from '../process/error-report.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { LocalBackend } from '../backends/local.ts'
+import { awaitEthereumOutcome } from '../testnet/ethereum-outcome.ts'
 import { evmFactsOf } from '../testnet/evm-chains.ts'
+import { shardsOfChains } from '../arguments/fault-flags.ts'
+import { parseHash } from '../arguments/typed-hash.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 import { idOfName } from '../arguments/typed-validator.ts'
 import type { HostReply, HostRequest } from './messages.ts'
 
 /** Tests take ports from here on, and leave the default one to the user's own testnet. */
 const FIRST_LISTEN = '127.0.0.1:7500'
+const OUTCOME_TIMEOUT_MS = 60_000
 
 const scratch = createScratchFolder('shardnet-')
 const backend = new LocalBackend({ ...localPlace(), home: scratch.path })
 const ending = new AbortController()
 const { signal } = ending
 let launched: LaunchedTestnet | undefined
+let url = ''
 
 const methods = {
   async launch(options: unknown) {
@@ -47,6 +52,7 @@ const methods = {
     })
     await launched.waitUntilCommitting(signal)
     const status = await launched.waitUntilServed(signal)
+    url = status.url ?? ''
     const facts = evmFactsOf(status)
     // A chain's shard is left out, since `scale` changes it.
     const chains = facts?.chains.map(({ url, chainId }) => ({ url, chainId }))
@@ -54,11 +60,33 @@ const methods = {
   },
 
   async fault(options: unknown) {
-    const document = documentOf('Fault', { ...fieldsOf(options), testnet: DEFAULT_NAME })
+    const spec = { ...fieldsOf(options), testnet: DEFAULT_NAME }
+    const { chains, ...selector } = Object(Reflect.get(spec, 'selector'))
+    if (chains !== undefined) {
+      const network = await backend.network(DEFAULT_NAME)
+      const shards = shardsOfChains('selector.chains', [chains].flat(), selector.shards, network)
+      Object.assign(spec, { selector: { ...selector, shards } })
+    }
+    const document = documentOf('Fault', spec)
     mustHold(document.kind === 'Fault', 'a document has the kind that was checked')
     const { testnet, ...plan } = document.spec
     const { id, targets } = must((await backend.inject(testnet, [plan]))[0], 'one fault was put')
     return { id, targets: targets.map(idOfName) }
+  },
+
+  async outcome(options: unknown) {
+    const { hash, timeoutMs = OUTCOME_TIMEOUT_MS } = fieldsOf(options)
+    const problems: string[] = []
+    const digits = parseHash('hash', typeof hash === 'string' ? hash : undefined, problems)
+    if (typeof timeoutMs !== 'number' || timeoutMs < 0)
+      problems.push(flagProblem('timeoutMs', 'a number from 0', JSON.stringify(timeoutMs)))
+    refuse(problems)
+    const answer = await awaitEthereumOutcome(url, digits, Number(timeoutMs))
+    if ('absence' in answer) throw new InputError([answer.absence])
+    const [outcome] = answer.outcomes
+    if (outcome.isSettled) return outcome
+    const late = `Transaction ${outcome.hash} has not settled in ${Number(timeoutMs)} ms.`
+    throw new InputError([`${late} ${outcome.sentence}`])
   },
 
   async clear(id: unknown) {

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import type { TransactionOutcome } from '@shardnet/rpc-node/outcome'
 import type { HostReply, HostRequest } from './messages.ts'
 
 /** The options of {@link launch}: `mode`, `evm`, and fields of the `spec` of a Testnet manifest. */
@@ -37,6 +38,8 @@ export interface FaultOptions {
   readonly selector?: {
     readonly all?: boolean
     readonly shards?: readonly number[]
+    /** Instead of `shards`: those that now hold these Ethereum chains, by index or chain id. */
+    readonly chains?: readonly number[]
     /** Indexes within each selected shard. */
     readonly validators?: readonly number[]
     readonly role?: 'Proposer' | 'FaultyMinority'
@@ -76,6 +79,12 @@ export interface EvmChains {
     readonly privateKey: `0x${string}`
     readonly mnemonic: string
   } | null
+  /**
+   * Resolves when a transaction is in a block or dropped, and its calls to other chains have been
+   * delivered or have failed and been refunded. A failure is an outcome, with its reason. It
+   * rejects if no chain knows the hash, or after `timeoutMs` (60,000 by default) with what waits.
+   */
+  outcome(hash: string, options?: { readonly timeoutMs?: number }): Promise<TransactionOutcome>
 }
 
 /** A testnet that runs until `stop` is called or this process ends, in whatever way. */
@@ -107,7 +116,10 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningTestne
   const host = new Host()
   const stop = () => host.stop()
   try {
-    const { url, evm } = await host.call<Pick<RunningTestnet, 'url' | 'evm'>>('launch', options)
+    const { url, evm: facts } = await host.call<Launched>('launch', options)
+    const outcome: EvmChains['outcome'] = (hash, limits) =>
+      host.call('outcome', { ...limits, hash })
+    const evm = facts && { ...facts, outcome }
     const fault = async (plan: FaultOptions): Promise<InjectedFault> => {
       const { id, targets } = await host.call<Omit<InjectedFault, 'clear'>>('fault', plan)
       return { id, targets, clear: () => host.call('clear', id) }
@@ -118,6 +130,11 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningTestne
     await stop()
     throw error
   }
+}
+
+interface Launched {
+  readonly url: string
+  readonly evm: Omit<EvmChains, 'outcome'> | null
 }
 
 const ERROR_CHARACTERS_MAX = 4_000

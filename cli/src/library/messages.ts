@@ -1,7 +1,7 @@
 /** A call of the library. The argument comes from the user's code, and is not validated yet. */
 export interface HostRequest {
   readonly id: number
-  readonly method: 'launch' | 'fault' | 'clear' | 'scale'
+  readonly method: 'launch' | 'fault' | 'clear' | 'scale' | 'outcome'
   readonly argument: unknown
 }
 

@@ -17,7 +17,11 @@ export interface PlacedChain {
 }
 
 /** The Ethereum chains of a network with their shards; empty if it has none. */
-export function chainsOf({ evm, shards }: Layout): PlacedChain[] {
+export function chainsOf(network: {
+  readonly shards: number
+  readonly evm?: { readonly chains: number; readonly chainId: number } | undefined
+}): PlacedChain[] {
+  const { evm, shards } = network
   if (evm === undefined) return []
   return Array.from({ length: evm.chains }, (_, index) => {
     return { index, chainId: evm.chainId + index, shard: shardOfChain(index, shards) }

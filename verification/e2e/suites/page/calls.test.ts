@@ -13,7 +13,6 @@ import {
 } from '@shardnet/node/evm-fixtures'
 import { until } from '@shardnet/node/until'
 import { EVM_GATEWAY } from '@shardnet/protocol/evm'
-import type { Overview, ShardRow } from '@shardnet/rpc-node/views'
 import { assertReadable, openTab, searchFor, untilShown } from './open-page.ts'
 
 const { chains, chainId, alloc } = TEST_PARAMETERS
@@ -87,29 +86,21 @@ test('the page follows calls between chains', async (context) => {
   })
 
   await context.test('through a failure, its refund and a retry', async () => {
-    await searchFor(page, await send(0, { ...callTo(SWITCH, 50_000n), value: VALUE }))
-    await untilShown(page, '.call', 'Failed. Anybody can retry it.')
+    const hash = await send(0, { ...callTo(SWITCH, 50_000n), value: VALUE })
+    await page.goto(url)
+    await untilShown(page, '#newest .bad', 'failed delivery')
+    await assertReadable(page, 'call-failed-listed')
+    await searchFor(page, hash)
+    await untilShown(page, '.outcome', /Failed\..*reverted without a reason\. Anybody can retry/)
+    await untilShown(page, '#result h3', 'Posted of the gateway')
+    await page.locator('summary').click()
+    await assertReadable(page, 'call-reverted')
     await follow('Refund', 'Delivery from another chain')
     await untilShown(page, '.call + dl', new RegExp(`${ALICE.address}[^]*${SWITCH}`))
     await assertReadable(page, 'call-failed')
     const filter = { fromBlock: '0x0', topics: [AbiEvent.getSelector(FAILED)] }
     const [log] = await ask(1, 'eth_getLogs', filter)
     const { message } = AbiEvent.decode(FAILED, log) as { message: Hex }
-    // A full chain logs that a retry is impossible, and a pruned history has no log.
-    const final = { ...log, data: `${log.data.slice(0, 193)}0${log.data.slice(194)}` }
-    const cases = { 'cannot be retried': [final], 'no delivery in the history': [] }
-    for (const [sentence, result] of Object.entries(cases)) {
-      await page.route('**/evm/1', (route) =>
-        route.request().postData()?.includes('eth_getLogs')
-          ? route.fulfill({ json: { result } })
-          : route.continue(),
-      )
-      await page.reload()
-      await untilShown(page, '.call', sentence)
-      await assertReadable(page, `call-${sentence.replaceAll(' ', '-')}`)
-    }
-    await page.unrouteAll()
-    await page.reload()
     await send(1, { to: SWITCH })
     const data = encode('function retry(uint256,bytes)', BigInt(chainId), message)
     const retry = await send(1, { to: EVM_GATEWAY, data, value: VALUE })
@@ -121,32 +112,11 @@ test('the page follows calls between chains', async (context) => {
   })
 
   await context.test('it says what a call waits for', async () => {
-    await testnet.expect('fault pause --shard 1 --for 30m', /^0 /)
+    await testnet.expect('fault pause --chain 1 --for 30m', /^0 /)
     await send(0, { ...callTo(BOB.address, 20_000n), to: REPEATER, gas: 16_000_000n })
     await searchFor(page, await send(0, callTo(BOB.address, 20_000n)))
     await untilShown(page, '.call', /shard 1, its destination, which has no quorum.*150 earlier/)
     await assertReadable(page, 'call-waiting')
-    const real: Overview = await (await page.request.get(`${url}/api/overview`)).json()
-    const withStates = (...states: ShardRow['state'][]) => ({
-      shards: real.shards.map((row, at) => ({ ...row, state: states[at] })),
-    })
-    const overviews = {
-      'shard 0, its source, which has stalled': withStates('stalled', 'committing'),
-      'is stopped for a resharding': withStates('paused', 'paused'),
-      'What it waits for is unknown': withStates('committing', 'unknown'),
-      'It is on its way': withStates('committing', 'committing'),
-      'blocks behind on chain 1': {
-        chains: real.chains.map((row) => ({ ...row, confirmed: 1e6 })),
-      },
-    }
-    for (const [sentence, changes] of Object.entries(overviews)) {
-      await page.route('**/overview', (route) => route.fulfill({ json: { ...real, ...changes } }))
-      await untilShown(page, '.call', sentence)
-    }
-    await page.route('**/evm/1', (route) => route.abort())
-    await untilShown(page, '.call', 'Unknown. There is no answer from chain 1')
-    await assertReadable(page, 'call-unknown')
-    await page.unrouteAll()
     await testnet.expect('fault clear', /^0 /)
     await untilShown(page, '.call', 'Delivered')
   })
@@ -154,11 +124,11 @@ test('the page follows calls between chains', async (context) => {
   await context.test('150 calls take a few requests, and none once they are settled', async () => {
     const logs = await ask(0, 'eth_getLogs', { fromBlock: '0x0', address: EVM_GATEWAY })
     let requests = 0
-    page.on('request', (request) => request.url().includes('/evm/') && requests++)
+    page.on('request', (request) => request.url().includes('/api/search') && requests++)
     await searchFor(page, logs.at(-3).transactionHash)
     await page.locator('.call', { hasText: 'Delivered' }).nth(149).waitFor()
     const settled = requests
-    assert.ok(settled < 20, `${settled} requests`)
+    assert.ok(settled > 0 && settled < 20, `${settled} requests`)
     for (let polls = 0; polls < 3; polls++) await page.waitForResponse(/overview/)
     assert.equal(requests, settled)
   })

@@ -1,0 +1,43 @@
+import type { CallOutcome, TransactionOutcome } from '@shardnet/rpc-node/outcome'
+
+const WORDS = {
+  ...{ done: 'DONE', delivered: 'DELIVERED', waiting: 'WAITING', unknown: 'UNKNOWN' },
+  ...{ failed: 'FAILED', reverted: 'REVERTED', outOfGas: 'OUT OF GAS' },
+}
+
+/**
+ * An Ethereum transaction with its calls, and the commands that trace and retry a failure.
+ * @param url the testnet's URL, as it may be printed.
+ */
+export function ethereumLines(outcome: TransactionOutcome, url: string): string[] {
+  const { hash, chain, status, sentence, failure, calls } = outcome
+  return [
+    `Ethereum transaction ${hash} on chain ${chain}: ${WORDS[status]}`,
+    // The headline of a single call would only repeat that call's line.
+    ...(calls.length === 1 && status !== 'done' ? [] : [sentence]),
+    ...(failure === null ? [] : [`  Trace   cast run ${hash} -r ${url}/evm/${chain}`]),
+    ...calls.flatMap((call) => callLines(call, url)),
+    `Page ${url}/?q=${hash}`,
+  ]
+}
+
+function callLines(call: CallOutcome, url: string): string[] {
+  const { number, source, destination, status, value, delivery, refund, retryRequest } = call
+  const there = `-r ${url}/evm/${destination}`
+  const lines = [
+    `Call ${number} from chain ${source} to chain ${destination}: ${WORDS[status]}`,
+    `  ${call.sentence}`,
+  ]
+  if (refund !== null) {
+    const state =
+      typeof refund === 'string' ? refund : `in block ${refund.block} of chain ${source}`
+    lines.push(`  Refund  ${value} wei, ${state}`)
+  }
+  if (delivery !== null && status !== 'delivered')
+    lines.push(`  Trace   cast run ${delivery.hash} ${there}`)
+  if (retryRequest !== null) {
+    const { to, data } = retryRequest
+    lines.push(`  Retry   cast send ${to} ${data} --value ${value} ${there} --private-key $KEY`)
+  }
+  return lines
+}
