@@ -133,6 +133,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     'applications-chaos': { files: ['verification/e2e/test/evm/applications-chaos.test.ts'] },
     clients: { files: ['verification/e2e/test/evm/clients.test.ts'] },
+    forge: { files: ['verification/e2e/test/evm/forge.test.ts'] },
     'how-to': { files: ['verification/e2e/test/evm/how-to.test.ts'], needs: ['chromium'] },
   },
   node: {

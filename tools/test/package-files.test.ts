@@ -77,6 +77,18 @@ test('the npm package has every file beside the sources, and all that its launch
   )
 })
 
+test('the npm package has the Solidity that the how-to imports, and all that this imports', () => {
+  const namesIn = (path: string, pattern: RegExp) =>
+    [...read(path).matchAll(pattern)].map(([, name]) => `contracts/src/${name}`)
+  const direct = namesIn('docs/how-to/calls.md', /"shardnet\/contracts\/src\/([^"]+)"/g)
+  const all = [...direct, ...direct.flatMap((path) => namesIn(path, /from "\.\/([^"]+)"/g))]
+  assert.ok(all.includes('contracts/src/gateway.sol'))
+  assert.deepEqual(
+    all.filter((path) => !isShipped(path)),
+    [],
+  )
+})
+
 test('the launcher and both images take the Node of the lock', () => {
   const nodes = JSON.parse(read('cli/packaged-nodes.json'))
   const { name, version, integrity } = nodes['linux-x64']

@@ -30,8 +30,15 @@ export class EthereumProject {
     this.env = env
   }
 
-  /** Fills a new folder below `parent`. Its commands get `variables` beside this process's own. */
-  static async create(parent: string, variables: Variables = {}): Promise<EthereumProject> {
+  /**
+   * Fills a new folder below `parent`. Its commands get `variables` beside this process's own.
+   * @param page a page whose files it gets beside those of the one about contracts.
+   */
+  static async create(
+    parent: string,
+    variables: Variables = {},
+    page = '',
+  ): Promise<EthereumProject> {
     const folder = join(parent, 'project')
     const modules = join(await ensureTools(ethereumClientTools), 'node_modules')
     cpSync(join(import.meta.dirname, 'project'), folder, { recursive: true })
@@ -40,7 +47,7 @@ export class EthereumProject {
       mkdirSync(dirname(join(folder, name)), { recursive: true })
       writeFileSync(join(folder, name), text, { mode })
     }
-    for (const [, text = '', name = ''] of (CONTRACTS_PAGE + CALLS_PAGE).matchAll(NAMED_BLOCK))
+    for (const [, text = '', name = ''] of (CONTRACTS_PAGE + page).matchAll(NAMED_BLOCK))
       write(name, text)
     write('package.json', '{ "type": "module" }')
     write('bin/shardnet', `#!/bin/sh\nexec node '${ROOT}/cli/launch.cjs' "$@"\n`, 0o755)
@@ -58,6 +65,7 @@ export class EthereumProject {
       // Foundry and Hardhat keep caches and settings below the home folder.
       ...{ HOME: folder, XDG_CACHE_HOME: undefined, INIT_CWD: folder },
       FOUNDRY_SOLC: join(folder, 'bin/solc.js'),
+      FOUNDRY_REMAPPINGS: `@openzeppelin/=${ROOT}/node_modules/@openzeppelin/\nshardnet/=${ROOT}/`,
       HARDHAT_CONFIG: join(folder, 'offline.config.js'),
       HARDHAT_IGNITION_CONFIRM_DEPLOYMENT: 'false',
     })

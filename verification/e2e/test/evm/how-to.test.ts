@@ -1,19 +1,16 @@
 import { LocalTestnet } from '@shardnet/cli/testing'
 import assert from 'node:assert/strict'
-import { cpSync } from 'node:fs'
-import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { allTypedIn, assertShows, type Typed, typedInBlock } from '../../docs/console-block.ts'
 import { CALLS_PAGE, CONTRACTS_PAGE, EthereumProject } from '../../ethereum/ethereum-project.ts'
 import { openTab, untilShown } from '../../suites/page/open-page.ts'
 
-const ROOT = join(import.meta.dirname, '../../../..')
 const SHOWN_URL = 'http://127.0.0.1:7400'
 
 /** A user's shell in a new project. `type` runs a command of a page, and checks its answer. */
-async function openShell(context: TestContext) {
+async function openShell(context: TestContext, page = '') {
   const testnet = LocalTestnet.forTest(context)
-  const project = await EthereumProject.create(testnet.home, testnet.env)
+  const project = await EthereumProject.create(testnet.home, testnet.env, page)
   const variables: Record<string, string> = {}
   const type = async ({ command, answer }: Typed): Promise<string> => {
     const name = /^export (\w+)=/.exec(command)?.[1]
@@ -23,10 +20,11 @@ async function openShell(context: TestContext) {
       variables[name] = await project.run(`${local}\nprintf %s "$${name}"`, variables)
       return ''
     }
-    const output = await project.run(`${command} 2>&1`, variables)
+    // The command ends with 1 for a transaction that has failed or still waits.
+    const end = /: (FAILED|WAITING)$/m.test(answer) ? ' || test $? = 1' : ''
+    const output = await project.run(`${command} 2>&1${end}`, variables)
     context.diagnostic(`$ ${command}\n${output}`)
-    if (answer.startsWith(SHOWN_URL)) assert.match(output, /^http\S+=0x[\da-f]{64}$/m)
-    else if (answer.includes('…')) assertShows(output, { command, answer })
+    if (answer.includes('…')) assertShows(output, { command, answer })
     else assert.equal(output.trim(), answer, command)
     return output
   }
@@ -42,17 +40,21 @@ test('the commands of the how-to page about contracts succeed and print what it 
 
 test('in the how-to page about calls, every token arrives once, and the page says what it quotes', async (context) => {
   const { page, complaints } = await openTab(context)
-  const { project, variables, type } = await openShell(context)
-  cpSync(join(ROOT, 'contracts/src/token.sol'), join(project.folder, 'src/token.sol'))
-  variables['FOUNDRY_REMAPPINGS'] = `@openzeppelin/=${ROOT}/node_modules/@openzeppelin/`
-  const steps = [...CALLS_PAGE.matchAll(/^```console\n(.*?)^```|^> ([^\n]+)|^## Clean up/gms)]
+  const { project, variables, type } = await openShell(context, CALLS_PAGE)
+  const steps = [
+    ...CALLS_PAGE.matchAll(/^```console\n(.*?)^```|^> ([^\n]+)|^(Run the command)|^## Clean up/gms),
+  ]
   assert.ok(steps.length > 10)
-  for (const [, block, quotation] of steps) {
+  let retry = 'false'
+  for (const [, block, quotation, isRetry] of steps) {
     for (const typed of typedInBlock(block ?? '')) {
-      const link = /^http\S+\?q=\w+$/m.exec(await type(typed))?.[0]
-      if (link !== undefined) await page.goto(link)
+      const output = await type(typed)
+      const hash = /^(?:Page \S+=)?(0x[\da-f]{64})$/m.exec(output)?.[1]
+      if (hash !== undefined) await page.goto(`${variables['URL']}/?q=${hash}`)
+      retry = /^ +Retry +(.+)/m.exec(output)?.[1] ?? retry
     }
     if (quotation !== undefined) await untilShown(page, '.call', quotation)
+    else if (isRetry !== undefined) await project.run(retry, variables)
     else if (block === undefined)
       context.diagnostic(await project.run('node clients/deliveries.js', variables))
   }

@@ -4,7 +4,8 @@ import { execFileSync } from 'node:child_process'
 import { id, JsonRpcProvider } from 'ethers'
 import { createPublicClient, http } from 'viem'
 
-const { URL, GATEWAY, ARRIVED } = process.env
+const { URL, ARRIVED } = process.env
+const GATEWAY = '0x7786000000000000000000000000000000000000'
 const SYSTEM_SENDER = '0x7786000000000000000000000000000000000001'
 const url = `${URL}/evm/1`
 const [source, destination] = [`${URL}/evm/0`, url].map((each) => new JsonRpcProvider(each))
