@@ -109,7 +109,7 @@ test('block overrides change what a call sees of its block', async (t) => {
 
 test('a call has one budget for gas and surcharge, and an estimate the limits of a block', async (t) => {
   const { ask, refusal } = await openChain(t, { gasLimit: 5_000_000 })
-  // Counts its first word down for 26 gas a step, and recovers as many signatures as its second says.
+  // Its first word is a number of steps of 26 gas, and its second one of signatures to recover.
   const [count, recover] = ['5f355b6001900380600257', '6020355b5f5f5f5f60015afa506001900380600e57']
   const program = { [NOBODY]: { code: `0x${count}${recover}455f5260205ff3` } }
   const paramsFor = (steps: number, signatures: number, gas?: string) =>
