@@ -42,6 +42,16 @@ test('a failed transaction has its reason, on the state that it found in its blo
   assert.equal(await ask('shardnet_getTransactionFacts', HASH), null)
 })
 
+test('a chain tells of a transaction that waits, and why its pool has dropped one', async (t) => {
+  const { ask, mine } = await openChain(t)
+  const hash = await ask('eth_sendRawTransaction', sign(0))
+  const waiting = await ask<TransactionFacts>('shardnet_getTransactionFacts', hash)
+  assert.deepEqual([waiting.details?.from, waiting.block, waiting.dropped], [ALICE, null, null])
+  await mine(sign(0, { value: 1n }))
+  const { dropped } = await ask<TransactionFacts>('shardnet_getTransactionFacts', hash)
+  assert.match(dropped ?? '', /nonce/)
+})
+
 test('an error of the gateway has its name, and a malformed one its selector', () => {
   assert.equal(errorTextOf(`0x51cf29eb${words(1).slice(2)}`), 'UnknownChain(1)')
   assert.equal(errorTextOf('0x08c379a0ff'), 'the custom error 0x08c379a0(0xff)')

@@ -90,11 +90,11 @@ export class ChainFacts {
     this.#context = context
     this.#reader = reader
     this.#pool = pool
-    this.#replays = new Replays(context)
+    this.#replays = new Replays(context, reader)
   }
 
   /** Takes a hash. It answers null if neither the history nor the pool knows it. */
-  transaction(params: unknown): TransactionFacts | null {
+  *transaction(params: unknown): Steps<TransactionFacts | null> {
     const [hash] = parseParams(params, parseHash)
     const nothing = { details: null, dropped: null, block: null, failure: null, calls: [] }
     const place = this.#context.history.placeOfTransaction(hash)
@@ -105,7 +105,8 @@ export class ChainFacts {
     const fields = { ...transaction, ...view.receiptAt(place.index) }
     return {
       ...{ ...nothing, details: detailsOf(fields), block: place.number },
-      failure: fields.status === '0x1' ? null : this.#replays.failureOf(view, place.index, null),
+      failure:
+        fields.status === '0x1' ? null : yield* this.#replays.failureOf(place.number, place.index),
       calls: this.#callsOf(fields),
     }
   }
@@ -132,7 +133,7 @@ export class ChainFacts {
       }
       const failure =
         replays++ < REPLAYS_MAX
-          ? this.#replays.failureOf(this.#reader.blockAt(block), Number(log.transactionIndex), id)
+          ? yield* this.#replays.failureOf(block, Number(log.transactionIndex))
           : unexplained('ask for the hash of its delivery')
       const end = this.#firstBlock(block, (read) => !isRetriable(chain, id, read))
       const data = inputOf('retry', BigInt(sourceId), event.values['message'])

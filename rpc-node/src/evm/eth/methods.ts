@@ -235,7 +235,8 @@ function transactionMethods({ pool, reader, submitter }: MethodParts): Methods {
 function factMethods({ context, reader, pool, searches }: MethodParts): Methods {
   const facts = new ChainFacts(context, reader, pool)
   return {
-    shardnet_getTransactionFacts: (params) => facts.transaction(params),
+    shardnet_getTransactionFacts: (params, session) =>
+      searches.run(facts.transaction(params), session),
     shardnet_getDeliveries: (params, session) => searches.run(facts.deliveries(params), session),
     shardnet_getSentCalls: (params, session) => searches.run(facts.sentCalls(params), session),
   }

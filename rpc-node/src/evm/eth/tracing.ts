@@ -65,12 +65,22 @@ export function* traceTransaction(
     reader.receipt(hash)
     throw new EthError('transaction not found')
   }
+  return JSON.parse((yield* traceAt(context, reader, place, tracer)) ?? refuseLargeTrace())
+}
+
+/** The trace of a block's transaction in JSON; null if it is too large. */
+export function* traceAt(
+  context: ChainContext,
+  reader: ChainReader,
+  place: { readonly number: number; readonly index: number },
+  tracer: CallTracer,
+): Steps<string | null> {
   const runs = replaysOf(context, reader, place.number)
   for (const { run } of runs.slice(0, place.index)) {
     run(null)
     yield
   }
-  return JSON.parse(runs[place.index]?.run(tracer) ?? refuseLargeTrace())
+  return runs[place.index]?.run(tracer) ?? null
 }
 
 /** Answers `debug_traceBlockByNumber` or `debug_traceBlockByHash`. */

@@ -33,7 +33,6 @@ contract Scenario is Linked {
         _send(near, abi.encode(Action.Require, 7), msg.value, 100_000);
         send(far, Action.Divide, 0, 100_000);
         send(far, Action.Spin, 0, 100_000);
-        // The floor for this much data exceeds the call's gas.
         _send(far, abi.encode(Action.Silent, 0, new bytes(6000)), 0, 60_000);
         send(far, Action.Add, 1, 30_000);
         send(stranger, Action.Add, 1, 100_000);
