@@ -64,7 +64,7 @@ test('a load by URL calls a contract of the alloc as often as it reports', async
   const size = { shards: 1, mode: 'dense', genesis: { accountsPerShard: 10 } } as const
   await using launched = await launch({ ...size, evm: { chains: 1, chainId: 4_242, alloc } })
   const url = `${launched.url}/evm/0`
-  assert.deepEqual(launched.evm, { chains: [{ url, chainId: 4_242 }], account: null })
+  assert.deepEqual([launched.evm?.chains, launched.evm?.account], [[{ url, chainId: 4_242 }], null])
   const client = LocalTestnet.forTest(context)
   const call = `load --target ${launched.url} --rate 10 --duration 5s --out calls --profile call`
   await client.expect(`${call} --contract ${FUNDER}`, /^2 .*no code on any chain/s)

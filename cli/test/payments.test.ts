@@ -108,7 +108,10 @@ const CASES: Readonly<Record<string, (user: LocalTestnet) => Promise<void>>> = {
     const poor = await user.expect('send --from 1/3 --amount 9999', /^1 .*: INSUFFICIENT in block/)
     assert.doesNotMatch(poor, /credit/)
     await user.expect(`transaction ${idIn(poor)} ${LONG}`, /^1 .*: INSUFFICIENT in block/)
-    await user.expect(`transaction 0x${'0'.repeat(64)} --timeout 2s`, /^1 .*: UNKNOWN; .*cast/s)
+    await user.expect(
+      `transaction 0x${'0'.repeat(64)} --timeout 2s`,
+      /^1 .*: UNKNOWN; .*may have run/s,
+    )
     await user.expect(`balance 0x${'0'.repeat(40)}`, /^2 .*an Ethereum address/)
     await user.expect('send --from 2/0 --to 0/200', /^2 .*--from: .* below 2.*--to: .* below 200/s)
     await user.expect(
