@@ -55,6 +55,8 @@ pub struct Cells {
     cells: BTreeMap<Key, Cell>,
     /// BLOCKHASH costs too little gas to hash a cell's name each time.
     block_hashes: BTreeMap<u64, B256>,
+    /// A transaction reads and then writes each of its accounts, and many share them.
+    account_keys: BTreeMap<Address, Key>,
     pub parent: Head,
     /// The number of the chain's cells, with those that the block has added so far.
     pub count: usize,
@@ -100,8 +102,18 @@ impl Cells {
         key
     }
 
+    fn account_key_of(&mut self, address: Address) -> Key {
+        if let Some(key) = self.account_keys.get(&address) {
+            return *key;
+        }
+        let key = self.key_of(ACCOUNT, &address[..]);
+        self.account_keys.insert(address, key);
+        key
+    }
+
     fn read(&mut self, kind: u8, name: &[u8]) -> (Key, &[u8]) {
-        let key = self.key_of(kind, name);
+        let key =
+            if kind == ACCOUNT { self.account_key_of(Address::from_slice(name)) } else { self.key_of(kind, name) };
         let load = || Cell { stored: host::read(&key, name), written: None };
         (key, self.cells.entry(key).or_insert_with(load).value())
     }

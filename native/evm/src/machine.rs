@@ -108,7 +108,8 @@ impl<Inspector: Default> Machine<Inspector> {
                 excess_blob_gas: 0,
                 blob_gasprice: self.rules.blob_base_fee,
             }),
-            ..BlockEnv::default()
+            difficulty: U256::ZERO,
+            slot_num: 0,
         };
         mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
         let ran = run(&mut self.evm, transaction);
