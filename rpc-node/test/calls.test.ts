@@ -4,7 +4,17 @@ import type { Deliveries, TransactionFacts } from '../src/evm/calls/chain-facts.
 import { type ChainAccess, findTransaction } from '../src/evm/calls/follow.ts'
 import { errorTextOf } from '../src/evm/calls/gateway.ts'
 import type { ShardRow } from '../src/views.ts'
-import { ALICE, at, hashOf, openChain, sign, words } from './eth-chain.ts'
+import {
+  ALICE,
+  at,
+  bytesOf,
+  hashOf,
+  type Hex,
+  openChain,
+  sign,
+  START_TIME,
+  words,
+} from './eth-chain.ts'
 
 const HASH = words(1)
 const CHAIN = { head: { number: 9, timeMs: 0 }, confirmed: 9, oldest: 0 }
@@ -40,6 +50,39 @@ test('a failed transaction has its reason, on the state that it found in its blo
   assert.equal(BigInt(failures[3]?.revertData ?? 0), 10n ** 21n - paid - 200_000n * 10n ** 10n)
   assert.equal(failures[4], null)
   assert.equal(await ask('shardnet_getTransactionFacts', HASH), null)
+})
+
+test('the text of an error has no control character, and a long one is cut', async (t) => {
+  const { ask, mine } = await openChain(t)
+  let nonce = 0
+  const reasonOf = async (text: string) => {
+    const bytes = Buffer.from(text)
+    const data = `0x08c379a0${words(32, bytes.length).slice(2)}${bytes.toString('hex')}`
+    const raw = sign(nonce++, { to: at.reverter, data, gas: 1_000_000n })
+    await mine(raw)
+    const { failure } = await ask<TransactionFacts>('shardnet_getTransactionFacts', hashOf(raw))
+    return failure?.reason
+  }
+  assert.equal(
+    await reasonOf('é\u001b\u007f\u009b\u2028\u202e'),
+    String.raw`reverted with Error("é\u001b\u007f\u009b\u2028\u202e")`,
+  )
+  assert.equal(await reasonOf('x'.repeat(5_000)), `reverted with Error("${'x'.repeat(4_096)}…")`)
+})
+
+test('a recipient that returns no selector is not said to have reverted', async (t) => {
+  const { ask, mineAt } = await openChain(t)
+  const callTo = (to: Hex, number: number) =>
+    bytesOf(
+      `0x0000030d40${words(number).slice(-14)}${ALICE.slice(2)}${to.slice(2)}${'00'.repeat(16)}01`,
+    )
+  await mineAt(START_TIME, [], ([ALICE, at.logger, at.greedy] as const).map(callTo))
+  const { calls } = await ask<Deliveries>('shardnet_getDeliveries', 0, [0, 1, 2])
+  const silent = 'has no code, or did not return the selector of receiveMessage'
+  assert.deepEqual(
+    calls.map((call) => call?.failure?.reason),
+    [silent, silent, 'reverted without a reason'],
+  )
 })
 
 test('a chain tells of a transaction that waits, and why its pool has dropped one', async (t) => {

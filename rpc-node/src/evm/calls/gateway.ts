@@ -38,6 +38,7 @@ const BY_SELECTOR = new Map<string, Item>(
 )
 const SELECTORS = new Map([...BY_SELECTOR].map(([selector, { name }]) => [name, selector]))
 const UNKNOWN_ERROR_WORDS_MAX = 8
+const ERROR_CHARACTERS_MAX = 4_096
 
 /** The first topic of one of the gateway's events, or the selector of one of its functions. */
 export function selectorOf(name: string): string {
@@ -79,10 +80,11 @@ export function decodeLog(log: {
 export function errorTextOf(data: string): string {
   const known = decodeCall(data, 'error')
   if (known !== null) {
-    const quoted = (value: unknown) => (known.name === 'Error' ? JSON.stringify(value) : value)
-    return `${known.name}(${Object.values(known.values).map(quoted).join(', ')})`
+    const texts = Object.values(known.values).map((value) => shortened(String(value)))
+    return `${known.name}(${(known.name === 'Error' ? texts.map(quoted) : texts).join(', ')})`
   }
-  const words = (data.slice(10).match(/.{1,64}/g) ?? []).map((digits) => {
+  const head = data.slice(10, 10 + 64 * (UNKNOWN_ERROR_WORDS_MAX + 1))
+  const words = (head.match(/.{1,64}/g) ?? []).map((digits) => {
     const word = BigInt(`0x${digits}`)
     return word < 2n ** 128n && digits.length === 64 ? word : `0x${digits.replace(/^0{24}/, '')}`
   })
@@ -127,6 +129,16 @@ function entryOf(chain: number, [slot, key]: [number, number | Hex], read: ReadC
   const address = Buffer.from(EVM_GATEWAY.slice(2), 'hex')
   const cell = evmKeyOf(chain, evmCellKind.storage, address, keccak(wordOf(key), wordOf(slot)))
   return BigInt(`0x0${bufferOf(read(cell)).toString('hex')}`)
+}
+
+function shortened(text: string): string {
+  return text.length > ERROR_CHARACTERS_MAX ? `${text.slice(0, ERROR_CHARACTERS_MAX)}…` : text
+}
+
+/** Quotes a text for a terminal. JSON alone would leave C1 controls and changes of direction. */
+function quoted(text: string): string {
+  const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return JSON.stringify(text).replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, escaped)
 }
 
 function wordOf(value: number | Hex): Buffer {

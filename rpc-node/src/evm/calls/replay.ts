@@ -15,6 +15,7 @@ import type { Failure } from './outcome.ts'
 
 const REVERT_BYTES_MAX = 4_096
 const TRACER = { onlyTopCall: false, withLog: false }
+const NO_SELECTOR = 'has no code, or did not return the selector of receiveMessage'
 /** By the gateway's `Attempt`, why a shard has declined a call. */
 const DECLINED = [
   null,
@@ -66,7 +67,11 @@ export class Replays {
     const { values } = must(decodeCall(top.input, 'function'), 'it is a delivery')
     const reason = DECLINED[Number(values['attempt'])]
     if (reason) return { status: 'failed', reason, revertData: null }
-    return failureIn(must(top.calls?.[0], 'the gateway has forwarded the call'))
+    const forward = must(top.calls?.[0], 'the gateway has forwarded the call')
+    const [failure, recipient] = [failureIn(forward), forward.calls?.at(-1)]
+    // The gateway itself reverts without data if it cannot decode what the recipient returns.
+    const isSilent = failure.revertData === '0x' && recipient && recipient.error === undefined
+    return isSilent ? { ...failure, reason: NO_SELECTOR } : failure
   }
 }
 
@@ -82,7 +87,7 @@ function failureIn({ error = '', output = '0x', calls }: Frame): Failure {
     return { status: 'reverted', reason: 'reverted without a reason', revertData: output }
   }
   const revertData = output.slice(0, 2 + 2 * REVERT_BYTES_MAX) as Hex
-  const text = errorTextOf(revertData)
+  const text = errorTextOf(output)
   const meaning = text.startsWith('Panic') ? `, ${revertReasonOf(parseBytes(revertData))}` : ''
   return { status: 'reverted', reason: `reverted with ${text}${meaning}`, revertData }
 }
