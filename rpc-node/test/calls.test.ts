@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import type { Deliveries, TransactionFacts } from '../src/evm/calls/chain-facts.ts'
 import { type ChainAccess, findTransaction } from '../src/evm/calls/follow.ts'
 import { errorTextOf } from '../src/evm/calls/gateway.ts'
@@ -83,6 +85,25 @@ test('a recipient that returns no selector is not said to have reverted', async 
     calls.map((call) => call?.failure?.reason),
     [silent, silent, 'reverted without a reason'],
   )
+})
+
+test('a remembered failure does not keep the whole output of its transaction', async (t) => {
+  const { ask, mine } = await openChain(t)
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc') as () => void
+  const heapAfter = async (nonces: readonly number[]) => {
+    for (const nonce of nonces) {
+      // This creation reverts with 960 KiB, which are twice as long in a trace.
+      const raw = sign(nonce, { to: undefined, data: '0x620f00005ffd', gas: 3_000_000n })
+      await mine(raw)
+      await ask('shardnet_getTransactionFacts', hashOf(raw))
+    }
+    collect()
+    return process.memoryUsage().heapUsed
+  }
+  const before = await heapAfter([0, 1])
+  const growth = (await heapAfter([2, 3, 4, 5, 6, 7, 8, 9, 10, 11])) - before
+  assert.ok(growth < 8 * 2 ** 20, `the heap has grown by ${growth} bytes`)
 })
 
 test('a chain tells of a transaction that waits, and why its pool has dropped one', async (t) => {

@@ -52,7 +52,8 @@ export class Replays {
     const view = this.#reader.blockAt(number)
     const known = this.#known.get(view) ?? new Map<number, Failure>()
     this.#known.set(view, known)
-    const failure = known.get(index) ?? (yield* this.#explain(number, index))
+    // A slice of a string keeps the whole of it alive, which can be megabytes. A clone does not.
+    const failure = known.get(index) ?? structuredClone(yield* this.#explain(number, index))
     known.set(index, failure)
     return failure
   }
