@@ -18,7 +18,7 @@ export interface VerifyFlags extends TargetFlags {
 
 const UNPROVED_ID = `It may still have had an effect, such as in the network before a resharding.
 The decision of a deal has no proof: verify its lock transactions and the accounts instead.
-An Ethereum transaction has none either: \`shardnet transaction\` finds it.
+An Ethereum transaction has none either: the command \`transaction\` finds it.
 `
 
 /** A proof with its sentence and its JSON. */

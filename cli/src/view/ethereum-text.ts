@@ -1,9 +1,13 @@
-import type { CallOutcome, TransactionOutcome } from '@shardnet/rpc-node/outcome'
+import type { CallOutcome, Failure, TransactionOutcome } from '@shardnet/rpc-node/outcome'
 
 const WORDS = {
   ...{ done: 'DONE', delivered: 'DELIVERED', waiting: 'WAITING', unknown: 'UNKNOWN' },
   ...{ failed: 'FAILED', reverted: 'REVERTED', outOfGas: 'OUT OF GAS' },
 }
+
+const NAMES_ADVICE = 'In your project, cast run --with-local-artifacts names your own errors.'
+
+const isCustom = (failure: Failure | null) => failure?.reason.includes('custom error') === true
 
 /**
  * An Ethereum transaction with its calls, and the commands that trace and retry a failure.
@@ -17,6 +21,7 @@ export function ethereumLines(outcome: TransactionOutcome, url: string): string[
     ...(calls.length === 1 && status !== 'done' ? [] : [sentence]),
     ...(failure === null ? [] : [`  Trace   cast run ${hash} -r ${url}/evm/${chain}`]),
     ...calls.flatMap((call) => callLines(call, url)),
+    ...([failure, ...calls.map((call) => call.failure)].some(isCustom) ? [NAMES_ADVICE] : []),
     `Page ${url}/?q=${hash}`,
   ]
 }
@@ -28,6 +33,8 @@ function callLines(call: CallOutcome, url: string): string[] {
     `Call ${number} from chain ${source} to chain ${destination}: ${WORDS[status]}`,
     `  ${call.sentence}`,
   ]
+  if (call.retry !== null && call.failure !== null)
+    lines.push(`  Before  the recipient ${call.failure.reason}; the retry is ${call.retry.hash}`)
   if (refund !== null) {
     const state =
       typeof refund === 'string' ? refund : `in block ${refund.block} of chain ${source}`
