@@ -30,7 +30,11 @@ describe('the command, installed globally on Node 20', () => {
       assert.ok(notices.includes(`\n== ${name} `), name)
     assert.deepEqual(
       globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }).toSorted(),
-      ['profile.d.ts', 'types/cli/src/library/launch.d.ts'],
+      [
+        'profile.d.ts',
+        'types/cli/src/library/launch.d.ts',
+        'types/rpc-node/src/evm/calls/outcome.d.ts',
+      ],
     )
     assert.ok(!gunzipSync(readFileSync(user.files.command)).includes(join(ROOT, 'node_modules')))
   })
