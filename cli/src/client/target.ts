@@ -29,7 +29,7 @@ export interface Target {
   readonly words: readonly string[]
   /** The URL of the testnet's page; absent with `--target`, which may name validators. */
   readonly url?: string | null
-  /** Where its RPC node may be: the testnet's URL, or the first address of `--target`. */
+  /** Where an RPC node may be: the testnet's URL, or the first address of `--target`. */
   readonly rpcNode: string | null
 }
 

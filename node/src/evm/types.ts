@@ -59,7 +59,7 @@ export interface AccountOverride {
   readonly address: Uint8Array
   /** The address at which its precompile runs instead. */
   readonly movedTo: Uint8Array | null
-  /** Slots and values of 32 bytes that replace its whole storage. */
+  /** Slots and values of 32 bytes that replace the account's whole storage. */
   readonly storage: readonly (readonly [Uint8Array, Uint8Array])[] | null
 }
 

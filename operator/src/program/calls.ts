@@ -16,7 +16,7 @@ interface Reply {
   readonly error?: string
 }
 
-/** Calls a method of the child. It rejects if the method throws, or the child has ended. */
+/** Calls a method of a child process. It rejects if the method throws, or the child has ended. */
 export type Caller<Served extends Methods> = <Name extends keyof Served & string>(
   method: Name,
   ...argument: Parameters<Served[Name]>

@@ -43,7 +43,7 @@ export type NamedCall = Pick<
 export interface TransactionFacts {
   /** Null if it was dropped. */
   readonly details: EthereumDetails | null
-  /** Why the pool has dropped it; null if it has not. */
+  /** Why the pool has dropped the transaction; null if it has not. */
   readonly dropped: string | null
   readonly block: number | null
   readonly failure: Failure | null

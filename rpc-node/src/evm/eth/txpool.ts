@@ -8,7 +8,7 @@ import { bytesOf, type Sender } from '../pool/waiting.ts'
 import { dataOf, errorCode, EthError, quantityOf } from './answers.ts'
 import { decodeWaiting } from './decoding.ts'
 
-/** A list is made in one turn, so it covers at most this much of the pool's memory. */
+/** The most bytes of waiting transactions that a txpool method lists, since it cannot pause. */
 const LISTED_BYTES_MAX = 4 * 2 ** 20
 
 type Senders = readonly Readonly<Sender>[]
