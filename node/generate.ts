@@ -11,7 +11,7 @@ interface GeneratedFile {
 /** The files of this package that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const vectors = Object.entries(allVectors()).map(([name, file]) => ({
-    path: `docs/reference/vectors/${name}`,
+    path: `protocol/spec/vectors/${name}`,
     content: vectorText(file),
   }))
   const page = 'docs/reference/rpc.md'

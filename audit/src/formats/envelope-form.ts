@@ -12,7 +12,7 @@ export interface OpenedEnvelope {
   readonly raw: Buffer
 }
 
-/** Reads an envelope as docs/reference/wire-format.md describes it. */
+/** Reads an envelope as protocol/spec/wire-format.md describes it. */
 export function openOwnEnvelope(envelope: Buffer): OpenedEnvelope {
   return {
     chain: reverseBits(envelope.readUInt16BE(2)),

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 
 /**
  * The kinds of an Ethereum chain's cells. Their layout is restated here from
- * docs/reference/wire-format.md, so that a mistake in the engine's layout cannot hide itself.
+ * protocol/spec/wire-format.md, so that a mistake in the engine's layout cannot hide itself.
  */
 export const cellKinds = {
   account: 1,

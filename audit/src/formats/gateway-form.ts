@@ -63,7 +63,7 @@ function deliveryIn(input: Uint8Array, source: number, destination: number): Del
   return { source, destination, bytes: bytesAt(input, 96), attempt: input[95] ?? 0 }
 }
 
-/** The head of a gateway's message, as docs/reference/wire-format.md describes it. */
+/** The head of a gateway's message, as protocol/spec/wire-format.md describes it. */
 export function messageHeadOf({ bytes }: EvmMessage) {
   const field = (from: number, to: number) => numberIn(bytes.subarray(from, to))
   return { kind: bytes[0], gas: field(1, 5), number: Number(field(5, 12)), value: field(52, 68) }

@@ -39,7 +39,7 @@ export function dealOf(lock: Buffer, networkId: Uint8Array): Buffer {
 }
 
 /**
- * Which rule of docs/reference/wire-format.md, "Lock", a whole transaction of kind 5 breaks; else
+ * Which rule of protocol/spec/wire-format.md, "Lock", a whole transaction of kind 5 breaks; else
  * null.
  */
 export function lockProblem(lock: Buffer, payloadBytesMax: number): string | null {

@@ -11,7 +11,7 @@ export const messageKinds = {
 } as const
 
 /**
- * An outbox message, as docs/reference/wire-format.md describes it. Addresses and ids are latin1
+ * An outbox message, as protocol/spec/wire-format.md describes it. Addresses and ids are latin1
  * text.
  */
 export interface Message {

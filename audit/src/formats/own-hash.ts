@@ -11,7 +11,7 @@ export function sha256Of(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * D(domain, parts) of docs/reference/wire-format.md: the domain stands first, behind its length.
+ * D(domain, parts) of protocol/spec/wire-format.md: the domain stands first, behind its length.
  */
 export function domainHashOf(domain: string, parts: readonly Uint8Array[]): Uint8Array {
   return sha256Of(Buffer.concat([Uint8Array.of(domain.length), Buffer.from(domain), ...parts]))

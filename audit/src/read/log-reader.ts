@@ -52,7 +52,7 @@ const CLOSED_MAGIC = 'shardend'
 const CLOSED_BYTES = 68
 
 /**
- * Reads a data folder's write-ahead log as docs/reference/log-format.md describes it; shares no
+ * Reads a data folder's write-ahead log as protocol/spec/log-format.md describes it; shares no
  * code with the writer.
  */
 export async function readLog(

@@ -22,7 +22,7 @@ export interface Snapshot extends ReplayState {
 }
 
 /**
- * Reads a file as docs/reference/snapshot-format.md describes it; shares no code with the writer.
+ * Reads a file as protocol/spec/snapshot-format.md describes it; shares no code with the writer.
  * Of the manifest it reads only the pairs and the lengths of the escrows' groups: the rows are
  * hashed anew.
  * @throws FormatError when it is no snapshot of this shard, and errors of the file system.

@@ -37,7 +37,7 @@ export function readEscrow(place: number, view: Buffer): Escrow {
 }
 
 /**
- * A shard's escrows by place, and their root as docs/reference/wire-format.md, "Escrows", describes
+ * A shard's escrows by place, and their root as protocol/spec/wire-format.md, "Escrows", describes
  * it.
  */
 export class ReplayEscrows {

@@ -115,7 +115,7 @@ class SecondExecution {
   }
 
   /**
-   * Builds a delivery as docs/reference/wire-format.md describes it. Whether the first attempt left
+   * Builds a delivery as protocol/spec/wire-format.md describes it. Whether the first attempt left
    * a trace is the meter's verdict, but the kind of a decline follows from the chain's size.
    */
   async #transactionOf(delivery: Delivery): Promise<Candidate> {

@@ -15,7 +15,7 @@ export function fragmentCountOf(length: number): number {
   return Math.ceil(length / FRAGMENT_BYTES)
 }
 
-/** Cuts a gateway's message into fragments, as docs/reference/wire-format.md describes them. */
+/** Cuts a gateway's message into fragments, as protocol/spec/wire-format.md describes them. */
 export function cutIntoFragments({ source, destination, bytes }: EvmMessage, shard: number) {
   const fields = { kind: messageKinds.fragment, index: 0, nonce: 0n, amount: 0n, source: shard }
   return Array.from({ length: fragmentCountOf(bytes.length) }, (_, at): Message => {

@@ -84,7 +84,7 @@ export interface ReplayBlock extends DrawInput {
   }[]
 }
 
-/** The state from which a replay starts, as rows of docs/reference/snapshot-format.md. */
+/** The state from which a replay starts, as rows of protocol/spec/snapshot-format.md. */
 export interface ReplayState {
   readonly height: number
   readonly result: Hash

@@ -12,7 +12,7 @@ export interface WrittenGroup {
 }
 
 /**
- * Writes one segment from docs/reference/log-format.md alone: groups of records, and the shutdown
+ * Writes one segment from protocol/spec/log-format.md alone: groups of records, and the shutdown
  * mark when asked. A segment above 1 is the first of a pruned log.
  */
 export async function writeLogFolder(

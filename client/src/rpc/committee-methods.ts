@@ -86,7 +86,7 @@ export const committeeMethods = {
   },
   shardnet_findTag: {
     text:
-      "What this shard's [commit events](wire-format.md#commit-event) say of a transaction's tag: " +
+      "What this shard's [commit events](../../protocol/spec/wire-format.md#commit-event) say of a transaction's tag: " +
       'its result, or its credits from another shard. The search is complete between the two ' +
       'heights of the result, so it also shows that a transaction had no effect there. It covers ' +
       'the events that a subscription could still get.',

@@ -31,7 +31,7 @@ export const evmMethods = {
           newest: whole.describe("the number of the chain's newest block in the executed state"),
           newestHash: hash,
           blocks: listOf(z.string().meta({ title: 'bytes in base64' })).describe(
-            '[block records](wire-format.md#ethereum-block-record); none if it lacks `first`',
+            '[block records](../../protocol/spec/wire-format.md#ethereum-block-record); none if it lacks `first`',
           ),
         })
         .nullable()

@@ -51,7 +51,9 @@ export const proofMethods = {
       z
         .object({
           root: hash.describe('the present state root'),
-          proof: hex.max(PROOF_DIGITS_MAX).describe('a [proof](wire-format.md#state) under `root`'),
+          proof: hex
+            .max(PROOF_DIGITS_MAX)
+            .describe('a [proof](../../protocol/spec/wire-format.md#state) under `root`'),
           commit: hex
             .nullable()
             .describe(
@@ -64,7 +66,7 @@ export const proofMethods = {
   },
   shardnet_getReceipts: {
     text:
-      'The [transaction proofs](wire-format.md#results-and-receipts) of whole batches, all under ' +
+      'The [transaction proofs](../../protocol/spec/wire-format.md#results-and-receipts) of whole batches, all under ' +
       'one certified header. It ends early after 512 KiB of transactions.',
     example: '{"batches":[{"height":5,"index":0}]}',
     params: z.strictObject({

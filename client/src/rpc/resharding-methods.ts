@@ -27,7 +27,7 @@ export const reshardingMethods = {
   shardnet_fetchState: {
     text:
       "How a successor's validators and the RPC node fetch a snapshot: the payload of a " +
-      '[`fetchState`](snapshot-format.md) is answered with that of a `state`. With `successor` it ' +
+      '[`fetchState`](../../protocol/spec/snapshot-format.md) is answered with that of a `state`. With `successor` it ' +
       "offers only snapshots that show the last round of the shard's present attempt for that one. " +
       'Without it, only a testnet with Ethereum chains answers, and it offers every snapshot.',
     example: '{"successor":"…64 digits…","request":"000000000000000100"}',

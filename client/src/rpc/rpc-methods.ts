@@ -176,7 +176,9 @@ const methods = {
           balance: amount,
           nonceBase: whole.describe('the lowest nonce that is not used'),
           nonceBitmap: bits.describe('bit i: nonceBase + i is used'),
-          proof: hex.nullable().describe('an [account proof](wire-format.md#state), if asked for'),
+          proof: hex
+            .nullable()
+            .describe('an [account proof](../../protocol/spec/wire-format.md#state), if asked for'),
         })
         .nullable()
         .describe('null when this shard has no such account'),
@@ -194,7 +196,9 @@ const methods = {
         .object({
           height: whole.describe('height of the executed state'),
           value: hex.transform(bytesOfHex).describe('empty when there is no such cell'),
-          proof: hex.nullable().describe('a [cell proof](wire-format.md#state), if asked for'),
+          proof: hex
+            .nullable()
+            .describe('a [cell proof](../../protocol/spec/wire-format.md#state), if asked for'),
         })
         .nullable()
         .describe('null when the key is of another shard'),
@@ -230,7 +234,9 @@ const methods = {
           status: z.literal('executed'),
           height: whole,
           blockHash: hash,
-          result: z.string().describe('a [result](wire-format.md#results-and-receipts)'),
+          result: z
+            .string()
+            .describe('a [result](../../protocol/spec/wire-format.md#results-and-receipts)'),
           read: hex
             .nullable()
             .describe('what a `get` that ended OK read, empty: no such cell; null for all others'),
@@ -238,7 +244,7 @@ const methods = {
           receipt: hex
             .nullable()
             .describe(
-              'a [transaction proof](wire-format.md#results-and-receipts), once a certified header shows the result',
+              'a [transaction proof](../../protocol/spec/wire-format.md#results-and-receipts), once a certified header shows the result',
             ),
         })
         .nullable()
@@ -250,7 +256,7 @@ const methods = {
   ...reshardingMethods,
   ...evmMethods,
   shardnet_getBlock: {
-    text: 'A committed block with everything that it orders ([its fields](wire-format.md#block)), unless it is [pruned](#pruned).',
+    text: 'A committed block with everything that it orders ([its fields](../../protocol/spec/wire-format.md#block)), unless it is [pruned](#pruned).',
     example: '{"height":5}',
     params: z.strictObject({ height }),
     result: z.lazy(() =>
@@ -344,7 +350,7 @@ export const subscriptionMethods = {
           height: whole,
           blockHash: hash,
           digest: hash.describe('digest of the event'),
-          event: hex.describe('a [commit event](wire-format.md#commit-event)'),
+          event: hex.describe('a [commit event](../../protocol/spec/wire-format.md#commit-event)'),
         }),
       ),
       prepared: z.lazy(() => z.object({ height: whole, view: whole, blockHash: hash })),

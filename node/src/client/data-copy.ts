@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { dirname, join } from 'node:path'
 
 /**
- * The HTTP path at which a validator serves its log and snapshots (docs/reference/log-format.md).
+ * The HTTP path at which a validator serves its log and snapshots (protocol/spec/log-format.md).
  */
 export const DATA_PATH = '/v1/data'
 /** The headers of that answer. */

@@ -48,7 +48,7 @@ const FRAME_BYTES_MAX = 67_108_864
 
 /**
  * A binary WebSocket stream to one validator, for load: it submits transactions in bulk, and
- * receives acknowledgements and commit events (docs/reference/wire-format.md, "Client stream"). It
+ * receives acknowledgements and commit events (protocol/spec/wire-format.md, "Client stream"). It
  * does not reconnect.
  */
 export class StreamClient {

@@ -1,14 +1,14 @@
 /**
  * Node's flags for a validator's process. They limit the young generation to 2 MiB instead of 32.
  * Otherwise most of the memory would hold garbage, and buffers that wait for a late collection
- * would make V8 mark the whole heap (docs/explanation/performance.md#memory).
+ * would make V8 mark the whole heap (verification/docs/performance.md#memory).
  */
 export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 
 /**
  * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
  * each thread, and after the first checkpoint puts arrays of megabytes into them, which it then
- * cannot give back (docs/explanation/performance.md#memory).
+ * cannot give back (verification/docs/performance.md#memory).
  */
 export const allocatorEnvironment: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: [

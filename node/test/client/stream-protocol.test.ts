@@ -45,7 +45,7 @@ test('a frame cut short or with a byte too many is malformed, except where the r
   )
 })
 
-test('the bytes are those of docs/reference/wire-format.md', () => {
+test('the bytes are those of protocol/spec/wire-format.md', () => {
   const hexOfClient = (frame: ClientFrame): string => hexOf(encodeClientFrame(frame))
   assert.equal(
     hexOfClient({ kind: 'subscribe', detail: 'digests', fromHeight: 258 }),

@@ -225,9 +225,9 @@ function forgedGroup(sequence: number): Buffer {
   return Buffer.concat([header, payload])
 }
 
-test('the example of docs/reference/log-format.md, made by another program, reads as the page says', async () => {
+test('the example of protocol/spec/log-format.md, made by another program, reads as the page says', async () => {
   const page = await readFile(
-    new URL('../../../docs/reference/log-format.md', import.meta.url),
+    new URL('../../../protocol/spec/log-format.md', import.meta.url),
     'utf8',
   )
   const example = page.slice(page.indexOf('## Example'))

@@ -19,7 +19,7 @@ async function untilExecuted(seat: TestValidator, height: number): Promise<numbe
 const LEFT_BYTES = 30
 
 /**
- * Cuts a log behind the first groups of its only segment (docs/reference/log-format.md), and some
+ * Cuts a log behind the first groups of its only segment (protocol/spec/log-format.md), and some
  * bytes into the next.
  */
 function keepFirstGroups(file: string, share: number): void {

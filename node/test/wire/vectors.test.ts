@@ -14,7 +14,7 @@ import { allVectors, vectorText } from './support/all-vectors.ts'
 import { codecs } from './support/all-codecs.ts'
 import type { SignatureVector, VectorFile } from './support/vector-file.ts'
 
-const folder = new URL('../../../docs/reference/vectors/', import.meta.url)
+const folder = new URL('../../../protocol/spec/vectors/', import.meta.url)
 
 /** A committed file, read without the code that made it. */
 function committed(name: string): VectorFile {
@@ -31,7 +31,7 @@ test('the committed vectors are what the code makes today', () => {
     assert.equal(
       readFileSync(new URL(name, folder), 'utf8'),
       vectorText(must(made[name], name)),
-      `docs/reference/vectors/${name}: run npm run generate; a change here breaks every testnet`,
+      `protocol/spec/vectors/${name}: run npm run generate; a change here breaks every testnet`,
     )
 })
 

@@ -2,7 +2,7 @@ import { mustHold } from '../primitives/errors.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, hashOfBytes, type Hash } from '../primitives/hash.ts'
 
-/** Version of the format of docs/reference/log-format.md, which says every byte of this file. */
+/** Version of the format of protocol/spec/log-format.md, which says every byte of this file. */
 export const LOG_FORMAT_VERSION = 4
 export const SEGMENT_HEADER_BYTES = 64
 export const GROUP_HEADER_BYTES = 24

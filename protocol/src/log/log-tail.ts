@@ -88,7 +88,7 @@ export function gatheredCountOf(
 }
 
 /**
- * The writing end of the log (docs/reference/log-format.md). It lays records out as groups, each of
+ * The writing end of the log (protocol/spec/log-format.md). It lays records out as groups, each of
  * which the host writes and syncs as one; it does no I/O itself. Group g + 1 is planned only after
  * g is synced, so that a later group proves that the earlier one was durable.
  */

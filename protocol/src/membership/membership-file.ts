@@ -1,4 +1,4 @@
-/** The file `configurations` of a data folder; see docs/reference/log-format.md. */
+/** The file `configurations` of a data folder; see protocol/spec/log-format.md. */
 import type { Checksum } from '../log/format.ts'
 import { type ByteReader, decodeWith, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'

@@ -32,7 +32,7 @@ function refuse(type: string, value: unknown): never {
 }
 
 /**
- * Writes the canonical big-endian encoding of docs/reference/wire-format.md into a growing buffer.
+ * Writes the canonical big-endian encoding of protocol/spec/wire-format.md into a growing buffer.
  * A number that does not fit its field throws a `Defect`.
  * @example const bytes = new ByteWriter().u16(shard).u64(height).finish()
  */

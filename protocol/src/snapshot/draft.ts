@@ -46,7 +46,7 @@ interface Cutting {
 }
 
 /**
- * Prepares the snapshot file (docs/reference/snapshot-format.md) of a state that was frozen at the
+ * Prepares the snapshot file (protocol/spec/snapshot-format.md) of a state that was frozen at the
  * link's block. The work is done as the draft's chunks are read.
  */
 export function draftSnapshot(

@@ -9,7 +9,7 @@ import { transactionKind } from './transaction-kind.ts'
 /**
  * The one transaction format, version 1. Big-endian, canonical, read in place: no object per
  * transaction on the road from socket to log to verifier to executor. Byte by byte in
- * docs/reference/wire-format.md, vectors in docs/reference/vectors/.
+ * protocol/spec/wire-format.md, vectors in protocol/spec/vectors/.
  *
  *     0  u8   format version (1)    48  u32  validUntil (height)
  *     1  u8   kind                  52  u32  fee

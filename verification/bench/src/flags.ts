@@ -93,7 +93,7 @@ function createProgram(): Command {
   const rows = tableText(lightRowNames.map((name) => [`  ${name}`, lightRows[name].label]))
   const manifests = tableText(manifestSections.map(({ name, heading }) => [`  ${name}`, heading]))
   return new Command('npm run bench --')
-    .description('Measures shardnet on this machine; see docs/how-to/benchmark.md.')
+    .description('Measures shardnet on this machine; see verification/docs/benchmark.md.')
     .argument('[NAME...]', `benches (default: ${defaultBenches.join(' ')})`)
     .option(
       '--repeat <N>',

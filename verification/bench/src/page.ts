@@ -8,7 +8,7 @@ const INTRODUCTION = `# Benchmarks
 
 Each \`shardnet\` command on this page works in any folder, since the package has the
 [manifests](../../benchmarks) that it names. From [Saturation](#saturation) on, the figures are those of
-[benches](../how-to/benchmark.md), which need a clone. Repeated measurements show median (range).
+[benches](../../verification/docs/benchmark.md), which need a clone. Repeated measurements show median (range).
 "CPU µs" is the CPU time of all validators of a shard for one transaction, and "MB" one validator's
 memory.`
 

@@ -59,7 +59,7 @@ export const benchSections: readonly BenchSection[] = [
     name: 'peers',
     heading: 'CometBFT',
     text: `Four validators of each system are saturated in interleaved runs
-      ([settings](../how-to/benchmark.md#compare-with-cometbft)). The ratio is shardnet's rate over
+      ([settings](../../verification/docs/benchmark.md#compare-with-cometbft)). The ratio is shardnet's rate over
       that of the row.`,
     shown: {
       table: 'peers',

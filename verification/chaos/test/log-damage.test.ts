@@ -12,7 +12,7 @@ import {
   truncateTail,
 } from '../src/faults/log-damage.ts'
 
-/** The example of docs/reference/log-format.md: two groups, at bytes 64 and 109, end at 147. */
+/** The example of protocol/spec/log-format.md: two groups, at bytes 64 and 109, end at 147. */
 const SEGMENT = Buffer.from(
   '73686172646c6f670000000100000001000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f0000000000000001deadbeef0f78811f' +
     '53475250000000000000000100000015038f9cac1cdf3203000000059271ee5766697273740000000000000000' +

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Field } from './profile.ts'
 
 /**
- * Bytes of payload that one transaction may carry (docs/reference/wire-format.md); a genesis may
+ * Bytes of payload that one transaction may carry (protocol/spec/wire-format.md); a genesis may
  * allow less.
  */
 export const PAYLOAD_BYTES_MAX = 65_536

@@ -46,7 +46,7 @@ export interface SnapshotFacts {
 
 /**
  * Encodes the head of an exported snapshot file, with the genesis and the proofs of its
- * configurations (docs/reference/snapshot-format.md).
+ * configurations (protocol/spec/snapshot-format.md).
  */
 export function encodeExportHead(genesis: Genesis, configurations: Proofs = []): Uint8Array {
   const text = Buffer.from(JSON.stringify(genesis))

@@ -65,7 +65,7 @@ interface Append {
 }
 
 /**
- * The validator's write-ahead log (docs/reference/log-format.md) with group commit: while one group
+ * The validator's write-ahead log (protocol/spec/log-format.md) with group commit: while one group
  * is written and synced, the next one gathers, and group g + 1 is written only after g is synced.
  * Any error of the disk stops it for good, because after a failed fsync nobody knows what is on the
  * disk (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).

@@ -14,7 +14,7 @@ type Collect = (options: { readonly type: 'minor' }) => void
 /**
  * Collects young garbage by the bytes of batches. V8 does so by the bytes of objects, of which a
  * batch makes few; meanwhile dead buffers count as growth of the heap, and V8 marks all of it three
- * times a second at saturation (docs/explanation/performance.md#memory).
+ * times a second at saturation (verification/docs/performance.md#memory).
  */
 export class BufferCollector {
   #collect: Collect | null = null

@@ -19,7 +19,7 @@ import {
 } from '../../../src/client/stream-protocol.ts'
 import { genesis, networkId } from './fixed-testnet.ts'
 
-/** Every format that docs/reference/wire-format.md describes, with the value that it stands for. */
+/** Every format that protocol/spec/wire-format.md describes, with the value that it stands for. */
 export interface FormatValues extends ProtocolValues {
   readonly clientFrame: ClientFrame
   readonly serverFrame: ServerFrame

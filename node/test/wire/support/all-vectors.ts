@@ -11,7 +11,7 @@ import { commitEventVectors, crossShardVectors, stateVectors } from './shard-vec
 import { genesisVectors, transactionVectors } from './transaction-vectors.ts'
 import type { VectorFile } from './vector-file.ts'
 
-/** Every file of docs/reference/vectors by its name, as the code makes it now. */
+/** Every file of protocol/spec/vectors by its name, as the code makes it now. */
 export function allVectors(): Readonly<Record<string, VectorFile>> {
   return {
     'batch.json': batchVectors(),

@@ -156,7 +156,7 @@ export const prepareVote: Vote = {
   executedHeight: 0,
 }
 
-/** docs/reference/vectors/batch.json */
+/** protocol/spec/vectors/batch.json */
 export function batchVectors(): VectorFile & { readonly body: string } {
   const bytes = codecs.batchHeader.encode(batchHeader)
   return {
@@ -179,7 +179,7 @@ export function batchVectors(): VectorFile & { readonly body: string } {
   }
 }
 
-/** docs/reference/vectors/block.json */
+/** protocol/spec/vectors/block.json */
 export function blockVectors(): VectorFile {
   const bytes = codecs.proposal.encode(firstProposal)
   return {
@@ -224,7 +224,7 @@ export function blockVectors(): VectorFile {
   }
 }
 
-/** docs/reference/vectors/certificate.json */
+/** protocol/spec/vectors/certificate.json */
 export function certificateVectors(): VectorFile {
   const bytes = codecs.certificate.encode(certificates.prepare)
   const preimage = votePreimage(context, 'prepare', 1, firstHash)

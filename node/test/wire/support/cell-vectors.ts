@@ -81,7 +81,7 @@ const transactions: readonly (readonly [name: string, transaction: SignedCellTra
   ['get', signed(3, { kind: 'get', cell })],
 ]
 
-/** docs/reference/vectors/cell.json */
+/** protocol/spec/vectors/cell.json */
 export function cellVectors(): VectorFile {
   const [put, compare, , get] = transactions.map(([, each]) => codecs.cellTransaction.encode(each))
   const [change, shorten] = [must(put, 'a put'), must(compare, 'a compareAndSet')]

@@ -64,7 +64,7 @@ const deposit = {
   amount: 10,
 }
 
-/** docs/reference/vectors/deal.json */
+/** protocol/spec/vectors/deal.json */
 export function dealVectors(): VectorFile {
   const preimage = [
     domainOf('shardnet/deal/v1'),

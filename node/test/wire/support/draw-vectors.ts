@@ -21,7 +21,7 @@ export const fixedShare = must(dealt[0], 'a share')
 
 const bodyOf = (draw: DrawStep) => ({ ...EMPTY_BODY, draw })
 
-/** docs/reference/vectors/draw.json */
+/** protocol/spec/vectors/draw.json */
 export function drawVectors(): VectorFile {
   const spoiled = commitShares(sharing, dealt.map(({ value }) => value).with(3, seed))
   const shares = spoiled.slice(0, 2).map(({ value, path }, member) => ({ member, value, path }))

@@ -49,7 +49,7 @@ const drawn = {
   executed: { ...header.executed, roots: { ...header.executed.roots, next } },
 }
 
-/** docs/reference/vectors/epoch.json */
+/** protocol/spec/vectors/epoch.json */
 export function epochVectors(): VectorFile {
   const bodies = Object.entries({ 'an epoch end': endBody, 'a filler': fillerBody })
   const bytes = codecs.epochLink.encode(fixedLink)

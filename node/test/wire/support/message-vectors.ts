@@ -80,7 +80,7 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   },
 ]
 
-/** docs/reference/vectors/peer-message.json */
+/** protocol/spec/vectors/peer-message.json */
 export function peerMessageVectors(): VectorFile {
   const vote = codecs.peerMessage.encode({ kind: 'vote', vote: prepareVote })
   return {
@@ -136,12 +136,12 @@ const fixedLogRecords: readonly LogRecord[] = [
   { kind: 'share', height: 2, share: fixedShare },
 ]
 
-/** docs/reference/vectors/log-record.json */
+/** protocol/spec/vectors/log-record.json */
 export function logRecordVectors(): VectorFile {
   const activation = codecs.logRecord.encode(must(fixedLogRecords[0], 'an activation'))
   return {
     about:
-      'One record of each kind that a validator writes down; framing is in docs/reference/log-format.md.',
+      'One record of each kind that a validator writes down; framing is in protocol/spec/log-format.md.',
     vectors: fixedLogRecords.map((record) => vectorOf(record.kind, 'logRecord', record)),
     digests: [],
     signatures: [],
@@ -186,7 +186,7 @@ const fixedServerFrames: readonly ServerFrame[] = [
   { kind: 'grant', total: 3072 },
 ]
 
-/** docs/reference/vectors/client-stream.json */
+/** protocol/spec/vectors/client-stream.json */
 export function clientStreamVectors(): VectorFile {
   const subscribe = codecs.clientFrame.encode(must(fixedClientFrames[0], 'a frame'))
   const welcome = codecs.serverFrame.encode(must(fixedServerFrames[0], 'a frame'))

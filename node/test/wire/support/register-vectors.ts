@@ -7,7 +7,7 @@ import { firstHeader } from './block-vectors.ts'
 import { fixedHash, keysOf, networkId, newKeysOf, rootSecret } from './fixed-testnet.ts'
 import { refusedOf, vectorOf, withByte, type VectorFile } from './vector-file.ts'
 
-/** docs/reference/vectors/register.json */
+/** protocol/spec/vectors/register.json */
 export function registerVectors(): VectorFile {
   const owner = new AccountSigner(networkId, ownerSeedOf(rootSecret).reveal(), 0)
   const id = { shard: 1, validator: 2 }

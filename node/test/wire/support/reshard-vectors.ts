@@ -45,7 +45,7 @@ function stoppedShard() {
   return { ledger, ...ledger.executeBlock({ ...block, batches: [batch] }) }
 }
 
-/** docs/reference/vectors/reshard.json */
+/** protocol/spec/vectors/reshard.json */
 export function reshardVectors(): VectorFile {
   const { ledger, roots, event } = stoppedShard()
   const bytes = owner.reshardRequest(request)

@@ -119,7 +119,7 @@ export const fixedBundle: ImportBundle = {
   proof,
 }
 
-/** docs/reference/vectors/cross-shard.json */
+/** protocol/spec/vectors/cross-shard.json */
 export function crossShardVectors(): VectorFile & { readonly outboxRoot: string } {
   const bytes = codecs.importBundle.encode(fixedBundle)
   const certificateBytes = codecs.certificate.encode(fixedBundle.certificate)
@@ -187,7 +187,7 @@ export const fixedEvent: CommitEvent = {
   decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('lock', 8), code: 1 }],
 }
 
-/** docs/reference/vectors/commit-event.json */
+/** protocol/spec/vectors/commit-event.json */
 export function commitEventVectors(): VectorFile {
   const bytes = codecs.commitEvent.encode(fixedEvent)
   const empty: CommitEvent = {
@@ -248,7 +248,7 @@ function accountProofs(ledger: Ledger): readonly Vector[] {
   ]
 }
 
-/** docs/reference/vectors/state.json */
+/** protocol/spec/vectors/state.json */
 export function stateVectors(): VectorFile & { readonly genesisStateRoot: string } {
   const ledger = Ledger.genesis(
     { networkId, shard: 0, shards: SHARDS, outboxWindow: 64, accountsMax: ACCOUNTS_MAX },

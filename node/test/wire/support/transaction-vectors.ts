@@ -90,7 +90,7 @@ const transfers: readonly (readonly [name: string, transfer: SignedTransfer])[] 
   ],
 ]
 
-/** docs/reference/vectors/transaction.json */
+/** protocol/spec/vectors/transaction.json */
 export function transactionVectors(): VectorFile {
   const [, first] = must(transfers[0], 'a transfer')
   const bytes = codecs.transaction.encode(first)
@@ -151,7 +151,7 @@ function addressDigest(): DigestVector {
   }
 }
 
-/** docs/reference/vectors/genesis.json */
+/** protocol/spec/vectors/genesis.json */
 export function genesisVectors(): VectorFile & {
   readonly genesis: string
   readonly feeAddresses: readonly string[]

@@ -33,7 +33,7 @@ export interface RefusedVector {
   readonly bytes: string
 }
 
-/** One file of docs/reference/vectors. */
+/** One file of protocol/spec/vectors. */
 export interface VectorFile {
   readonly about: string
   readonly vectors: readonly Vector[]

@@ -79,7 +79,7 @@ export interface Codec<T> {
   readonly encode: (value: T) => Uint8Array
 }
 
-/** The protocol's formats (docs/reference/wire-format.md), and the values that they stand for. */
+/** The protocol's formats (protocol/spec/wire-format.md), and the values that they stand for. */
 export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction

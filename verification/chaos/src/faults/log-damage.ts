@@ -12,7 +12,7 @@ import { join } from 'node:path'
 const SEGMENT_HEADER_BYTES = 64
 const GROUP_HEADER_BYTES = 24
 
-/** One group of a segment: docs/reference/log-format.md. */
+/** One group of a segment: protocol/spec/log-format.md. */
 interface Group {
   readonly offset: number
   readonly end: number

@@ -1,6 +1,6 @@
 /** A violated invariant. */
 export interface Violation {
-  /** Id and name, as in docs/explanation/testing.md. */
+  /** Id and name, as in verification/docs/testing.md. */
   readonly invariant: string
   readonly message: string
   readonly atMs: number

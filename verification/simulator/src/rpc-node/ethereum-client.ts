@@ -9,7 +9,7 @@ import { SENDERS } from '../contracts/contract-plan.ts'
 import { type Answer, callChain, type ChainTask, type RpcProcess } from './rpc-process.ts'
 import type { Timeline } from './timeline.ts'
 
-/** The invariants of the RPC node, as docs/explanation/testing.md names them. */
+/** The invariants of the RPC node, as verification/docs/testing.md names them. */
 export const RPC_INVARIANT = { answers: 'I37 RPC answers', outcomes: 'I38 RPC outcomes' } as const
 
 /** The errors that say what is missing. */

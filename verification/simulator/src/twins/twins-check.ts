@@ -49,7 +49,7 @@ interface Scenario {
 }
 
 /**
- * Checks the invariants of consensus (I1, I3, I9, I10 and I18 of docs/explanation/testing.md) on
+ * Checks the invariants of consensus (I1, I3, I9, I10 and I18 of verification/docs/testing.md) on
  * the nodes that have no twin.
  */
 export class TwinsCheck {
