@@ -9,10 +9,11 @@ import {
   packageBoundaryProblems,
   packageOrderProblems,
 } from '../tidy/dependencies.ts'
-import { docstringProblems } from '../tidy/docstrings.ts'
+import { docstringProblems, openingCommentProblems } from '../tidy/docstrings.ts'
 import {
   commentWidthProblems,
   commitHashProblems,
+  docsLengthProblems,
   leftoverProblems,
   lengthProblems,
   nameProblems,
@@ -52,6 +53,8 @@ describe('the project is tidy', () => {
     'file names are kebab-case': () => nameProblems(files),
     'no unfinished work is left in the sources': () => leftoverProblems(files),
     'every export of a package has a docstring': () => docstringProblems(files),
+    'every folder explains its mechanism': () => openingCommentProblems(files),
+    'the docs are short': () => docsLengthProblems(files),
     'only the benchmarks page names commits': () => commitHashProblems(files),
     'a page has one title': () => titleProblems(files),
     'links lead to files and headings': () =>
@@ -302,6 +305,40 @@ describe('the rules fire on planted sources', () => {
         'docs/bad.md: gone.png leads to no file',
       ],
     )
+  })
+
+  test('code that names a page or a heading that is gone', () => {
+    const planted = [
+      file('docs/a.md', '# A\n'),
+      file('node/src/x.ts', '// See docs/a.md#a, docs/a.md#b and protocol/spec/gone.md.'),
+    ]
+    assert.deepEqual(
+      linkProblems(planted, (path) => path === 'docs/a.md'),
+      [
+        'node/src/x.ts: docs/a.md#b leads to no heading of docs/a.md',
+        'node/src/x.ts: protocol/spec/gone.md leads to no file',
+      ],
+    )
+  })
+
+  test('a folder in which no file opens with its mechanism', () => {
+    const comment = '/**\n * One. Two.\n * Three.\n */\n'
+    const planted = [
+      file('a/src/main.ts', `${comment}import './part.ts'`),
+      file('a/src/part.ts'),
+      file('a/test/support.ts'),
+      file('b/src/docstring.ts', `${comment}export const one = 1`),
+      file('b/src/short.ts', '/** One. Two. */\n\n'),
+    ]
+    assert.deepEqual(openingCommentProblems(planted), [
+      'b/src: no file opens with a comment of 3 sentences',
+    ])
+  })
+
+  test('docs of one word too many', () => {
+    const planted = [file('docs/a.md', 'word '.repeat(60_000)), file('README.md', 'more')]
+    assert.deepEqual(docsLengthProblems(planted), [])
+    assert.equal(docsLengthProblems([...planted, file('docs/b/c.md', 'more')]).length, 1)
   })
 
   test('a package without a README, and a fixed name that is gone', () => {

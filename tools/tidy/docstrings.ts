@@ -44,3 +44,26 @@ function hasDocstring(text: string, index: number): boolean {
     before.slice(before.lastIndexOf('\n/*') + 1),
   )
 }
+
+/** A comment at the very top of a file that documents no declaration. */
+const OPENING_COMMENT = /^(?:#!.*\n)?\/\*\*((?:(?!\*\/)[^])*)\*\/\n(?:\n|import )/
+const SENTENCES_MIN = 3
+
+/** The opening comment of a file, without its asterisks; empty if it has none. */
+export function openingCommentOf({ text }: SourceFile): string {
+  return (OPENING_COMMENT.exec(text)?.[1] ?? '').replace(/^ ?\*? ?/gm, '').trim()
+}
+
+/** In every folder of code but those of tests, a file opens with the folder's mechanism. */
+export function openingCommentProblems(files: readonly SourceFile[]): readonly string[] {
+  const code = files.filter(
+    ({ path }) =>
+      path.endsWith('.ts') &&
+      !/(?:^|\/)test\/|^verification\/e2e\/suites\/|\.(?:test|d)\.ts$|\/generate\.ts$/.test(path),
+  )
+  const explains = (file: SourceFile): boolean =>
+    (openingCommentOf(file).match(/[.?](?:\s|$)/g)?.length ?? 0) >= SENTENCES_MIN
+  return [...Map.groupBy(code, ({ path }) => posix.dirname(path))]
+    .filter(([, inFolder]) => !inFolder.some(explains))
+    .map(([folder]) => `${folder}: no file opens with a comment of ${SENTENCES_MIN} sentences`)
+}

@@ -6,8 +6,8 @@ const linkPattern = /\]\(<?([^)\s>]+)>?\)|\b(?:src|srcset|href)="([^"]+)"/g
 
 /**
  * Every relative link of a page leads to a file or folder of the project, and its anchor to a
- * heading there. `exists` answers for paths from the root, because pictures, data and folders are
- * not among `files`.
+ * heading there. So does the path of a page that code names, in a comment or in a message. `exists`
+ * answers for paths from the root, because pictures, data and folders are not among `files`.
  */
 export function linkProblems(
   files: readonly SourceFile[],
@@ -15,15 +15,23 @@ export function linkProblems(
 ): readonly string[] {
   const pages = files.filter(({ path }) => path.endsWith('.md'))
   const anchors = new Map(pages.map(({ path, text }) => [path, anchorsOf(text)]))
-  return pages.flatMap((page) =>
-    linksOf(page.text).flatMap((link) => {
+  return files.flatMap((page) => {
+    const isPage = anchors.has(page.path)
+    return (isPage ? linksOf(page.text) : pagesNamedIn(page)).flatMap((link) => {
       const [target = '', anchor] = link.split('#', 2)
-      const path = target === '' ? page.path : posix.join(posix.dirname(page.path), target)
+      const folder = isPage ? posix.dirname(page.path) : ''
+      const path = target === '' ? page.path : posix.join(folder, target)
       if (!exists(path)) return [`${page.path}: ${link} leads to no file`]
       const isKnown = anchor === undefined || anchors.get(path)?.has(anchor) !== false
       return isKnown ? [] : [`${page.path}: ${link} leads to no heading of ${path}`]
-    }),
-  )
+    })
+  })
+}
+
+function pagesNamedIn({ path, text }: SourceFile): readonly string[] {
+  // Tests name pages that they make up, and fail by themselves if they miss a real one.
+  if (path.endsWith('.test.ts')) return []
+  return text.match(/\b(?:(?:verification\/)?docs|protocol\/spec)\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? []
 }
 
 function linksOf(text: string): readonly string[] {
