@@ -168,13 +168,13 @@ export class Member {
     this.feed({ kind: 'foreignImport', from: from.validator, bundle }, costMs)
   }
 
-  /** Returns the frame in the envelope where its route ends here; that frame pays for the read. */
-  receiveEnvelope(frame: CrossFrame): CrossFrame | null {
+  /** Returns the frame in a routed bundle whose route ends here; that frame pays for the read. */
+  receiveRoutedBundle(frame: CrossFrame): CrossFrame | null {
     this.#foreignLinks.use(frame.from, this.queue.nowMs)
-    const outcome = this.#relay.onEnvelope(frame.from, frame.bytes)
+    const outcome = this.#relay.onRoutedBundle(frame.from, frame.bytes)
     if (outcome.kind === 'arrived') return { ...frame, from: outcome.origin, bytes: outcome.frame }
     this.#compute(this.#chargeFrame(frame.bytes.length, false))
-    if (outcome.kind === 'refused') this.#countRefusal(`envelope ${outcome.code}`)
+    if (outcome.kind === 'refused') this.#countRefusal(`routed bundle ${outcome.code}`)
     return null
   }
 

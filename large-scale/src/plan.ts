@@ -173,7 +173,7 @@ export function whyNoSample({
   faults,
   routing,
 }: Pick<LargeScalePlan, 'workload' | 'faults' | 'routing'>): string | null {
-  // An envelope crosses shards between its ends, which a stand-in cannot do for it.
+  // A routed bundle crosses shards between its ends, which a stand-in cannot do for it.
   if (routing === 'xor') return 'routing xor'
   if (faults.length > 0) return 'faults'
   return workload.profile === 'payments'

@@ -146,7 +146,7 @@ export class ShardRun implements ShardContext {
     mustHold(frame.arrivesAtMs >= this.#nowMs, 'no frame arrives in the past')
     const bundle = this.plan.routing === 'xor' ? null : this.#bundleOf(frame)
     const handle = () => {
-      const arrived = bundle === null ? member.receiveEnvelope(frame) : frame
+      const arrived = bundle === null ? member.receiveRoutedBundle(frame) : frame
       if (arrived !== null) member.receiveAcross(arrived, bundle ?? this.#bundleOf(arrived))
     }
     const { queue, faults } = member

@@ -65,7 +65,7 @@ test('forwarded bundles take more frames, and none is refused', () => {
   assert.ok(direct && xor)
   assert.ok((xor.frames['import'] ?? 0) > 1.1 * (direct.frames['import'] ?? Infinity))
   assert.ok(xor.load.counts.committed > 0.7 * direct.load.counts.committed)
-  assert.ok(Object.keys(xor.refusals).every((name) => !name.startsWith('envelope')))
+  assert.ok(Object.keys(xor.refusals).every((name) => !name.startsWith('routed bundle')))
 })
 
 test('one and two threads give the same result, in which every transfer counts once', async () => {

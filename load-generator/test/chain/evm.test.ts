@@ -31,15 +31,15 @@ test('a draft that is signed again has the bytes of ox, also where r or s begins
   const draft = { ...call, fee: { cap: 9n, tip: 0n } }
   let short = 0
   for (let nonce = 0; nonce < 300; nonce++) {
-    const envelope = TxEnvelopeEip1559.from({
+    const unsigned = TxEnvelopeEip1559.from({
       ...call,
       chainId,
       nonce: BigInt(nonce),
       maxFeePerGas: 9n,
     })
-    const payload = TxEnvelopeEip1559.getSignPayload(envelope)
+    const payload = TxEnvelopeEip1559.getSignPayload(unsigned)
     const signature = Secp256k1.sign({ payload, privateKey, extraEntropy: false })
-    assert.equal(key.sign(draft, nonce).wire, TxEnvelopeEip1559.serialize(envelope, { signature }))
+    assert.equal(key.sign(draft, nonce).wire, TxEnvelopeEip1559.serialize(unsigned, { signature }))
     if ([signature.r, signature.s].some((each) => BigInt(each) < 2n ** 248n)) short++
   }
   assert.ok(short > 0)

@@ -79,7 +79,7 @@ async function start(seat: Seat, ports: Partial<FramePorts> = {}) {
     isHeard: () => true,
     message: () => assert.fail('nobody votes'),
     bundle: (from, bundle) => events.emit('bundle', `${bundle.header.shard}/${from}`),
-    envelope: (from, frame) => {
+    routedBundle: (from, frame) => {
       const forwarded = forwarder.onFrame(from, frame, performance.now())
       if (forwarded.kind === 'send') finder.push(forwarded.to, forwarded.frame)
       return forwarded

@@ -5,7 +5,12 @@ import { must } from '../primitives/errors.ts'
 import { Random } from '../primitives/random.ts'
 import type { Seat } from '../wire/committee.ts'
 import { Budget } from './budget.ts'
-import { encodeEnvelope, type Envelope, forwardPreimage, readEnvelope } from './messages.ts'
+import {
+  encodeRoutedBundle,
+  type RoutedBundle,
+  forwardPreimage,
+  readRoutedBundle,
+} from './messages.ts'
 import { contactsToward, isSameSeat, type Membership, peerKeyOf, seatKeyOf } from './table.ts'
 
 /** The genesis membership, and the seat and peer key of this validator. */
@@ -22,8 +27,8 @@ export interface Send {
 }
 
 /**
- * What to do with a received envelope: send it on, drop it, or (`arrived`) treat its frame as sent
- * directly by its origin.
+ * What to do with a received routed bundle: send it on, drop it, or (`arrived`) treat its frame as
+ * sent directly by its origin.
  */
 export type Forwarded =
   | Send
@@ -33,26 +38,28 @@ export type Forwarded =
       readonly code: 'overBudget' | 'malformed' | 'offRoute' | 'badSignature'
     }
 
-/** The envelope bytes a second that all senders share: about a seventh of a slow core. */
+/** The bytes of routed bundles a second that all senders share: about a seventh of a slow core. */
 const BYTES_PER_SECOND = 4 * 1_048_576
 /** The burst allowance, in seconds of that rate; a relay resends a whole window at once. */
 const BURST_SECONDS = 3
-/** The minimum size that an envelope is charged as, since a small one has a signature too. */
+/** The minimum size that a routed bundle is charged as, since a small one has a signature too. */
 const COUNTED_BYTES_MIN = 8_192
-/** What an envelope counts as before it is known to end here, where its signature is checked. */
+/**
+ * What a routed bundle counts as before it is known to end here, where its signature is checked.
+ */
 const READ_BYTES_MIN = 2_048
 /** The next hop has one budget for all that we send; one of our senders gets this part of it. */
 const SHARE_OF_LINK = 1 / 4
 const OVER_BUDGET = { kind: 'refused', code: 'overBudget' } as const
 
 /**
- * The seats that an envelope visits, its origin first; origin and receiver are seats of different
- * shards. Each hop is a contact of the one before and shares more leading bits with the receiver's
- * shard. An even path takes the closest shard of each bucket, an odd one any.
+ * The seats that a routed bundle visits, its origin first; origin and receiver are seats of
+ * different shards. Each hop is a contact of the one before and shares more leading bits with the
+ * receiver's shard. An even path takes the closest shard of each bucket, an odd one any.
  */
 export function routeOf(
   membership: Membership,
-  { origin, receiver, path }: Pick<Envelope, 'origin' | 'receiver' | 'path'>,
+  { origin, receiver, path }: Pick<RoutedBundle, 'origin' | 'receiver' | 'path'>,
 ): Seat[] {
   const random = new Random(path, `route ${seatKeyOf(origin)} ${seatKeyOf(receiver)}`)
   const route = [origin]
@@ -71,7 +78,7 @@ export function routeOf(
 /**
  * Routes bundles between shards along the XOR tables, for `routing: xor`: the inter-committee
  * routing of RapidChain (Zamani et al., CCS 2018), with the differences of
- * docs/explanation/routing.md. It wraps this validator's bundles in signed envelopes, and passes on
+ * docs/explanation/routing.md. It signs this validator's bundles for their routes, and passes on
  * those of others, unchanged and only along the route that they name.
  */
 export class Forwarder {
@@ -85,7 +92,7 @@ export class Forwarder {
   }
 
   /**
-   * One envelope for each of these validators of another shard. Every envelope has a new path, so
+   * One routed bundle for each of these validators of another shard. Each has a new path, so
    * a resend takes other routes, and of two copies one takes a short route.
    */
   wrap(shard: number, validators: readonly number[], frame: Uint8Array): Send[] {
@@ -94,19 +101,19 @@ export class Forwarder {
       const path = this.#path++ % 2 ** 32
       const receiver = { shard, validator }
       const signature = crypto.signPeer(forwardPreimage(networkId, receiver, frame))
-      const envelope = { origin, receiver, path, signature, frame }
-      const to = must(routeOf(this.#options, envelope)[1], 'a route leaves its shard')
-      return { kind: 'send', to, frame: encodeEnvelope(envelope) }
+      const routed = { origin, receiver, path, signature, frame }
+      const to = must(routeOf(this.#options, routed)[1], 'a route leaves its shard')
+      return { kind: 'send', to, frame: encodeRoutedBundle(routed) }
     })
   }
 
-  /** Decides what to do with an envelope from an authenticated seat. `nowMs` is monotonic. */
+  /** Decides what to do with a routed bundle from an authenticated seat. `nowMs` is monotonic. */
   onFrame(from: Seat, frame: Uint8Array, nowMs: number): Forwarded {
     const cost = Math.max(frame.length, COUNTED_BYTES_MIN)
     const readCost = Math.max(frame.length, READ_BYTES_MIN)
     const pays = (bytes: number) => this.#ofSenders.take(seatKeyOf(from), bytes, nowMs)
     if (!pays(readCost)) return OVER_BUDGET
-    const decoded = decodeWith(frame, readEnvelope)
+    const decoded = decodeWith(frame, readRoutedBundle)
     if (decoded.kind === 'malformed') return { kind: 'refused', code: 'malformed' }
     const rest = this.#restOfRoute(from, decoded.value)
     if (rest === null) return { kind: 'refused', code: 'offRoute' }
@@ -117,19 +124,19 @@ export class Forwarder {
   }
 
   /** The hops after ours; null unless the route leads from the sender to us. */
-  #restOfRoute(from: Seat, envelope: Envelope): Seat[] | null {
+  #restOfRoute(from: Seat, routed: RoutedBundle): Seat[] | null {
     const options = this.#options
-    const { origin, receiver } = envelope
+    const { origin, receiver } = routed
     const hasSeats = peerKeyOf(options, origin) !== null && peerKeyOf(options, receiver) !== null
     if (!hasSeats || origin.shard === receiver.shard) return null
-    const route = routeOf(options, envelope)
+    const route = routeOf(options, routed)
     const at = route.findIndex((seat) => isSameSeat(seat, options.self))
     const before = route[at - 1]
     return before !== undefined && isSameSeat(before, from) ? route.slice(at + 1) : null
   }
 
-  /** Unwraps an envelope that ends here, after verifying its origin's signature. */
-  #open({ origin, receiver, signature, frame }: Envelope): Forwarded {
+  /** Unwraps a routed bundle that ends here, after verifying its origin's signature. */
+  #open({ origin, receiver, signature, frame }: RoutedBundle): Forwarded {
     const { networkId, crypto } = this.#options
     const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')
     return crypto.verifyPeer(key, forwardPreimage(networkId, receiver, frame), signature)

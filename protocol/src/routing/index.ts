@@ -4,7 +4,7 @@ export {
   encodeFinderMessage,
   isFinderFrame,
   isForwardFrame,
-  readEnvelope,
+  readRoutedBundle,
   readFinderMessage,
   recordPreimage,
 } from './messages.ts'

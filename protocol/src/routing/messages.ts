@@ -31,8 +31,8 @@ export interface Seats {
   readonly records: readonly AddressRecord[]
 }
 
-/** A bundle on its way through the tables. The first three fields decide its route. */
-export interface Envelope {
+/** A signed bundle on its way through the tables. The first three fields decide its route. */
+export interface RoutedBundle {
   readonly origin: Seat
   readonly receiver: Seat
   /** Chooses among the routes; u32. */
@@ -58,7 +58,7 @@ export function isFinderFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.findSeat || frame[1] === TAGS.seats
 }
 
-/** Whether a frame has the tag of an envelope; the rest is not checked. */
+/** Whether a frame has the tag of a routed bundle; the rest is not checked. */
 export function isForwardFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.forward
 }
@@ -100,7 +100,13 @@ export function readFinderMessage(reader: ByteReader): FindSeat | Seats {
   return { kind: 'seats', wanted, records: reader.list(RECORDS_MAX, readRecord) }
 }
 
-export function encodeEnvelope({ origin, receiver, path, signature, frame }: Envelope): Uint8Array {
+export function encodeRoutedBundle({
+  origin,
+  receiver,
+  path,
+  signature,
+  frame,
+}: RoutedBundle): Uint8Array {
   const writer = new ByteWriter(18 + signature.length + frame.length)
   writer.u8(PEER_FORMAT_VERSION).u8(TAGS.forward)
   writeSeat(writer, origin)
@@ -109,9 +115,9 @@ export function encodeEnvelope({ origin, receiver, path, signature, frame }: Env
 }
 
 /** Reads a forwarded bundle; use with `decodeWith`. Its `frame` is a view of the reader's bytes. */
-export function readEnvelope(reader: ByteReader): Envelope {
+export function readRoutedBundle(reader: ByteReader): RoutedBundle {
   const tag = readTag(reader)
-  if (tag !== TAGS.forward) throw new FormatError(`envelope tag ${tag}`)
+  if (tag !== TAGS.forward) throw new FormatError(`routed bundle tag ${tag}`)
   return {
     origin: readSeat(reader),
     receiver: readSeat(reader),

@@ -4,7 +4,7 @@ import { decodeWith } from '../../src/primitives/byte-reader.ts'
 import { must } from '../../src/primitives/errors.ts'
 import { Random } from '../../src/primitives/random.ts'
 import { type Forwarded, Forwarder, routeOf } from '../../src/routing/forwarder.ts'
-import { encodeEnvelope, readEnvelope } from '../../src/routing/messages.ts'
+import { encodeRoutedBundle, readRoutedBundle } from '../../src/routing/messages.ts'
 import { contactsOf, isSameSeat } from '../../src/routing/table.ts'
 import { type Seat, seatName } from '../../src/wire/committee.ts'
 import { allSeatsOf, membershipOf, optionsOf } from './support.ts'
@@ -15,7 +15,7 @@ const BUNDLE = new Random(1, 'bundle').bytes(900)
 const forwarderOf = (self: Seat, of = membership) => new Forwarder(optionsOf(of, self))
 const codeOf = (outcome: Forwarded) => (outcome.kind === 'refused' ? outcome.code : outcome.kind)
 
-/** Follows an envelope to its end; `change` is what the first hop does to it. */
+/** Follows a routed bundle to its end; `change` is what the first hop does to it. */
 function follow(first: Forwarded, of = membership, change = (frame: Uint8Array) => frame) {
   const route = [ORIGIN]
   let outcome = first
@@ -28,17 +28,17 @@ function follow(first: Forwarded, of = membership, change = (frame: Uint8Array) 
   return { route, outcome }
 }
 
-/** An envelope whose route has at least three hops. */
-function farEnvelope() {
+/** A routed bundle whose route has at least three hops. */
+function farRoutedBundle() {
   const sends = forwarderOf(ORIGIN).wrap(5, Array<number>(20).fill(0), BUNDLE)
   const send = must(
     sends.find((one) => follow(one).route.length > 3),
     'a long route',
   )
   const [, first, second] = follow(send).route
-  const decoded = decodeWith(send.frame, readEnvelope)
+  const decoded = decodeWith(send.frame, readRoutedBundle)
   assert.ok(first && second && decoded.kind === 'value')
-  return { send, first, second, envelope: decoded.value }
+  return { send, first, second, routed: decoded.value }
 }
 
 test('a bundle reaches every shard from contact to contact, closer with each hop', () => {
@@ -75,8 +75,8 @@ test('resends take other routes, and get past a silent seat in every shard', () 
     assert.ok(routes.some((route) => route.every(({ validator }) => validator !== silent)))
 })
 
-test('only the next seat of the route takes an envelope, and only from the seat before', () => {
-  const { send, first, second } = farEnvelope()
+test('only the next seat of the route takes a routed bundle, and only from the seat before', () => {
+  const { send, first, second } = farRoutedBundle()
   for (const seat of allSeatsOf(membership)) {
     const fromFirst = codeOf(forwarderOf(seat).onFrame(first, send.frame, 0))
     assert.equal(fromFirst, isSameSeat(seat, second) ? 'send' : 'offRoute')
@@ -86,44 +86,44 @@ test('only the next seat of the route takes an envelope, and only from the seat 
 })
 
 test('a forwarder cannot put other bytes under the name of the origin', () => {
-  const { send, envelope } = farEnvelope()
-  const forged = encodeEnvelope({ ...envelope, frame: BUNDLE.toReversed() })
+  const { send, routed } = farRoutedBundle()
+  const forged = encodeRoutedBundle({ ...routed, frame: BUNDLE.toReversed() })
   assert.equal(codeOf(follow(send, membership, () => forged).outcome), 'badSignature')
 })
 
 test('a forwarder cannot take a bundle to a receiver of its own choice', () => {
-  const { first, envelope } = farEnvelope()
+  const { first, routed } = farRoutedBundle()
   // Another shard would charge the origin for it; in a large one each member would spread it.
-  const others = allSeatsOf(membership).filter((seat) => !isSameSeat(seat, envelope.receiver))
+  const others = allSeatsOf(membership).filter((seat) => !isSameSeat(seat, routed.receiver))
   const codes = others.flatMap((receiver) => {
     if (receiver.shard === ORIGIN.shard) return []
-    const [, to] = routeOf(membership, { ...envelope, receiver })
+    const [, to] = routeOf(membership, { ...routed, receiver })
     if (to === undefined || !isSameSeat(to, first)) return []
-    const frame = encodeEnvelope({ ...envelope, receiver })
+    const frame = encodeRoutedBundle({ ...routed, receiver })
     return [codeOf(follow({ kind: 'send', to, frame }).outcome)]
   })
   assert.deepEqual([...new Set(codes)], ['badSignature'])
 })
 
-test('envelopes that are cut off, too long or name no seats are refused', () => {
-  const { send, first, envelope } = farEnvelope()
+test('routed bundles that are cut off, too long or name no seats are refused', () => {
+  const { send, first, routed } = farRoutedBundle()
   const codeFor = (frame: Uint8Array) => codeOf(forwarderOf(first).onFrame(ORIGIN, frame, 0))
   for (let length = 0; length < 100; length++)
     assert.equal(codeFor(send.frame.subarray(0, length)), 'malformed')
-  const long = encodeEnvelope({ ...envelope, frame: new Uint8Array(524_289) })
+  const long = encodeRoutedBundle({ ...routed, frame: new Uint8Array(524_289) })
   assert.equal(codeFor(long), 'malformed')
   for (const seat of [
     { shard: 21, validator: 0 },
     { shard: 5, validator: 4 },
   ]) {
-    assert.equal(codeFor(encodeEnvelope({ ...envelope, origin: seat })), 'offRoute')
-    assert.equal(codeFor(encodeEnvelope({ ...envelope, receiver: seat })), 'offRoute')
+    assert.equal(codeFor(encodeRoutedBundle({ ...routed, origin: seat })), 'offRoute')
+    assert.equal(codeFor(encodeRoutedBundle({ ...routed, receiver: seat })), 'offRoute')
   }
-  assert.equal(codeFor(encodeEnvelope({ ...envelope, receiver: ORIGIN })), 'offRoute')
+  assert.equal(codeFor(encodeRoutedBundle({ ...routed, receiver: ORIGIN })), 'offRoute')
 })
 
 test('a flood spends the budget of its sender, and leaves the next hop open for others', () => {
-  const { send, first, second, envelope } = farEnvelope()
+  const { send, first, second, routed } = farRoutedBundle()
   const [middle, next] = [forwarderOf(first), forwarderOf(second)]
   const pass = (from: Seat, frame: Uint8Array, nowMs: number) =>
     middle.onFrame(from, frame, nowMs).kind === 'send' &&
@@ -134,12 +134,12 @@ test('a flood spends the budget of its sender, and leaves the next hop open for 
   assert.equal(codeOf(middle.onFrame(ORIGIN, new Uint8Array(2), 0)), 'overBudget')
   const others = allSeatsOf(membership)
     .filter(({ shard }) => shard !== 5 && shard !== ORIGIN.shard)
-    .flatMap((origin) => Array.from({ length: 100 }, (_, path) => ({ ...envelope, origin, path })))
+    .flatMap((origin) => Array.from({ length: 100 }, (_, path) => ({ ...routed, origin, path })))
   const honest = others.find(
     (other) =>
       routeOf(membership, other).map(seatName).slice(1, 3).join() ===
       [first, second].map(seatName).join(),
   )
-  assert.ok(honest && pass(honest.origin, encodeEnvelope(honest), 0))
+  assert.ok(honest && pass(honest.origin, encodeRoutedBundle(honest), 0))
   assert.ok(pass(ORIGIN, send.frame, 1_000))
 })

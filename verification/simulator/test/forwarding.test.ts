@@ -26,5 +26,5 @@ test('forwarded messages all arrive under loss, past a Byzantine validator in ev
   }).run()
   assert.equal(violation, null, violation?.message)
   for (const outcome of ['send', 'arrived', 'offRoute', 'badSignature'])
-    assert.ok((faults[`envelope: ${outcome}`] ?? 0) > 0, outcome)
+    assert.ok((faults[`routed bundle: ${outcome}`] ?? 0) > 0, outcome)
 })

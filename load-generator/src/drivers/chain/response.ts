@@ -26,7 +26,7 @@ const Failure = z.object({
   message: z.string(),
   data: z.unknown().optional(),
 })
-const Envelopes = z.array(
+const ResponseObjects = z.array(
   z.object({
     id: z.unknown().optional(),
     result: z.unknown().optional(),
@@ -54,11 +54,11 @@ export function outcomesOf(
   printable: (text: string) => string,
 ): Outcomes | Unusable {
   const ids = Array.from({ length: calls }, (_, id) => id)
-  const envelopes = envelopesOf(body)
+  const responses = responsesOf(body)
   const isLimit = status === 429 || (status >= 400 && askedMs !== null)
-  const outcomeOf = (envelope: (typeof envelopes)[number]): Reply | Limit => {
-    if (envelope.error === undefined || envelope.error === null) return { result: envelope.result }
-    const { code, message, data }: z.infer<typeof Failure> = envelope.error
+  const outcomeOf = (response: (typeof responses)[number]): Reply | Limit => {
+    if (response.error === undefined || response.error === null) return { result: response.result }
+    const { code, message, data }: z.infer<typeof Failure> = response.error
     const text = typeof data === 'string' ? `${message}: ${data}` : message
     const words = printable(text)
     // The reason of a revert is a contract's text, which may mention a quota of its own.
@@ -70,12 +70,12 @@ export function outcomesOf(
     const seconds = BackOff.safeParse(data).data?.rate.backoff_seconds
     return { kind: 'rate', words, askedMs: seconds === undefined ? askedMs : seconds * 1_000 }
   }
-  const byId = new Map(envelopes.map((each) => [calls === 1 ? 0 : each.id, outcomeOf(each)]))
+  const byId = new Map(responses.map((each) => [calls === 1 ? 0 : each.id, outcomeOf(each)]))
   const all = [...byId.values()]
   const limit = all.find((each) => 'kind' in each)
   const error = all.findLast((each) => 'error' in each)?.error
   const isAnswered = ids.some((id) => byId.has(id))
-  const said = error ?? printable(envelopes.length === 0 ? gistOf(body) : '')
+  const said = error ?? printable(responses.length === 0 ? gistOf(body) : '')
   const words = said === '' ? `HTTP ${status}` : `HTTP ${status}: ${said}`
   const forAll = (kind: Limit['kind']) => ids.map(() => ({ kind, words, askedMs }))
   if (limit === undefined && !(isAnswered && error === undefined)) {
@@ -95,10 +95,10 @@ export function outcomesOf(
 }
 
 /** Parses the JSON-RPC responses in a body. The list is empty if the body is not JSON-RPC. */
-function envelopesOf(body: string): z.infer<typeof Envelopes> {
+function responsesOf(body: string): z.infer<typeof ResponseObjects> {
   try {
-    const envelopes = Envelopes.safeParse([JSON.parse(body)].flat()).data ?? []
-    return envelopes.filter(({ result, error }) => result !== undefined || Boolean(error))
+    const responses = ResponseObjects.safeParse([JSON.parse(body)].flat()).data ?? []
+    return responses.filter(({ result, error }) => result !== undefined || Boolean(error))
   } catch {
     return []
   }

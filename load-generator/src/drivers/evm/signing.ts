@@ -127,7 +127,7 @@ function fieldsOf(draft: Draft, chainId: number): readonly Uint8Array[] {
           maxPriorityFeePerGas: tip,
           ...call,
         }).slice(4)
-  // An envelope is a list, and its access list is only passed on.
+  // A serialized transaction is a list, and its access list is only passed on.
   return Rlp.toBytes(Buffer.from(list, 'hex')) as readonly Uint8Array[]
 }
 

@@ -24,7 +24,9 @@ const ACKNOWLEDGE_MS = 1_000
 export interface RelayPorts {
   /** Monotonic milliseconds. */
   nowMs(): number
-  /** Sends a frame to a validator of another shard, or of ours for the last hop of an envelope. */
+  /**
+   * Sends a frame to a validator of another shard, or of ours for the last hop of a routed bundle.
+   */
   push(shard: number, validator: number, frame: Uint8Array): void
 }
 
@@ -117,10 +119,10 @@ export class RelayPusher {
   }
 
   /**
-   * Forwards an envelope (a bundle routed through contacts), or opens it if its route ends here.
+   * Forwards a routed bundle, or opens it if its route ends here.
    * Returns what became of it.
    */
-  onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
+  onRoutedBundle(from: Seat, frame: Uint8Array): Forwarded {
     if (this.#forwarder === null) return { kind: 'refused', code: 'malformed' }
     const forwarded = this.#forwarder.onFrame(from, frame, this.#ports.nowMs())
     if (forwarded.kind === 'send')

@@ -42,7 +42,8 @@ export type RpcResult =
     }
 
 /**
- * Carries out one call whose envelope is right. Never rejects for anything that a client can cause.
+ * Carries out one call that is a valid JSON-RPC request. Never rejects for anything that a client
+ * can cause.
  */
 export type RpcDispatch = (method: string, params: unknown) => Promise<RpcResult>
 
@@ -53,7 +54,7 @@ export interface RpcReply {
   readonly retryAfterMs: number | null
 }
 
-const Envelope = z.strictObject({
+const RequestObject = z.strictObject({
   jsonrpc: z.literal('2.0'),
   method: z.string().min(1).max(128),
   params: z.unknown().optional(),
@@ -108,14 +109,14 @@ interface Answer {
 }
 
 async function answerOne(call: unknown, dispatch: RpcDispatch): Promise<Answer> {
-  const envelope = Envelope.safeParse(call)
-  if (!envelope.success) {
-    const data = { problems: problemsOf(envelope.error, call).map((problem) => ({ ...problem })) }
+  const request = RequestObject.safeParse(call)
+  if (!request.success) {
+    const data = { problems: problemsOf(request.error, call).map((problem) => ({ ...problem })) }
     const message = 'not a JSON-RPC 2.0 request'
     const response = failure(idOf(call), rpcErrorCode.invalidRequest, message, data)
     return { response, retryAfterMs: null }
   }
-  const { method, params, id } = envelope.data
+  const { method, params, id } = request.data
   const result = await dispatch(method, params)
   const retryAfterMs = retryAfterOf(result)
   // A call without an id is a notification: carried out, never answered.

@@ -21,7 +21,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export function parseRequest(bytes: Uint8Array): RequestJson {
   if (!isJsonWithin(bytes, REQUEST_DEPTH_MAX, REQUEST_VALUES_MAX)) return { kind: 'excessive' }
   try {
-    // The envelope's schema checks it before anything uses it.
+    // The request's schema checks it before anything uses it.
     return { kind: 'value', value: JSON.parse(decoder.decode(bytes)) as unknown }
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof TypeError) return { kind: 'malformed' }

@@ -37,8 +37,8 @@ export interface FramePorts {
   /** Handles a bundle from a validator of its source shard. */
   bundle(from: number, bundle: ImportBundle): void
   /** A bundle on its way by the XOR tables. */
-  envelope(from: Seat, frame: Uint8Array): Forwarded
-  /** Why an envelope was dropped; the budget of its sender has paid for it. */
+  routedBundle(from: Seat, frame: Uint8Array): Forwarded
+  /** Why a routed bundle was dropped; the budget of its sender has paid for it. */
   refused(code: string): void
   malformed(from: Seat, bytes: number): void
 }
@@ -119,7 +119,7 @@ export function routeFrames(
       if (!finder.onFrame(id, frame)) ports.malformed(from, frame.length)
       return
     }
-    const forwarded = ports.envelope(from, frame)
+    const forwarded = ports.routedBundle(from, frame)
     if (forwarded.kind === 'arrived') route(forwarded.origin, purpose, forwarded.frame)
     if (forwarded.kind === 'refused') ports.refused(forwarded.code)
   })

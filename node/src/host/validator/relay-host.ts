@@ -53,7 +53,7 @@ export class RelayHost {
     this.#pusher.onBundle(bundle)
   }
 
-  onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
-    return this.#pusher.onEnvelope(from, frame)
+  onRoutedBundle(from: Seat, frame: Uint8Array): Forwarded {
+    return this.#pusher.onRoutedBundle(from, frame)
   }
 }

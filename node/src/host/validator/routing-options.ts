@@ -2,7 +2,7 @@ import type { RoutingOptions } from '@shardnet/protocol/routing'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createPeerSigner, PeerVerifier } from '../crypto/peer-signatures.ts'
 
-/** The seat and the peer key with which a validator signs its address and its envelopes. */
+/** The seat and the peer key with which a validator signs its address and its routed bundles. */
 export function routingOptionsOf(
   setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
 ): RoutingOptions {

@@ -40,8 +40,8 @@ export function createFramePorts(
       relay.onBundle(bundle)
       if (disk.state !== 'exhausted') driver.feed({ kind: 'foreignImport', from, bundle })
     },
-    envelope: (from, frame) => relay.onEnvelope(from, frame),
-    refused: (code) => metrics.onEnvelopeRefused(code, logger),
+    routedBundle: (from, frame) => relay.onRoutedBundle(from, frame),
+    refused: (code) => metrics.onRoutedBundleRefused(code, logger),
     malformed: (from, bytes) => {
       if (isMember(from)) driver.feed({ kind: 'undecodable', from: from.validator, bytes })
       metrics.onMalformed()

@@ -196,7 +196,7 @@ export class ValidatorMetrics {
     this.metrics.handles.stepSeconds.observe(seconds)
   }
 
-  onEnvelopeRefused(code: string, logger: Logger): void {
+  onRoutedBundleRefused(code: string, logger: Logger): void {
     const message = 'foreignImport'
     logger.debug({ from: -1, message, code }, 'message refused')
     this.metrics.handles.refusedMessages.inc({ message })

@@ -160,22 +160,22 @@ export class ProviderNode {
 
 /** Decodes a signed transaction. Its sender and hash cost time, and are computed on demand. */
 function sentOf(raw: string) {
-  const envelope = TxEnvelope.deserialize(`0x${raw.slice(2)}`)
+  const decoded = TxEnvelope.deserialize(`0x${raw.slice(2)}`)
   const amount = (name: string) =>
-    BigInt(Reflect.get(envelope, name) ?? Reflect.get(envelope, 'gasPrice') ?? 0)
+    BigInt(Reflect.get(decoded, name) ?? Reflect.get(decoded, 'gasPrice') ?? 0)
   const [cap, tip] = [amount('maxFeePerGas'), amount('maxPriorityFeePerGas')]
-  const field = (name: string) => BigInt(Reflect.get(envelope, name) ?? 0)
-  const hash = () => TxEnvelope.hash(envelope as never)
+  const field = (name: string) => BigInt(Reflect.get(decoded, name) ?? 0)
+  const hash = () => TxEnvelope.hash(decoded as never)
   const from = () => {
     const [payload, signature] = [
-      TxEnvelope.getSignPayload(envelope),
-      Signature.extract(envelope as never),
+      TxEnvelope.getSignPayload(decoded),
+      Signature.extract(decoded as never),
     ]
     return signature ? Secp256k1.recoverAddress({ payload, signature }) : ''
   }
   return {
     raw,
-    type: envelope.type,
+    type: decoded.type,
     nonce: field('nonce'),
     cap,
     tip,

@@ -1,6 +1,6 @@
 import { readConfigurationMessage } from '@shardnet/protocol/membership'
 import { decodeWith } from '@shardnet/protocol/primitives'
-import { readEnvelope } from '@shardnet/protocol/routing'
+import { readRoutedBundle } from '@shardnet/protocol/routing'
 import {
   type Certificate,
   type PeerMessage,
@@ -14,9 +14,9 @@ import { Frame } from './frame.ts'
 
 /** One line about a message, for people. */
 export function describeMessage(frame: Frame): string {
-  const envelope = decodeWith(frame.bytes, readEnvelope)
-  if (envelope.kind === 'value') {
-    const { origin, path, frame: inner } = envelope.value
+  const routed = decodeWith(frame.bytes, readRoutedBundle)
+  if (routed.kind === 'value') {
+    const { origin, path, frame: inner } = routed.value
     return `from ${seatName(origin)} on path ${path}: ${describeMessage(new Frame(inner, true))}`
   }
   const ofMover = decodeWith(frame.bytes, readConfigurationMessage)

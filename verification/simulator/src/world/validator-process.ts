@@ -130,7 +130,7 @@ export class ValidatorProcess {
   onFrame(sender: Seat, frame: Frame): void {
     const from = this.membership === null ? sender : this.membership.route(sender, frame)
     if (from === null) return
-    if (isForwardFrame(frame.bytes)) return this.#onEnvelope(from, frame)
+    if (isForwardFrame(frame.bytes)) return this.#onRoutedBundle(from, frame)
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const message = decoded.value
@@ -152,10 +152,10 @@ export class ValidatorProcess {
     this.#ports.readAtOnce(() => this.runtime.executor.catchUp({ done() {}, failed: rethrow }))
   }
 
-  #onEnvelope(from: Seat, frame: Frame): void {
-    const outcome = this.relay.onEnvelope(from, frame.bytes)
+  #onRoutedBundle(from: Seat, frame: Frame): void {
+    const outcome = this.relay.onRoutedBundle(from, frame.bytes)
     this.machine.world.counts.add(
-      `envelope: ${outcome.kind === 'refused' ? outcome.code : outcome.kind}`,
+      `routed bundle: ${outcome.kind === 'refused' ? outcome.code : outcome.kind}`,
     )
     if (outcome.kind === 'arrived') this.onFrame(outcome.origin, this.#frameOf(outcome.frame))
   }
@@ -243,7 +243,7 @@ export class ValidatorProcess {
     const { machine } = this
     if ((this.membership && machine.process !== this) || machine.edge('push')) return
     const frame = this.#frameOf(bytes)
-    // What an envelope holds may be a Byzantine validator's.
+    // What a routed bundle holds may be a Byzantine validator's.
     if (!isForwardFrame(bytes)) machine.ports.watch.onSent(machine, frame)
     machine.ports.send(to, frame)
   }
