@@ -95,7 +95,7 @@ export function committeeOf(genesis: Genesis, shard: number): Committee {
 export function committeesOf(genesis: Genesis): Committee[] {
   const registry = registryOf(genesis)
   const drawn = firstSeatsOf(genesis)?.map((ids, shard) => {
-    const members = ids.map((id) => must(registry[id.shard]?.members[id.validator], 'an entry'))
+    const members = ids.map((id) => must(registry[id.shard]?.members[id.validator], 'a key record'))
     return { shard, epoch: GENESIS_EPOCH, members, ids }
   })
   return drawn ?? registry

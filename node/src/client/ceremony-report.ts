@@ -6,14 +6,15 @@ import { fetchDocument } from './fetch-document.ts'
 /** The HTTP path at which a validator serves its ceremony report, until it has the genesis. */
 export const CEREMONY_PATH = '/ceremony'
 
-const RegistryRefusal = z.enum(['secondRegistry', 'entryReplaced', 'possessionUnproven'])
+const RegistryRefusal = z.enum(['secondRegistry', 'keyRecordReplaced', 'possessionUnproven'])
 /** Why a validator takes no part with the registry that it is shown. */
 export type RegistryRefusal = z.infer<typeof RegistryRefusal>
 
 /** The text for each reason why a validator refuses a ceremony's registry, as a clause about it. */
 export const REGISTRY_REFUSALS: Readonly<Record<RegistryRefusal, string>> = {
   secondRegistry: 'it has accepted another one, and accepts no second',
-  entryReplaced: 'its id has other keys there, so its entry was replaced or its disk is new',
+  keyRecordReplaced:
+    'its id has other keys there, so its key record was replaced or its disk is new',
   possessionUnproven: 'a proof of possession in it does not hold',
 }
 
@@ -21,8 +22,8 @@ export const REGISTRY_REFUSALS: Readonly<Record<RegistryRefusal, string>> = {
 export const CeremonyReport = z.object({
   /** The hash of the ceremony's parameters, as the validator was shown them. */
   ceremonyId: hexText(32),
-  entry: GenesisCommittee.shape.members.element,
-  /** The signature of `entryPreimage` by the entry's peer key. */
+  keyRecord: GenesisCommittee.shape.members.element,
+  /** The signature of `keyRecordPreimage` by the key record's peer key. */
   peerSignature: hexText(PEER_SIGNATURE_BYTES),
   /** Hash of the one registry that it has accepted. */
   registry: hexText(32).nullable(),

@@ -26,7 +26,7 @@ import { type Problem, describeValue } from './problems.ts'
 import type { ValidatorKeys } from './validator-keys.ts'
 
 /** A validator's public keys, with its proof of possession over the ceremony id. */
-export type RegistryEntry = Genesis['committees'][number]['members'][number]
+export type KeyRecord = Genesis['committees'][number]['members'][number]
 
 /**
  * Computes a ceremony's id: the hash of its parameters, without any keys. Proofs of possession sign
@@ -52,18 +52,19 @@ export function possessionContextOf(genesis: Genesis, networkId: Hash): Hash {
 }
 
 /**
- * Creates a validator's entry for a ceremony's registry: its public keys and proof of possession.
+ * Creates a validator's key record for a ceremony's registry: its public keys and proof of
+ * possession.
  */
-export function createEntry(draft: Genesis, keys: ValidatorKeys): RegistryEntry {
+export function createKeyRecord(draft: Genesis, keys: ValidatorKeys): KeyRecord {
   const proof = provePossession(ceremonyIdOf(draft), keys, keys.blsSecret)
   return { blsKey: keys.blsKey, peerKey: keys.peerKey, proofOfPossession: hexOf(proof) }
 }
 
 /**
- * The bytes that a validator signs with its peer key to show the coordinator that a registry entry
- * is its own. Anybody can read an entry and show a copy.
+ * The bytes that a validator signs with its peer key to show the coordinator that a key record
+ * is its own. Anybody can read a key record and show a copy.
  */
-export function entryPreimage(
+export function keyRecordPreimage(
   ceremonyId: Hash,
   id: ValidatorId,
   keys: CommitteeMember,
@@ -81,16 +82,16 @@ export function entryPreimage(
  * Lists the public keys of all validators in a ceremony's registry, with their ids and in that
  * order.
  */
-export function entriesOf({ committees }: Genesis): (RegistryEntry & { id: ValidatorId })[] {
+export function keyRecordsOf({ committees }: Genesis): (KeyRecord & { id: ValidatorId })[] {
   return committees.flatMap(({ shard, members }) =>
-    members.map((entry, validator) => ({ ...entry, id: { shard, validator } })),
+    members.map((keyRecord, validator) => ({ ...keyRecord, id: { shard, validator } })),
   )
 }
 
 /** The validators of a registry whose proof of possession does not hold. */
 export function unprovenIdsOf(registry: Genesis): ValidatorId[] {
   const context = ceremonyIdOf(registry)
-  const claims = entriesOf(registry).map((member) => {
+  const claims = keyRecordsOf(registry).map((member) => {
     return { member, proof: bytesOfHex(member.proofOfPossession) }
   })
   if (areAllPossessionsProven(context, claims)) return []
@@ -106,7 +107,7 @@ export function unprovenIdsOf(registry: Genesis): ValidatorId[] {
  */
 export function createDrawCheck(registry: Genesis): (proof: string) => Hash | null {
   const networkId = registryHashOf(registry)
-  const members = rootGroupOf(networkId, entriesOf(registry))
+  const members = rootGroupOf(networkId, keyRecordsOf(registry))
   const committees = [{ shard: 0, epoch: GENESIS_EPOCH, members }]
   const chain = new Configurations({ networkId, committees })
   const verifier = new BlsVerifier()

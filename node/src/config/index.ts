@@ -55,9 +55,9 @@ export { CEREMONY_VALIDATORS_MAX } from '@shardnet/protocol/ceremony'
 export {
   ceremonyIdOf,
   createDrawCheck,
-  createEntry,
-  entriesOf,
-  entryPreimage,
+  createKeyRecord,
+  keyRecordsOf,
+  keyRecordPreimage,
   registryHashOf,
   unprovenIdsOf,
 } from './ceremony.ts'

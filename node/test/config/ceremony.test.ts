@@ -4,7 +4,7 @@ import { committeesOf, firstSeatOf, type Genesis, networkIdOf } from '@shardnet/
 import { type Hash, must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
 import { nativeTrustOf } from '../../src/client/native-trust.ts'
-import { createEntry, registryHashOf } from '../../src/config/ceremony.ts'
+import { createKeyRecord, registryHashOf } from '../../src/config/ceremony.ts'
 import { formatGenesis, parseDraft, parseGenesis } from '../../src/config/genesis.ts'
 import { ProvenKeys } from '../../src/config/proven-keys.ts'
 import { certifyDraw, registryWith } from './test-ceremony.ts'
@@ -13,8 +13,8 @@ import { createTestGenesis } from './test-genesis.ts'
 const dealt = createTestGenesis()
 const keys = dealt.keys.flat()
 const parameters = { ...dealt.genesis, committees: [] }
-const entries = keys.map((each) => createEntry(parameters, each))
-const registry = registryWith(parameters, entries)
+const keyRecords = keys.map((each) => createKeyRecord(parameters, each))
+const registry = registryWith(parameters, keyRecords)
 const randomness = '01'.repeat(32) as Hash
 const ceremony = certifyDraw(registry, keys, { randomness })
 const genesis = { ...registry, ceremony }
@@ -58,23 +58,26 @@ test('a genesis is refused unless its ceremony proof is the first draw of a quor
   assertRefused({ ...registry, ceremony: chosen }, /ceremony\.randomness: expected 0101/)
   assertRefused(drawn({ randomness, signers: 5 }), /ceremony\.proof/)
   assertRefused(drawn({ randomness, number: 2 }), /ceremony\.proof/)
-  assertRefused({ ...registryWith(parameters, entries.toReversed()), ceremony }, /ceremony\.proof/)
+  assertRefused(
+    { ...registryWith(parameters, keyRecords.toReversed()), ceremony },
+    /ceremony\.proof/,
+  )
   assertRefused({ ...registry, ceremony: { randomness, proof: '00' } }, /ceremony\.proof/)
 })
 
-test("an entry counts in its own ceremony only, and a registry is no dealer's genesis", () => {
-  const foreign = createEntry({ ...parameters, seed: 'other' }, must(keys[7], 'keys'))
+test("a key record counts in its own ceremony only, and a registry is no dealer's genesis", () => {
+  const foreign = createKeyRecord({ ...parameters, seed: 'other' }, must(keys[7], 'keys'))
   assertRefused(
-    { ...registryWith(parameters, entries.with(7, foreign)), ceremony },
+    { ...registryWith(parameters, keyRecords.with(7, foreign)), ceremony },
     /committees\[1\]\.members\[3\]\.proofOfPossession/,
   )
   assertRefused(registry, /proofOfPossession/)
 })
 
-test('a draft has no entries or all, and has at most 2,048 validators', () => {
+test('a draft has no key records or all, and has at most 2,048 validators', () => {
   const parse = (draft: Genesis) => () => parseDraft(formatGenesis(draft))
   assert.deepEqual([parse(parameters)(), parse(registry)()], [parameters, registry])
-  assert.throws(parse(registryWith(parameters, entries.slice(1))), /validatorsPerShard \(4\)/)
+  assert.throws(parse(registryWith(parameters, keyRecords.slice(1))), /validatorsPerShard \(4\)/)
   assert.throws(parse(genesis), /ceremony/)
   assert.throws(parse({ ...parameters, shards: 513 }), /at most 2048 validators/)
 })

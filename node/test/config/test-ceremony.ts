@@ -10,16 +10,16 @@ import {
   writeCertifiedHeader,
 } from '@shardnet/protocol/wire'
 import { aggregateSignatures } from '../../src/config/bls.ts'
-import { registryHashOf, type RegistryEntry } from '../../src/config/ceremony.ts'
+import { registryHashOf, type KeyRecord } from '../../src/config/ceremony.ts'
 import type { ValidatorKeys } from '../../src/config/validator-keys.ts'
 import { createCrypto } from '../../src/host/crypto/crypto.ts'
 import { canonicalText } from '../../src/host/common/canonical-text.ts'
 
-/** The registry with these entries, in the order of ids. */
-export function registryWith(parameters: Genesis, entries: readonly RegistryEntry[]): Genesis {
+/** The registry with these key records, in the order of ids. */
+export function registryWith(parameters: Genesis, keyRecords: readonly KeyRecord[]): Genesis {
   const size = parameters.validatorsPerShard
   const committees = Array.from({ length: parameters.shards }, (_, shard) => {
-    return { shard, members: entries.slice(shard * size, (shard + 1) * size) }
+    return { shard, members: keyRecords.slice(shard * size, (shard + 1) * size) }
   })
   return { ...parameters, committees }
 }

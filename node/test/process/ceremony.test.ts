@@ -9,9 +9,9 @@ import { asciiBytes, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { type CeremonyReport, fetchCeremonyReport } from '../../src/client/ceremony-report.ts'
 import {
   createDrawCheck,
-  createEntry,
+  createKeyRecord,
   registryHashOf,
-  type RegistryEntry,
+  type KeyRecord,
 } from '../../src/config/ceremony.ts'
 import { writeFileDurably } from '../../src/config/files.ts'
 import { formatGenesis } from '../../src/config/genesis.ts'
@@ -31,8 +31,8 @@ const [first, last] = [testnet.seat(0, 0), testnet.seat(0, 3)]
 const parameters = { ...testnet.genesis, committees: [] }
 const ceremonyFile = join(testnet.folder, 'ceremony.json')
 const strangers = seats.map(createValidatorKeys)
-const strangerAt = (at: number) => createEntry(parameters, must(strangers[at], 'keys'))
-let entries: RegistryEntry[] = []
+const strangerAt = (at: number) => createKeyRecord(parameters, must(strangers[at], 'keys'))
+let keyRecords: KeyRecord[] = []
 let genesis: Genesis
 
 await rm(genesisFile)
@@ -67,34 +67,34 @@ function reportOf(seat: TestValidator, holds: (report: CeremonyReport) => boolea
 test('a validator makes its keys once, and is live but not ready', async () => {
   await publish(parameters)
   await Promise.all(seats.map(restart))
-  entries = await Promise.all(seats.map(async (seat) => (await reportOf(seat)).entry))
+  keyRecords = await Promise.all(seats.map(async (seat) => (await reportOf(seat)).keyRecord))
   await Promise.all(seats.map((seat) => testnet.kill(seat)))
   await restart(first)
-  assert.deepEqual((await reportOf(first)).entry, entries[0])
+  assert.deepEqual((await reportOf(first)).keyRecord, keyRecords[0])
   const statusOf = async (path: string) => (await fetch(`http://${first.http}${path}`)).status
   assert.deepEqual([await statusOf('/livez'), await statusOf('/readyz')], [200, 503])
 })
 
 test('a validator refuses a registry with an unproven key, or one that replaces its own key', async () => {
   const rogue = { ...strangerAt(3), blsKey: strangerAt(2).blsKey }
-  await publish(registryWith(parameters, entries.with(3, rogue)))
+  await publish(registryWith(parameters, keyRecords.with(3, rogue)))
   const answer = await reportOf(first, ({ refusal, registry }) => (refusal ?? registry) !== null)
   assert.partialDeepStrictEqual(answer, { refusal: 'possessionUnproven', registry: null })
-  await publish(registryWith(parameters, entries.with(0, strangerAt(0))))
+  await publish(registryWith(parameters, keyRecords.with(0, strangerAt(0))))
   const next = await reportOf(first, ({ refusal }) => refusal !== answer.refusal)
-  assert.partialDeepStrictEqual(next, { refusal: 'entryReplaced', registry: null })
+  assert.partialDeepStrictEqual(next, { refusal: 'keyRecordReplaced', registry: null })
 })
 
 test('after kill -9 it refuses a second registry, and a genesis that was drawn for one', async () => {
-  await publish(registryWith(parameters, entries))
+  await publish(registryWith(parameters, keyRecords))
   const { registry } = await reportOf(first, (report) => report.registry !== null)
-  assert.equal(registry, registryHashOf(registryWith(parameters, entries)))
+  assert.equal(registry, registryHashOf(registryWith(parameters, keyRecords)))
   await testnet.kill(first)
   const own = await loadValidatorKeys(join(first.dataDirectory, 'ceremony', 'validator.key'))
   const keys = strangers.with(0, own)
   const second = registryWith(
     parameters,
-    keys.map((each) => createEntry(parameters, each)),
+    keys.map((each) => createKeyRecord(parameters, each)),
   )
   await publish(second)
   await restart(first)
@@ -107,7 +107,7 @@ test('after kill -9 it refuses a second registry, and a genesis that was drawn f
 })
 
 test('three of four draw, although all are killed in the root group, and keep the proof', async () => {
-  const registry = registryWith(parameters, entries)
+  const registry = registryWith(parameters, keyRecords)
   const three = seats.slice(0, 3)
   await publish(registry)
   await Promise.all(three.map(restart))

@@ -10,7 +10,7 @@ import { genesisName } from './names.ts'
 
 /** A ConfigMap holds a mebibyte; the rest is for its metadata. */
 const PART_BYTES_MAX = 900_000
-/** Maximum compressed bytes of one validator's entry, mostly two keys and a proof. */
+/** Maximum compressed bytes of one validator's key record, mostly two keys and a proof. */
 const VALIDATOR_BYTES_MAX = 240
 const REST_BYTES_MAX = 4_096
 

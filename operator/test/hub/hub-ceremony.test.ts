@@ -4,13 +4,13 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test, type TestContext } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { createEntry, createValidatorKeys, type Genesis } from '@shardnet/node/config'
+import { createKeyRecord, createValidatorKeys, type Genesis } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import { until } from '@shardnet/node/until'
 import { admitKey } from '../../src/hub/clusters/validator-marks.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { createSession } from '../client/session-fixture.ts'
-import { shownEntry } from '../plan/shown-entry.ts'
+import { shownKeyRecord } from '../plan/shown-key-record.ts'
 import { GENESIS, MAPS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
@@ -35,8 +35,8 @@ async function startCeremony(context: TestContext, beforeAnswer = (_hub: FakeApi
       const draft = draftIn(hub)
       beforeAnswer(hub)
       const report = draft && {
-        ...shownEntry(draft, createValidatorKeys({ shard, validator })),
-        refusal: draft.committees.length === 0 ? null : 'entryReplaced',
+        ...shownKeyRecord(draft, createValidatorKeys({ shard, validator })),
+        refusal: draft.committees.length === 0 ? null : 'keyRecordReplaced',
       }
       response.end(JSON.stringify({ ...report, registry: null, proof: null }))
     })
@@ -69,7 +69,7 @@ test('no registry replaces one that another leader has published meanwhile', asy
     const draft = must(draftIn(server), 'parameters')
     const committees = [0, 1].map((shard) => {
       const keys = [0, 1, 2, 3].map((validator) => createValidatorKeys({ shard, validator }))
-      return { shard, members: keys.map((each) => createEntry(draft, each)) }
+      return { shard, members: keys.map((each) => createKeyRecord(draft, each)) }
     })
     first = { ...draft, committees }
     const binaryData = { draft: gzipSync(JSON.stringify(first)).toString('base64') }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CeremonyReport } from '@shardnet/node/client'
 import {
-  createEntry,
+  createKeyRecord,
   createRootSecret,
   createValidatorKeys,
   draftGenesis,
@@ -11,7 +11,7 @@ import {
 } from '@shardnet/node/config'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { planCeremony } from '../../src/plan/keys/ceremony.ts'
-import { shownEntry } from './shown-entry.ts'
+import { shownKeyRecord } from './shown-key-record.ts'
 
 const parameters = draftGenesis({
   ...{ seed: 'test', shards: 1, validatorsPerShard: 4, protocol: { reconfigureEveryMs: 1_000 } },
@@ -20,16 +20,16 @@ const parameters = draftGenesis({
 })
 const keys = [0, 1, 2, 3].map((validator) => createValidatorKeys({ shard: 0, validator }))
 const keysOf = (validator: number) => must(keys[validator], 'keys')
-const members = keys.map((each) => createEntry(parameters, each))
+const members = keys.map((each) => createKeyRecord(parameters, each))
 const registry = { ...parameters, committees: [{ shard: 0, members }] }
-const entryOf = (validator: number) => must(members[validator], 'an entry')
+const keyRecordOf = (validator: number) => must(members[validator], 'a key record')
 
 /** All answer as they should, except 0/3. */
 function stepWith(draft: Genesis, change: Partial<CeremonyReport> | null) {
   const accepted = draft === registry ? registryHashOf(registry) : null
   const common = { registry: accepted, refusal: null, proof: null }
   return planCeremony(draft, ({ validator }) => {
-    const report = { ...common, ...shownEntry(draft, keysOf(validator)) }
+    const report = { ...common, ...shownKeyRecord(draft, keysOf(validator)) }
     return validator === 3 ? change && { ...report, ...change } : report
   })
 }
@@ -40,19 +40,22 @@ function waitWith(...given: Parameters<typeof stepWith>): string {
   return `${step.isRefused ? 'refused' : step.phase}: ${step.message}`
 }
 
-test('the registry needs every entry, and the ceremony names the validators that have sent none', () => {
+test('the registry needs every key record, and the ceremony names the validators that have sent none', () => {
   assert.deepEqual(stepWith(parameters, {}), { kind: 'publishRegistry', draft: registry })
   for (const change of [null, { ceremonyId: ZERO_HASH }])
     assert.match(
       waitWith(parameters, change),
-      /^entries: .* waits for the keys of validator 0\/3\.$/,
+      /^keyRecords: .* waits for the keys of validator 0\/3\.$/,
     )
 })
 
 test("no registry has an unproven key or another validator's", () => {
-  const entry = { ...entryOf(3), proofOfPossession: entryOf(2).proofOfPossession }
-  assert.match(waitWith(parameters, { entry }), /^refused: .*validator 0\/3 sent an invalid proof/)
-  const sameSecrets = shownEntry(parameters, { ...keysOf(1), validator: 3 })
+  const keyRecord = { ...keyRecordOf(3), proofOfPossession: keyRecordOf(2).proofOfPossession }
+  assert.match(
+    waitWith(parameters, { keyRecord }),
+    /^refused: .*validator 0\/3 sent an invalid proof/,
+  )
+  const sameSecrets = shownKeyRecord(parameters, { ...keysOf(1), validator: 3 })
   assert.match(waitWith(parameters, sameSecrets), /^refused: .*0\/1, 0\/3 have the same/)
 })
 
@@ -60,7 +63,7 @@ test('a validator that copies another’s key is the only one named in the refus
   const { blsKey, peerKey } = keysOf(1)
   const foreign = [keysOf(1), { blsKey }, { peerKey }, { peerKey: parameters.ownerKey }]
   for (const copied of foreign) {
-    const shown = shownEntry(parameters, { ...keysOf(3), ...copied })
+    const shown = shownKeyRecord(parameters, { ...keysOf(3), ...copied })
     assert.match(waitWith(parameters, shown), /^refused: .*: validator 0\/3 sent/)
   }
 })
@@ -68,9 +71,9 @@ test('a validator that copies another’s key is the only one named in the refus
 test('a published registry stays, whoever is silent, refuses it or shows a false draw', () => {
   assert.match(waitWith(registry, null), /^draw: .*without validator 0\/3\.$/)
   assert.match(waitWith(registry, { proof: '00' }), /^draw: .*the draw of the seats\.$/)
-  const entry = createEntry(parameters, createValidatorKeys({ shard: 0, validator: 3 }))
+  const keyRecord = createKeyRecord(parameters, createValidatorKeys({ shard: 0, validator: 3 }))
   assert.match(
-    waitWith(registry, { entry, registry: null, refusal: 'entryReplaced' }),
-    /^refused: .*by validator 0\/3: .*its entry was replaced/,
+    waitWith(registry, { keyRecord, registry: null, refusal: 'keyRecordReplaced' }),
+    /^refused: .*by validator 0\/3: .*its key record was replaced/,
   )
 })

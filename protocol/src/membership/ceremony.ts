@@ -17,18 +17,18 @@ const ROOT_GROUP_MAX = 512
  */
 export const CEREMONY_VALIDATORS_MAX = 2_048
 
-/** The validators that draw the first seats: the 512 entries with the lowest rank hash. */
-export function rootGroupOf<Entry extends CommitteeMember>(
+/** The validators that draw the first seats: the 512 key records with the lowest rank hash. */
+export function rootGroupOf<KeyRecord extends CommitteeMember>(
   registryHash: Hash,
-  entries: readonly Entry[],
-): Entry[] {
-  const rankOf = ({ peerKey }: Entry): Hash =>
+  keyRecords: readonly KeyRecord[],
+): KeyRecord[] {
+  const rankOf = ({ peerKey }: KeyRecord): Hash =>
     domainHash('shardnet/root-group/v1', bytesOfHash(registryHash), bytesOfHex(peerKey))
-  return entries
-    .map((entry) => ({ entry, rank: rankOf(entry) }))
+  return keyRecords
+    .map((keyRecord) => ({ keyRecord, rank: rankOf(keyRecord) }))
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))
     .slice(0, ROOT_GROUP_MAX)
-    .map(({ entry }) => entry)
+    .map(({ keyRecord }) => keyRecord)
 }
 
 /**

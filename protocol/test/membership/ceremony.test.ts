@@ -20,12 +20,12 @@ test('every validator gets one first seat, and each seat about equally often', (
 })
 
 test('the root group is everybody, or 512 that depend on the registry and not on their order', () => {
-  const entries = Array.from({ length: 2_048 }, (_, at) => ({ blsKey: '', peerKey: hashOf(at) }))
-  const few = entries.slice(0, 512)
+  const keyRecords = Array.from({ length: 2_048 }, (_, at) => ({ blsKey: '', peerKey: hashOf(at) }))
+  const few = keyRecords.slice(0, 512)
   assert.equal(new Set(rootGroupOf(hashOf(1), few)).intersection(new Set(few)).size, 512)
-  const group = rootGroupOf(hashOf(1), entries)
+  const group = rootGroupOf(hashOf(1), keyRecords)
   assert.equal(new Set(group).size, 512)
-  assert.deepEqual(rootGroupOf(hashOf(1), entries.toReversed()), group)
-  const { size } = new Set(rootGroupOf(hashOf(2), entries)).intersection(new Set(group))
+  assert.deepEqual(rootGroupOf(hashOf(1), keyRecords.toReversed()), group)
+  const { size } = new Set(rootGroupOf(hashOf(2), keyRecords)).intersection(new Set(group))
   assert.ok(Math.abs(size - 128) < 35, `${size} are in both`)
 })

@@ -10,8 +10,8 @@ import {
 } from '../../client/ceremony-report.ts'
 import {
   ceremonyIdOf,
-  createEntry,
-  entryPreimage,
+  createKeyRecord,
+  keyRecordPreimage,
   registryHashOf,
   unprovenIdsOf,
 } from '../../config/ceremony.ts'
@@ -73,19 +73,19 @@ export class Participant {
     return `the genesis needs the root group’s draw: ${this.#root.waitsFor() ?? 'it is under way'}`
   }
 
-  /** Answers parameters with an entry, and a registry by taking part or with a refusal. */
+  /** Answers parameters with a key record, and a registry by taking part or with a refusal. */
   async onDraft(draft: Genesis): Promise<void> {
     const isRegistry = draft.committees.length > 0
     const refusal = isRegistry ? this.#check(draft) : null
-    const entry = createEntry(draft, this.#keys)
+    const keyRecord = createKeyRecord(draft, this.#keys)
     const ceremonyId = ceremonyIdOf(draft)
-    const signed = entryPreimage(ceremonyId, this.#config, entry)
+    const signed = keyRecordPreimage(ceremonyId, this.#config, keyRecord)
     const peerSignature = hexOf(createCrypto(this.#keys, 'bls').signPeer(signed))
-    this.#shown = { ceremonyId, entry, peerSignature, refusal }
+    this.#shown = { ceremonyId, keyRecord, peerSignature, refusal }
     const { logger } = this.#context
     if (refusal !== null) logger.error(`it refuses the registry: ${REGISTRY_REFUSALS[refusal]}`)
     else if (isRegistry) await this.#accept(draft)
-    else logger.info({ peerKey: entry.peerKey }, 'it has its keys, and waits for the registry')
+    else logger.info({ peerKey: keyRecord.peerKey }, 'it has its keys, and waits for the registry')
   }
 
   /** Leaves the root group once that has drawn: the others get the proof with the genesis. */
@@ -111,7 +111,7 @@ export class Participant {
     }
     if (!this.#isIn(genesis))
       return this.#context.logger.warn(
-        `it is not in the genesis: ${REGISTRY_REFUSALS.entryReplaced}`,
+        `it is not in the genesis: ${REGISTRY_REFUSALS.keyRecordReplaced}`,
       )
     await activate({ config, genesis, networkId: networkIdOf(genesis) })
     await saveValidatorKeys(config.keyFile, this.#keys)
@@ -124,7 +124,7 @@ export class Participant {
 
   #check(registry: Genesis): RegistryRefusal | null {
     if (this.#isSecond(registry)) return 'secondRegistry'
-    if (!this.#isIn(registry)) return 'entryReplaced'
+    if (!this.#isIn(registry)) return 'keyRecordReplaced'
     return unprovenIdsOf(registry).length > 0 ? 'possessionUnproven' : null
   }
 
@@ -137,8 +137,8 @@ export class Participant {
   }
 
   #isIn({ committees }: Genesis): boolean {
-    const entry = committees[this.#config.shard]?.members[this.#config.validator]
-    return entry?.blsKey === this.#keys.blsKey && entry.peerKey === this.#keys.peerKey
+    const keyRecord = committees[this.#config.shard]?.members[this.#config.validator]
+    return keyRecord?.blsKey === this.#keys.blsKey && keyRecord.peerKey === this.#keys.peerKey
   }
 
   async #accept(registry: Genesis): Promise<void> {

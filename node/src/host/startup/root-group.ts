@@ -1,7 +1,7 @@
 import type { Genesis } from '@shardnet/client/genesis'
 import { rootGroupOf } from '@shardnet/protocol/ceremony'
 import { seatName, writeCertifiedHeader } from '@shardnet/protocol/wire'
-import { ceremonyIdOf, entriesOf, registryHashOf } from '../../config/ceremony.ts'
+import { ceremonyIdOf, keyRecordsOf, registryHashOf } from '../../config/ceremony.ts'
 import { loadAddressBook, type NodeConfig } from '../../config/node-config.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { ProvenKeys } from '../../config/proven-keys.ts'
@@ -33,7 +33,7 @@ export async function loadRootSetup(
   keys: ValidatorKeys,
 ): Promise<NodeSetup | null> {
   const networkId = registryHashOf(registry)
-  const members = rootGroupOf(networkId, entriesOf(registry))
+  const members = rootGroupOf(networkId, keyRecordsOf(registry))
   const seats = new Map(members.map(({ id }, validator) => [seatName(id), { shard: 0, validator }]))
   const own = seats.get(seatName(config))
   if (own === undefined) return null

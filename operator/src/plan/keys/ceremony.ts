@@ -3,8 +3,8 @@ import { type CeremonyReport, REGISTRY_REFUSALS } from '@shardnet/node/client'
 import {
   ceremonyIdOf,
   createDrawCheck,
-  entriesOf,
-  entryPreimage,
+  keyRecordsOf,
+  keyRecordPreimage,
   type Genesis,
   registryHashOf,
   unprovenIdsOf,
@@ -19,10 +19,10 @@ const NAMED_MAX = 8
 export type CeremonyStep =
   | {
       readonly kind: 'wait'
-      readonly phase: 'entries' | 'draw'
+      readonly phase: 'keyRecords' | 'draw'
       /** Sentences that name whom it waits for. */
       readonly message: string
-      /** An entry or the registry was refused: waiting may not be enough. */
+      /** A key record or the registry was refused: waiting may not be enough. */
       readonly isRefused: boolean
     }
   /** Replace the parameters by the registry. No validator accepts a second one. */
@@ -57,7 +57,7 @@ export function planCeremony(
 
 function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): CeremonyStep {
   const wait = (message: string, isRefused: boolean): CeremonyStep => {
-    return { kind: 'wait', phase: 'entries', message, isRefused }
+    return { kind: 'wait', phase: 'keyRecords', message, isRefused }
   }
   const refuse = (who: readonly Pick<Answer, 'id'>[], what: string): CeremonyStep =>
     wait(`The ceremony cannot go on: ${validatorNamesText(who)} ${what}.`, true)
@@ -65,18 +65,18 @@ function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): Ceremo
   if (silent.length > 0)
     return wait(`The ceremony waits for the keys of ${validatorNamesText(silent)}.`, false)
   const committees = byShard.map((answers, shard) => {
-    return { shard, members: answers.flatMap(({ report }) => report?.entry ?? []) }
+    return { shard, members: answers.flatMap(({ report }) => report?.keyRecord ?? []) }
   })
   const draft = { ...parameters, committees }
   const unsigned = unsignedOf(parameters, byShard.flat())
   if (unsigned.length > 0)
-    return refuse(unsigned, 'sent an entry that is not signed by its peer key')
+    return refuse(unsigned, 'sent a key record that is not signed by its peer key')
   const unproven = unprovenIdsOf(draft).map((id) => ({ id }))
   if (unproven.length > 0) return refuse(unproven, 'sent an invalid proof of possession')
   // Last, so that nobody is named whose public key was only copied.
-  const entries = entriesOf(draft)
+  const keyRecords = keyRecordsOf(draft)
   const twins = (['blsKey', 'peerKey'] as const)
-    .flatMap((field) => [...Map.groupBy(entries, (entry) => entry[field]).values()])
+    .flatMap((field) => [...Map.groupBy(keyRecords, (keyRecord) => keyRecord[field]).values()])
     .find(({ length }) => length > 1)
   if (twins === undefined) return { kind: 'publishRegistry', draft }
   return refuse(twins, 'have the same key')
@@ -85,9 +85,9 @@ function planRegistry(parameters: Genesis, byShard: readonly Answer[][]): Ceremo
 function unsignedOf(parameters: Genesis, answers: readonly Answer[]): Answer[] {
   const [ceremonyId, verifier] = [ceremonyIdOf(parameters), createCryptoVerifier('bls')]
   return answers.filter(({ id, report }) => {
-    const { entry, peerSignature } = must(report, 'all have answered')
-    const signed = entryPreimage(ceremonyId, id, entry)
-    return !verifier.verifyPeer(entry.peerKey, signed, bytesOfHex(peerSignature))
+    const { keyRecord, peerSignature } = must(report, 'all have answered')
+    const signed = keyRecordPreimage(ceremonyId, id, keyRecord)
+    return !verifier.verifyPeer(keyRecord.peerKey, signed, bytesOfHex(peerSignature))
   })
 }
 

@@ -1,7 +1,7 @@
 import {
   ceremonyIdOf,
-  createEntry,
-  entryPreimage,
+  createKeyRecord,
+  keyRecordPreimage,
   type Genesis,
   type ValidatorKeys,
 } from '@shardnet/node/config'
@@ -9,10 +9,10 @@ import { createCrypto } from '@shardnet/node/crypto'
 import { hexOf } from '@shardnet/protocol/primitives'
 
 /** What a validator with these keys and their id reports of them. */
-export function shownEntry(draft: Genesis, keys: ValidatorKeys) {
+export function shownKeyRecord(draft: Genesis, keys: ValidatorKeys) {
   const ceremonyId = ceremonyIdOf(draft)
   const peerSignature = hexOf(
-    createCrypto(keys, 'bls').signPeer(entryPreimage(ceremonyId, keys, keys)),
+    createCrypto(keys, 'bls').signPeer(keyRecordPreimage(ceremonyId, keys, keys)),
   )
-  return { ceremonyId, entry: createEntry(draft, keys), peerSignature }
+  return { ceremonyId, keyRecord: createKeyRecord(draft, keys), peerSignature }
 }
