@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { commitShares, deal, drawMoves } from '@shardnet/protocol/membership'
+import { commitShares, split, drawMoves } from '@shardnet/protocol/membership'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
@@ -158,13 +158,13 @@ finds('a move to a chosen seat', /seatWrong.*not drawn for it/, (network) =>
   ),
 )
 
-finds('a vote for a dealing without its share', /voteUnsupported.*share/, (network) =>
+finds('a vote for a contribution without its share', /voteUnsupported.*share/, (network) =>
   rewrite(network, 0, (one) => (one.kind === 'share' ? null : one)),
 )
 
-finds('randomness from a seed that was not dealt', /randomnessWrong/, (network) => {
+finds('randomness from a seed that was not contributed', /randomnessWrong/, (network) => {
   const zero = network.shard(0)
-  const [first, step] = [network.deal(), network.deal()]
+  const [first, step] = [network.contribute(), network.contribute()]
   assert.ok(step.kind === 'seeds')
   zero.extend(withStep(first))
   const { bend } = withStep({ ...step, seeds: step.seeds.map((one) => ({ ...one, seed: OTHER })) })
@@ -173,7 +173,8 @@ finds('randomness from a seed that was not dealt', /randomnessWrong/, (network) 
 })
 
 finds('an epoch that goes on after a draw', /epochEndWrong/, (network) => {
-  for (const step of [network.deal(), network.deal()]) network.shard(0).extend(withStep(step))
+  for (const step of [network.contribute(), network.contribute()])
+    network.shard(0).extend(withStep(step))
   network.shard(0).extend()
   network.shard(0).extend()
 })
@@ -183,7 +184,7 @@ finds(
   /configurationWrong.*is under configurations/,
   (network) => {
     const zero = network.shard(0)
-    for (const step of [network.deal(), network.deal()]) zero.extend(withStep(step))
+    for (const step of [network.contribute(), network.contribute()]) zero.extend(withStep(step))
     zero.extend()
     const link = commitEnd(zero)
     zero.log(0, { kind: 'link', link })
@@ -298,24 +299,24 @@ test('the audit draws the seats that validators draw', () => {
   )
 })
 
-test('f + 1 shares prove that a dealing is void exactly if one share under its root is wrong', () => {
+test('f + 1 shares prove that a contribution is void exactly if one share under its root is wrong', () => {
   fc.assert(
     fc.property(sizes, hashes, fc.nat(), (size, seed, at) => {
-      const sharing = { context: OTHER, dealer: at % size, size }
-      const good = deal(sharing, seed)
+      const sharing = { context: OTHER, contributor: at % size, size }
+      const good = split(sharing, seed)
       const bad = commitShares(sharing, good.map(({ value }) => value).with(at % size, OTHER))
       const revealed = [good, bad].map((all) => {
-        const dealing = { ...sharing, root: must(all[0], 'a share').root }
+        const contribution = { ...sharing, root: must(all[0], 'a share').root }
         const shares = all
           .map((share, member) => ({ ...share, member }))
           .slice(-faultyMaxOf(size) - 1)
         const twice = shares.with(0, must(shares[1], 'a share'))
         const forged = shares.map((share) => ({ ...share, value: seed }))
         for (const wrong of [shares.slice(1), twice, forged])
-          assert.equal(revealedBy({ kind: 'void', ...sharing, shares: wrong }, dealing), null)
+          assert.equal(revealedBy({ kind: 'void', ...sharing, shares: wrong }, contribution), null)
         return [
-          revealedBy({ kind: 'seeds', ...sharing, seeds: [{ ...sharing, seed }] }, dealing),
-          revealedBy({ kind: 'void', ...sharing, shares }, dealing),
+          revealedBy({ kind: 'seeds', ...sharing, seeds: [{ ...sharing, seed }] }, contribution),
+          revealedBy({ kind: 'void', ...sharing, shares }, contribution),
         ]
       })
       assert.deepEqual(revealed, [

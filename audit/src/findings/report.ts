@@ -131,7 +131,7 @@ type ExecutionCode =
   | 'resultRootWrong'
   /** A header shows another round, attempt or successor than the replay has. */
   | 'drainWrong'
-  /** A header shows another configuration than the dealings and seeds of the chain give. */
+  /** A header shows another configuration than the contributions and seeds of the chain give. */
   | 'randomnessWrong'
   | 'executedTwice'
   | 'executedWhileStopped'

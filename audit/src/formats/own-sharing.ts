@@ -4,59 +4,73 @@ import { domainHashOf, rootOfBranch, rootOfLeaves } from './own-hash.ts'
 
 type Shares = Extract<DrawStep, { kind: 'void' }>['shares']
 
-/** A dealing of docs/explanation/reconfiguration.md, as a final block has it. */
-export interface CommittedDealing {
+/** A contribution of docs/explanation/reconfiguration.md, as a final block has it. */
+export interface CommittedContribution {
   readonly context: Hash
   readonly size: number
-  readonly dealer: number
+  readonly contributor: number
   readonly root: Hash
 }
 
 const SHARE_DOMAIN = 'shardnet/share/v1'
 const VALUE_BYTES = 32
 
-/** The seed that a step proves for a dealing: zeros if it is void, null if nothing is proved. */
-export function revealedBy(step: DrawStep, dealing: CommittedDealing): Hash | null {
-  if (step.kind === 'dealing') return null
+/**
+ * The seed that a step proves for a contribution: zeros if it is void, null if nothing is proved.
+ */
+export function revealedBy(step: DrawStep, contribution: CommittedContribution): Hash | null {
+  if (step.kind === 'contribution') return null
   if (step.kind === 'void')
-    return step.dealer === dealing.dealer && provesVoid(step.shares, dealing) ? ZERO_HASH : null
-  const seed = step.seeds.find(({ dealer }) => dealer === dealing.dealer)?.seed
-  return seed !== undefined && givesRoot(fromHex(seed), dealing) ? seed : null
+    return step.contributor === contribution.contributor && provesVoid(step.shares, contribution)
+      ? ZERO_HASH
+      : null
+  const seed = step.seeds.find(({ contributor }) => contributor === contribution.contributor)?.seed
+  return seed !== undefined && givesRoot(fromHex(seed), contribution) ? seed : null
 }
 
-function givesRoot(seed: Buffer, dealing: CommittedDealing): boolean {
+function givesRoot(seed: Buffer, contribution: CommittedContribution): boolean {
   const highestFirst = [seed]
-  for (let degree = 1; degree <= faultyMaxOf(dealing.size); degree++)
-    highestFirst.unshift(hashIn('shardnet/coefficient/v1', dealing, degree, seed))
-  const leaves = Array.from({ length: dealing.size }, (_, seat) => {
+  for (let degree = 1; degree <= faultyMaxOf(contribution.size); degree++)
+    highestFirst.unshift(hashIn('shardnet/coefficient/v1', contribution, degree, seed))
+  const leaves = Array.from({ length: contribution.size }, (_, seat) => {
     const share = highestFirst.reduce((sum, next) => multiplyAdd(sum, seat + 1, next))
-    return hashIn(SHARE_DOMAIN, dealing, seat, share)
+    return hashIn(SHARE_DOMAIN, contribution, seat, share)
   })
-  return hashOfBytes(rootOfLeaves(leaves)) === dealing.root
+  return hashOfBytes(rootOfLeaves(leaves)) === contribution.root
 }
 
 /** f + 1 shares under the root, whose polynomial at zero is no seed of that root. */
-function provesVoid(shares: Shares, dealing: CommittedDealing): boolean {
-  const { size, root } = dealing
-  const areDealt = shares.every(({ member, value, path }, at) => {
+function provesVoid(shares: Shares, contribution: CommittedContribution): boolean {
+  const { size, root } = contribution
+  const areUnderRoot = shares.every(({ member, value, path }, at) => {
     if (member >= (shares[at + 1]?.member ?? size)) return false
     if (path.length !== Math.ceil(Math.log2(size))) return false
-    const leaf = hashIn(SHARE_DOMAIN, dealing, member, fromHex(value))
+    const leaf = hashIn(SHARE_DOMAIN, contribution, member, fromHex(value))
     return hashOfBytes(rootOfBranch(leaf, member, path.map(fromHex))) === root
   })
-  if (!areDealt || shares.length !== faultyMaxOf(size) + 1) return false
+  if (!areUnderRoot || shares.length !== faultyMaxOf(size) + 1) return false
   let seed: Buffer = Buffer.alloc(VALUE_BYTES)
   for (const { member, value } of shares) {
     const others = shares.filter((one) => one.member !== member).map((one) => one.member + 1)
     const divisor = others.map((x) => x ^ (member + 1)).reduce(times, 1)
     seed = multiplyAdd(fromHex(value), times(others.reduce(times, 1), inverseOf(divisor)), seed)
   }
-  return !givesRoot(seed, dealing)
+  return !givesRoot(seed, contribution)
 }
 
-function hashIn(domain: string, dealing: CommittedDealing, index: number, value: Buffer): Buffer {
-  const place = Buffer.of(dealing.dealer >> 8, dealing.dealer, index >> 8, index)
-  return Buffer.from(domainHashOf(domain, [fromHex(dealing.context), place, value]))
+function hashIn(
+  domain: string,
+  contribution: CommittedContribution,
+  index: number,
+  value: Buffer,
+): Buffer {
+  const place = Buffer.of(
+    contribution.contributor >> 8,
+    contribution.contributor,
+    index >> 8,
+    index,
+  )
+  return Buffer.from(domainHashOf(domain, [fromHex(contribution.context), place, value]))
 }
 
 /** value × factor + summand, for each of 16 elements. */

@@ -247,8 +247,8 @@ export class PartReading {
     const bundle = block.body.imports.find(({ digest }) => !this.#imports.has(digest))
     if (bundle !== undefined) return `import ${bundle.first} of shard ${bundle.source}`
     const { draw } = block.body
-    const needsShare = vote.kind === 'prepare' && draw?.kind === 'dealing'
-    return needsShare && !this.#shares.has(draw.root) ? 'its share of the dealing' : null
+    const needsShare = vote.kind === 'prepare' && draw?.kind === 'contribution'
+    return needsShare && !this.#shares.has(draw.root) ? 'its share of the contribution' : null
   }
 
   #takeEvidence(evidence: Extract<LogRecord, { kind: 'evidence' }>): void {

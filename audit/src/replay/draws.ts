@@ -36,14 +36,14 @@ interface Schedule {
   readonly phase: number
   readonly dueAtMs: number
   readonly attempt?: number
-  readonly dealings?: number
+  readonly contributions?: number
   readonly blocks?: number
 }
 
-const CELLS = { configuration: 1_024, schedule: 1_025, reports: 1_026, firstDealing: 1_027 }
+const CELLS = { configuration: 1_024, schedule: 1_025, reports: 1_026, firstContribution: 1_027 }
 const PHASES = { waiting: 0, drawing: 1, applying: 2 }
 const REVEAL_BLOCKS_MAX = 3_600
-/** A dealing's cell: u16 dealer, root, and then 0, or 1 and the seed. */
+/** A contribution's cell: u16 contributor, root, and then 0, or 1 and the seed. */
 const SEED_FLAG_AT = 34
 
 /**
@@ -126,22 +126,23 @@ export class ReplayDraws {
     const { phase, dueAtMs, attempt } = schedule
     const previous = bytesOfHash(this.#known().randomness)
     const context = domainHashOf('shardnet/draw-context/v1', [previous, u32Of(attempt)])
-    let dealings = Array.from({ length: schedule.dealings }, (_, at) =>
-      must(this.#read(CELLS.firstDealing + at), 'a dealing has a cell'),
+    let contributions = Array.from({ length: schedule.contributions }, (_, at) =>
+      must(this.#read(CELLS.firstContribution + at), 'a contribution has a cell'),
     )
     if (step?.context === hashOfBytes(context)) {
-      dealings = dealingsAfter(dealings, step, proposer, size)
-      for (const [at, cell] of dealings.entries()) this.#write(CELLS.firstDealing + at, cell)
+      contributions = contributionsAfter(contributions, step, proposer, size)
+      for (const [at, cell] of contributions.entries())
+        this.#write(CELLS.firstContribution + at, cell)
     }
-    const isFixed = dealings.length > faultyMaxOf(size)
+    const isFixed = contributions.length > faultyMaxOf(size)
     const blocks = isFixed ? schedule.blocks + 1 : 0
-    if (isFixed && dealings.every((cell) => cell[SEED_FLAG_AT] === 1)) {
-      const seeds = dealings.flatMap((cell) => [cell.subarray(0, 2), cell.subarray(-32)])
+    if (isFixed && contributions.every((cell) => cell[SEED_FLAG_AT] === 1)) {
+      const seeds = contributions.flatMap((cell) => [cell.subarray(0, 2), cell.subarray(-32)])
       this.#beginApplying(hashOfBytes(domainHashOf('shardnet/randomness/v1', [context, ...seeds])))
       this.#keepSchedule({ phase: PHASES.applying, dueAtMs })
     } else if (blocks >= REVEAL_BLOCKS_MAX)
       this.#keepSchedule({ phase, dueAtMs, attempt: attempt + 1 })
-    else this.#keepSchedule({ ...schedule, dealings: dealings.length, blocks })
+    else this.#keepSchedule({ ...schedule, contributions: contributions.length, blocks })
   }
 
   #beginApplying(randomness: Hash): void {
@@ -186,17 +187,17 @@ export class ReplayDraws {
       phase: cell.readUInt8(0),
       dueAtMs: Number(cell.readBigUInt64BE(1)),
       attempt: cell.readUInt32BE(9),
-      dealings: cell.readUInt16BE(13),
+      contributions: cell.readUInt16BE(13),
       blocks: cell.readUInt16BE(15),
     }
   }
 
-  #keepSchedule({ phase, dueAtMs, attempt = 0, dealings = 0, blocks = 0 }: Schedule): void {
+  #keepSchedule({ phase, dueAtMs, attempt = 0, contributions = 0, blocks = 0 }: Schedule): void {
     const cell = Buffer.alloc(17)
     cell.writeUInt8(phase, 0)
     cell.writeBigUInt64BE(BigInt(dueAtMs), 1)
     cell.writeUInt32BE(attempt, 9)
-    cell.writeUInt16BE(dealings, 13)
+    cell.writeUInt16BE(contributions, 13)
     cell.writeUInt16BE(blocks, 15)
     this.#write(CELLS.schedule, cell)
   }
@@ -210,10 +211,15 @@ export class ReplayDraws {
   }
 }
 
-/** Up to f + 1 different members deal, and only then is anything revealed. */
-function dealingsAfter(cells: Buffer[], step: DrawStep, proposer: number, size: number): Buffer[] {
+/** Up to f + 1 different members contribute, and only then is anything revealed. */
+function contributionsAfter(
+  cells: Buffer[],
+  step: DrawStep,
+  proposer: number,
+  size: number,
+): Buffer[] {
   if (cells.length <= faultyMaxOf(size)) {
-    if (step.kind !== 'dealing' || cells.some((cell) => cell.readUInt16BE(0) === proposer))
+    if (step.kind !== 'contribution' || cells.some((cell) => cell.readUInt16BE(0) === proposer))
       return cells
     return [...cells, Buffer.of(proposer >> 8, proposer, ...bytesOfHash(step.root), 0)]
   }
@@ -223,7 +229,7 @@ function dealingsAfter(cells: Buffer[], step: DrawStep, proposer: number, size: 
     const seed = revealedBy(step, {
       context: step.context,
       size,
-      dealer: cell.readUInt16BE(0),
+      contributor: cell.readUInt16BE(0),
       root,
     })
     return seed === null

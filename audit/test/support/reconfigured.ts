@@ -9,7 +9,7 @@ import { createCrypto } from '@shardnet/node/parts'
 import {
   commitShares,
   Configurations,
-  deal,
+  split,
   encodeMembershipFile,
 } from '@shardnet/protocol/membership'
 import { must, type Hash } from '@shardnet/protocol/primitives'
@@ -63,29 +63,32 @@ export class ReconfiguredNetwork extends FixtureNetwork {
     return owner.registerRequest({ id, claim, replaces: this.chain.keysOf(id, 0).peerKey })
   }
 
-  /** The next proposer of shard 0 deals. Returns the step that reveals its dealing. */
-  deal(isVoid = false): DrawStep {
+  /** The next proposer of shard 0 contributes. Returns the step that reveals its contribution. */
+  contribute(isVoid = false): DrawStep {
     const zero = this.shard(0)
     let progress = zero.ledger.drawProgress()
     for (; progress?.kind !== 'drawing'; progress = zero.ledger.drawProgress()) zero.extend()
     const { context, size } = progress.draw
-    const dealer = proposerOf(zero.view + 1, size)
+    const contributor = proposerOf(zero.view + 1, size)
     const seed = hashOf(`seed ${zero.view}`)
-    const sharing = { context, dealer, size }
+    const sharing = { context, contributor, size }
     const noise = zero.logs.map((_, member) => hashOf(`${member}`))
-    const all = isVoid ? commitShares(sharing, noise) : deal(sharing, seed)
+    const all = isVoid ? commitShares(sharing, noise) : split(sharing, seed)
     const height = zero.ledger.height + 1
     zero.logAll((member) => [{ kind: 'share', height, share: must(all[member], 'a share') }])
-    zero.extend(withStep({ kind: 'dealing', context, root: must(all[0], 'a share').root }))
+    zero.extend(withStep({ kind: 'contribution', context, root: must(all[0], 'a share').root }))
     const shares = all.map((share, member) => ({ ...share, member })).slice(2)
     return isVoid
-      ? { kind: 'void', context, dealer, shares }
-      : { kind: 'seeds', context, seeds: [{ dealer, seed }] }
+      ? { kind: 'void', context, contributor, shares }
+      : { kind: 'seeds', context, seeds: [{ contributor, seed }] }
   }
 
-  /** One draw with a void dealing, a request that ends BUSY, both epoch ends, and the report. */
+  /**
+   * One draw with a void contribution, a request that ends BUSY, both epoch ends, and the report.
+   */
   reconfigure(): this {
-    for (const step of [this.deal(), this.deal(true)]) this.shard(0).extend(withStep(step))
+    for (const step of [this.contribute(), this.contribute(true)])
+      this.shard(0).extend(withStep(step))
     return this.apply()
   }
 

@@ -24,7 +24,7 @@ test('long blocks without a commit certificate are served only as far as a frame
   ]
   const path = Array.from({ length: 9 }, () => ZERO_HASH)
   const shares = Array.from({ length: 171 }, (_, member) => ({ member, value: ZERO_HASH, path }))
-  const draw = { context: ZERO_HASH, kind: 'void', dealer: 0, shares } as const
+  const draw = { context: ZERO_HASH, kind: 'void', contributor: 0, shares } as const
   const index = new ChainIndex(tableHash)
   const log: Uint8Array[] = []
   const append = (record: LogRecord) => index.add(record, log.push(encodeLogRecord(record)) - 1)

@@ -18,7 +18,7 @@ export const systemCell = {
   configuration: SHARDS_MAX,
   schedule: SHARDS_MAX + 1,
   reports: SHARDS_MAX + 2,
-  firstDealing: SHARDS_MAX + 3,
+  firstContribution: SHARDS_MAX + 3,
   firstRegistration: 2 * SHARDS_MAX,
 } as const
 

@@ -31,12 +31,12 @@ interface Schedule {
   readonly dueAtMs: number
   /** Draws of the next configuration that were given up. */
   readonly attempt: number
-  readonly dealings: number
+  readonly contributions: number
   /** The blocks since the draw was fixed. */
   readonly blocks: number
 }
 
-const NO_DRAW = { attempt: 0, dealings: 0, blocks: 0 } as const
+const NO_DRAW = { attempt: 0, contributions: 0, blocks: 0 } as const
 
 /**
  * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it,
@@ -126,7 +126,7 @@ export class ReconfigurationExecutor {
     const after = this.#scheduleAfter(before, block)
     if (after === before) return
     const writer = new ByteWriter().u8(PHASES.indexOf(after.phase)).u64(after.dueAtMs)
-    writer.u32(after.attempt).u16(after.dealings).u16(after.blocks)
+    writer.u32(after.attempt).u16(after.contributions).u16(after.blocks)
     this.#cells.write(systemCell.schedule, writer.finish())
   }
 
@@ -155,11 +155,11 @@ export class ReconfigurationExecutor {
   #continueDraw(schedule: Schedule, { draw: proposed }: CommittedBlock): Schedule {
     const before = this.#drawOf(schedule)
     const draw = proposed ? applyDrawStep(before, proposed.step, proposed.proposer) : before
-    for (const [at, { dealer, root, seed }] of draw.dealings.entries()) {
-      if (seed === before.dealings[at]?.seed) continue
-      const writer = new ByteWriter().u16(dealer).hash(root)
+    for (const [at, { contributor, root, seed }] of draw.contributions.entries()) {
+      if (seed === before.contributions[at]?.seed) continue
+      const writer = new ByteWriter().u16(contributor).hash(root)
       writer.optional(seed, (to, revealed) => to.hash(revealed))
-      this.#cells.write(systemCell.firstDealing + at, writer.finish())
+      this.#cells.write(systemCell.firstContribution + at, writer.finish())
     }
     const randomness = randomnessOf(draw)
     if (randomness !== null) {
@@ -167,7 +167,8 @@ export class ReconfigurationExecutor {
       return { ...schedule, ...NO_DRAW, phase: 'applying' }
     }
     const blocks = isFixed(draw) ? schedule.blocks + 1 : 0
-    if (blocks < REVEAL_BLOCKS_MAX) return { ...schedule, dealings: draw.dealings.length, blocks }
+    if (blocks < REVEAL_BLOCKS_MAX)
+      return { ...schedule, contributions: draw.contributions.length, blocks }
     return { ...schedule, ...NO_DRAW, attempt: schedule.attempt + 1 }
   }
 
@@ -208,16 +209,29 @@ export class ReconfigurationExecutor {
     const stored = this.#parameters.reconfiguration ? this.#readerOf(systemCell.schedule) : null
     if (stored === null) return null
     const [phase, dueAtMs] = [must(PHASES[stored.u8()], 'a phase'), stored.u64()]
-    return { phase, dueAtMs, attempt: stored.u32(), dealings: stored.u16(), blocks: stored.u16() }
+    return {
+      phase,
+      dueAtMs,
+      attempt: stored.u32(),
+      contributions: stored.u16(),
+      blocks: stored.u16(),
+    }
   }
 
   #drawOf(schedule: Schedule): Draw {
-    const dealings = Array.from({ length: schedule.dealings }, (_, at) => {
-      const stored = must(this.#readerOf(systemCell.firstDealing + at), 'a dealing has a cell')
-      return { dealer: stored.u16(), root: stored.hash(), seed: stored.optional((it) => it.hash()) }
+    const contributions = Array.from({ length: schedule.contributions }, (_, at) => {
+      const stored = must(
+        this.#readerOf(systemCell.firstContribution + at),
+        'a contribution has a cell',
+      )
+      return {
+        contributor: stored.u16(),
+        root: stored.hash(),
+        seed: stored.optional((it) => it.hash()),
+      }
     })
     const context = drawContextOf(this.#newest.randomness, schedule.attempt)
-    return { context, size: this.#rules.committeeSize, dealings }
+    return { context, size: this.#rules.committeeSize, contributions }
   }
 
   #readerOf(about: number): ByteReader | null {

@@ -1,7 +1,7 @@
 /**
  * Distributed randomness generation in the reference committee, after RapidChain (Zamani, Movahedi
- * and Raykova, CCS 2018), as the chain sees it: the first f + 1 dealings of different members are
- * fixed, and only then revealed. See docs/explanation/reconfiguration.md.
+ * and Raykova, CCS 2018), as the chain sees it: the first f + 1 contributions of different members
+ * are fixed, and only then revealed. See docs/explanation/reconfiguration.md.
  */
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../primitives/hash.ts'
@@ -9,17 +9,17 @@ import type { DrawStep } from '../wire/draw-step.ts'
 import { isSeedOf, isVoidProof, thresholdOf } from './sharing.ts'
 
 /**
- * Blocks after which dealings that cannot be revealed are given up, which takes more than f members
- * that lost or withhold their shares. With few blocks, whoever can delay the shares could choose
- * between two draws.
+ * Blocks after which contributions that cannot be revealed are given up, which takes more than f
+ * members that lost or withhold their shares. With few blocks, whoever can delay the shares could
+ * choose between two draws.
  */
 export const REVEAL_BLOCKS_MAX = 3_600
 
-/** A dealing that a final block has added to a draw. */
-export interface Dealing {
-  readonly dealer: number
+/** A contribution that a final block has added to a draw. */
+export interface Contribution {
+  readonly contributor: number
   readonly root: Hash
-  /** Null until it is revealed; zero for a void dealing. */
+  /** Null until it is revealed; zero for a void contribution. */
   readonly seed: Hash | null
 }
 
@@ -29,7 +29,7 @@ export interface Draw {
   /** Of the committee. */
   readonly size: number
   /** In the order of the chain. */
-  readonly dealings: readonly Dealing[]
+  readonly contributions: readonly Contribution[]
 }
 
 /** The hash that identifies an attempt (0, 1, …) to draw the randomness after `previous`. */
@@ -40,45 +40,54 @@ export function drawContextOf(previous: Hash, attempt: number): Hash {
   )
 }
 
-/** Whether the draw has all its dealings. Only then may shares be revealed. */
-export function isFixed({ dealings, size }: Draw): boolean {
-  // mutant: few-dealers
-  return dealings.length >= thresholdOf(size)
+/** Whether the draw has all its contributions. Only then may shares be revealed. */
+export function isFixed({ contributions, size }: Draw): boolean {
+  // mutant: few-contributors
+  return contributions.length >= thresholdOf(size)
 }
 
 /** The draw after a step in a final block of `proposer`. */
 export function applyDrawStep(draw: Draw, step: DrawStep, proposer: number): Draw {
-  // mutant: dealing-of-any-draw
+  // mutant: contribution-of-any-draw
   if (step.context !== draw.context) return draw
   if (isFixed(draw)) {
-    const dealings = draw.dealings.map((it) => ({ ...it, seed: it.seed ?? seedIn(step, draw, it) }))
-    return { ...draw, dealings }
+    const contributions = draw.contributions.map((it) => ({
+      ...it,
+      seed: it.seed ?? seedIn(step, draw, it),
+    }))
+    return { ...draw, contributions }
   }
-  if (step.kind !== 'dealing') return draw
-  if (draw.dealings.some(({ dealer }) => dealer === proposer)) return draw
+  if (step.kind !== 'contribution') return draw
+  if (draw.contributions.some(({ contributor }) => contributor === proposer)) return draw
   return {
     ...draw,
-    dealings: [...draw.dealings, { dealer: proposer, root: step.root, seed: null }],
+    contributions: [...draw.contributions, { contributor: proposer, root: step.root, seed: null }],
   }
 }
 
-/** What a step proves of a dealing; null for nothing. */
-function seedIn(step: DrawStep, { context, size }: Draw, { dealer, root }: Dealing): Hash | null {
-  const sharing = { context, dealer, size }
-  if (step.kind === 'dealing') return null
+/** What a step proves of a contribution; null for nothing. */
+function seedIn(
+  step: DrawStep,
+  { context, size }: Draw,
+  { contributor, root }: Contribution,
+): Hash | null {
+  const sharing = { context, contributor, size }
+  if (step.kind === 'contribution') return null
   if (step.kind === 'void')
-    return step.dealer === dealer && isVoidProof(sharing, root, step.shares) ? ZERO_HASH : null
-  const seed = step.seeds.find((it) => it.dealer === dealer)?.seed
+    return step.contributor === contributor && isVoidProof(sharing, root, step.shares)
+      ? ZERO_HASH
+      : null
+  const seed = step.seeds.find((it) => it.contributor === contributor)?.seed
   return seed !== undefined && isSeedOf(sharing, root, seed) ? seed : null
 }
 
-/** The result of a draw; null until all its dealings are revealed. */
+/** The result of a draw; null until all its contributions are revealed. */
 export function randomnessOf(draw: Draw): Hash | null {
   if (!isFixed(draw)) return null
   const writer = new ByteWriter().hash(draw.context)
-  for (const { dealer, seed } of draw.dealings) {
+  for (const { contributor, seed } of draw.contributions) {
     if (seed === null) return null
-    writer.u16(dealer).hash(seed)
+    writer.u16(contributor).hash(seed)
   }
   return domainHash('shardnet/randomness/v1', writer.finish())
 }

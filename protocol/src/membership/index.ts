@@ -3,7 +3,7 @@ export { captureOf, type Population, smallestCommitteeOf } from './capture.ts'
 export { afterMoves, Configurations } from './configurations.ts'
 export { drawMoves } from './cuckoo.ts'
 export { drawContextOf } from './draw.ts'
-export { commitShares, deal } from './sharing.ts'
+export { commitShares, split } from './sharing.ts'
 export {
   type ConfigurationMessage,
   encodeConfigurationMessage,

@@ -1,8 +1,8 @@
 /**
  * Shamir's secret sharing (CACM 1979) of a seed of 32 bytes, under a Merkle root. The whole
  * polynomial follows from the seed, as in adept secret sharing (Bellare, Dai and Rogaway, PETS
- * 2020), so whoever recovers a seed can deal it again and compare the root. Thus the root alone
- * fixes what any f + 1 shares reveal: one seed, or that the dealing is void.
+ * 2020), so whoever recovers a seed can split it again and compare the root. Thus the root alone
+ * fixes what any f + 1 shares reveal: one seed, or that the contribution is void.
  */
 import {
   merkleDepthOf,
@@ -20,20 +20,20 @@ import { inverseOf, multiply } from './field.ts'
 
 const ELEMENTS = 16
 
-/** Who deals, in which draw, to a committee of which size. */
+/** Who contributes, in which draw, to a committee of which size. */
 export interface Sharing {
   readonly context: Hash
-  readonly dealer: number
+  readonly contributor: number
   readonly size: number
 }
 
-/** f + 1: the shares that reveal a seed, and the dealers among whom one is honest. */
+/** f + 1: the shares that reveal a seed, and the contributors among whom one is honest. */
 export function thresholdOf(size: number): number {
   return faultyMaxOf(size) + 1
 }
 
 /** Splits a seed into one Shamir share per seat. Any f shares reveal nothing about it. */
-export function deal(sharing: Sharing, seed: Hash): RootedShare[] {
+export function split(sharing: Sharing, seed: Hash): RootedShare[] {
   return commitShares(sharing, valuesOf(sharing, seed))
 }
 
@@ -44,13 +44,13 @@ export function commitShares(sharing: Sharing, values: readonly Hash[]): RootedS
   return values.map((value, member) => ({ root, value, path: must(paths[member], 'a path') }))
 }
 
-/** Whether dealing this seed gives this root. It takes 16 n f multiplications. */
+/** Whether splitting this seed gives this root. It takes 16 n f multiplications. */
 export function isSeedOf(sharing: Sharing, root: Hash, seed: Hash): boolean {
-  // mutant: not-dealt-again
+  // mutant: not-split-again
   return merkleRootOf(leavesOf(sharing, valuesOf(sharing, seed))) === root
 }
 
-/** Whether the dealer put this share for this member under the root. */
+/** Whether the contributor put this share for this member under the root. */
 export function isShareOf(sharing: Sharing, root: Hash, share: MemberShare): boolean {
   const { member, value, path } = share
   if (member >= sharing.size || path.length !== merkleDepthOf(sharing.size)) return false
@@ -113,9 +113,14 @@ function leafOf(sharing: Sharing, member: number, value: Hash): Hash {
   return boundHash('shardnet/share/v1', sharing, member, value)
 }
 
-/** With draw and dealer in every hash, nobody can pass off another dealing as its own. */
-function boundHash(domain: string, { context, dealer }: Sharing, index: number, value: Hash): Hash {
-  const writer = new ByteWriter(68).hash(context).u16(dealer).u16(index).hash(value)
+/** With draw and contributor in every hash, nobody can pass off another contribution as its own. */
+function boundHash(
+  domain: string,
+  { context, contributor }: Sharing,
+  index: number,
+  value: Hash,
+): Hash {
+  const writer = new ByteWriter(68).hash(context).u16(contributor).u16(index).hash(value)
   return domainHash(domain, writer.finish())
 }
 

@@ -2,32 +2,38 @@ import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Hash } from '../primitives/hash.ts'
 
-/** Most dealings that one block reveals: for each, every validator computes all shares again. */
+/**
+ * Most contributions that one block reveals: for each, every validator computes all shares again.
+ */
 export const REVEALS_PER_BLOCK_MAX = 4
-/** f + 1 of a committee of 512: the dealings of a draw, and the shares that reveal one of them. */
+/**
+ * f + 1 of a committee of 512: the contributions of a draw, and the shares that reveal one of them.
+ */
 const THRESHOLD_MAX = 171
 const PATH_LENGTH_MAX = 9
 
-/** One member's part of a dealer's seed, with its Merkle path to the root of the dealing. */
-export interface DealtShare {
+/**
+ * One member's part of a contributor's seed, with its Merkle path to the root of the contribution.
+ */
+export interface ContributedShare {
   /** 16 elements of GF(2^16). */
   readonly value: Hash
   readonly path: readonly Hash[]
 }
 
-/** A share with the root of its dealing. */
-export interface RootedShare extends DealtShare {
+/** A share with the root of its contribution. */
+export interface RootedShare extends ContributedShare {
   readonly root: Hash
 }
 
 /** A share with the seat of its holder. */
-export interface MemberShare extends DealtShare {
+export interface MemberShare extends ContributedShare {
   readonly member: number
 }
 
-/** The secret of the dealer in that seat. */
+/** The secret of the contributor in that seat. */
 export interface RevealedSeed {
-  readonly dealer: number
+  readonly contributor: number
   readonly seed: Hash
 }
 
@@ -37,17 +43,17 @@ export interface RevealedSeed {
  */
 export type DrawStep = { readonly context: Hash } & (
   | /** The proposer commits to a secret. A member votes only with its share on disk. */
-    { readonly kind: 'dealing'; readonly root: Hash }
+    { readonly kind: 'contribution'; readonly root: Hash }
   | { readonly kind: 'seeds'; readonly seeds: readonly RevealedSeed[] }
-  /** f + 1 shares, by ascending seat, which prove that no seed gives the root of a dealing. */
-  | { readonly kind: 'void'; readonly dealer: number; readonly shares: readonly MemberShare[] }
+  /** f + 1 shares, by ascending seat, which prove that no seed gives the root of a contribution. */
+  | { readonly kind: 'void'; readonly contributor: number; readonly shares: readonly MemberShare[] }
 )
 
-function writeShare(writer: ByteWriter, { value, path }: DealtShare): void {
+function writeShare(writer: ByteWriter, { value, path }: ContributedShare): void {
   writer.hash(value).list(path, (to, node) => to.hash(node))
 }
 
-function readShare(reader: ByteReader): DealtShare {
+function readShare(reader: ByteReader): ContributedShare {
   return { value: reader.hash(), path: reader.list(PATH_LENGTH_MAX, (from) => from.hash()) }
 }
 
@@ -65,29 +71,29 @@ export function readRootedShares(reader: ByteReader): RootedShare[] {
 
 export function writeDrawStep(writer: ByteWriter, step: DrawStep): void {
   writer.hash(step.context)
-  if (step.kind === 'dealing') writer.u8(1).hash(step.root)
+  if (step.kind === 'contribution') writer.u8(1).hash(step.root)
   else if (step.kind === 'seeds')
-    writer.u8(2).list(step.seeds, (to, { dealer, seed }) => to.u16(dealer).hash(seed))
+    writer.u8(2).list(step.seeds, (to, { contributor, seed }) => to.u16(contributor).hash(seed))
   else {
-    writer.u8(3).u16(step.dealer)
+    writer.u8(3).u16(step.contributor)
     writer.list(step.shares, (to, share) => writeShare(to.u16(share.member), share))
   }
 }
 
 export function readDrawStep(reader: ByteReader): DrawStep {
   const [context, tag] = [reader.hash(), reader.u8()]
-  if (tag === 1) return { context, kind: 'dealing', root: reader.hash() }
+  if (tag === 1) return { context, kind: 'contribution', root: reader.hash() }
   if (tag === 2) {
-    const readSeed = () => ({ dealer: reader.u16(), seed: reader.hash() })
+    const readSeed = () => ({ contributor: reader.u16(), seed: reader.hash() })
     return { context, kind: 'seeds', seeds: reader.list(REVEALS_PER_BLOCK_MAX, readSeed) }
   }
   if (tag !== 3) throw new FormatError(`draw step ${tag}`)
-  const dealer = reader.u16()
+  const contributor = reader.u16()
   const shares = reader.list(THRESHOLD_MAX, (from) => ({ member: from.u16(), ...readShare(from) }))
-  return { context, kind: 'void', dealer, shares }
+  return { context, kind: 'void', contributor, shares }
 }
 
-/** The most that a step takes in a log, with the share that a member keeps of a dealing. */
+/** The most that a step takes in a log, with the share that a member keeps of a contribution. */
 export function drawBytesOf(step: DrawStep | undefined): number {
   if (step === undefined) return 0
   return 512 * (step.kind === 'void' ? step.shares.length : 1)

@@ -56,7 +56,9 @@ export type LogRecord =
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
-  /** Our secret share of the dealing in the block at `height`, logged before we vote for it. */
+  /**
+   * Our secret share of the contribution in the block at `height`, logged before we vote for it.
+   */
   | { readonly kind: 'share'; readonly height: number; readonly share: RootedShare }
   /** A vote of our own. */
   | { readonly kind: 'vote'; readonly vote: Vote }

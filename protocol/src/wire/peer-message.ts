@@ -121,9 +121,9 @@ type MessageBody =
   | ({ readonly kind: 'lastSigned'; readonly nonce: number } & LastSigned)
   /** The sender does not sleep in this view, and waits for its block. */
   | { readonly kind: 'awake'; readonly view: number }
-  /** From a dealer, in front of its proposal: the receiver's share, which is secret. */
+  /** From a contributor, in front of its proposal: the receiver's share, which is secret. */
   | { readonly kind: 'share'; readonly share: RootedShare }
-  /** To the next proposers: the sender's shares of dealings that a final block has fixed. */
+  /** To the next proposers: the sender's shares of contributions that a final block has fixed. */
   | { readonly kind: 'revealedShares'; readonly shares: readonly RootedShare[] }
   /** A request for a part of a snapshot, and its answer. Consensus does not read them. */
   | { readonly kind: 'fetchState'; readonly bytes: Uint8Array }

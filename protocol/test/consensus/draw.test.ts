@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
 import { Recovery } from '../../src/consensus/recovery.ts'
-import { commitShares, deal, recover } from '../../src/membership/sharing.ts'
+import { commitShares, split, recover } from '../../src/membership/sharing.ts'
 import { must } from '../../src/primitives/errors.ts'
 import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { RootedShare } from '../../src/wire/draw-step.ts'
@@ -11,13 +11,13 @@ import { ByzantineMember } from './byzantine-member.ts'
 import { Cluster } from './cluster.ts'
 import { DrawingCluster } from './drawing-cluster.ts'
 
-const DEALER = 3
+const CONTRIBUTOR = 3
 const SEED = NETWORK
 
-/** A draw of four members without a dealing, in the turn of one that the test plays. */
-function inTurnOfDealer(epochBlocks = 0) {
+/** A draw of four members without a contribution, in the turn of one that the test plays. */
+function inTurnOfContributor(epochBlocks = 0) {
   const cluster = new DrawingCluster(4, 1, { epochBlocks })
-  const member = new ByzantineMember(cluster, DEALER)
+  const member = new ByzantineMember(cluster, CONTRIBUTOR)
   // The others learn of the draw only now, or they would have fixed it before this turn.
   cluster.isDrawHidden = true
   cluster.until(() => cluster.draw !== null)
@@ -32,19 +32,20 @@ function inTurnOfDealer(epochBlocks = 0) {
     const { root } = must(shares[0], 'a share')
     for (const seat of to)
       member.send([seat], { kind: 'share', share: must(shares[seat], 'a share') })
-    member.propose(block, { draw: { context, kind: 'dealing', root } })
+    member.propose(block, { draw: { context, kind: 'contribution', root } })
     return root
   }
-  return { cluster, member, offer, sharing: { context, dealer: DEALER, size: 4 } }
+  return { cluster, member, offer, sharing: { context, contributor: CONTRIBUTOR, size: 4 } }
 }
 
-/** Ends the draw, and says what became of the test's dealing. */
+/** Ends the draw, and says what became of the test's contribution. */
 function outcomeOf(cluster: DrawingCluster): string {
   cluster.until(() => cluster.drawn === 1)
   cluster.checkAgreement()
   for (const { step } of cluster.steps) {
-    if (step.kind === 'void' && step.dealer === DEALER) return 'void'
-    const revealed = step.kind === 'seeds' && step.seeds.find(({ dealer }) => dealer === DEALER)
+    if (step.kind === 'void' && step.contributor === CONTRIBUTOR) return 'void'
+    const revealed =
+      step.kind === 'seeds' && step.seeds.find(({ contributor }) => contributor === CONTRIBUTOR)
     if (revealed) return revealed.seed
   }
   return 'left out'
@@ -55,7 +56,7 @@ for (const size of [4, 7, 19])
     const cluster = new DrawingCluster(size, size)
     cluster.tamper = (_, __, message) => {
       if (message.kind === 'revealedShares' && cluster.draw !== null)
-        assert.equal(cluster.draw.dealings.length, Math.floor((size - 1) / 3) + 1)
+        assert.equal(cluster.draw.contributions.length, Math.floor((size - 1) / 3) + 1)
       return [message]
     }
     cluster.until(() => cluster.draw !== null)
@@ -74,7 +75,7 @@ test('draws go on with f members silent, lost messages and epochs of three block
 
 test('only a network that reconfigures takes a block with a step of a draw', () => {
   const prepared = [new Cluster(4, 1), new DrawingCluster(4, 1)].map((cluster) => {
-    const member = new ByzantineMember(cluster, DEALER)
+    const member = new ByzantineMember(cluster, CONTRIBUTOR)
     member.awaitTurn()
     const { view } = cluster.machine(0).replica
     member.propose(member.honest, { draw: { context: SEED, kind: 'seeds', seeds: [] } })
@@ -97,35 +98,35 @@ test('a shard that sleeps draws on time', () => {
   assert(cluster.machine(0).notes.includes('sleep'))
 })
 
-test('the others reveal the seed of a dealer that falls silent', () => {
-  const { cluster, offer, sharing } = inTurnOfDealer()
-  offer(deal(sharing, SEED))
+test('the others reveal the seed of a contributor that falls silent', () => {
+  const { cluster, offer, sharing } = inTurnOfContributor()
+  offer(split(sharing, SEED))
   assert.equal(outcomeOf(cluster), SEED)
 })
 
-test('a dealer that gives shares to few is left out', () => {
-  const { cluster, offer, sharing } = inTurnOfDealer()
-  offer(deal(sharing, SEED), [0])
+test('a contributor that gives shares to few is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfContributor()
+  offer(split(sharing, SEED), [0])
   assert.equal(outcomeOf(cluster), 'left out')
 })
 
-test('a dealer whose shares are not under its root is left out', () => {
-  const { cluster, offer, sharing } = inTurnOfDealer()
-  offer(deal(sharing, SEED).map((share) => ({ ...share, value: ZERO_HASH })))
+test('a contributor whose shares are not under its root is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfContributor()
+  offer(split(sharing, SEED).map((share) => ({ ...share, value: ZERO_HASH })))
   assert.equal(outcomeOf(cluster), 'left out')
 })
 
-test('a dealer that shows two roots is left out', () => {
-  const { cluster, offer, sharing } = inTurnOfDealer()
-  offer(deal(sharing, SEED), [0, 1], [0, 1])
-  offer(deal(sharing, ZERO_HASH), [2], [2])
+test('a contributor that shows two roots is left out', () => {
+  const { cluster, offer, sharing } = inTurnOfContributor()
+  offer(split(sharing, SEED), [0, 1], [0, 1])
+  offer(split(sharing, ZERO_HASH), [2], [2])
   assert.equal(outcomeOf(cluster), 'left out')
 })
 
-test('a dealing with a false share under its root is void, whoever holds that share', () => {
-  for (const victim of [0, 2, DEALER]) {
-    const { cluster, offer, sharing } = inTurnOfDealer()
-    const values = deal(sharing, SEED).map(({ value }) => value)
+test('a contribution with a false share under its root is void, whoever holds that share', () => {
+  for (const victim of [0, 2, CONTRIBUTOR]) {
+    const { cluster, offer, sharing } = inTurnOfContributor()
+    const values = split(sharing, SEED).map(({ value }) => value)
     offer(commitShares(sharing, values.with(victim, ZERO_HASH)))
     assert.equal(outcomeOf(cluster), 'void')
   }
@@ -133,22 +134,22 @@ test('a dealing with a false share under its root is void, whoever holds that sh
 
 test('a member that reveals noise or nothing does not change the randomness', () => {
   const results = ['truth', 'noise', 'nothing'].map((habit) => {
-    const { cluster, offer, sharing } = inTurnOfDealer()
+    const { cluster, offer, sharing } = inTurnOfContributor()
     cluster.tamper = (from, _, message) => {
       if (from !== 0 || message.kind !== 'revealedShares' || habit === 'truth') return [message]
       const shares = message.shares.map((share) => ({ ...share, value: ZERO_HASH }))
       return habit === 'noise' ? [{ ...message, shares }] : []
     }
-    offer(deal(sharing, SEED))
+    offer(split(sharing, SEED))
     assert.equal(outcomeOf(cluster), SEED)
     return cluster.ledger.roots.next?.randomness
   })
   assert.equal(new Set(results).size, 1)
 })
 
-test('a final dealing is revealed although all members crash after every block', () => {
-  const { cluster, member, offer, sharing } = inTurnOfDealer()
-  offer(deal(sharing, SEED))
+test('a final contribution is revealed although all members crash after every block', () => {
+  const { cluster, member, offer, sharing } = inTurnOfContributor()
+  offer(split(sharing, SEED))
   for (let crashes = 0; crashes < 6 && cluster.drawn === 0; crashes++) {
     const { height } = cluster.ledger
     cluster.until(() => cluster.ledger.height > height)
@@ -158,9 +159,9 @@ test('a final dealing is revealed although all members crash after every block',
 })
 
 test('a share outlasts the part of the log in which it came', () => {
-  const { cluster, offer, sharing } = inTurnOfDealer(30)
+  const { cluster, offer, sharing } = inTurnOfContributor(30)
   cluster.tamper = (_, __, message) => (message.kind === 'revealedShares' ? [] : [message])
-  const root = offer(deal(sharing, SEED))
+  const root = offer(split(sharing, SEED))
   const { disk } = cluster.machine(0)
   const partAt = () => disk.findLastIndex(({ kind }) => kind === 'epochStart')
   cluster.until(() => partAt() > 0)
@@ -169,14 +170,14 @@ test('a share outlasts the part of the log in which it came', () => {
   assert(recovery.finish().shares.held.has(root))
 })
 
-test('more than f members know a seed as soon as it is dealt', () => {
+test('more than f members know a seed as soon as it is contributed', () => {
   const cluster = new DrawingCluster(4, 5)
-  cluster.until(() => cluster.draw?.dealings.length === 1)
+  cluster.until(() => cluster.draw?.contributions.length === 1)
   const draw = must(cluster.draw, 'a draw')
-  const { dealer, root } = must(draw.dealings[0], 'a dealing')
+  const { contributor, root } = must(draw.contributions[0], 'a contribution')
   const shares = cluster.machines.flatMap(({ replica }, member) => {
     const held = replica.shares.held.get(root)
-    return held && member !== dealer ? [{ ...held.share, member }] : []
+    return held && member !== contributor ? [{ ...held.share, member }] : []
   })
-  assert.notEqual(recover({ ...draw, dealer }, root, shares.slice(0, 2)), 'void')
+  assert.notEqual(recover({ ...draw, contributor }, root, shares.slice(0, 2)), 'void')
 })

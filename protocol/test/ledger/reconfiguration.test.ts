@@ -18,21 +18,21 @@ test('a draw begins by block time, and never in a closing block', () => {
   assert.equal(network.execute(0, {}).drawProgress?.kind, 'drawing')
 })
 
-test('a draw takes the first f + 1 dealings of different members, and no seed before them', () => {
+test('a draw takes the first f + 1 contributions of different members, and no seed before them', () => {
   const network = new DrawingShards().begin()
-  network.deal(1)
+  network.contribute(1)
   network.reveal(1)
-  for (const dealer of [1, 3, 2]) network.deal(dealer)
+  for (const contributor of [1, 3, 2]) network.contribute(contributor)
   network.reveal(3, seedOf(0))
   assert.deepEqual(
-    network.draw.dealings.map(({ dealer, seed }) => `${dealer} ${seed}`),
+    network.draw.contributions.map(({ contributor, seed }) => `${contributor} ${seed}`),
     ['1 null', '3 null'],
   )
 })
 
 test('the order of the reveals does not change the randomness', () => {
   const network = new DrawingShards().begin().fix()
-  for (const dealer of [2, 1]) network.reveal(dealer)
+  for (const contributor of [2, 1]) network.reveal(contributor)
   assert.equal(nextOf(network)[0]?.number, 1)
   assert.deepEqual(nextOf(network), nextOf(drawn()))
 })
@@ -48,21 +48,21 @@ test('no draw begins until every shard has applied the configuration, and then o
   assert.equal(network.supply, new DrawingShards().supply)
 })
 
-test('a dealing does not count for the next configuration', () => {
+test('a contribution does not count for the next configuration', () => {
   const network = new DrawingShards().begin()
   const { context } = network.draw
-  network.fix().finish().apply([0, 1, 2], 1).begin().deal(1, context)
-  assert.deepEqual(network.draw.dealings, [])
+  network.fix().finish().apply([0, 1, 2], 1).begin().contribute(1, context)
+  assert.deepEqual(network.draw.contributions, [])
 })
 
-test('dealings that nobody can reveal are given up, and do not count for the next attempt', () => {
+test('contributions that nobody can reveal are given up, and do not count for the next attempt', () => {
   const network = new DrawingShards().begin().fix()
   const { context } = network.draw
   network.idle(0, network.at(0).height + REVEAL_BLOCKS_MAX - 2)
-  assert.equal(network.draw.dealings.length, 2)
+  assert.equal(network.draw.contributions.length, 2)
   network.execute(0, {})
-  network.deal(1, context)
-  assert.deepEqual(network.draw.dealings, [])
+  network.contribute(1, context)
+  assert.deepEqual(network.draw.contributions, [])
   assert.equal(nextOf(network.fix().finish())[0]?.number, 1)
 })
 

@@ -4,7 +4,7 @@ import * as fc from 'fast-check'
 import { inverseOf, multiply } from '../../src/membership/field.ts'
 import {
   commitShares,
-  deal,
+  split,
   isSeedOf,
   isShareOf,
   isVoidProof,
@@ -19,16 +19,16 @@ const hashes = fc.uint8Array({ minLength: 32, maxLength: 32 }).map(hashOfBytes)
 const cases = fc.integer({ min: 4, max: 22 }).chain((size) => {
   const [seats, length] = [Array.from({ length: size }, (_, at) => at), thresholdOf(size)]
   return fc.record({
-    sharing: fc.record({ context: hashes, dealer: fc.nat(size - 1), size: fc.constant(size) }),
+    sharing: fc.record({ context: hashes, contributor: fc.nat(size - 1), size: fc.constant(size) }),
     seed: hashes,
     members: fc.subarray(seats, { minLength: length, maxLength: length }),
     victim: fc.nat(size - 1),
   })
 })
 
-function pick(dealt: readonly RootedShare[], members: readonly number[]) {
-  const shares = members.map((member) => ({ ...must(dealt[member], 'a share'), member }))
-  return { root: must(dealt[0], 'a share').root, shares }
+function pick(allShares: readonly RootedShare[], members: readonly number[]) {
+  const shares = members.map((member) => ({ ...must(allShares[member], 'a share'), member }))
+  return { root: must(allShares[0], 'a share').root, shares }
 }
 
 test('every element of the field but zero has an inverse', () => {
@@ -40,7 +40,7 @@ test('every element of the field but zero has an inverse', () => {
 test('any f + 1 shares give the seed, and f do not', () => {
   fc.assert(
     fc.property(cases, ({ sharing, seed, members }) => {
-      const { root, shares } = pick(deal(sharing, seed), members)
+      const { root, shares } = pick(split(sharing, seed), members)
       assert(shares.every((share) => isShareOf(sharing, root, share)))
       assert.equal(recover(sharing, root, shares), seed)
       assert.notEqual(recover(sharing, root, shares.slice(1)), seed)
@@ -48,10 +48,10 @@ test('any f + 1 shares give the seed, and f do not', () => {
   )
 })
 
-test('a dealing with one false share is void, also for those who have only true ones', () => {
+test('a contribution with one false share is void, also for those who have only true ones', () => {
   fc.assert(
     fc.property(cases, ({ sharing, seed, members, victim }) => {
-      const values = deal(sharing, seed).map(({ value }) => value)
+      const values = split(sharing, seed).map(({ value }) => value)
       const { root, shares } = pick(commitShares(sharing, values.with(victim, ZERO_HASH)), members)
       assert(isVoidProof(sharing, root, shares))
       assert(!isSeedOf(sharing, root, seed))
@@ -59,10 +59,10 @@ test('a dealing with one false share is void, also for those who have only true 
   )
 })
 
-test('nobody can prove an honest dealing void, with few, repeated or changed shares', () => {
+test('nobody can prove an honest contribution void, with few, repeated or changed shares', () => {
   fc.assert(
     fc.property(cases, ({ sharing, seed, members }) => {
-      const { root, shares } = pick(deal(sharing, seed), members)
+      const { root, shares } = pick(split(sharing, seed), members)
       const first = must(shares[0], 'a share')
       const changed = shares.with(0, { ...first, value: ZERO_HASH })
       for (const proof of [shares, shares.slice(1), shares.with(1, first), changed])
@@ -71,11 +71,11 @@ test('nobody can prove an honest dealing void, with few, repeated or changed sha
   )
 })
 
-test('a share counts for no other member, dealer or draw', () => {
-  const sharing = { context: ZERO_HASH, dealer: 1, size: 4 }
-  const { root, ...share } = { ...must(deal(sharing, ZERO_HASH)[2], 'a share'), member: 2 }
+test('a share counts for no other member, contributor or draw', () => {
+  const sharing = { context: ZERO_HASH, contributor: 1, size: 4 }
+  const { root, ...share } = { ...must(split(sharing, ZERO_HASH)[2], 'a share'), member: 2 }
   assert(isShareOf(sharing, root, share))
   assert(!isShareOf(sharing, root, { ...share, member: 3 }))
-  assert(!isShareOf({ ...sharing, dealer: 0 }, root, share))
+  assert(!isShareOf({ ...sharing, contributor: 0 }, root, share))
   assert(!isShareOf({ ...sharing, context: root }, root, share))
 })

@@ -184,9 +184,14 @@ function drawMessages(random: Random, others: readonly PeerMessage[]): PeerMessa
   const proposal = others.find((message) => message.kind === 'proposal')?.proposal
   assert.ok(proposal)
   const steps = [
-    { context, kind: 'dealing', root: share.root },
-    { context, kind: 'seeds', seeds: [{ dealer: 1, seed: hash() }] },
-    { context, kind: 'void', dealer: 1, shares: [0, 2].map((member) => ({ ...share, member })) },
+    { context, kind: 'contribution', root: share.root },
+    { context, kind: 'seeds', seeds: [{ contributor: 1, seed: hash() }] },
+    {
+      context,
+      kind: 'void',
+      contributor: 1,
+      shares: [0, 2].map((member) => ({ ...share, member })),
+    },
   ] as const
   const blocks = steps.map((draw): PeerMessage => {
     return { kind: 'proposal', proposal: { ...proposal, body: { imports: [], batches: [], draw } } }

@@ -98,7 +98,7 @@ test('a partition after a move cuts the links of those who sit in the shard now'
   assert.equal(violation, null)
 })
 
-test('a member that voted for a dealing only while its shard was stopped may drop its share', () => {
+test('a member that voted for a contribution only while its shard was stopped may drop its share', () => {
   assert.equal(runGenerations(planOfSeed(reconfigureSeedAt(2_714))).violation, null)
 })
 

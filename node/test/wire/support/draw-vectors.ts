@@ -1,4 +1,4 @@
-import { commitShares, deal, drawContextOf } from '@shardnet/protocol/membership'
+import { commitShares, split, drawContextOf } from '@shardnet/protocol/membership'
 import { bytesOfHash, must } from '@shardnet/protocol/primitives'
 import { type DrawStep, EMPTY_BODY } from '@shardnet/protocol/wire'
 import { codecs } from './all-codecs.ts'
@@ -12,29 +12,36 @@ import {
   type VectorFile,
 } from './vector-file.ts'
 
-const [context, dealer, seed] = [drawContextOf(networkId, 0), 1, fixedHash('seed')]
-const sharing = { context, dealer, size: 4 }
-const dealt = deal(sharing, seed)
+const [context, contributor, seed] = [drawContextOf(networkId, 0), 1, fixedHash('seed')]
+const sharing = { context, contributor, size: 4 }
+const allShares = split(sharing, seed)
 
-/** What member 0 gets of the dealing of member 1 in the first draw. */
-export const fixedShare = must(dealt[0], 'a share')
+/** What member 0 gets of the contribution of member 1 in the first draw. */
+export const fixedShare = must(allShares[0], 'a share')
 
 const bodyOf = (draw: DrawStep) => ({ ...EMPTY_BODY, draw })
 
 /** protocol/spec/vectors/draw.json */
 export function drawVectors(): VectorFile {
-  const spoiled = commitShares(sharing, dealt.map(({ value }) => value).with(3, seed))
+  const spoiled = commitShares(sharing, allShares.map(({ value }) => value).with(3, seed))
   const shares = spoiled.slice(0, 2).map(({ value, path }, member) => ({ member, value, path }))
-  const dealing = bodyOf({ context, kind: 'dealing', root: fixedShare.root })
+  const contribution = bodyOf({ context, kind: 'contribution', root: fixedShare.root })
   const seedsOf = (length: number) =>
-    bodyOf({ context, kind: 'seeds', seeds: Array.from({ length }, () => ({ dealer, seed })) })
+    bodyOf({ context, kind: 'seeds', seeds: Array.from({ length }, () => ({ contributor, seed })) })
   return {
-    about: 'Member 1 of four deals in the first draw. In the void dealing, share 3 is the seed.',
+    about:
+      'Member 1 of four contributes in the first draw. In the void contribution, share 3 is the seed.',
     vectors: [
-      vectorOf('a dealing', 'blockBody', dealing),
-      ...dealt.map((share, at) => vectorOf(`share ${at}`, 'peerMessage', { kind: 'share', share })),
+      vectorOf('a contribution', 'blockBody', contribution),
+      ...allShares.map((share, at) =>
+        vectorOf(`share ${at}`, 'peerMessage', { kind: 'share', share }),
+      ),
       vectorOf('its seed', 'blockBody', seedsOf(1)),
-      vectorOf('a void dealing', 'blockBody', bodyOf({ context, kind: 'void', dealer, shares })),
+      vectorOf(
+        'a void contribution',
+        'blockBody',
+        bodyOf({ context, kind: 'void', contributor, shares }),
+      ),
     ],
     digests: [
       digestOf('context', context, [
@@ -45,7 +52,7 @@ export function drawVectors(): VectorFile {
     ],
     signatures: [],
     refused: [
-      refusedOf('step 4', 'blockBody', withByte(codecs.blockBody.encode(dealing), 37, 4)),
+      refusedOf('step 4', 'blockBody', withByte(codecs.blockBody.encode(contribution), 37, 4)),
       refusedOf('five seeds', 'blockBody', codecs.blockBody.encode(seedsOf(5))),
     ],
   }

@@ -1,10 +1,11 @@
 /**
- * The members' part in a draw (membership/draw.ts). A proposer deals in its own block, and a
+ * The members' part in a draw (membership/draw.ts). A proposer contributes in its own block, and a
  * PREPARE vote for that block says that the voter has its share on disk. So f + 1 honest members
- * can reveal each final dealing without its dealer. It only withholds votes, so Coq has no rule.
+ * can reveal each final contribution without its contributor. It only withholds votes, so Coq has
+ * no rule.
  */
-import { type Dealing, type Draw, isFixed } from '../../membership/draw.ts'
-import { deal, isShareOf, recover, thresholdOf } from '../../membership/sharing.ts'
+import { type Contribution, type Draw, isFixed } from '../../membership/draw.ts'
+import { split, isShareOf, recover, thresholdOf } from '../../membership/sharing.ts'
 import { asciiBytes, joinBytes } from '../../primitives/bytes.ts'
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash, domainHash, type Hash } from '../../primitives/hash.ts'
@@ -35,10 +36,10 @@ export function followDraw(replica: Replica, executed: Executed): void {
   shares.onExecuted(height, running, isStopped(roots.drain))
   // mutant: early-reveal
   if (shares.draw === null || !isFixed(shares.draw)) return
-  const own = nextToReveal(shares.draw).flatMap(({ dealer, root }) => {
+  const own = nextToReveal(shares.draw).flatMap(({ contributor, root }) => {
     // The others may have certified the block before we could vote.
-    const share = shares.held.get(root)?.share ?? shares.offeredBy(dealer, root)
-    const sharing = { ...must(shares.draw, 'a draw runs'), dealer }
+    const share = shares.held.get(root)?.share ?? shares.offeredBy(contributor, root)
+    const sharing = { ...must(shares.draw, 'a draw runs'), contributor }
     return share && isShareOf(sharing, root, { ...share, member: parameters.self }) ? [share] : []
   })
   if (own.length === 0) return
@@ -69,8 +70,8 @@ export function onShares(
   return null
 }
 
-function nextToReveal({ dealings }: Draw): Dealing[] {
-  return dealings.filter(({ seed }) => seed === null).slice(0, REVEALS_PER_BLOCK_MAX)
+function nextToReveal({ contributions }: Draw): Contribution[] {
+  return contributions.filter(({ seed }) => seed === null).slice(0, REVEALS_PER_BLOCK_MAX)
 }
 
 /** Whether a block of our shard may carry this step, whatever the ledger makes of it. */
@@ -86,36 +87,40 @@ export function chooseDrawStep(replica: Replica): DrawStep | null {
   const { self } = replica.parameters
   if (draw === null) return null
   if (isFixed(draw)) return chooseReveals(replica, draw)
-  if (draw.dealings.some(({ dealer }) => dealer === self)) return null
-  const { root } = must(ownDealingOf(replica, draw.context)[self], 'each member has a share')
-  return { context: draw.context, kind: 'dealing', root }
+  if (draw.contributions.some(({ contributor }) => contributor === self)) return null
+  const { root } = must(ownContributionOf(replica, draw.context)[self], 'each member has a share')
+  return { context: draw.context, kind: 'contribution', root }
 }
 
 function chooseReveals(replica: Replica, draw: Draw): DrawStep | null {
   const { context, size } = draw
   const seeds: RevealedSeed[] = []
-  for (const dealing of nextToReveal(draw)) {
-    const { dealer, root } = dealing
-    if (dealer === replica.parameters.self) {
-      seeds.push({ dealer, seed: ownSeedOf(replica, context) })
+  for (const contribution of nextToReveal(draw)) {
+    const { contributor, root } = contribution
+    if (contributor === replica.parameters.self) {
+      seeds.push({ contributor, seed: ownSeedOf(replica, context) })
       continue
     }
-    const shares = revealedSharesOf(replica, draw, dealing)
+    const shares = revealedSharesOf(replica, draw, contribution)
     if (shares.length < thresholdOf(size)) continue
-    const seed = recover({ context, dealer, size }, root, shares)
-    if (seed === 'void') return { context, kind: 'void', dealer, shares }
-    seeds.push({ dealer, seed })
+    const seed = recover({ context, contributor, size }, root, shares)
+    if (seed === 'void') return { context, kind: 'void', contributor, shares }
+    seeds.push({ contributor, seed })
   }
   return seeds.length === 0 ? null : { context, kind: 'seeds', seeds }
 }
 
-/** Up to f + 1 valid revealed shares of a dealing, by ascending seat. */
-function revealedSharesOf(replica: Replica, draw: Draw, { dealer, root }: Dealing): MemberShare[] {
+/** Up to f + 1 valid revealed shares of a contribution, by ascending seat. */
+function revealedSharesOf(
+  replica: Replica,
+  draw: Draw,
+  { contributor, root }: Contribution,
+): MemberShare[] {
   const valid: MemberShare[] = []
   for (let member = 0; member < draw.size && valid.length < thresholdOf(draw.size); member++) {
     const sent = replica.shares.revealedBy(member, root)
     const share = sent && { member, value: sent.value, path: sent.path }
-    if (share && isShareOf({ ...draw, dealer }, root, share)) valid.push(share)
+    if (share && isShareOf({ ...draw, contributor }, root, share)) valid.push(share)
   }
   return valid
 }
@@ -127,39 +132,41 @@ function ownSeedOf({ parameters }: Replica, context: Hash): Hash {
   return domainHash(domain, secret)
 }
 
-function ownDealingOf(replica: Replica, context: Hash): readonly RootedShare[] {
-  const { self: dealer, size } = replica.parameters
-  if (replica.shares.dealt?.context === context) return replica.shares.dealt.shares
-  const shares = deal({ context, dealer, size }, ownSeedOf(replica, context))
-  replica.shares.onDealt({ context, shares })
+function ownContributionOf(replica: Replica, context: Hash): readonly RootedShare[] {
+  const { self: contributor, size } = replica.parameters
+  if (replica.shares.contribution?.context === context) return replica.shares.contribution.shares
+  const shares = split({ context, contributor, size }, ownSeedOf(replica, context))
+  replica.shares.onContributed({ context, shares })
   return shares
 }
 
-/** Sends a block of our own, and in front of it each receiver's share of its dealing. */
+/** Sends a block of our own, and in front of it each receiver's share of its contribution. */
 export function sendProposal(replica: Replica, to: 'all' | number[], proposal: Proposal): void {
   const { draw } = proposal.body
-  if (draw?.kind === 'dealing')
-    for (const [member, share] of ownDealingOf(replica, draw.context).entries())
+  if (draw?.kind === 'contribution')
+    for (const [member, share] of ownContributionOf(replica, draw.context).entries())
       if (member !== replica.parameters.self && (to === 'all' || to.includes(member)))
         replica.send([member], 'consensus', { kind: 'share', share })
   replica.send(to, 'consensus', { kind: 'proposal', proposal })
 }
 
 /**
- * Logs our share of a block's dealing, in one group with the vote that has to follow.
- * @returns false if the block has a dealing and we have no valid share of it.
+ * Logs our share of a block's contribution, in one group with the vote that has to follow.
+ * @returns false if the block has a contribution and we have no valid share of it.
  */
 export function keepShare(replica: Replica, { header, body: { draw } }: Proposal): boolean {
-  if (draw?.kind !== 'dealing') return true
+  if (draw?.kind !== 'contribution') return true
   const { self: member, size } = replica.parameters
-  const { proposer: dealer, height } = header
+  const { proposer: contributor, height } = header
   const { context, root } = draw
   const { shares } = replica
   const share =
-    dealer === member ? ownDealingOf(replica, context)[member] : shares.offeredBy(dealer, root)
+    contributor === member
+      ? ownContributionOf(replica, context)[member]
+      : shares.offeredBy(contributor, root)
   if (share?.root !== root) return false
-  if (!isShareOf({ context, dealer, size }, root, { ...share, member })) {
-    shares.dropOffer(dealer)
+  if (!isShareOf({ context, contributor, size }, root, { ...share, member })) {
+    shares.dropOffer(contributor)
     return false
   }
   const record = { kind: 'share', height, share } as const

@@ -5,9 +5,9 @@ import type { LogRecord } from '../../wire/log-record.ts'
 
 type ShareRecord = Extract<LogRecord, { kind: 'share' }>
 
-interface OwnDealing {
+interface OwnContribution {
   readonly context: Hash
-  /** Our dealing's shares, by seat. */
+  /** Our contribution's shares, by seat. */
   readonly shares: readonly RootedShare[]
 }
 
@@ -15,7 +15,7 @@ interface OwnDealing {
 export class DrawShares {
   readonly #offered = new Map<number, RootedShare>()
   readonly #revealed = new Map<number, readonly RootedShare[]>()
-  #dealt: OwnDealing | null = null
+  #contribution: OwnContribution | null = null
   readonly #held = new Map<Hash, ShareRecord>()
   #draw: Draw | null = null
 
@@ -29,27 +29,27 @@ export class DrawShares {
     return this.#held
   }
 
-  /** Our latest dealing. */
-  get dealt(): OwnDealing | null {
-    return this.#dealt
+  /** Our latest contribution. */
+  get contribution(): OwnContribution | null {
+    return this.#contribution
   }
 
-  onDealt(dealing: OwnDealing): void {
-    this.#dealt = dealing
+  onContributed(contribution: OwnContribution): void {
+    this.#contribution = contribution
   }
 
-  /** The latest share that a dealer sent us, if it claims this root. It is not checked. */
-  offeredBy(dealer: number, root: Hash): RootedShare | undefined {
-    const share = this.#offered.get(dealer)
+  /** The latest share that a contributor sent us, if it claims this root. It is not checked. */
+  offeredBy(contributor: number, root: Hash): RootedShare | undefined {
+    const share = this.#offered.get(contributor)
     return share?.root === root ? share : undefined
   }
 
-  onOffered(dealer: number, share: RootedShare): void {
-    this.#offered.set(dealer, share)
+  onOffered(contributor: number, share: RootedShare): void {
+    this.#offered.set(contributor, share)
   }
 
-  dropOffer(dealer: number): void {
-    this.#offered.delete(dealer)
+  dropOffer(contributor: number): void {
+    this.#offered.delete(contributor)
   }
 
   /** A member's latest revealed share for this root, if any. It is not checked. */
@@ -66,11 +66,16 @@ export class DrawShares {
     if (record.height > (this.#held.get(root)?.height ?? 0)) this.#held.set(root, record)
   }
 
-  /** Forgets the shares of dealings that can count no more. A stopped shard's draw only pauses. */
+  /**
+   * Forgets the shares of contributions that can count no more. A stopped shard's draw only pauses.
+   */
   onExecuted(height: number, draw: Draw | null, isStopped: boolean): void {
     this.#draw = isStopped ? null : draw
     for (const [root, record] of this.#held)
-      if (record.height <= height && !draw?.dealings.some((dealing) => dealing.root === root))
+      if (
+        record.height <= height &&
+        !draw?.contributions.some((contribution) => contribution.root === root)
+      )
         this.#held.delete(root)
   }
 }

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import type { ReconfigurationRules } from '../../../src/ledger/ledger-parameters.ts'
 import { Ledger } from '../../../src/ledger/ledger.ts'
 import type { Draw } from '../../../src/membership/draw.ts'
-import { deal } from '../../../src/membership/sharing.ts'
+import { split } from '../../../src/membership/sharing.ts'
 import { must } from '../../../src/primitives/errors.ts'
 import { hashOfBytes } from '../../../src/primitives/hash.ts'
 import type { DrawStep } from '../../../src/wire/draw-step.ts'
 import { Shards } from './shards.ts'
 import { seeded, TABLE_HASH } from './world.ts'
 
-export const seedOf = (dealer: number) => hashOfBytes(seeded(`seed ${dealer}`))
+export const seedOf = (contributor: number) => hashOfBytes(seeded(`seed ${contributor}`))
 
 /** Three shards with committees of four; a block takes a second, and a draw is due after ten. */
 export class DrawingShards extends Shards {
@@ -44,13 +44,16 @@ export class DrawingShards extends Shards {
     this.execute(0, { draw: { proposer, step } })
   }
 
-  deal(dealer: number, context = this.draw.context): void {
-    const { root } = must(deal({ context, dealer, size: 4 }, seedOf(dealer))[0], 'a share')
-    this.step(dealer, { context, kind: 'dealing', root })
+  contribute(contributor: number, context = this.draw.context): void {
+    const { root } = must(
+      split({ context, contributor, size: 4 }, seedOf(contributor))[0],
+      'a share',
+    )
+    this.step(contributor, { context, kind: 'contribution', root })
   }
 
-  reveal(dealer: number, seed = seedOf(dealer)): void {
-    this.step(0, { context: this.draw.context, kind: 'seeds', seeds: [{ dealer, seed }] })
+  reveal(contributor: number, seed = seedOf(contributor)): void {
+    this.step(0, { context: this.draw.context, kind: 'seeds', seeds: [{ contributor, seed }] })
   }
 
   begin(): this {
@@ -59,12 +62,12 @@ export class DrawingShards extends Shards {
   }
 
   fix(): this {
-    for (const dealer of [1, 2]) this.deal(dealer)
+    for (const contributor of [1, 2]) this.contribute(contributor)
     return this
   }
 
   finish(): this {
-    for (const dealer of [1, 2]) this.reveal(dealer)
+    for (const contributor of [1, 2]) this.reveal(contributor)
     return this
   }
 

@@ -36,7 +36,7 @@ import { passedOn } from './byzantine-forwarder.ts'
 import { ChunkForger } from './chunk-forger.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { WrongResponder, type BatchMessage } from './wrong-responder.ts'
-import { spoilDealing } from './lying-dealer.ts'
+import { spoilContribution } from './lying-contributor.ts'
 import { falsifyLosses } from './lying-proposer.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
 import { UNWATCHED } from './unwatched.ts'
@@ -120,7 +120,7 @@ export class Forger implements Actor {
     // on.
     const replica = this.#machine.process?.replica
     if (replica !== undefined) replica.own.onActivation(true)
-    spoilDealing(replica)
+    spoilContribution(replica)
     falsifyLosses(replica, this.#world.plan)
     this.#machine.onFrame(from, frame)
   }

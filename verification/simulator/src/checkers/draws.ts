@@ -8,23 +8,23 @@ const INVARIANT = 'I30 randomness'
 
 /** Of the newest part of a log. */
 class LoggedShares {
-  /** The roots of dealings, by their block. */
-  readonly dealings = new Map<Hash, Hash>()
+  /** The roots of contributions, by their block. */
+  readonly contributions = new Map<Hash, Hash>()
   /** By root: the highest block for which the share was logged. */
   roots = new Map<Hash, number>()
 }
 
 /**
  * I30: honest members keep the shares that their votes promise, and keep them secret until f + 1
- * dealings are final. The re-execution checks what the ledger makes of them.
+ * contributions are final. The re-execution checks what the ledger makes of them.
  */
 export class Draws {
   readonly #verdict: Verdict
   readonly #world: MachineWorld
   readonly #logs = new Map<string, LoggedShares>()
-  /** By root: all final dealers of its draw. */
-  readonly #dealersBeside = new Map<Hash, Set<number>>()
-  readonly #dealersByContext = new Map<Hash, Set<number>>()
+  /** By root: all final contributors of its draw. */
+  readonly #contributorsBeside = new Map<Hash, Set<number>>()
+  readonly #contributorsByContext = new Map<Hash, Set<number>>()
   /** Roots that the running draw has yet to reveal, with the height at which each counted. */
   #needed = new Map<Hash, number>()
   #height = 0
@@ -39,22 +39,22 @@ export class Draws {
     if (header.shard !== 0 || header.height <= this.#height) return
     this.#height = header.height
     const { drawProgress } = executed
-    const dealings = drawProgress?.kind === 'drawing' ? drawProgress.draw.dealings : []
-    const open = dealings.filter(({ seed }) => seed === null)
+    const contributions = drawProgress?.kind === 'drawing' ? drawProgress.draw.contributions : []
+    const open = contributions.filter(({ seed }) => seed === null)
     this.#needed = new Map(open.map(({ root }) => [root, this.#needed.get(root) ?? header.height]))
     if (body.draw) this.#world.counts.add(`draw: ${body.draw.kind}`)
-    if (body.draw?.kind !== 'dealing') return
-    const dealers = this.#dealersByContext.get(body.draw.context) ?? new Set()
-    this.#dealersByContext.set(body.draw.context, dealers.add(header.proposer))
-    this.#dealersBeside.set(body.draw.root, dealers)
+    if (body.draw?.kind !== 'contribution') return
+    const contributors = this.#contributorsByContext.get(body.draw.context) ?? new Set()
+    this.#contributorsByContext.set(body.draw.context, contributors.add(header.proposer))
+    this.#contributorsBeside.set(body.draw.root, contributors)
   }
 
   onSent({ name }: Machine, message: PeerMessage): void {
     if (message.kind !== 'revealedShares') return
     for (const { root } of message.shares) {
-      const dealers = this.#dealersBeside.get(root)?.size ?? 0
-      this.#verdict.check(3 * dealers >= this.#world.plan.size, INVARIANT, () => {
-        return `${name} reveals a share when ${dealers} members have dealt`
+      const contributors = this.#contributorsBeside.get(root)?.size ?? 0
+      this.#verdict.check(3 * contributors >= this.#world.plan.size, INVARIANT, () => {
+        return `${name} reveals a share when ${contributors} members have contributed`
       })
     }
   }
@@ -68,7 +68,7 @@ export class Draws {
   onDurable({ name }: Machine, records: readonly LogRecord[]): void {
     const before = this.#logs.get(name)?.roots
     const { roots } = this.#take(name, records)
-    // A dealing that met a stopped shard is proposed again, and only the new votes promise it.
+    // A contribution that met a stopped shard is proposed again, and only the new votes promise it.
     const lost = this.#needed
       .entries()
       .find(([root, height]) => (before?.get(root) ?? 0) >= height && !roots.has(root))?.[0]
@@ -86,12 +86,12 @@ export class Draws {
         const { root } = record.share
         log.roots.set(root, Math.max(record.height, log.roots.get(root) ?? 0))
       }
-      if (record.kind === 'proposal' && record.proposal.body.draw?.kind === 'dealing')
-        log.dealings.set(blockHashOf(record.proposal.header), record.proposal.body.draw.root)
+      if (record.kind === 'proposal' && record.proposal.body.draw?.kind === 'contribution')
+        log.contributions.set(blockHashOf(record.proposal.header), record.proposal.body.draw.root)
       if (record.kind !== 'vote' || record.vote.kind !== 'prepare') continue
-      const root = log.dealings.get(record.vote.value)
+      const root = log.contributions.get(record.vote.value)
       this.#verdict.check(root === undefined || log.roots.has(root), INVARIANT, () => {
-        return `${name} votes for the dealing of view ${record.vote.view} without its share on disk`
+        return `${name} votes for the contribution of view ${record.vote.view} without its share on disk`
       })
     }
     return log

@@ -10,7 +10,7 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import type { CommitEffect } from '@shardnet/node/runtime'
-import { spoilDealing } from '../adversary/lying-dealer.ts'
+import { spoilContribution } from '../adversary/lying-contributor.ts'
 import { UNWATCHED } from '../adversary/unwatched.ts'
 import type { Actor } from '../world/actor.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
@@ -103,7 +103,7 @@ export class Composer implements Actor {
     }
     // An honest validator stops voting when it meets a signature that it never made.
     this.#machine.process?.replica.own.onActivation(true)
-    spoilDealing(this.#machine.process?.replica)
+    spoilContribution(this.#machine.process?.replica)
     this.#machine.onFrame(from, frame)
   }
 

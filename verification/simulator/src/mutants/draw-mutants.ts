@@ -19,7 +19,11 @@ export const DRAW_MUTANTS: readonly Mutant[] = [
     drawing: HONEST,
     edits: { 'early-reveal': ['!isFixed(shares.draw)', 'false'] },
   },
-  { name: 'draw: f dealers suffice', drawing: HONEST, edits: { 'few-dealers': '$& - 1' } },
+  {
+    name: 'draw: f contributors suffice',
+    drawing: HONEST,
+    edits: { 'few-contributors': '$& - 1' },
+  },
   { name: 'draw: a share is not logged', drawing: HONEST, edits: { 'unlogged-share': '' } },
   {
     name: 'draw: a share is pruned with its epoch',
@@ -32,9 +36,9 @@ export const DRAW_MUTANTS: readonly Mutant[] = [
     edits: { 'vote-without-share': 'keepShare(replica, entry.proposal)' },
   },
   {
-    name: 'draw: a seed is taken without dealing it again',
+    name: 'draw: a seed is taken without splitting it again',
     drawing: LYING,
-    edits: { 'not-dealt-again': 'return true' },
+    edits: { 'not-split-again': 'return true' },
   },
   {
     name: 'draw: a share is taken without its path',
@@ -42,9 +46,9 @@ export const DRAW_MUTANTS: readonly Mutant[] = [
     edits: { 'unchecked-share': 'return true' },
   },
   {
-    name: 'draw: a dealing counts for any configuration',
+    name: 'draw: a contribution counts for any configuration',
     drawing: LYING,
-    edits: { 'dealing-of-any-draw': '' },
+    edits: { 'contribution-of-any-draw': '' },
   },
   {
     name: 'draw: the next one waits for no report',

@@ -79,11 +79,11 @@ export const KEY_SCENARIOS = {
   *'a key is replaced during a draw, and its process goes on'(world) {
     const machine = must(world.machines[1]?.[0], 'a member')
     const keys = world.genesis.newKeys()
-    const hasDealing = ({ process }: Machine) => {
+    const hasContribution = ({ process }: Machine) => {
       const state = process?.ledger.drawProgress()
-      return state?.kind === 'drawing' && state.draw.dealings.length > 0
+      return state?.kind === 'drawing' && state.draw.contributions.length > 0
     }
-    yield ['a member has dealt', () => world.machines.flat().some(hasDealing)]
+    yield ['a member has contributed', () => world.machines.flat().some(hasContribution)]
     const registrar = new Registrar(world)
     for (const _ of [1, 2, 3, 4]) registrar.register(machine.id, keys)
     const number = yield* joinOf(world, { id: machine.id, keys })
