@@ -10,7 +10,7 @@ import { trustOf } from '../trust.ts'
 import { firstOf, lingering } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import { type AddressMap, Directory } from './directory.ts'
-import type { Gateways } from './gateway.ts'
+import type { ProxyClients } from './proxy.ts'
 import { Network } from './network.ts'
 
 /** Maximum size of an answer with endpoints: the largest committee with the longest addresses. */
@@ -35,7 +35,7 @@ export interface ConnectionOptions {
   readonly networkId: Hash | null
   readonly mapAddress: AddressMap | undefined
   readonly fetch: typeof fetch | undefined
-  readonly gateways: Gateways
+  readonly proxyClients: ProxyClients
   readonly bls: Pick<Trust, 'verifyAggregate'> | undefined
 }
 
@@ -60,7 +60,7 @@ export class Connection {
     try {
       const limits = { signal: parent, staggerMs: STAGGER_MS }
       return await firstOf(options.urls, limits, async (url, signal) => {
-        const client = options.gateways.clientOf(url)
+        const client = options.proxyClients.clientOf(url)
         const reply = await endpointsAt(client, 0, signal)
         const networkId = options.networkId ?? (reply.networkId as Hash)
         if (reply.networkId !== networkId) throw otherNetwork(originOf(url), reply, networkId)
@@ -83,8 +83,8 @@ export class Connection {
     return this.#network
   }
 
-  get gateways(): Gateways {
-    return this.#options.gateways
+  get proxyClients(): ProxyClients {
+    return this.#options.proxyClients
   }
 
   /** For each RPC node among the caller's URLs, what makes its client for a network. */
@@ -177,12 +177,12 @@ export class Connection {
 
   /** An RPC node serves several networks of a testnet, and is told which one is meant. */
   #clientOf(url: string, networkId: string): RpcClient {
-    const { urls, gateways, fetch } = this.#options
+    const { urls, proxyClients, fetch } = this.#options
     if (!urls.includes(url)) return new RpcClient(url, { fetch })
-    if (!this.#rpcNodes.has(url)) return gateways.clientOf(url)
+    if (!this.#rpcNodes.has(url)) return proxyClients.clientOf(url)
     const named = new URL(url)
     named.searchParams.set('network', networkId)
-    return gateways.clientOf(named.href)
+    return proxyClients.clientOf(named.href)
   }
 }
 

@@ -1,6 +1,6 @@
 import { within } from '../waiting.ts'
 import { ClientError, problemOf, refuseProblems, unknownFields } from './client-error.ts'
-import type { Gateways } from './gateway.ts'
+import type { ProxyClients } from './proxy.ts'
 import type { DealState, TransactionState } from './states.ts'
 
 const TIMEOUT_MS = 60_000
@@ -22,7 +22,7 @@ export interface Progress {
   /** Why f + 1 validators do not take the transaction for now. */
   refusal?: string | undefined
   /** The source of the rate limits that the message of a timeout names. */
-  gateways?: Gateways
+  proxyClients?: ProxyClients
   transaction: TransactionState | null
   deal: DealState | null
 }
@@ -57,13 +57,15 @@ export async function operate<T>(
 function failureOf(
   cause: unknown,
   signal: AbortSignal,
-  { waitsFor, refusal, gateways }: Progress,
+  { waitsFor, refusal, proxyClients }: Progress,
 ): ClientError {
   if (cause instanceof ClientError) return cause
   if (!signal.aborted) return new ClientError('internal', String(cause), { cause })
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError'
   const refused = refusal === undefined ? [] : [`validators refuse it for now with ${refusal}`]
-  const why = [...refused, ...(gateways?.limitTexts() ?? [])].map((text) => ` (${text})`).join('')
+  const why = [...refused, ...(proxyClients?.limitTexts() ?? [])]
+    .map((text) => ` (${text})`)
+    .join('')
   const message = `${isTimeout ? 'timed out' : 'aborted'} while waiting for ${waitsFor}${why}`
   return new ClientError(isTimeout ? 'timeout' : 'aborted', message, { cause: signal.reason })
 }

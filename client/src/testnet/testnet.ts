@@ -15,7 +15,7 @@ import { awaitDecision, parseLock, propose, settle, type WholeDeal } from './dea
 import type { AddressMap } from './directory.ts'
 import { find } from './finding.ts'
 import { follow, type Report, unknownOutcome } from './following.ts'
-import { Gateways, parseUrls } from './gateway.ts'
+import { ProxyClients, parseUrls } from './proxy.ts'
 import {
   type Account,
   accountOf,
@@ -110,8 +110,8 @@ export function connect(
       const networkId =
         pinned === undefined ? null : hashOfBytes(parseKey('networkId', pinned, problems))
       refuseProblems(problems)
-      const gateways = (progress.gateways = new Gateways({ fetch, headers }))
-      const checked = { urls, networkId, mapAddress, fetch, gateways, bls }
+      const proxyClients = (progress.proxyClients = new ProxyClients({ fetch, headers }))
+      const checked = { urls, networkId, mapAddress, fetch, proxyClients, bls }
       return new Testnet(await Connection.open(checked, signal))
     },
   )
@@ -358,7 +358,7 @@ export class Testnet {
     work: (context: Context) => Promise<T>,
   ): Promise<T> {
     return operate(options, ownOptions, (progress, signal) => {
-      progress.gateways = this.#connection.gateways
+      progress.proxyClients = this.#connection.proxyClients
       return work({ connection: this.#connection, progress, signal })
     })
   }

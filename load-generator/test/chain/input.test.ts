@@ -8,7 +8,7 @@ import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { parseSigned } from '../../src/drivers/chain/signed-file.ts'
 import { cometbftChain } from '../../src/drivers/cometbft/cometbft-chain.ts'
 
-test('what a gateway repeats of a URL is not shown, nor are its control characters', async () => {
+test('what a proxy repeats of a URL is not shown, nor are its control characters', async () => {
   await using server = createServer(({ url, headers }, response) => {
     const message = `\u001B[2J${url} ${decodeURIComponent(url ?? '')} ${headers.authorization}`
     response.end(JSON.stringify({ error: { message } }))

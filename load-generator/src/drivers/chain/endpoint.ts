@@ -26,8 +26,8 @@ export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
 /** The maximum number of consecutive retries of failed RPC calls, and their maximum duration. */
 const REPEATS = { max: 5, ms: 5_000 }
-/** A gateway says with these words that it got no answer from its node. */
-const GATEWAY_WORDS = /timed? ?out|bad gateway|upstream|try again/i
+/** A proxy says with these words that it got no answer from its node. */
+const PROXY_WORDS = /timed? ?out|bad gateway|upstream|try again/i
 const ANSWER_MS = 10_000
 const ANSWER_BYTES_MAX = 256 * 2 ** 20
 const TEXT_LENGTH_MAX = 200
@@ -293,7 +293,7 @@ function resultOf<Result>(
 ): Result | RpcError {
   if ('error' in reply)
     return new RpcError(
-      GATEWAY_WORDS.test(reply.error) ? 'silent' : 'refused',
+      PROXY_WORDS.test(reply.error) ? 'silent' : 'refused',
       `${method}: ${reply.error}`,
     )
   const parsed = shape.safeParse(reply.result)

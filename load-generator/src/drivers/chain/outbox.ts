@@ -16,7 +16,7 @@ export interface Flight {
   attempts: number
   /** A node took it, or did not answer. */
   mayBeHeld: boolean
-  /** It got an unknown error, which a gateway may give after it has passed it on. */
+  /** It got an unknown error, which a proxy may give after it has passed it on. */
   isInDoubt: boolean
   answer: Answer | null
   /** The count of rounds when it was last answered. */

@@ -4,7 +4,7 @@ import type { EndpointLimit } from '../../result/chain-shape.ts'
 const PAUSE_MS = { min: 200, max: 1_000 }
 /** Batches shrink when rejected for this long, since one may cost more than a period's quota. */
 const BATCH_REFUSED_MS = 1_500
-/** Shortened batches double after this time, since a refusal may be a gateway's passing error. */
+/** Shortened batches double after this time, since a refusal may be a proxy's passing error. */
 const REGROW_MS = 2_000
 /** After a pause that sends caused, reads resume this much earlier than sends. */
 const READS_FIRST_MS = 300

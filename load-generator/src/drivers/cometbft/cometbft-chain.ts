@@ -79,7 +79,7 @@ export const cometbftChain: Chain = {
   async identify(endpoint) {
     const { node_info: node, sync_info: sync } = await endpoint.read(Status, 'status', {})
     return {
-      // Not `printable`: gateways have the name of the chain in their paths.
+      // Not `printable`: proxies have the name of the chain in their paths.
       chainId: node.network,
       genesis: sync.earliest_block_height === 1 ? sync.earliest_block_hash : null,
       // See findings/cometbft-version-of-other-release.sh.

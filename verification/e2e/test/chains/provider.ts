@@ -22,7 +22,7 @@ const page = (title: string) => `<html><head><title>${title}</title></head><body
 const failure = (code: number, message: string) => ({ error: { code, message } })
 const isSend = ({ method }: Call) => method === 'eth_sendRawTransaction'
 
-/** A provider's gateway, which checks access, sets limits and adds errors that quote secrets. */
+/** A provider's proxy, which checks access, sets limits and adds errors that quote secrets. */
 export class Provider implements AsyncDisposable {
   /** The number of requests that came while the provider had asked to wait. */
   impatient = 0

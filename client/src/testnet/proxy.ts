@@ -48,7 +48,7 @@ export function parseUrls(
  * clients send the caller's headers and wait out rate limits. A host that a validator names is not
  * trusted with either.
  */
-export class Gateways {
+export class ProxyClients {
   readonly #options: RpcClientOptions
   readonly #limits = new Map<string, Limit>()
 
