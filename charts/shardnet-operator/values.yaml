@@ -23,7 +23,7 @@ namespaces: []
 
 # Lets the operator read nodes, which needs a ClusterRole: for testnets over several clusters, and
 # for machine types in results.
-gateways: false
+exposeValidators: false
 
 # Lets LoadTests have spec.chain. Whoever may create one can then spend from a key in any Secret of
 # its namespace, and send requests to any address that pods reach.

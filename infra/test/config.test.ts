@@ -38,7 +38,7 @@ describe('a configuration', () => {
       ['testnet', 'clouds', 'owner', 'apiAllowedCidrs'],
     ],
     [
-      'more gateways than a cluster has NodePorts for',
+      'more exposed validators than a cluster has NodePorts for',
       {
         ...withClouds({ ...aws, weight: 0 }, { ...gcp, machines: 200 }),
         testnet: { name: 'demo', shards: 462, validatorsPerShard: 4 },

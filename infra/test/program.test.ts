@@ -67,7 +67,7 @@ describe('three clouds', () => {
     for (const { inputs } of pools) assert.equal(inputs['enableEncryptionAtHost'], true)
   })
 
-  test('open every port that API servers give to gateways to the world, and no other', () => {
+  test('open every port that API servers give to exposed validators to the world, and no other', () => {
     const groups = of('aws:ec2/securityGroup:SecurityGroup')
     assert.equal(groups.length, 1)
     for (const { inputs } of groups) {

@@ -12,7 +12,7 @@ import { type FakeOptions, fakeTestnet } from './fake-testnet.ts'
 import { ledgerTestnet } from './ledger-load.ts'
 
 /** Shards of four, of which a load knows the first `given` of each. */
-async function behindGateways(t: TestContext, given: number, fake: Partial<FakeOptions> = {}) {
+async function withExposed(t: TestContext, given: number, fake: Partial<FakeOptions> = {}) {
   const testnet = await fakeTestnet(t, fake)
   const options: LoadOptions = {
     network: testnet.network,
@@ -40,7 +40,7 @@ const atOnce = () => true
 
 describe('a load whose validators do not all answer', { concurrency: true }, () => {
   test('with f + 1 given and one gone, nothing is lost and the run is undecided', async (t) => {
-    const { testnet, options } = await behindGateways(t, 2)
+    const { testnet, options } = await withExposed(t, 2)
     const onProgress = steps([atOnce, () => testnet.validator(1, 1).stop()])
     const { counts, verdict } = loadResultOf(
       await runLoad({ ...options, onProgress, drainMsMax: 3_000 }),
@@ -51,7 +51,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('a validator that claims a seat or a configuration without a proof is sent nothing', async (t) => {
-    const { testnet, options } = await behindGateways(t, 4)
+    const { testnet, options } = await withExposed(t, 4)
     Object.assign(testnet.validator(0, 0), { claims: { validator: 1 }, busyLeft: 1 })
     Object.assign(testnet.validator(1, 0), { claims: { configuration: 7 }, busyLeft: 1 })
     const { counts, admission } = await runLoad(options)
@@ -60,7 +60,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
 
   test('silent validators make a run undecided; a stalled shard that answers makes it fail', async (t) => {
     const run = async (isSilent: boolean) => {
-      const { testnet, options } = await behindGateways(t, 4)
+      const { testnet, options } = await withExposed(t, 4)
       const interrupt = (): void => {
         testnet.standing.add(1)
         for (const index of [0, 1, 2, 3]) testnet.validator(1, index).isPaused = isSilent
@@ -77,7 +77,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('one of f + 1 that is stuck leaves the shard unobserved, although it answers', async (t) => {
-    const { options } = await behindGateways(t, 2)
+    const { options } = await withExposed(t, 2)
     const openStream: OpenStream = (target, handlers) =>
       openWebSocketStream(target, {
         onClosed: () => handlers.onClosed(),
@@ -97,7 +97,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('two generators with 2f + 1 addresses per shard pass although one validator of each is down', async (t) => {
-    const { testnet, options } = await behindGateways(t, 3)
+    const { testnet, options } = await withExposed(t, 3)
     await testnet.validator(0, 0).stop()
     const onProgress = steps([atOnce, () => testnet.validator(1, 0).stop()])
     const [first, second] = await Promise.all(
@@ -118,7 +118,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('a validator that was down at first takes the place of one that goes', async (t) => {
-    const { testnet, options } = await behindGateways(t, 2)
+    const { testnet, options } = await withExposed(t, 2)
     const late = testnet.validator(0, 2)
     await late.stop()
     const swap = () => Promise.all([late.start(), testnet.validator(0, 0).stop()])
@@ -128,22 +128,22 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
   })
 
   test('a generator catches up on more blocks than it holds reports for', async (t) => {
-    const { testnet, options } = await behindGateways(t, 2, { shards: 1, blockMs: 5 })
+    const { testnet, options } = await withExposed(t, 2, { shards: 1, blockMs: 5 })
     let height = 0
     testnet.onEvent = (event) => (height = event.height)
-    const gateway = testnet.validator(0, 1)
+    const exposed = testnet.validator(0, 1)
     const { counts } = await runLoad({
       ...options,
       onProgress: steps(
-        [atOnce, () => gateway.stop()],
-        [({ heights: [seen = 0] }) => height > seen + 600, () => gateway.start()],
+        [atOnce, () => exposed.stop()],
+        [({ heights: [seen = 0] }) => height > seen + 600, () => exposed.start()],
       ),
     })
     assert.equal(counts.committed, counts.scheduled)
   })
 
   test('transactions in flight at an interruption count as not observed, not as lost', async (t) => {
-    const { testnet, options } = await behindGateways(t, 4)
+    const { testnet, options } = await withExposed(t, 4)
     const stop = new AbortController()
     const onProgress = steps(
       [atOnce, () => (testnet.isStalled = true)],

@@ -71,7 +71,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'undecided',
     /1 expired \(they were in flight while a shard was not observed/,
   ],
-  'a gateway too few until the end': [
+  'one exposed validator too few until the end': [
     { ends: [{ kind: 'unobserved' }], withoutBlocks: [20, 60], unseen: unseen(20, null) },
     'undecided',
     /^Shard 1 was not observed from 20\.0 s to the end: 1 of the 3 .* answered, and it needs 2\./,

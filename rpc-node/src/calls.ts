@@ -111,7 +111,7 @@ export class Calls {
         return withParams(rpcMethods.shardnet_callSigned.params, raw, async (params) => {
           if (network === undefined) return NO_NETWORK
           const sent = await this.#submissionsIn(params.request, network, caller)
-          // A gateway of the shard can reach a validator in another cluster.
+          // An exposed validator of the shard can reach a validator in another cluster.
           const isMember = params.shard < network.description.shards
           const others = isMember ? network.addressesOf(params.shard).slice(0, 1) : []
           const own = network.addressOf(params)

@@ -384,7 +384,7 @@ spec:
                   minimum: 0
                   maximum: 170
                   format: int32
-                gateways:
+                exposedValidators:
                   type: integer
                   description: Number of validators, from the first ordinal on, that other clusters can reach.
                   minimum: 0
@@ -1648,7 +1648,7 @@ spec:
                   description: When the operator last observed an executed transaction.
                   format: date-time
                   maxLength: 40
-                gateways:
+                exposedValidators:
                   type: array
                   description: Validators that other clusters reach, and where.
                   maxItems: 512

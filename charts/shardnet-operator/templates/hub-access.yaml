@@ -24,8 +24,8 @@ type: kubernetes.io/service-account-token
 ---
 {{- include "shardnet.grant" (dict "root" $ "namespace" . "name" "shardnet-hub" "rules" "hub-remote" "account" "shardnet-hub") }}
 {{- end }}
-{{- if .Values.gateways }}
+{{- if .Values.exposeValidators }}
 ---
-{{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" "shardnet-hub-nodes" "rules" "gateway" "account" "shardnet-hub") }}
+{{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" "shardnet-hub-nodes" "rules" "exposure" "account" "shardnet-hub") }}
 {{- end }}
 {{- end }}

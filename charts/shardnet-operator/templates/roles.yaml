@@ -5,7 +5,7 @@
 ---
 {{- end }}
 {{- include "shardnet.grant" (dict "root" . "namespace" .Release.Namespace "name" (print $name "-lease") "rules" "own" "account" $name) }}
-{{- if .Values.gateways }}
+{{- if .Values.exposeValidators }}
 ---
-{{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" (print $name "-gateways") "rules" "gateway" "account" $name) }}
+{{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" (print $name "-exposure") "rules" "exposure" "account" $name) }}
 {{- end }}

@@ -112,10 +112,10 @@ export const BUDGET_THRESHOLDS = { actual: 80, forecast: 100 } as const
 
 /**
  * The only ports open to the internet: the whole NodePort range. Managed clusters fix that range,
- * so a narrower one would cut off gateways. The testnet's NetworkPolicies decide who may call
- * an RPC there.
+ * so a narrower one would cut off exposed validators. The testnet's NetworkPolicies decide who may
+ * call an RPC there.
  */
-export const GATEWAY_PORTS = { from: 30_000, to: 32_767 } as const
+export const NODE_PORTS = { from: 30_000, to: 32_767 } as const
 
 /**
  * Pods of a cluster, where each machine gets a /24: enough for 8,192, apart from the networks of

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import {
-  gatewaysAmong,
+  exposedAmong,
   type Placed,
   placementOf,
 } from '../../../operator/src/plan/network/placement.ts'
-import { GATEWAY_PORTS } from '../clusters/cluster.ts'
+import { NODE_PORTS } from '../clusters/cluster.ts'
 import { tooManyMachines, unfitType } from '../clusters/pools.ts'
 import { estimate, type Estimate } from '../cost/estimate.ts'
 import { blockProblems } from './address-blocks.ts'
@@ -171,18 +171,18 @@ function layoutProblems(config: StackConfig): readonly Problem[] {
   ]
 }
 
-/** Each gateway takes two NodePorts, and a managed cluster cannot widen their range. */
+/** Each exposed validator takes two NodePorts, and a managed cluster cannot widen their range. */
 function portProblems(config: StackConfig): readonly Problem[] {
   const { validatorsPerShard } = config.testnet
   const parts = placementOf({ spec: testnetSpecOf(config) as Placed['spec'] })
   const isAlone = parts.every(({ cluster }) => cluster === hubNameOf(config))
-  const available = GATEWAY_PORTS.to - GATEWAY_PORTS.from + 1
+  const available = NODE_PORTS.to - NODE_PORTS.from + 1
   return config.clouds.flatMap((cloud, index) => {
     const needed = parts
       .filter(({ cluster }) => cluster === clusterNameOf(cloud))
-      .reduce((sum, { ordinals }) => sum + 2 * gatewaysAmong(ordinals.count, validatorsPerShard), 0)
+      .reduce((sum, { ordinals }) => sum + 2 * exposedAmong(ordinals.count, validatorsPerShard), 0)
     if (isAlone || config.estimateOnly || !isMade(cloud) || needed <= available) return []
-    const text = `its gateways need ${needed} NodePorts, and a cluster has ${available}; lower its weight, or add clusters`
+    const text = `its exposed validators need ${needed} NodePorts, and a cluster has ${available}; lower its weight, or add clusters`
     return [{ key: keyOf(['clouds', index]), text }]
   })
 }

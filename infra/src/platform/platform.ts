@@ -96,8 +96,8 @@ export class Platform extends pulumi.ComponentResource {
         role: args.role,
         image: args.cluster.image?.apply(imageValues) ?? imageValues(args.image),
         imagePullSecrets: pullSecrets.map(({ metadata }) => ({ name: metadata.name })),
-        // A single cluster needs no gateways, but its results name its machines.
-        gateways: true,
+        // A single cluster exposes no validators, but its results name its machines.
+        exposeValidators: true,
         ...(args.cluster.hubExit === null ? {} : onHubMachine),
       },
       after: [crds],
@@ -116,10 +116,13 @@ export class Platform extends pulumi.ComponentResource {
     this.registerOutputs({})
   }
 
-  /** Lets the hub list the machines, whose addresses it admits to the other clusters' gateways. */
+  /**
+   * Lets the hub list the machines, whose addresses it admits to the other clusters' exposed
+   * validators.
+   */
   #nodeReader(resource: string, namespace: Namespace): void {
     const metadata = { name: `${HUB_ACCOUNT}-nodes` }
-    const role = new ClusterRole(resource, { metadata, rules: rulesOf('gateway') }, this.#own)
+    const role = new ClusterRole(resource, { metadata, rules: rulesOf('exposure') }, this.#own)
     const apiGroup = 'rbac.authorization.k8s.io'
     const subject = {
       kind: 'ServiceAccount',
@@ -315,7 +318,7 @@ interface Rule {
 }
 
 /** What a hub may do in a member: in one namespace, or with its nodes. */
-function rulesOf(name: 'hub-remote' | 'gateway'): Rule[] {
+function rulesOf(name: 'hub-remote' | 'exposure'): Rule[] {
   return parse(
     readFileSync(
       new URL(`../../${CHARTS}/${OPERATOR}/files/${name}-rules.yaml`, import.meta.url),

@@ -9,14 +9,15 @@ const NETWORK_LOAD_BALANCER = { 'service.beta.kubernetes.io/aws-load-balancer-ty
 
 /** The ranges that the configuration admits to an RPC. */
 function rangesOf({ testnet, clouds, apiAllowedCidrs }: StackConfig): readonly string[] {
-  // A hub that the stack did not make calls gateways from an address that is listed there.
+  // A hub that the stack did not make calls exposed validators from an address that is listed
+  // there.
   const ofHub = clouds.length > 1 ? apiAllowedCidrs : []
   return [...new Set([...(testnet.service?.sourceRanges ?? []), ...ofHub])]
 }
 
 /**
  * The Testnet's `spec.service`. A stack of several clusters always has one, because without it the
- * RPC of gateways is open to every address.
+ * RPC of exposed validators is open to every address.
  */
 export function serviceOf(config: StackConfig, hub: Cluster): pulumi.Input<object> | undefined {
   const { service } = config.testnet

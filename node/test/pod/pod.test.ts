@@ -91,12 +91,12 @@ test('a list of validator numbers allows the activation of only those validators
   assert.deepEqual(may, [false, false, true, true])
 })
 
-test('a pod addresses peers of its own cluster by name, and those of other clusters by gateway', async (context) => {
+test('a pod addresses peers of its own cluster by name, and those of other clusters by NodePort', async (context) => {
   const places = await mounted(context, 'open')
   const book = {
     format: 1,
     local: [{ shard: 1, start: 0, count: 4 }],
-    gateways: [
+    exposedValidators: [
       { shard: 0, validator: 1, address: '192.0.2.7:31000' },
       { shard: 1, validator: 1, address: '192.0.2.8:31001' },
     ],
@@ -110,7 +110,10 @@ test('a pod addresses peers of its own cluster by name, and those of other clust
   assert.deepEqual(addresses.slice(-1), ['0/1 192.0.2.7:31000'])
   assert.equal(addresses.length, 5, 'one at home is not called from outside')
 
-  await writeFile(join(places.peers, 'peers.json'), JSON.stringify({ ...book, gateways: [] }))
+  await writeFile(
+    join(places.peers, 'peers.json'),
+    JSON.stringify({ ...book, exposedValidators: [] }),
+  )
   await pod.refreshPeers()
   assert.equal((await loadAddressBook(setup.config.peersFile)).peers.length, 4)
 
@@ -120,10 +123,12 @@ test('a pod addresses peers of its own cluster by name, and those of other clust
   assert.equal((await loadAddressBook(setup.config.peersFile)).peers.length, 5, 'of two books')
 })
 
-test('a pod leads clients to its peers, to gateways and to the Service, and has the origins', async (context) => {
+test('a pod leads clients to its peers, to exposed validators and to the Service, and has the origins', async (context) => {
   const places = await mounted(context, 'open')
-  const gateways = [{ shard: 0, validator: 1, address: '192.0.2.7:31000', rpcPort: 31_001 }]
-  const book = { format: 1, local: [{ shard: 1, start: 0, count: 1 }], gateways }
+  const exposedValidators = [
+    { shard: 0, validator: 1, address: '192.0.2.7:31000', rpcPort: 31_001 },
+  ]
+  const book = { format: 1, local: [{ shard: 1, start: 0, count: 1 }], exposedValidators }
   await writeFile(join(places.peers, 'peers.json'), JSON.stringify(book))
   const pod = await setUpPod({ ...POD, service: 'demo', corsOrigins: ['*'] }, 0, places)
   const { peers, entryPoints, config } = await loadNodeSetup(pod.configFile)
@@ -157,7 +162,7 @@ test('the address book of one cluster names every seat once', () => {
   assert.equal(new Set(peers.map(({ address }) => address)).size, 8)
 })
 
-test('a successor’s pod derives no accounts, and finds its predecessor by name and by gateways', async (context) => {
+test('a successor’s pod derives no accounts, and finds its predecessor by name and by NodePorts', async (context) => {
   const places = await mounted(context, 'open', 'ab'.repeat(32))
   const predecessor = { host: 'old-{shard}-{validator}', shards: 3, validatorsPerShard: 4 }
   const pod = await setUpPod({ ...POD, predecessor }, 0, places)
@@ -166,8 +171,8 @@ test('a successor’s pod derives no accounts, and finds its predecessor by name
   const addresses = async () =>
     (await loadAddressBook(config.predecessorFile ?? '')).peers.map(({ address }) => address)
   assert.equal((await addresses()).at(-1), 'old-2-3:8080')
-  const gateways = [{ shard: 2, validator: 0, address: '192.0.2.7:31001' }]
-  const book = JSON.stringify({ format: 1, local: [], gateways })
+  const exposedValidators = [{ shard: 2, validator: 0, address: '192.0.2.7:31001' }]
+  const book = JSON.stringify({ format: 1, local: [], exposedValidators })
   await writeFile(join(places.predecessor, 'peers.json'), book)
   await pod.refreshPeers()
   assert.deepEqual(await addresses(), ['192.0.2.7:31001'])

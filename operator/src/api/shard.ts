@@ -69,7 +69,7 @@ const Spec = z.strictObject({
     .describe(
       'Disruption budget in this cluster; those of one shard add up to at most f. With reconfiguration or distributed keys one budget covers the whole network.',
     ),
-  gateways: wholeNumber(0, VALIDATORS_PER_SHARD_MAX)
+  exposedValidators: wholeNumber(0, VALIDATORS_PER_SHARD_MAX)
     .optional()
     .describe('Number of validators, from the first ordinal on, that other clusters can reach.'),
   drain: DrainOrder.optional().describe('The attempt to hand the ledger to a successor.'),

@@ -132,7 +132,7 @@ export const TestnetStatus = z.strictObject({
 })
 export type TestnetStatus = z.infer<typeof TestnetStatus>
 
-const Gateway = z.strictObject({
+const ExposedValidator = z.strictObject({
   validator: wholeNumber(0, 4_095).describe('Ordinal of the validator’s pod.'),
   address: z
     .string()
@@ -227,8 +227,8 @@ export const ShardStatus = z.strictObject({
   lastCommitTime: moment()
     .optional()
     .describe('When the operator last observed an executed transaction.'),
-  gateways: z
-    .array(Gateway)
+  exposedValidators: z
+    .array(ExposedValidator)
     .max(VALIDATORS_PER_SHARD_MAX)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['validator'] })

@@ -227,7 +227,7 @@ const TestnetSpec = z.strictObject({
     ),
   ...ValidatorPod.shape,
   service: TestnetService.optional().describe(
-    'Who may reach the testnet from outside of its cluster. With this field, the RPC of gateways is closed to all but these ranges and the testnet’s own clusters. Ignored for a local testnet.',
+    'Who may reach the testnet from outside of its cluster. With this field, the RPC of exposed validators is closed to all but these ranges and the testnet’s own clusters. Ignored for a local testnet.',
   ),
   suspend: z
     .boolean({ error: 'true or false' })

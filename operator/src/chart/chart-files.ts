@@ -44,7 +44,7 @@ function rightsFiles(): readonly ChartFile[] {
     'hub-remote-rules': of('hubRemote', 'namespace'),
     'both-rules': unique([...of('hub', 'namespace'), ...of('member', 'namespace')]),
     'own-rules': of('hub', 'own'),
-    'gateway-rules': [...of('member', 'cluster'), ...of('hub', 'cluster')],
+    'exposure-rules': [...of('member', 'cluster'), ...of('hub', 'cluster')],
   }
   return Object.entries(chosen).map(([name, some]) => ({
     path: `charts/shardnet-operator/files/${name}.yaml`,

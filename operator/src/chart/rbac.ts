@@ -9,7 +9,7 @@ type Holder = 'hub' | 'member' | 'hubRemote'
 /** One RBAC permission of the operator: the resource, the verbs, who needs it and why. */
 export interface Right {
   readonly holders: readonly Holder[]
-  /** Cluster rights are asked for only with gateways. */
+  /** Cluster rights are asked for only with `exposeValidators`. */
   readonly scope: 'namespace' | 'cluster' | 'own'
   readonly group: string
   readonly resource: string
@@ -56,7 +56,12 @@ const hubEverywhere: readonly Right[] = [
   right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys, and tokens of safety checks'),
   right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
   {
-    ...right(EVERYWHERE, '/nodes', ['get', 'list'], 'machine types, and who may call gateways'),
+    ...right(
+      EVERYWHERE,
+      '/nodes',
+      ['get', 'list'],
+      'machine types, and who may call exposed validators',
+    ),
     scope: 'cluster',
   },
   right(
@@ -77,7 +82,7 @@ const member: readonly Right[] = [
     [...FOLLOW, 'patch'],
     'finds lost disks, and lets disks grow',
   ),
-  right('member', '/services', [...FOLLOW, ...APPLY, 'delete'], 'their names and gateways'),
+  right('member', '/services', [...FOLLOW, ...APPLY, 'delete'], 'their names and NodePorts'),
   right('member', 'policy/poddisruptionbudgets', [...FOLLOW, ...APPLY], 'at most f away'),
   right('member', '/secrets', ['get', 'patch'], 'records whether an empty disk may be activated'),
   right('member', '/pods', [...FOLLOW, 'get'], 'rollouts, and why a validator does not start'),
@@ -92,7 +97,12 @@ const member: readonly Right[] = [
   right('member', '/pods/eviction', ['create'], 'replaces validators within the budget'),
   right('member', '/events', ['list'], 'why a StatefulSet gets no pods'),
   {
-    ...right('member', '/nodes', ['get'], 'addresses of gateways, and which machines are drained'),
+    ...right(
+      'member',
+      '/nodes',
+      ['get'],
+      'addresses of exposed validators, and which machines are drained',
+    ),
     scope: 'cluster',
   },
 ]

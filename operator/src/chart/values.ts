@@ -27,7 +27,7 @@ const OperatorValues = z.strictObject({
     .describe(
       'Namespaces that the operator watches: none means the release’s own, "*" all of them.',
     ),
-  gateways: z
+  exposeValidators: z
     .boolean()
     .describe(
       'Lets the operator read nodes, for testnets over several clusters and machine types in results.',

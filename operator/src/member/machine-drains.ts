@@ -32,7 +32,7 @@ async function isCordoned(client: ApiClient, name: string): Promise<boolean> {
       (await client.find<Wire<V1Node>>(RESOURCES.nodes, { name }))?.spec?.unschedulable === true
     )
   } catch (error) {
-    // That machines may not be read is said of its gateways.
+    // That machines may not be read is said of its exposed validators.
     if (isApiError(error, 403)) return false
     throw error
   }

@@ -6,30 +6,30 @@ import {
 } from '../plan/shard/readiness-history.ts'
 import type { PodProblem } from '../plan/kubernetes/pod-problem.ts'
 
-/** The cached gateway addresses of a Shard. */
-export interface GatewaysFound {
+/** The cached addresses of a Shard's exposed validators. */
+export interface ExposedFound {
   /** The resource versions that the addresses were derived from. A change causes a new lookup. */
   readonly of: string
   readonly atMs: number
   /** The addresses; null if the operator may not read nodes. */
-  readonly addresses: NonNullable<ShardStatus['gateways']> | null
-  /** Whether some gateways had no address yet. */
+  readonly addresses: NonNullable<ShardStatus['exposedValidators']> | null
+  /** Whether some exposed validators had no address yet. */
   readonly isPartial: boolean
 }
 
-/** Minimum time between gateway lookups, each of which reads the gateways' nodes. */
-const GATEWAYS_PAUSE_MS = 5_000
-const GATEWAYS_PAUSE_MS_PER_VALIDATOR = 100
-/** The interval of routine gateway lookups, since node addresses change without an event. */
-const GATEWAYS_EVERY_MS = 600_000
+/** Minimum time between address lookups, each of which reads the exposed validators' nodes. */
+const LOOKUP_PAUSE_MS = 5_000
+const LOOKUP_PAUSE_MS_PER_VALIDATOR = 100
+/** The interval of routine address lookups, since node addresses change without an event. */
+const LOOKUP_EVERY_MS = 600_000
 
-/** Per-Shard state that decides when pods are inspected and gateways are looked up again. */
+/** Per-Shard state that decides when pods are inspected and addresses are looked up again. */
 export class PodPolling {
   hasKeys = true
-  gateways: GatewaysFound | null = null
+  exposed: ExposedFound | null = null
   #podProblem: PodProblem | null = null
   #history: ReadinessHistory | undefined
-  #gatewaysOf = ''
+  #exposedOf = ''
   #podsBefore = 0
   readonly #validators: number
 
@@ -75,18 +75,18 @@ export class PodPolling {
     this.#podProblem = null
   }
 
-  /** Milliseconds until the next gateway lookup, given the present resource versions. */
-  gatewaysDueInMs(of: string): number {
-    this.#gatewaysOf = of
-    return this.gatewaysAgainMs ?? 0
+  /** Milliseconds until the next address lookup, given the present resource versions. */
+  lookupDueInMs(of: string): number {
+    this.#exposedOf = of
+    return this.lookupAgainMs ?? 0
   }
 
-  /** Like `gatewaysDueInMs`, for the versions last passed to it; null before the first lookup. */
-  get gatewaysAgainMs(): number | null {
-    if (this.gateways === null) return null
-    const isCurrent = this.gateways.of === this.#gatewaysOf && !this.gateways.isPartial
-    const pauseMs = Math.max(GATEWAYS_PAUSE_MS, GATEWAYS_PAUSE_MS_PER_VALIDATOR * this.#validators)
-    const atMs = this.gateways.atMs + (isCurrent ? GATEWAYS_EVERY_MS : pauseMs)
+  /** Like `lookupDueInMs`, for the versions last passed to it; null before the first lookup. */
+  get lookupAgainMs(): number | null {
+    if (this.exposed === null) return null
+    const isCurrent = this.exposed.of === this.#exposedOf && !this.exposed.isPartial
+    const pauseMs = Math.max(LOOKUP_PAUSE_MS, LOOKUP_PAUSE_MS_PER_VALIDATOR * this.#validators)
+    const atMs = this.exposed.atMs + (isCurrent ? LOOKUP_EVERY_MS : pauseMs)
     return atMs - performance.now()
   }
 }

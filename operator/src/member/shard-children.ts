@@ -146,7 +146,7 @@ export class ShardChildren {
     return !isReported && this.#applied.get(objectKey(object)) !== generation
   }
 
-  /** Deletes the Services of validators that are gateways no longer. */
+  /** Deletes the Services of validators that are no longer exposed. */
   async #removeOthers(
     object: KubernetesObject,
     wanted: readonly KubernetesObject[],

@@ -37,7 +37,7 @@ import { SeatWatch } from './seat-watch.ts'
 import { budgetReportOf, hasOutdatedPods } from './set-report.ts'
 import { ShardActivations } from './shard-activations.ts'
 import { type ChildInformers, ShardChildren } from './shard-children.ts'
-import { gatewaysOfShard } from './shard-gateways.ts'
+import { exposedValidatorsOf } from './exposed-validators.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import { machinesOf, type Pod, podsOfShard } from './shard-pods.ts'
 import { ShardRecovery } from './shard-recovery.ts'
@@ -270,7 +270,7 @@ export class ShardController {
     const { client } = session
     const machines = machinesOf(pods)
     const sources = { client, services: informers.services, polling, machines }
-    const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
+    const exposedValidators = await exposedValidatorsOf(shard, this.#children.set(object), sources)
     const recovery = this.#recoveries.get(objectKey(object))
     const sampler =
       this.#samplers.get(objectKey(object)) ?? new ShardSampler(object.metadata.namespace ?? '')
@@ -289,11 +289,14 @@ export class ShardController {
       resharding,
       seats,
       podProblem:
-        problem ?? polling.podProblem ?? refused ?? (gateways === null ? GATEWAYS_UNKNOWN : null),
+        problem ??
+        polling.podProblem ??
+        refused ??
+        (exposedValidators === null ? EXPOSED_ADDRESSES_UNKNOWN : null),
       figures,
       polls,
       recovery: recovery?.phase ?? null,
-      gateways: gateways ?? before.gateways ?? [],
+      exposedValidators: exposedValidators ?? before.exposedValidators ?? [],
       isDraining: isBorrowing || (await isDraining(shard, before, { client, machines })),
     }
   }
@@ -305,7 +308,7 @@ export class ShardController {
     const budget = this.#children.budget(object, shard)
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))
     const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
-    const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
+    const due = { podsInMs: polling.dueInMs, lookupInMs: polling.lookupAgainMs }
     const pollInMs = Math.max(POLL_PAUSE_MS_MIN, this.#samplers.get(key)?.dueInMs ?? Infinity)
     const againMs = Math.min(nextReconcileMs(snapshot, due), pollInMs)
     const dueMs = this.#throttle.dueInMs(key, {
@@ -345,9 +348,9 @@ interface Run {
   refused: PodProblem | null
 }
 
-const GATEWAYS_UNKNOWN: PodProblem = {
-  reason: 'GatewaysUnknown',
+const EXPOSED_ADDRESSES_UNKNOWN: PodProblem = {
+  reason: 'ExposedAddressesUnknown',
   message:
     'Other clusters cannot reach this shard: the operator may not read nodes. ' +
-    'Install its chart here with --set gateways=true.',
+    'Install its chart here with --set exposeValidators=true.',
 }

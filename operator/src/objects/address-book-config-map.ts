@@ -39,14 +39,14 @@ type NameOf = (book: number) => string
  */
 export function addressBookConfigMaps(
   network: NetworkPlan,
-  { local, gateways }: AddressBook,
+  { local, exposedValidators }: AddressBook,
   context: BuildContext,
   nameOf: NameOf = (index) => addressBookName(network, index),
 ): readonly Manifest<V1ConfigMap>[] {
   const perBook = shardsPerBook(network)
   return Array.from({ length: addressBooks(network) }, (_, book): Manifest<V1ConfigMap> => {
     const isIn = ({ shard }: { readonly shard: number }) => Math.floor(shard / perBook) === book
-    const part = { local: local.filter(isIn), gateways: gateways.filter(isIn) }
+    const part = { local: local.filter(isIn), exposedValidators: exposedValidators.filter(isIn) }
     const text = JSON.stringify({ format: 1, ...part })
     if (text.length > BOOK_BYTES_MAX) throw new RangeError(tooLong(text.length))
     return {

@@ -51,7 +51,7 @@ export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
   const nothing = new Secret(new Uint8Array(32))
   const book = {
     local: [{ shard: 0, start: 0, count: 4 }],
-    gateways: [{ shard: 1, validator: 0, address: '192.0.2.7:31000' }],
+    exposedValidators: [{ shard: 1, validator: 0, address: '192.0.2.7:31000' }],
   }
   const nodePorts = { port: 30_000, endPort: 32_767 }
   const image = 'localhost/shardnet:0.1.0'

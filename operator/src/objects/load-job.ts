@@ -80,7 +80,7 @@ export interface LoadedNetwork {
 
 /** Whether some validators run in other clusters, so that generators need an address book. */
 export function isRemote({ book }: LoadedNetwork): boolean {
-  return book.gateways.length > 0
+  return book.exposedValidators.length > 0
 }
 
 function loadBookNames({ metadata }: LoadTest): (book: number) => string {

@@ -72,8 +72,8 @@ export function shardSecretName(shard: Pick<ShardPlan, 'name'>): string {
 }
 
 /** The Service that other clusters reach one validator by. */
-export function gatewayName(shard: Pick<ShardPlan, 'name'>, validator: number): string {
-  return `${shard.name}-${validator}-gateway`
+export function exposedServiceName(shard: Pick<ShardPlan, 'name'>, validator: number): string {
+  return `${shard.name}-${validator}-exposed`
 }
 
 /** The DNS name that the headless Service of its set gives to a validator. */

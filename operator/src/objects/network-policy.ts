@@ -36,9 +36,11 @@ export const DNS_EGRESS: Wire<V1NetworkPolicyEgressRule> = {
   ],
 }
 
-/** The egress rules that let a pod reach the gateways of other clusters, if there are any. */
-export function gatewayEgress(gateways: NodePorts | null): Wire<V1NetworkPolicyEgressRule[]> {
-  return gateways === null ? [] : [{ ports: [{ protocol: 'TCP', ...gateways }] }]
+/**
+ * The egress rules that let a pod reach the exposed validators of other clusters, if there are any.
+ */
+export function nodePortEgress(nodePorts: NodePorts | null): Wire<V1NetworkPolicyEgressRule[]> {
+  return nodePorts === null ? [] : [{ ports: [{ protocol: 'TCP', ...nodePorts }] }]
 }
 
 /** The pods that may call a testnet's validators and its RPC node. */
@@ -60,7 +62,7 @@ export function tcp(port: number): Wire<V1NetworkPolicyPort[]> {
   return [{ protocol: 'TCP', port }]
 }
 
-/** The public ranges that may call the RPC of a network's gateways. */
+/** The public ranges that may call the RPC of a network's exposed validators. */
 export interface Callers {
   /** Those of `spec.service`. */
   readonly listed: readonly string[]
@@ -79,12 +81,12 @@ export function machinesIn(policy: KubernetesObject | undefined): readonly strin
 
 /**
  * Who may talk to the validators of a network, and whom they may talk to.
- * @param gateways null if the network and its clients are all in this cluster.
- * @param callers null if everybody may call its gateways.
+ * @param nodePorts null if the network and its clients are all in this cluster.
+ * @param callers null if everybody may call its exposed validators.
  */
 export function networkPolicy(
   network: NetworkPlan,
-  gateways: NodePorts | null,
+  nodePorts: NodePorts | null,
   context: BuildContext,
   callers: Callers | null = null,
 ): Manifest<V1NetworkPolicy> {
@@ -98,7 +100,7 @@ export function networkPolicy(
   const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
     return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
   })
-  const ofGateways = (): Wire<V1NetworkPolicyIngressRule[]> =>
+  const ofExposed = (): Wire<V1NetworkPolicyIngressRule[]> =>
     callers === null
       ? [{ ports: tcp(PORTS.http) }]
       : [
@@ -116,8 +118,8 @@ export function networkPolicy(
       podSelector: { matchLabels: validators },
       policyTypes: ['Ingress', 'Egress'],
       ingress: [
-        gateways !== null ? { ports: tcp(PORTS.p2p) } : { from: peers, ports: tcp(PORTS.p2p) },
-        ...(gateways === null ? [clients] : ofGateways()),
+        nodePorts !== null ? { ports: tcp(PORTS.p2p) } : { from: peers, ports: tcp(PORTS.p2p) },
+        ...(nodePorts === null ? [clients] : ofExposed()),
         { from: [OPERATOR], ports: tcp(PORTS.admin) },
       ],
       egress: [
@@ -125,7 +127,7 @@ export function networkPolicy(
         { to: peers, ports: [...tcp(PORTS.p2p), ...tcp(PORTS.http)] },
         ...predecessors.map((podSelector) => ({ to: [{ podSelector }], ports: tcp(PORTS.http) })),
         DNS_EGRESS,
-        ...gatewayEgress(gateways),
+        ...nodePortEgress(nodePorts),
       ],
     },
   }

@@ -23,7 +23,7 @@ import {
   clientsOf,
   DNS_EGRESS,
   fromRanges,
-  gatewayEgress,
+  nodePortEgress,
   type NodePorts,
   tcp,
 } from './network-policy.ts'
@@ -90,11 +90,11 @@ export function rpcConfigMap(
 /**
  * The NetworkPolicy that admits the testnet's clients to the RPC node, and lets it call the
  * validators of every generation.
- * @param gateways null if no validator runs in another cluster.
+ * @param nodePorts null if no validator runs in another cluster.
  */
 export function rpcNetworkPolicy(
   document: Testnet,
-  gateways: NodePorts | null,
+  nodePorts: NodePorts | null,
   context: BuildContext,
 ): Manifest<V1NetworkPolicy> {
   const testnet = document.metadata.name
@@ -113,7 +113,7 @@ export function rpcNetworkPolicy(
       egress: [
         { to: [{ podSelector: { matchLabels } }], ports: tcp(PORTS.http) },
         DNS_EGRESS,
-        ...gatewayEgress(gateways),
+        ...nodePortEgress(nodePorts),
       ],
     },
   }

@@ -3,7 +3,7 @@ import { ValidatorPod } from '../api/testnet.ts'
 import type { BuildContext } from './build-context.ts'
 import { claimTemplates, withDiskSize } from './disk-claims.ts'
 import { budgetOwnerOf, disruptionBudget } from './disruption-budget.ts'
-import { gatewayService } from './gateway-service.ts'
+import { exposedService } from './exposed-service.ts'
 import { headlessService } from './headless-service.ts'
 import { withKeptTemplate } from './kept-template.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
@@ -26,15 +26,15 @@ export function shardChildren(
   const { start } = plan.ordinals
   const { image = defaultImage } = plan
   const claims = claimTemplates(shard, set)
-  const gateways = Array.from({ length: shard.spec.gateways ?? 0 }, (_, index) =>
-    gatewayService(plan, start + index, context),
+  const exposedServices = Array.from({ length: shard.spec.exposedValidators ?? 0 }, (_, index) =>
+    exposedService(plan, start + index, context),
   )
   // The repository of a digest is no setting: an operator from another one replaces no validator.
   const parts = { image: imageInCluster(image, context.operatorImage ?? ''), claims }
   const built = withDiskSize(statefulSet(plan, parts, context), plan.storage.size)
   return [
     headlessService(plan, context),
-    ...gateways,
+    ...exposedServices,
     ...(budgetOwnerOf(plan) === plan.name
       ? [disruptionBudget(plan, budgetIn(shard), context)]
       : []),

@@ -121,7 +121,7 @@ async function tokenSecret(
     if (!isApiError(error, 404)) throw error
     throw new JoinError(
       `There is no account for a hub in namespace ${namespace} of context ${context}: install the operator there with ` +
-        '--set role=member --set gateways=true --set hubAccess=true.',
+        '--set role=member --set exposeValidators=true --set hubAccess=true.',
       { cause: error },
     )
   }

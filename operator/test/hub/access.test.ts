@@ -27,7 +27,7 @@ function playNodes(server: FakeApiServer, address: string | null): void {
     request[1] === '/api/v1/nodes' ? list : (interfere?.(...request) ?? null)
 }
 
-test('gateways follow spec.service though a cluster does not list its machines, which keep their place', async (context) => {
+test('exposed validators follow spec.service though a cluster does not list its machines, which keep their place', async (context) => {
   const { hub, east } = await startHub(context, {
     prepare(servers) {
       playNodes(servers.hub, '192.0.2.1')

@@ -56,14 +56,17 @@ async function movingWest(context: TestContext) {
   const servers = await serving(context)
   edit(servers.hub, placedIn('west'))
   await until('the successor', () => servers.west.get(NEW) !== undefined)
-  assert.equal(specOf(servers.east, OLD).gateways, 3)
+  assert.equal(specOf(servers.east, OLD).exposedValidators, 3)
   await shows(servers.hub, 'Resharding: standby 0/4')
   return servers
 }
 
 test('a ledger moves to another cluster, and its old Shard goes only when the new one has a quorum and its cut is checked', async (context) => {
   const { hub, east, west } = await movingWest(context)
-  const old = { ...SERVING, gateways: [{ validator: 0, address: 'a:1', http: '192.0.2.7:31001' }] }
+  const old = {
+    ...SERVING,
+    exposedValidators: [{ validator: 0, address: 'a:1', http: '192.0.2.7:31001' }],
+  }
   setStatus(east, OLD, old)
   const book = () => JSON.stringify(west.get(`${MAPS}/demo-g2-predecessor`)?.['data'] ?? {})
   await until('the predecessor’s address in west', () => book().includes('192.0.2.7:31001'))
@@ -107,9 +110,13 @@ async function takenOver(context: TestContext, beforeCheck?: (hub: FakeApiServer
   beforeCheck?.(hub)
   const drain = { attempt: 1, round: 'decided', successor: specOf(west, NEW).networkId }
   setStatus(east, OLD, { ...SERVING, drain })
-  const gateways = [0, 1, 2].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
+  const exposedValidators = [0, 1, 2].map((validator) => ({
+    validator,
+    address: 'a:1',
+    http: 'a:2',
+  }))
   // The fake server gives a Shard no generation.
-  setStatus(west, NEW, { ...SERVING, observedGeneration: undefined, gateways })
+  setStatus(west, NEW, { ...SERVING, observedGeneration: undefined, exposedValidators })
   return { hub, east, jobs, rpcNode }
 }
 

@@ -15,17 +15,17 @@ function writesTo(server: FakeApiServer, path: string): number {
   return server.requests.filter((request) => request === `PATCH ${path}`).length
 }
 
-/** What a member says of its Shard once its gateways have ports. */
-function reportGateway(server: FakeApiServer, shard: string, address: string): void {
+/** What a member says of its Shard once its exposed validators have ports. */
+function reportExposed(server: FakeApiServer, shard: string, address: string): void {
   const path = `${OWN}/shards/${shard}`
   const object = server.get(path) as KubernetesObject
-  server.put(path, { ...object, status: { gateways: [{ validator: 0, address }] } })
+  server.put(path, { ...object, status: { exposedValidators: [{ validator: 0, address }] } })
 }
 
 test('objects in a member cluster are restored when deleted or changed, and not written otherwise', async (context) => {
   const { east, west } = await startHub(context)
-  reportGateway(west, 'demo-g1-shard-1', '10.0.0.2:30001')
-  await until('the gateway in the book', () => bookIn(east).includes('10.0.0.2:30001'))
+  reportExposed(west, 'demo-g1-shard-1', '10.0.0.2:30001')
+  await until('the exposed validator in the book', () => bookIn(east).includes('10.0.0.2:30001'))
   const paths = [GENESIS, POLICY, BOOK]
   const written = paths.map((path) => writesTo(east, path))
   assert.deepEqual(written.slice(0, 2), [1, 1], 'once each')
@@ -57,8 +57,8 @@ test('an address book that another operator changed is read again after the writ
     return interfere(method, path, query)
   }
   const written = writesTo(east, BOOK)
-  reportGateway(west, 'demo-g1-shard-1', '10.0.0.2:30001')
-  await until('the gateway in the book', () => bookIn(east).includes('10.0.0.2:30001'))
+  reportExposed(west, 'demo-g1-shard-1', '10.0.0.2:30001')
+  await until('the exposed validator in the book', () => bookIn(east).includes('10.0.0.2:30001'))
   assert.notEqual(versions[0], versions[1])
   assert.equal(writesTo(east, BOOK) - written, 2, 'refused once')
 })

@@ -42,10 +42,16 @@ class Run extends PlayedJobs {
 async function started(context: TestContext, spec: object = {}, testnet: object = {}) {
   const { hub, east, west } = await startHub(context, { spec: testnet })
   const conditions = trueConditions('Ready', 'Available')
-  const gateways = [0, 1, 2].map((validator) => {
+  const exposedValidators = [0, 1, 2].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })
-  const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions, gateways }
+  const status = {
+    readyValidators: 4,
+    updatedValidators: 4,
+    activated: true,
+    conditions,
+    exposedValidators,
+  }
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, status)
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
   const run = new Run(hub)

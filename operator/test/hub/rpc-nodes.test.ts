@@ -97,12 +97,12 @@ test('a fault reaches the pod by one write and an annotation', async (context) =
   ])
 })
 
-test('the RPC node reaches other clusters by their gateways, without their node selector', async (context) => {
+test('the RPC node reaches other clusters by their exposed validators, without their node selector', async (context) => {
   const { hub, east } = await startHub(context, { spec: { nodeSelector: { pool: 'far' } } })
-  const gateways = [{ validator: 1, address: '192.0.2.7:31000', http: '192.0.2.7:31001' }]
-  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { gateways })
+  const exposedValidators = [{ validator: 1, address: '192.0.2.7:31000', http: '192.0.2.7:31001' }]
+  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { exposedValidators })
   const addresses = () => descriptionIn(hub)?.networks[0]?.addresses[0]
-  await until('the gateway', () => addresses()?.[1] === '192.0.2.7:31001')
+  await until('the exposed validator', () => addresses()?.[1] === '192.0.2.7:31001')
   assert.deepEqual(addresses(), [null, '192.0.2.7:31001', null, null])
   assert.match(JSON.stringify(hub.get(POLICY)), /"port":30000,"endPort":32767/)
   assert.doesNotMatch(JSON.stringify(hub.get(SET)), /nodeSelector/)

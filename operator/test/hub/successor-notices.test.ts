@@ -6,15 +6,15 @@ import { SuccessorNotices } from '../../src/hub/loads/successor-notices.ts'
 
 const PREDECESSOR = hashOfBytes(new Uint8Array(32).fill(1))
 
-/** Of three validators, one is in this cluster, one has a gateway, and one has none yet. */
+/** Of three validators, one is in this cluster, one is exposed, and one is not exposed yet. */
 function successorIn(generation: number): Successors[number] {
-  const gateways = [{ shard: 0, validator: 1, address: '10.0.0.7:30001' }]
+  const exposedValidators = [{ shard: 0, validator: 1, address: '10.0.0.7:30001' }]
   return {
     predecessor: PREDECESSOR,
     shards: 1,
     validatorsPerShard: 3,
     httpHost: `g${generation}-{shard}-{validator}:8080`,
-    book: { format: 1, local: [{ shard: 0, start: 0, count: 1 }], gateways },
+    book: { format: 1, local: [{ shard: 0, start: 0, count: 1 }], exposedValidators },
   }
 }
 

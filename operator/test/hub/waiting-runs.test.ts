@@ -48,11 +48,11 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
   hub.put(LOAD, madeAMinuteAgo('LoadTest', 'load', { testnet: 'demo', arrivals }))
   await until('why it does not start', () => saidOf(hub, LOAD)?.reason === 'OutOfReach')
-  const gateways = [0, 1, 2].map((validator) => {
+  const exposedValidators = [0, 1, 2].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })
-  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { ...status, gateways })
-  setStatus(west, `${OWN}/shards/demo-g1-shard-1`, { ...status, gateways })
+  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { ...status, exposedValidators })
+  setStatus(west, `${OWN}/shards/demo-g1-shard-1`, { ...status, exposedValidators })
   const job = '/apis/batch/v1/namespaces/default/jobs/load-load'
   await until('its Job, once there is a way', () => hub.get(job) !== undefined)
   const book = JSON.stringify(hub.get(`${MAPS}/load-load-validators-0`))

@@ -35,7 +35,7 @@ interface JobSpec {
   }
 }
 
-const NO_BOOK: AddressBook = { local: [], gateways: [] }
+const NO_BOOK: AddressBook = { local: [], exposedValidators: [] }
 
 function objectsOf(spec: object, book = NO_BOOK) {
   const loadTest = LoadTest.parse({
@@ -48,11 +48,11 @@ function objectsOf(spec: object, book = NO_BOOK) {
   return loadObjects(loadTest, { network, book }, 'localhost/shardnet', CONTEXT)
 }
 
-test('validators of other clusters are found by the gateways that a book names, and no others are tried', () => {
-  const gateways = [0, 1].map((validator) => {
+test('validators of other clusters are found if a book names them as exposed, and no others are tried', () => {
+  const exposedValidators = [0, 1].map((validator) => {
     return { shard: 1, validator, address: `192.0.2.7:${31_000 + validator}` }
   })
-  const book = { local: [{ shard: 0, start: 0, count: 4 }], gateways }
+  const book = { local: [{ shard: 0, start: 0, count: 4 }], exposedValidators }
   const [map, job] = objectsOf({}, book)
   assert.ok(map?.kind === 'ConfigMap' && job?.kind === 'Job')
   const { template } = job['spec'] as JobSpec
@@ -68,7 +68,7 @@ test('validators of other clusters are found by the gateways that a book names, 
     found.map(({ address }) => address),
     [0, 1, 2, 3]
       .map((validator) => `demo-g1-shard-0-${validator}.demo-g1-shard-0:8080`)
-      .concat(gateways.map(({ address }) => address)),
+      .concat(exposedValidators.map(({ address }) => address)),
   )
 })
 

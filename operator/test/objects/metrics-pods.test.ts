@@ -60,7 +60,7 @@ function madeObjects(): readonly KubernetesObject[] {
     uid: 'a-uid',
   }
   const context = { namespace: 'default', owner }
-  const book = { local: [], gateways: [] }
+  const book = { local: [], exposedValidators: [] }
   return [...goldenObjects(), ...loadObjects(loadTest, { network, book }, 'image', context)]
 }
 

@@ -247,19 +247,19 @@ test('the disruption budget is f, and unhealthy pods may always be evicted', () 
   })
 })
 
-test('2f + 1 validators of a shard are gateways, each by a Service of its own', () => {
-  const gateways = objects.filter(({ metadata }) => metadata.name.endsWith('-gateway'))
+test('2f + 1 validators of a shard are exposed, each by a Service of its own', () => {
+  const services = objects.filter(({ metadata }) => metadata.name.endsWith('-exposed'))
   assert.deepEqual(
-    gateways.map(({ metadata }) => metadata.name),
-    [0, 1, 2].map((validator) => `demo-g1-shard-0-${validator}-gateway`),
+    services.map(({ metadata }) => metadata.name),
+    [0, 1, 2].map((validator) => `demo-g1-shard-0-${validator}-exposed`),
   )
 })
 
-test('validators may go out to the NodePorts of other clusters, whatever their range, and to none without gateways', () => {
+test('validators may go out to the NodePorts of other clusters, whatever their range, and to none without exposed validators', () => {
   const network = networkPlanOf(goldenTestnet(), 1)
   const range = { port: 20_000, endPort: 32_767 }
-  const portsOf = (gateways: typeof range | null) =>
-    JSON.stringify(networkPolicy(network, gateways, { namespace: 'demo', owner: null }))
+  const portsOf = (nodePorts: typeof range | null) =>
+    JSON.stringify(networkPolicy(network, nodePorts, { namespace: 'demo', owner: null }))
   assert.match(portsOf(range), /"port":20000,"endPort":32767/)
   assert.doesNotMatch(portsOf(null), /endPort/)
   const { nodePorts } = operatorConfig({ SHARDNET_NODE_PORTS: '20000-32767' }, {})
@@ -292,17 +292,19 @@ test('address books hold whole shards, fit a ConfigMap each, and are mounted tog
     [1_024, 64],
   ] as const) {
     const network = { ...golden, shards, validatorsPerShard }
-    const gateways = Array.from({ length: shards * validatorsPerShard }, (_, index) => {
+    const exposedValidators = Array.from({ length: shards * validatorsPerShard }, (_, index) => {
       const shard = Math.floor(index / validatorsPerShard)
       return { shard, validator: index % validatorsPerShard, address: '255.255.255.255:32767' }
     })
-    const maps = addressBookConfigMaps(network, { local: [], gateways }, context)
+    const maps = addressBookConfigMaps(network, { local: [], exposedValidators }, context)
     const books = maps.map((map) => (map['data'] as Record<string, string>)['peers.json'] ?? '')
     assert.ok(books.every((book) => book.length < 1_000_000))
-    const parsed = books.map((book) => JSON.parse(book) as { gateways: typeof gateways })
+    const parsed = books.map(
+      (book) => JSON.parse(book) as { exposedValidators: typeof exposedValidators },
+    )
     assert.deepEqual(
-      parsed.flatMap((book) => book.gateways),
-      gateways,
+      parsed.flatMap((book) => book.exposedValidators),
+      exposedValidators,
     )
     const volume = JSON.stringify(addressBookVolume(network))
     for (const { metadata } of maps) assert.ok(volume.includes(`"name":"${metadata.name}"`))
@@ -310,7 +312,7 @@ test('address books hold whole shards, fit a ConfigMap each, and are mounted tog
   const address = `${'a'.repeat(250)}:32767`
   const long = Array.from({ length: 9_000 }, (_, validator) => ({ shard: 0, validator, address }))
   assert.throws(
-    () => addressBookConfigMaps(golden, { local: [], gateways: long }, context),
+    () => addressBookConfigMaps(golden, { local: [], exposedValidators: long }, context),
     /does not fit a ConfigMap: give the machines/,
   )
 })

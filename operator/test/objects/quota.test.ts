@@ -13,7 +13,10 @@ import { networkPlanOf } from '../../src/plan/network/network-plan.ts'
 import { safetyBudgetOf } from '../../src/plan/loads/safety-plan.ts'
 
 const CONTEXT = { namespace: 'default', owner: null }
-const loaded = { network: networkPlanOf(goldenTestnet(), 1), book: { local: [], gateways: [] } }
+const loaded = {
+  network: networkPlanOf(goldenTestnet(), 1),
+  book: { local: [], exposedValidators: [] },
+}
 
 function documentsOf(file: string): readonly unknown[] {
   const text = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')

@@ -14,7 +14,7 @@ import { safetyBudgetOf } from '../../src/plan/loads/safety-plan.ts'
 const CONTEXT = { namespace: 'default', owner: null }
 const NETWORKS = [1, 2].map((generation) => ({
   network: networkPlanOf(goldenTestnet(), generation),
-  book: { local: [], gateways: [] },
+  book: { local: [], exposedValidators: [] },
 }))
 
 function jobAfter(sent: number, spec: object = {}) {

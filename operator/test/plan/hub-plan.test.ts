@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import type { Testnet } from '../../src/api/index.ts'
 import type { Action } from '../../src/plan/network/action.ts'
-import { disruptionBudgetOf, gatewaysOf } from '../../src/plan/network/budget.ts'
+import { disruptionBudgetOf, exposedCountOf } from '../../src/plan/network/budget.ts'
 import { type ObservedCluster, planHub } from '../../src/plan/testnet/hub-plan.ts'
 import {
   faultyMax,
@@ -211,7 +211,7 @@ test('an unknown cluster blocks its own part and no other', () => {
   assert.equal(blockers[0]?.reason, 'ClusterUnknown')
 })
 
-test('the disruption budgets of a shard add up to at most f, and it has enough gateways', () => {
+test('the disruption budgets of a shard add up to at most f, and it has enough exposed validators', () => {
   fc.assert(
     fc.property(anyTestnet, (testnet) => {
       const { shards } = planTestnet(testnet, NOTHING_OBSERVED)
@@ -221,12 +221,12 @@ test('the disruption budgets of a shard add up to at most f, and it has enough g
         const sum = parts.reduce((total, part) => total + disruptionBudgetOf(part, shards), 0)
         assert.ok(sum <= f)
         if (parts.length === 1) assert.equal(sum, f)
-        const gateways = gatewaysOf(shard, shards, false)
+        const exposedValidators = exposedCountOf(shard, shards, false)
         const isAlone = new Set(shards.map(({ cluster }) => cluster)).size === 1
-        if (isAlone) assert.equal(gateways, 0)
+        if (isAlone) assert.equal(exposedValidators, 0)
         else if (testnet.spec.placement.spread === 'Validators') {
-          assert.equal(gateways, shard.ordinals.count)
-        } else assert.equal(gateways, 2 * f + 1)
+          assert.equal(exposedValidators, shard.ordinals.count)
+        } else assert.equal(exposedValidators, 2 * f + 1)
       }
     }),
   )

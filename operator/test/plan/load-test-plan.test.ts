@@ -96,15 +96,17 @@ test('a load test goes on with a generation that inherits, and does not begin in
   assert.equal(kind({ status: started, testnet: successor, job: failed }), 'diagnoseFailure')
 })
 
-test('the book of validators has the port of a gateway for clients too', () => {
+test('the book of validators has the port of an exposed validator for clients too', () => {
   const testnet = goldenTestnet()
-  const gateways = [{ validator: 0, address: '[2001:db8::1]:31000', http: '[2001:db8::1]:31001' }]
+  const exposedValidators = [
+    { validator: 0, address: '[2001:db8::1]:31000', http: '[2001:db8::1]:31001' },
+  ]
   const parts = shardPlansOf(testnet, networkPlanOf(testnet, 1)).map((plan) => ({
     plan,
     isHere: false,
-    gateways,
+    exposedValidators,
   }))
-  assert.partialDeepStrictEqual(addressBookOf(parts, 'address').gateways[0], {
+  assert.partialDeepStrictEqual(addressBookOf(parts, 'address').exposedValidators[0], {
     address: '[2001:db8::1]:31000',
     rpcPort: 31_001,
   })
@@ -114,10 +116,14 @@ test('a load test whose generators would not reach the validators says so, and s
   const testnet = goldenTestnet()
   const all = shardPlansOf(testnet, networkPlanOf(testnet, 1))
   const part = (count: number) => all.map((plan) => ({ ...plan, ordinals: { start: 0, count } }))
-  const beyond = (here: typeof all, gateways: PartFound['gateways'] = [], down = 0) => {
+  const beyond = (
+    here: typeof all,
+    exposedValidators: PartFound['exposedValidators'] = [],
+    down = 0,
+  ) => {
     const parts = all.map((plan) => {
       const near = here.find(({ shard }) => shard === plan.shard)
-      return { plan: near ?? plan, isHere: near !== undefined, gateways }
+      return { plan: near ?? plan, isHere: near !== undefined, exposedValidators }
     })
     return shardsOutOfReach(testnet, addressBookOf(parts, 'http'), () => down)
   }
@@ -127,9 +133,13 @@ test('a load test whose generators would not reach the validators says so, and s
   assert.deepEqual(beyond(part(3)), [])
   assert.deepEqual(beyond(part(2), [], 1), [], 'that failure has happened')
   assert.deepEqual(beyond(part(1), [], 3), [0, 1], 'f of a shard may all be Byzantine')
-  const gateways = [0, 1, 2].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
-  assert.deepEqual(beyond(all.slice(0, 1), gateways), [])
-  const forPeers = gateways.map(({ validator, address }) => ({ validator, address }))
+  const exposedValidators = [0, 1, 2].map((validator) => ({
+    validator,
+    address: 'a:1',
+    http: 'a:2',
+  }))
+  assert.deepEqual(beyond(all.slice(0, 1), exposedValidators), [])
+  const forPeers = exposedValidators.map(({ validator, address }) => ({ validator, address }))
   assert.deepEqual(
     beyond(all.slice(0, 1), forPeers),
     [1],
@@ -137,7 +147,7 @@ test('a load test whose generators would not reach the validators says so, and s
   )
   const held = planLoadTest({ status: {}, testnet: { ...ready, outOfReach: [1] }, job: null })
   assert.ok(held.kind === 'wait' && held.reason === 'OutOfReach')
-  assert.match(held.why, /too few validators of shard 1: .*gateways=true/)
+  assert.match(held.why, /too few validators of shard 1: .*exposeValidators=true/)
   assert.equal(planLoadTest({ status: {}, testnet: ready, job: null }).kind, 'createJob')
 })
 

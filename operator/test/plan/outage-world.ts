@@ -166,7 +166,7 @@ export class OutageWorld {
     const updated = isRollingOut ? 0 : ready
     const snapshot = {
       ...{ shard: shardObject(plan), before, polls },
-      ...{ gateways: [], isDraining: false, defaultImage: 'image' },
+      ...{ exposedValidators: [], isDraining: false, defaultImage: 'image' },
       set: { ready, updated, isCurrent: !isSetUnseen, revision: isRollingOut ? 'new' : 'old' },
       podProblem: podProblem === undefined ? null : { reason: podProblem, message: 'Why.' },
       recovery: recovery === undefined ? null : { reason: recovery, note: 'Who.' },

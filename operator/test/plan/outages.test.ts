@@ -232,7 +232,7 @@ const CAUSES: Record<
   true
 > = {
   ...{ ImageCannotStart: true, VolumeUnbound: true, Unschedulable: true, ValidatorFails: true },
-  ...{ PodsRefused: true, KeysMissing: true, ImageMissing: true, GatewaysUnknown: true },
+  ...{ PodsRefused: true, KeysMissing: true, ImageMissing: true, ExposedAddressesUnknown: true },
   ...{ NodePortsExhausted: true, DisksCannotGrow: true, ClusterUnknown: true, StepFailed: true },
   ...{ ClusterUnreachable: true, DisksTooSmall: true, InsufficientCapacity: true },
   MemoryTooSmall: true,

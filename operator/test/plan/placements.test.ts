@@ -39,23 +39,26 @@ const SELECTORS = [
 
 const homeOf = ({ cluster }: ShardPlan): string => cluster ?? 'hub'
 
-/** How somebody in a cluster finds some of all sets, when each has the gateways that it is told. */
+/**
+ * How somebody in a cluster finds some of all sets, when each has the exposed validators that it is
+ * told.
+ */
 function bookIn(cluster: string, sets: readonly ShardPlan[], all = sets): AddressBook {
   const parts = sets.map((plan) => {
     const known = { networkId: '', parts: all, isAbroad: homeOf(plan) !== 'hub' }
-    const gateways = validatorsOf(plan)
-      .slice(0, hubShard(plan, known).spec.gateways)
+    const exposedValidators = validatorsOf(plan)
+      .slice(0, hubShard(plan, known).spec.exposedValidators)
       .map(({ validator }) => ({ validator, address: 'a:1', http: 'a:2' }))
-    return { plan, isHere: homeOf(plan) === cluster, gateways }
+    return { plan, isHere: homeOf(plan) === cluster, exposedValidators }
   })
   return addressBookOf(parts, 'http')
 }
 
 /** The fewest validators that a book has of a shard. */
-function fewestIn({ local, gateways }: AddressBook): number {
+function fewestIn({ local, exposedValidators }: AddressBook): number {
   const found = [
     ...local.flatMap(({ shard, count }) => Array.from({ length: count }, () => shard)),
-    ...gateways.map(({ shard }) => shard),
+    ...exposedValidators.map(({ shard }) => shard),
   ]
   return Math.min(...[0, 1, 2].map((shard) => found.filter((each) => each === shard).length))
 }

@@ -5,7 +5,7 @@ import { historyAfter, shardText } from '@shardnet/node/observe'
 import { must } from '@shardnet/protocol/primitives'
 import { API_VERSION, FaultPlan, Testnet } from '../../src/api/index.ts'
 import { shardChildren } from '../../src/objects/shard-children.ts'
-import { gatewaysOf } from '../../src/plan/network/budget.ts'
+import { exposedCountOf } from '../../src/plan/network/budget.ts'
 import { committeesOf, proposerName } from '../../src/plan/faults/fault-order.ts'
 import { planFault, proposerAmong, targetName } from '../../src/plan/faults/fault-plan.ts'
 import { shardsWithoutQuorum } from '../../src/plan/network/generations.ts'
@@ -24,7 +24,7 @@ const network = networkPlanOf(testnet, 1)
 const sets = shardPlansOf(testnet, network)
 const first = must(sets[0], 'a set')
 
-test('validators that move have one disruption budget of f, and each is a gateway', () => {
+test('validators that move have one disruption budget of f, and each is exposed', () => {
   assert.equal(network.protocol.reconfigureEveryMs, 90_000)
   const budgets = sets
     .flatMap((set) =>
@@ -42,7 +42,7 @@ test('validators that move have one disruption budget of f, and each is a gatewa
     unhealthyPodEvictionPolicy: 'AlwaysAllow',
     selector: { matchLabels },
   })
-  assert.equal(gatewaysOf(first, sets, true), 4)
+  assert.equal(exposedCountOf(first, sets, true), 4)
 })
 
 test('a shard’s availability follows its current committee, not the pods of its StatefulSet', () => {

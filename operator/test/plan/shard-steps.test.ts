@@ -147,10 +147,10 @@ test('whatever changes between its steps, a reconciliation ends, and reports a f
 })
 
 test('a shard is polled often while validators come up or are replaced, and seldom when it only works', () => {
-  const due = { podsInMs: 60_000, gatewaysInMs: null }
+  const due = { podsInMs: 60_000, lookupInMs: null }
   assert.equal(nextReconcileMs(STEADY, due), 30_000)
   assert.equal(nextReconcileMs({ shard, set: { ...setWith(4), updated: 3 } }, due), 1_000)
   assert.equal(nextReconcileMs({ shard, set: setWith(3) }, due), 5_000)
   assert.equal(nextReconcileMs({ shard, set: setWith(3) }, { ...due, podsInMs: -1 }), 500)
-  assert.equal(nextReconcileMs(STEADY, { ...due, gatewaysInMs: 7_000 }), 7_000)
+  assert.equal(nextReconcileMs(STEADY, { ...due, lookupInMs: 7_000 }), 7_000)
 })

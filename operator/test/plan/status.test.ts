@@ -38,7 +38,7 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
     polls: null,
     recovery: null,
     figures: NO_FIGURES,
-    gateways: [],
+    exposedValidators: [],
     isDraining: false,
     before: {},
   }
@@ -158,7 +158,7 @@ test('figures alone are written every half a minute, significant changes at once
   assert.equal(at({ ...before, readyValidators: 3 }), 35_000)
   assert.equal(at({ ...before, activated: true }), 0)
   assert.equal(at({ ...before, observedGeneration: 2 }), 0)
-  assert.equal(at({ ...before, gateways: [{ validator: 0, address: 'a:1' }] }), 0)
+  assert.equal(at({ ...before, exposedValidators: [{ validator: 0, address: 'a:1' }] }), 0)
 })
 
 test('on the way to ready a status is written every half a minute, however many validators come', () => {

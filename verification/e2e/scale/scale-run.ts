@@ -55,7 +55,7 @@ export interface ScaleResult extends PodTimes {
 const TESTNET = 'scale'
 const PODS_PER_NODE = 250
 const SPARE_NODES = 4
-/** Of 41,440 validators on three API servers, some 9,300 are gateways in each. */
+/** Of 41,440 validators on three API servers, some 9,300 are exposed in each. */
 const PROPORTIONS = { nodePorts: '10000-32767', isFrugal: true, bindsVolumes: false }
 /** Control planes that share two cores with everything else take seconds to answer. */
 const LEASE_SECONDS = '60'
@@ -191,7 +191,7 @@ async function bringUp(
     })
     clusters.push(cluster)
     const role = count === 1 || index === 0 ? 'both' : 'member'
-    await install(cluster, { namespace: NAMESPACE, values: { role, gateways: count > 1 } })
+    await install(cluster, { namespace: NAMESPACE, values: { role, exposeValidators: count > 1 } })
     // The chart's own pods would be a second operator on the fake nodes.
     const scale = ['scale', 'deployment', '--all', '--replicas=0', '--namespace', NAMESPACE]
     await cluster.mustRun('kubectl', scale)

@@ -1,7 +1,7 @@
 import * as pulumi from '@pulumi/pulumi'
 import * as ec2 from '@pulumi/aws/ec2/index.js'
 import { getAvailabilityZonesOutput } from '@pulumi/aws/getAvailabilityZones.js'
-import { GATEWAY_PORTS } from '../cluster.ts'
+import { NODE_PORTS } from '../cluster.ts'
 
 const ZONES = 3
 /**
@@ -78,7 +78,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
         own,
       ).subnetId.apply((id) => id ?? '')
     })
-    this.nodeSecurityGroupId = this.#gatewayGroup(name, vpc.id, own).id
+    this.nodeSecurityGroupId = this.#exposureGroup(name, vpc.id, own).id
     const place = { vpcId: vpc.id, zone: zones.apply(([first = '']) => first), block }
     this.hub = args.hasHub ? this.#hubSubnet(`${name}-hub`, place, own) : null
     this.registerOutputs({ subnetIds: this.subnetIds })
@@ -124,25 +124,25 @@ export class AwsNetwork extends pulumi.ComponentResource {
   }
 
   /**
-   * Opens the gateways' ports and nothing else; what pods of one cluster say to each other the
-   * cluster's own group lets through.
+   * Opens the exposed validators' ports and nothing else; what pods of one cluster say to each
+   * other the cluster's own group lets through.
    */
-  #gatewayGroup(
+  #exposureGroup(
     name: string,
     vpcId: pulumi.Output<string>,
     own: pulumi.CustomResourceOptions,
   ): ec2.SecurityGroup {
     return new ec2.SecurityGroup(
-      `${name}-gateways`,
+      `${name}-exposure`,
       {
         vpcId,
-        description: 'Gateways of validators to other clusters',
+        description: 'Validators exposed to other clusters',
         ingress: [
           {
             description: 'Validators of other clusters',
             protocol: 'tcp',
-            fromPort: GATEWAY_PORTS.from,
-            toPort: GATEWAY_PORTS.to,
+            fromPort: NODE_PORTS.from,
+            toPort: NODE_PORTS.to,
             cidrBlocks: ['0.0.0.0/0'],
           },
         ],

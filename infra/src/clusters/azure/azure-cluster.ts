@@ -5,7 +5,7 @@ import { Provider } from '@pulumi/azure-native/provider.js'
 import { ResourceGroup } from '@pulumi/azure-native/resources/index.js'
 import {
   BUDGET_THRESHOLDS,
-  GATEWAY_PORTS,
+  NODE_PORTS,
   PODS_BLOCK,
   POOL_LABEL,
   TAINTS,
@@ -209,9 +209,9 @@ export class AzureCluster extends pulumi.ComponentResource implements Cluster {
   }
 }
 
-/** Public addresses and open ports, so that the machines of a pool can carry gateways. */
+/** Public addresses and open ports, so that the machines of a pool can carry exposed validators. */
 function reachableAt(prefix: AzureNetwork['systemPrefix'] | undefined) {
-  const ports = { portStart: GATEWAY_PORTS.from, portEnd: GATEWAY_PORTS.to, protocol: 'TCP' }
+  const ports = { portStart: NODE_PORTS.from, portEnd: NODE_PORTS.to, protocol: 'TCP' }
   return {
     enableNodePublicIP: true,
     nodePublicIPPrefixID: prefix?.id ?? '',

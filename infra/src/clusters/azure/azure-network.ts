@@ -8,7 +8,7 @@ import {
   VirtualNetwork,
 } from '@pulumi/azure-native/network/index.js'
 import type { ResourceGroup } from '@pulumi/azure-native/resources/index.js'
-import { GATEWAY_PORTS, type ClusterArgs } from '../cluster.ts'
+import { NODE_PORTS, type ClusterArgs } from '../cluster.ts'
 
 /** Role by which AKS uses a network that is not its own. */
 const NETWORK_CONTRIBUTOR = '4d97b98b-1d4f-4787-a291-c67834d212e7'
@@ -92,8 +92,8 @@ function subnetOf(
       ...place,
       securityRules: [
         {
-          name: 'gateways',
-          description: 'Validators of other clusters reach gateways',
+          name: 'exposure',
+          description: 'Validators of other clusters reach exposed validators',
           priority: 100,
           direction: 'Inbound',
           access: 'Allow',
@@ -101,7 +101,7 @@ function subnetOf(
           sourceAddressPrefix: 'Internet',
           sourcePortRange: '*',
           destinationAddressPrefix: '*',
-          destinationPortRange: `${GATEWAY_PORTS.from}-${GATEWAY_PORTS.to}`,
+          destinationPortRange: `${NODE_PORTS.from}-${NODE_PORTS.to}`,
         },
       ],
     },

@@ -7,7 +7,7 @@ import {
   RouterNat,
   Subnetwork,
 } from '@pulumi/gcp/compute/index.js'
-import { GATEWAY_PORTS, PODS_BLOCK, type ClusterArgs } from '../cluster.ts'
+import { NODE_PORTS, PODS_BLOCK, type ClusterArgs } from '../cluster.ts'
 
 /** The network of a cluster. */
 export interface GcpNetwork {
@@ -18,7 +18,10 @@ export interface GcpNetwork {
   readonly hub: { readonly nat: RouterNat; readonly exit: pulumi.Output<string> } | null
 }
 
-/** Machines carry the cluster's name as a tag, which opens the gateways' ports and no other. */
+/**
+ * Machines carry the cluster's name as a tag, which opens the exposed validators' ports and no
+ * other.
+ */
 export function gcpNetwork(
   name: string,
   args: ClusterArgs,
@@ -26,14 +29,14 @@ export function gcpNetwork(
 ): GcpNetwork {
   const network = new Network(name, { autoCreateSubnetworks: false }, own)
   new Firewall(
-    `${name}-gateways`,
+    `${name}-exposure`,
     {
       network: network.id,
-      description: 'Validators of other clusters reach gateways',
+      description: 'Validators of other clusters reach exposed validators',
       direction: 'INGRESS',
       sourceRanges: ['0.0.0.0/0'],
       targetTags: [name],
-      allows: [{ protocol: 'tcp', ports: [`${GATEWAY_PORTS.from}-${GATEWAY_PORTS.to}`] }],
+      allows: [{ protocol: 'tcp', ports: [`${NODE_PORTS.from}-${NODE_PORTS.to}`] }],
     },
     own,
   )

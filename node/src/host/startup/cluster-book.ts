@@ -13,11 +13,11 @@ import { ConfigError, parseJson, parseWith } from '../../config/problems.ts'
 export const ClusterAddressBook = z.strictObject({
   format: z.literal(1),
   local: z.array(z.strictObject({ shard: ShardNumber, start: SeatNumber, count: z.int().min(1) })),
-  gateways: z.array(PeerAddress),
+  exposedValidators: z.array(PeerAddress),
 })
 /**
  * The address book of one Kubernetes cluster: `local` validators are found by their DNS names, and
- * those in other clusters at their `gateways`.
+ * those in other clusters in `exposedValidators`.
  */
 export type ClusterAddressBook = z.infer<typeof ClusterAddressBook>
 
@@ -36,12 +36,16 @@ export async function mountedBook(folder: string): Promise<ClusterAddressBook | 
   )
   if (books.length === 0) return null
   const local = books.flatMap((book) => book.local)
-  return { format: 1, local, gateways: books.flatMap(({ gateways }) => gateways) }
+  return {
+    format: 1,
+    local,
+    exposedValidators: books.flatMap(({ exposedValidators }) => exposedValidators),
+  }
 }
 
 /**
- * The addresses of all validators as a pod dials them: DNS names in its own cluster, and gateways
- * for other clusters. With a null `book`, all are local.
+ * The addresses of all validators as a pod dials them: DNS names in its own cluster, and exposed
+ * validators for other clusters. With a null `book`, all are local.
  * @param byName `host:port` with `{shard}` and `{validator}` in it.
  * @param own further fields for the entries of its own cluster.
  */
@@ -64,7 +68,7 @@ export function addressesIn(
     }),
   )
   const known = new Set(local.map(seatName))
-  const abroad = (book?.gateways ?? []).filter((gateway) => !known.has(seatName(gateway)))
+  const abroad = (book?.exposedValidators ?? []).filter((exposed) => !known.has(seatName(exposed)))
   return [...local, ...abroad]
 }
 

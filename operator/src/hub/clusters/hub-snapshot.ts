@@ -232,8 +232,8 @@ export function partsFrom(
 ): readonly PartFound[] {
   return shards
     .filter(({ plan }) => plan.network.generation === generation)
-    .map(({ plan, member, status: { gateways } }) => {
-      return { plan, isHere: member.session === session, gateways }
+    .map(({ plan, member, status: { exposedValidators } }) => {
+      return { plan, isHere: member.session === session, exposedValidators }
     })
 }
 
@@ -303,10 +303,10 @@ export function isEnding(
 }
 
 function observedShard({ object, spec, plan, status }: FoundShard): ObservedShard {
-  const { maxUnavailable, gateways, drain: order } = spec
+  const { maxUnavailable, exposedValidators, drain: order } = spec
   const { readyValidators = 0, draining: isDraining = false, standby, accounts, drain } = status
   return {
-    ...{ plan, readyValidators, maxUnavailable, gateways, isDraining, accounts, drain },
+    ...{ plan, readyValidators, maxUnavailable, exposedValidators, isDraining, accounts, drain },
     isGoing: object.metadata.deletionTimestamp !== undefined,
     isCommitting: status.conditions?.some(({ reason }) => reason === 'Committing') ?? false,
     standbyValidators: standby?.validators,

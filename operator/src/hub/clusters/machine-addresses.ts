@@ -9,8 +9,8 @@ import type { MemberCluster } from './member-clusters.ts'
 const LIST_EVERY_MS = 20_000
 
 /**
- * The public addresses of each cluster's machines, by which its pods call the gateways of other
- * clusters. They are listed and not watched, because nodes change their status all the time.
+ * The public addresses of each cluster's machines, by which its pods call the exposed validators of
+ * other clusters. They are listed and not watched, because nodes change their status all the time.
  */
 export class MachineAddresses {
   readonly #known = new WeakMap<ClusterSession, { atMs: number; ranges: readonly string[] }>()

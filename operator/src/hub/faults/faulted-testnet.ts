@@ -73,8 +73,11 @@ export async function askProposers(
     })
 }
 
-function addressesOf({ plan, isHere, gateways = [] }: PartFound, namespace: string): string[] {
-  if (!isHere) return gateways.flatMap(({ http }) => http ?? [])
+function addressesOf(
+  { plan, isHere, exposedValidators = [] }: PartFound,
+  namespace: string,
+): string[] {
+  if (!isHere) return exposedValidators.flatMap(({ http }) => http ?? [])
   return validatorsOf(plan).map(({ name }) => `${validatorHost(name, namespace)}:${PORTS.http}`)
 }
 

@@ -50,13 +50,13 @@ export function loadedTestnetOf(object: KubernetesObject, sources: TestnetSource
       .flatMap((network) => {
         const { predecessor, shards: count, validatorsPerShard } = network
         if (predecessor === undefined || network.generation <= after) return []
-        const { local, gateways } = bookOf(network.generation)
+        const { local, exposedValidators } = bookOf(network.generation)
         return {
           predecessor: predecessor.networkId,
           shards: count,
           validatorsPerShard,
           httpHost: httpHostOf(network),
-          book: { format: 1, local: [...local], gateways: [...gateways] },
+          book: { format: 1, local: [...local], exposedValidators: [...exposedValidators] },
         }
       })
   const found = networks.get(generation)

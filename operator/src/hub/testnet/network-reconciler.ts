@@ -225,7 +225,7 @@ export class NetworkReconciler {
   ): Promise<void> {
     const book = addressBookOf(partsFrom(member, network.generation, snapshot.shards), 'address')
     const isAlone = new Set(snapshot.shards.map(({ plan }) => plan.cluster)).size <= 1
-    if (isAlone && book.gateways.length === 0) return
+    if (isAlone && book.exposedValidators.length === 0) return
     const { configMaps } = member.networks
     const context = this.#contextIn(member, snapshot)
     const maps = [...addressBookConfigMaps(network, book, context)]

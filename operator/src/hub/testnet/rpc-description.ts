@@ -60,13 +60,15 @@ export function describeTestnet(
 /** For each shard a template if it lies wholly in this cluster, and else a list. */
 function addressesOf(
   network: NetworkPlan,
-  { local, gateways }: AddressBook,
+  { local, exposedValidators }: AddressBook,
   namespace: string,
 ): NetworkDescription['addresses'] {
   const { shards, validatorsPerShard } = network
   const length = Math.min(validatorsPerShard, Math.ceil(ADDRESSES_MAX / shards))
   const partsByShard = Map.groupBy(local, ({ shard }) => shard)
-  const remote = new Map(gateways.map((each) => [`${each.shard}/${each.validator}`, each.address]))
+  const remote = new Map(
+    exposedValidators.map((each) => [`${each.shard}/${each.validator}`, each.address]),
+  )
   return Array.from({ length: shards }, (_, shard) => {
     const template = validatorAddressPattern(network, namespace).replaceAll('{shard}', `${shard}`)
     const parts = partsByShard.get(shard) ?? []

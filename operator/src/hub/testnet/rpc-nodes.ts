@@ -97,8 +97,8 @@ export async function reconcileRpcNode(
   const here = snapshot.clusters.filter(({ member }) => member?.session === own.session)
   const sets = [...plan.sets, ...snapshot.shards.map((each) => each.plan)]
   const local = sets.filter(({ cluster }) => here.some((each) => each.name === cluster))
-  const gateways = local.length < sets.length ? nodePorts : null
-  await keep(rpcNetworkPolicy(desired, gateways, context), networkPolicies)
+  const remotePorts = local.length < sets.length ? nodePorts : null
+  await keep(rpcNetworkPolicy(desired, remotePorts, context), networkPolicies)
   const [pinned] = servingHere(snapshot, plan, own).flatMap(
     (each) => each.status.defaultImage ?? [],
   )

@@ -38,7 +38,7 @@ export interface PodProblem {
     | 'PodsRefused'
     | 'KeysMissing'
     | 'ImageMissing'
-    | 'GatewaysUnknown'
+    | 'ExposedAddressesUnknown'
     | 'NodePortsExhausted'
     | 'DisksCannotGrow'
   readonly message: string
@@ -146,12 +146,15 @@ function problemOfContainer(pod: string, container: ContainerReport): PodProblem
   }
 }
 
-/** The problem that the API server has no NodePort left for a gateway. @param words its message. */
+/**
+ * The problem that the API server has no NodePort left for an exposed validator.
+ * @param words its message.
+ */
 export function nodePortsExhausted({ spec }: Shard, words: string): PodProblem {
   return {
     reason: 'NodePortsExhausted',
     message:
-      `Not every one of the ${spec.gateways ?? 0} gateways of this shard has a port, so other clusters may not reach it: ` +
+      `Not every one of the ${spec.exposedValidators ?? 0} exposed validators of this shard has a port, so other clusters may not reach it: ` +
       `${short(words)} Widen --service-node-port-range of the cluster's API server (and nodePorts of the hub's chart), spread the shards over more clusters, ` +
       'or remove Services of type NodePort.',
   }

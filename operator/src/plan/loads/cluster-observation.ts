@@ -259,7 +259,7 @@ function podFacts({ censuses, clusters }: ClusterSight): readonly ResultFact[] {
 function machinesText({ machines }: Counted): string {
   const texts = machines.map((machine) =>
     machine === null
-      ? `${UNKNOWN} type (nodes are read with the chart value gateways=true)`
+      ? `${UNKNOWN} type (nodes are read with the chart value exposeValidators=true)`
       : `${machine.text}${machine.region === null ? '' : ` in ${machine.region}`}`,
   )
   const groups = [...Map.groupBy(texts.sort(), (text) => text)]

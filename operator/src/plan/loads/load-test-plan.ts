@@ -186,9 +186,9 @@ function afterAnother(name: string): string {
 function outOfReachText(shard: number): string {
   return (
     `Load generators run in this cluster and find too few validators of shard ${shard}: they ` +
-    'need 2f + 1. They reach validators of other clusters through gateways, which the ' +
-    'operators there report (chart value gateways=true). The load starts as soon as enough ' +
-    'are reported.'
+    'need 2f + 1. They reach other clusters through exposed validators, which the ' +
+    'operators there report (chart value exposeValidators=true). The load starts as soon as ' +
+    'enough are reported.'
   )
 }
 

@@ -12,7 +12,7 @@ export interface AddressBook {
     readonly count: number
   }[]
   /** Validators of other clusters that can be reached. */
-  readonly gateways: readonly {
+  readonly exposedValidators: readonly {
     readonly shard: number
     readonly validator: number
     readonly address: string
@@ -25,12 +25,12 @@ export interface AddressBook {
 export interface PartFound {
   readonly plan: ShardPlan
   readonly isHere: boolean
-  readonly gateways: ShardStatus['gateways']
+  readonly exposedValidators: ShardStatus['exposedValidators']
 }
 
 /**
  * Builds an address book.
- * @param port `address` for the gateways' peer ports, `http` for their RPC.
+ * @param port `address` for the exposed validators' peer ports, `http` for their RPC.
  */
 export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'http'): AddressBook {
   const remote = parts.filter(({ isHere }) => !isHere)
@@ -38,8 +38,8 @@ export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'ht
     local: parts
       .filter(({ isHere }) => isHere)
       .map(({ plan }) => ({ shard: plan.shard, ...plan.ordinals })),
-    gateways: remote.flatMap(({ plan: { shard }, gateways = [] }) =>
-      gateways.flatMap(({ validator, [port]: address, http }) => {
+    exposedValidators: remote.flatMap(({ plan: { shard }, exposedValidators = [] }) =>
+      exposedValidators.flatMap(({ validator, [port]: address, http }) => {
         if (address === undefined) return []
         if (port === 'http' || http === undefined) return [{ shard, validator, address }]
         return [{ shard, validator, address, rpcPort: Number(http.split(':').at(-1)) }]
@@ -56,11 +56,11 @@ export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'ht
  */
 export function shardsOutOfReach(
   { spec: { shards, validatorsPerShard } }: Testnet,
-  { local, gateways }: AddressBook,
+  { local, exposedValidators }: AddressBook,
   downOf: (shard: number) => number = () => 0,
 ): readonly number[] {
   const f = faultyMax(validatorsPerShard)
-  const found = [...local, ...gateways.map(({ shard }) => ({ shard, count: 1 }))]
+  const found = [...local, ...exposedValidators.map(({ shard }) => ({ shard, count: 1 }))]
   const countOf = (shard: number): number =>
     found.reduce((sum, part) => sum + (part.shard === shard ? part.count : 0), 0)
   return Array.from({ length: shards }, (_, shard) => shard).filter(

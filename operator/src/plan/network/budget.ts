@@ -1,4 +1,4 @@
-import { faultyMax, gatewaysAmong } from './placement.ts'
+import { faultyMax, exposedAmong } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
 import { hasDrawnSeats } from './network-plan.ts'
 
@@ -20,12 +20,16 @@ export function disruptionBudgetOf(part: ShardPlan, parts: readonly ShardPlan[])
  * @param sets of its network, and of a successor, whose validators fetch the ledger by them.
  * @param isAbroad its cluster is not the hub's, where load generators run.
  */
-export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[], isAbroad: boolean): number {
+export function exposedCountOf(
+  part: ShardPlan,
+  sets: readonly ShardPlan[],
+  isAbroad: boolean,
+): number {
   const { generation, validatorsPerShard } = part.network
   const isAsked = sets.some(({ cluster, network }) => {
     const isCaller = [network.generation, network.predecessor?.generation].includes(generation)
     return isCaller && cluster !== part.cluster
   })
   if (!isAsked && !isAbroad) return 0
-  return gatewaysAmong(part.ordinals.count, validatorsPerShard, hasDrawnSeats(part.network))
+  return exposedAmong(part.ordinals.count, validatorsPerShard, hasDrawnSeats(part.network))
 }

@@ -1,5 +1,5 @@
 import type { Shard } from '../../api/shard.ts'
-import { disruptionBudgetOf, gatewaysOf } from './budget.ts'
+import { disruptionBudgetOf, exposedCountOf } from './budget.ts'
 import { shardObject } from './shard-object.ts'
 import { setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 
@@ -26,7 +26,7 @@ export function hubShard(shard: ShardPlan, knowledge: HubKnowledge): Shard {
       maxUnavailable:
         knowledge.maxUnavailable ??
         disruptionBudgetOf(shard, setsOfNetwork(knowledge.parts, shard.network)),
-      gateways: gatewaysOf(shard, knowledge.parts, knowledge.isAbroad ?? false),
+      exposedValidators: exposedCountOf(shard, knowledge.parts, knowledge.isAbroad ?? false),
     },
   }
 }

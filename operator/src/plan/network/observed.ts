@@ -27,7 +27,7 @@ export interface ObservedShard {
   /** The disruption budget that was last applied to the set; by default its part of f. */
   readonly maxUnavailable?: number | undefined
   /** The number of its validators that other clusters can reach, as last applied. */
-  readonly gateways?: number | undefined
+  readonly exposedValidators?: number | undefined
   /** Whether some of its validators are on nodes that are being drained. */
   readonly isDraining?: boolean
 }

@@ -20,11 +20,11 @@ export function faultyMax(validatorsPerShard: number): number {
 }
 
 /**
- * How many of a shard's `count` validators in one cluster are gateways. A whole shard has 2f + 1,
+ * How many of a shard's `count` validators in one cluster are exposed. A whole shard has 2f + 1,
  * since a client needs f + 1 equal reports and f may fail. A spread shard, or one with drawn seats,
  * needs all of them.
  */
-export function gatewaysAmong(
+export function exposedAmong(
   count: number,
   validatorsPerShard: number,
   hasDrawnSeats = false,

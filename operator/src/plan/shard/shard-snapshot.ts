@@ -64,7 +64,7 @@ export interface ShardSnapshot {
   readonly polls: Polls | null
   /** The recovery phase of the first validator that lost its disk and does not vote again yet. */
   readonly recovery: RecoveryPhase | null
-  readonly gateways: NonNullable<ShardStatus['gateways']>
+  readonly exposedValidators: NonNullable<ShardStatus['exposedValidators']>
   readonly isDraining: boolean
   readonly resharding?: ReshardingReport
   readonly seats?: SeatsReport

@@ -67,7 +67,9 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
       : validStatusField('committedPerSecond', twoDigits(figures.committedPerSecond))),
     ...(figures.p99Ms === null ? {} : validStatusField('p99', p99)),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
-    ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
+    ...(snapshot.exposedValidators.length === 0
+      ? {}
+      : { exposedValidators: snapshot.exposedValidators }),
     ...(accounts === undefined ? {} : { accounts }),
     ...(health.starvation === null
       ? {}
@@ -235,7 +237,7 @@ export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpda
  * among them.
  */
 export function significantShardFields(status: ShardStatus): unknown {
-  const { activated, defaultImage, draining, gateways = [], conditions = [] } = status
+  const { activated, defaultImage, draining, exposedValidators = [], conditions = [] } = status
   const claims = conditions
     // The first start of a set needs no write for its quorum, only for its first block.
     .filter(({ reason }) => reason !== 'Starting' && reason !== 'NotObserved')
@@ -259,5 +261,5 @@ export function significantShardFields(status: ShardStatus): unknown {
     activated === true ? revision : null,
     lacksQuorum(conditions) ? status.readyValidators : null,
   ]
-  return [set, draining, gateways, claims, observedGeneration, resharding]
+  return [set, draining, exposedValidators, claims, observedGeneration, resharding]
 }

@@ -122,7 +122,7 @@ const PAUSE_MS_MIN = 500
 /** After how long a Shard is reconciled again although nothing was heard of it. */
 export function nextReconcileMs(
   { shard, set }: Pick<ShardObservation, 'shard' | 'set'>,
-  due: { readonly podsInMs: number; readonly gatewaysInMs: number | null },
+  due: { readonly podsInMs: number; readonly lookupInMs: number | null },
 ): number {
   // Nobody reports when the validator that was replaced last has caught up, and the next one waits
   // for that.
@@ -131,5 +131,5 @@ export function nextReconcileMs(
   const readyMs = (set?.updated ?? 0) < count ? rolloutMs : FIGURES_MS
   const startingMs = set === null ? SOON_MS : Math.min(SOON_MS, due.podsInMs)
   const podsMs = isActivated({ shard, set }) ? readyMs : startingMs
-  return Math.max(PAUSE_MS_MIN, Math.min(podsMs, due.gatewaysInMs ?? FIGURES_MS))
+  return Math.max(PAUSE_MS_MIN, Math.min(podsMs, due.lookupInMs ?? FIGURES_MS))
 }

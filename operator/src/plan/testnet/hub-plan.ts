@@ -7,7 +7,7 @@ import {
   type SetProgress,
   withLending,
 } from './budget-lending.ts'
-import { gatewaysOf } from '../network/budget.ts'
+import { exposedCountOf } from '../network/budget.ts'
 import { diskProblem } from '../network/disk-budget.ts'
 import { memoryProblem } from '../network/evm-chains.ts'
 import type { ObservedTestnet } from '../network/observed.ts'
@@ -68,7 +68,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
     !plan.isSuspended && !observed.generations.some(({ shards }) => hasSuspended(shards))
   const isChanged = plan.ending === null && !desired.spec.paused && hasTurns
   const wanted = isChanged
-    ? withLending(withGateways(plan, snapshot), observed, progress)
+    ? withLending(withExposedValidators(plan, snapshot), observed, progress)
     : plan.actions
   const actions = wanted.filter((action) => {
     const turn = { creationBlocker, hasTurns, started, sets: plan.sets }
@@ -80,17 +80,22 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   return { plan, actions, blockers }
 }
 
-/** A set gets gateways for a successor in another cluster, and loses them when that is removed. */
-function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSnapshot): Plan {
+/** A set exposes validators for a successor in another cluster, until that is removed. */
+function withExposedValidators(
+  plan: Plan,
+  { observed: { generations }, clusters }: HubSnapshot,
+): Plan {
   if (plan.resharding === null && generations.length <= 1) return plan
   const keyOf = (set: ShardPlan): string => `${set.name}/${placementKey(set)}`
   const sets = generations.flatMap(({ shards }) => shards)
-  const told = new Map(sets.map(({ plan: set, gateways }) => [keyOf(set), gateways]))
+  const told = new Map(
+    sets.map(({ plan: set, exposedValidators }) => [keyOf(set), exposedValidators]),
+  )
   for (const action of plan.actions) {
     if (action.kind === 'applyShard') told.delete(keyOf(action.shard))
   }
   const abroad = new Set(clusters.flatMap(({ name, isAbroad }) => (isAbroad ? [name] : [])))
-  const wanted = (set: ShardPlan): number => gatewaysOf(set, plan.sets, abroad.has(set.cluster))
+  const wanted = (set: ShardPlan): number => exposedCountOf(set, plan.sets, abroad.has(set.cluster))
   const changed = plan.sets
     .filter((set) => ![undefined, wanted(set)].includes(told.get(keyOf(set))))
     .map((shard): Action => ({ kind: 'applyShard', shard }))

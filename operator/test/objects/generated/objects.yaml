@@ -82,7 +82,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
 data:
-  peers.json: '{"format":1,"local":[{"shard":0,"start":0,"count":4}],"gateways":[{"shard":1,"validator":0,"address":"192.0.2.7:31000"}]}'
+  peers.json: '{"format":1,"local":[{"shard":0,"start":0,"count":4}],"exposedValidators":[{"shard":1,"validator":0,"address":"192.0.2.7:31000"}]}'
 ---
 apiVersion: v1
 kind: Secret
@@ -160,7 +160,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: demo-g1-shard-0-0-gateway
+  name: demo-g1-shard-0-0-exposed
   namespace: default
   labels:
     app.kubernetes.io/name: shardnet
@@ -170,7 +170,7 @@ metadata:
     shardnet.dev/generation: "1"
     shardnet.dev/shard: "0"
     app.kubernetes.io/component: validator
-    shardnet.dev/part: gateway
+    shardnet.dev/part: exposed
   ownerReferences:
     - apiVersion: shardnet.dev/v1alpha1
       kind: Shard
@@ -201,7 +201,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: demo-g1-shard-0-1-gateway
+  name: demo-g1-shard-0-1-exposed
   namespace: default
   labels:
     app.kubernetes.io/name: shardnet
@@ -211,7 +211,7 @@ metadata:
     shardnet.dev/generation: "1"
     shardnet.dev/shard: "0"
     app.kubernetes.io/component: validator
-    shardnet.dev/part: gateway
+    shardnet.dev/part: exposed
   ownerReferences:
     - apiVersion: shardnet.dev/v1alpha1
       kind: Shard
@@ -242,7 +242,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: demo-g1-shard-0-2-gateway
+  name: demo-g1-shard-0-2-exposed
   namespace: default
   labels:
     app.kubernetes.io/name: shardnet
@@ -252,7 +252,7 @@ metadata:
     shardnet.dev/generation: "1"
     shardnet.dev/shard: "0"
     app.kubernetes.io/component: validator
-    shardnet.dev/part: gateway
+    shardnet.dev/part: exposed
   ownerReferences:
     - apiVersion: shardnet.dev/v1alpha1
       kind: Shard

@@ -141,15 +141,15 @@ describe('the example stack', () => {
     assert.equal(await inHub(...words), 'Passed', await account())
   })
 
-  test('has lost nothing while a gateway was down and a cluster was cut off', async () => {
+  test('has lost nothing while an exposed validator was down and a cluster was cut off', async () => {
     const [hub, member] = sites
     assert.ok(hub !== undefined && member?.name === ABROAD)
     await checkFaults(hub.cluster, member.cluster)
   })
 
-  test('has gateways whose RPC a stranger cannot call, unlike their port for peers', async () => {
-    const gateway = '{.items[0].status.gateways[0]'
-    const text = await inHub('get', 'shards', `-o=jsonpath=${gateway}.address} ${gateway}.http}`)
+  test('has exposed validators whose RPC a stranger cannot call, unlike their port for peers', async () => {
+    const exposed = '{.items[0].status.exposedValidators[0]'
+    const text = await inHub('get', 'shards', `-o=jsonpath=${exposed}.address} ${exposed}.http}`)
     const opens = async (address: string): Promise<boolean> => {
       const inside = `--net=/run/netns/${sites[0]?.site.internet.namespace}`
       const open = `exec 3<>/dev/tcp/${address.replace(':', '/')}`

@@ -8,7 +8,7 @@ export const ABROAD = 'gcp-europe-west4'
 const CUT_MS = 20_000
 const POD = 'demo-g1-shard-1-1'
 
-/** Of a load of 55 s: the proposers of two clusters, one gateway, and a whole cluster. */
+/** Of a load of 55 s: the proposers of two clusters, one exposed validator, and a whole cluster. */
 export const FAULTS = [
   { action: 'delay', latency: '50ms', selector: { role: 'Proposer' }, for: '3s' },
   { action: 'kill', selector: { clusters: [ABROAD], validators: [1] }, at: '6s', for: '30s' },

@@ -39,7 +39,7 @@ describe('a testnet over two member clusters', () => {
     for (const name of MEMBERS) {
       const cluster = await startCluster({
         name,
-        // A shard of four has three gateways, and each of them two ports.
+        // A shard of four has three exposed validators, and each of them two ports.
         proportions: { nodePorts: '30000-30005' },
         fakeNodes: { count: 3 },
       })
@@ -59,7 +59,7 @@ describe('a testnet over two member clusters', () => {
     role: 'hub' | 'member',
   ): Promise<() => Promise<OperatorProcess>> {
     const isMember = role === 'member'
-    const values = { role, gateways: isMember, hubAccess: isMember }
+    const values = { role, exposeValidators: isMember, hubAccess: isMember }
     await installOperator(cluster, { namespace: NAMESPACE, values })
     const token = await operatorToken(cluster, NAMESPACE)
     const environment = { SHARDNET_ROLE: role }
@@ -117,14 +117,14 @@ describe('a testnet over two member clusters', () => {
     }
   })
 
-  test('says when a gateway finds no port, and gives it one when there is one', async () => {
+  test('says when an exposed validator finds no port, and gives it one when there is one', async () => {
     const [east] = members
     assert.ok(east !== undefined)
     const words = ['create', 'service', 'nodeport', 'other', '--tcp=80', '--namespace', NAMESPACE]
     await east.mustRun('kubectl', words)
     await demo.apply({ placement })
     const { message } = await demo.becomes('Degraded', 'True', MAX_MS, 'NodePortsExhausted')
-    assert.match(message, /3 gateways .* range is full.*--service-node-port-range/)
+    assert.match(message, /3 exposed validators .* range is full.*--service-node-port-range/)
     await demo.becomes('Ready', 'True', MAX_MS)
     await east.mustRun('kubectl', ['delete', 'service', 'other', '-n', NAMESPACE])
     await demo.becomes('Degraded', 'False', MAX_MS)
@@ -281,7 +281,7 @@ describe('a testnet over two member clusters', () => {
       const words = ['patch', object, '-n', NAMESPACE, '--subresource=status', '--type=merge']
       return cluster.mustRun('kubectl', [...words, '--patch', JSON.stringify({ status })])
     }
-    // Nor do they have addresses, which gateways need.
+    // Nor do they have addresses, which exposed validators need.
     const addresses = [{ type: 'InternalIP', address: '192.0.2.7' }]
     for (const index of [0, 1, 2]) await report(east, `node/fake-${index}`, { addresses })
     await demo.apply({ shards: 1, placement: { clusters: [{ name: 'east' }] } })

@@ -116,7 +116,7 @@ describe('what the chart of the operator makes', () => {
   })
 
   test('gives no role everything, and none a list of Secrets', async () => {
-    const objects = await renderOperator({ gateways: true, hubAccess: true })
+    const objects = await renderOperator({ exposeValidators: true, hubAccess: true })
     const rules = objects.flatMap((object) => object.rules ?? [])
     assert.ok(rules.length > 20)
     for (const { apiGroups, resources, verbs } of rules) {
@@ -134,18 +134,18 @@ describe('what values turn on and off', () => {
     'one operator has no budget': [{ replicas: 1 }, { PodDisruptionBudget: undefined }],
     'the budget is left out': [{ podDisruptionBudget: false }, { PodDisruptionBudget: undefined }],
     'the Service of the figures is left out': [{ metricsService: false }, { Service: undefined }],
-    'a member with gateways reads machines, which no Role grants': [
-      { role: 'member', gateways: true },
+    'a member with exposeValidators reads machines, which no Role grants': [
+      { role: 'member', exposeValidators: true },
       {
-        ClusterRole: [`shardnet-${NAME}-gateways`],
-        ClusterRoleBinding: [`shardnet-${NAME}-gateways`],
+        ClusterRole: [`shardnet-${NAME}-exposure`],
+        ClusterRoleBinding: [`shardnet-${NAME}-exposure`],
       },
     ],
-    'a hub with gateways reads machines for its results': [
-      { role: 'hub', gateways: true },
+    'a hub with exposeValidators reads machines for its results': [
+      { role: 'hub', exposeValidators: true },
       {
-        ClusterRole: [`shardnet-${NAME}-gateways`],
-        ClusterRoleBinding: [`shardnet-${NAME}-gateways`],
+        ClusterRole: [`shardnet-${NAME}-exposure`],
+        ClusterRoleBinding: [`shardnet-${NAME}-exposure`],
       },
     ],
     'each namespace has a Role, and the lease stays in the own one': [
@@ -201,7 +201,7 @@ describe('what values turn on and off', () => {
 
   test('hub and member have different permissions, and the role both has their union', async () => {
     const permissionsOf = async (role: string) => {
-      const rules = (await renderOperator({ role, gateways: true })).flatMap(
+      const rules = (await renderOperator({ role, exposeValidators: true })).flatMap(
         (object) => object.rules ?? [],
       )
       return new Set(

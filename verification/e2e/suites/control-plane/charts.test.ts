@@ -20,8 +20,8 @@ import { suiteCluster } from '../../operator/suite-cluster.ts'
 const installations: Readonly<Record<string, Values>> = {
   'as it comes': {},
   'a hub': { role: 'hub' },
-  'a member with gateways': { role: 'member', gateways: true },
-  'a member that a hub may reach': { role: 'member', gateways: true, hubAccess: true },
+  'a member with exposeValidators': { role: 'member', exposeValidators: true },
+  'a member that a hub may reach': { role: 'member', exposeValidators: true, hubAccess: true },
   'several namespaces, by digest, with everything said': {
     namespaces: ['one', 'two'],
     hubAccess: true,

@@ -54,7 +54,7 @@ describe('the claims, Services and pods of a Shard', () => {
     assert.deepEqual(await demo.shards(), [SHARD])
   })
 
-  test('a gateway Service that the Shard owns and does not ask for is deleted', async () => {
+  test('a NodePort Service that the Shard owns and does not ask for is deleted', async () => {
     const uid = await kubectl('get', 'shard', SHARD, '--output=jsonpath={.metadata.uid}')
     const metadata = {
       name: 'orphan',

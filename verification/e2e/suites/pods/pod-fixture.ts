@@ -59,7 +59,7 @@ export class PodFixture {
     const folder = await mkdtemp(join(tmpdir(), 'shardnet-pods-'))
     const cluster = await suiteCluster(name, startRealNodes)
     const fixture = new PodFixture(cluster, folder)
-    await install(cluster, { namespace: NAMESPACE, values: { gateways: true, ...values } })
+    await install(cluster, { namespace: NAMESPACE, values: { exposeValidators: true, ...values } })
     await fixture.kubectl('rollout', 'status', 'deployment/shardnet-operator', WAIT)
     return fixture
   }

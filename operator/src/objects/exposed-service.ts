@@ -4,22 +4,22 @@ import type { ShardPlan } from '../plan/network/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { Manifest } from '../api/kubernetes-object.ts'
 import { LABEL, shardLabels, shardSelector } from './labels.ts'
-import { gatewayName, PORTS } from './names.ts'
+import { exposedServiceName, PORTS } from './names.ts'
 
 /**
  * The NodePort Service by which other clusters reach one validator. Its traffic policy is local, so
  * that no message takes a second hop.
  */
-export function gatewayService(
+export function exposedService(
   shard: ShardPlan,
   validator: number,
   context: BuildContext,
 ): Manifest<V1Service> {
-  const labels = { ...shardLabels(shard), [LABEL.part]: 'gateway' }
+  const labels = { ...shardLabels(shard), [LABEL.part]: 'exposed' }
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: metadataOf(gatewayName(shard, validator), labels, context),
+    metadata: metadataOf(exposedServiceName(shard, validator), labels, context),
     spec: {
       type: 'NodePort',
       externalTrafficPolicy: 'Local',

@@ -2,7 +2,7 @@ import type { V1Node, V1ServiceSpec } from '@kubernetes/client-node'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
-import { gatewayName } from '../objects/names.ts'
+import { exposedServiceName } from '../objects/names.ts'
 import { type ShardPlan, validatorsOf } from '../plan/network/shard-plan.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
@@ -11,20 +11,20 @@ import { objectPath, RESOURCES } from '../client/resource.ts'
 const ADDRESS_TYPES = ['ExternalIP', 'ExternalDNS', 'InternalIP'] as const
 
 /**
- * Where other clusters reach the gateways of a set: the machine that each runs on, at its Service's
- * port.
+ * Where other clusters reach the exposed validators of a set: the machine that each runs on, at its
+ * Service's port.
  */
-export async function gatewayAddresses(
+export async function exposedAddresses(
   client: ApiClient,
   services: readonly KubernetesObject[],
   shard: ShardPlan,
   machines: ReadonlyMap<string, string>,
-): Promise<NonNullable<ShardStatus['gateways']>> {
+): Promise<NonNullable<ShardStatus['exposedValidators']>> {
   const ports = new Map(services.map((service) => [service.metadata.name, portsOf(service)]))
   const addresses = new Map<string, string | null>()
-  const found: NonNullable<ShardStatus['gateways']> = []
+  const found: NonNullable<ShardStatus['exposedValidators']> = []
   for (const { name, validator } of validatorsOf(shard)) {
-    const { p2p, http } = ports.get(gatewayName(shard, validator)) ?? {}
+    const { p2p, http } = ports.get(exposedServiceName(shard, validator)) ?? {}
     const machine = machines.get(name)
     if (p2p === undefined || machine === undefined) continue
     if (!addresses.has(machine)) addresses.set(machine, await fetchNodeAddress(client, machine))

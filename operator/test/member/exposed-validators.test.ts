@@ -4,14 +4,14 @@ import { ApiClient } from '../../src/client/api-client.ts'
 import { KindInformers } from '../../src/client/kind-informers.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { PodPolling } from '../../src/member/pod-polling.ts'
-import { gatewaysOfShard } from '../../src/member/shard-gateways.ts'
+import { exposedValidatorsOf } from '../../src/member/exposed-validators.ts'
 import { goldenTestnet } from '../../src/objects/golden.ts'
-import { gatewayName } from '../../src/objects/names.ts'
+import { exposedServiceName } from '../../src/objects/names.ts'
 import { hubShard } from '../../src/plan/network/hub-shard.ts'
 import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { serverFor } from '../client/fake-api-server.ts'
 
-test('testnets of one name in two namespaces report the ports of their own gateways', async (t) => {
+test('testnets of one name in two namespaces report the ports of their own exposed validators', async (t) => {
   const server = await serverFor(t)
   const status = { addresses: [{ type: 'ExternalIP', address: '192.0.2.7' }] }
   server.put('/api/v1/nodes/a', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' }, status })
@@ -26,7 +26,7 @@ test('testnets of one name in two namespaces report the ports of their own gatew
   })
   const ports = Object.entries({ one: 30_001, two: 30_002 })
   for (const [namespace, nodePort] of ports) {
-    const metadata = { name: gatewayName(plan, 0), namespace }
+    const metadata = { name: exposedServiceName(plan, 0), namespace }
     const spec = { ports: [{ name: 'p2p', nodePort }] }
     services.note({ apiVersion: 'v1', kind: 'Service', metadata, spec })
   }
@@ -34,7 +34,11 @@ test('testnets of one name in two namespaces report the ports of their own gatew
   for (const [namespace, nodePort] of ports) {
     const set = { ...RESOURCES.statefulSets, metadata: { name: plan.name, namespace } }
     const sources = { client, services, polling: new PodPolling(4), machines }
-    const found = await gatewaysOfShard(hubShard(plan, { networkId: null, parts }), set, sources)
+    const found = await exposedValidatorsOf(
+      hubShard(plan, { networkId: null, parts }),
+      set,
+      sources,
+    )
     assert.deepEqual(found, [{ validator: 0, address: `192.0.2.7:${nodePort}` }])
   }
 })
