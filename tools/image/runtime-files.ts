@@ -1,10 +1,8 @@
-import { debianLibraries, isDebian } from './debian-libraries.ts'
 import { ImageError } from './image-error.ts'
 import type { ImageFile } from './image-file.ts'
-import type { Library } from './library.ts'
-import { machineLibraries } from './machine-libraries.ts'
 import { nodeFor } from './node-package.ts'
 import { type Platform, platformOfMachine } from './platform.ts'
+import { debianLibraries, isDebian, type Library, machineLibraries } from './shared-libraries.ts'
 
 /** The user that every container runs as; the number that distroless images give to `nonroot`. */
 export const IMAGE_USER = 65_532
