@@ -64,6 +64,16 @@ test('a partition of all validators stalls the chain and counts dropped frames, 
   })
   const futile = await testnet.run('fault pause --validator 3 --for 1m')
   assert.match(futile.output, /scheduled .* no validator affected yet/)
+  const fromFile = { testnet: 'links', action: 'pause', for: '1s', selector: { validators: [2] } }
+  const head = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault', metadata: { name: 'pause' } }
+  writeFileSync(join(testnet.home, 'faults.yaml'), JSON.stringify({ ...head, spec: fromFile }))
+  for (const [words, row] of [
+    ['kill --role proposer --at 30s', /^0 [^]*scheduled +kill/],
+    ['delay --role minority --latency 100ms --jitter 20ms --for 1m', /^0 [^]* delay 100ms/],
+    ['partition 0/0 0/1 --for 20s --direction outbound', /^0 [^]* partition/],
+    ['apply faults.yaml', /^0 [^]* pause for 1s/],
+  ] as const)
+    await testnet.expect(`fault ${words}`, row)
 })
 
 test('a load test with faults passes, and its result tells when each began and ended', async (context) => {

@@ -1,21 +1,62 @@
 import assert from 'node:assert/strict'
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
+import { CommanderError } from 'commander'
 import { readRun } from '../../src/arguments/flags.ts'
 import { commandPath, EXAMPLES } from '../../src/help.ts'
+import { PROJECT_ROOT } from '../../src/process/place.ts'
 import { allCommands, createProgram } from '../../src/program.ts'
 import { runHere } from '../run-here.ts'
 
 const paths = allCommands(createProgram(() => undefined)).map((each) => commandPath(each).join(' '))
 
+/** Gives the words to the parser of `shardnet`, and runs nothing. */
+function parse(words: readonly string[]): void {
+  const program = createProgram(() => undefined)
+  for (const command of allCommands(program)) command.action(() => undefined)
+  program.parse(words, { from: 'user' })
+}
+
 test('every example of the help is accepted by its command', () => {
   for (const [path, examples] of Object.entries(EXAMPLES)) {
     assert.ok(path === '' || paths.includes(path), path)
-    for (const example of examples) {
-      const program = createProgram(() => undefined)
-      for (const command of allCommands(program)) command.action(() => undefined)
-      program.parse(`${path} ${example}`.trim().split(' '), { from: 'user' })
-    }
+    for (const example of examples) parse(`${path} ${example}`.trim().split(' '))
   }
+})
+
+/** The words of each `shardnet` and `npm start` in shell code, but for requests for help. */
+function commandsIn(code: string): string[][] {
+  const lines = code
+    .replaceAll(/\\\n|\$\(.*?\)/g, (found) => (found === '\\\n' ? '' : 'VALUE'))
+    .replaceAll(/npm start(?: --(?= ))?/g, 'shardnet start')
+    .match(/(?<=(?:^ *|[$;&|] |npx |kubectl )shardnet )[a-z](?:'.*?'|".*?"|[^;&|#<>\n])*/gm)
+  const commands = (lines ?? []).map((line) => [...(line.match(/(?:'.*?'|".*?"|\S)+/g) ?? [])])
+  return commands.filter((words) => words[0] !== 'help' && !words.includes('--help'))
+}
+
+test('every command in the README and the docs is accepted', () => {
+  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: PROJECT_ROOT })
+  const commands = pages.flatMap((page) => {
+    const text = readFileSync(join(PROJECT_ROOT, page), 'utf8')
+    return [...text.matchAll(/```(\w*)\n(.*?)```|`([^`]+)`/gs)].flatMap(([, kind, block, span]) => {
+      const code = kind === 'sh' || kind === 'console' ? block : span?.replaceAll(/\s+/g, ' ')
+      return commandsIn(code ?? '').map((words) => ({ page, words, isInline: span !== undefined }))
+    })
+  })
+  assert.ok(commands.length > 100, `${commands.length} commands`)
+  const refused = commands.flatMap(({ page, words, isInline }) => {
+    try {
+      parse(words)
+      return []
+    } catch (error) {
+      if (!(error instanceof CommanderError)) throw error
+      // A sentence may name a command or a flag without its arguments.
+      if (isInline && /missingArgument$/i.test(error.code)) return []
+      return `${page}: ${words.join(' ')}: ${error.message}`
+    }
+  })
+  assert.deepEqual(refused, [])
 })
 
 test('the first help screen names every command, and load shows chain options on request', async (context) => {
