@@ -1,3 +1,13 @@
+/**
+ * Makes the screenshots in `docs/pictures`. It runs real testnets with the `shardnet` command, and
+ * has Chromium photograph a report, the testnet's page while a validator is down, and the report of
+ * a load across a resharding. No two runs give the same bytes, so `tools/generate.ts` calls it only
+ * for `npm run generate -- pictures`.
+ *
+ * The `.cjs` files beside this one are the launchers, which run before a suitable Node is known to
+ * be there. `launch.cjs` explains them, and the command itself begins in `src/main.ts`.
+ */
+
 import { programFile } from '@shardnet/node/config'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,3 +1,20 @@
+/**
+ * Bundles the programs that run on a user's machine: the command, the supervisor, the validator,
+ * the RPC node and their workers. Node can run the sources as they are, but it then has to find and
+ * compile their files one by one, in each process of a testnet. In a clone, `cli/bundles.cjs` runs
+ * `main.ts` when the hash of a source has changed, and the sources run if that fails.
+ * `../release/pack-command.ts` puts the same bundles into the npm package. A new program or worker
+ * has to be listed in `PROGRAMS`.
+ *
+ * The programs are modules that share their common parts, except for the validator, which starts
+ * many times at once. It is one script, so that `script-loader.ts` can keep its bytecode from a
+ * process that has already executed a block.
+ *
+ * Bundled code must behave as its sources do. `bundler.ts`, which the image uses too, names the
+ * packages that stay outside, and rewrites the places where a source finds a file or a worker
+ * beside itself. `traces.ts` makes stack traces name the sources.
+ */
+
 import { build, type Plugin } from 'esbuild'
 import { readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'

@@ -1,3 +1,19 @@
+/**
+ * A release is one folder of files, which `../release.ts` builds and which are published by a later
+ * step. This file names them, and copies them from the temporary folder in which they were built to
+ * `--out`, with `SHA256SUMS`. That folder may hold files of the user. So a file there is replaced
+ * or removed only if the checksums of an earlier release list it and it is unchanged, and any other
+ * file in the way is an error.
+ *
+ * `settings.ts` checks the version and the names under which a release is published.
+ * `pack-command.ts` and `pack-client.ts` make the two npm packages, also for `npm run pack`, and
+ * the former lists the files that the installed command reads. They share `npm-archive.ts` for the
+ * archive, `declarations.ts` for the types, and `notices.ts` for the licences of bundled code.
+ * `charts.ts` packs the charts with the Helm of `helm.ts`, and writes `install.yaml` and the
+ * example manifests. `sbom.ts` lists what the image and the packages contain. The image itself
+ * comes from `../image`.
+ */
+
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync } from 'node:fs'
 import { rmSync, statSync, writeFileSync } from 'node:fs'

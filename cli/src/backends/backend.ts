@@ -1,10 +1,24 @@
 /**
- * A backend is a place where testnets run: this machine, a Kubernetes cluster, or the performance
- * model. The commands, sweeps and the library create, load and stop testnets only through this
- * interface. `open-backend.ts` chooses the form, and `run.ts` puts the steps together.
+ * A backend is a place where testnets run: this machine (`local.ts`), a Kubernetes cluster
+ * (`cluster.ts`), or the performance model (`simulated.ts`). Each takes a Testnet and a LoadTest
+ * and returns a `LoadResult`, so a command or a sweep is written once for all places that it
+ * supports. `open-backend.ts` chooses the backend from the flags, and `run.ts` puts the steps of a
+ * run together.
  *
- * Every form takes the same documents and returns the same result, with its safety check and its
- * verdict. What a form cannot do, it refuses in `check`, before anything starts.
+ * `Backend` has those steps. `start` and `sweep` call `check` first, which refuses what the
+ * documents show to be impossible in that place. `LastingBackend` adds what makes sense only if
+ * testnets and results outlast the command, such as status, logs, faults, changes and reports. The
+ * model does not implement it. `up`, `down` and the library work only on this machine, and use
+ * `LocalBackend` directly.
+ *
+ * On this machine a supervisor process runs the validators, and the command's own process makes the
+ * load (`local-load.ts`) and records what happens meanwhile (`run-watch.ts`). `change-testnet.ts`
+ * and `follow-change.ts` hand the supervisor a new document and follow the resharding, and
+ * `program.ts` runs another chain's node in place of shardnet's. In a cluster the operator does the
+ * work, and the backend writes objects and reads their status.
+ *
+ * The folder also holds the work of `dump` (`dump.ts`, `dump-local.ts`), `validator replace`
+ * (`replace.ts`) and `doctor` (`machine-checks.ts`).
  */
 
 import type { LoadResult } from '@shardnet/load-generator'

@@ -1,7 +1,8 @@
 /**
- * The one way from documents to a result, for every backend. `runOnNewTestnet` creates a testnet,
- * loads it and stops it. `interruptibly` gives any work its display and its handling of Ctrl-C, and
- * `reportOn` adds what a command does with a result: the summary, the report and the exit code.
+ * The steps from documents to a result, which are the same for every backend. `runOnNewTestnet`
+ * creates a testnet, loads it and stops it, for `start` and for each run of a sweep.
+ * `interruptibly` gives any work its display and its handling of Ctrl-C, and `reportOn` adds what
+ * `start` and `load` do with a result: the summary, the report and the exit code.
  */
 
 import type { LoadResult } from '@shardnet/load-generator'

@@ -1,3 +1,20 @@
+/**
+ * This folder has the work of the commands that act as a testnet's client, and this file connects
+ * them to it. With `--target` it takes the given URLs, and the network id of `--genesis` if there
+ * is one. Otherwise it asks the supervisor of a testnet on this machine, which knows the network
+ * id, and passes on the addresses of the validators beside that of the RPC node, in case that is
+ * down. Signing, sending and checking answers are left to `@shardnet/client`.
+ *
+ * `send.ts` turns flags into a `Sendable`, with `send-cell.ts` for cells and `deal-input.ts` for
+ * deals. `outcome.ts` sends it, and prints the last known state also after a timeout or Ctrl-C,
+ * because a user who sends again might pay twice. `transaction.ts` looks an id up later,
+ * `balance.ts` reads accounts, and `verify.ts` checks proofs.
+ *
+ * Two commands here need no client: `snapshot.ts` exports, verifies and imports the state in a
+ * validator's folder, and `committees.ts` computes how large committees have to be. The flags of
+ * all of them are declared in `../commands`.
+ */
+
 import { connect, type Testnet } from '@shardnet/client'
 import { BlsVerifier } from '@shardnet/node/client'
 import { printWaits } from '@shardnet/node/waits'

@@ -1,6 +1,9 @@
-// The process behind one `launch()` of launch.ts. It takes requests on standard input and answers
-// on standard output, one JSON line each. The end of its input ends the testnet, and the system
-// closes that input even when the user's process is killed.
+/**
+ * The process behind one `launch()` of `launch.ts`. It checks the options of each call, and carries
+ * it out with a `LocalBackend` whose testnets lie in a temporary folder. The end of its standard
+ * input ends the testnet.
+ */
+
 import { refusalText } from '@shardnet/node/config'
 import { API_VERSION, checkDocument, DEFAULT_NAME, hasProblems } from '@shardnet/operator/api'
 import { createScratchFolder, type LaunchedTestnet, LocalError } from '@shardnet/operator/local'

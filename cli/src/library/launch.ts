@@ -1,6 +1,18 @@
+/**
+ * What the npm package exports: `launch()`, which gives a user's test a testnet of its own. It runs
+ * in the user's process, on Node 20 or newer, while the rest of shardnet needs Node 24. So this
+ * file imports nothing at run time but Node's modules, and has the launcher start `host.ts` in a
+ * child process, which does the work. Each call is one line of JSON on the child's standard input,
+ * and its answer one on its standard output (`messages.ts`).
+ *
+ * A test may forget `stop`, or be killed, and must still leave no validators behind. A handler at
+ * exit would not run after SIGKILL. Instead the host stops the testnet and removes its temporary
+ * folder when its standard input closes, which the system does however the user's process ends. The
+ * host has a process group of its own, so that it survives a signal to the user's group. Between
+ * calls the child and its pipes are unreferenced, and so do not keep the user's process alive.
+ */
+
 /// <reference lib="esnext.disposable" preserve="true" />
-// The entry point of the npm package. It runs in the user's process, on Node 20 or newer, so it
-// imports only Node's modules and leaves the work to host.ts, which the launcher runs on Node 24.
 import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'

@@ -1,3 +1,18 @@
+/**
+ * This folder has what any command needs of its own process, and this file decides how a command
+ * fails. Code below the commands throws errors, and `describeError` turns one into a text and an
+ * exit code (`exit-code.ts`): 2 if the user can mend the input, and 3 if the platform failed. An
+ * error that it does not know is reported as a bug, with its stack trace, so a new class of
+ * expected errors has to be added here. Errors of packages that are loaded lazily are recognised by
+ * their name, because `instanceof` would need an import of the package. `../program.ts` calls it
+ * for a command, and sweeps and the library's host for the errors that they report and survive.
+ *
+ * `input-error.ts` words a problem with a flag. `interrupt.ts` turns the first Ctrl-C into an
+ * aborted signal, and the second into an exit. `place.ts` knows where testnets, reports and caches
+ * lie in a clone and for the installed package, and resolves typed paths. `command-text.ts` quotes
+ * a command line for messages and results, and `log-tail.ts` reads the end of a log file.
+ */
+
 import { ConfigError } from '@shardnet/node/config'
 import { DocumentError, problemText } from '@shardnet/operator/api'
 import { LocalError } from '@shardnet/operator/local'

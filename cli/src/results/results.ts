@@ -1,3 +1,14 @@
+/**
+ * A report on the disk is a folder with `result.json` and `report.html`, and with `faults.yaml` if
+ * the run drew its faults. This file chooses the folder, which is `--out` or a new one named by the
+ * time, writes the files, and maps a result to its exit code. `../backends/run.ts`, sweeps and
+ * `shardnet report` call it. The result's format and the page come from the load generator.
+ *
+ * `--out` may name a folder in which the user has files of the same names. So `report-files.ts`
+ * tells by a file's first bytes whether shardnet wrote it, and refuses to replace or remove one
+ * with other content. `stored-reports.ts` lists and reads the reports that are kept.
+ */
+
 import type { LoadResult } from '@shardnet/load-generator'
 import type { FaultPlan } from '@shardnet/operator/api'
 import { rmdirSync } from 'node:fs'

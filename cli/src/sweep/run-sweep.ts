@@ -1,4 +1,24 @@
-/** Carries out the planned runs of a sweep, and keeps its folder up to date. */
+/**
+ * A sweep runs a new testnet for each combination of the values of one or two parameters.
+ * `../commands/sweep.ts` has `plan.ts` turn its arguments into runs and check them all, so that a
+ * mistake in the last point does not show after hours. This file then makes the runs one after
+ * another, on any backend.
+ *
+ * A sweep has to survive an interruption, and keeps no list of its progress for that. The name of
+ * each run's folder has a hash of the run's inputs: its documents, what the workload read from
+ * files, the place where it runs and the version of shardnet. A run whose folder has a valid result
+ * is not made again, unless it is in doubt and `--retry` is given. So the same command resumes, a
+ * wider sweep in the same folder keeps the runs that it has, and an edit repeats the runs that it
+ * affects. The hash does not cover shardnet's own code. A lock keeps a second sweep out of the
+ * folder. A run that throws becomes a row with its error, and the sweep goes on.
+ *
+ * After each run the CSV, the plots and the page are written anew from the runs so far, which
+ * `sweep.ts` describes. `points.ts` groups them into points, takes the means, and decides which
+ * runs are in doubt. `render.ts` makes the files from `csv.ts`, `page.ts` and `plots.ts`. The last
+ * has a Vega-Lite specification for each plot, with the shared style and captions in `figure.ts`
+ * and the scale in `x-axis.ts`. `text.ts` is the table for the terminal. The list of metrics is the
+ * load generator's `RUN_METRICS`.
+ */
 
 import { arrivalsOf, scheduleMs } from '@shardnet/load-generator/schema'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'

@@ -1,3 +1,21 @@
+/**
+ * This folder has what commands read of a testnet, or set up beside one. This file finds out what
+ * the load generator has to know before it can send: the network, its accounts, and the addresses
+ * of the validators. `../backends/local.ts` calls it.
+ *
+ * For a testnet of this machine that follows from the supervisor's status (`load-network.ts`). With
+ * `--target` there are only URLs, and one is enough. A load calls validators directly, so the URL
+ * of an RPC node is replaced by the validators that it names. A commit counts when f + 1 validators
+ * report it, so where a shard has fewer, a validator is asked for the addresses of the others. The
+ * validators then describe the network, and the accounts are derived from its seed.
+ *
+ * `safety.ts` runs the audit on a local testnet, stopped or running, and `copied-files.ts`
+ * describes disks that were copied from a cluster for it. `origin.ts` checks the snapshots of `up
+ * --snapshot`, and `monitor.ts` is `up --monitor`. `evm-chains.ts` and `funded-account.ts` give the
+ * chains and the funded accounts that commands print, and `ethereum-outcome.ts` asks the RPC node
+ * what became of an Ethereum transaction.
+ */
+
 import { lookup } from 'node:dns/promises'
 import { nullIfCallFailed, RpcCallError, RpcClient, rpcUrlOf } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'

@@ -1,3 +1,18 @@
+/**
+ * This folder words and lays out what commands print. Most of its files are functions from a status
+ * or a result to text, which the caller writes. This file is the live display of a run: a
+ * `RunView`, which `../backends/run.ts` opens and backends report their progress to. On a terminal
+ * it redraws a few lines in place. In a log or a pipe that would be unreadable, so there it prints
+ * a line of progress about every five seconds.
+ *
+ * `summary.ts` is the summary at the end of a run, with `search-text.ts` for a search.
+ * `status-text.ts` and `cluster-status-text.ts` are the output of `status`, and `launch-text.ts`
+ * that of `up`. `phase-log.ts` follows a resharding, `outcome-text.ts` and `ethereum-text.ts`
+ * describe transactions, and `log-lines.ts` parses, merges and prints logs. `explained-yaml.ts` is
+ * `config print`, and `completion-script.ts` is `completion`. The other files named `*-text.ts`
+ * each word one subject. `format.ts` has numbers and tables, and `wrap.ts` breaks lines.
+ */
+
 import type { LoadProgress } from '@shardnet/load-generator'
 import { styleText } from 'node:util'
 import { areKindsNamed } from '@shardnet/load-generator/schema'

@@ -1,3 +1,17 @@
+/**
+ * Injects each fault on this machine at its time, and undoes it at its end. The scheduler runs in
+ * the supervisor, so a fault ends even if the command that asked for it (through `faults.ts`) is
+ * gone. The host of a `spec.program` has a scheduler too, with other `FaultPorts`.
+ *
+ * Whom a fault hits is decided by `planFault` when it is due, since the proposer is not known
+ * earlier. A validator that cannot be reached is tried again until the fault's end, and a fault
+ * that has hit nobody by then has `failed`. On a busy machine a fault begins late, so its length
+ * counts from the first validator that it hits.
+ *
+ * `fault-executor.ts` has the supervisor's ports. It kills and pauses validators through their
+ * `ValidatorSet`, and sends network faults to their admin APIs as link rules with a duration.
+ */
+
 import type { FaultDescription } from '@shardnet/rpc-node/description'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FaultPlan } from '../api/fault.ts'
@@ -44,10 +58,6 @@ const BEGIN_MS_MAX = 3_000
 /** How long after its end a fault is still described, for an RPC node that restarts meanwhile. */
 const DESCRIBED_AFTER_END_MS = 600_000
 
-/**
- * Schedules the faults of a local testnet: injects each at its time, retries unreachable
- * validators, and undoes it at its deadline, even if the requesting command has exited.
- */
 export class FaultScheduler {
   readonly #ports: FaultPorts
   readonly #entries = new Map<string, Entry>()

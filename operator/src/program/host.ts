@@ -9,6 +9,10 @@
  *
  * A twin is a second instance with a copy of the validator's folder. The honest validators take
  * sides in turn, and each reaches the instance of its side. Faults hit the first instance.
+ *
+ * `index.ts` starts this process for a run of `start` or `sweep` (`cli/src/backends/program.ts`)
+ * and for a benchmark, which call its methods as it calls those of its agents (`calls.ts`).
+ * `agent.ts` runs the scripts, and `namespaces.ts` isolates and signals them.
  */
 import { durationMs } from '@shardnet/load-generator/schema'
 import { programFile } from '@shardnet/node/config'

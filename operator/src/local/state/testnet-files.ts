@@ -44,7 +44,7 @@ const CEREMONY: OwnFiles = {
   folders: [[/^[0-9a-f]{64}$/, CHAIN]],
 }
 
-/** A validator's data folder, as docs/reference/testnet-files.md lists it. */
+/** A validator's data folder, as protocol/spec/validator-files.md lists it. */
 export const DATA_FILES: OwnFiles = {
   ...CHAIN,
   folders: [...CHAIN.folders, [/^ceremony$/, CEREMONY]],

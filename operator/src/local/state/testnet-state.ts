@@ -1,3 +1,24 @@
+/**
+ * This folder has what the supervisor and the commands share: a local testnet's folder, and the
+ * ways to reach its processes. This file is `testnet.json`, which holds the wanted document, the
+ * generations with their ports and processes, and how far a resharding has come. It is written to a
+ * temporary file, synced and renamed, so a reader or a crash sees the old state or the new one.
+ *
+ * Only the holder of the folder's lock (`claim.ts`) writes it: the launcher, which then passes the
+ * lock to the supervisor. A lock names its process and is taken over when that has ended, never
+ * after a time. Process ids are reused, so `process-identity.ts` knows a process by its id and its
+ * start time, and checks both before it sends a signal. While a supervisor runs, commands ask it
+ * through a Unix socket, with one line of JSON each way (`control.ts`). `testnet-status.ts` and
+ * `fault-status.ts` describe its answers.
+ *
+ * `testnet-folder.ts` has the paths. A user may keep files of their own in that folder, so it is
+ * not removed as a whole: `own-files.ts` removes what matches the patterns in `testnet-files.ts`,
+ * and a new kind of file needs a pattern there. `root-secret.ts` and `admin-secret.ts` keep the
+ * secrets behind keys and tokens. `ports.ts` finds ports for validators, and `rpc-address.ts`
+ * reserves that of the RPC node. `mode.ts` has the sizes from which a testnet is dense by default,
+ * and `advice.ts` words the commands that messages suggest.
+ */
+
 import { Address } from '@shardnet/node/config'
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
