@@ -60,7 +60,8 @@ test('each question of the how-to page leads to its plot', async (context) => {
 test('the how-to goes from a trace to a plot of placements, and compares two view timeouts', async (context) => {
   const user = LocalTestnet.forTest(context)
   const page = readFileSync(join(PAGE, '../compare.md'), 'utf8').replaceAll(/ \\\n +/g, ' ')
-  const [, placement = ''] = /^```js\n(.*?)^```/ms.exec(page) ?? []
+  const placement = readFileSync(join(PAGE, '../../../examples/first-contact.js'), 'utf8')
+  assert.equal(/^```js\n(.*?)^```/ms.exec(page)?.[1], placement)
   assert.ok(placement.trimEnd().split('\n').length <= 10)
   writeFileSync(join(user.home, 'mine.js'), placement)
   const pairs = Array.from({ length: 2_000 }, (_, at) => `a${at % 200},b${at % 200}\n`)

@@ -73,7 +73,7 @@ export const NodeConfig = z
       })
       .optional()
       .describe(
-        'Admin API for faults (docs/how-to/faults.md) and GET /v1/data; both are closed when left out.',
+        'Admin API for faults (protocol/spec/admin-api.md) and GET /v1/data; both are closed when left out.',
       ),
     diskBytesMax: z
       .int()

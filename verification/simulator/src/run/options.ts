@@ -94,7 +94,7 @@ export function parseOptions(words: readonly string[]): {
 function createCommand(): Command {
   const command = new Command('npm run sim --')
     .description(
-      'Runs whole testnets in one process, with a clock, a network and disks that a seed decides, and checks every invariant (docs/how-to/simulate.md).',
+      'Runs whole testnets in one process, with a clock, a network and disks that a seed decides, and checks every invariant (verification/docs/testing.md).',
     )
     .addHelpText('after', EXIT_CODES)
   const add = (flags: string, help: string, parse: (text: string) => unknown, not: string[] = []) =>
