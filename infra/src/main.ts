@@ -1,3 +1,25 @@
+/**
+ * The Pulumi program, which `guard.mjs` calls after it has checked the version of Node. It creates
+ * or uses Kubernetes clusters, installs the operator and monitoring, and runs one Testnet.
+ *
+ * A cloud reports a mistake late, when other resources already cost money, and Pulumi deletes what
+ * a program no longer declares, which may hold the ledger. So the program first checks, and
+ * declares no resource until the checks have passed. It reads what earlier runs deployed, parses
+ * the settings (`config`), prices the machines (`cost`), and checks this machine, the accounts, the
+ * quotas and the change itself (`preflight`). A problem names the key to change, and problems are
+ * collected so that one run reports many.
+ *
+ * Then it saves what the next run has to know, and declares the clusters (`clusters`). The hub
+ * comes first, because the API servers of the others must admit its address. Unless the settings
+ * name an image, each new cluster gets a registry with the release's image (`image`). Last come the
+ * charts on each cluster, and the Testnet in the hub (`platform`). The operator takes over from
+ * there: the program creates no validator itself.
+ *
+ * `pulumi destroy` does not run the program, so whatever has to happen at a deletion must be in the
+ * stack's state. The parameters of `program` let tests replace the state, the clouds' commands, the
+ * time and the hub's answer.
+ */
+
 import * as pulumi from '@pulumi/pulumi'
 import { z } from 'zod'
 import type { Cluster } from './clusters/cluster.ts'

@@ -1,3 +1,19 @@
+/**
+ * What the clusters of all clouds have in common. `make-cluster.ts` turns an entry of `clouds` into
+ * `ClusterArgs` for the folder `aws`, `gcp` or `azure`, or wraps a cluster that exists. Each
+ * returns a `Cluster`, which is what the platform is installed on. A cloud's SDK is large, so it is
+ * loaded only for an entry that needs it.
+ *
+ * Validators of different clouds call each other, so their machines have public addresses, with the
+ * NodePorts open. API servers admit only listed addresses, so the hub of several clusters runs its
+ * operator on machines whose outgoing addresses are fixed. Machines must not outlast a forgotten
+ * stack, so each cloud gets a timer of its own before its first pool.
+ *
+ * `pools.ts` divides an entry's machines into pools that its cloud accepts, and `registry.ts` names
+ * a cluster's registry and pushes the image there. `leftovers.ts` deletes what Kubernetes made in a
+ * cloud and Pulumi does not know.
+ */
+
 import type * as pulumi from '@pulumi/pulumi'
 import type { End } from '../config/end.ts'
 import type { ImageArchive } from '../image/archive.ts'

@@ -1,3 +1,16 @@
+/**
+ * Pushes the release's image into a cluster's registry, with skopeo, so that the user needs neither
+ * Docker nor a registry of their own. The copy keeps the archive's digest, by which the pods name
+ * the image. A registry that has that digest gets nothing, and a failed push is retried, because a
+ * new registry and the rights on it take a while to be known. `clusters/registry.ts` calls this
+ * file.
+ *
+ * `archive.ts` verifies the archive beforehand, and `inspect.ts` reads an image's digest and
+ * platforms. `cloud-login.ts` gets short-lived logins through the clouds' providers. Such a login
+ * must not reach the stack's state or a command line, so `skopeo.ts` passes it in a private
+ * temporary file.
+ */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

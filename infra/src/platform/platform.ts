@@ -1,3 +1,16 @@
+/**
+ * Installs on one cluster what a testnet needs: the charts of the CRDs and the operator, and in the
+ * hub that of monitoring if the stack has it. A cloud's credentials belong to a person and need the
+ * cloud's command, so a member cluster instead gets service accounts, by which the hub's operator
+ * and Prometheus reach it. Objects in a cluster that the stack created are deleted with that
+ * cluster, so `destroy` does not have to reach its API server.
+ *
+ * `launch-testnet.ts` then creates in the hub a Cluster object for each cluster, the Testnet, and a
+ * LoadTest if the stack has a `load`. It leaves the number of shards to kubectl once the Testnet
+ * exists. `testnet-outcome.ts` says how long `up` waits for the Testnet and which conditions fail
+ * it, and `reach.ts` says who may reach its RPC.
+ */
+
 import { readFileSync } from 'node:fs'
 import * as pulumi from '@pulumi/pulumi'
 import { Namespace, Secret, ServiceAccount } from '@pulumi/kubernetes/core/v1/index.js'
@@ -65,7 +78,6 @@ interface ChartArgs {
   readonly after?: readonly pulumi.Resource[]
 }
 
-/** CRDs, operator, monitoring, and in a member the account by which the hub reaches it. */
 export class Platform extends pulumi.ComponentResource {
   /** For whatever is made in this cluster. */
   readonly inCluster: pulumi.CustomResourceOptions

@@ -1,3 +1,15 @@
+/**
+ * An AKS cluster in a resource group of its own, with its agent pools, and with a budget if the
+ * stack has one. AKS requires a system pool, which here carries validators too, and in the hub of
+ * several clusters the operator. The machines reach their own API server from outside, so their
+ * public addresses come from prefixes that `azure-network.ts` reserves beforehand, and that the API
+ * server admits.
+ *
+ * `azure-registry.ts` has the ACR. `azure-end.ts` has the timer, which stops the whole cluster, and
+ * the command by which an `up` after the end starts it again. What Kubernetes creates in Azure is
+ * deleted with the cluster, so no clean-up is needed here.
+ */
+
 import * as pulumi from '@pulumi/pulumi'
 import { Budget } from '@pulumi/azure-native/consumption/index.js'
 import * as container from '@pulumi/azure-native/containerservice/index.js'
@@ -29,7 +41,6 @@ export interface AzureClusterArgs extends ClusterArgs {
   readonly budgetFrom: string
 }
 
-/** AKS in a resource group of its own. */
 export class AzureCluster extends pulumi.ComponentResource implements Cluster {
   readonly cloud = 'azure'
   readonly region: string

@@ -1,3 +1,16 @@
+/**
+ * A regional GKE cluster with its node pools, and with a budget if the stack has one. A new project
+ * has the APIs disabled, so this file enables them first, and leaves them enabled at a deletion.
+ * Service accounts and roles belong to the project, which stacks may share, so their names have a
+ * hash of the network's name.
+ *
+ * `gcp-network.ts` has the network and its firewall, and for the hub of several clusters a NAT with
+ * a fixed address. `gcp-registry.ts` has the repository of Artifact Registry. `gcp-end.ts` has the
+ * timers, which delete the node pools, because an autoscaler would fill a pool that was only
+ * emptied. A pool's name counts the starts of the machines, so an `up` after the end creates new
+ * pools.
+ */
+
 import { createHash } from 'node:crypto'
 import * as pulumi from '@pulumi/pulumi'
 import { Budget } from '@pulumi/gcp/billing/index.js'
@@ -40,7 +53,6 @@ interface Place {
   readonly zones: pulumi.Output<string[]>
 }
 
-/** GKE, regional, with machines that have addresses of their own. */
 export class GcpCluster extends pulumi.ComponentResource implements Cluster {
   readonly cloud = 'gcp'
   readonly region: string
