@@ -1,3 +1,22 @@
+/**
+ * The command `npm run chaos`. The simulator replaces most of the validator's host, so it cannot
+ * find a fault in the use of sockets, files, threads or signals. A chaos run therefore starts real
+ * validator processes under the operator's supervisor, and harms them while an honest client
+ * records what it is told. Then it stops them, and compares that history with their files.
+ *
+ * Each scenario has a folder: `faults` is the default, `attack` has `hostile-clients` and
+ * `hostile-member`, `contracts` has `hostile-contracts`, and `epochs`, `moves`, `deals` and
+ * `slow-links` have those of their names. They share the client in `workload`, the comparison in
+ * `checks`, and the control of the testnet in `testnet`. Where a scenario has to reach into a
+ * validator, a program of its own patches the process and then starts the unchanged validator, so
+ * the product needs no switch for the test.
+ *
+ * A run in which the faults had no effect proves nothing. So a result lists what is `missing`
+ * beside its `violations`, and a clean run with something missing does not count and exits with 3
+ * (`result.ts`). A seed repeats what is drawn, but not the timing of the processes. A new scenario
+ * is named in `options.ts` and dispatched here.
+ */
+
 import { writeFileSync } from 'node:fs'
 import { CommanderError } from 'commander'
 import { type ChaosOptions, parseOptions } from './options.ts'

@@ -1,3 +1,9 @@
+/**
+ * Finds the Chromium in which suites open the report, the testnet's page and the dashboards. It is
+ * the one that the system has on its path, under one of the usual names, and nothing is downloaded
+ * here. `contrast.ts` judges whether the text that a page has drawn is readable.
+ */
+
 import { capture } from '../cluster/process/capture.ts'
 
 /** What Chromium is called by those who package it. */

@@ -1,3 +1,19 @@
+/**
+ * Starts Kubernetes clusters on this machine for the end-to-end suites. An imitated API server
+ * would not apply Kubernetes' own validation, permissions and controllers, so a cluster consists of
+ * the real programs, in pinned versions (`build`). They run as plain processes (`process`), and
+ * need neither Docker nor a registry.
+ *
+ * A cluster has a control plane (`control-plane`), and may have nodes of two kinds. Fake nodes
+ * (`fake-nodes`) are cheap, and their pods run nothing. Real nodes (`real-nodes`) run pods, and
+ * need root. Tests reach the API server through `api`, or through `api-proxy` to disturb a client.
+ *
+ * A cluster keeps its state in a folder that its process has claimed. `stop` ends what it started
+ * and removes that folder, and the next start does the same for a run that was killed.
+ * `joinCluster` uses a cluster that another process started, `own-cluster.ts` uses a namespace in
+ * the user's cluster, and `main.ts` starts one for experiments by hand.
+ */
+
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { mkdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,3 +1,11 @@
+/**
+ * Lets tests run the commands of the documentation as they stand in the pages, so that a page
+ * cannot drift from the program. This file reads a `console` block as commands with their answers,
+ * and can write new answers into it. Figures and times differ from run to run, so answers are
+ * compared by their form, which keeps the lines and the words. `commands.ts` lists the commands of
+ * a whole page or of a chart's notes, without answers.
+ */
+
 import assert from 'node:assert/strict'
 import { E2eError } from '../cluster/e2e-error.ts'
 

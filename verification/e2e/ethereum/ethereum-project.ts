@@ -1,3 +1,11 @@
+/**
+ * Builds the folder in which tests use real Ethereum tools on a testnet, as a user would. It holds
+ * the files that the how-to pages use, and those of `project/`, whose `clients` are the tests' own
+ * programs. The tools are pinned and compile with npm's solc, so their commands download nothing.
+ * `lying-validator.ts` is a validator program in which one member of each shard alters the Ethereum
+ * blocks that it serves and swallows submissions, to test the RPC node behind those tools.
+ */
+
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { ensureTools } from '../cluster/build/build-tools.ts'

@@ -1,3 +1,11 @@
+/**
+ * Builds the images that suites load into real nodes, with the program behind `npm run image`, so
+ * the suites test what ships and need no container engine. `application-tree.ts` gives the same
+ * files as a folder, for tests that run the bundled operator as a process. `image-checks.ts`
+ * asserts that the native add-ons and the validator load in an image. `two-platforms.ts` makes a
+ * small archive of the release's shape, for tests that push an image and do not run it.
+ */
+
 import { join } from 'node:path'
 import { mustCapture } from '../cluster/process/capture.ts'
 

@@ -1,3 +1,18 @@
+/**
+ * The rules, alerts and dashboards are tested in two ways, both with Prometheus' own engine. This
+ * file serves the first: a case is a set of invented series with what an alert or an expression
+ * must give at certain moments, and becomes a test file for promtool. That covers long waits and
+ * rare states without a testnet. The cases are in the files `*-cases.ts`, and `network-series.ts`
+ * and `outage-series.ts` make series for them.
+ *
+ * Invented series may differ from what the programs export. So `start-monitored.ts` also starts a
+ * real testnet, which `watching-prometheus.ts` scrapes with the same rules at shorter durations
+ * (`short-pace.ts`).
+ *
+ * No Grafana server runs. `board-queries.ts` and `tiles.ts` read the generated boards, and
+ * `grafana-display.ts` and `draw-boards.ts` use Grafana's packages to show what a person would see.
+ */
+
 /** A scenario that a rule sees: series over time, and whether its alert fires at a moment. */
 export interface AlertCase {
   readonly alert: string

@@ -1,3 +1,17 @@
+/**
+ * Tests that the operator reaches the same result wherever it is disturbed. A testnet is first
+ * created, perhaps changed, and deleted without a fault, which gives the reference: the objects of
+ * its namespace (`snapshot.ts`) and the operator's writes (`write-points.ts`). The lifecycle is
+ * then repeated with one disturbance (`disturbances.ts`), such as a kill just before or after one
+ * of those writes, and must lead to the same objects.
+ *
+ * A pod cannot be killed at an exact moment. So the operator runs as a local process with its
+ * service account's permissions (`operator-process.ts`), and reaches the API server through a proxy
+ * (`fixture.ts`). There are many cases, so a run takes a sample (`case-choice.ts`), and runs
+ * several at once in separate namespaces (`lanes.ts`). The suite `control-plane` runs them. Other
+ * suites also use `suite-cluster.ts` for their shared cluster, and `install.ts` for the charts.
+ */
+
 import assert from 'node:assert/strict'
 import { StuckError, until } from '@shardnet/node/until'
 import { type ApiCall, isWrite, labelOf } from '../cluster/api-proxy/api-call.ts'

@@ -1,3 +1,11 @@
+/**
+ * Imitates a user who has Node, npm and the files of the two npm packages, and no clone. A test
+ * inside the clone would not notice a file or a dependency that a package lacks. So this user has a
+ * temporary home, whose path has a space, a short `PATH`, and an environment without the variables
+ * that the clone's launcher sets. `packed-files.ts` packs the sources, or takes the release that
+ * `SHARDNET_RELEASE` names. The tests of `suites/packages` type their commands here.
+ */
+
 import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
@@ -11,10 +19,6 @@ import { type PackedFiles, packedFilesIn, packedFolder } from './packed-files.ts
 const NOT_A_USERS =
   /^(?:npm_(?!config_registry)|SHARDNET_|XDG_|INIT_CWD|NODE_(?:COMPILE|TEST)|KUBECONFIG)/
 
-/**
- * A user who has Node, npm and the two packages' files, and no clone: a home of their own whose
- * path has a space, and in it an empty folder in which they type.
- */
 export class UserMachine {
   readonly home: string
   readonly folder: string

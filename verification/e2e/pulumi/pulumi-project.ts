@@ -1,3 +1,16 @@
+/**
+ * Sets up a folder in which Pulumi's real engine runs the program of infra/ without a cloud
+ * account. Pulumi's mocks do not show what the engine replaces, deletes or keeps after a failure.
+ * Here the engine and the provider for Kubernetes are real. The language host and the other
+ * providers are the stand-ins of infra/test/engine, and the clouds' commands are shell scripts.
+ *
+ * `pulumi-stack.ts` runs `up`, `refresh` and `destroy` and returns their steps, and
+ * `recorded-clouds.ts` is the test's side of the stand-in clouds. `infra-fixture.ts` adds clusters
+ * with fake nodes, and reports a Testnet's status in place of the operator. For the suites that go
+ * further, `cloud-registry.ts` is a real registry with a cloud's login, and `cloud-machines.ts`
+ * applies the pools and firewalls that the program asked for.
+ */
+
 import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse } from 'yaml'

@@ -1,3 +1,15 @@
+/**
+ * The command `npm run bench -- --operator`, which measures the operator with a large Testnet on
+ * fake nodes, in one cluster or in three. `scale-run.ts` runs the bundled operator as a process,
+ * and measures its calls, writes, CPU time and memory until the Testnet is ready, and its calls
+ * after that. The time until pods run depends on Kubernetes' own controllers too, so the same
+ * objects are also applied to fresh clusters without an operator, for comparison.
+ *
+ * `--check` leaves that comparison out, and fails if the operator exceeds a limit of `limits.ts`.
+ * `layout.ts` has the sizes, and `scale-text.ts` makes the table for the terminal and the
+ * benchmarks page.
+ */
+
 import { committedHead, saveRecording } from '@shardnet/bench/record'
 import { InputError } from '@shardnet/cli'
 import { Testnet } from '@shardnet/operator/api'

@@ -1,6 +1,11 @@
-// Prepares one step for the test runner (tools/suites), which passes a request as JSON: checks the
-// machine, installs programs, and starts what the step's files share. It sends the runner their
-// environment variables, and stops everything when the runner answers or exits.
+/**
+ * Prepares one step of a suite for the test runner (tools/suites), which passes a request as JSON.
+ * It checks that the machine has what the step needs (`requirements.ts`), installs the pinned
+ * programs, and starts or builds what the step's files share, such as a cluster or a release
+ * (`shared-setup.ts`). It sends the runner the environment variables by which the files find that.
+ * When the runner answers or exits, it stops what it started.
+ */
+
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,15 @@
+/**
+ * The bench `peers` compares the peak throughput of four validators with that of CometBFT in three
+ * tunings (`cometbft-settings.ts`). The systems run one after the other on the same machine, under
+ * a closed loop of transactions of the same size, and every second round reverses the order. They
+ * do different work for a transaction, so the result says what each checks, signs, executes and
+ * syncs. A pair has no ratio if a load generator was its limit (`round.ts`).
+ *
+ * The folder also starts other chains for other benches and for tests. `cometbft-network.ts` runs
+ * CometBFT, `cometbft-open-load.ts` is its load in the bench `light`, and `evm-node.ts` and
+ * `token-peers.ts` run anvil and geth. `tools.ts` gets the pinned programs.
+ */
+
 import { saturateCometbft } from '@shardnet/load-generator/bench'
 import type { Scrape } from '@shardnet/node/metrics'
 import { benchHome, mustBeLinux, VALIDATORS } from '../bench-testnet.ts'

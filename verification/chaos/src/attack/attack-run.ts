@@ -1,3 +1,20 @@
+/**
+ * The scenarios `hostile-clients` and `hostile-member` attack one shard of four under an honest
+ * load. This file measures the honest throughput before, under and after the attack, and then
+ * checks the files. Under and after the attack, at least half of the earlier throughput must be
+ * left (`attack-result.ts`).
+ *
+ * The attacker is in another process, which attacks while a trigger file exists and reports what it
+ * did in a second file (`attack-loop.ts`). It shares the machine with its victims, and could slow
+ * them just by computing, so it is held to half a core (`half-core.ts`). A run does not count if it
+ * took clearly more, or left a kind of attack untried.
+ *
+ * `hostile-clients.ts` fills the validators' connections and subscriptions, and sends deep JSON,
+ * wrong signatures and expensive lookups. `hostile-member.ts` rewrites the messages of one
+ * validator and signs them with its key, while the others must stay within the smallest disk
+ * budget. At the end, `own-secrets.ts` tries that member's secrets on the routes of its peers.
+ */
+
 import { type ChildProcess, fork } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -42,10 +59,6 @@ const SMALLEST_DISK = {
   protocol: { epochBlocks: 3_600 },
 }
 
-/**
- * An attack scenario: measures the honest throughput before, under and after the attack, then
- * checks the files.
- */
 export class AttackRun {
   readonly #attack: Attack
   readonly #options: ChaosOptions

@@ -1,3 +1,17 @@
+/**
+ * The scenario `hostile-contracts` tests that expensive contracts cannot stop a shard. The attacker
+ * (`attacker.ts`) first fills one Ethereum chain with storage. Then it keeps the blocks full of the
+ * dearest programs, through the RPC node and straight to the validators, and adds forged envelopes,
+ * transactions behind a missing nonce, and looping calls. One validator is down for the second
+ * quarter of the attack. `setup.ts` has the chains, accounts and programs.
+ *
+ * Meanwhile the shard must not count as stalled or without a quorum, and payments must commit in a
+ * median of at most 10 s (`contract-result.ts`). The transfers of an honest Ethereum client must
+ * land, if only after the attack (`honest-client.ts`). The filled chain must say that it is full,
+ * and still execute a transfer that adds no cell. A run does not count unless at least half of the
+ * blocks had to defer a transaction, and each kind of attack had an effect.
+ */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalTestnet } from '@shardnet/cli/testing'
 import { programFile } from '@shardnet/node/config'

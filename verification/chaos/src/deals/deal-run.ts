@@ -1,3 +1,11 @@
+/**
+ * The scenario `deals` tests that deals stay atomic through crashes and timeouts, on three shards
+ * of four. It kills all validators while escrows are open. Then it pauses one shard for two
+ * deadlines, so that deals time out and late deposits must be refunded. At the end no escrow may be
+ * left, and `workload/deal-load.ts` reads from the balances whether each deal paid all of its
+ * payees or none.
+ */
+
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import { StuckError } from '@shardnet/node/until'

@@ -1,3 +1,19 @@
+/**
+ * The scenario `faults` runs two shards of four validators under load, injects process, network and
+ * disk faults, and then checks the files. Each shard follows its own endless schedule, which the
+ * seed decides (`schedule.ts`). The two run side by side, and `killAll` takes a lock so that it
+ * runs alone.
+ *
+ * A step (`steps.ts`, `kill-steps.ts`) injects one fault, checks how the victim reacts, and waits
+ * until it is in sync again. A validator must drop exactly the incomplete bytes at the end of a
+ * damaged log, refuse to start on a flipped bit before that (`log-damage.ts`), exit or pause on a
+ * full disk (`small-disk.ts`), and exit when fdatasync fails (`validator.ts`).
+ *
+ * A step counts only if its effect was observed. The run goes on for up to 15 minutes beyond its
+ * length, until each class of fault has counted often enough and enough transactions were
+ * acknowledged.
+ */
+
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -35,7 +51,6 @@ const FIRST_HEIGHT = 5
 /** A run goes on past its length until it counts, but not for ever. */
 const OVERTIME_MS_MAX = 15 * 60_000
 
-/** The scenario `faults`: runs the seeded schedule under load, then checks the files. */
 export class ChaosRun {
   readonly #options: ChaosOptions
   readonly #say: (line: string) => void

@@ -1,3 +1,15 @@
+/**
+ * The scenario `slow-links` tests that connections survive links which are nearly full. The
+ * validator's own network faults act above encryption and flow control, so they cannot show that.
+ * Here the connections of four validators pass through TCP relays, in which each validator has one
+ * slow uplink (`relays.ts`). `validator.ts` makes a validator dial the relays, whose addresses it
+ * reads from a file (`relay-files.ts`).
+ *
+ * Transfers with long payloads fill the uplinks. A stalled stream or a connection that is opened
+ * anew is a violation. The run does not count if the uplinks were not nearly full, or if committed
+ * payloads explain less than half of their rate (`link-result.ts`).
+ */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'

@@ -1,3 +1,15 @@
+/**
+ * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder, which is kept after a
+ * violation. A wait that sees no progress for two minutes throws a `StuckError`, which the
+ * scenarios report as a violation.
+ *
+ * The other files here act on that testnet and observe it. `inject.ts` puts faults through the
+ * supervisor, and `probes.ts`, `log-since.ts` and `process-state.ts` read what the validators do.
+ * The supervisor restarts a validator that exits, which would hide a crash. So a step announces the
+ * exits that it will cause (`expected-exits.ts`), and `exit-watch.ts` reports any other as a
+ * violation.
+ */
+
 import { LocalTestnet } from '@shardnet/cli/testing'
 import type { Testnet } from '@shardnet/operator/api'
 

@@ -1,3 +1,17 @@
+/**
+ * The honest load of the chaos scenarios: transfers (`transfer-load.ts`), operations on cells where
+ * the testnet has no contracts (`cell-load.ts`), and deals if the scenario asks for them
+ * (`deal-load.ts`). The load generator keeps only totals and gives a transaction up at some point,
+ * which is too little to check each answer. So this load goes through `client.ts`, which resends a
+ * transaction until it sees its commit, and records what it was told. An acknowledgement counts
+ * only from a validator whose data the scenario does not destroy.
+ *
+ * A scenario starts the load, does its harm, and calls `drain`, which waits until all is committed
+ * and no money is in flight or in escrow. When the validators have stopped, `verify` hands the
+ * history to `../checks`. `under-load.ts` starts and stops load and testnet for the scenarios that
+ * need nothing special there.
+ */
+
 import { readFileSync } from 'node:fs'
 import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -35,10 +49,6 @@ export interface WorkloadOptions {
   readonly pendingMax?: number
 }
 
-/**
- * The honest load of every scenario: transfers, deals and cell operations. `verify` compares its
- * recorded history with the validators' files.
- */
 export class Workload {
   readonly client: RecordingClient
   readonly #faulty: readonly Seat[]

@@ -1,3 +1,15 @@
+/**
+ * A proxy between a client, such as the operator, and a real API server, by which a test sees the
+ * client's calls and makes them fail. It records each request as an `ApiCall` (`api-call.ts`), and
+ * asks the test's `Interference` what to do with it (`interference.ts`). A request can be refused,
+ * delayed, held, left unanswered, or cut off before or after it took effect. `watch-filter.ts`
+ * splits a watch into its events, so that one can be dropped or the watch cut.
+ *
+ * Credentials pass unchanged, so the client keeps its own permissions. The proxy serves plain HTTP
+ * on loopback, or TLS if it is given a certificate, because Go clients send credentials only over
+ * TLS.
+ */
+
 import {
   Agent as HttpAgent,
   createServer,
@@ -25,11 +37,6 @@ export interface ServerCertificate {
   readonly key: string
 }
 
-/**
- * A fault-injecting proxy between one client and an API server: it records calls and applies an
- * `Interference`. It serves plain HTTP on loopback, or TLS if given a certificate, because Go
- * clients send credentials only over TLS. Credentials pass unchanged.
- */
 export class ApiProxy {
   interference: Interference = {}
   readonly #server: Server

@@ -1,3 +1,12 @@
+/**
+ * The Kubernetes client of the end-to-end suites, which shares no code with the operator under
+ * test. Unlike `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals,
+ * so a test can see what an API server does with them. `ask` returns an answer of any status, and
+ * `must` retries while the server is busy and throws on a refusal. `kubeconfig.ts` writes and reads
+ * the access to a cluster, and `kind-schemas.ts` writes the JSON schemas of the kinds that a server
+ * has.
+ */
+
 import { Agent, request } from 'node:https'
 import { setTimeout as delay } from 'node:timers/promises'
 
@@ -27,10 +36,6 @@ const BUSY_MS = 500
 const BUSY_TRIES_MAX = 60
 const APPLY = 'application/apply-patch+yaml'
 
-/**
- * A minimal Kubernetes client that shares no code with the operator under test. Unlike
- * `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals.
- */
 export class ApiClient {
   readonly access: ApiAccess
   readonly #agent: Agent

@@ -1,3 +1,14 @@
+/**
+ * Provides the pinned programs that suites and benches run, such as Kubernetes, Prometheus and
+ * Pulumi. `tool-set.ts` lists the sets, each of which comes from conda-forge (`conda.ts`), from npm
+ * (`npm.ts`) or from a Go module (`compile.ts`). A set is kept in the user's cache under a hash of
+ * its inputs, so a changed pin gets a new folder.
+ *
+ * Several test processes may ask for a set at once, and any of them may be killed. So one of them
+ * claims a lock while the others wait, and the folder gets its name only when it is complete.
+ * `main.ts` installs sets in advance.
+ */
+
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'

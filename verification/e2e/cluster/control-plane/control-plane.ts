@@ -1,3 +1,12 @@
+/**
+ * Starts the control plane of a test cluster: etcd, API server, controller manager and scheduler,
+ * as processes that need no root. Users are tokens in a file, and the API server signs its own
+ * certificate, which the kubeconfigs then trust. The controller manager and the scheduler give up
+ * on an API server that is slow to start, so they are started only when it is ready. `flags.ts` has
+ * the flags of the four programs, and the `Proportions` by which a test or the scale run adjusts
+ * them. `startCluster` calls this file.
+ */
+
 import { findFreePorts } from '@shardnet/operator/ports'
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'

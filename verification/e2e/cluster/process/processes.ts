@@ -1,3 +1,11 @@
+/**
+ * Starts and ends the long-running programs of a test cluster or of another fixture. Each has a
+ * name, a log and a file with its process id and start time, in the fixture's folder. A test that
+ * is killed cannot end its programs, so `left-overs.ts` ends those of a cluster by these files when
+ * the next cluster starts, and the start time protects a later process that has the same id.
+ * `capture.ts` runs a command to its end and returns its output.
+ */
+
 import {
   endProcesses,
   identityOf,
@@ -26,10 +34,6 @@ const GRACE_MS = 2_000
 const THROWN_AWAY_MS = 500
 const LAST_WORDS_CHARACTERS = 2_000
 
-/**
- * The programs of one cluster. Each has a log, and a file with its identity, by which a later run
- * finds and ends what a killed run left.
- */
 export class Processes {
   readonly folder: string
   readonly #started = new Map<string, Started>()

@@ -1,3 +1,24 @@
+/**
+ * Runs real Kubernetes nodes on this machine, for the suites whose pods have to run. It needs root,
+ * but no virtual machine and no registry. Each node is a containerd, a kubelet and a kube-proxy
+ * (`node-files.ts`) in a network namespace of its own, with its own control group for pods
+ * (`control-groups.ts`). Images are imported from archives.
+ *
+ * A further namespace connects the nodes (`network.ts`, `cni.ts`). The host's devices and routes
+ * are left alone, so several clusters can use the same addresses (`addresses.ts`). The control
+ * plane stays outside, and Unix sockets cross the border: `relay.ts` carries connections to the API
+ * server, and `connect-proxy.ts` carries those that the API server opens to nodes and pods. So
+ * `prepare` must run before the API server starts, and `join` after it. `startCluster` calls both.
+ *
+ * Small programs provide what a cluster gets from add-ons: `dns.ts` starts CoreDNS, `volumes.ts`
+ * makes a folder for each claim, and `policies.ts` enforces NetworkPolicies with the rules of
+ * `policy-rules.ts`. `internet.ts` connects several clusters by public addresses, as if they were
+ * in different clouds.
+ *
+ * Pods, mounts, control groups and namespaces outlive the processes that made them. `take-down.ts`
+ * removes them by what the cluster's folder records, so it also works after a run that was killed.
+ */
+
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -27,10 +48,6 @@ const START_MAX_MS = 180_000
 /** The last line of containerd's CRI plugin before it answers; the socket may be open earlier. */
 const RUNTIME_READY = 'Start streaming server'
 
-/**
- * Real nodes of one cluster. The parts that the API server has to be told of exist before it starts
- * (`prepare`), the nodes themselves join when it runs (`join`).
- */
 export class RealNodes {
   readonly nodes: readonly RealNode[]
   /** Lines for the token file of the API server. */

@@ -1,3 +1,23 @@
+/**
+ * Builds a world with its Byzantine validators: up to f in each shard, or in the whole network if
+ * validators move between shards. Each is an `Actor` that has the keys of its seat. It runs the
+ * real validator, so that it follows the chain and its messages get past the first checks, and no
+ * invariant applies to its machine (`unwatched.ts`).
+ *
+ * The plan chooses one of three kinds. Twins (`twins.ts`) are two validators with one key, each of
+ * which talks to its own audience. A composer (`../composer`) uses validly signed objects in the
+ * wrong roles. A forger (`forger.ts`) tampers with what its validator sends, at rates that
+ * `forger-behaviour.ts` draws. It changes one field of a message, and finds the fields by
+ * reflection, so that new ones are covered (`one-field.ts`). It also withholds, replays and floods,
+ * and has attacks that were written for one purpose, such as signatures from another epoch or shard
+ * (`cross-context-signer.ts`), wrong chunks (`chunk-forger.ts`) and filled tables
+ * (`table-filler.ts`). A new attack on the content of a message belongs there.
+ *
+ * Two tests exceed f on purpose. In `fork-world.ts`, f + 1 twins must fork a shard, and the fork
+ * must be detected and blamed on them. In `lone-voter.ts`, one replica faces an adversary that
+ * holds all other keys, which reaches vote rules that f faulty members do not trigger.
+ */
+
 import type { Seat } from '@shardnet/protocol/wire'
 import { Composer } from '../composer/composer.ts'
 import type { Actor } from '../world/actor.ts'

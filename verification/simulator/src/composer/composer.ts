@@ -1,3 +1,21 @@
+/**
+ * A composer is a Byzantine validator that uses validly signed objects in the wrong roles. A forged
+ * message is soon refused, whereas a true one may be fetched, stored or passed on, so this is how a
+ * world tests the limits on disk, memory and work.
+ *
+ * It runs the real protocol, and beside it has up to four habits that the seed draws (`habits.ts`).
+ * A habit combines a subject, such as its own batches or slices of an outbox, with places or views,
+ * with roles, such as pushing or announcing the objects or naming them in its block, and with an
+ * audience for each role. The drawn habits are not written for known attacks: the meters say which
+ * of them do harm. What it pushes, announces or requests bypasses the network's faults, and its
+ * habits stop when it has spent its share of the messages and bytes that a world can afford.
+ *
+ * `maker.ts` makes the objects, `references.ts` names and announces them, `snapshots.ts` answers
+ * members that join, and `pool.ts` keeps what the composers of a world have met. `scenarios.ts` has
+ * worlds with fixed habits, which drawn seeds seldom reach. `adversary/byzantine-world.ts` seats
+ * the composers.
+ */
+
 import type { Replica } from '@shardnet/protocol/consensus'
 import { must, Random, type Hash } from '@shardnet/protocol/primitives'
 import {
@@ -40,11 +58,6 @@ const ANSWER_KINDS: Partial<Record<PeerMessage['kind'], PeerMessage['kind']>> = 
   fetchLink: 'link',
 }
 
-/**
- * A Byzantine validator that forges nothing. It runs the real protocol, and beside it uses true
- * objects in the wrong roles, by habits that the seed draws. No habit is an attack by design: the
- * meters say which of them are.
- */
 export class Composer implements Actor {
   readonly #world: World
   readonly #random: Random

@@ -1,3 +1,17 @@
+/**
+ * The clients of a world's Ethereum chains. Like an RPC node's pool, they send a transaction again
+ * until its nonce is used, in a successor too, and replace one that can never run by a
+ * cancellation. They also send runs of nonces that overtake each other, and hand forged envelopes
+ * to validators and to Byzantine authors. After the faults, the world demands that their
+ * transactions and messages are in blocks. Where nothing else keeps the shards busy, calls between
+ * chains must also be answered promptly, and the shards must then fall idle.
+ *
+ * A replay with the validators' engine would share its mistakes. So `chain-model.ts` predicts
+ * results and balances without an EVM, from the intent with which `calls.ts` or `gateway-calls.ts`
+ * drew each transaction. `checkers/chains.ts` and `checkers/gateways.ts` compare the blocks with it
+ * (I34, I35). `contract-plan.ts` adds the chains and their programs to a world's plan.
+ */
+
 import { envelopeOf, type EvmTransaction } from '@shardnet/node/evm'
 import { bytesOf, type TestAccount } from '@shardnet/node/evm-fixtures'
 import { chainsOfShard, type EvmParameters, shardOfChain } from '@shardnet/protocol/evm'
@@ -44,10 +58,6 @@ interface ContractWorld extends OwnerWorld {
   runUntil(endMs: number, isReached: () => boolean): boolean
 }
 
-/**
- * The clients of the Ethereum chains. Like an RPC node's pool, they send a transaction again until
- * its nonce is used, in a successor too. One that can never run is replaced by a cancellation.
- */
 export class ContractLoad {
   /** Returns true if it takes a transaction, which then goes to no validator directly. */
   sendElsewhere: (call: Call) => boolean = () => false

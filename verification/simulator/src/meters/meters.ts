@@ -1,3 +1,17 @@
+/**
+ * The meters measure what honest validators spend, and compare it with the formulas of
+ * docs/reference/resource-limits.md (I12 and I25 to I29). A replica whose accounting is wrong would
+ * report that all is well, so they watch its log records, effects, frames and heap instead.
+ *
+ * The checkers pass their observations to this file, which keeps the meters of each process:
+ * `disk-meter.ts` for the bytes of an epoch's log, `work-meter.ts` for the checks that faulty
+ * members cause, `parcel-meter.ts` for the direct path, and `traffic-meter.ts` for what honest
+ * members send each other. `heap-meter.ts` finds memory by a walk through the objects
+ * (`heap-walk.ts`), so a new table counts without a change to the meter. Walks are expensive, so
+ * the machines take turns. `peaks.ts` keeps how near a meter came to its limit, for the summary of
+ * a run.
+ */
+
 import { must, type Hash } from '@shardnet/protocol/primitives'
 import { seatName, type LogRecord, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
 import type { CommitEffect } from '@shardnet/node/runtime'
@@ -40,11 +54,6 @@ interface Shard {
   snapshotBytes: number
 }
 
-/**
- * Measures what honest validators spend, and holds it against the formulas of
- * docs/reference/resource-limits.md. It watches effects, frames, records and the heap, and asks no
- * budget of the replica what it thinks.
- */
 export class Meters {
   readonly peaks = new Peaks()
   readonly #verdict: Verdict

@@ -1,3 +1,15 @@
+/**
+ * Runs scripted scenarios of a reconfiguration, for cases that drawn seeds reach too seldom, such
+ * as a fault at one moment of a move. A script is a generator that acts on a world without drawn
+ * faults, and yields each condition that it waits for. This file polls the condition in simulated
+ * time, and reports a violation of liveness if it does not come true. The usual checkers watch the
+ * world meanwhile.
+ *
+ * The scripts are in `move-scenarios.ts` and `key-scenarios.ts`, and tests and the search for
+ * seeded bugs run them. `reconfiguring-plans.ts` has no scripts: it draws the worlds of the seeds
+ * whose validators move or replace their keys.
+ */
+
 import { drawMoves } from '@shardnet/protocol/membership'
 import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'

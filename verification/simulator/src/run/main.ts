@@ -1,3 +1,18 @@
+/**
+ * The command `npm run sim`. It runs a range of seeds or Twins scenarios, replays one of them, or
+ * searches for the seeded bugs, as `options.ts` reads from the flags. `seed-rule.ts` says which
+ * world a seed stands for, so that the number alone replays a failure.
+ *
+ * A range is split into jobs for a pool of worker threads (`run-range.ts`, `job.ts`,
+ * `seed-job.ts`). Jobs start in ascending order, and those under way are finished after a failure
+ * or a signal, so an interrupted run leaves no gap and `--first` can continue it. A violation is a
+ * value and gives exit code 1. An unexpected exception is a defect of the simulator and gives 3.
+ *
+ * `run-one.ts` and `run-twin.ts` replay a failure and shrink it. `shrink.ts` leaves out one fault
+ * or part of the world after the other, as long as the same invariant is violated and the run gets
+ * no longer. `totals.ts` and `report.ts` make the summary.
+ */
+
 import { writeFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { InputError } from '@shardnet/node/config'

@@ -1,3 +1,20 @@
+/**
+ * A Twins scenario tests consensus alone, after Bano et al., "Twins: BFT Systems Made Robust"
+ * (OPODIS 2021). Byzantine behaviour that is written by hand covers the attacks that its author
+ * thought of. Here f validators instead run twice with the same key, and partitions show the two
+ * copies different parts of the network. Together they equivocate and vote twice, without malicious
+ * code.
+ *
+ * The nodes are the real replicas without ledger, codecs or files (`twins-node.ts`), so a scenario
+ * is far cheaper than a world. Its number decides the committee, the rounds with their partitions
+ * and losses, and the rates of restarts and batches (`twins-plan.ts`). After the last round the
+ * network heals, and each node without a twin must commit further blocks. `twins-check.ts` checks
+ * the invariants of consensus on those nodes, and counts what the twins really did.
+ *
+ * `npm run sim -- --twins` runs ranges of scenarios, and the search for a seeded bug runs some
+ * beside its ordinary seeds. Twins in whole worlds are in `adversary/twins.ts`.
+ */
+
 import { Trace } from '@shardnet/large-scale/parts'
 import { ownBatchCapacity } from '@shardnet/protocol/consensus'
 import { EventQueue } from '@shardnet/protocol/memory'
@@ -40,10 +57,6 @@ const HEIGHTS_OWED = 2
 /** As long as the longest views of a committee of seven in a row (`viewTimeoutOf`). */
 const RECOVERY_MS_MAX = 240_000
 
-/**
- * One scenario: the node's own replicas, two of them with one key, under a network that changes
- * round by round.
- */
 export class TwinsWorld {
   readonly #plan: TwinsPlan
   readonly #print: ((line: string) => void) | null

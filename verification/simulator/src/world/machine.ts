@@ -1,3 +1,24 @@
+/**
+ * A machine is one validator's hardware in a world: disk, clock and power. The process on it comes
+ * and goes, and each start recovers from what the disk holds (`open-folder.ts`).
+ *
+ * The process (`validator-process.ts`) is the node's own `Runtime` on the ports of
+ * `machine-runtime-ports.ts`. The wiring of the node's host does not run here, so files such as
+ * `machine-snapshots.ts`, `machine-join.ts` and `machine-membership.ts` connect the node's
+ * decisions to the simulated disk and network a second time. A change to that wiring needs its
+ * counterpart here. A step of the replica is charged CPU time for its signatures, during which
+ * other work waits (`main-thread.ts`).
+ *
+ * A crash at a random time would seldom fall between two acts that follow each other at once, such
+ * as a write and a send. So the process calls `edge` between such acts, and before each effect of
+ * the replica, and a fault can arm a crash at a number of edges or at a named one. A kill keeps the
+ * page cache, and a power cut may lose or tear what was not synced (`disk.ts`). Callbacks of an
+ * ended process must not run, so `later` ties each to its incarnation.
+ *
+ * The machine reports what it does to a `MachineWatch` (`machine-watch.ts`), which for an honest
+ * validator is the checkers.
+ */
+
 import { LogError } from '@shardnet/protocol/log'
 import { encodeLogRecord, type Seat, seatName, type ValidatorId } from '@shardnet/protocol/wire'
 import type { Actor } from './actor.ts'
@@ -49,7 +70,6 @@ const EARLY_MAX = 200
 /** Reading a log back takes a moment. */
 const START_MEAN_MS = 30
 
-/** One validator's hardware: disk, clock, power. The process on it comes and goes. */
 export class Machine implements Actor, MachineHost {
   readonly id: ValidatorId
   /** What its log said at the last start. */

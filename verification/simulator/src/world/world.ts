@@ -1,3 +1,29 @@
+/**
+ * A world is one simulated testnet: machines, network, clients, faults and checkers on one event
+ * queue. A test with real processes tries few schedules and cannot repeat the one that failed. Here
+ * nothing waits for real time, and random choices come from streams that the seed and a label name,
+ * so a run is a function of its plan. Code in a world must therefore not let the real clock or
+ * unseeded randomness decide anything. Deliveries are mixed into the hash of a trace, by which two
+ * runs are compared (I14).
+ *
+ * `world-plan.ts` draws the plan from a seed. Each seed enables its own subset of the faults, at
+ * its own rates (swarm testing). `lasting-plan.ts` gives some worlds links that never heal, and
+ * `tight-plan.ts` gives some small budgets, because a world is too short to use up those of the
+ * real size.
+ *
+ * A run begins with a fault phase, and a safety run ends with it. A liveness run then demands
+ * progress (I11). In some of these, up to f machines of each shard first stay faulty, and the
+ * others must get on alone. Then the faults end: the shards must reach their heights, validators
+ * must catch up and vote, and what was acknowledged must arrive. A world stops at its first
+ * violation, unless it is meant to fork.
+ *
+ * `machine.ts` tells how a validator runs in a world. `network.ts` loses, delays and repeats
+ * frames, `load.ts` and `deal-load.ts` are the clients, and `genesis.ts` makes the keys and
+ * accounts. In a world that reshards, `owner.ts` requests and cancels the drain, and
+ * `resharding.ts` takes it to its decision. Most callers get a world from `createWorld` in
+ * `adversary/byzantine-world.ts`, which seats the Byzantine validators of the plan.
+ */
+
 import { Trace } from '@shardnet/large-scale/parts'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
@@ -51,7 +77,6 @@ const STOPPED_ONE_IN = 4
 /** While a resharding waits for timeouts and resends, a busy load would only add blocks. */
 const ENDING_PAUSE_FACTOR = 4
 
-/** One simulated testnet: machines, network, clients, faults and checkers on one event queue. */
 export class World {
   readonly plan: WorldPlan
   readonly queue = new EventQueue()
