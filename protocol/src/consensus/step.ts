@@ -31,7 +31,6 @@ import {
   onLastSigned,
   onLogCheckTimer,
 } from './rules/log-check.ts'
-import { onPartial } from './rules/partials.ts'
 import { tryPrepare } from './rules/prepare.ts'
 import { knowsOfWork, tryPropose } from './rules/propose.ts'
 import { checkRange, onBlocks } from './rules/range-sync.ts'
@@ -40,7 +39,7 @@ import { onProposal } from './rules/receive-proposal.ts'
 import { followParcels, onOwnParcel, onParcelTimer } from './rules/send-parcel.ts'
 import { onViewDeadline } from './rules/skip.ts'
 import { onAwaited, onAwake, trySleep, wakeAllAtStart, wakeProposer } from './rules/sleep.ts'
-import { onTreeTimer } from './rules/tree-up.ts'
+import { onPartial, onTreeTimer } from './rules/tree-up.ts'
 import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
 import { BYTES_PER_COST } from './state/peer-budgets.ts'

@@ -13,6 +13,7 @@ import {
 } from '../../wire/batch.ts'
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import { TRANSACTION_HEADER_BYTES } from '../../wire/transaction.ts'
+import { carrierOf, chunkCodeOf, encodeChunks } from '../chunk-code.ts'
 import type { BatchVerdict } from '../input.ts'
 import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
@@ -25,7 +26,6 @@ import { isPeerSignatureValid } from './check-signature.ts'
 import { wantOvertaken } from './early-repair.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
-import { sendOwnBatch } from './send-batch.ts'
 import { findParcels } from './send-parcel.ts'
 import { stopSigning } from './sign.ts'
 
@@ -248,4 +248,17 @@ export function unorderedOwnBatches(replica: Replica): readonly BatchEntry[] {
   return [...replica.batches.entries()].filter(
     ({ author, sequence }) => author === self && sequence > ordered,
   )
+}
+
+/** Sends a batch of our own that is on our disk: whole to all, or a chunk to each carrier. */
+function sendOwnBatch(replica: Replica, { signed, body, isDirect }: BatchEntry): void {
+  // On the stream of the proposal that follows, so that no member finds it missing.
+  if (isDirect) return replica.send('all', 'consensus', { kind: 'batch', signed, body })
+  const { coder, crypto, self, timing } = replica.parameters
+  const code = chunkCodeOf(replica.parameters, body.length)
+  if (!coder || !code || !replica.load.areChunksFaster(code, body.length, timing.networkDelayMs))
+    return replica.send('all', 'data', { kind: 'batch', signed, body })
+  for (const [index, chunk] of encodeChunks({ coder, crypto }, code, { signed, body }).entries())
+    replica.send([carrierOf(code, self, index)], 'data', { kind: 'chunk', chunk })
+  replica.emit({ kind: 'note', note: { kind: 'coded', outcome: 'sent' } })
 }

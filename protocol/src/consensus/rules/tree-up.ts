@@ -4,13 +4,15 @@
  * carries only votes and certificates, and a late vote goes to the collectors directly. See
  * docs/explanation/large-committees.md.
  */
+import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import type { Climb } from '../state/vote-aggregator.ts'
+import { NOTHING_NEW, type NothingNew, type PartialViolation } from '../violation.ts'
 import { collectorsOf, groupOf, groupWaitMsOf, headOf } from '../vote-tree.ts'
-import { badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
-import { isSumValid } from './check-signature.ts'
+import { adoptCertificate, badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
+import { isCertificateValid, isSumValid } from './check-signature.ts'
 
 /**
  * Our durable PREPARE or COMMIT goes to our head. A collector has none, and a head whose last turn
@@ -97,4 +99,67 @@ function setTreeTimer(replica: Replica): void {
   for (const climb of replica.partials.climbs)
     atMs = Math.min(atMs, climb.sumAtMs, climb.fallbackAtMs)
   if (atMs < Infinity) replica.setTimer('tree', Math.max(1, Math.ceil(atMs - replica.nowMs)))
+}
+
+type Statement = Pick<Certificate, 'kind' | 'view' | 'value'>
+
+/**
+ * A head's sum of its group, at a collector. Each head has one place in a round and speaks for its
+ * own group only, so the partials that are kept never overlap. Returns why it is refused,
+ * NOTHING_NEW, or null.
+ */
+export function onPartial(
+  replica: Replica,
+  from: number,
+  partial: Certificate,
+): PartialViolation | NothingNew | null {
+  const { self, size, hasTree } = replica.parameters
+  const { kind, view } = partial
+  if (!hasTree || kind === 'skip' || headOf(self, view, size) !== null) return 'notAsked'
+  if (view > replica.view + 4 * size) return 'viewTooHigh'
+  if (partial.signers.length !== Math.ceil(size / 8)) return 'notOfGroup'
+  const signers = signersOf(partial.signers)
+  const isOfGroup = (signer: number) => signer < size && headOf(signer, view, size) === from
+  if (!signers.includes(from) || !signers.every(isOfGroup)) return 'notOfGroup'
+  if (view <= replica.committedView || replica.certificates.of(kind).has(view)) return null
+  const known = replica.partials.of(partial).get(from)
+  if (known !== undefined && signersOf(known.signers).length >= signers.length) return NOTHING_NEW
+  if (replica.votes.suspects.has(from) && !isSumValid(replica, partial)) return 'badSignature'
+  replica.partials.set(from, partial)
+  tryCertifyPartials(replica, partial)
+  return null
+}
+
+/**
+ * Adds up partials and the single votes that are in none of them as soon as they make a quorum,
+ * and verifies once. On failure the bad ones go, and their senders become suspects.
+ */
+export function tryCertifyPartials(replica: Replica, statement: Statement): void {
+  const { kind, view, value } = statement
+  if (view <= replica.committedView || replica.certificates.of(kind).has(view)) return
+  const partials = [...replica.partials.of(statement)].filter(([, sum]) => sum.value === value)
+  if (partials.length === 0) return
+  const summed = new Set(partials.flatMap(([, partial]) => signersOf(partial.signers)))
+  const votes = [...replica.votes.of(view, kind)].filter(([, vote]) => vote.value === value)
+  // mutant: overlapping-partials-1
+  const singles = votes.filter(([signer]) => !summed.has(signer))
+  if (summed.size + singles.length < replica.parameters.quorum) return
+  const summands = [...partials, ...singles]
+  const certificate = sumOf(replica, summands)
+  // mutant: overlapping-partials-2
+  if (certificate !== null && isCertificateValid(replica, certificate))
+    return adoptCertificate(replica, certificate)
+  if (refuseBad(replica, statement, summands)) tryCertifyPartials(replica, statement)
+}
+
+/** Drops invalid votes and partials, and charges the search to their senders. False if none. */
+function refuseBad(replica: Replica, statement: Statement, summands: readonly Summand[]): boolean {
+  const bad = [...badSignersOf(replica, summands)]
+  replica.budgets.chargeChecks(bad, 'partial', replica.nowMs)
+  for (const sender of bad) {
+    // A head is in its own partial, so no sender has two summands.
+    const message = replica.partials.refuse(sender, statement) ? 'partial' : 'vote'
+    refuseVote(replica, sender, statement, message)
+  }
+  return bad.length > 0
 }

@@ -13,9 +13,8 @@ import { tryCertify } from './certificate.ts'
 import { isVoteValid } from './check-signature.ts'
 import { watchRound } from './early-repair.ts'
 import { recordEvidence } from './evidence.ts'
-import { tryCertifyPartials } from './partials.ts'
 import { answerSingleVote } from './tree-down.ts'
-import { sendUpTree, trySumGroup } from './tree-up.ts'
+import { sendUpTree, tryCertifyPartials, trySumGroup } from './tree-up.ts'
 
 /**
  * Views behind the current one for which single votes are still collected; older views are served
