@@ -1,3 +1,16 @@
+/**
+ * What a whole shard sees of a shard that is not simulated. Leaving the other shards out would also
+ * leave out the bundles that they exchange with it, which are much of a validator's work. But a run
+ * is sampled only if all shards have the same load and the same machines, so a stand-in can behave
+ * as the whole shard does. Each bundle that it is sent, it sends from the same seat to that shard's
+ * partner among the whole shards (`partnerOf` in plan.ts), up to one block interval later.
+ *
+ * It only makes the bundle its own, with payees in the partner, a new proof, and a certificate of
+ * its committee. So each whole shard exchanges bundles with as many shards as in the whole network,
+ * real ledgers debit and credit each transfer, and an overloaded shard meets neighbours that are as
+ * overloaded. A stand-in has no replica, ledger or clients, and so nothing to update when the rules
+ * of consensus change.
+ */
 import { rowHashing } from '@shardnet/node/parts'
 import { Accumulator, messageLeavesOf } from '@shardnet/protocol/crossshard'
 import { type Ledger, rootOfPath } from '@shardnet/protocol/ledger'
@@ -24,14 +37,6 @@ import { delayTag } from './tally.ts'
 /** The byte offsets, in a cross-shard message, of the fields that a stand-in changes. */
 const OFFSET = { source: 2, tag: 8, to: 56 }
 
-/**
- * What a whole shard sees of a shard that is not simulated. All shards have the same load and the
- * same machines, so the stand-in behaves as the whole shard does: each bundle that it is sent, it
- * sends from the same seat to that shard's partner. It only makes the bundle its own, with payees
- * in the partner, a new proof, and a certificate of its committee.
- *
- * It has no replica, ledger or timing, and so nothing to update when the protocol's rules change.
- */
 export class StandIn {
   /** How much later than the whole shard it does everything; so do its clients. */
   readonly lagMs: number

@@ -1,6 +1,8 @@
 /**
- * The functions of `@chainsafe/as-sha256` that the protocol uses, in JavaScript. The field
- * `browser` of package.json puts them into the client's bundle, which thus needs no WebAssembly.
+ * SHA-256 in JavaScript, for browsers. The protocol hashes with `@chainsafe/as-sha256`, which is
+ * WebAssembly. The field `browser` of package.json puts this file in its place when the client is
+ * bundled, so that the bundle needs no WebAssembly. It has only three of that package's functions,
+ * so code that the client imports must use no other.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
 

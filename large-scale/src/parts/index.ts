@@ -1,4 +1,10 @@
-/** The internals of the large-scale simulation, exported for the verification packages. */
+/**
+ * The internals of the large-scale simulation, exported as `@shardnet/large-scale/parts`. The
+ * calibration in verification/bench runs a shard from them and records what one member receives,
+ * and the simulator borrows the charged signatures and the trace. They are apart from ../index.ts,
+ * which has what the `shardnet` command needs, and ../simulate.ts explains how they fit together.
+ */
+
 export { createChargedCoder } from '../charged-coder.ts'
 export { AGGREGATE_CHECKS, ChargedCrypto } from '../charged-crypto.ts'
 export { COSTS, FACTORS } from '../costs.ts'

@@ -32,7 +32,7 @@ export interface Timing {
   readonly idleBlockIntervalMs: number
   /** How long an idle shard puts off each view; absent or 0 for no delay. */
   readonly sleepMs?: number
-  /** Minimum time between non-empty proposals; a block costs each validator two pairings. */
+  /** Minimum time between non-empty proposals; each block costs checks of certificates. */
   readonly blockIntervalMs: number
   /** Assumed bound of one network delay. */
   readonly networkDelayMs: number

@@ -1,3 +1,12 @@
+/**
+ * The state of one validator in consensus, as parts whose classes are in state/. A part writes its
+ * own fields and imports no rule, and the rules change it through its methods; `npm run check`
+ * enforces that.
+ *
+ * The parts that `createEpochParts` makes, such as blocks, votes, certificates and batches, are
+ * replaced when an epoch begins. The others, such as the budgets of peers and the measured turns of
+ * proposers, outlast it. New state has to be put into one of these two groups.
+ */
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Certificate } from '../wire/certificate.ts'

@@ -1,3 +1,31 @@
+/**
+ * Consensus within one shard: Simplex (Chan and Pass, TCC 2023) as a deterministic state machine.
+ * The members of a committee have to agree on one chain while up to f of them lie and any of them
+ * may crash. The faults of such a protocol show only in rare orders of messages and crashes, which
+ * code that awaits sockets and disks cannot reproduce. So a replica does no I/O. `step` takes one
+ * input (input.ts) with the time, changes the replica in place, and returns effects for its host to
+ * run (effect.ts).
+ *
+ * A step first hands the input to its handler. Then `progress` tries what the new state may allow:
+ * finalizing and delivering blocks, ending the epoch, voting and proposing. Those rules check their
+ * own conditions, so a block, its data and its certificates may arrive in any order.
+ *
+ * A vote, a proposal or a batch of our own is sent only after the host has reported its log record
+ * as `persisted`, so that a restart cannot make the replica contradict itself. A bad message of a
+ * peer gives a `refused` note with a code of violation.ts, and must not throw. Proof that more than
+ * f members are faulty halts the replica.
+ *
+ * The rules are functions in rules/: enter-view.ts (R0, with the timeouts), propose.ts (R1),
+ * prepare.ts (R2), commit.ts (R3), skip.ts (R4), certificate.ts (R5), finalize.ts (R6),
+ * anti-entropy.ts (R7) and evidence.ts (R8). docs/explanation/consensus.md states them with the
+ * argument for safety. Beside them, batches.ts spreads transactions, send-parcel.ts is the direct
+ * path, imports.ts takes messages of other shards, and epoch-end.ts hands over to the next epoch.
+ * The state is in replica.ts and state/, the constants are in parameters.ts, and recovery.ts
+ * rebuilds a replica from its log.
+ *
+ * `ReplicaDriver` of node/src/runtime steps the replica of a validator, in a process and in the
+ * simulator. `MemoryReplica` and the large-scale simulation have hosts of their own.
+ */
 import type { ImportReference } from '../wire/block.ts'
 import { type PeerMessage, epochOf } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
@@ -49,8 +77,7 @@ import { answerWhetherOpen, askWhetherOpen, onEpochOpen } from './rules/rejoin.t
 import { NOTHING_NEW, type NothingNew, type RequestViolation, type Violation } from './violation.ts'
 
 /**
- * Advances a replica by one input. This is the only entry point of consensus, which is Simplex
- * (Chan and Pass, TCC 2023) with BLS certificates; see docs/explanation/consensus.md.
+ * Advances a replica by one input, by the rules of docs/explanation/consensus.md.
  *
  * It is deterministic and changes the replica in place. The host runs the effects in order, and may
  * step the next input before a `persist` has completed. A halted replica returns no effects.

@@ -1,3 +1,23 @@
+/**
+ * Reads a validator's write-ahead log at a start, and decides whether it can be trusted. A crash
+ * may cut off the last write, which is harmless because none of its records was reported as
+ * durable. Damage to earlier bytes looks the same to a checksum, but treating it as the end of the
+ * log would make the validator forget votes that it has sent.
+ *
+ * The format tells the two apart. Records are written in numbered groups, and a group is written
+ * only after the one before it is synced (log-tail.ts). So an unreadable group is damage if a later
+ * group or segment follows it, and otherwise counts as a torn write (scan-segment.ts). The checksum
+ * of a group's header includes a random salt of its segment, so that bytes in a client's
+ * transaction cannot pass for a later group (format.ts). After a clean exit, a mark says where the
+ * log ended (shutdown-mark.ts), which also reveals a log that was truncated afterwards. Damage
+ * throws a `LogError`, and the validator does not start.
+ *
+ * Nothing in this folder does I/O. `scanLog` is a generator that yields the reads that it needs and
+ * the records that it finds. `repairOf` then says what the host must do to the last segment before
+ * it relies on it, and `LogTail` lays out the groups to append. node/src/host/storage carries this
+ * out on files, and the simulator on a disk that fails. The bytes are in
+ * protocol/spec/log-format.md, and the content of records in ../wire/log-record.ts.
+ */
 import type { Hash } from '../primitives/hash.ts'
 import {
   LOG_FORMAT_VERSION,

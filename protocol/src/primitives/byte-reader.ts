@@ -1,3 +1,18 @@
+/**
+ * The primitives are what the rest of the protocol is built from, and they import nothing of it.
+ * The protocol has to be deterministic, and parts of it run in browsers, so they use `Uint8Array`
+ * instead of Node's `Buffer`, and read no clock and no source of randomness.
+ *
+ * This file reads the big-endian encoding that byte-writer.ts writes. The two fail in different
+ * ways. Bytes that are read may come from anybody, so a reader throws `FormatError`, which
+ * `decodeWith` turns into a value. A number that does not fit when it is written is a fault of our
+ * own code, and throws a `Defect`, as the assertions `must` and `mustHold` of errors.ts do.
+ *
+ * hash.ts has SHA-256 under domain tags, and keeps hashes as hexadecimal strings so that they can
+ * be keys of maps. keyed-hash.ts is for tables whose keys an attacker chooses, and random.ts is a
+ * seeded generator. crypto-port.ts and coder-port.ts declare the signatures and the erasure code
+ * that a host supplies. memoize.ts and small-copy.ts only save time and memory.
+ */
 import { hexOfPart } from './bytes.ts'
 import { HASH_BYTES, type Hash } from './hash.ts'
 import { smallCopyOf } from './small-copy.ts'

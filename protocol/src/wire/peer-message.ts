@@ -1,3 +1,23 @@
+/**
+ * The messages between validators, and the way into the formats of this folder. Validators hash and
+ * sign bytes, so they must all encode a value in the same way, and must survive whatever a peer
+ * sends. The formats are therefore binary, big-endian and written by hand, mostly as a pair of
+ * `write…` and `read…` functions. A reader bounds lengths and throws `FormatError`, which
+ * `decodeWith` turns into a value; it verifies no signature. protocol/spec/wire-format.md gives the
+ * bytes and protocol/spec/vectors pins them, so both change with a format.
+ *
+ * A peer message is a version, a tag and its fields. It names no sender, because the connection
+ * authenticates that. Votes, certificates and the other kinds in `STAMPED` end with the sender's
+ * epoch. A new kind needs a type, a tag, a writer and a reader here, and a case in
+ * ../consensus/step.ts.
+ *
+ * The formats of consensus are in block.ts, proposal.ts, certificate.ts, vote-list.ts, batch.ts,
+ * chunk.ts and epoch-link.ts. committee.ts has quorums, proposers and the slots of a shard, and
+ * check-commit.ts verifies a header's commit certificate. import-bundle.ts and outbox-message.ts
+ * are what shards send each other. Clients make transactions (transaction.ts) and get commit events
+ * (commit-event.ts) with result codes (result-code.ts). log-record.ts has the records of a
+ * validator's log.
+ */
 import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Hash } from '../primitives/hash.ts'

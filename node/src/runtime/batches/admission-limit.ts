@@ -25,10 +25,7 @@ const OVERLOAD_GAP_MS = 2 * RETRY_MS_MAX
 
 /**
  * The capacity of the admission queue: as many transactions as leave it in a second and a half at
- * its present pace, within bounds. A fixed number would be a second's work on one machine and a
- * minute's on another. Clients send transactions that wait too long to another validator, where
- * they are checked and ordered twice, so that an overloaded shard would commit less and less. Pure:
- * time comes from outside.
+ * its present pace, within bounds. It reads no clock.
  */
 export class AdmissionLimit {
   readonly #countMax: number

@@ -1,3 +1,26 @@
+/**
+ * Admits clients' transactions, and packs them into this validator's batches, or at light load into
+ * parcels. Checking a signature is the expensive step, and clients can send more than a shard
+ * executes. A queue of fixed length would hold a second's work on one machine and a minute's on
+ * another, and clients send what waits too long to a second validator, which doubles the work. So
+ * the capacity follows the measured pace (admission-limit.ts), and what does not fit is turned away
+ * unchecked, with a time to retry (retry-schedule.ts).
+ *
+ * `Runtime.submit` calls `submit`, which checks the form at once, and the payer and nonce against
+ * the executed state (payer-admission.ts, or envelope-admission.ts for Ethereum transactions).
+ * Transactions then wait in a share for each connection (check-queue.ts), until their signatures
+ * are checked many at a time (signature-check.ts). Only a valid signature reserves its payer's
+ * nonce (pending-nonces.ts), since anybody can name a payer. The owner's requests bypass this queue
+ * (owner-requests.ts).
+ *
+ * Checked transactions gather (packed-batch.ts) until a batch is full, or is old enough and the
+ * next block is near. They leave when the replica's quota has room. A client gets its
+ * acknowledgement once the batch is on our disk, or the parcel is in a final block (under-way.ts).
+ * Execution frees the nonce, but a payment whose nonce came too early is packed again while it is
+ * valid.
+ *
+ * The batches and parcels of other members take another way, through batch-checker.ts.
+ */
 import { hash } from 'node:crypto'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import type { Effect } from '@shardnet/protocol/consensus'
@@ -46,11 +69,6 @@ export const LEAD_MS = 100
  */
 const PLACES_BEHIND_BACKLOG = 256
 
-/**
- * Admits clients' transactions: it checks format, nonce and signature, then packs them into this
- * validator's batches, or at light load into parcels. Every stage is bounded, and what does not fit
- * is refused before it costs a check.
- */
 export class AdmissionQueue {
   readonly #options: AdmissionOptions
   readonly #ports: AdmissionPorts

@@ -1,3 +1,14 @@
+/**
+ * Checks the batches and parcels of other members, when the replica asks with `checkBatch` or
+ * `checkParcel`. Members that judged one batch differently would split their votes, so the verdict
+ * depends only on the bytes and the genesis: a batch's hash, the form of each transaction, and all
+ * signatures. One bad signature makes the whole body invalid. If the signature port has no
+ * capacity, the answer is `unchecked`, which says nothing about the body.
+ *
+ * Bodies of batches that were found valid are remembered by their hash. At the end of an epoch each
+ * waiting batch comes again under a new header, and at saturation checking them anew would be
+ * seconds of work.
+ */
 import { hash } from 'node:crypto'
 import type { BatchVerdict, Effect, Input } from '@shardnet/protocol/consensus'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
@@ -48,12 +59,6 @@ function checkParcelFormat(
   return typeof rows === 'string' ? 'badForm' : rows
 }
 
-/**
- * Checks batches of other authors: a pure function of their bytes and the genesis, computed off the
- * consensus thread unless they are small. It checks the signatures of a body once: at an epoch end
- * every batch that waits comes again under a new header, and at saturation these are seconds of
- * work.
- */
 export class BatchChecker {
   readonly #signatures: SignaturePort
   readonly #prefix: Uint8Array

@@ -1,3 +1,17 @@
+/**
+ * Executes final blocks, one at a time and in order of height. A block names its batches and
+ * bundles by digest, so their bodies have to be gathered first (final-block.ts). Most were logged a
+ * moment ago and are still in a bounded cache (body-cache.ts), and the others are read from the
+ * log. After a block in which contracts ran, the next one waits for a timer, so that votes are not
+ * held up by several such blocks. `Runtime` enqueues each block that the replica commits. At a
+ * start, `catchUp` executes what the log has above the ledger's height.
+ *
+ * chain-index.ts knows where batches, bundles, proposals and commit certificates lie in the log,
+ * and which block is final at each height. It is kept in memory (position-table.ts), and rebuilt at
+ * each start. log-lookup.ts has the searches that use it, including the answers to peers' requests.
+ * They are generators that yield positions and receive bytes, so that the same search runs on a
+ * real disk and on a simulated one.
+ */
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { Hash } from '@shardnet/protocol/primitives'
 import {
@@ -47,9 +61,6 @@ interface ExecutorListener {
   fatal(error: unknown): void
 }
 
-/**
- * Executes final blocks one after the other; bodies that are no longer in memory come from the log.
- */
 export class BlockExecutor {
   readonly #ledger: Ledger
   readonly #sources: BodySources

@@ -1,3 +1,17 @@
+/**
+ * The event loop of a replica. Running an effect can cause the next input at once, while the
+ * effects of the last step are still being run. So `feed` queues inputs, and steps the next one
+ * only after all effects of the one before.
+ *
+ * The driver itself appends records to the log and reports them as `persisted`, keeps one timer of
+ * each name, and turns `halt` into a `HaltError`. All other effects go to `Runtime`, which owns it.
+ * A halt, a failed write or an exception stops the driver for good, because a replica that went on
+ * could contradict its log.
+ *
+ * It also times the steps. After each final block, pace.ts turns what blocks cost on this machine
+ * into the pause between blocks, which the replica gets as the input `paced`. arrival.ts tells the
+ * admission queue when the next block is due and when a parcel should leave.
+ */
 import {
   ownBatchCapacity,
   parcelCapacity,
@@ -30,7 +44,6 @@ interface DriverListener {
   fatal(error: unknown): void
 }
 
-/** The event loop of a replica: it steps inputs one at a time, and runs their effects in order. */
 export class ReplicaDriver {
   readonly replica: Replica
   readonly #ports: DriverPorts

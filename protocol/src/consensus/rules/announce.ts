@@ -1,7 +1,16 @@
 /**
  * Acknowledgements of batches and bundles, by which a proposer learns what a quorum holds. Unlike
  * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which no vote
- * depends. See docs/explanation/batches.md.
+ * depends.
+ *
+ * In a committee of up to six, they go to all at once. In a larger one they are collected, and go
+ * to the proposer of the first view whose block we have not seen, or to all while votes do
+ * (votes.ts). When that view changes, the next proposer gets all that still waits. A bundle of
+ * another shard reaches only a few members, its first receivers, who offer it to the others so that
+ * these fetch it.
+ *
+ * Acknowledgements can be lost, and a restart forgets those of others. So what stays unordered is
+ * announced again, at growing intervals.
  */
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'

@@ -2,6 +2,13 @@
  * R7, anti-entropy: repeat our durable messages while a view makes no progress, and answer peers
  * that are behind. Simplex (Chan and Pass, TCC 2023) needs no such rule, because its network loses
  * no message. It serves liveness only, so Coq has no rule for it.
+ *
+ * A peer whose message shows that it is behind gets our highest certificate of each kind, at most
+ * once in a network delay. A peer that sends nothing is reached by a timer, the tick, whose pause
+ * begins at four network delays and grows by half while the view lasts, up to the full timeout.
+ * Each tick retries fetches and repeats overdue acknowledgements. Once the view is late, it also
+ * sends everybody our highest certificates, our proposal, PREPARE and SKIP of this view, and our
+ * newest four open COMMITs. early-repair.ts repeats sooner in committees of up to 16.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'

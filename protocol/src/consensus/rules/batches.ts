@@ -1,7 +1,21 @@
 /**
- * Batch dissemination: transactions travel ahead of the proposals that order their digests, as in
- * Narwhal (Danezis et al., EuroSys 2022). Unlike there, acknowledgements are unsigned, and the
- * prepare certificate proves availability. See docs/explanation/batches.md.
+ * Batch dissemination. If blocks carried their transactions, the uplink of one proposer would limit
+ * the whole shard. So each member sends its clients' transactions ahead as the author of batches,
+ * and proposals order their digests, as in Narwhal (Danezis et al., EuroSys 2022). Unlike there,
+ * acknowledgements are unsigned, and the prepare certificate proves availability.
+ *
+ * The host packs a body, and `onPacked` gives it the author's next sequence number, signs it and
+ * logs it. It is sent only when it is on disk, since a forgotten number would be used twice. It
+ * travels whole, or in chunks when that is faster (chunks.ts). A receiver checks the header, the
+ * quota (batch-quota.ts) and the author's signature, and has its host check the body. It logs a
+ * valid batch and acknowledges it (announce.ts), and a proposer names what a quorum has
+ * acknowledged (choose-batches.ts).
+ *
+ * Only checked bytes are logged. A body that does not match its hash counts against the member that
+ * sent it, while a matching but invalid one marks its author as faulty. A batch that its author's
+ * disk allowance does not cover is logged only with a block that names it. A batch that we know
+ * only from acknowledgements is fetched through a queue of its own, so that false claims cannot
+ * delay the data that a vote waits for.
  */
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'

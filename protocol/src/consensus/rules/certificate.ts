@@ -1,7 +1,15 @@
 /**
  * R5, and the first half of R6: a quorum of votes becomes a certificate, which moves the view.
  * These are the notarizations and finalizations of Simplex (Chan and Pass, TCC 2023), here as one
- * aggregate each. Two certificates that exclude each other halt the replica.
+ * aggregate each.
+ *
+ * Checking each vote would cost n checks, so the votes are aggregated unverified and the result is
+ * verified once. If it is invalid, bisection finds one bad vote. Its sender is charged for the
+ * search, and its later votes of the epoch are verified one by one.
+ *
+ * Two valid certificates that exclude each other halt the replica. A certificate at or below the
+ * committed view is of no use any more, and anybody can replay one. So it is verified only if it
+ * contradicts the final chain, or names a vote of ours of which we have no record.
  * Coq (verification/proof/Rules.v): `take`, `R5_alarm`, `R6_old_ignored`.
  */
 import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'

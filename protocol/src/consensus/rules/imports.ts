@@ -1,7 +1,14 @@
 /**
  * Admission of bundles, the proved messages of other shards. Shards relay them to each other, where
- * Atomix of OmniLedger (Kokoris-Kogias et al., S&P 2018) has the client carry the proofs. See
- * docs/explanation/cross-shard.md.
+ * Atomix of OmniLedger (Kokoris-Kogias et al., S&P 2018) has the client carry the proofs;
+ * docs/explanation/cross-shard.md has the protocol.
+ *
+ * A member of another shard can make any number of valid bundles, and each costs the check of a
+ * certificate. So a bundle that no block names waits in a queue with a fixed share of the thread
+ * (../state/import-queue.ts), which is refunded when a final block orders it. A bundle that we
+ * fetch because a block names it is checked at once. A checked bundle is announced to our committee
+ * (announce.ts), and stays in memory (../state/import-pool.ts). It is logged only with a block that
+ * names it.
  */
 import { type BundleRejection, checkImportBundle } from '../../crossshard/check-import-bundle.ts'
 import { must } from '../../primitives/errors.ts'

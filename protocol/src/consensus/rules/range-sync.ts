@@ -1,7 +1,9 @@
 /**
- * Catch-up for R6: a long gap in the final chain is closed by ranges of blocks, each proved by the
- * commit certificate of its last block. It is an addition to Simplex. See
- * docs/explanation/consensus.md.
+ * Catch-up for R6, an addition to Simplex. Fetching parent after parent takes a round trip for each
+ * block, so finalize.ts asks for a range of blocks when the gap exceeds `RANGE_SYNC_GAP`. A range
+ * ends in a commit certificate, which is checked first and proves the other blocks through their
+ * hashes. The hashes cover neither the proposers' signatures nor the certificates that come with
+ * the blocks, so these are verified too, a few in each step, before the blocks are logged.
  */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { blockHashOf, bodyRootOf } from '../../wire/block.ts'

@@ -1,6 +1,11 @@
 /**
  * A shard in which nobody waits for anything begins its views later, and so makes fewer empty
- * blocks. It only moves timers, so Coq has no rule for it. See docs/explanation/consensus.md.
+ * blocks. After two blocks that leave nothing to do, a replica moves the start of its view ahead by
+ * `sleepMs`. It wakes when it sees a proposal, or has a reason of its own to need the next block
+ * (`isBlockAwaited`), such as a batch or a waiting client.
+ *
+ * A member that is awake tells the proposer, because its deadline would otherwise pass while the
+ * proposer sleeps. Sleep only moves timers, so Coq has no rule for it.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import { isStopped } from '../../wire/drain.ts'

@@ -1,8 +1,17 @@
 /**
- * The tree of votes, upwards: the head of each group aggregates its votes for the collectors. The
- * groups follow ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). Unlike there, the tree
- * carries only votes and certificates, and a late vote goes to the collectors directly. See
- * docs/explanation/large-committees.md.
+ * The tree of votes (../vote-tree.ts), upwards. A member sends its PREPARE or COMMIT to the head of
+ * its group. The head adds up the votes that match its own, so that no member can choose what it
+ * has to verify. It checks this sum, the partial, and sends it to both collectors when the group is
+ * complete, or after each wait in which the partial has grown.
+ *
+ * A collector accepts a partial only if it contains its head and nobody outside that head's group.
+ * So partials do not overlap, and a larger one replaces the earlier one of its group. When partials
+ * and the single votes outside them reach a quorum, the collector verifies their sum once. If that
+ * fails, it finds the bad senders by bisection and charges them for the search.
+ *
+ * A head may be dead or faulty. A member that has no certificate after `fallbackMs` therefore sends
+ * its vote to the collectors itself, and does so at once if its head's last turn as proposer was
+ * skipped. The deadlines of views allow for that wait.
  */
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'

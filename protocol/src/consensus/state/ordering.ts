@@ -1,3 +1,16 @@
+/**
+ * The rules for what a block may order. Execution lags behind consensus, so a voter cannot ask the
+ * ledger whether a batch or a message was taken already, and consecutive blocks would order the
+ * same data. Each block therefore has an ordering state, which follows from its parent's and from
+ * the references in its body: each author's last batch, and each other shard's next message and
+ * acknowledgement.
+ *
+ * An author's batches and a source's messages must follow without a gap, and each reference must
+ * advance the state, so none appears twice in a chain. Voters check a block with `applyOrdering`
+ * (../rules/block-body.ts), and proposers fill one with the same `BatchOrder` and `ImportOrder`.
+ * epoch-progress.ts adds when an epoch ends. The audit has its own copy of these rules, which has
+ * to change with them.
+ */
 import { must, mustHold } from '../../primitives/errors.ts'
 import { memoize } from '../../primitives/memoize.ts'
 import type { BatchReference, BlockBody, ImportRange } from '../../wire/block.ts'

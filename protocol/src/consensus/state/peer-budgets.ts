@@ -1,3 +1,19 @@
+/**
+ * Bounds the time that the members of our committee can make the replica's one thread spend.
+ * Limiting only invalid messages would not do, since a faulty member can send valid ones that cost
+ * a signature check and bring nothing. So each member has a leaky bucket, in units of one Ed25519
+ * check, and step.ts charges each message to its sender, whatever its verdict. signature-checks.ts
+ * counts the checks.
+ *
+ * Charging is the default, so a rule that forgets the matter makes nothing free. A rule waives the
+ * checks that brought something needed, such as a view's first block or a new certificate, or names
+ * the members that caused them. Reading the answer to our own request is free, because a third
+ * party can make it late. A member over its budget is not heard with the kinds of messages that
+ * brought it there, so that its other messages still count. Undecodable bytes stop all kinds.
+ *
+ * Answers from our memory have separate budgets here, in bytes. Bundles have a share of their own
+ * (import-queue.ts), and the disk has allowances (disk-shares.ts).
+ */
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'
 import { drawBytesOf } from '../../wire/draw-step.ts'
 import { MESSAGES_PER_BUNDLE_MAX } from '../../wire/import-bundle.ts'
@@ -55,12 +71,6 @@ function answerCostOf(request: Reference | { readonly kind: 'blocks' }): number 
   return (BATCHES_PER_BLOCK_MAX + IMPORTS_PER_BLOCK_MAX) / REFERENCES_PER_COST
 }
 
-/**
- * The work that each member causes, in the CPU time of one ed25519 check. Whatever its verdict, a
- * message is charged to its sender, unless a rule waives its checks or names who else caused them.
- * So a rule that forgets the matter makes nothing free. A member over its budget is not heard with
- * the kinds of messages that brought it there.
- */
 export class PeerBudgets {
   readonly #checks: SignatureChecks
   readonly #buckets: LeakyBuckets<number>
