@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test, type TestContext } from 'node:test'
 import { probabilityText } from '@shardnet/load-generator/schema'
 import { runHere } from '../run-here.ts'
@@ -15,6 +16,14 @@ test('the computed committee size meets the risk limit, and the next smaller 3f 
   const smaller = await ask(context, `${flags} --validators ${size - 3} --risk 1e-6`)
   assert.equal(smaller.code, 1)
   assert.match(smaller.output, /do not keep/)
+})
+
+test('the command of the how-to prints what the page shows', async (context) => {
+  const path = new URL('../../../docs/how-to/committee-size.md', import.meta.url)
+  const block = /^\$ npx shardnet committees (.*)\n([^`]*)/m.exec(readFileSync(path, 'utf8'))
+  const [, flags = '', shown = ''] = block ?? assert.fail('the page has no command')
+  const { code, output } = await ask(context, flags)
+  assert.deepEqual([code, output.trim()], [0, shown.trim()])
 })
 
 test('--validators without --risk prints the probabilities and exits with 0', async (context) => {

@@ -4,7 +4,7 @@ import type { ValidatorProcess } from '../world/validator-process.ts'
 import { walkHeap } from './heap-walk.ts'
 import type { Peaks } from './peaks.ts'
 
-/** The figures of docs/reference/resource-limits.md#memory. */
+/** The figures of verification/docs/bounds.md#memory. */
 const VIEWS_AHEAD_PER_MEMBER = 4
 const BLOCKS_KEPT = 3 * 64
 const BATCHES_PER_AUTHOR = 8

@@ -28,7 +28,7 @@ import type { Step } from './step.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 import { WorkMeter } from './work-meter.ts'
 
-/** Of docs/reference/resource-limits.md#joins. */
+/** Of verification/docs/bounds.md#joins. */
 const USELESS_JOINS_MAX = 2
 /** Walks are expensive, so the machines take turns. */
 const WALK_PAUSE_MS = 25_000

@@ -3,7 +3,7 @@ import { Bucket } from './bucket.ts'
 import type { Peaks } from './peaks.ts'
 import type { Step } from './step.ts'
 
-/** The figures of docs/reference/resource-limits.md#parcels. */
+/** The figures of verification/docs/bounds.md#parcels. */
 const BATCH_BYTES = 65_536
 const ATTEMPTS = 3
 const FORGED_PER_SECOND = 800

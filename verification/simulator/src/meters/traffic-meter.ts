@@ -5,7 +5,7 @@ import type { WorldPlan } from '../world/world-plan.ts'
 import { Bucket } from './bucket.ts'
 import type { Peaks } from './peaks.ts'
 
-/** The figures of docs/reference/resource-limits.md#traffic. */
+/** The figures of verification/docs/bounds.md#traffic. */
 const ASKED_AGAIN_MAX = 3
 const VIEW_BYTES = 8_192
 const TICK_BYTES = 8_192
