@@ -1,4 +1,15 @@
-/** The client of a shardnet testnet, for Node and browsers. Start with `connect`. */
+/**
+ * The client of a shardnet testnet, for Node and browsers, so nothing in this package may use
+ * Node's own modules. Start with `connect` in `testnet/testnet.ts`, which returns the object that
+ * sends, reads and proves without trusting any one validator.
+ *
+ * `rpc/` defines the JSON-RPC methods and calls a single validator, `genesis/` defines the genesis
+ * and its hash, and `proofs/` verifies certificates and Merkle proofs. The validator imports these
+ * three too, so both ends share one definition. Beside this file, `account-signer.ts` builds and
+ * signs transactions, `trust.ts` verifies BLS certificates and signed answers in plain JavaScript,
+ * and `waiting.ts` has the helpers for timeouts and for staggered attempts.
+ */
+
 export { AccountSigner, type SigningKey, slotOf, type TransactionTerms } from './account-signer.ts'
 export type { ProofProblem } from './proofs/commit-proof.ts'
 export type { Proved, TransactionFact } from './proofs/light-client.ts'

@@ -1,3 +1,17 @@
+/**
+ * The genesis is the document that all validators of a network agree on before its first block: the
+ * layout, the protocol parameters, the funded accounts and the validators' public keys. Its hash is
+ * the network id, so a client that knows the id can fetch the document from anybody and check it.
+ *
+ * This file has the schema, with `protocol-parameters.ts` and `evm-parameters.ts` for two of its
+ * parts. `network-id.ts` computes the hash from a binary encoding of the fields, so the layout of
+ * the JSON text does not matter, and a new field has to be added there by hand. It also derives the
+ * first committees. `accounts.ts` derives the secrets and slots of the funded accounts from the
+ * public seed.
+ *
+ * The schemas check the form of each field. `node/src/config` creates a genesis, and checks the
+ * rules between its fields and the proofs of possession.
+ */
 import * as z from 'zod'
 import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES, SHARDS_MAX } from '@shardnet/protocol/wire'
 import { EvmGenesis } from './evm-parameters.ts'

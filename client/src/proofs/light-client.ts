@@ -1,3 +1,25 @@
+/**
+ * Verifies an account, a cell or a transaction's result with the answers of one untrusted
+ * validator. The caller has to know only the network id. The genesis is fetched and checked against
+ * that hash, and names the first committees. Where committees change, shard 0 certifies each
+ * configuration under the one before, so the client follows that chain as far as a header needs it.
+ * A header counts if a quorum of the right shard has committed it (`commit-proof.ts`), and a Merkle
+ * proof leads from one of its roots to the fact. `proof.ts` has the format and the check of a
+ * transaction's proof.
+ *
+ * A validator can prove only its present state, and under load a header shows the root of that
+ * state some blocks later, or never. So the client asks every 50 ms, keeps the proofs that it has
+ * got, and names their roots in the next request, until a certified header shows one of them. The
+ * validator keeps nothing for a request.
+ *
+ * A true proof can still be out of date. An account or a cell is therefore refused if its header is
+ * too old by the local clock, if its configuration has ended, or if its shard has drained for a
+ * resharding. A bad answer is returned as a `ProofProblem`, while an unreachable validator and an
+ * abort throw.
+ *
+ * `testnet/proving.ts` tries these functions on one validator after the other. Validators, the
+ * operator and the RPC node use this folder too.
+ */
 import {
   type Account,
   readAccountProof,

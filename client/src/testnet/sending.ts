@@ -1,3 +1,20 @@
+/**
+ * Gets a payer's order executed at most once. Signing it again after a timeout could pay twice,
+ * because the first copy may still be ordered. Never signing again would fail whenever another
+ * process takes the same nonce, the copy expires, or a resharding stops the shard.
+ *
+ * So a send surveys the payer's shard (`reading.ts`), takes a free nonce (`nonces.ts`) and signs
+ * one copy. `delivery.ts` offers those same bytes to one validator after the other, and meanwhile
+ * asks the committee what became of them. `verdict.ts` reads one validator's answers about nonce,
+ * height and drain as a verdict, which counts when f + 1 validators give the same. The order is
+ * signed again only after a verdict that the copy had no effect and never will, or if the network
+ * is gone and its successor shows the nonce unused. If the nonce is used and the validators no
+ * longer know by which transaction, the send ends with `unknownOutcome`.
+ *
+ * After the result `OK`, `following.ts` waits until the payees' shards have credited the
+ * transaction's tag. `Testnet` calls this for transfers, cells and single locks, and `dealing.ts`
+ * for the locks of a whole deal.
+ */
 import { bytesOfHash, bytesOfHex } from '@shardnet/protocol/primitives'
 import { type Payee, transactionIdOf, transactionTagOf } from '@shardnet/protocol/wire'
 import { AccountSigner, type TransactionTerms } from '../account-signer.ts'

@@ -1,3 +1,26 @@
+/**
+ * The client of a whole testnet: `connect` takes one URL or several, and the `Testnet` that it
+ * returns sends, reads and proves in all shards. Asking the validator at that URL would not do,
+ * because it may lie, lag or be cut off, and it holds only one shard.
+ *
+ * `connection.ts` fetches the genesis, checks it against the network id, and switches to a
+ * successor once the present network has certified the handover. `network.ts` knows the committees
+ * of one generation, and `directory.ts` collects the addresses that validators name. An address
+ * needs no trust, because `validator.ts` accepts an answer only with the signature of the member
+ * that was asked, over a request with a random id. A validator forwards such a request to the
+ * right one, so one open port reaches all. `poll.ts` asks a whole committee until f + 1 members
+ * agree, of which one is honest. `proxy.ts` adds the caller's headers and waits out rate limits,
+ * for the caller's own URLs only.
+ *
+ * The methods here check their input (`inputs.ts`, `orders.ts`) and hand the work to one file each:
+ * `reading.ts` for balances and cells, `sending.ts` for transactions, `following.ts` and
+ * `finding.ts` for those that were sent earlier, `dealing.ts` for deals, and `proving.ts` and
+ * `randomness.ts` for proofs. `operation.ts` runs a call within its timeout, and turns a failure
+ * into a `ClientError` with the last known state (`states.ts`).
+ *
+ * The commands `send`, `balance`, `transaction` and `verify` are built on this class, as are users'
+ * programs.
+ */
 import { hashOfBytes, hexOf } from '@shardnet/protocol/primitives'
 import { accountSeed, accountSlot } from '../genesis/accounts.ts'
 import type { ProofProblem } from '../proofs/commit-proof.ts'

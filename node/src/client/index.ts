@@ -1,4 +1,19 @@
-/** The clients that only the platform needs: the admin API for faults, and the stream for load. */
+/**
+ * The clients of a validator that only the platform needs, and that may therefore use Node. Users'
+ * programs take `@shardnet/client` instead. Nothing here imports the host, while the host imports
+ * from here the formats that both ends must agree on.
+ *
+ * `admin-client.ts` injects the faults that `link-rule.ts` defines. `stream-client.ts` submits
+ * transactions in bulk and receives commit events, in the frames of `stream-protocol.ts`.
+ * `data-copy.ts` downloads a running validator's log and snapshots for the audit.
+ * `ceremony-report.ts` and `key-claim.ts` fetch what a validator without a dealer says of its keys.
+ * `native-trust.ts` verifies certificates with native code, and `waits.ts` reports what a program
+ * has long been waiting for.
+ *
+ * `follow/` confirms the blocks of all shards over streams, and `observe/` judges whether shards
+ * commit.
+ */
+
 export { AdminCallError, AdminClient } from './admin-client.ts'
 export { type LinkRuleOrder } from './link-rule.ts'
 export { CeremonyReport, fetchCeremonyReport, REGISTRY_REFUSALS } from './ceremony-report.ts'

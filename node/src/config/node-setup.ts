@@ -1,3 +1,22 @@
+/**
+ * Reads what a validator starts with, and checks that the files belong together: `node.json` and
+ * the address book (`node-config.ts`), the genesis (`genesis.ts`) and its keys
+ * (`validator-keys.ts`). `runValidator` calls this before it opens the data folder. Bad input is a
+ * `ConfigError`, which lists a file's problems together, each with its field and what was expected
+ * (`problems.ts`).
+ *
+ * A sum of BLS keys can be forged unless each key has a proof of possession (`possession.ts`), and
+ * checking all proofs of a large network would delay the start. So `proven-keys.ts` checks the
+ * committee of the validator's id now, and another one when its keys are first needed. In a small
+ * network, and after a ceremony, it checks all at the start.
+ *
+ * The operator and the command use this folder to create the same files, so it imports nothing of
+ * the host. `genesis-checks.ts` and `protocol-checks.ts` have the rules between the fields of a
+ * genesis, `ceremony.ts` the documents of a network without a dealer, and `accounts.ts` the table
+ * of funded accounts. `disk-budget.ts` and `evm-budget.ts` compute the disk and memory that a
+ * genesis needs. `tokens.ts` derives a validator's bearer tokens, and `supervision.ts` and
+ * `node-flags.ts` say how a supervisor talks to its process and starts it.
+ */
 import { bytesOfHex, must, type Hash } from '@shardnet/protocol/primitives'
 import { loadShardAccounts } from './accounts.ts'
 import { firstSeatOf, networkIdOf, type Genesis } from '@shardnet/client/genesis'

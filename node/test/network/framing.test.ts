@@ -6,11 +6,11 @@ import {
   FRAME_PIECES_MAX,
   FrameHeaderWatch,
   STREAM_WINDOW_BYTES_MAX,
+  WindowUpdates,
 } from '../../src/host/network/bounded-yamux.ts'
 import { FrameQueue } from '../../src/host/network/frame-queue.ts'
 import { FrameReader } from '../../src/host/network/frame-reader.ts'
 import { parseHostPort } from '../../src/host/network/peer-address.ts'
-import { WindowUpdates } from '../../src/host/network/window-updates.ts'
 
 const frames = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), { maxLength: 40 })
 

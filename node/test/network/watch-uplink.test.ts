@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { LinkRule } from '../../src/client/link-rule.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
-import { watchUplink } from '../../src/host/network/watch-uplink.ts'
+import { watchUplink } from '../../src/host/network/uplink-meter.ts'
 import { committeesOf, shareAddresses, TestPeer } from './fixture.ts'
 
 const SIZE = 8

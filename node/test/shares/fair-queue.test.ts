@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BULK, FairQueue } from '../../src/host/common/fair-queue.ts'
+import { BULK, FairQueue } from '../../src/host/common/fair-scheduler.ts'
 
 const RULES = { shareAt: () => 0.25, burstMs: 50 }
 

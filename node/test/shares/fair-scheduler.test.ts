@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { BULK } from '../../src/host/common/fair-queue.ts'
-import { FairScheduler } from '../../src/host/common/fair-scheduler.ts'
+import { BULK, FairScheduler } from '../../src/host/common/fair-scheduler.ts'
 
 test('work scheduled from within other work starts after it, so its time is charged once', async () => {
   const bounds = { share: { least: 0.3, most: 0.3 }, burstMs: 50 }

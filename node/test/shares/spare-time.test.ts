@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SpareTime } from '../../src/host/common/spare-time.ts'
+import { SpareTime } from '../../src/host/common/fair-scheduler.ts'
 
 /**
  * A thread that is idle for so much of each second; the rest has consensus, or clients. Returns the

@@ -1,3 +1,21 @@
+/**
+ * Follows the confirmed blocks of all shards, for the load generator and the RPC node. One
+ * validator's commit events cannot be trusted, and taking every event from every validator would
+ * multiply the traffic by the size of a committee. So the pool keeps a stream to each validator
+ * whose address it knows (`validator-link.ts`), and in each shard one of them sends whole events
+ * while the others send digests (`shard-feed.ts`). If a height is held up, the feed requests the
+ * missing events, and then lets another validator send the whole ones.
+ *
+ * `confirmation-tracker.ts` confirms an event when f + 1 members of the committee that the event
+ * names have reported its digest. The listener gets each shard's events in order and without a gap,
+ * so it also knows in which blocks a transaction is not. Where validators move, `seating.ts` learns
+ * the committees from configurations that it verifies from the network id. `shard-sight.ts` records
+ * when too few validators of a shard could be heard, so that a shard that was not seen is not taken
+ * for one that stalled.
+ *
+ * The same streams carry a load's transactions, and `linkFor` chooses the validator for each. The
+ * owner of a pool has to call `tick` a few times a second, and `flush` to send what it has queued.
+ */
 import type { ServerFrame } from '../stream-protocol.ts'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'

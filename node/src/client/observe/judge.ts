@@ -4,13 +4,18 @@
  * processes, pods or confirmed blocks. It is pure and returns codes, which `sentences.ts` words.
  *
  * Every validator reports how long ago it executed a block, and its present view timeout. So one
- * poll is enough for a verdict, and no clocks are compared. Of every figure the judge takes the
- * value that more than a third of those asked reach, which is the (f + 1)-th of a whole committee,
- * so faulty validators cannot choose it unless they alone answer. A shard has stalled when its last
- * block is older than the limit that follows from that timeout. The histories serve only to excuse
- * a validator that is briefly slow, so that a state does not flap.
+ * poll is enough for a verdict, and no validator's clock is compared with the observer's. For the
+ * age of the last block, the timeout and the wait for a processor, the judge takes the value that
+ * more than a third of those asked reach. That is the (f + 1)-th of a committee of 3f + 1, so
+ * faulty validators cannot choose it unless they alone answer.
  *
- * A fault is a cause and never evidence: a partition shows as a stall, as an unplanned one would.
+ * A shard has stalled when its last block is older than 9 s plus f + 1 view timeouts, and at least
+ * 13 s. While its validators are short of CPU, the limit is at least 39 s. The histories
+ * (`history.ts`) keep the last answer of a validator that misses a poll, and excuse one that is
+ * briefly slow, so that a state does not flap.
+ *
+ * An injected fault is named as a cause, but does not decide whether a shard commits: a partition
+ * shows as a stall, as an unplanned one would.
  */
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'

@@ -1,3 +1,20 @@
+/**
+ * Injects faults into a running validator from inside, so that they work the same on a laptop and
+ * in a pod, without privileges over the network. `admin-server.ts` serves the requests on a port of
+ * its own, to the holder of this validator's admin token. The port is closed unless `node.json` has
+ * `admin`. The local supervisor and the operator call it with `src/client/admin-client.ts`.
+ *
+ * A link rule partitions, delays, drops or throttles frames, in the shaper of
+ * `network/rule-link-shaper.ts`. A pause blocks the thread, or in the dense mode holds the
+ * validator's frames and clients. A hold keeps the next process from starting the validator, so
+ * that a kill lasts although Kubernetes restarts the container at once. The port also measures
+ * round trips to peers where regions are emulated.
+ *
+ * A restart must not heal a fault, so `link-rule-store.ts` and `hold-store.ts` write rules and
+ * holds to the data folder before they answer. Each has an end on the wall clock, so a forgotten
+ * fault ends by itself. `runValidator` waits for the holds, and `Validator.open` restores the rules
+ * before it creates the network.
+ */
 import { setImmediate } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../../config/node-setup.ts'

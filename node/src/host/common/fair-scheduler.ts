@@ -1,7 +1,24 @@
+/**
+ * Shares the thread that runs consensus with work that others ask for. Node would run each callback
+ * as its bytes arrive, so whoever sends most would delay both the votes and all other clients. A
+ * limit on requests per second would not prevent that, because requests differ widely in cost.
+ *
+ * So each piece of work waits for its client's turn, and the client is charged the time that the
+ * piece took. `FairQueue` serves the group of clients that has used least, and within it the client
+ * that has. All clients together spend from a credit that grows by a share of the elapsed time.
+ * `SpareTime` sets that share, within fixed bounds, to half of the time that the thread's other
+ * work leaves. `FairScheduler` runs the pieces, and returns to the event loop after 5 ms. It cannot
+ * interrupt a piece, so callers have to keep each one short.
+ *
+ * The RPC server has a scheduler each for messages, lookups and notices. Answers to peers, inbound
+ * handshakes and the RPC node have their own.
+ *
+ * The other files of this folder are small helpers and types that several folders of the host need,
+ * such as the bounded reading of an HTTP body and the limit on a server's connections.
+ */
 import { AsyncResource } from 'node:async_hooks'
-import { performance } from 'node:perf_hooks'
-import { type ShareBounds, SpareTime } from './spare-time.ts'
-import { FairQueue } from './fair-queue.ts'
+import { performance, type EventLoopUtilization } from 'node:perf_hooks'
+import { must } from '@shardnet/protocol/primitives'
 
 /** The share of the thread's time that clients may use. */
 export interface TurnBounds {
@@ -163,5 +180,247 @@ export class FairScheduler {
       this.#next()
     }
     begun.then(end, end)
+  }
+}
+
+/**
+ * The part of the thread's time that clients may have: half of what consensus leaves, within these
+ * bounds.
+ */
+export interface ShareBounds {
+  readonly least: number
+  readonly most: number
+}
+
+const MEASURE_EVERY_MS = 250
+const NO_TIME = { idle: 0, active: 0, utilization: 0 }
+
+/**
+ * What clients may have when they ask for all they can get. Several validators of a laptop share
+ * its cores: a fixed part of each thread would come to more than the whole machine, and blocks
+ * would wait for it. A thread that has to wait for a core is not idle, so this sees them all.
+ */
+export class SpareTime {
+  readonly #bounds: ShareBounds
+  readonly #measure: () => EventLoopUtilization
+  #seen: EventLoopUtilization
+  #seenAtMs = 0
+  #clientsMs = 0
+  #share: number
+
+  /** @param measure returns how long the thread was idle and at work. */
+  constructor(bounds: ShareBounds, measure = () => performance.eventLoopUtilization()) {
+    this.#bounds = bounds
+    this.#measure = measure
+    this.#seen = NO_TIME
+    this.#share = bounds.most
+  }
+
+  /** Records milliseconds that clients have used of the thread. */
+  spend(ms: number): void {
+    this.#clientsMs += ms
+  }
+
+  shareAt(nowMs: number): number {
+    if (nowMs - this.#seenAtMs < MEASURE_EVERY_MS) return this.#share
+    const seen = this.#measure()
+    const idleMs = seen.idle - this.#seen.idle
+    const allMs = idleMs + seen.active - this.#seen.active
+    const { least, most } = this.#bounds
+    const left = (idleMs + this.#clientsMs) / Math.max(1, allMs)
+    this.#share = Math.max(least, Math.min(most, left / 2))
+    this.#seen = seen
+    this.#seenAtMs = nowMs
+    this.#clientsMs = 0
+    return this.#share
+  }
+}
+
+/** How much of a processor all clients may have together. */
+export interface TurnRules {
+  /** Part of its time, above 0, at a time in milliseconds. */
+  readonly shareAt: (nowMs: number) => number
+  /** Milliseconds that they may have at once after a rest. */
+  readonly burstMs: number
+}
+
+/**
+ * What a piece of work took: time on the clock, and of the processor, which had others to serve
+ * meanwhile.
+ */
+export interface Spent {
+  readonly elapsedMs: number
+  readonly processorMs: number
+}
+
+/** Whose turn it is, or in how many milliseconds to ask again. */
+export type NextTurn<Work> =
+  | { readonly kind: 'turn'; readonly client: object; readonly work: Work }
+  | { readonly kind: 'wait'; readonly forMs: number }
+
+/**
+ * Maximum lead of a client that has used less time than the others. A newcomer is served first
+ * until it has used that much.
+ */
+const AHEAD_MS = 20
+/**
+ * Maximum newcomers in a row, after which the client that has waited longest gets a turn. Otherwise
+ * a new connection for each request would always come first.
+ */
+const NEWCOMERS_MAX = 8
+/** The end of the name of a group that gets an eighth of another group's time while both wait. */
+export const BULK = ' bulk'
+const BULK_WEIGHT = 1 / 8
+/** Above this many groups, those without waiting work are forgotten. */
+const GROUPS_MAX = 1_024
+
+/**
+ * Start-time fair queueing (Goyal et al., 1996) on two levels: the group that has used least time
+ * is next, and within it the client that has. So one that asks for little hardly waits, and a group
+ * gains nothing by having more clients. A client names its group by a property `group`, which may
+ * change; all clients without one form one group. It reads no clock.
+ */
+export class FairQueue<Work> {
+  readonly #rules: TurnRules
+  /** By client, its work in order of arrival, and the group in which it waits. */
+  readonly #waiting = new Map<object, { readonly pieces: Work[]; group: Group }>()
+  readonly #groups = new Map<unknown, Group>()
+  readonly #turns = new LeastServed<Group>()
+  /** By client, the group in which it had its latest turn. */
+  readonly #payers = new WeakMap<object, Group>()
+  #creditMs: number
+  #creditAtMs = 0
+
+  constructor(rules: TurnRules) {
+    this.#rules = rules
+    this.#creditMs = rules.burstMs
+  }
+
+  /** Whether all waiting work is that of {@link BULK} groups. */
+  get hasOnlyBulk(): boolean {
+    return this.#turns.waiting.values().every(({ weight }) => weight === BULK_WEIGHT)
+  }
+
+  add(client: object, work: Work): void {
+    const waiting = this.#waiting.get(client)
+    if (waiting !== undefined) waiting.pieces.push(work)
+    else this.#waiting.set(client, { pieces: [work], group: this.#enter(client) })
+  }
+
+  /** Takes out all work of the clients that match, whoever's turn it is. */
+  takeAll(isMeant: (client: object) => boolean): Work[] {
+    const taken: Work[][] = []
+    for (const [client, { pieces, group }] of this.#waiting) {
+      if (!isMeant(client)) continue
+      taken.push(pieces)
+      this.#waiting.delete(client)
+      group.waiting.delete(client)
+      if (group.waiting.size === 0) this.#turns.waiting.delete(group)
+    }
+    return taken.flat()
+  }
+
+  /** Takes the next piece of work out; null when nobody waits. */
+  next(nowMs: number): NextTurn<Work> | null {
+    if (this.#waiting.size === 0) return null
+    const { burstMs } = this.#rules
+    const share = this.#rules.shareAt(nowMs)
+    const earnedMs = Math.max(0, nowMs - this.#creditAtMs) * share
+    this.#creditMs = Math.min(burstMs, this.#creditMs + earnedMs)
+    this.#creditAtMs = nowMs
+    if (this.#creditMs <= 0) return { kind: 'wait', forMs: Math.max(1, -this.#creditMs / share) }
+    const group = this.#turns.take()
+    const client = group.take()
+    const waiting = must(this.#waiting.get(client), 'a client in a group has work')
+    const work = must(waiting.pieces.shift(), 'a client in a group has work')
+    this.#payers.set(client, group)
+    // Who still waits goes behind its equals.
+    if (group.waiting.size > 0) this.#turns.waiting.add(group)
+    if (waiting.pieces.length > 0) waiting.group = this.#enter(client)
+    else this.#waiting.delete(client)
+    return { kind: 'turn', client, work }
+  }
+
+  charge(client: object, { elapsedMs, processorMs }: Spent): void {
+    const group = this.#payers.get(client) ?? this.#groupOf(client)
+    group.charge(client, elapsedMs)
+    this.#turns.charge(group, elapsedMs / group.weight)
+    // One long piece must not silence everybody for long.
+    this.#creditMs = Math.max(-this.#rules.burstMs, this.#creditMs - processorMs)
+  }
+
+  #enter(client: object): Group {
+    const group = this.#groupOf(client)
+    group.waiting.add(client)
+    this.#turns.waiting.add(group)
+    return group
+  }
+
+  #groupOf(client: object): Group {
+    const name = 'group' in client ? client.group : null
+    const known = this.#groups.get(name)
+    if (known !== undefined) return known
+    if (this.#groups.size >= GROUPS_MAX + this.#turns.waiting.size)
+      for (const [each, { waiting }] of this.#groups)
+        if (waiting.size === 0) this.#groups.delete(each)
+    const group = new Group(typeof name === 'string' && name.endsWith(BULK) ? BULK_WEIGHT : 1)
+    this.#groups.set(name, group)
+    return group
+  }
+}
+
+/** One level of a {@link FairQueue}: which of its members is next. */
+class LeastServed<Member extends object> {
+  /** In order of arrival. */
+  readonly waiting = new Set<Member>()
+  /** Milliseconds that each member had. */
+  readonly #had = new WeakMap<Member, number>()
+  /** What newcomers are taken to have had, so that a long rest saves nothing up. */
+  #floorMs = 0
+  #mostMs = 0
+  #newcomers = 0
+
+  /** Takes the next member out. One must be waiting. */
+  take(): Member {
+    const isOldestDue = this.#newcomers >= NEWCOMERS_MAX
+    if (isOldestDue) this.#newcomers = 0
+    const next = must(isOldestDue ? this.waiting.keys().next().value : this.#least(), 'one waits')
+    this.waiting.delete(next)
+    // Time that nobody else waited for is no debt towards those who come later.
+    if (this.waiting.size === 0) this.#floorMs = this.#mostMs
+    return next
+  }
+
+  charge(member: Member, ms: number): void {
+    if (!this.#had.has(member)) this.#newcomers++
+    const hadMs = this.#hadBy(member) + ms
+    this.#had.set(member, hadMs)
+    this.#mostMs = Math.max(this.#mostMs, hadMs)
+  }
+
+  #least(): Member | undefined {
+    let least: Member | undefined
+    let leastMs = Infinity
+    for (const member of this.waiting) {
+      const hadMs = this.#hadBy(member)
+      if (hadMs >= leastMs) continue
+      least = member
+      leastMs = hadMs
+    }
+    this.#floorMs = Math.max(this.#floorMs, leastMs - AHEAD_MS)
+    return least
+  }
+
+  #hadBy(member: Member): number {
+    return Math.max(this.#floorMs, this.#had.get(member) ?? 0)
+  }
+}
+
+class Group extends LeastServed<object> {
+  readonly weight: number
+
+  constructor(weight: number) {
+    super()
+    this.weight = weight
   }
 }

@@ -1,3 +1,17 @@
+/**
+ * The cryptography that the host gives to the protocol, which has only ports for it. This file
+ * builds the replica's `CryptoPort`, whose calls are synchronous. It signs and verifies votes, with
+ * BLS or as lists of Ed25519 signatures, and the signatures of peers (`peer-signatures.ts`).
+ *
+ * The signatures of transactions are far more numerous. `signature-pool.ts` checks them in a worker
+ * thread unless they are few, with the batch verification that `kernel.ts` loads from `native/`.
+ * `erasure-coder.ts` has the Reed-Solomon code of batches, `row-hashing.ts` the fastest SHA-256 for
+ * the ledger's rows, and `ledger-parameters.ts` gives a ledger its hashing, its verifier and its
+ * EVM.
+ *
+ * Where a machine has a choice between implementations, all must give the same results, because
+ * validators on different machines have to agree.
+ */
 import blst from '@chainsafe/blst'
 import type { ProvenKeys } from '../../config/proven-keys.ts'
 import type { ValidatorKeys } from '../../config/validator-keys.ts'

@@ -1,3 +1,22 @@
+/**
+ * Runs many validators in one process, because a process for each soon fills a small machine. They
+ * are the same validators: each signs with its own keys, syncs its own log, executes every block
+ * and has its own ports for clients. What differs is their `ProcessResources`. Frames travel in
+ * memory (`memory-network.ts`), through the same shapers and with the same bounds as over libp2p.
+ * The check of a vote, a certificate or a member's batch is made once, and kept under a hash of all
+ * its arguments, so each validator gets the answer that it would have computed
+ * (`shared-checks.ts`). A shard's first ledger is built once and copied (`first-ledgers.ts`), and
+ * metrics report equal parts of the process (`process-shares.ts`).
+ *
+ * The local supervisor sends orders over the IPC channel in place of signals, and `dense-seat.ts`
+ * carries them out for one validator. A kill cuts it off and abandons its log, so that it loses the
+ * records that wait for the disk and saves no checkpoint, but it never interrupts a write. A pause
+ * holds its frames and its clients, while its timers go on.
+ *
+ * One validator's failure must not end the others. Each runs in an asynchronous context of its own,
+ * by which an uncaught error finds its owner. An error without an owner ends the process, as does a
+ * crash of the shared signature worker, or a killed validator that does not end.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { DenseOrder, DenseReport } from '../../config/supervision.ts'
 import { createCryptoVerifier } from '../crypto/crypto.ts'

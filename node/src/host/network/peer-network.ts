@@ -1,3 +1,29 @@
+/**
+ * Carries frames between validators, over libp2p with TCP, Noise and yamux. Only the current peer
+ * key of a validator is admitted (`connection-gater.ts`, `committee-directory.ts`), and the
+ * handshake is bound to the network id, so the handler knows who sent each frame. Delivery is not
+ * guaranteed: a frame may be dropped by a full queue or lost with its stream, and the protocol has
+ * to ask or send again.
+ *
+ * On a single stream, a vote would wait behind megabytes of batches. So a peer has one stream and
+ * one bounded queue for each purpose (`purpose.ts`, `outbound-channel.ts`), and the streams write
+ * in turns (`write-turns.ts`). A receiver that is behind pauses its stream (`inbound-channel.ts`),
+ * and `stall-watch.ts` finds a stream that is stuck on a working connection. `bounded-yamux.ts` and
+ * `handshake-limit.ts` bound what a peer or a stranger can cost inside libp2p, and `lean-noise.ts`
+ * and `noise-crypto.ts` make its encryption cheaper.
+ *
+ * `peer-link.ts` keeps one peer connected, and dials again after a failure. Members of the own
+ * committee are dialled from the start, and others at the first frame for them. In a large network,
+ * `foreign-link-slots.ts` bounds the links to other shards. An address comes from the address book
+ * or from a record that its validator has signed (`known-addresses.ts`, `finder-host.ts`).
+ *
+ * Each frame passes a `LinkShaper` in both directions. Faults are injected there
+ * (`rule-link-shaper.ts`, with the pure `link-decision.ts`), and the delays of regions are added
+ * (`region-shaper.ts`). `uplink-meter.ts` estimates the uplink's rate from the queues.
+ *
+ * A validator gets its network as a `Transport`, which the dense mode implements in memory, and
+ * `validator/peer-frames.ts` handles what arrives.
+ */
 import { privateKeyFromRaw } from '@libp2p/crypto/keys'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
@@ -62,12 +88,7 @@ const STALL_MS = 2_000
 const DIALS_WAITING_MIN = 500
 const NO_RECORD = { addresses: [], protocols: [], metadata: new Map(), tags: new Map() }
 
-/**
- * One validator's connections to the others, over libp2p (TCP, Noise, yamux): authenticated,
- * encrypted, with bounded queues, and reconnecting for ever. A validator of another shard is
- * dialled at the first frame to it. Where there are more of them than `ForeignLimits` allows, links
- * are opened on use and evicted. It names each validator by its id, its place in the genesis.
- */
+/** One validator's connections to the others. It names each by its id, its place in the genesis. */
 export class PeerNetwork {
   readonly addresses: KnownAddresses
   readonly committee: OwnCommittee

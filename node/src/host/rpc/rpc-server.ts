@@ -1,3 +1,29 @@
+/**
+ * The validator's port for clients: JSON-RPC over HTTP and WebSocket, the binary stream, probes and
+ * metrics. `Validator` starts it, and it reaches the shard through `ValidatorApi`, which can be
+ * replaced while the port stays open. It uses plain node:http and ws, because a testnet starts many
+ * validators on one machine, where start-up time and memory count.
+ *
+ * Anybody may connect, and the server shares its thread with consensus. So reading, parsing and
+ * answering all wait for the client's turn in a `FairScheduler` (`socket-reader.ts`), and
+ * connections and buffers are bounded (`rpc-limits.ts`). Refusing newcomers at a bound would let
+ * one client lock all others out. Instead, a new connection evicts the longest idle one of the
+ * address that has most, and when buffers are full the address that holds most loses its largest
+ * connection (`connections.ts`). An error in serving a client ends that call or connection, and not
+ * the validator.
+ *
+ * An HTTP request goes through `http-routes.ts` and `json-rpc.ts` to `methods.ts`, which checks its
+ * parameters against the table in `client/src/rpc` and submits transactions. The methods that only
+ * read are in `lookups.ts` and the files named `*-lookups.ts`. `committee-calls.ts` signs answers,
+ * and forwards calls to other validators. `data-export.ts` serves the log to the audit, which needs
+ * a token.
+ *
+ * `web-sockets.ts` gives each WebSocket a `client-guard.ts`, and a `subscribe-session.ts` or a
+ * `stream-session.ts`. Their commit events come from one bounded ring (`commit-ring.ts`) at each
+ * client's pace (`event-feed.ts`), and a client whose next event has left the ring is disconnected.
+ *
+ * The RPC node builds its own port from the parts in `index.ts`.
+ */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -49,11 +75,6 @@ const NOTICES = { share: { least: 0.1, most: 0.3 }, burstMs: 50 }
 /** Lookups that wait for the disk at once: each may hold a batch. */
 const LOOKUPS_AT_ONCE_MAX = 8
 
-/**
- * The validator's server for people and clients: JSON-RPC 2.0 over HTTP and WebSocket, the binary
- * stream, probes and metrics, on one port. Plain node:http and ws, no framework: a testnet starts
- * many validators on one machine, and both start-up and memory count.
- */
 export class RpcServer {
   /** The options without `api`, which would keep the first shard's ledger alive after a move. */
   readonly #options: Omit<RpcServerOptions, 'api'>

@@ -9,7 +9,7 @@
  * nothing, and large requests do not delay small ones even behind a proxy's one address.
  */
 import type { Socket } from 'node:net'
-import { BULK } from '../common/fair-queue.ts'
+import { BULK } from '../common/fair-scheduler.ts'
 
 /** The most unhandled bytes that a connection may have in the group for small requests. */
 const SMALL_BYTES_MAX = 8_192

@@ -1,16 +1,18 @@
 import { refusalCode, refusalNameOf, type RefusalCode } from '@shardnet/client/rpc'
+import { arenaOf, transactionLengthAt } from '@shardnet/protocol/wire'
 import {
   decodeClientFrame,
   encodeServerFrame,
   EVENT_FRAME_START,
   INITIAL_GRANT,
   type EventDetail,
+  REPLIES_PER_FRAME_MAX,
+  type ReferenceRange,
+  type Refusal,
 } from '../../client/stream-protocol.ts'
-import { arenaOf, transactionLengthAt } from '@shardnet/protocol/wire'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
 import type { FairScheduler } from '../common/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
-import { ReplyCollector } from './reply-collector.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import type { CommitNotice } from '../../runtime/chain/final-block.ts'
 import type { SubmitListener } from '../../runtime/batches/submission.ts'
@@ -170,4 +172,70 @@ function countTransactions(bytes: Uint8Array): { readonly count: number; readonl
     count++
   }
   return { count, length: offset }
+}
+
+/**
+ * Gathers the answers of one turn of the event loop into as few frames as possible; neighbouring
+ * ranges become one.
+ */
+class ReplyCollector {
+  readonly #send: (frame: Uint8Array) => void
+  readonly #onFlushed: () => void
+  #refusals: Refusal[] = []
+  #ranges: ReferenceRange[] = []
+  #isPlanned = false
+
+  constructor(send: (frame: Uint8Array) => void, onFlushed: () => void) {
+    this.#send = send
+    this.#onFlushed = onFlushed
+  }
+
+  refused(reference: number, code: RefusalCode): void {
+    this.#refusals.push({ reference, code })
+    this.#plan()
+  }
+
+  acknowledged(firstReference: number, count: number): void {
+    const last = this.#ranges.at(-1)
+    if (last !== undefined && last.firstReference + last.count === firstReference) {
+      this.#ranges[this.#ranges.length - 1] = {
+        firstReference: last.firstReference,
+        count: last.count + count,
+      }
+    } else {
+      this.#ranges.push({ firstReference, count })
+    }
+    this.#plan()
+  }
+
+  #plan(): void {
+    if (this.#isPlanned) return
+    this.#isPlanned = true
+    queueMicrotask(() => this.#flush())
+  }
+
+  #flush(): void {
+    this.#isPlanned = false
+    const refusals = this.#refusals
+    const ranges = this.#ranges
+    this.#refusals = []
+    this.#ranges = []
+    for (let i = 0; i < refusals.length; i += REPLIES_PER_FRAME_MAX) {
+      this.#send(
+        encodeServerFrame({
+          kind: 'refused',
+          refusals: refusals.slice(i, i + REPLIES_PER_FRAME_MAX),
+        }),
+      )
+    }
+    for (let i = 0; i < ranges.length; i += REPLIES_PER_FRAME_MAX) {
+      this.#send(
+        encodeServerFrame({
+          kind: 'acknowledged',
+          ranges: ranges.slice(i, i + REPLIES_PER_FRAME_MAX),
+        }),
+      )
+    }
+    this.#onFlushed()
+  }
 }

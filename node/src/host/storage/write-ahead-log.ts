@@ -1,3 +1,25 @@
+/**
+ * The validator's write-ahead log in files (protocol/spec/log-format.md). A validator must not send
+ * a vote before that is durable, or after a crash it could sign a contradicting one. A sync for
+ * each record would be too slow, so the log commits in groups: while one group is written and
+ * synced, the next one gathers, and it is written only after that sync. So a crash can tear only
+ * the last group, which lets recovery tell a torn tail from damage.
+ *
+ * A failed write or sync stops the log for good, because after a failed fsync nobody knows what is
+ * on the disk (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).
+ * `protocol/src/log` decides the layout of the bytes and what is torn, and this folder does the
+ * reading and writing, through `file-port.ts`, for which tests substitute a disk that fails.
+ * `recovery.ts` reads the log at a start and repairs its end, `shutdown-mark.ts` records an orderly
+ * stop, `record-reader.ts` reads single records later, and `folder-lock.ts` keeps a second process
+ * out.
+ *
+ * `chain/opened-chain.ts` opens the log, and the runtime appends to it through its port.
+ * `activate.ts` writes the first record, which lets a new validator vote.
+ *
+ * The rest of the data folder is named in `data-folders.ts`. `state-store.ts` keeps a checkpoint of
+ * the executed state in LevelDB, which is a cache and is not synced. `configuration-file.ts` keeps
+ * the proofs of configurations.
+ */
 import { randomBytes } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { join } from 'node:path'
@@ -64,12 +86,7 @@ interface Append {
   readonly reject: (error: LogError) => void
 }
 
-/**
- * The validator's write-ahead log (protocol/spec/log-format.md) with group commit: while one group
- * is written and synced, the next one gathers, and group g + 1 is written only after g is synced.
- * Any error of the disk stops it for good, because after a failed fsync nobody knows what is on the
- * disk (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).
- */
+/** The write-ahead log of one validator, with group commit. A failed write stops it for good. */
 export class WriteAheadLog {
   readonly #folder: LogFolder
   readonly #options: LogOptions

@@ -62,7 +62,7 @@ const COMPARE_FIRST_HEIGHT = 16
 const FINGERPRINT_DIGITS = 12
 const HEADER_AGES = 33
 
-/** Turns what happens in a validator into its metrics: the only place that names them. */
+/** Turns what happens in a validator into its metrics. */
 export class ValidatorMetrics {
   readonly metrics: Metrics<NodeCatalogue>
   readonly #switchProbe: (isOn: boolean) => void

@@ -1,3 +1,27 @@
+/**
+ * Connects the parts of the host into one validator, and starts and stops them in order.
+ * `run-validator.ts` calls it, for a process of its own or for a seat in a dense one
+ * (`process-resources.ts`).
+ *
+ * A validator has two parts, because its shard can change while its peers have to stay connected.
+ * `Validator` owns what does not depend on a chain: identity, peer network, RPC server, fault
+ * injection, signature checks and metrics. `shard-host.ts` owns the log, the ledger and the runtime
+ * of one seat, and gives the runtime its ports (`runtime-ports.ts`). It connects the runtime to the
+ * relay, the snapshots and the disk guard, through `relay-host.ts`, `snapshot-host.ts` and
+ * `disk-host.ts`.
+ *
+ * No transaction or message passes through this class. Frames of peers reach the shard host through
+ * `peer-frames.ts` and `shard-frames.ts`, calls of clients through `local-api.ts`, and scrapes
+ * through `validator-metrics.ts`.
+ *
+ * A fetched state is never swapped into a running runtime. It is written to the disk, and a new
+ * shard host continues from there, as after a crash. At the end of a standby and at both ends of a
+ * move only the shard host is replaced, and `held-frames.ts` keeps the newest frames that arrive
+ * before the state does. After any other join the whole validator is opened again, so that the old
+ * ledger is freed before the next is read.
+ *
+ * A halt for safety leaves a file that prevents the next start (`halt-file.ts`).
+ */
 import type { Logger } from 'pino'
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import manifest from '../../../package.json' with { type: 'json' }
@@ -26,13 +50,7 @@ export interface ValidatorContext {
   readonly onFatal: (error: unknown) => void
 }
 
-/**
- * A validator's process. It owns what does not depend on a chain: identity, peer network, RPC
- * server, fault injection, signature workers and metrics. Log, ledger, replica and relay belong to
- * its {@link ShardHost}. This class only connects, starts and stops the two; no transaction or
- * message passes through it. It is started once and stopped once. At the end of a standby, and at
- * both ends of a move, a new runtime takes over while the connections stay: others wait for it.
- */
+/** A validator, which is started once and stopped once. */
 export class Validator {
   readonly #setup: NodeSetup
   readonly #services: ProcessServices
