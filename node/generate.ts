@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rpcPage } from './rpc-page.ts'
+import { statesPage } from './states-page.ts'
 import { allVectors, vectorText } from './test/wire/support/all-vectors.ts'
 
 interface GeneratedFile {
@@ -14,7 +15,13 @@ export async function generate(): Promise<readonly GeneratedFile[]> {
     path: `protocol/spec/vectors/${name}`,
     content: vectorText(file),
   }))
-  const page = 'docs/reference/rpc.md'
-  const content = rpcPage(await readFile(join(import.meta.dirname, '..', page), 'utf8'))
-  return [...vectors, { path: page, content }]
+  return [
+    ...vectors,
+    await rewritten('docs/reference/rpc.md', rpcPage),
+    await rewritten('docs/reference/states.md', statesPage),
+  ]
+}
+
+async function rewritten(path: string, rewrite: (page: string) => string): Promise<GeneratedFile> {
+  return { path, content: rewrite(await readFile(join(import.meta.dirname, '..', path), 'utf8')) }
 }

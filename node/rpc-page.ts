@@ -1,5 +1,20 @@
+/**
+ * Writes the part of docs/reference/rpc.md that lists the methods, from their table in
+ * `client/src/rpc`. Each schema is converted to JSON Schema, which describes what is on the wire,
+ * and is shown as a list of fields. The methods that users reach through the client library or
+ * never call get only their description. The text outside the two markers is written by hand, and
+ * stays.
+ *
+ * `states-page.ts` does the same for the table of docs/reference/states.md. `generate.ts` returns
+ * both pages, and the test vectors of `protocol/spec`, to `npm run generate`.
+ */
 import { z } from 'zod'
-import { type MethodDefinition, rpcMethods, subscriptionMethods } from '@shardnet/client/rpc'
+import {
+  type MethodDefinition,
+  type RpcMethod,
+  rpcMethods,
+  subscriptionMethods,
+} from '@shardnet/client/rpc'
 
 /** What we read of a JSON Schema. */
 interface Shape {
@@ -16,7 +31,19 @@ interface Shape {
 
 const BEGIN = '<!-- methods: made from client/src/rpc/rpc-methods.ts by `npm run generate` -->'
 const END = '<!-- /methods -->'
-const LINE_CHARACTERS_MAX = 100
+
+/** The methods that the client library and the platform call for their own work. */
+const WITHOUT_FIELDS: ReadonlySet<string> = new Set<RpcMethod>([
+  'shardnet_getGenesis',
+  'shardnet_getReceipts',
+  'shardnet_getNewestHeader',
+  'shardnet_getConfigurations',
+  'shardnet_getEndpoints',
+  'shardnet_callSigned',
+  'shardnet_findTag',
+  'shardnet_fetchState',
+  'shardnet_getEvmBlocks',
+])
 
 /**
  * `docs/reference/rpc.md` with its part on methods as the table of methods has it; the rest stays.
@@ -29,36 +56,43 @@ export function rpcPage(page: string): string {
   return `${page.slice(0, begin)}${BEGIN}\n\n${sections.join('\n\n')}\n\n${page.slice(end)}`
 }
 
-function sectionOf([name, method]: readonly [string, MethodDefinition]): string {
-  const { text, example = '', params, result, notices = {} } = method
-  const call = `call ${name} ${example && `'${example}'`}`.trimEnd()
-  const parts = [
-    `### ${name}`,
-    wrapped(text),
-    // The page's `call` speaks HTTP.
-    name in rpcMethods ? `\`\`\`sh\n${call}\n\`\`\`` : '',
+function sectionOf([name, method]: [string, MethodDefinition]): string {
+  const { text, params, result, notices = {} } = method
+  const fields = [
     shown('Parameters', params),
     shown('Result', result),
     ...Object.entries(notices).map(([topic, notice]) => shown(`Notices of \`${topic}\``, notice)),
   ]
+  const parts = [`### ${name}`, text, ...(WITHOUT_FIELDS.has(name) ? [] : fields)]
   return parts.filter((part) => part !== '').join('\n\n')
 }
 
 /**
- * A line for each field, or one for a value that is no object; nothing of an object without fields.
+ * A list of the fields, or one line for a value that is no object. An empty object has no text.
  */
 function shown(title: string, schema: z.ZodType): string {
   // What is on the wire, as a standard describes it.
   const shape = z.toJSONSchema(schema, { io: 'input' }) as Shape
   const { properties } = shape.items ?? shape.anyOf?.[0] ?? shape
-  if (properties === undefined) return wrapped(`${title}: ${wordsOf(shape)}.`)
+  if (properties === undefined) return `${title}: ${wordsOf(shape)}.`
   if (Object.keys(properties).length === 0) return ''
   const kind = shape.items === undefined ? '' : ', a list of'
   const note = shape.description === undefined ? '' : `, ${shape.description}`
-  const lines = Object.entries(properties).map(([name, field]) =>
-    wrapped(`- \`${name}\`: ${wordsOf(field)}`, '  '),
+  const lines = runsOf(properties).map(
+    ({ names, words }) => `- ${namesOf(names).join(', ')}: ${words}`,
   )
-  return `${wrapped(`${title}${kind}${note}:`)}\n\n${lines.join('\n')}`
+  return `${title}${kind}${note}:\n\n${lines.join('\n')}`
+}
+
+/** Joins neighbours of one type and description. Callers may rely on the order. */
+function runsOf(properties: Readonly<Record<string, Shape>>) {
+  const runs: { names: string[]; words: string }[] = []
+  for (const [name, field] of Object.entries(properties)) {
+    const [last, words] = [runs.at(-1), wordsOf(field)]
+    if (last?.words === words) last.names.push(name)
+    else runs.push({ names: [name], words })
+  }
+  return runs
 }
 
 function wordsOf(shape: Shape): string {
@@ -79,16 +113,4 @@ function typeOf({ title, anyOf, properties, items, ...value }: Shape): string {
 
 function namesOf(values: readonly unknown[]): readonly string[] {
   return values.map((value) => `\`${String(value)}\``)
-}
-
-/** As the formatter wraps prose: code stays in one piece. */
-function wrapped(text: string, indent = ''): string {
-  const lines = ['']
-  for (const word of text.match(/(?:`[^`]*`|\S)+/g) ?? []) {
-    const line = lines.at(-1) ?? ''
-    if (line !== '' && line.length + 1 + word.length > LINE_CHARACTERS_MAX)
-      lines.push(`${indent}${word}`)
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`
-  }
-  return lines.join('\n')
 }

@@ -47,4 +47,5 @@ test('clients and a load that knows one address join a testnet whose validators 
     await run(`verify randomness ${configuration} --timeout 10m`),
     new RegExp(randomness),
   )
+  assert.match(await run('verify randomness --timeout 10m'), /[0-9a-f]{64}/)
 })

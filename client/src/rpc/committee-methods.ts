@@ -34,7 +34,6 @@ export const committeeMethods = {
     text:
       "Where a shard's validators take clients, as this validator reaches them. Only `succession` " +
       'can be verified; who answers at an address shows in the signature of `shardnet_callSigned`.',
-    example: '{"shard":1}',
     params: z.strictObject({ shard: ShardNumber.default(0) }),
     result: z.lazy(() =>
       z.object({
@@ -68,9 +67,8 @@ export const committeeMethods = {
       'address reaches all. The signature is over the domain hash `shardnet/answer/v1` of the ' +
       'network id, the shard in which it sits (u16) ' +
       'and the SHA-256 of both texts; a random `id` in the request makes it fresh. ' +
-      'The calls may be those of this page but for blocks of either kind, certificates, peers, genesis and ' +
-      '`shardnet_fetchState`.',
-    example: '{"shard":1,"validator":2,"request":"…JSON-RPC as a string…"}',
+      'The calls may be those of this page but for blocks of either kind, certificates, peers, genesis, ' +
+      '`shardnet_getReceipts`, `shardnet_fetchState` and this one.',
     params: z.strictObject({
       shard: ShardNumber,
       validator: SeatNumber,
@@ -90,7 +88,6 @@ export const committeeMethods = {
       'its result, or its credits from another shard. The search is complete between the two ' +
       'heights of the result, so it also shows that a transaction had no effect there. It covers ' +
       'the events that a subscription could still get.',
-    example: '{"tag":"…16 digits…","fromHeight":40}',
     params: z.strictObject({
       tag: hexText(TAG_BYTES).meta({ title: '8 bytes' }),
       fromHeight: z.int().min(0).default(0),

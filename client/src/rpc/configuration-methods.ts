@@ -17,7 +17,6 @@ export const configurationMethods = {
       'distributed randomness that drew its seats. Configuration 0 is the genesis. A proof is ' +
       'signed by the reference committee of the configuration before, so verify them in order. ' +
       'They are never pruned.',
-    example: '{"from":1}',
     params: z.strictObject({
       from: z.int().min(1).default(1),
       ofPredecessor: z

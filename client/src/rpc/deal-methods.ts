@@ -19,7 +19,6 @@ export const dealMethods = {
       "The decision of a [deal](../how-to/deals.md), which only the first payer's shard " +
       'knows, unless it is [pruned](#pruned). There is no proof: the client waits for f + ' +
       '1 equal answers.',
-    example: '{"id":"…64 digits…"}',
     params: z.strictObject({ id: bytes32, fromHeight: searchedFrom }),
     result: z.lazy(() =>
       z

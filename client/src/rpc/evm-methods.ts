@@ -14,7 +14,6 @@ export const evmMethods = {
       'Consecutive blocks of an Ethereum chain, by which the [RPC node](rpc-node.md#following-ethereum-chains) ' +
       `follows it. An answer covers at most ${EVM_PAGE_BYTES_MAX / 1_024} KiB of blocks, or one larger block. ` +
       'A shard that has drained still answers, and the call does not keep an idle shard awake.',
-    example: '{"chain":0,"first":5,"count":2}',
     params: z.strictObject({
       chain: whole.max(EVM_CHAINS_MAX - 1),
       first: whole.default(0).describe('the number of the first block'),

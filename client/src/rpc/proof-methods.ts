@@ -37,7 +37,6 @@ export const proofMethods = {
       'Proves an account or a cell, or its absence, to a [light ' +
       'client](../how-to/light-client.md). If no header shows `root` yet, keep the proof and ' +
       'ask again with that root in `earlierRoots`.',
-    example: '{"kind":"account","key":"…64 digits…"}',
     params: z.strictObject({
       kind: z.enum(['account', 'cell']),
       key: bytes32,
@@ -68,7 +67,6 @@ export const proofMethods = {
     text:
       'The [transaction proofs](../../protocol/spec/wire-format.md#results-and-receipts) of whole batches, all under ' +
       'one certified header. It ends early after 512 KiB of transactions.',
-    example: '{"batches":[{"height":5,"index":0}]}',
     params: z.strictObject({
       batches: z
         .array(z.strictObject({ height: whole, index: whole }))

@@ -30,7 +30,6 @@ export const reshardingMethods = {
       '[`fetchState`](../../protocol/spec/snapshot-format.md) is answered with that of a `state`. With `successor` it ' +
       "offers only snapshots that show the last round of the shard's present attempt for that one. " +
       'Without it, only a testnet with Ethereum chains answers, and it offers every snapshot.',
-    example: '{"successor":"…64 digits…","request":"000000000000000100"}',
     params: z.strictObject({
       successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }).optional(),
       request: bytesUpTo(STATE_REQUEST_BYTES_MAX),

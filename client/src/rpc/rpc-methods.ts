@@ -1,3 +1,15 @@
+/**
+ * The table of a validator's JSON-RPC methods. Each row has a description and the schemas of the
+ * parameters and of the result. The server in `node/src/host/rpc` parses parameters with it and
+ * takes the types of its handlers from it, `rpc-client.ts` checks results with it, and
+ * `npm run generate` writes docs/reference/rpc.md from it. So a new row without a handler does not
+ * compile.
+ *
+ * The other files named `*-methods.ts` hold the rows of one subject each, and `rpc-shapes.ts` has
+ * the schemas that they share. `refusal-code.ts` lists the reasons for refusing a transaction.
+ * `rpc-client.ts` calls one address over HTTP, and checks the form of an answer but not its truth,
+ * which is the task of `testnet/` and `proofs/`.
+ */
 import * as z from 'zod'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
@@ -24,15 +36,10 @@ import {
   whole,
 } from './rpc-shapes.ts'
 
-/**
- * The one definition of a JSON-RPC method. Server, client and docs/reference/rpc.md (by `npm run
- * generate`) derive from it.
- */
+/** The description and the schemas of one JSON-RPC method. */
 export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
   /** The method's description, in Markdown. */
   readonly text: string
-  /** Example parameters, as JSON text. */
-  readonly example?: string
   /** The server validates parameters against this schema. */
   readonly params: Params
   /**
@@ -167,7 +174,6 @@ const methods = {
       '`executed.height` is `height`; not every height has one. `shardnet_getProof` also ' +
       'returns the header, and proves absence. A shard that has drained for a resharding answers ' +
       'with its frozen state, which the successor may have changed: see `drain` in the status.',
-    example: '{"address":"…64 digits…","proof":true}',
     params: z.strictObject({ address: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
       z
@@ -189,7 +195,6 @@ const methods = {
       'A cell in the executed state, with a proof as for accounts. ' +
       'For a linearizable read, send a `get` transaction. A drained shard answers with ' +
       'its frozen state.',
-    example: '{"key":"…64 digits…","proof":true}',
     params: z.strictObject({ key: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
       z
@@ -210,7 +215,6 @@ const methods = {
     text:
       "Submits a signed transaction, and answers when it is **durable in this validator's " +
       'log**: in a batch of its own, which is not yet a commit, or at light load in a final block.',
-    example: '{"transaction":"0101…"}',
     params: z.strictObject({ transaction: bytesUpTo(TRANSACTION_BYTES_MAX) }),
     result: z.lazy(() =>
       z.object({ id: hash, tag: hex.describe('identifies it in commit events') }),
@@ -222,7 +226,6 @@ const methods = {
       'equal answers; `proveTransaction` checks a receipt. A receipt holds a whole ' +
       'batch, so omit it when polling. `STALE` does not exclude that an earlier copy took ' +
       'effect, nor `STOPPED` that a later one will, if the resharding is cancelled.',
-    example: '{"id":"…64 digits…","receipt":false}',
     params: z.strictObject({
       id: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
       receipt: z.boolean().default(true),
@@ -257,7 +260,6 @@ const methods = {
   ...evmMethods,
   shardnet_getBlock: {
     text: 'A committed block with everything that it orders ([its fields](../../protocol/spec/wire-format.md#block)), unless it is [pruned](#pruned).',
-    example: '{"height":5}',
     params: z.strictObject({ height }),
     result: z.lazy(() =>
       z
@@ -321,7 +323,6 @@ const methods = {
   },
   shardnet_getCertificate: {
     text: 'The commit certificate of a block, unless it is [pruned](#pruned).',
-    example: '{"height":5}',
     params: z.strictObject({ height }),
     result: z.lazy(() =>
       certificate()

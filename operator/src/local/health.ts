@@ -50,7 +50,7 @@ export interface Health {
    * The overall state. Every shard commits in `Available` and, despite a problem, in `Degraded`.
    */
   readonly state: TestnetVerdict['state'] | 'Resharding' | 'Ending' | 'Stopped'
-  /** The most specific of the reasons in docs/reference/local-states.md; null if there is none. */
+  /** The most specific of the reasons in docs/reference/states.md; null if there is none. */
   readonly reason: string | null
   /** Such as `Unavailable: QuorumMissing, FaultActive` (symptom, cause) or `Starting 3/8`. */
   readonly summary: string
