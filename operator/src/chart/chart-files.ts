@@ -1,3 +1,14 @@
+/**
+ * Generates the files of the Helm charts that follow from the operator's code;
+ * `operator/generate.ts` calls it for `npm run generate`.
+ *
+ * The chart `shardnet-crds` gets a CRD for each kind, and the ClusterRoles of `user-roles.ts`,
+ * which Kubernetes adds to its roles `view`, `edit` and `admin`. The chart `shardnet-operator` gets
+ * the schema of its values from `values.ts`, and lists of RBAC rules from the table in `rbac.ts`,
+ * among which its templates choose by role. A controller that makes a new kind of request needs a
+ * row in that table. The table lets the operator read Secrets by name but not list them, and has no
+ * wildcard.
+ */
 import { stringify } from 'yaml'
 import { isKind } from '../api/document.ts'
 import { customResourceOf, namesOfKind } from '../crd/custom-resource.ts'
@@ -12,7 +23,6 @@ interface ChartFile {
 
 const YAML = { lineWidth: 120, aliasDuplicateObjects: false } as const
 
-/** Every file of the charts that code makes. */
 export function chartFiles(): readonly ChartFile[] {
   return [...kindFiles(), userRolesFile(), ...rightsFiles(), schemaFile()]
 }

@@ -1,3 +1,25 @@
+/**
+ * The operator's connection to one cluster, and the parts from which its controllers are built. The
+ * hub and the member share one session with their own cluster, and the hub opens another for each
+ * Cluster that has a kubeconfig.
+ *
+ * Controllers read mostly from caches. `follow` creates the informers of one kind
+ * (`kind-informers.ts`, `informer.ts`), which list and then watch. The roles turn each change into
+ * the key of an object in a work queue (`role.ts`, `controller-queue.ts`, `work-queue.ts`), which
+ * never reconciles one key twice at a time and retries a failure with back-off. An informer also
+ * reports all its objects again every ten minutes.
+ *
+ * A cache may be stale, and a former leader may still be running. A `Writer` (`writer.ts`)
+ * therefore checks before each request that this replica holds the lease (`lease.ts`), and can make
+ * a write conditional on the version that was read. When such a write fails with 404 or 409, the
+ * session rereads that object into its informers, so that the next reconcile does not depend on a
+ * watch event that may have been lost.
+ *
+ * `api-client.ts` sends the requests, with the credentials of `cluster-access.ts`, and
+ * `resource.ts` lists the kinds. `event-recorder.ts` writes Events, and `status-throttle.ts` limits
+ * the writes of a status. The operator's metrics are declared in `catalogue.ts` and filled by
+ * `operator-metrics.ts` and `state-metrics.ts`.
+ */
 import { MANAGED_BY } from '../objects/labels.ts'
 import { ApiClient } from './api-client.ts'
 import type { ApiError } from './api-error.ts'
@@ -20,7 +42,6 @@ export interface SessionOptions {
 /** Label selector of the objects that the operator manages; it caches no others. */
 export const OURS = `app.kubernetes.io/managed-by=${MANAGED_BY}`
 
-/** The operator's connection to one cluster: its API client, writers and informers. */
 export class ClusterSession {
   readonly client: ApiClient
   readonly #options: SessionOptions

@@ -1,3 +1,9 @@
+/**
+ * An HTTP GET with a bound on the size of the answer, for pods whose answers are not trusted. The
+ * hub reads an RPC node's report with it, and `UserCluster` reads from a pod through a
+ * port-forward. This folder is the lowest level of the operator and imports none of the others; its
+ * other file, `error-message.ts`, gives the text of whatever was thrown.
+ */
 import { request, type RequestOptions } from 'node:http'
 
 const ANSWER_BYTES_MAX = 4 * 2 ** 20

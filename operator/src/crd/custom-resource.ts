@@ -1,3 +1,18 @@
+/**
+ * Builds the CustomResourceDefinition of each kind from its zod schema, its status schema and its
+ * CEL rules in `../api`. `chart/chart-files.ts` writes the results into the chart `shardnet-crds`,
+ * and `printer-columns.ts` has the columns of `kubectl get`.
+ *
+ * An API server's own messages would often not tell a user what to write. So a pattern in a spec
+ * that has an error message becomes a CEL rule with that message, and a rule that parses a
+ * quantity, a duration or a number passes when the text is malformed, which leaves that error to
+ * the field's own rule.
+ *
+ * The other files generate test cases from the same schemas: `invalid-documents.ts` makes documents
+ * with one error each, from the minimal values of `example.ts`, and `empty-sections.ts` makes pairs
+ * of documents that must mean the same. The suite `api-server` gives them to a real API server, and
+ * the tests of `infra` to the Pulumi program's validation.
+ */
 import type {
   V1CustomResourceDefinition,
   V1CustomResourceDefinitionNames,

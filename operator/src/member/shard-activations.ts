@@ -1,15 +1,54 @@
+/**
+ * Decides, through a Shard's Secret, which validators may write an activation record to an empty
+ * disk. A validator with that record votes from the genesis on, which is safe only if it has never
+ * voted before: one that lost its disk has forgotten its votes.
+ *
+ * The hub creates the Secret with `activations: open`. While some validators do not start, the
+ * member narrows this to those that it has not seen ready, and once all were ready at the same time
+ * it closes activations for good. Each of its writes is conditional on the version that was read,
+ * so a late one cannot reopen them. A validator that loses its disk before the member saw it ready
+ * is activated again, although it may have voted in those seconds. `shard-controller.ts` calls this
+ * at the steps that `planShard` names.
+ */
 import type { Shard } from '../api/shard.ts'
-import type { KubernetesObject } from '../api/kubernetes-object.ts'
-import { type Activations, activationsAfter, activationsOfShard } from '../objects/shard-secret.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
+import {
+  type Activations,
+  activationsAfter,
+  activationsOfShard,
+  SHARD_SECRET_KEYS,
+} from '../objects/shard-secret.ts'
 import { shardPlanOf } from '../plan/network/shard-object.ts'
 import type { ApiClient } from '../client/api-client.ts'
-import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import type { Writer } from '../client/writer.ts'
+import type { V1Secret } from '@kubernetes/client-node'
+import { shardSecretName } from '../objects/names.ts'
+import { RESOURCES } from '../client/resource.ts'
 
-/**
- * Maintains, in a Shard's Secret, which validators may still write an activation record to an empty
- * disk. The set only shrinks.
- */
+/** The Secret with a Shard's keys as it was found. */
+export interface ShardKeysFound {
+  readonly metadata: ObjectMetadata
+  /** What it says of activations; null when nobody said it yet. */
+  readonly activations: string | null
+}
+
+/** Null when it is not there, or holds no keys. */
+export async function readShardKeys(
+  client: ApiClient,
+  { metadata, spec }: KubernetesObject,
+): Promise<ShardKeysFound | null> {
+  const { name, namespace = '' } = metadata
+  const hasDealer = (spec as Shard['spec']).network.keys === undefined
+  const named = { namespace, name: shardSecretName({ name }) }
+  const secret = await client.find<Manifest<V1Secret>>(RESOURCES.secrets, named)
+  if (secret?.data?.[SHARD_SECRET_KEYS[hasDealer ? 'secret' : 'admin']] === undefined) return null
+  const activations = secret.data[SHARD_SECRET_KEYS.activations]
+  return {
+    metadata: secret.metadata,
+    activations: activations === undefined ? null : Buffer.from(activations, 'base64').toString(),
+  }
+}
+
 export class ShardActivations {
   readonly #client: ApiClient
   readonly #writer: Writer

@@ -1,3 +1,26 @@
+/**
+ * The member role's controller of Shards, which turns each Shard of this cluster into a StatefulSet
+ * and reports its status. It reads nothing from the hub, so validators are restarted, rolled out
+ * and observed while the hub is away. `member-role.ts` connects it to its informers, together with
+ * the controller of Faults (`fault-controller.ts`, which injects through `pod-faults.ts`).
+ *
+ * One reconcile asks `planShard` for a step, carries it out and asks again, until a step ends it,
+ * usually the report. `shard-children.ts` applies the StatefulSet, Services and disruption budget,
+ * and `shard-disks.ts` grows volumes. `shard-rollout.ts` replaces outdated pods, and
+ * `shard-recovery.ts` those whose volume claim was deleted. Both use evictions, which pass the same
+ * PodDisruptionBudget as a node drain, so the API server bounds their sum. `shard-activations.ts`
+ * records which validators may still vote from an empty disk.
+ *
+ * Pods come from one watch that caches a summary of each (`shard-pods.ts`), and `pod-polling.ts`
+ * decides when to search them for the reason why one does not start. Ready pods do not show that a
+ * shard commits, so `shard-sampler.ts` polls some of the validators; where seats are drawn,
+ * `seat-watch.ts` says which pods those are. `exposed-validators.ts` finds the addresses for other
+ * clusters.
+ *
+ * In a resharding, `resharding-watch.ts` reports a successor's standby, and `drain-watch.ts`
+ * submits the hub's signed request and verifies the proofs of the drain. It also submits the cancel
+ * after a timeout, so a network resumes without its hub.
+ */
 import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import type { Shard } from '../api/shard.ts'
 import { ShardStatus } from '../api/testnet-status.ts'
@@ -35,10 +58,9 @@ import { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { ReshardingWatch } from './resharding-watch.ts'
 import { SeatWatch } from './seat-watch.ts'
 import { budgetReportOf, hasOutdatedPods } from './set-report.ts'
-import { ShardActivations } from './shard-activations.ts'
+import { readShardKeys, ShardActivations, type ShardKeysFound } from './shard-activations.ts'
 import { type ChildInformers, ShardChildren } from './shard-children.ts'
 import { exposedValidatorsOf } from './exposed-validators.ts'
-import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import { machinesOf, type Pod, podsOfShard } from './shard-pods.ts'
 import { ShardRecovery } from './shard-recovery.ts'
 import { rollOut } from './shard-rollout.ts'
@@ -57,7 +79,6 @@ export interface ShardControllerOptions {
 const MANAGER = 'shardnet-member'
 const POLL_PAUSE_MS_MIN = 500
 
-/** Reconciles the Shards of this cluster. It does not depend on the hub. */
 export class ShardController {
   readonly #options: ShardControllerOptions
   readonly #writer: Writer

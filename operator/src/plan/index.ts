@@ -1,3 +1,16 @@
+/**
+ * The operator's decisions, as pure functions from a document and an observed state to actions or a
+ * status. They read no clock and make no request, so tests run them against models of a cluster,
+ * and the local backend and the hub share one plan of a testnet. This file exports what other
+ * packages use.
+ *
+ * Start at `testnet/plan-testnet.ts`. It builds on `network`, which describes generations and their
+ * sets of validators, and on `resharding`. `shard` has the decisions of a member about one Shard,
+ * and `status` derives a Testnet's status from its Shards. `loads` and `faults` plan LoadTests and
+ * Faults, `keys` plans ceremonies and registrations, and `kubernetes` has what several of them need
+ * about conditions and pods.
+ */
+
 export type { Action, PlannedCondition } from './network/action.ts'
 export { changesNetwork, discardsLedger, problemsOfChange } from './network/change.ts'
 export { chainlessShardsText, chainsOf, type PlacedChain } from './network/evm-chains.ts'

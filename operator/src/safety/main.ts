@@ -1,13 +1,19 @@
+/**
+ * The program of the safety check's Job, which the hub runs after a LoadTest and after a resharding
+ * (`hub/loads/safety-jobs.ts`). Its configuration and the paths of its mounts are in
+ * `safety-pod.ts`. `check-mounted.ts` loads each generation's genesis and addresses from those
+ * mounts, and has the audit copy and check the files of the running validators, with tokens that
+ * can only read their data.
+ *
+ * It prints the outcome for people, and again in the form of `safety-outcome.ts` for the hub, which
+ * reads the pod's log. It exits with 0 whatever it found: another exit code says that it could not
+ * run.
+ */
 import { resultLines } from '@shardnet/load-generator/pod'
 import { parseJson, parseWith } from '@shardnet/node/config'
 import { checkMounted } from './check-mounted.ts'
 import { SafetyPod } from './safety-pod.ts'
 
-/*
- * The program of the safety check after a LoadTest or a resharding. It prints its outcome for
- * people and for the operator, and exits with 0 whatever it found: another exit code says that it
- * could not run.
- */
 const VARIABLE = 'SHARDNET_SAFETY'
 
 // The first process of a container gets no default handler.

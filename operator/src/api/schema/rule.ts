@@ -1,7 +1,21 @@
 /**
- * A validation rule that a field's schema cannot express. It is written once, in CEL: API servers
- * get it with the CRD, and broken-rules.ts evaluates it for files.
+ * What the definitions of the kinds are built from, so that a file is checked as an API server
+ * would check it.
+ *
+ * A {@link Rule} is a CEL expression at a path of a document. `crd/custom-resource.ts` puts it into
+ * the CRD, so that the API server enforces it without a webhook, and `broken-rules.ts` evaluates
+ * the same text for `checkDocument`, with the Kubernetes functions of `kubernetes-cel.ts`. Each
+ * rule carries a specification that breaks it, from which `crd/invalid-documents.ts` makes a test
+ * case.
+ *
+ * `field.ts` has the common field types with their error messages, and `problem.ts` words zod's
+ * errors as what was expected and what was found. `structural-schema.ts` converts a JSON Schema to
+ * the subset that a CRD allows, and fills in defaults as an API server does. `kubectl-yaml.ts` and
+ * `quantity.ts` read scalars and quantities as Kubernetes does, and `wire.ts` gives the types of
+ * `@kubernetes/client-node` their JSON field names.
  */
+
+/** A validation rule that a field's schema cannot express. */
 export interface Rule {
   /** The path of the value that it checks, from the object's root; `[]` means each list entry. */
   readonly at: readonly string[]

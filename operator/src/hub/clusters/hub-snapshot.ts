@@ -1,3 +1,26 @@
+/**
+ * What the hub knows of its clusters, and of one testnet in all of them.
+ *
+ * The hub calls the members' API servers, so a member needs no address or credentials of the hub.
+ * `member-clusters.ts` keeps a session for each Cluster that has a kubeconfig, with informers for
+ * Shards, Faults and the objects of networks (`network-informers.ts`). `cluster-controller.ts` asks
+ * each API server for its version every 15 seconds and reports whether it is reachable, and keeps a
+ * deleted Cluster while a testnet uses it (`cluster-finalizer.ts`). A cluster that was not asked
+ * yet would look as if its Shards were missing, so the controllers of Testnets and Faults wait for
+ * `areClustersKnown`.
+ *
+ * `snapshotOf` reads those caches, without a request, into the input of `planHub`; the Testnet
+ * controller calls it in each reconcile. A generation exists while its first genesis ConfigMap in
+ * the hub or any of its Shards does. The annotations of that ConfigMap hold its plan, its
+ * placement, a resharding's attempt, the check of its inherited state and the mark of its removal,
+ * so a new leader reads them from there. Owner references do not cross clusters, so a Shard belongs
+ * to a Testnet by an annotation with the Testnet's UID, and one with another UID is an orphan.
+ *
+ * `capacity-tracker.ts` and `idle-watch.ts` keep reserved capacity and idle time in memory.
+ * `attempts.ts` collects the failures of independent steps, so that one cluster does not hold up
+ * the others. `machine-addresses.ts` lists nodes' addresses for NetworkPolicies, and
+ * `validator-marks.ts` annotates pods and volume claims.
+ */
 import { crc32 } from 'node:zlib'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import type { RpcNodeReport } from '@shardnet/rpc-node/description'

@@ -1,3 +1,18 @@
+/**
+ * The hub's coordinator of one generation without a dealer. `key-coordinators.ts` advances it in
+ * each reconcile of the Testnet, and its rounds run in the background.
+ *
+ * The generation's first genesis ConfigMap begins with the parameters, and the pods start with
+ * those. Each round asks the pods for their reports, and publishes what `planCeremony` decides:
+ * first the registry of their key records, and then, once a pod shows the draw, the genesis, which
+ * makes the ConfigMap immutable. Each write is conditional on the version before it. So there is
+ * one registry even with two leaders, and a new leader needs nothing but that ConfigMap. After a
+ * write the pods are annotated, because a kubelet otherwise takes about a minute to update a mount.
+ *
+ * Afterwards, while a Shard has pods that are not ready, a `Registrar` asks them for new keys and
+ * registers those. The key is first written on the pod's volume claim, and no other key is signed
+ * for that claim. Otherwise a faulty pod could end epochs at will.
+ */
 import { type CeremonyReport, fetchCeremonyReport } from '@shardnet/node/client'
 import { ownerSeedOf, parseDraft } from '@shardnet/node/config'
 import { parseUnprovenGenesis } from '@shardnet/node/genesis'
@@ -37,11 +52,6 @@ const ASKED_AT_ONCE = 32
 const OVERDUE_MS = 60_000
 const REFRESH_AGAIN_MS = 5_000
 
-/**
- * The coordinator of one generation without a dealer: it holds the ceremony, and registers the keys
- * of new disks. What it has decided is in the genesis ConfigMap and on volume claims, so a new
- * leader goes on from there. Its rounds run in the background, and delay no reconciliation.
- */
 export class KeyCoordinator {
   readonly #options: KeyCoordinatorOptions
   #registrar: Registrar | null = null

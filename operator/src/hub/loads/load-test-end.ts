@@ -1,15 +1,25 @@
 import { LoadFigures, type LoadResult, loadResultOf } from '@shardnet/load-generator'
-import { isOwnedBy } from '../../api/kubernetes-object.ts'
+import { isOwnedBy, type Manifest } from '../../api/kubernetes-object.ts'
 import { resultConfigMap } from '../../objects/result-config-map.ts'
 import { type Cause, momentText } from '../../plan/kubernetes/conditions.ts'
 import { endOfLoad, failedGenerators } from '../../plan/loads/generator-end.ts'
 import { figuresOfResult, RUNNING } from '../../plan/loads/load-test-plan.ts'
 import { isApiError } from '../../client/api-error.ts'
-import { podsOfJob } from './load-pods.ts'
+import { logOfLoad, podsOfJob } from './load-pods.ts'
 import { checkSafety } from './load-safety.ts'
-import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
+import {
+  type LoadTestHost,
+  ownedBuildContext,
+  POLL_FAST_MS,
+  POLL_MS,
+  type RunningTest,
+} from './load-test-run.ts'
 import { reportProgress, reportVerdict } from './load-test-status.ts'
-import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
+import type { V1ConfigMap } from '@kubernetes/client-node'
+import { resultLines, resultOfLog } from '@shardnet/load-generator/pod'
+import { metadataOf } from '../../objects/build-context.ts'
+import { LABEL } from '../../objects/labels.ts'
+import { RESOURCES } from '../../client/resource.ts'
 
 /** Makes and stores the result of the generators' figures, and gives the LoadTest its verdict. */
 export async function collectResult(
@@ -116,4 +126,62 @@ export async function endWithoutResult(
   if (isOurs && verdict === 'Aborted') await host.writer.remove(job)
   await reportVerdict(host, test, { verdict, message: why })
   return null
+}
+
+/** A ConfigMap holds a mebibyte. */
+const CHARACTERS_MAX = 1_000_000
+
+function measuredConfigMapName({ object }: RunningTest): string {
+  return `${object.metadata.name}-measured`
+}
+
+/**
+ * Keeps the generators' figures in a ConfigMap until there is a verdict: the safety check may take
+ * longer than their pods and machines stay. What is too large, or refused, stays in their log.
+ */
+async function keepMeasured(host: LoadTestHost, test: RunningTest, json: string) {
+  const log = resultLines(json).join('\n')
+  if (log.length > CHARACTERS_MAX) return
+  const labels = { [LABEL.loadTest]: test.object.metadata.name }
+  const metadata = metadataOf(measuredConfigMapName(test), labels, ownedBuildContext(test.object))
+  const map: Manifest<V1ConfigMap> = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata,
+    data: { log },
+  }
+  try {
+    await host.writer.apply(map)
+  } catch (error) {
+    if (!isApiError(error, 403)) throw error
+  }
+}
+
+/** The JSON text of the generators' figures, as they were kept or from their log; else null. */
+async function readMeasured(host: LoadTestHost, test: RunningTest): Promise<string | null> {
+  const { status, job } = test
+  const kept = status.loadEndTime === undefined ? undefined : await keptLog(host, test)
+  const log = kept ?? (job && (await logOfLoad(host.session.client, job.metadata)))
+  return resultOfLog(log ?? '')
+}
+
+/** Removes what `keepMeasured` wrote. */
+async function dropMeasured(host: LoadTestHost, test: RunningTest): Promise<void> {
+  if (test.status.loadEndTime === undefined) return
+  const { namespace = '' } = test.object.metadata
+  await host.writer.removeNamed(RESOURCES.configMaps, namespace, measuredConfigMapName(test))
+}
+
+async function keptLog({ session }: LoadTestHost, test: RunningTest): Promise<string | undefined> {
+  const { metadata } = test.object
+  const { namespace = '' } = metadata
+  const query = { fieldSelector: `metadata.name=${measuredConfigMapName(test)}` }
+  const maps = await session.client.list<Manifest<V1ConfigMap>>(
+    RESOURCES.configMaps,
+    namespace,
+    query,
+  )
+  const isKept = (map: Manifest<V1ConfigMap>) =>
+    map.metadata.name === measuredConfigMapName(test) && isOwnedBy(map, metadata)
+  return maps.find(isKept)?.data?.['log']
 }

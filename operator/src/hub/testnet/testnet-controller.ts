@@ -1,3 +1,26 @@
+/**
+ * Reconciles a Testnet in the hub. Each pass takes a snapshot from the caches, asks `planHub` for
+ * actions, carries them out, and restores what somebody deleted or changed. A pass that took
+ * actions usually leaves the status to the next one, which sees their effect. A step that fails in
+ * one cluster does not stop the steps in the others.
+ *
+ * `hub-actions.ts` executes the actions: it writes Shards with their key Secrets, gives them drain
+ * orders, and removes them. `network-reconciler.ts` keeps what a whole network needs in each
+ * cluster, which is its genesis, NetworkPolicy and address books. A generation is recorded in its
+ * first genesis ConfigMap before any of its Shards is applied. The record of a resharding's attempt
+ * and the mark that begins a removal are annotations of that same object, and both are written
+ * conditionally on the version that the plan saw. So if the leader begins a removal while a former
+ * leader records an attempt, one of the two writes fails.
+ *
+ * `cut-checker.ts` runs the Job that checks a successor's inherited state. `rpc-nodes.ts` keeps the
+ * RPC node in the hub's cluster. Its pod template names no generation, so a resharding does not
+ * replace it; what changes is in a ConfigMap (`rpc-description.ts`). `rpc-node-reports.ts` polls it
+ * in the background, and the condition `Ready` and the removal of a predecessor depend on its
+ * report.
+ *
+ * Owner references do not reach other clusters, so a Testnet that uses a named Cluster has a
+ * finalizer. One that has used none has no finalizer, and can be deleted without an operator.
+ */
 import type { NodePorts } from '../../objects/network-policy.ts'
 import { servedDocument } from '../../api/cluster-object.ts'
 import type { TestnetStatus } from '../../api/testnet-status.ts'
@@ -64,7 +87,6 @@ export interface TestnetControllerOptions {
 const FINALIZER = 'shardnet.dev/testnet'
 const SOON_MS = 2_000
 
-/** Reconciles Testnets: applies their Shards to the member clusters and reports the status. */
 export class TestnetController {
   readonly #options: TestnetControllerOptions
   readonly #actions: HubActions

@@ -1,3 +1,18 @@
+/**
+ * Turns a fault into steps on single validators. `planFault` applies the selector to the
+ * committees, and gives each target a kill, a pause or link rules. Only the targets get rules,
+ * which can shape both directions, so a validator that is not hit needs no request. The local
+ * backend, the hub, the members and the performance model all call it.
+ *
+ * It is deterministic, and a fault in several clusters relies on that. `hub-fault.ts` decides when
+ * a Fault begins, and writes what the selection depends on, such as the proposers of that moment,
+ * into an order (`fault-order.ts`). Each member derives the same steps from the order and takes
+ * those of its own validators (`fault-actions.ts`). `fault-progress.ts` adds the members' reports
+ * up into a status, with the words of `fault-words.ts`.
+ *
+ * `fault-account.ts` compares what the faults of a load did with what was planned, for its result.
+ * `random-faults.ts` draws a schedule of faults from a seed for the command.
+ */
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { LinkRuleOrder } from '@shardnet/node/client'
 import type { Problem } from '@shardnet/node/config'

@@ -1,4 +1,16 @@
-/** The decisions of a genesis ceremony's coordinator (docs/explanation/bootstrapping.md). */
+/**
+ * The decisions of a genesis ceremony's coordinator (docs/explanation/bootstrapping.md), for the
+ * hub's `key-coordinator.ts` and the local `ceremony-driver.ts`.
+ *
+ * The coordinator's whole state is the document that it has published. While that has no
+ * committees, `planCeremony` waits for a key record from every validator, verifies their signatures
+ * and proofs of possession and that no key occurs twice, and then publishes the registry. After
+ * that it publishes the genesis as soon as any validator shows a valid proof of the draw. Otherwise
+ * it says whom it waits for.
+ *
+ * `registration.ts` decides whether the owner signs for the new keys of a validator that lost its
+ * disk, and `replacement.ts` whether a user may have a validator give up its keys now.
+ */
 import { type CeremonyReport, REGISTRY_REFUSALS } from '@shardnet/node/client'
 import {
   ceremonyIdOf,

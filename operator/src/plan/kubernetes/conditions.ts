@@ -1,3 +1,15 @@
+/**
+ * Kubernetes conditions, as the statuses of all five kinds use them. A planner says what holds now
+ * as a {@link ConditionUpdate}. `mergeConditions` adds the generation and moves the transition time
+ * only when the status changes, and `changedConditions` and `conditionEvents` pick the changes that
+ * merit an Event.
+ *
+ * The folder has the other pure decisions that concern Kubernetes and not a network.
+ * `status-writing.ts` lets a significant change of a status be written at once, and other changes
+ * every 30 seconds. `pod-problem.ts` reads from pods why they do not start, and words the advice.
+ * `cluster-image.ts` completes an image that is only a digest, and `kubeconfig-refusal.ts` refuses
+ * a kubeconfig from a Secret that would run a program or read a file.
+ */
 import type { Condition } from '../../api/condition.ts'
 
 /** A condition without its generation and transition time, which `mergeConditions` adds. */

@@ -1,3 +1,18 @@
+/**
+ * The steps of a LoadTest in a cluster, which `hub/loads/load-test-controller.ts` carries out.
+ * `planLoadTest` derives the next one from the status, the testnet and the Job, so a new leader
+ * needs no memory of the run.
+ *
+ * A LoadTest waits until its testnet can be loaded (`load-start.ts`) and the earlier LoadTests of
+ * that testnet have ended, because two would send from the same accounts. It runs once: if its Job
+ * is gone after it was started, it is aborted and not repeated. The exception is a Job whose
+ * network was resharded before the load began, which is withdrawn and made again for the successor.
+ * `generator-end.ts` gives the verdict of a load that left no result, and `safety-plan.ts` has the
+ * steps and the resources of the safety check's Job.
+ *
+ * `timeline.ts` records what happens to a testnet under load, here and on one machine, and
+ * `cluster-observation.ts` feeds it from Shards and pods.
+ */
 import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'
 import { arrivalsOf, type LoadResult, scheduleMs } from '@shardnet/load-generator'
 import type { LoadTest } from '../../api/load-test.ts'

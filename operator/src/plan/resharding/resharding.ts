@@ -1,3 +1,27 @@
+/**
+ * Decides how a ledger passes from a predecessor to a successor, and which of the two must stay.
+ * `planTestnet` calls it for both backends.
+ *
+ * The successor is created first, and its validators stand by. When all of them do and each old
+ * shard has a quorum, the plan records an attempt with the successor. Only a later plan, which
+ * observes that record, gives the predecessor's sets the request to drain. A signed request never
+ * expires, and whoever has seen it can submit it. A successor with a recorded attempt therefore
+ * stays until shard 0 proves an outcome, even if the Testnet no longer asks for it; such an edit
+ * cancels the attempt. After a decision the successor has the ledger, and serves once each of its
+ * shards has a quorum. After any other outcome the predecessor has resumed, and the successor may
+ * be removed or tried again.
+ *
+ * A backend must store a record only if neither it nor the generation's removal mark has changed
+ * since they were observed. Then, of two operators with different views, only one succeeds. A new
+ * successor is created only when at most one other generation is still being removed, so a flapping
+ * autoscaler cannot pile up generations.
+ *
+ * `drain.ts` has the timeout, and reads an attempt's outcome from the proof. `resharding-state.ts`
+ * words the phases and problems, and `validator-reports.ts` weighs what validators report. In a
+ * cluster, `cut-check.ts` then keeps the predecessor until a Job has checked the inherited state. A
+ * check without a result is repeated, and one with a finding is not, because pruning could make a
+ * later one pass.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { refusalText, successorProblems } from '@shardnet/node/config'
 import type { AttemptRecord, DrainRequest } from '../../api/resharding.ts'
@@ -40,13 +64,7 @@ export interface Situation {
   readonly next: NetworkPlan | null
 }
 
-/**
- * The course of the ledger's holder, its predecessor and its successor.
- *
- * Every decision that safety rests on is first stored in the successor's record and acted on by a
- * later plan. Record and removal mark are written conditionally on what was observed, so of two
- * operators with different views only one succeeds.
- */
+/** The course of the ledger's holder, its predecessor and its successor. */
 export function planResharding(situation: Situation): Course {
   const { wanted, observed, holder, next } = situation
   const living = observed.generations.filter(isLiving)

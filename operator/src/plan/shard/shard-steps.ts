@@ -1,3 +1,17 @@
+/**
+ * The decisions of a member about one Shard. `member/shard-controller.ts` calls `planShard` again
+ * after each step, until it gets one that ends the reconcile.
+ *
+ * The order of the steps matters. That all validators were ready is reported only after the
+ * disruption budget is applied and activations are closed, because the hub and later reconciles
+ * rely on both. Lost disks are replaced only after that report, since a validator on an empty disk
+ * could otherwise vote at once.
+ *
+ * `rollout.ts` chooses the outdated pods to replace, and `recovery.ts` the pods to evict for a
+ * deleted volume claim, both within the budget. `readiness-history.ts` decides when pods are
+ * inspected. `shard-status.ts` makes the status and its conditions from a `ShardSnapshot`, with the
+ * verdict of `shard-health.ts`, the rates of `shard-figures.ts` and the phase of `shard-phase.ts`.
+ */
 import type { Shard } from '../../api/shard.ts'
 import type { ShardStatus } from '../../api/testnet-status.ts'
 import type { PodProblem } from '../kubernetes/pod-problem.ts'
@@ -62,11 +76,7 @@ const IMAGE_MISSING: PodProblem = {
   message: 'Neither the Testnet nor the operator names an image: set spec.image.',
 }
 
-/**
- * Decides what a member does next about a Shard. Pure. That all validators were ready is reported
- * only after the disruption budget is applied and activations are closed: whoever reads the report
- * relies on both.
- */
+/** Decides what a member does next about a Shard. */
 export function planShard(observed: ShardObservation): ShardStep {
   const { shard, before, set, done } = observed
   const wasActivated = before.activated === true

@@ -1,3 +1,15 @@
+/**
+ * Moves disruption budget between the parts of a shard that lies in several clusters. Clusters
+ * cannot see each other's PodDisruptionBudgets, so the budgets of the parts add up to at most f,
+ * and with more than f parts some have none. Such a part could never replace a pod or let a node be
+ * drained.
+ *
+ * It therefore borrows one unit from the first part that has a budget, for a rollout or when its
+ * Shard reports `draining`. The lender's budget is lowered first. `planHub` raises the borrower's
+ * only when the sum stays within f and the other parts have settled, which they report once their
+ * new budget is in force and all their validators are ready. Rollouts and the lender's own drains
+ * come before the drains of borrowers.
+ */
 import type { Action } from '../network/action.ts'
 import { disruptionBudgetOf } from '../network/budget.ts'
 import type { ObservedShard, ObservedTestnet } from '../network/observed.ts'
@@ -28,11 +40,7 @@ interface Part {
   readonly isDraining: boolean
 }
 
-/**
- * Adds disruption budgets to the actions of a plan, and actions that only move a budget. A shard
- * spread over more than f clusters has parts with a budget of zero; such a part borrows one for a
- * rollout or drain and returns it afterwards.
- */
+/** Adds disruption budgets to the actions of a plan, and actions that only move a budget. */
 export function withLending(
   plan: Plan,
   observed: ObservedTestnet,
