@@ -11,14 +11,14 @@ export const CHARTS = globSync('*/Chart.yaml', { cwd: join(projectRoot, 'charts'
   .map(dirname)
   .sort()
 
-/** The examples of the charts' notes and the Kubernetes how-to, and what a release calls them. */
-export const EXAMPLES = {
-  'operator/examples/cluster.yaml': 'testnet.yaml',
-  'operator/examples/load.yaml': 'loadtest.yaml',
-  'operator/examples/long-load.yaml': 'long-load.yaml',
-  'operator/examples/fault.yaml': 'fault.yaml',
-  'operator/examples/contracts.yaml': 'contracts.yaml',
-} as const
+/** The files of `examples/` that a release has, for the charts' notes and the Kubernetes how-to. */
+export const EXAMPLES = [
+  'testnet.yaml',
+  'loadtest.yaml',
+  'long-load.yaml',
+  'fault.yaml',
+  'contracts.yaml',
+]
 
 const NAMESPACE = 'shardnet'
 
@@ -43,8 +43,8 @@ export function packCharts(folder: string, settings: Settings, helm: Helm): void
 
 /** Writes the examples, and `install.yaml` from the charts that are in the folder. */
 export function writeManifests(folder: string, { version }: Settings, helm: Helm): void {
-  for (const [source, name] of Object.entries(EXAMPLES)) {
-    const text = readFileSync(join(projectRoot, source), 'utf8')
+  for (const name of EXAMPLES) {
+    const text = readFileSync(join(projectRoot, 'examples', name), 'utf8')
     writeFileSync(join(folder, name), withoutClone(text, version))
   }
   // Under the names that the documents give the releases, so that Helm can adopt the objects.
@@ -64,9 +64,8 @@ export function writeManifests(folder: string, { version }: Settings, helm: Helm
 
 /** Commands for a clone, as they are typed beside the files of a release. */
 function withoutClone(text: string, version: string): string {
-  return Object.entries(EXAMPLES)
-    .reduce((each, [source, name]) => each.replaceAll(source, name), text)
-    .replaceAll('of cluster.yaml', 'of testnet.yaml')
+  return text
+    .replaceAll('examples/', '')
     .replaceAll(/\bcharts\/([a-z-]+)/g, `$1-${version}.tgz`)
     .replaceAll('npx shardnet', 'shardnet')
 }

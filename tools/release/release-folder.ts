@@ -32,7 +32,7 @@ export function filesOf(version: string) {
     sbom: `shardnet-${version}.cdx.json`,
   }
   const charts = CHARTS.map((chart) => `${chart}-${version}.tgz`)
-  const all = [...Object.values(named), ...charts, 'install.yaml', ...Object.values(EXAMPLES)]
+  const all = [...Object.values(named), ...charts, 'install.yaml', ...EXAMPLES]
   return { ...named, all: all.sort() }
 }
 

@@ -1,4 +1,4 @@
-/** The CustomResourceDefinitions and generated invalid documents, for the tests of other packages. */
+/** The CustomResourceDefinitions and generated invalid documents, for tests. */
 export { API_GROUP, API_VERSION_NAME, customResourceOf, namesOfKind } from './custom-resource.ts'
 export { type EmptySection, emptySections } from './empty-sections.ts'
 export {

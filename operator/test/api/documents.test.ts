@@ -317,10 +317,9 @@ test('the Faults of a file join those of its load, and a file of Faults alone ho
 })
 
 test('the examples are valid, and without a file everything has its default', () => {
-  for (const name of ['testnet', 'clouds', 'cluster', 'forwarding', 'load', 'fault', 'cut-off'].map(
-    (each) => `${each}.yaml`,
-  )) {
-    const text = readFileSync(new URL(`../../examples/${name}`, import.meta.url), 'utf8')
+  const testnets = ['local', 'testnet', 'clouds', 'forwarding']
+  for (const name of [...testnets, 'loadtest', 'fault', 'cut-off'].map((each) => `${each}.yaml`)) {
+    const text = readFileSync(new URL(`../../../examples/${name}`, import.meta.url), 'utf8')
     assert.ok(parseDocuments(text, name).length > 0)
   }
   const { spec } = defaultTestnet()

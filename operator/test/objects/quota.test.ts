@@ -19,11 +19,11 @@ const loaded = {
 }
 
 function documentsOf(file: string): readonly unknown[] {
-  const text = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')
+  const text = readFileSync(new URL(`../../../examples/${file}`, import.meta.url), 'utf8')
   return parseAllDocuments(text).map((document): unknown => document.toJS())
 }
 
-for (const file of ['cluster.yaml', 'contracts.yaml'])
+for (const file of ['testnet.yaml', 'contracts.yaml'])
   test(`the validators of ${file} have the limits that a quota may demand, and fit them`, () => {
     const testnet = Testnet.parse(documentsOf(file)[0])
     const { limits } = testnet.spec.resources
@@ -31,7 +31,7 @@ for (const file of ['cluster.yaml', 'contracts.yaml'])
     assert.equal(memoryProblem(networkPlanOf(testnet, 1), limits.memory), null)
   })
 
-for (const file of ['load.yaml', 'long-load.yaml', 'contracts.yaml'])
+for (const file of ['loadtest.yaml', 'long-load.yaml', 'contracts.yaml'])
   test(`both Jobs of ${file} have every request and limit that a quota may demand`, () => {
     const loadTest = LoadTest.parse(documentsOf(file).at(-1))
     const safety = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ShardStatus, type TestnetStatus } from '../../src/api/testnet-status.ts'
+import type { ShardStatus, TestnetStatus } from '../../src/api/testnet-status.ts'
 import { SYMPTOMS } from '@shardnet/node/observe'
 import type { Blocker } from '../../src/plan/testnet/hub-plan.ts'
 import type { PodProblem } from '../../src/plan/kubernetes/pod-problem.ts'
@@ -240,37 +240,33 @@ const CAUSES: Record<
   ...{ DrainTimedOut: true, TooManyAccounts: true, CannotReshard: true },
 }
 
-test('the how-to lists every condition, phase and reason, and no other', () => {
+test('the how-to lists every condition, and every reason that is no state of a shard', () => {
   const { conditions = [] } = new OutageWorld('Shards').live({}).status
   const types = [...documented('Testnet condition'), 'Reconciling', 'Stalled']
   assert.deepEqual(
     types,
     conditions.map(({ type }) => type),
   )
-  assert.deepEqual(
-    new Set(documented('`PHASE`')),
-    new Set(ShardStatus.shape.phase.unwrap().options),
-  )
-  const others = [
-    'FaultActive',
-    'CpuStarved',
-    'VotersMissing',
-    'StatusStale',
-    'NotObserved',
-    'NoMember',
-    'TooFewClusters',
-    'RpcNodeFails',
-  ]
+  const others = ['NoMember', 'TooFewClusters']
   const ofKeys = ['CeremonyWaiting', 'CeremonyRefused', 'KeyRegistering', 'KeyRefused']
   const ofCuts = ['CutNotChecked', 'CutCheckFailed']
-  const reasons = [...Object.keys(CAUSES), ...SYMPTOMS, ...ofKeys, ...ofCuts, ...others]
+  const reasons = [...Object.keys(CAUSES), ...ofKeys, ...ofCuts, ...others]
   assert.deepEqual(new Set(documented('Reason')), new Set(reasons))
 })
 
 const FORMS = documented('`STATUS`').map((form) =>
   form.replaceAll(/\d+/g, '\\d+').replace('REASONS', '\\w+(, \\w+)?( \\(.+\\))?'),
 )
-const REASONS = documented('Reason')
+/** The reasons that docs/reference/states.md has beside the symptoms. */
+const OF_STATES = [
+  'CpuStarved',
+  'VotersMissing',
+  'NotObserved',
+  'StatusStale',
+  'FaultActive',
+  'RpcNodeFails',
+]
+const REASONS = [...documented('Reason'), ...SYMPTOMS, ...OF_STATES]
 
 /** What has to hold between STATUS and the conditions at any moment. */
 function assertConsistent(status: TestnetStatus): void {

@@ -16,7 +16,7 @@ import { NOTHING_OBSERVED, planTestnet, validatorsOf } from '../../src/plan/inde
 import { shardObject, shardPlanOf } from '../../src/plan/network/shard-object.ts'
 import { createPlace } from '../local/local-fixture.ts'
 
-const FILE = fileURLToPath(new URL('../../examples/testnet.yaml', import.meta.url))
+const FILE = fileURLToPath(new URL('../../../examples/local.yaml', import.meta.url))
 
 /** What a set of validators comes to, whoever runs it. */
 function essenceOf({ metadata, spec }: Shard) {

@@ -12,6 +12,7 @@ const STEPS = {
   installCharts: ['how-to/kubernetes.md', '### With Helm'],
   upgrade: ['reference/versions.md', '### With install.yaml'],
   upgradeCharts: ['reference/versions.md', '### With the charts'],
+  upgradeValidators: ['reference/versions.md', '### The validators'],
   adopt: ['reference/versions.md', '### From install.yaml to the charts'],
   installMonitoring: ['how-to/kubernetes.md', '## Alerts and dashboards'],
   upgradeMonitoring: ['reference/versions.md', '### The monitoring chart'],

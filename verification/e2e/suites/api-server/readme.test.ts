@@ -12,6 +12,10 @@ import { OperatorProcess } from '../../operator/operator-process.ts'
 import { writeKubernetesFiles } from '../../release/kubernetes-files.ts'
 
 const README = readFileSync(join(import.meta.dirname, '../../../../README.md'), 'utf8')
+const HOW_TO = readFileSync(
+  join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md'),
+  'utf8',
+)
 const SHARDNET = `'${process.execPath}' '${programFile('cli/src/main.ts')}'`
 const AMOUNTS = 'requests.cpu=99,requests.memory=99Gi,limits.cpu=99,limits.memory=99Gi'
 
@@ -109,5 +113,28 @@ describe('a user who has the README and the folder of a release', () => {
     // The StatefulSet controller has backed off by now, and a change makes it try again.
     await must('kubectl annotate statefulsets --all quota=raised')
     await untilPrints('kubectl get quota all -o jsonpath={.status.used.pods}', /11/)
+  })
+
+  /** The `sh` blocks in a section of the Kubernetes how-to. */
+  function blocksBelow(heading: string): readonly string[] {
+    const [section = ''] = HOW_TO.split(`\n## ${heading}\n`)[1]?.split('\n## ') ?? []
+    return section.match(/(?<=^```sh\n).*?(?=^```)/gms) ?? assert.fail(heading)
+  }
+
+  test('suspends the testnet as the how-to says', async () => {
+    for (const block of blocksBelow('Changing a testnet')) await must(`set -e\n${block}`)
+    assert.equal(
+      await sh('kubectl get testnet demo -o jsonpath={.spec.suspend}{.spec.ttl}'),
+      '0 true',
+    )
+  })
+
+  test('uninstalls as the how-to says', async () => {
+    const [uninstall = '', finalizers = ''] = blocksBelow('Uninstall')
+    // This cluster stands for the member. Fetching results needs some, which pods:testnet has.
+    await must(`set -e\n${finalizers.replace('--context west ', '').replace('=NAME', '=other')}`)
+    await must(`set -e\n${uninstall.replace(/^npx shardnet report fetch .*\n/, '')}`)
+    await must('kubectl delete -f install.yaml --ignore-not-found')
+    assert.doesNotMatch(await sh('kubectl get crd,namespaces -o name'), /shardnet/)
   })
 })

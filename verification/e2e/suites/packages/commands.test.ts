@@ -39,7 +39,7 @@ describe('every command, installed into a project on Node 24', () => {
     await user.must(
       'git init -q && git -c user.name=u -c user.email=u@example.org commit -qm u --allow-empty',
     )
-    copyFileSync(join(ROOT, 'operator/examples/cluster.yaml'), join(user.folder, 'cluster.yaml'))
+    copyFileSync(join(ROOT, 'examples/testnet.yaml'), join(user.folder, 'testnet.yaml'))
     asInstalled = await packages()
   })
   after(() => user?.remove(BIN))
@@ -49,7 +49,7 @@ describe('every command, installed into a project on Node 24', () => {
     await prints('doctor', /^good +signatures \(Ed25519\) +native-/m)
     const forced = await user.must(`SHARDNET_SIGNATURE_KERNEL=webassembly ${BIN} doctor`)
     assert.match(forced, /^good +signatures \(Ed25519\) +webassembly/m)
-    await prints('config print cluster.yaml', /accountsPerShard: 1000\b/)
+    await prints('config print testnet.yaml', /accountsPerShard: 1000\b/)
     await prints('committees --shards 112 --faulty 20%', /^Committees of 319 /)
     await prints('completion bash', /complete -F _shardnet shardnet/)
     await prints('report ls', /Try: npx shardnet start$/m)
@@ -63,7 +63,7 @@ describe('every command, installed into a project on Node 24', () => {
   })
 
   test("a path in a script of the project is meant from the project's folder", async () => {
-    await user.must('npm pkg set scripts.show="shardnet config print cluster.yaml" && mkdir below')
+    await user.must('npm pkg set scripts.show="shardnet config print testnet.yaml" && mkdir below')
     assert.match(await user.must('npm run show', join(user.folder, 'below')), /name: demo/)
   })
 
@@ -159,7 +159,7 @@ describe('every command, installed into a project on Node 24', () => {
     user.provide('kubectl', join(cluster.tools, 'kubectl'))
     user.provide('kubectl-shardnet', join(user.folder, 'node_modules/.bin/kubectl-shardnet'))
     user.environment['KUBECONFIG'] = cluster.kubeconfig
-    await user.must('kubectl create -f cluster.yaml')
+    await user.must('kubectl create -f testnet.yaml')
     const unseen = await user.run('kubectl shardnet status demo')
     assert.match(`${unseen.code} ${unseen.text}`, /^2 .*No operator has seen .* None is installed/)
     assert.match(await user.must('kubectl shardnet dump demo'), /^Saved \d+ files/m)

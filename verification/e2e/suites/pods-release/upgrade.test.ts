@@ -101,4 +101,10 @@ describe('a release on real pods, from its files alone', () => {
     await fixture.until('condition=Available', 'testnet/demo')
     assert.equal(await fixture.kubectl(...VALIDATORS), validators)
   })
+
+  test('gives a testnet the image of the operator', async () => {
+    await typeDocumented('upgradeValidators', fixture.cluster, first)
+    assert.equal(await field('testnet/demo', '.spec.image'), first.image)
+    await fixture.until('condition=Available', 'testnet/demo')
+  })
 })

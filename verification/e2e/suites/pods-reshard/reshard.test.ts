@@ -17,7 +17,7 @@ const HEADING = 'Resharding'
 /** In the last slot, so of the last shard. No load pays to it, and no genesis funds it. */
 const PAYEE = new Uint8Array(32).fill(0xff)
 const AMOUNT = 4_321
-/** Of operator/examples/cluster.yaml. */
+/** Of examples/testnet.yaml. */
 const SUPPLY = String(2 * 1_000 * 1_000_000)
 
 /** Blocks of each stage. A stage without any is measured together with its successor's start. */

@@ -26,14 +26,14 @@ const SPLIT = { action: 'partition', selector: { shards: [0], validators: [0, 1]
 const KEPT = join(tmpdir(), 'shardnet-starved.json')
 
 async function specOf(example: string): Promise<object> {
-  const file = join(import.meta.dirname, '../../../../operator/examples', example)
+  const file = join(import.meta.dirname, '../../../../examples', example)
   return (parse(await readFile(file, 'utf8')) as { spec: object }).spec
 }
 
 /** The README's commands, with half as many shards and a shorter load, and then a fault. */
 async function runCommands(fixture: PodFixture) {
   const small = { shards: 1, resources: TENTH_OF_A_CORE }
-  await fixture.apply('Testnet', 'demo', { ...(await specOf('cluster.yaml')), ...small })
+  await fixture.apply('Testnet', 'demo', { ...(await specOf('testnet.yaml')), ...small })
   await fixture.until('condition=Ready', 'testnet/demo')
   await fixture.until('condition=Ready', 'pod/demo-rpc-0')
   using page = await forwarded(fixture, 'service/demo')

@@ -1,4 +1,4 @@
-# Load that lasts while the testnet of cluster.yaml is scaled: kubectl create -f operator/examples/long-load.yaml
+# Load that lasts while the testnet of testnet.yaml is scaled: kubectl create -f examples/long-load.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
 metadata:

@@ -1,5 +1,5 @@
 # Bundles are passed on from shard to shard by XOR tables (docs/explanation/routing.md).
-#   npm start -- operator/examples/forwarding.yaml
+#   npm start -- examples/forwarding.yaml
 # Without `routing` they go directly, for comparison.
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet

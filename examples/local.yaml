@@ -1,4 +1,4 @@
-# What `npm start` runs, written out. Try: npm start -- operator/examples/testnet.yaml
+# What `npm start` runs, written out. Try: npm start -- examples/local.yaml
 # Every field with its default and meaning: npx shardnet config print
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet

@@ -1,4 +1,4 @@
-# A testnet for a cluster that runs the operator: kubectl create -f operator/examples/cluster.yaml
+# A testnet for a cluster that runs the operator: kubectl create -f examples/testnet.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet
 metadata:

@@ -1,4 +1,4 @@
-# Kills the proposer of each shard of demo: kubectl create -f operator/examples/fault.yaml
+# Kills the proposer of each shard of demo: kubectl create -f examples/fault.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: Fault
 metadata:

@@ -1,4 +1,4 @@
-# Load for the testnet of cluster.yaml: kubectl create -f operator/examples/load.yaml
+# Load for the testnet of testnet.yaml: kubectl create -f examples/loadtest.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest
 metadata:
