@@ -1,3 +1,19 @@
+/**
+ * Shards exchange messages through outboxes, one for each destination. An outbox is a numbered
+ * sequence without gaps, and part of the source's state, so a message outlasts any outage of its
+ * destination. The ledger appends to it, and drops a message only when an imported bundle of the
+ * destination acknowledges it. The destination needs only a counter to take each message once.
+ *
+ * The messages are the leaves (`message-leaf.ts`) of an append-only Merkle tree (`accumulator.ts`),
+ * whose root reaches a header through `../ledger/pair-table.ts`. So a range of messages, with a
+ * certified header and Merkle proofs, convinces the destination whoever delivers it. That is a
+ * bundle. `relay.ts` decides who sends which bundle when, and `check-import-bundle.ts` verifies one
+ * for `../consensus/rules/imports.ts`.
+ *
+ * A window bounds the unacknowledged messages that transactions may cause. Credits and returns of
+ * escrows, and fragments of Ethereum chains, may exceed it; this file has their bounds. See
+ * docs/explanation/cross-shard.md.
+ */
 import { mustHold } from '../primitives/errors.ts'
 import type { Hash, HashRows } from '../primitives/hash.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'

@@ -1,3 +1,25 @@
+/**
+ * The relay decides which bundles this validator pushes to other shards. One sender could be
+ * faulty, and sending from all members to all would multiply the traffic. So every member runs the
+ * same rule, by which f + 1 members in rotation each push a bundle to two members of the
+ * destination. The turn follows from the message number. If no acknowledgement comes, the next
+ * f + 1 send again, after a timeout that doubles up to a maximum. A bundle also acknowledges the
+ * messages of the opposite direction, and one without messages is sent if there is nothing else to
+ * carry that.
+ *
+ * Above 16 members, three senders are drawn for each attempt, a third of the seats apart, because
+ * neighbouring seats often fail together. They push to the same two receivers. An acknowledgement
+ * of only some messages postpones a resend for a bounded time there. Otherwise a Byzantine sender
+ * could postpone it for ever, by delivering one message at a time.
+ *
+ * Above 8 shards, a pair sends one bundle per `shards` × 50 ms unless many messages wait, because
+ * each bundle costs the destination's validators a certificate check. The times in the headers
+ * choose the block that sends it, so that the senders agree.
+ *
+ * Safety does not depend on any of this: the destination checks each bundle, and takes each message
+ * once. `node/src/host/chain/relay-pusher.ts` reports blocks and time to the relay, sets its
+ * timeouts, and builds and sends the bundles that it orders.
+ */
 import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import { Random } from '../primitives/random.ts'
@@ -99,13 +121,7 @@ interface Exposed extends CertifiedHeader {
   readonly sinceMs: number
 }
 
-/**
- * Decides which bundles this validator pushes to other shards (docs/explanation/cross-shard.md).
- * Every validator of the shard runs the same rule: f + 1 of them in rotation push each bundle, so
- * that one is honest. Without an acknowledgement the next f + 1 send again. A large committee draws
- * three senders for each attempt instead. Safety does not depend on the relay: the destination
- * checks every bundle, and orders each message once.
- */
+/** Decides which bundles this validator pushes to which validators of other shards, and when. */
 export class Relay {
   readonly #parameters: RelayParameters
   readonly #size: number

@@ -1,3 +1,18 @@
+/**
+ * The port through which the ledger executes Ethereum transactions. This folder has no EVM, only
+ * what the ledger and the readers of its chains have to agree on. `node/src/evm` implements the
+ * port, and `../ledger/evm-pass.ts` calls it.
+ *
+ * An engine reads cells through a function and returns the cells to write. So a chain's whole state
+ * is cells of the ledger, which roots, checkpoints, snapshots and a resharding carry like any
+ * others. An engine must be deterministic, and keep no state between calls.
+ *
+ * `chains.ts` has the settings of the chains, and places each at a slot and so in a shard.
+ * `head-cell.ts` lists the kinds of a chain's cells, `envelope.ts` reads the transaction that
+ * carries an Ethereum transaction, and `block-record.ts` encodes an Ethereum block for storing and
+ * serving. For calls between chains, `gateway.ts` has the addresses and bounds, and `fragment.ts`
+ * cuts a message into cross-shard messages.
+ */
 import type { Hash } from '../primitives/hash.ts'
 import type { ResultCode } from '../wire/result-code.ts'
 import type { EvmParameters } from './chains.ts'

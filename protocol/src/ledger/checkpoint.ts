@@ -1,3 +1,14 @@
+/**
+ * A checkpoint is the ledger as entries of a key-value store, from which a validator starts without
+ * executing its whole log again. Writing the whole state each time would take too long, so this
+ * file tracks what changed since the last checkpoint: pages of accounts (`account-pages.ts`),
+ * cells, escrows and outbox messages. The head entry has the height and the roots.
+ *
+ * `node/src/host/chain/checkpointer.ts` takes the changes through `Ledger.takeDirty`, and they must
+ * be stored in one atomic write. `stored-state.ts` reads the entries back, and `Ledger.restore`
+ * refuses them unless they give the stored state and outbox roots. `state-entry.ts` has the kinds
+ * of entries and the version of the format.
+ */
 import type { Outbox } from '../crossshard/outbox.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
@@ -6,7 +17,7 @@ import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
 import { addressEntriesOf, PAGE_ROWS, valueEntriesOf } from './account-pages.ts'
 import type { AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
-import { DirtyPages } from './dirty-pages.ts'
+import { grown, type KeyTable } from './key-table.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import type { PairTable } from './pair-table.ts'
 import type { EscrowTable } from './escrow-table.ts'
@@ -174,4 +185,35 @@ function escrowKey(place: number): Uint8Array {
 
 function messageKey(other: number, sequence: number): Uint8Array {
   return new ByteWriter(11).u8(ENTRY_KIND.message).u16(other).u64(sequence).finish()
+}
+
+/** Pages of a table in which a row changed since they were taken last, each once. */
+class DirtyPages {
+  readonly #pageRows: number
+  #isDirty = new Uint8Array(0)
+
+  /** @param pageRows neighbouring rows that are one page. */
+  constructor(pageRows: number) {
+    this.#pageRows = pageRows
+  }
+
+  /** Takes over the rows that the block touched. */
+  note({ touched, touchedCount, count }: KeyTable): void {
+    const pages = Math.ceil(count / this.#pageRows)
+    if (this.#isDirty.length < pages)
+      this.#isDirty = grown(this.#isDirty, new Uint8Array(pages * 2))
+    // mutant: forgotten-account
+    for (let i = 0; i < touchedCount; i++)
+      this.#isDirty[Math.floor((touched[i] ?? 0) / this.#pageRows)] = 1
+  }
+
+  /** Returns and clears the dirty pages, ascending, which a sorted store writes faster. */
+  take(): readonly number[] {
+    const pages: number[] = []
+    for (let page = 0; page < this.#isDirty.length; page++) {
+      if (this.#isDirty[page] === 1) pages.push(page)
+    }
+    this.#isDirty.fill(0)
+    return pages
+  }
 }

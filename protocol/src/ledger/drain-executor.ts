@@ -1,3 +1,23 @@
+/**
+ * Before a successor network can take over the accounts and cells, no money may be under way
+ * between shards or in an escrow. Stopping transactions is not enough, because messages that were
+ * already sent still cause credits and returns. So the shards drain in rounds, and announce them by
+ * markers in their outboxes. Outboxes are ordered, so a shard that has imported a marker has
+ * imported everything that was sent before it (Chandy and Lamport, 1985).
+ *
+ * Shard 0 stops at the owner's request, and the others at its marker. A shard has flushed when all
+ * have stopped and it has no escrow left; from then on it sends no money. It has drained when all
+ * have flushed, since it has then imported their last credits and returns. When all have drained,
+ * shard 0 decides, or resumes if a shard of the successor would have too many accounts or cells.
+ * Shard 0 also executes the cancel, so a cancel and the decision cannot both win. There is no
+ * timeout here, because a proposer chooses the block time; the operator cancels an attempt that
+ * takes too long.
+ *
+ * The state lies in system cells, so checkpoints and snapshots carry it: the cell of the shard's
+ * own number holds its `Drain`, and that of each other shard the latest marker from there.
+ * `transaction-executor.ts` passes in requests, `execute-import.ts` passes in markers, and `Ledger`
+ * calls `advance` at the end of a block. See docs/explanation/resharding.md.
+ */
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
@@ -39,13 +59,6 @@ export function checkReshardRequest(drain: Drain | undefined, request: ReshardRe
   return isCancel && isRunning ? resultCode.ok : resultCode.stale
 }
 
-/**
- * Executes the rounds by which a network stops and delivers all money that is under way, so that a
- * successor can start from its accounts and cells (docs/explanation/resharding.md).
- *
- * Its state lies in system cells, so checkpoints and snapshots carry it: the cell of the own number
- * holds the {@link Drain}, that of each other shard its latest marker.
- */
 export class DrainExecutor {
   readonly #parameters: LedgerParameters
   readonly #state: ExecutedState

@@ -1,3 +1,22 @@
+/**
+ * The EVM's pass is the part of a block's execution that runs the shard's Ethereum chains. `Ledger`
+ * calls it after the imports and before the other transactions. It gives the engine
+ * (`../evm/engine.ts`) the waiting messages of other chains and all envelopes of the block in one
+ * call, and stores the cells that the engine returns. `transaction-executor.ts` then takes each
+ * envelope's result in its place. The envelopes passed the batch check, so their senders are taken
+ * on trust. A closing block and a stopped shard have no pass, because their state must not change.
+ *
+ * The messages that the gateways post in a pass are cut into fragments. Those for another shard
+ * enter its outbox, like the credits of payments, and those for a chain of this shard go straight
+ * into an inbox (`inboxes.ts`). An import only appends fragments to an inbox and runs no contract,
+ * so it cannot fail, and a stopped shard still takes them. Inboxes are cells of their chain, so a
+ * successor inherits the waiting messages.
+ *
+ * A pass offers whole messages, one of each inbox in turn, and removes as many as the engine has
+ * taken. If an outbox is too full for fragments, the chains of that shard are closed: the engine
+ * aborts transactions that post to them, and their own messages wait, since a delivery may have to
+ * answer.
+ */
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { chainsOfShard, shardOfChain, slotOfChain } from '../evm/chains.ts'
 import type { EvmInput, EvmOutput, ExecutedEvmBlock, ReadCell } from '../evm/engine.ts'
@@ -25,11 +44,6 @@ const NO_CELL = new Uint8Array(0)
 /** The engine is offered one delivery for each such amount of a block's gas. */
 const GAS_PER_OFFER = 50_000
 
-/**
- * Executes a block on the shard's Ethereum chains, before its other transactions: delivers waiting
- * messages, runs the envelopes, and sends the messages that both have posted. The envelopes passed
- * the batch check, so their senders are taken on trust.
- */
 export class EvmPass {
   readonly inboxes: Inboxes
   readonly #parameters: LedgerParameters

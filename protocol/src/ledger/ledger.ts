@@ -1,3 +1,28 @@
+/**
+ * The ledger is a shard's executed state: accounts, cells, escrows and outboxes. Consensus orders
+ * batches without looking at that state, so the state never makes a block invalid. Each transaction
+ * gets a result instead, and the same blocks must give the same roots on every validator. Only
+ * final blocks execute, so the tables are changed in place and nothing is rolled back.
+ *
+ * `executeBlock`, which `node/src/runtime/chain/final-block.ts` calls, does the following in order:
+ *
+ * - It takes the messages of other shards (`execute-import.ts`).
+ * - It runs the Ethereum chains (`evm-pass.ts`, `inboxes.ts`).
+ * - It executes the batches. `transaction-executor.ts` has the order of the results, fees,
+ *   transfers and locks, `nonce-window.ts` the nonces, and `cell-executor.ts` the operations on
+ *   cells.
+ * - Unless the block lies above the closing height of its epoch, it times out deals
+ *   (`deal-executor.ts`), and advances a resharding (`drain-executor.ts`) and a reconfiguration
+ *   (`reconfiguration-executor.ts`).
+ * - It computes three roots. The state root covers accounts and cells (`state-tree.ts`), the outbox
+ *   root covers outboxes and escrows (`pair-table.ts`), and the result root covers the results
+ *   (`receipt.ts`).
+ *
+ * Accounts and cells are rows in typed arrays (`key-table.ts`), and are never removed.
+ * `ledger-parameters.ts` and `cell-limits.ts` bound their numbers. The ledger does no I/O: it gives
+ * the host the entries of a checkpoint (`checkpoint.ts`), and a frozen view from which a snapshot
+ * is written (`frozen-state.ts`).
+ */
 import type { ReadCell } from '../evm/engine.ts'
 import type { DrawProgress } from '../membership/draw.ts'
 import { joinBytes } from '../primitives/bytes.ts'

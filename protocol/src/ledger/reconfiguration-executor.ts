@@ -1,3 +1,18 @@
+/**
+ * The ledger's part in changing committees. Shard 0 makes each configuration, in three phases. It
+ * waits until a draw is due by block time or registered keys are waiting (`registrations.ts`). For
+ * a draw, it applies the steps that blocks carry (`../membership/draw.ts`) until they give a
+ * randomness; new keys need no draw. Then it shows the configuration as `next` in its roots, and
+ * waits until every shard has reported that it runs under it. So at most two configurations are in
+ * force at a time.
+ *
+ * Another shard takes the configuration from a block, and sends its report through the outbox with
+ * its first block under it. A stop for a resharding pauses a draw, and new keys wait for a running
+ * draw to end, so that the owner cannot discard a draw.
+ *
+ * The state lies in system cells, so checkpoints and snapshots carry it. `Ledger` calls `advance`
+ * at the end of a block. See docs/explanation/reconfiguration.md.
+ */
 import {
   applyDrawStep,
   type Draw,
@@ -38,12 +53,6 @@ interface Schedule {
 
 const NO_DRAW = { attempt: 0, contributions: 0, blocks: 0 } as const
 
-/**
- * Leads from one configuration to the next (docs/explanation/reconfiguration.md): shard 0 draws it,
- * the other shards take it from a block, and no other is drawn until every shard has reported that
- * it runs under this one. All its state lies in system cells, so checkpoints and snapshots
- * carry it.
- */
 export class ReconfigurationExecutor {
   readonly registrations: Registrations
   readonly #parameters: LedgerParameters

@@ -1,3 +1,19 @@
+/**
+ * The state root commits to all accounts and cells of a shard, so that a client can verify one of
+ * them against a certified header. Accounts and cells have separate trees, because their keys may
+ * coincide.
+ *
+ * The accounts' tree, in this file, has 16 binary levels for the 65,536 slots, and below each slot
+ * a crit-bit trie (`key-trie.ts`). The cells are one such trie (`cell-tree.ts`). A path in a trie
+ * follows the hash of the key. If it followed the key itself, 240 dust accounts beside an address
+ * could make every payment to that address hash 240 branches.
+ *
+ * `Ledger` updates both trees after each block. They hash only the paths of the rows that the block
+ * touched, a level at a time, so that vector code can take many rows in one call (`row-hasher.ts`).
+ * `state-prover.ts` makes proofs, and `account-proof.ts` and `cell-proof.ts` verify them.
+ * `../snapshot/subtree-hash.ts` computes the same hashes from packed rows, and has to change with
+ * these trees.
+ */
 import { must } from '../primitives/errors.ts'
 import { HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
 import { slotRangeOf } from '../wire/committee.ts'
@@ -6,7 +22,6 @@ import type { AccountRow, AccountTable } from './account-table.ts'
 import { copyDigest, RowHasher, SLICE_ROWS } from './row-hasher.ts'
 import { KeyTries, type TrieNode } from './key-trie.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
-import { NodePages } from './node-pages.ts'
 
 /** Levels above the slots: 2^16 slots are the leaves of the dense part. */
 export const SLOT_DEPTH = 16
@@ -205,4 +220,40 @@ export class StateTree {
 function tagWords(): readonly [number, number] {
   const view = new DataView(ACCOUNT_TAG.buffer)
   return [view.getUint32(0), view.getUint32(4)]
+}
+
+/**
+ * Nodes of one page. Even, so that siblings, which are neighbours from an even position on, lie in
+ * one page.
+ */
+const PAGE_NODES = 128
+const PAGE_BITS = 7
+
+/**
+ * Hashes of the nodes of a large, mostly empty tree. A page is allocated when something on it
+ * is written, so that a ledger with few accounts costs little to make.
+ */
+class NodePages {
+  readonly #pages: (Uint32Array | undefined)[]
+
+  constructor(nodes: number) {
+    this.#pages = Array<Uint32Array | undefined>(Math.ceil(nodes / PAGE_NODES)).fill(undefined)
+  }
+
+  /**
+   * The array that holds the node at a position, for reading and writing, from word
+   * `offsetOf(position)` on.
+   */
+  wordsAt(position: number): Uint32Array {
+    return (this.#pages[position >> PAGE_BITS] ??= new Uint32Array(PAGE_NODES * HASH_WORDS))
+  }
+
+  /** Becomes a copy of the pages of as many nodes. */
+  copyFrom(other: NodePages): void {
+    for (const [index, page] of other.#pages.entries()) this.#pages[index] = page?.slice()
+  }
+
+  offsetOf(position: number): number {
+    return (position & (PAGE_NODES - 1)) * HASH_WORDS
+  }
 }

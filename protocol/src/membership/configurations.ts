@@ -1,3 +1,24 @@
+/**
+ * Who sits in which committee. A configuration has a number and either a new randomness or new
+ * keys, and configuration 0 is the genesis. Its proof is a header of shard 0, certified by the
+ * committee of the configuration before, that shows it. So no other shard chooses its own
+ * successors, and validators and clients follow the chain of proofs from the genesis at one
+ * signature check each. This file holds that chain, and derives the seats and keys of any
+ * configuration in it.
+ *
+ * The other parts are these:
+ *
+ * - `draw.ts` and `sharing.ts` give the randomness, `cuckoo.ts` the moves that follow from it, and
+ *   `ceremony.ts` the first seats of a network without a dealer.
+ * - `move.ts` decides when a validator changes its seat. `configuration-messages.ts` has the frames
+ *   that carry proofs, and `membership-file.ts` the file that keeps them.
+ * - `seat-router.ts` translates between validator ids and seats.
+ * - `capture.ts` computes how likely a random committee has more than f faulty members.
+ *
+ * `../ledger/reconfiguration-executor.ts` decides when a configuration is made, and
+ * `node/src/host/membership` fetches and stores the proofs. See
+ * docs/explanation/reconfiguration.md.
+ */
 import { must, mustHold } from '../primitives/errors.ts'
 import { configurationAfter, type ConfigurationProof } from '../wire/block.ts'
 import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
@@ -40,8 +61,7 @@ interface Seating {
 
 /**
  * The chain of a network's configurations from the genesis on, and who sits where in each. The
- * committee of shard 0 under one configuration certifies the next, so no other shard can choose
- * its own successors. The chain only grows. As `Trust.configurations` it makes headers checkable.
+ * chain only grows. As `Trust.configurations` it makes headers checkable.
  */
 export class Configurations {
   readonly #genesis: Pick<Trust, 'networkId' | 'committees'>

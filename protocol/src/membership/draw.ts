@@ -1,7 +1,17 @@
 /**
- * Distributed randomness generation in the reference committee, after RapidChain (Zamani, Movahedi
- * and Raykova, CCS 2018), as the chain sees it: the first f + 1 contributions of different members
- * are fixed, and only then revealed. See docs/explanation/reconfiguration.md.
+ * Distributed randomness generation in the committee of shard 0, after RapidChain (Zamani, Movahedi
+ * and Raykova, CCS 2018), as the chain sees it. If members only committed to seeds and revealed
+ * them, the last one could withhold its seed when it dislikes the result. So a contribution is the
+ * Merkle root of shares of a seed (`sharing.ts`), and the other members can reveal it without its
+ * contributor.
+ *
+ * The first f + 1 contributions of different members are fixed, so one is honest, and only then are
+ * they revealed. A block reveals seeds, or proves that a contribution is void, which then counts as
+ * zero. The randomness is the hash of the seeds, their contributors and the draw's context, which
+ * covers the previous randomness.
+ *
+ * `../consensus/rules/draw.ts` has the members' part, and `../ledger/reconfiguration-executor.ts`
+ * applies the steps of final blocks. See docs/explanation/reconfiguration.md#randomness.
  */
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../primitives/hash.ts'

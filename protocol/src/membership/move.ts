@@ -1,6 +1,18 @@
 /**
- * When a validator gives up its seat and its state. It has one seat and one log at a time, so that
- * it never votes in an epoch whose votes it has forgotten. See docs/explanation/moves.md.
+ * When a validator gives up its seat and its state. It has one seat and one log at a time, and must
+ * never vote in an epoch whose votes it has forgotten. Nor may it leave early, or its committee
+ * could lose its quorum before its last epoch ends.
+ *
+ * So it moves to the next configuration only with its committee's last link, the one that ends the
+ * last epoch under the old configuration. A member that keeps its seat and is in that epoch does
+ * not move, but hands over as at any epoch end. A validator that is two or more configurations
+ * behind needs no link, and skips to the one before the newest. An empty disk does the same from
+ * its first seat. It must not begin in its newest seat: it could vote there while its former shard
+ * is still open, lose its disk again, have that shard confirm it, and arrive a second time with the
+ * right to vote.
+ *
+ * `node/src/host/membership/mover.ts` calls `planMove`. See
+ * docs/explanation/reconfiguration.md#a-move.
  */
 import { isSameSeat } from '../routing/table.ts'
 import { configurationAfter } from '../wire/block.ts'

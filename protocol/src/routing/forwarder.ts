@@ -1,3 +1,18 @@
+/**
+ * With `routing: xor`, bundles travel from contact to contact, as in the inter-committee routing of
+ * RapidChain (Zamani et al., CCS 2018). No hop needs a majority here, because a bundle proves
+ * itself.
+ *
+ * The origin signs a bundle for its receiver, and gives it a path number. Origin, receiver and path
+ * determine the route, so each seat can check that it is on the route and that the sender comes
+ * right before it. It then sends one unchanged copy without decoding the bundle, so a route has no
+ * loops. The last seat checks the origin's signature, so that a forwarder cannot have a forged
+ * bundle counted against the origin. Each routed bundle gets the next path number, so a resend can
+ * take another route.
+ *
+ * The bytes that a seat reads are limited for all senders together, and those that it passes on for
+ * each pair of sender and next hop. `node/src/host/chain/relay-pusher.ts` calls this.
+ */
 import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
 import { decodeWith } from '../primitives/byte-reader.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
@@ -76,10 +91,8 @@ export function routeOf(
 }
 
 /**
- * Routes bundles between shards along the XOR tables, for `routing: xor`: the inter-committee
- * routing of RapidChain (Zamani et al., CCS 2018), with the differences of
- * docs/explanation/routing.md. It signs this validator's bundles for their routes, and passes on
- * those of others, unchanged and only along the route that they name.
+ * Signs this validator's bundles for their routes along the XOR tables, and passes on those of
+ * others.
  */
 export class Forwarder {
   readonly #options: RoutingOptions

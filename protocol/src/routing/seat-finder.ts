@@ -1,10 +1,26 @@
+/**
+ * Finds the addresses that a validator's address book lacks or has wrong. A record is a seat's
+ * address and a version, signed with its peer key, and only a higher version replaces one
+ * (`directory.ts`). A validator exchanges records with its committee and its contacts. With a
+ * complete book it looks nothing up, and sends nothing until it is asked.
+ *
+ * A lookup begins when a member of the committee, a contact, or a seat for which there was a frame
+ * in the last minute is unreachable. It asks the known seat that is closest to the wanted shard,
+ * which answers with the records that it has of the wanted seat and of its contacts on the way. The
+ * next seat is asked after that answer or a timeout. A newer record ends the lookup. It fails after
+ * 32 questions or when nobody is left to ask, and the pause before another one doubles up to 64
+ * timeouts.
+ *
+ * A Byzantine seat cannot forge a record. Nor can it choose who is asked next, because the asker
+ * computes the answerer's table itself. Questions are limited for each asker and in all.
+ * `node/src/host/network/finder-host.ts` passes in frames and time, and carries out the effects.
+ */
 import { decodeWith } from '../primitives/byte-reader.ts'
 import { Random } from '../primitives/random.ts'
 import type { Seat } from '../wire/committee.ts'
 import { Budget } from './budget.ts'
 import { type BookLine, Directory } from './directory.ts'
 import type { RoutingOptions, Send } from './forwarder.ts'
-import { Lookup } from './lookup.ts'
 import {
   type AddressRecord,
   encodeFinderMessage,
@@ -55,9 +71,8 @@ interface Retry {
 }
 
 /**
- * Peer discovery: looks up the signed addresses of seats along the XOR tables, in the manner of
- * Kademlia, and answers the lookups of others (docs/explanation/routing.md). Times are monotonic
- * milliseconds. With a complete address book it sends nothing until it is asked.
+ * Looks up the signed addresses of seats along the XOR tables, and answers the lookups of others.
+ * Times are monotonic milliseconds.
  */
 export class SeatFinder {
   readonly #options: FinderOptions
@@ -272,5 +287,49 @@ export class SeatFinder {
     const effects = this.#effects
     this.#effects = []
     return effects
+  }
+}
+
+/** The most queries of a lookup: the longest route with two silent seats at every step. */
+const QUESTIONS_MAX = 32
+
+/** One search for a newer record of a seat: whom to ask, the closest to its shard first. */
+class Lookup {
+  readonly wanted: Seat
+  /** The seat that was asked last, and until when the next question waits for its answer. */
+  latest: { readonly key: number; readonly deadlineMs: number } | null = null
+  readonly #seen: Set<number>
+  /** Asked, and not answered yet: a late answer still counts. */
+  readonly #awaited = new Set<number>()
+  readonly #candidates: Seat[] = []
+  #questions = 0
+
+  constructor(self: Seat, wanted: Seat) {
+    this.wanted = wanted
+    this.#seen = new Set([seatKeyOf(self), seatKeyOf(wanted)])
+  }
+
+  /** Adds seats that can be dialled; each is asked once at most. */
+  offer(seats: readonly Seat[]): void {
+    for (const seat of seats) {
+      if (!this.#seen.has(seatKeyOf(seat))) this.#candidates.push(seat)
+      this.#seen.add(seatKeyOf(seat))
+    }
+    const { shard } = this.wanted
+    this.#candidates.sort((a, b) => (a.shard ^ shard) - (b.shard ^ shard))
+  }
+
+  /** The seat to ask now; null when the search has failed. */
+  next(deadlineMs: number): Seat | null {
+    const seat = this.#candidates.shift()
+    if (seat === undefined || ++this.#questions > QUESTIONS_MAX) return null
+    this.latest = { key: seatKeyOf(seat), deadlineMs }
+    this.#awaited.add(seatKeyOf(seat))
+    return seat
+  }
+
+  /** True once for each seat that was asked. */
+  takeAnswer(from: Seat): boolean {
+    return this.#awaited.delete(seatKeyOf(from))
   }
 }

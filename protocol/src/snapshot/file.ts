@@ -1,3 +1,21 @@
+/**
+ * A snapshot is a shard's state after an epoch end, with the epoch link that proves it. Validators
+ * prune their logs behind snapshots, and one that is too far behind fetches a snapshot from peers
+ * that it does not trust. If only the whole state could be checked against its root, one wrong byte
+ * would waste the download, and would not show who sent it.
+ *
+ * So the state is cut into pieces, each with the rows below one node of its Merkle trees
+ * (`piece.ts`, `subtree-hash.ts`). The manifest is the top of those trees, and hashes to the roots
+ * in the link (`manifest.ts`). Each piece can then be verified alone. The manifest lists the pieces
+ * in advance, so a server needs no inner hashes and a download no round trip for each level. A
+ * state has one valid cut, so peers with the same state offer the same pieces.
+ *
+ * This file has the layout: a head, the pieces, and a tail with link, manifest and checksums
+ * (protocol/spec/snapshot-format.md). `draft.ts` cuts a frozen ledger in short steps, and
+ * `read-snapshot.ts` verifies a file and builds its ledger. `join.ts` fetches a snapshot, and
+ * `state-server.ts` answers it. `inheritance.ts` tells how a new network begins with the snapshots
+ * of another. Nothing here does I/O; `node/src/host/snapshot` has the files and timers.
+ */
 import type { Checksum } from '../log/format.ts'
 import { ByteReader, decodeWith, FormatError, type Decoded } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'

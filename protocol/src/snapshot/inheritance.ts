@@ -1,3 +1,17 @@
+/**
+ * A validator of a successor network begins with the accounts and cells that its slots had in the
+ * predecessor. It first waits for an epoch link of the old shard 0 that shows the decision for its
+ * own network id. Then it fetches, by a `Join` each, a snapshot of every old shard whose slots
+ * overlap its own. These must show the last round of the decided attempt, because a shard may have
+ * drained in an attempt that was cancelled, and executed transactions since.
+ * `node/src/host/snapshot/standby.ts` carries the requests.
+ *
+ * `inherit-ledger.ts` verifies the files and builds the ledger at height 0. It keeps the accounts
+ * and cells of the shard's slots without the system cells, and starts outboxes and escrows empty.
+ *
+ * A testnet can also begin with snapshots of a network that has not drained. `cut.ts` checks that
+ * they are a consistent cut, and pays out the money that was in flight or in an escrow.
+ */
 import { decodeWith } from '../primitives/byte-reader.ts'
 import { joinBytes } from '../primitives/bytes.ts'
 import { must } from '../primitives/errors.ts'

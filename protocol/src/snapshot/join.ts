@@ -1,14 +1,32 @@
+/**
+ * A join (state sync) fetches a snapshot from the members of a shard. It asks each peer for an
+ * offer, which is an epoch link and a manifest, and then for the pieces of that offer. Link,
+ * manifest and each piece are verified, so one honest peer is enough. Peers with equal offers share
+ * the work, and a piece that was fetched for one offer counts for others that have it.
+ *
+ * A valid offer can still be old, and a peer that kept its old snapshots and answers first could
+ * cause one join for each past epoch. So a join takes only the newest epoch that an offer proves or
+ * the one before, and ends only once a quorum, itself included, has answered. Either condition is
+ * waived after four timeouts without a new piece or without the answers. Neither applies if the
+ * caller chooses the snapshot by `accepts`.
+ *
+ * No root covers a manifest's counts of rows, so an offer can name a piece that nobody can deliver.
+ * Therefore up to three offers are fetched at a time, which also bounds the memory. Offers that
+ * f + 1 peers made come first, and one whose download stalls comes last.
+ *
+ * `node/src/host/snapshot/join-host.ts` runs a join on the peer network, and `inheritance.ts` runs
+ * one for each shard of a predecessor that it needs.
+ */
 import { decodeWith } from '../primitives/byte-reader.ts'
-import { equalBytes, joinBytes } from '../primitives/bytes.ts'
+import { equalBytes, hexOf, joinBytes } from '../primitives/bytes.ts'
+import { must } from '../primitives/errors.ts'
 import { configurationAfter } from '../wire/block.ts'
 import { faultyMaxOf, quorumOf } from '../wire/committee.ts'
 import { checkEpochLink, type EpochLink } from '../wire/epoch-link.ts'
 import { pieceBytesOf, type SnapshotContext } from './context.ts'
-import { DownloadQueue } from './download-queue.ts'
-import { Download, keyOf } from './download.ts'
-import type { SnapshotDraft } from './file.ts'
-import { parseManifest } from './manifest.ts'
-import { encodePiece, isPiece, lengthOf, readPiece } from './piece.ts'
+import { draftOf, type SnapshotDraft } from './file.ts'
+import { type Manifest, parseManifest } from './manifest.ts'
+import { encodePiece, isPiece, lengthOf, type Piece, readPiece } from './piece.ts'
 import { encodeStateRequest, readStateAnswer, type StateRequest } from './state-message.ts'
 
 /** Under way to one peer: requests, and their rows in full pieces. */
@@ -54,9 +72,7 @@ interface Peer {
 
 /**
  * State sync: fetches a snapshot from the members of a shard, and verifies each piece against a
- * certified epoch end. Each peer is asked for the pieces of its own offer, peers with equal offers
- * share the work, and the first complete offer wins. It must be of the newest epoch that any offer
- * proves, or of the one before, whose log the members still have. One honest peer is enough.
+ * certified epoch end. One honest peer is enough.
  */
 export class Join {
   readonly #options: JoinOptions
@@ -304,4 +320,157 @@ function rest(peer: Peer, untilMs: number): void {
   peer.phase = 'resting'
   peer.offerDueMs = untilMs
   peer.pending.clear()
+}
+
+/** A piece of a manifest. */
+interface Wanted {
+  readonly key: string
+  readonly index: number
+  readonly piece: Piece
+}
+
+/** Names the rows of a piece, whichever manifest has it. */
+function keyOf(piece: Piece): string {
+  return hexOf(encodePiece(piece))
+}
+
+/** One offered manifest, and the pieces of it that are here. */
+class Download {
+  readonly epoch: number
+  readonly manifest: Manifest
+  readonly wanted: readonly Wanted[]
+  readonly #link: EpochLink
+  /** The missing pieces, those requested longest ago or never first. */
+  readonly #missing: Map<string, Wanted>
+  readonly #rows = new Map<string, Uint8Array>()
+  #heldBytes = 0
+
+  constructor(link: EpochLink, manifest: Manifest) {
+    this.epoch = link.header.epoch + 1
+    this.manifest = manifest
+    this.wanted = manifest.pieces.map((piece, index) => ({ key: keyOf(piece), index, piece }))
+    this.#link = link
+    this.#missing = new Map(this.wanted.map((wanted) => [wanted.key, wanted]))
+  }
+
+  get isComplete(): boolean {
+    return this.#missing.size === 0
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes
+  }
+
+  get progress(): number {
+    return this.isComplete ? 1 : this.#heldBytes / this.manifest.rowBytes
+  }
+
+  /** Checked rows by key. */
+  get rows(): ReadonlyMap<string, Uint8Array> {
+    return this.#rows
+  }
+
+  /** Takes checked rows if it misses them. */
+  add(key: string, rows: Uint8Array): void {
+    if (!this.#missing.delete(key)) return
+    this.#rows.set(key, rows)
+    this.#heldBytes += rows.length
+  }
+
+  /** Forgets its rows. */
+  clear(): void {
+    for (const wanted of this.wanted) this.#missing.set(wanted.key, wanted)
+    this.#rows.clear()
+    this.#heldBytes = 0
+  }
+
+  /** The first missing piece that fits; it becomes the last. */
+  takeTurn(fits: (key: string) => boolean): Wanted | null {
+    for (const [key, wanted] of this.#missing) {
+      if (!fits(key)) continue
+      this.#missing.delete(key)
+      this.#missing.set(key, wanted)
+      return wanted
+    }
+    return null
+  }
+
+  /** The file of a complete download. */
+  draft(context: SnapshotContext): SnapshotDraft {
+    const { accounts, cells, rowBytes, bytes } = this.manifest
+    const bytesMax = rowBytes + bytes.length + 4 * this.wanted.length
+    return draftOf(
+      { link: this.#link, accounts, cells, bytesMax, pieces: () => this.#pieces() },
+      context,
+    )
+  }
+
+  *#pieces(): Generator<Uint8Array, Uint8Array, undefined> {
+    for (const { key } of this.wanted) yield must(this.#rows.get(key), 'the piece is here').slice()
+    return this.manifest.bytes
+  }
+}
+
+/** States in memory: those of the two newest epochs, and one whose manifest has false counts. */
+const ACTIVE_MAX = 3
+
+/** Chooses which of the offered snapshots are fetched. Only these hold rows. */
+class DownloadQueue {
+  readonly #patienceMs: number
+  /** The offered downloads, in the order of their turns. */
+  #offered: Download[] = []
+  /** The active downloads, each with the time of its last new piece. */
+  #active = new Map<Download, number>()
+
+  /** @param patienceMs the time without a new piece after which a download goes to the end. */
+  constructor(patienceMs: number) {
+    this.#patienceMs = patienceMs
+  }
+
+  get offered(): readonly Download[] {
+    return this.#offered
+  }
+
+  get active(): Download[] {
+    return [...this.#active.keys()]
+  }
+
+  isActive(download: Download | null): boolean {
+    return download !== null && this.#active.has(download)
+  }
+
+  /** @param isTrue whether f + 1 peers offer it, so that one is honest; it then goes first. */
+  add(download: Download, isTrue: boolean): void {
+    if (isTrue) this.#offered = [download, ...this.#offered.filter((other) => other !== download)]
+    else if (!this.#offered.includes(download)) this.#offered.push(download)
+  }
+
+  /** Forgets the downloads that no peer offers any more. Their rows last until `arrange`. */
+  keep(offered: ReadonlySet<Download>): void {
+    this.#offered = this.#offered.filter((download) => offered.has(download))
+  }
+
+  /** Takes checked rows. */
+  onPiece(key: string, rows: Uint8Array, nowMs: number): void {
+    for (const download of this.active) {
+      const before = download.heldBytes
+      download.add(key, rows)
+      if (download.heldBytes > before) this.#active.set(download, nowMs)
+    }
+  }
+
+  /** Gives the turn to the first ones from `epochMin` on, with all rows that are here already. */
+  arrange(epochMin: number, restored: ReadonlyMap<string, Uint8Array>, nowMs: number): void {
+    const before = this.#active
+    const isStalled = (one: Download) => nowMs - (before.get(one) ?? nowMs) >= this.#patienceMs
+    this.#offered.sort((a, b) => Number(isStalled(a)) - Number(isStalled(b)))
+    const next = this.#offered.filter(({ epoch }) => epoch >= epochMin).slice(0, ACTIVE_MAX)
+    this.#active = new Map(
+      next.map((one) => [one, isStalled(one) ? nowMs : (before.get(one) ?? nowMs)]),
+    )
+    for (const download of next.filter((one) => !before.has(one)))
+      for (const held of [restored, ...Array.from(before.keys(), ({ rows }) => rows)])
+        for (const [key, rows] of held) download.add(key, rows)
+    for (const download of before.keys()) if (!this.#active.has(download)) download.clear()
+  }
 }

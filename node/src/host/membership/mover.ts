@@ -1,3 +1,24 @@
+/**
+ * Takes a validator from one seat to the next. The mover fetches, stores and serves the proofs of
+ * configurations and the last links of committees, and makes each durable before it uses it. When
+ * `planMove` says so, it has the shard log the move and start again from the log, in the new seat.
+ *
+ * A shard may be unable to commit until its newcomer arrives, and that member leaves only when its
+ * former shard has the proof. So a proof must travel without a further block of any shard. A member
+ * of shard 0 sends it to the member with its own index in each other shard, and validators of those
+ * shards ask shard 0 every two seconds, which repairs lost frames.
+ *
+ * The new committee ignores a former member that has missed its move. So a validator also asks when
+ * it takes a seat, when a peer claims a later configuration, and twice a second while it fetches a
+ * state or its shard seems stalled. It answers validators of any shard, and keeps its last link
+ * beyond its log, because it may be the only one that has it. It reads at most 20 such frames a
+ * second from each peer and 640 from all, and ignores a peer's for ten seconds after a wrong proof.
+ *
+ * The mover has no timer and no file, so the simulator runs it too. In a process, `membership.ts`
+ * gives it both, routes frames between seats and validator ids, and tells the peer network of
+ * replaced keys. A peer connection needs both ends to know each other's newest key, so without a
+ * dealer, proofs are also fetched by RPC (`proof-fetcher.ts`).
+ */
 import { type Effect, type Input, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import {
   type Assignment,
@@ -82,8 +103,7 @@ export function assignmentOf({
 
 /**
  * Moves a validator to its seat in each new configuration, as `planMove` decides. It fetches,
- * stores and serves the configurations and last links for that, each durable before its first use.
- * It has no timer and no file, so the simulator runs it too.
+ * stores and serves the configurations and last links for that.
  */
 export class Mover {
   readonly #options: MoverOptions

@@ -92,7 +92,7 @@ export async function importSnapshot(
   into: { readonly dataDirectory: string; readonly networkId: Hash; readonly shard: number },
 ): Promise<SnapshotFacts> {
   const { genesis, configurations, snapshot } = parseExport(bytes, into.networkId)
-  // An empty disk that began in a later seat could vote twice (docs/explanation/moves.md).
+  // An empty disk that began in a later seat could vote twice (see `planMove`).
   if (configurations.length > 0)
     throw new SnapshotFolderError(
       `the snapshot is of configuration ${configurations.length}, and only one of configuration 0 can be imported: start the validator without it, and it fetches the state of its present seat.`,

@@ -1,3 +1,27 @@
+/**
+ * Decides which snapshots a validator writes and what it prunes. At an epoch end it freezes the
+ * ledger, and once the next epoch's start is durable, it has that state written while further
+ * blocks execute. Checkpoints wait meanwhile, so that a restart executes the epoch end again and
+ * still writes its snapshot.
+ *
+ * Two snapshots are kept, so that the older one and the log after it can replace a damaged one.
+ * Earlier parts of the log stay while they are few and small. When space is short, those parts go
+ * first, and then the older snapshot. A snapshot that exceeds the disk budget is left out, unless a
+ * successor or a newcomer waits for it.
+ *
+ * The decisions are steps of one file operation each, and a crash may follow any of them. This file
+ * does no I/O, so the simulator runs it too. `snapshot-manager.ts` carries the steps out on
+ * `snapshot-folder.ts`, at the pace of `snapshot-pace.ts`, and reads snapshots for peers.
+ *
+ * The rest of the folder has the other uses of snapshots:
+ *
+ * - `disk-guard.ts` slows a validator down when pruning does not leave enough space.
+ * - `join-host.ts` fetches a snapshot from the committee, and keeps its pieces over a restart.
+ * - `standby.ts` fetches the state of a predecessor network, and `successor-offers.ts` is the other
+ *   end.
+ * - `offline.ts` exports, verifies and imports files of the format in `exported-file.ts`, and
+ *   `origin.ts` checks those that a new testnet begins with.
+ */
 import { authorAllowanceOf } from '@shardnet/protocol/consensus'
 import type { FrozenState, Ledger } from '@shardnet/protocol/ledger'
 import { placeOf, SEGMENT_FULL_BYTES, type LogTail } from '@shardnet/protocol/log'

@@ -1,3 +1,15 @@
+/**
+ * The standby is what a successor's validator does until it has its predecessor's state. It is not
+ * part of the old peer network, so it asks the old validators by RPC, at the addresses of
+ * `predecessor-address-book.ts`. It fetches their genesis, checks it against the network id that
+ * its own genesis names, and follows their configurations if they have any. Then it runs an
+ * `Inheritance`, whose requests the old validators hold until they have a snapshot to offer or some
+ * seconds have passed (`successor-offers.ts`).
+ *
+ * Its status says whether enough old validators answer, so that a blocked connection is found
+ * before the old network stops. What it has fetched is saved by `inheritance-files.ts`, so that a
+ * restart does not need the predecessor. `../validator/snapshot-host.ts` runs it.
+ */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { hexOf, must, type Hash } from '@shardnet/protocol/primitives'

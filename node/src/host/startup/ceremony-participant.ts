@@ -1,3 +1,19 @@
+/**
+ * A validator's part in the ceremony by which a network without a dealer gets its genesis. The
+ * coordinator publishes parameters, a registry and the genesis as files, and `hold-ceremony.ts`
+ * passes each to the participant and serves its report.
+ *
+ * The participant makes its own keys, and answers the parameters with a key record. It accepts a
+ * registry that has its keys and whose proofs of possession hold. It writes the registry's hash to
+ * its disk and accepts no other, because with a draw for each of two registries the coordinator
+ * could choose between them. If it is in the root group (`root-group.ts`), it runs as a validator
+ * of that network of one shard until the first seats are drawn, and reports the proof.
+ *
+ * With the genesis, it logs its activation record before it writes its key file. So a key file
+ * without a log means a lost log, and is not activated again. What the participant must remember is
+ * on its disk before anybody hears of it, so a new process goes on where a killed one was. See
+ * docs/explanation/bootstrapping.md.
+ */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Genesis, networkIdOf } from '@shardnet/client/genesis'
@@ -30,10 +46,6 @@ import { activate } from '../storage/activate.ts'
 import { Validator, type ValidatorContext } from '../validator/validator.ts'
 import { loadDrawProof, loadRootSetup } from './root-group.ts'
 
-/**
- * One validator in a genesis ceremony. All that it must remember is in the folder `ceremony`
- * before anybody hears of it, so a new process goes on where a killed one was.
- */
 export class Participant {
   readonly #config: NodeConfig
   readonly #context: ValidatorContext
