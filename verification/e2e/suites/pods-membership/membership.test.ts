@@ -76,6 +76,12 @@ describe('real pods with a dealer', () => {
   test('move between shards under load', async () => {
     await startLoad('dealt', '45s')
     await passesLoad('dealt')
+    const columns = 'SHARD:.spec.shard,CONFIGURATION:.status.configuration,PODS:.status.committee'
+    await untilOnPods('the seats of a drawn configuration in a Shard', async () =>
+      /^1 +[1-9]\d* .*dealt-g1-shard-/m.test(
+        await fixture.kubectl('get', 'shards', '-o', `custom-columns=${columns}`),
+      ),
+    )
   })
 
   test('are rolled out one at a time in the whole network', async () => {
