@@ -1,7 +1,18 @@
 /**
- * The load generator: what to send and when, the run itself, its result, the verdict and the
- * report.
+ * The load generator sends transactions to a chain, follows each to its final status, and turns the
+ * counts into a result and a report. This file is the package's main entry point, which the
+ * command, the operator and the benchmarks import.
+ *
+ * A run begins in `runs/runs.ts`, which connects three parts. `workload/` says which transaction is
+ * sent and when, `engine/` keeps the schedule and the clock, and one of the `drivers/` talks to the
+ * chain. What happens is recorded in `counting/`, and `resources/` reads the validators' metrics
+ * meanwhile. After the run, `analysis/` computes the figures, `cost/` prices them, `verdict/`
+ * judges them, and `report/` shows and compares results, whose schema is in `result/`.
+ *
+ * `search/` repeats runs to find the highest steady rate, `metrics/` shows a running load to
+ * Prometheus, and `pod/` is the program that runs a load in a cluster.
  */
+
 export {
   ArrivalsSpec,
   arrivalsOf,

@@ -1,3 +1,22 @@
+/**
+ * Turns the counts of a finished run into its figures, without a clock or a connection. The engine
+ * calls `assembleFigures` after a run, the first of several generators calls it with the merged
+ * counts of all, and the model in `large-scale` calls it with simulated counts. The verdict comes
+ * later, in `verdict/`.
+ *
+ * A run has one stage for each network that it sent to, and an average over two layouts would
+ * describe neither. So `stages.ts` analyses each stage by itself, and the rates and latency at the
+ * top of the result are those of the last stage in whose window something committed. Counts and
+ * series cover the whole run. A stage's window ends when its successor's validators are started,
+ * since they may compete for the same cores, unless that would leave less than ten seconds.
+ *
+ * Within a stage, `steady-state.ts` finds the warm-up and tests for trends, `kind-latency.ts` gives
+ * the percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into
+ * the usage from which `bottleneck.ts` names the full resource. `generator-limit.ts` tells whether
+ * the generator kept its schedule. For EVM and CometBFT chains, `chain.ts` adds what the driver
+ * saw, and `chain-limit.ts` finds the bottleneck from gas, pool and RPC. `criteria.ts` is the
+ * schema of what a run must show to pass.
+ */
 import { certificateSchemeOf } from '@shardnet/client/genesis'
 import { entrySeatsOf } from '../counting/entries.ts'
 import type { z } from 'zod'

@@ -1,3 +1,14 @@
+/**
+ * Prices machines, disks and egress in US dollars. The prices come from one dated table with
+ * sources (`price-table.ts`), so pricing needs no network, and a price that is only estimated is
+ * named in the notes. A machine that is not in the table and has no price of its own makes the bill
+ * `unpriced`, with the field at fault. Traffic within a region counts as free.
+ *
+ * `run-cost.ts` makes two bills for the engine: an estimate from the schedule, and the actual one
+ * from the run's duration and the validators' byte counters. `traffic.ts` divides the bytes among
+ * the places for both. `layout.ts` makes the bill of a simulated network, and the Pulumi program in
+ * `infra` uses this file to price machines before it creates them.
+ */
 import type { Cost, CostFigures } from '../result/cost-shape.ts'
 import {
   diskPerGigabyteMonth,

@@ -1,4 +1,4 @@
-/** What things cost: the one dated price table, and the one pure function over it. */
+/** The entry point for prices and bills; `cost.ts` explains them. */
 export {
   costSectionOf,
   priced,

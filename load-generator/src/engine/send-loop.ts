@@ -1,3 +1,26 @@
+/**
+ * The timer of a run. A generator that waits for an answer before it sends again slows down with
+ * the chain, and so hides the stalls that it should measure. Here the schedule goes on whatever the
+ * chain does (an open loop), and an arrival that cannot be sent yet keeps its scheduled time, from
+ * which its latency runs. `pace.ts` says what is due; it also has the closed loop of the
+ * benchmarks.
+ *
+ * The engine knows no chain. On each tick it lets a `Driver` (`driver.ts`) send what is due, and
+ * every 100 ms it lets the driver expire and resend transactions, and samples heights and what is
+ * in flight. A tick lasts 10 ms, because waking the generator and a validator for each transaction
+ * would cost more than the transaction. That adds 5 ms to the mean latency, so below 1,500
+ * transactions a second the ticks may be shorter.
+ *
+ * After the schedule, the loop waits for final statuses: by default for a minute after the last
+ * send, or for 20 slow blocks up to four minutes. What is still open then counts as lost only if it
+ * has had this time, and the driver could see its shards. An interruption cuts the wait to ten
+ * seconds.
+ *
+ * During a resharding, `pause-watch.ts` holds the arrivals until the driver resumes, and ends the
+ * run if the pause lasts too long. `measure.ts` creates tally, clock and driver, and runs this loop
+ * with them. `run.ts` is what `runs/` and the search call: it measures, and hands the counts to the
+ * analysis.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import type { LoadRunEnd } from '../analysis/stages.ts'
 import { ClockWatch } from '../analysis/clock-watch.ts'
@@ -82,10 +105,6 @@ export interface SendLoopParts {
   readonly signal: AbortSignal
 }
 
-/**
- * The timer of one run: it calls a prepared driver until the schedule is over and every transaction
- * has its final status. It knows no chain.
- */
 export class SendLoop {
   readonly #parts: SendLoopParts
   readonly #clockWatch = new ClockWatch()

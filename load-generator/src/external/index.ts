@@ -1,6 +1,10 @@
 /**
- * The draws, the counting and the result of a run, for a load that this generator does not send.
+ * The entry point `@shardnet/load-generator/counting`, for a load that this generator does not
+ * send. The performance model in `large-scale` has clients of its own, which run in simulated time.
+ * It takes the workload's draws, the tally, the analysis, the steps of a search and the verdict
+ * from here, so that a simulated result is computed by the same code as a measured one.
  */
+
 export { assembleFigures, type RunRequest } from '../analysis/assemble.ts'
 export type { LoadFigures, LoadResult } from '../result/result.ts'
 export { Tally, type TallyRecord, totalOf } from '../counting/tally.ts'

@@ -1,3 +1,11 @@
+/**
+ * Shows a running load to Prometheus. The command and a generator's pod each start a `LoadMeter`
+ * and pass it the send loop's progress, and it serves the latest values at `GET /metrics`. These
+ * values are only a live view: the result is computed from the tally, and not from them.
+ *
+ * `catalogue.ts` declares the metrics as data. The dashboards compile against it through
+ * `index.ts`, so a new metric is declared there and set here.
+ */
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createMetrics, type Metrics } from '@shardnet/node/metric-registry'

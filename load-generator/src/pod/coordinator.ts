@@ -1,3 +1,13 @@
+/**
+ * The first of several generators, at which all meet three times: when they are present, when they
+ * are ready to send, and with their reports after the run. Each other generator (`member.ts`) sends
+ * an HTTP request for each meeting. The first two are answered only when all have arrived, so a
+ * connection that closes before its answer means that a generator has exited, and aborts the run
+ * for all. So does a generator that does not come in time.
+ *
+ * The clocks of machines differ, so the start is no time of day: each generator starts one second
+ * after it has learned that all are ready.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -28,10 +38,6 @@ export interface CoordinatorOptions {
   readonly signal: AbortSignal
 }
 
-/**
- * The first of several generators: the others send it HTTP requests and wait for its answers. When
- * a connection ends before its answer, that generator ended. The run is then over for all.
- */
 export class Coordinator implements Rendezvous {
   readonly #options: CoordinatorOptions
   readonly #present: Barrier

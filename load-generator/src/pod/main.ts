@@ -1,3 +1,19 @@
+/**
+ * The program of a load generator's pod. The operator starts an indexed Job with one pod for each
+ * generator, and describes the load in the variable `SHARDNET_LOAD` (`load-pod.ts`). The genesis
+ * and the workload's files (`mounted-load.ts`) are mounted. The pod runs its part of the load with
+ * the functions of `runs/`, on a testnet or, through `chain-pod.ts`, on another chain.
+ *
+ * Several pods have to start together and give one result. The first pod is the `coordinator.ts`,
+ * and each other one a `member.ts` that sends it HTTP requests. The first pod merges the counts of
+ * all, and prints the figures into its log (`result-lines.ts`), from which the operator reads them.
+ * So a pod needs no access to the API server. The verdict is the operator's work, since it knows
+ * the faults and the safety check.
+ *
+ * `pod-server.ts` serves the coordinator's requests, and tells whether the load has started. It
+ * also receives the addresses of a successor network from the operator (`successors.ts`), so that a
+ * load can go on across a resharding.
+ */
 import type { Target } from '@shardnet/node/follow'
 import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
 import {

@@ -71,12 +71,13 @@ const METHOD =
   'Welch’s t interval of the difference; the sample is the runs of a side that has two or more, else the batch means of its one run, and then the interval is 20 % wider at each end'
 
 /**
- * Compares two sides of one or more runs each. A metric is worse when its whole interval lies on
- * the bad side of the tolerance, the same when it lies within, and cannot be told when it reaches
- * over an edge. The sides are as bad as their worst metric. A side that committed nothing is worse
- * without any metric, and so is the only side that lost transactions, or that did not recover from
- * a fault. Of searches, and of sides that were offered different rates, only the highest rate is
- * judged.
+ * Compares two sides of one or more runs each. A metric is the same when its interval lies within
+ * the tolerance, better or worse when it excludes zero and reaches beyond the tolerance, and cannot
+ * be told otherwise.
+ *
+ * The sides are as bad as their worst metric. A side that committed nothing is worse without any
+ * metric, and so is the only side that lost transactions, or that did not recover from a fault. Of
+ * searches, and of sides that were offered different rates, only the highest rate is judged.
  *
  * B. L. Welch, "The generalization of Student's problem when several different population variances
  * are involved", Biometrika 34, 1947; S. Kounev, K.-D. Lange, J. von Kistowski, "Systems

@@ -1,3 +1,19 @@
+/**
+ * Renders a result as `report.html`. A report is passed around as one file, so styles, scripts and
+ * data are all in the page, and its Content-Security-Policy lets it load nothing (`page.ts`). A
+ * result may come from anywhere and has texts of foreign nodes, so pages are built with the
+ * template tag of `markup.ts`, which escapes what is put in. The command calls `renderReport` when
+ * it writes a result.
+ *
+ * This file has the order of the sections. `first-screen.ts` makes the header and the key figures,
+ * and the files named `…-section.ts` and `…-sections.ts` make the rest, each from the result alone
+ * and with the helpers of `tables.ts`. Most of the later sections are folded unless something in
+ * them is unusual. `chart.ts` writes a chart's data into an attribute, from which `plots.js` draws
+ * it in the browser with uPlot.
+ *
+ * The folder also compares results: `run-metrics.ts` lists the figures by which runs are compared,
+ * and `compare.ts` judges their changes for `report diff`.
+ */
 import type { LoadResult } from '../result/result.ts'
 import { bottleneckSection } from './bottleneck-section.ts'
 import { chainSections } from './chain-sections.ts'

@@ -1,6 +1,7 @@
 /**
- * The figures by which runs are compared. A sweep's table, CSV and plots and `report diff` all read
- * this one list, in this order, so a metric that is added here appears in each of them.
+ * The figures by which runs are compared. A sweep's table, CSV and plots and `report diff` all take
+ * their metrics from this one list. A metric with `isDetail` is left out of the table and of
+ * `report diff`, and one with `plot` can be plotted by itself.
  */
 import { must } from '@shardnet/protocol/primitives'
 import { estimateOf } from '../analysis/batch-means.ts'

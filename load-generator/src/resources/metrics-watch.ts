@@ -1,3 +1,14 @@
+/**
+ * A client sees that a testnet is slow, but not why. So the engine (`engine/measure.ts`) has the
+ * validators' Prometheus metrics read during a run, about twelve times or, in a short run, every
+ * two seconds. `scrape.ts` fetches them, and `reading.ts` picks the totals that the analysis needs.
+ * Each reading also has the processor time of the generator and, if all validators are on loopback,
+ * of the whole machine, from which the analysis tells the share of other programs.
+ *
+ * Reading must not disturb the run. Of more than 64 validators an evenly spread sample is read, and
+ * a validator that does not answer within three seconds is left out of that reading. Polling stops
+ * for the pause of a resharding, and goes on with the successor's validators.
+ */
 import type { Target } from '@shardnet/node/follow'
 import { cpus } from 'node:os'
 import { readingOf, type Reading, type ValidatorReading } from './reading.ts'
@@ -12,7 +23,6 @@ const READINGS_MAX = 720
 /** The wait before a successor's metrics are read, so that its first commits are not delayed. */
 const AFTER_PAUSE_MS = 1_000
 
-/** Polls the validators' metrics during a run. */
 export class MetricsWatch {
   #targets: readonly Target[]
   #stage = 0

@@ -1,3 +1,15 @@
+/**
+ * The schema of `result.json`, from which its TypeScript type and its JSON Schema in the reference
+ * both come. The descriptions of the fields are therefore documentation for users. Results are
+ * stored and read again by other programs, so `RESULT_FORMAT` has to grow when an older reader
+ * would misread a new one.
+ *
+ * `LoadFigures` is what the generators know by themselves, and `LoadResult` adds the verdict, the
+ * deviations and the safety check. The larger parts have their schemas in the files `…-shape.ts`,
+ * built from those of `shapes.ts`. The files `…-text.ts` and `terms.ts` word figures for the
+ * verdict, the report and the command's summary, so that these say the same. The figures themselves
+ * are computed in `analysis/`.
+ */
 import { z } from 'zod'
 import { ChainResult } from './chain-shape.ts'
 import { Configuration } from './configuration-shape.ts'

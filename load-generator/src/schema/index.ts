@@ -1,4 +1,11 @@
-/** The schemas of a `LoadTest` alone: light enough for a command line and a supervisor. */
+/**
+ * The entry point for code that describes a load or its result without running one. It exports the
+ * schemas of a LoadTest's workload, arrivals, criteria, search and chain, the functions that read
+ * and check a workload before a run, and the sentences of a summary. The operator's API and most of
+ * the command's argument parsing import it instead of the main entry point, so that they do not
+ * load the send loop, the signing pool or the report's renderer.
+ */
+
 export { ArrivalsSpec, arrivalsOf, scheduleMs, warmUpOf } from '../workload/arrivals/arrivals.ts'
 export {
   ChainInputError,

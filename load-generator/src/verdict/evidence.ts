@@ -37,7 +37,6 @@ export interface Evidence {
   readonly deviations: readonly string[]
   /** What happened to the testnet, in order. */
   readonly events: readonly RunEvent[]
-  /** The interval of the series, to which the effects of events are exact. */
   readonly generatorReasons: readonly string[]
   /** Whether the testnet, and not the generator, is the cause of `generatorReasons`. */
   readonly wasHeldBack?: boolean | undefined

@@ -1,3 +1,17 @@
+/**
+ * A workload says which transactions a load sends. This file joins the profiles of `profiles/` into
+ * the schema of `spec.workload`, and gives the source of a profile's draws. When they are sent is
+ * the matter of `arrivals/`. The command, a generator's pod and the model call `planned-load.ts`,
+ * which makes both from a LoadTest, reads the files that it names, and runs its placement
+ * (`placement.ts`). `packed-load.ts` carries what was read to pods in a ConfigMap.
+ *
+ * The draws of a testnet's own transactions follow from the settings, the seed, the send times and
+ * the testnet's size. So several generators need not talk to each other about them: each draws the
+ * whole schedule, and keeps the transactions whose payer it owns (`schedule-part.ts`, `share.ts`).
+ * An account has one owner, so no two generators take the same nonce. A profile draws shards and
+ * indexes, which `account-layout.ts` maps to the genesis accounts, also after a resharding has
+ * moved them.
+ */
 import { mustHold } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import { evmProfiles, isEvmProfile } from './profiles/evm.ts'

@@ -1,3 +1,28 @@
+/**
+ * The driver of chains that are reached over JSON-RPC and have numbered blocks: EVM and CometBFT
+ * chains, and each Ethereum chain of a testnet. `chain.ts` declares the two things that differ
+ * between them: a `Chain` makes the RPC calls, and a `Source` gives signed transactions, such as
+ * those of `signed-file.ts`. `runs/session.ts` creates the driver, after `network.ts` has
+ * identified the endpoints and timed their blocks.
+ *
+ * A node may accept a transaction and drop it silently, so only blocks say that one has committed.
+ * `follower.ts` polls the head of every endpoint and reads the blocks by number, and `agreement.ts`
+ * confirms those that a quorum shows and finds forks. Block timestamps may be whole seconds or made
+ * up, so a commit has the time at which the generator saw its height. The tally cannot take a
+ * status back. It therefore hears of a block that is not final only when 64 more are built on it or
+ * the run ends, and a reorganisation before that puts the block's transactions back into the
+ * outbox.
+ *
+ * A transaction counts as sent when it enters `outbox.ts`, because any further delay is caused by
+ * the node. The outbox keeps each sender's transactions in the order of their nonces, and sends the
+ * oldest one again when several blocks with room have left it out. If the node had lost that one,
+ * the later ones follow. `submitter.ts` carries the requests, and moves senders away from an
+ * endpoint that is down or behind.
+ *
+ * `endpoint.ts` speaks HTTP to one node and keeps the secrets of its URL out of messages. It
+ * recognises a provider's limits (`response.ts`), and answers them with pauses and smaller batches
+ * (`throttle.ts`). `time-line.ts` records stalls, outages and gas for the result.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import { isFull } from '../../analysis/chain-limit.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
@@ -57,11 +82,6 @@ interface Included {
   readonly entries: readonly { readonly flight: Flight; readonly failure: string | null }[]
 }
 
-/**
- * The driver of every chain with numbered blocks. Only blocks say that a transaction committed, and
- * only the generator's clock says when. The tally cannot take a status back, so it hears of a block
- * that is not final once no reorganisation can reach it, with the time at which it was seen.
- */
 export class ChainDriver implements Driver {
   readonly provisional = { committed: 0, latency: new KindLatencies() }
   gas: BlockGas | undefined

@@ -1,3 +1,15 @@
+/**
+ * Runs an application (`workload/api/application.ts`) as a load. Its next call may depend on the
+ * logs that it has seen, so nothing is signed ahead: this driver draws a call for each arrival that
+ * is due, and queues it for the driver of its chain, which sends and confirms it.
+ * `application-run.ts` encodes the calls, decodes the logs (`application-abi.ts`), and matches the
+ * gateway's logs of a call between chains with those of its delivery, which may be seen first.
+ *
+ * A transaction that calls other chains gets its final status with its last delivery, so the
+ * chains' drivers report to this one instead of the tally. The transactions of the set-up and of
+ * `close` are not measured. The invariant is checked only when no transaction and no call is under
+ * way, and is undecided if the run ends before that, or if a reorganisation has undone logs.
+ */
 import { shardOfChain } from '@shardnet/protocol/evm'
 import { must, Random } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -49,10 +61,6 @@ interface Drawn {
   id?: string
 }
 
-/**
- * Runs one instance of an application. It draws a transaction for each arrival, and leaves sending
- * and confirming to the chains' drivers. One that calls other chains ends with its last delivery.
- */
 export class ApplicationDriver implements Driver {
   readonly #load: ApplicationLoad
   readonly #context: DriverContext

@@ -1,3 +1,23 @@
+/**
+ * One account's transactions execute in the order of their nonces, so a load needs many senders,
+ * and on somebody else's chain their money may be real. The funder pays them before the load and
+ * takes back what they have left. Their keys derive from the funder's, so a later command finds the
+ * money of a load that was killed, without any file.
+ *
+ * The steps keep a mistake cheap. `plan.ts` prices every transaction at its gas limit and fee cap,
+ * and refuses a load above `spendMax` or the balance before anything is signed. `findSenders` waits
+ * until nothing else uses the key. `prepare` replaces transactions that are stuck in the pool, and
+ * `rehearsal.ts` sends a trial transfer from the funder to itself, which shows whether the chain
+ * takes the fee and what it charges beside gas. Only then does `fund` pay the senders. `refund` has
+ * to follow, also after an error: `refund.ts` sweeps the balances, and raises its offer when a node
+ * refuses it (`fees.ts`), within a fee cap that the user gave.
+ *
+ * These transactions are not measured. `delivery.ts` repeats them until their nonces are used, and
+ * `accounts.ts` reads state by block number, since one URL may lead to nodes at different heights.
+ *
+ * `runs/chain-load.ts` takes all these steps. On a testnet's own chains, `runs/evm-load.ts` only
+ * plans and funds, and the senders keep the rest for the next load.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import * as ContractAddress from 'ox/ContractAddress'
 import { amountText } from '../../common/amount.ts'
@@ -40,7 +60,6 @@ const PASSED_OVER = { ms: 5_000, blocks: 4 }
 /** How many concurrent requests read an endpoint's head, to reach all nodes behind its URL. */
 const HEAD_LOOKS = 8
 
-/** Pays the senders, and takes back what they have left. Nothing else spends the funder's money. */
 export class Funder {
   #network: Network
   #terms: Terms

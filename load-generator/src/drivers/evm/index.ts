@@ -1,4 +1,4 @@
-/** All that needs Ethereum's libraries. It is imported on first use. */
+/** What a load on another EVM chain imports on first use, since it needs Ethereum's libraries. */
 export { ApplicationDriver } from './application-driver.ts'
 export { evmChain, mustHaveReceipts } from './evm-chain.ts'
 export { Funder } from './funder.ts'

@@ -1,3 +1,24 @@
+/**
+ * Chooses the validator for each transaction of `driver.ts`, and decides when it is sent again. A
+ * transaction first goes to its payer's entry, one of a few validators of its shard
+ * (`counting/entries.ts`), because few large batches cost a committee less than many small ones.
+ * That validator may be dead or Byzantine, so the same bytes go to the next one if no block orders
+ * them, and an entry that leaves a transaction overdue is replaced. For the same reason, it takes
+ * f + 1 permanent refusals to end a transaction as refused.
+ *
+ * A fixed timeout would make a slow shard slower still: only one copy takes effect, but validators
+ * verify and order each. So a transaction that a validator holds is copied only after a fixed pause
+ * and three ordering times of its shard. `OrderingTimes` takes the longest recent wait for a block
+ * at each validator, and leaves out the f slowest validators. Pending transactions count with their
+ * age, so a shard that is slow or stalled as a whole gets no such copies, even before its first
+ * block.
+ *
+ * A validator gets no more transactions than it has granted, and none for a while after it has
+ * answered `busy` (`SendWindow`). The others wait here, oldest first, and go to any validator with
+ * room once they are overdue. They count as sent, so their latency includes the wait. A Byzantine
+ * validator could grant without end and drop what it gets, so what one may hold is also bounded by
+ * what the rest of its committee holds.
+ */
 import type { ValidatorAnswer, ConnectionPool, ValidatorLink } from '@shardnet/node/follow'
 import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
@@ -64,14 +85,6 @@ export interface DispatchParts {
   readonly nowMs: () => number
 }
 
-/**
- * Sends each transaction to its payer's entry, and retries the same bytes at the next validator
- * while it has no final status. An entry that leaves a transaction overdue is replaced. A single
- * refusal may come from a Byzantine validator, so only f + 1 permanent refusals end a transaction.
- * Pauses grow with the time that the shard takes to order a transaction, because copies would make
- * a slow shard slower still. For the same reason, a transaction waits here while its validator's
- * `SendWindow` is full.
- */
 export class Dispatcher {
   readonly #parts: DispatchParts
   readonly #lastingRefusals = new Map<number, Set<number>>()

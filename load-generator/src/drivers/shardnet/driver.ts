@@ -1,3 +1,28 @@
+/**
+ * The driver of a testnet's own transactions: transfers, deals and operations on cells. It sends
+ * over the validators' binary stream, and believes a block when f + 1 validators of its shard have
+ * reported it, which the `ConnectionPool` of `node/src/client/follow` decides. `runs/runs.ts` gives
+ * it to the engine.
+ *
+ * A transaction passes through four parts. `supplier.ts` has it signed before it is due.
+ * `flight-table.ts` keeps it while it is in flight, in typed arrays whose rows are reused, and
+ * finds it by the tag that commit events carry. `dispatcher.ts` chooses its validator and sends it
+ * again. `final-status-tracker.ts` derives exactly one final status from confirmed events, refusals
+ * and heights. This file reports that status to the tally, and spends or frees the nonce
+ * (`nonces.ts`).
+ *
+ * A resharding is followed from confirmed commit events alone (`drain-watch.ts`), so f validators
+ * can neither fake nor hide one. When a shard stops, the driver pauses the run, and if the attempt
+ * is cancelled, it goes on with the same transactions in flight. When the network has drained, what
+ * has had no effect is expired. It is not signed again, because its payer, payee and cell may no
+ * longer share shards as they were drawn. The driver then signs for the successor while
+ * `successor-search.ts` looks for its validators, and resumes when every new shard has a confirmed
+ * block. A change of committees pauses nothing, and is only recorded (`reconfiguration-log.ts`).
+ *
+ * Before a run, `discover-network.ts` identifies a testnet from addresses, `feasibility.ts` checks
+ * that a load can be signed and paid for, and `account-nonces.ts` reads the nonces of a testnet
+ * that has run before. `delayed-stream.ts` puts the generator into an emulated region.
+ */
 import {
   type Target,
   ConnectError,

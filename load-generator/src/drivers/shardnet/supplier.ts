@@ -1,3 +1,19 @@
+/**
+ * Has the transactions of a run signed before they are due, because signing on the main thread
+ * would delay the sending. `drafting.ts` gives the times and the workload to draw from, and
+ * `planner.ts` adds a nonce and a validity to each draw (`plan-row.ts`). An open loop must not wait
+ * for an account whose nonce window is full, so another account of the shard pays then, which is
+ * counted as a substitution. Worker threads sign the rows (`signing-pool.ts`, `signer.ts`), and
+ * `signed-supply.ts` hands them to `driver.ts` in the order of the plan.
+ *
+ * `supply-plan.ts` and `signing-plan.ts` decide how far ahead that happens: about two seconds if
+ * the workers keep up with the rate, and otherwise before the clock starts. A schedule with deals
+ * is always signed while it runs, since a deal's deadline counts from a recent height.
+ *
+ * A signature holds for one network and a range of heights. So the unsent supply is dropped, and
+ * planned again from the first unsent arrival, for a successor and after a pause that has used up
+ * more than a quarter of the validity.
+ */
 import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import type { DriverContext } from '../../engine/driver.ts'
 import type { LoadNetwork } from '../../common/network.ts'
@@ -12,7 +28,6 @@ import { payersProblemOf, supplyPlanOf, type SupplyPlan } from './supply-plan.ts
 /** What was signed before a pause is signed anew when the pause took this part of its validity. */
 const STALE_SHARE = 0.25
 
-/** Plans and signs the transactions of one run, for one network after the other. */
 export class Supplier {
   supply: SignedSupply
   readonly #context: DriverContext

@@ -1,3 +1,14 @@
+/**
+ * What a profile is made of. A built-in `Profile` has fields for `spec.workload` and a source of
+ * drafts. A `Draft` says who does what, by shard and index, and has no nonce, validity or
+ * signature, so the driver and the model in `large-scale` can use the same draws. A source must
+ * give the same drafts for the same settings, context and send times, because several generators
+ * draw one schedule independently. `fields.ts` has the fields that several profiles share.
+ *
+ * The two other files are what users write against: `own-profile.ts` for a profile or a placement,
+ * and `application.ts` for contracts on Ethereum chains, which the built-in applications use too.
+ * The npm package ships these two as the types of `shardnet/profile`.
+ */
 import type { z } from 'zod'
 import { transactionKind } from '@shardnet/protocol/wire'
 import type { PlacementFacts, ReplayFacts } from '../../result/replay-shape.ts'

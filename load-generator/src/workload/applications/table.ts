@@ -1,3 +1,21 @@
+/**
+ * The built-in applications: loads that deploy the contracts of `contracts/src`, call them, and
+ * check an invariant afterwards. Each file implements `../api/application.ts`, as a user's own
+ * does, and `drivers/evm/application-driver.ts` runs it. An entry in this table makes it a profile.
+ * `deployment.ts` has what most of them share, and `invariants/` the checks, except that of
+ * `token`.
+ *
+ * The schedule decides when a call is sent, so `next` has to return one even while the application
+ * waits for a block. `kitties`, `poker` and `market` then withdraw ether, which is always possible,
+ * so the rate holds while a shard stalls. Auctions and hands are timed by the blocks' timestamps,
+ * and `close` finishes what is open after the load.
+ *
+ * The applications are loads, and no products. All data on a chain are public, so `poker` has no
+ * hidden deck and its bets are blind, and `access` encrypts nothing. The provider in `market` adds
+ * its noise off chain, where the contract cannot check it. A proposer can bias the genes of
+ * `kitties`, and can choose the winner of `jackpot` by the order of bids and the block's time.
+ * Anybody may update any tile of `map`.
+ */
 import { crossShardField } from '../api/fields.ts'
 
 /**

@@ -1,3 +1,14 @@
+/**
+ * When the transactions of a load are due. This file has the schema of `spec.arrivals`, and turns
+ * its phases (constant rates, ramps, steps and bursts) into a rate that is linear piece by piece.
+ * Drawing each gap from the rate of its moment would be wrong where the rate changes. So
+ * `rate-curve.ts` computes by when a given number of arrivals is due, and `arrival-clock.ts` asks
+ * it for 1, 2, 3 and so on, or for the points of a Poisson process of rate one. A replay's recorded
+ * times replace the curve.
+ *
+ * The times follow from the schedule and the seed alone. The engine and the signing of shardnet's
+ * driver rely on that: each has an `ArrivalClock` of its own, and both get the same times.
+ */
 import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../../common/duration.ts'
 import { RateCurve, type RateSegment } from './rate-curve.ts'

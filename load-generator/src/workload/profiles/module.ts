@@ -1,3 +1,14 @@
+/**
+ * Runs a user's JavaScript file: a profile, an application or, for `../placement.ts`, a placement.
+ * Every generator draws the whole schedule, so a file has to draw the same in each. An ordinary
+ * import would keep its variables between runs, and could read the clock. So each use evaluates the
+ * text in a new VM context, in which `Math.random` and `Date` throw. This guards against mistakes,
+ * and is no protection from hostile code.
+ *
+ * The file cannot import code. Its imports of contract artefacts are replaced by their content, so
+ * that one text can be hashed for the result and given to pods. Every draw of a profile is checked
+ * against the testnet's size, and up to 10,000 are tried before the load starts.
+ */
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { must, Random } from '@shardnet/protocol/primitives'
 import { hash } from 'node:crypto'

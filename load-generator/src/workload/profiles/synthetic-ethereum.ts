@@ -1,3 +1,11 @@
+/**
+ * A stand-in for recorded transfers: random ones among 10,000 addresses, with one hot payer, one
+ * hot payee and planted communities for a placement to find. The default shares of the hot ones,
+ * 12 % and 11 %, are those of 11,392 plain transfers before the Merge; in 3,855 after it they are
+ * 1 % and 14 %. Both samples come from 85 hand-picked mainnet blocks in the test data of pevm
+ * (github.com/risechain/pevm), so they show what occurs and are no averages. The communities follow
+ * no data.
+ */
 import { Random } from '@shardnet/protocol/primitives'
 import { hash } from 'node:crypto'
 import { optionsField, placementField, shareField } from '../api/fields.ts'
@@ -20,11 +28,6 @@ const fields = {
   options: optionsField,
 }
 
-/**
- * The profile of random transfers with one hot payer, one hot payee and planted communities. The
- * default shares of the hot ones are those of 11,392 plain transfers in mainnet blocks before the
- * Merge (docs/how-to/load.md). The communities follow no data.
- */
 export const syntheticEthereum = profileOf({
   summary: 'random transfers with a hot payer, a hot payee and communities; not recorded data',
   fields,

@@ -1,3 +1,14 @@
+/**
+ * The profiles that `--profile` and `spec.workload.profile` name. Each that draws a testnet's own
+ * transactions is a file with a `profileOf`: a summary, its fields, and a seeded source of drafts.
+ * This table lists the basic ones, which `mix.ts` can combine through `simple-sources.ts`.
+ * `../workload.ts` adds `mix`, `replay.ts`, `synthetic-ethereum.ts` and a user's file
+ * (`module.ts`), and derives the schema from the whole list. All profiles share one flat group of
+ * fields, so two that use the same name must use the same field.
+ *
+ * The profiles of `evm.ts` draw no drafts, and only name what the driver of EVM chains sends.
+ * `chain-spec.ts` has the settings and profiles of a load on somebody else's chain.
+ */
 import { blob } from './blob.ts'
 import { cells } from './cells.ts'
 import { hotAccount } from './hot-account.ts'

@@ -1,3 +1,17 @@
+/**
+ * Reads the recorded transfers of `--replay` from CSV files. An export can be far larger than
+ * memory, so plain files pass through in pieces, and only the transfers that are needed stay.
+ * `unpacked.ts` recognises gzip, which it unpacks in memory, and `csv-rows.ts` splits lines and
+ * cells. `columns.ts` knows the names that the exporters give their columns, and
+ * `transfer-reader.ts` checks the cells, and counts the rows that it skips because they are no
+ * plain transfers.
+ *
+ * Exports need not be in the order of the chain. If they have block numbers and indexes but no send
+ * times, they are therefore read to their end, and a bounded buffer keeps the earliest transfers.
+ * Addresses become account numbers by their first appearance, each with the shard that the file
+ * gives it or else a seeded hash. `../planned-load.ts` calls this before a run, and
+ * `../profiles/replay.ts` draws from the result.
+ */
 import { hash } from 'node:crypto'
 import type { Replay } from '../api/profile.ts'
 import { WorkloadError } from '../../common/workload-error.ts'
