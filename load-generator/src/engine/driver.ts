@@ -13,9 +13,10 @@ import type { Workload } from '../workload/workload.ts'
  * What one run needs of a chain. The engine keeps the schedule, the clock and the counting. A
  * driver owns the bytes, the connections and the meaning of "committed".
  *
- * The engine calls `prepare`, then `send` on each tick until the schedule ends, then `drain` on each
- * tick, then `end`. It always calls `close`, also after an error. For each arrival that it takes,
- * the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly once.
+ * The engine calls `prepare`, then `send` on each tick until the schedule ends, then `drain` on
+ * each tick, then `end`. It always calls `close`, also after an error. For each arrival that it
+ * takes, the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly
+ * once.
  */
 export interface Driver {
   /** Commits that a reorganisation may still undo, for the live view. The tally gets them later. */

@@ -22,10 +22,10 @@ import {
   PRESENT_MS_MAX,
   READY_MS_MAX,
   REPORT_MS_MAX,
+  RunAborted,
   START_AHEAD_MS,
 } from '../runs/rendezvous.ts'
 import { parsedJson } from '../common/parsed-json.ts'
-import { Barrier } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20
 const REPORT_TEXT_BYTES_MAX = 256 * 2 ** 20
@@ -144,5 +144,52 @@ async function inflated(body: Buffer): Promise<string | null> {
   } catch {
     // Whatever it is, it is no report.
     return null
+  }
+}
+
+/**
+ * A barrier for the generators of one load: `over` resolves when all have arrived, and rejects when
+ * one gives up.
+ */
+class Barrier {
+  readonly over: Promise<void>
+  readonly #of: number
+  readonly #problem: string
+  readonly #there = new Set<number>()
+  readonly #resolve: () => void
+  readonly #reject: (why: Error) => void
+
+  /** `problem`: the end of the error's sentence about generators that did not come. */
+  constructor(of: number, problem: string) {
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    this.over = promise
+    this.#of = of
+    this.#problem = problem
+    this.#resolve = resolve
+    this.#reject = reject
+    // It may be lost before anybody waits for it.
+    promise.catch(() => undefined)
+  }
+
+  arrive(index: number): void {
+    this.#there.add(index)
+    if (this.#there.size === this.#of) this.#resolve()
+  }
+
+  /** Fails the barrier because a generator that had arrived has exited. */
+  leave(index: number): void {
+    this.giveUp(`generator ${index} of ${this.#of} exited before the start`)
+  }
+
+  giveUp(why: string): void {
+    this.#reject(new RunAborted(why))
+  }
+
+  giveUpAfter(limitMs: number): void {
+    const missing = Array.from({ length: this.#of }, (_, index) => index).filter(
+      (index) => !this.#there.has(index),
+    )
+    const names = `${missing.length === 1 ? 'generator' : 'generators'} ${missing.join(', ')}`
+    this.giveUp(`${names} of ${this.#of} ${this.#problem} within ${limitMs / 1_000} s`)
   }
 }

@@ -3,9 +3,11 @@ import { test } from 'node:test'
 import { mergedLatency } from '../../src/analysis/kind-latency.ts'
 import { steadyStateOf } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
-import { uniformPrior, learned, quantileRate } from '../../src/search/knee-posterior.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
+  learned,
+  quantileRate,
+  uniformPrior,
   afterTrial,
   nextStep,
   searchResult,
