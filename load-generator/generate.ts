@@ -1,13 +1,51 @@
+import { readFile } from 'node:fs/promises'
 import { resultJsonSchema } from './src/result/result.ts'
+import { VERDICT_MEANINGS, verdictKinds } from './src/result/verdict-shape.ts'
+import { exitCodeOf } from './src/verdict/verdict.ts'
+import { isEvmProfile } from './src/workload/profiles/evm.ts'
+import { profileNames, profileSummary } from './src/workload/workload.ts'
+
+interface GeneratedFile {
+  readonly path: string
+  readonly content: string
+}
 
 /** The files of this package that are made from its code, for `npm run generate`. */
-export async function generate(): Promise<
-  readonly { readonly path: string; readonly content: string }[]
-> {
+export async function generate(): Promise<readonly GeneratedFile[]> {
   return [
     {
       path: 'docs/reference/result.schema.json',
       content: `${JSON.stringify(resultJsonSchema(), null, 2)}\n`,
     },
+    await pageWithTable('docs/how-to/load.md', 'profiles', [
+      ['Profile', 'Sends'],
+      ...profileNames.map((name) => [
+        `\`${name}\``,
+        `${profileSummary(name)}${isEvmProfile(name) ? ' (`--evm`)' : ''}`,
+      ]),
+    ]),
+    await pageWithTable('docs/explanation/measurement.md', 'verdicts', [
+      ['Verdict', 'Exit code', 'When'],
+      ...verdictKinds.map((kind) => [
+        `\`${kind}\``,
+        String(exitCodeOf({ kind })),
+        VERDICT_MEANINGS[kind],
+      ]),
+    ]),
   ]
+}
+
+/** A page with a new table between the two comments of that name; the rest stays. */
+async function pageWithTable(
+  path: string,
+  name: string,
+  [heads = [], ...rows]: readonly (readonly string[])[],
+): Promise<GeneratedFile> {
+  const page = await readFile(new URL(`../${path}`, import.meta.url), 'utf8')
+  const opening = `<!-- ${name}: made by \`npm run generate\` -->`
+  const [begin, end] = [page.indexOf(opening), page.indexOf(`<!-- /${name} -->`)]
+  if (begin < 0 || end < begin) throw new Error(`${path} has no place for the ${name}`)
+  const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`)
+  const content = `${page.slice(0, begin)}${opening}\n\n${table.join('\n')}\n\n${page.slice(end)}`
+  return { path, content }
 }

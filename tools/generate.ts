@@ -70,6 +70,7 @@ async function generateWith(path: string): Promise<readonly GeneratedFile[]> {
 /** Pages wrap as those written by hand; `npm run check` fails if the two ways differ. */
 async function formatted({ path, content }: GeneratedFile): Promise<GeneratedFile> {
   if (!path.endsWith('.md') || typeof content !== 'string') return { path, content }
-  const { code } = await format(path, content, { printWidth: 100, proseWrap: 'always' })
+  const options = { printWidth: 100, proseWrap: 'always', semi: false, singleQuote: true } as const
+  const { code } = await format(path, content, options)
   return { path, content: code }
 }

@@ -64,7 +64,8 @@ test('an option that the file does not use is refused, so a misspelt one changes
 
 test('the example of the documentation is valid, and follows the seed', () => {
   const page = readFileSync(new URL('../../docs/how-to/load.md', import.meta.url), 'utf8')
-  const text = /```js\n([^]*?)```/.exec(page)?.[1] ?? assert.fail()
+  const text = readFileSync(new URL('../../examples/hot-shard.js', import.meta.url), 'utf8')
+  assert.equal(/```js\n([^]*?)```/.exec(page)?.[1], text)
   assert.equal(problemsOf(text), '')
   const payersOf = (seed: number) =>
     drawn(workloadWith(text, { seed }), 20).map(({ payerIndex }) => payerIndex)

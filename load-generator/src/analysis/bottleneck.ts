@@ -2,7 +2,7 @@ import type { OverdueGroup } from '../counting/overdue-log.ts'
 import { countText } from '../result/number-text.ts'
 import type { Bottleneck, ResourceKind, Resources } from '../result/resources-shape.ts'
 
-/** Load from which a resource counts as full; docs/explanation/measurement.md says why. */
+/** Load from which a resource counts as full, as docs/explanation/measurement.md lists it. */
 const LIMITS: Readonly<Record<ResourceKind, number>> = {
   generator: 1,
   cpu: 0.9,

@@ -40,22 +40,27 @@ export const verdictKinds = [
   'undecided',
 ] as const
 
+/** What each kind of verdict means, for the schema and the docs. */
+export const VERDICT_MEANINGS: Readonly<Record<(typeof verdictKinds)[number], string>> = {
+  passed:
+    'every criterion that was checked is met; only safety may be unchecked, wholly or in part.',
+  failed:
+    'one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stalls fail every run.',
+  invalid: 'the run did not take place as specified; see deviations.',
+  notSteady:
+    'the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
+  generatorLimited: 'the load generator could not keep up with the schedule.',
+  clockJumped: 'the machine slept or its clock was set during the run.',
+  aborted: 'it was interrupted, its budget was used up, or it could not follow a resharding.',
+  undecided:
+    'what a criterion asks for was not observed or not measured, or the run was too short.',
+}
+
 /** Whether a run passed, the reasons if it did not, and the outcome of each criterion. */
 export const Verdict = z.strictObject({
   kind: z
     .enum(verdictKinds)
-    .describe(
-      [
-        'passed: every criterion that was checked is met; only safety may be unchecked, wholly or in part.',
-        'failed: one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stalls fail every run.',
-        'invalid: the run did not take place as specified; see deviations.',
-        'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
-        'generatorLimited: the load generator could not keep up with the schedule.',
-        'clockJumped: the machine slept or its clock was set during the run.',
-        'aborted: it was interrupted, its budget was used up, or it could not follow a resharding.',
-        'undecided: what a criterion asks for was not observed or not measured, or the run was too short.',
-      ].join(' '),
-    ),
+    .describe(verdictKinds.map((kind) => `${kind}: ${VERDICT_MEANINGS[kind]}`).join(' ')),
   reasons: z
     .array(z.string())
     .describe('Why the verdict is what it is, and what happened to the testnet meanwhile.'),

@@ -21,8 +21,7 @@ test('a token whose copy refuses its deliveries fails them, and breaks the invar
   assert.match(`${scenario?.outcome}: ${scenario?.example}`, /^broken: transfer .* arrived 0 times/)
 })
 
-const PAGE = readFileSync(new URL('../../../docs/how-to/load.md', import.meta.url), 'utf8')
-const EXAMPLE = /```js\n(import counter[^]*?)```/.exec(PAGE)?.[1] ?? ''
+const EXAMPLE = readFileSync(new URL('../../../examples/counter.js', import.meta.url), 'utf8')
 const abi = Abi.from(['function increment()', 'function number() view returns (uint256)'])
 /** Deploys code that adds 1 to slot 0 if `increment` is called, and returns that slot. */
 const COUNTER = '0x765f3560e01c63d09de08a145f5401805f555f5260205ff35f5260176009f3'

@@ -2,23 +2,28 @@ import { evmProgram } from '@shardnet/bench/peers'
 import { evmAddressOf } from '@shardnet/load-generator/bench'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { copyFile } from 'node:fs/promises'
+import { copyFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { until } from '@shardnet/node/until'
+import { parse } from 'yaml'
 import { SHARDNET_IMAGE } from '../../image/image-archive.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
 
 const [KEY, TOKEN] = [randomBytes(32).toString('hex'), randomBytes(8).toString('hex')]
 const FUNDER = await evmAddressOf(KEY)
-const fromSecret = (key: string) => ({ secretKeyRef: { name: 'chain', key } })
+const EXAMPLE: { spec: { chain: Record<string, unknown> } } = parse(
+  await readFile(join(import.meta.dirname, '../../../../examples/anvil-load.yaml'), 'utf8'),
+)
+// The URL has a token here, so it comes from a Secret.
+const { endpoints: _, ...EXAMPLE_CHAIN } = EXAMPLE.spec.chain
 const CHAIN = {
-  ...{ kind: 'evm', chainId: '31337', profile: 'erc20', spendMax: '500ether' },
-  endpointsFrom: fromSecret('urls'),
-  funder: fromSecret('key'),
+  ...EXAMPLE_CHAIN,
+  ...{ profile: 'erc20', spendMax: '500ether' },
+  endpointsFrom: { secretKeyRef: { name: 'chain', key: 'urls' } },
 }
 const loadOf = (time: string, chain = CHAIN) => {
-  return { chain, generators: 2, arrivals: { schedule: [{ rate: 20, for: time }] } }
+  return { ...EXAMPLE.spec, chain, arrivals: { schedule: [{ rate: 20, for: time }] } }
 }
 
 describe('a LoadTest on anvil behind a Service', () => {
@@ -66,14 +71,11 @@ describe('a LoadTest on anvil behind a Service', () => {
     await beside('expose', 'pod/anvil', '--port=8545')
     await beside('wait', '--for=condition=Ready', 'pod/anvil', `--timeout=${MAX_MS}ms`)
     await call('anvil_setBalance', FUNDER, `0x${(10n ** 21n).toString(16)}`)
-    const data = [`key=${KEY}`, `urls=http://anvil.default:8545/?token=${TOKEN}`]
-    await fixture.kubectl(
-      'create',
-      'secret',
-      'generic',
-      'chain',
-      ...data.map((each) => `--from-literal=${each}`),
-    )
+    const keyFile = join(fixture.folder, 'funder.key')
+    await writeFile(keyFile, KEY)
+    await fixture.kubectl('create', 'secret', 'generic', 'funder', `--from-file=key=${keyFile}`)
+    const urls = `urls=http://anvil.default:8545/?token=${TOKEN}`
+    await fixture.kubectl('create', 'secret', 'generic', 'chain', `--from-literal=${urls}`)
   })
   after(async () => fixture?.stop())
 

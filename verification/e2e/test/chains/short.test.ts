@@ -6,12 +6,15 @@ test('a load on anvil counts what its blocks hold, pays back, and shows no secre
   const chain = await evm(context, 'anvil', '--block-time 0.5')
   const target = `${chain.node.url.replace('//', '//alice:open-sesame@')}/?token=second-secret`
   const flags = `--chain evm --target ${target} --key-file key --spend-max 1ether`
-  const run = await chain.user.load(`${flags} --rate 20 --duration 10s`).report()
+  chain.user.write('headers', 'X-Api-Key: third-secret\n')
+  const access = '--target-file headers --header X-Team:fourth-secret --chain-id 31337'
+  const run = await chain.user.load(`${flags} ${access} --rate 20 --duration 10s`).report()
   assert.equal(run.code, 0, run.output)
   assert.equal(run.counts.committed, run.counts.sent)
   await chain.recount(run)
   assert.partialDeepStrictEqual(run.chain?.money?.wei, await chain.mustBePaidBack())
   assert.match(run.output, /Agreement +not compared/)
-  for (const secret of [chain.key, 'alice', 'open-sesame', 'second-secret'])
+  const inHeaders = ['third-secret', 'fourth-secret']
+  for (const secret of [chain.key, 'alice', 'open-sesame', 'second-secret', ...inHeaders])
     assert.ok(!run.written.includes(secret), secret)
 })
