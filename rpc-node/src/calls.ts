@@ -1,3 +1,16 @@
+/**
+ * The validators' JSON-RPC at the testnet's URL, which `server.ts` passes here call by call. A
+ * client should not have to know which validators exist at present, so most calls are forwarded: to
+ * the shard that owns the call's address, cell key, deal id, chain or payer, and otherwise to the
+ * shard that the URL names, or shard 0. Up to three members are tried. A signed call goes to the
+ * validator that it names, or to another member of that shard if the description has no address for
+ * it.
+ *
+ * The RPC node itself answers what the validators may no longer know. Genesis, configurations and
+ * endpoints come from the description and from `archive.ts`, as far as that has them, so that a
+ * client can cross a resharding, and `shardnet_getTransaction` comes from the index unless the URL
+ * names a shard. The RPC node signs nothing, so a client has to verify what it says.
+ */
 import { z } from 'zod'
 import { REFUSAL_NAMES, type RpcMethod, rpcMethods, SIGNED_CALLS_MAX } from '@shardnet/client/rpc'
 import {
@@ -55,10 +68,6 @@ const Answer = z.union([
 ])
 const REFUSAL = new RegExp(`"code\\\\?":\\\\?"(${REFUSAL_NAMES.join('|')})`)
 
-/**
- * The RPC node's JSON-RPC. It answers for networks that are gone and from its index, and forwards
- * everything else. It signs nothing, so a client has to verify what it says.
- */
 export class Calls {
   readonly #parts: CallsParts
   readonly #forwarder = new Forwarder()

@@ -1,12 +1,24 @@
 /**
- * The RPC node without its port, threads and files: it follows the confirmed blocks, indexes their
- * payments and runs the Ethereum chains.
+ * The RPC node is the process behind a testnet's URL. Validators are killed on purpose, prune their
+ * logs and are replaced at a resharding, so none of them can offer a lasting address or a history.
  *
- * Two promises hold for all of it. Every answer is the ledger's, or an error that says what is
- * missing. And a transaction that it accepted ends with a receipt, a true refusal, or an error that
- * says that its fate is unknown. So it trusts neither one validator nor its own disk, and never
- * reports what it lacks as not having happened. `rpc-node.ts` runs it in a process, and the
- * simulator runs it against whole testnets and checks both promises.
+ * This file is the RPC node without its port, threads and files. It connects three parts: `follow/`
+ * learns which blocks f + 1 validators confirm, `index/` stores and finds their payments, and
+ * `evm/` serves the Ethereum chains. They reach the clock, the disk and the validators through
+ * `ports.ts`.
+ *
+ * Two promises hold for these parts. An answer is the ledger's, or an error that says what is
+ * missing. And an Ethereum transaction that the pool accepted ends with a receipt, a true refusal,
+ * or an error that says that its fate is unknown, unless a restart empties the pool first. So the
+ * core trusts neither one validator nor its own disk (`store.ts`), and does not report what it
+ * lacks as not having happened. The simulator runs the core against whole testnets to check that.
+ *
+ * In a process, `main.ts` starts `rpc-node.ts`, which gives the core the ports of `host/` and calls
+ * `tick` four times a second with the testnet's description (`description.ts`), a file that the
+ * supervisor or the operator keeps current. It also adds the remaining parts: `server.ts` has the
+ * HTTP routes, `calls.ts` answers or forwards the validators' JSON-RPC, `archive.ts` keeps each
+ * generation's genesis and the proof of its handover, and `testnet.ts` assembles the overview
+ * (`views.ts`) that `page/` shows.
  */
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import type { TestnetDescription } from './description.ts'

@@ -1,11 +1,23 @@
 /**
- * One Ethereum chain of the RPC node: its history, follower, pool and methods.
+ * One Ethereum chain of the RPC node. Ethereum's tools expect a node with receipts, logs, old
+ * states and a pool, and validators serve none of these. So the RPC node executes the chain's
+ * blocks again (`follower.ts`), stores the results (`history.ts`), sends accepted transactions to
+ * the validators (`pool.ts`), and answers Ethereum's methods from history and pool (`eth/`, and
+ * `calls/` for calls between chains). This file connects those parts.
  *
  * A history on disk may be old, damaged, or of a ledger that was discarded, and nothing in it says
- * so. One rule covers all of these: each time the history is opened, the chain answers only once
- * f + 1 validators have confirmed a present head that the history reaches. From then on it answers
- * through outages too. A history that is damaged or that the validators contradict is set aside
- * and fetched again, and one whose disk failed is opened again. The pool lasts through both.
+ * so. One rule covers all of these: each time the history is opened, the chain answers only once f
+ * + 1 validators have confirmed a present head that the history reaches. From then on it answers
+ * through outages too. A history that is damaged or that the validators contradict is set aside and
+ * fetched again, and one whose disk failed is opened again. The pool lasts through both. If a
+ * history that was fetched again is contradicted at the same block, the chain stays unserved.
+ *
+ * In a process the services run in worker threads, so that execution does not delay the main
+ * thread. On the main thread, `chains.ts` tells them of shards and commit events and keeps the
+ * shards of the chains in use awake, `routes.ts` takes requests by HTTP and WebSocket, and
+ * `chain-thread.ts` starts and restarts the workers. In a worker (`chain-worker.ts`), `json-rpc.ts`
+ * parses requests and batches, and `turns.ts` shares the time between blocks and clients.
+ * `budget.ts` is the rule by which clients share memory and other bounded amounts.
  */
 import { loadEvmEngine } from '@shardnet/node/evm'
 import { readEvmHead } from '@shardnet/protocol/evm'

@@ -1,3 +1,24 @@
+/**
+ * Fetches, verifies and executes the blocks of one Ethereum chain, and appends them to its history.
+ * A validator may lie, so the follower needs a trusted hash for a block before it takes the block.
+ * It has the newest hashes from commit events that f + 1 validators confirmed, and older ones by
+ * following `parentHash` down from those. An idle or stopped shard sends no event, so at the start,
+ * when the generations change and after 10 s without an event it asks for the newest block, and
+ * waits for f + 1 equal answers.
+ *
+ * Any validator may then supply the block (`follower-sources.ts` chooses whom to ask). Its header,
+ * transactions and senders are checked against the hash (`follower-blocks.ts`), and it is executed
+ * on the history's state. If that gives another hash, or a confirmed block shows that the history
+ * is another ledger's, the follower ends with a `contradiction`.
+ *
+ * Validators prune old blocks. A block counts as lost when n − f validators of each generation that
+ * could have it say that they lack it, and f + 1 of one generation say that it is too old. The
+ * follower then takes the chain's cells from the shard's newest snapshot (`follower-snapshot.ts`),
+ * and the history continues after a gap.
+ *
+ * `chain-service.ts` creates a follower each time it has opened the history. The follower also ends
+ * when the history fails.
+ */
 import { EVM_BLOCKS_PER_PAGE_MAX } from '@shardnet/client/rpc'
 import { keccak } from '@shardnet/node/evm'
 import type { EvmBlockId } from '@shardnet/protocol/evm'
@@ -24,11 +45,6 @@ interface Lack {
   readonly isPruned: boolean
 }
 
-/**
- * Fetches, verifies and executes a chain's blocks, and appends them to its history
- * (docs/reference/rpc-node.md). It begins at its first tick, and ends when the history fails or is
- * contradicted.
- */
 export class ChainFollower {
   /** The number of a block at which the validators contradict the history; null if none. */
   contradiction: number | null = null

@@ -1,3 +1,15 @@
+/**
+ * The blocks, receipts and states of one Ethereum chain, which `follower.ts` writes and the methods
+ * and the pool read. A chain has no state trie from which an old state could be read. So the
+ * history keeps the newest version of each cell under the cell's key, and the older ones under
+ * consecutive ordinals, among which it finds the version of a block by bisection.
+ *
+ * A block, its receipts and its changes of state are one atomic write, so a reader sees all of them
+ * or none. Each block lists the entries that go with it, among them the versions that it replaced.
+ * When the history exceeds its budget, the oldest blocks are dropped by these lists. Block 0 and
+ * the present state stay. From `oldest` up to the head, every block and its state must be readable;
+ * after a gap, `oldest` is the first block behind it.
+ */
 import { keccak } from '@shardnet/node/evm'
 import {
   type CellWrite,

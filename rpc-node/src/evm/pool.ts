@@ -1,3 +1,21 @@
+/**
+ * The pool of one Ethereum chain. A tool sends a transaction once and then waits for its receipt,
+ * while a validator may refuse it, defer it, crash with it, or be replaced at a resharding. So the
+ * pool keeps each transaction that it accepted, and sends it again until a block of the history has
+ * it or it has to be dropped. It is in memory, so a restart of the RPC node empties it.
+ *
+ * `pool/waiting.ts` holds the transactions by sender and nonce, with the rules for funds,
+ * replacement and room. `pool/dispatcher.ts` sends them to the validators. This file settles them
+ * against the history. A transaction stays until the history has its block, so that its hash is not
+ * unknown in between. It is dropped if it is replaced, if another one has used its nonce, if its
+ * sender cannot pay, if the meter aborted it, if the chain is full, or if an earlier nonce has been
+ * missing for ten minutes. The pool remembers the reason, which `eth/` reports. If the nonce was
+ * used in blocks that the history lacks, the transaction may have run, and the reason has to say
+ * that this is unknown.
+ *
+ * `chain-service.ts` owns the pool and passes it blocks, commit events and ticks. `eth/sending.ts`
+ * adds the clients' transactions.
+ */
 import { type EvmAccount, type EvmTransaction, keccak, readAccount } from '@shardnet/node/evm'
 import { equalBytes, type Hash, must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, PAYLOAD_BYTES_MAX, resultCode } from '@shardnet/protocol/wire'
@@ -38,10 +56,6 @@ const DROP_REASONS: Readonly<Record<number, string>> = {
 
 type PoolListener = Pick<ChainListener, 'onAccepted' | 'onDropped'>
 
-/**
- * Keeps the accepted transactions of one chain, and sends them to the validators until they are in
- * a block. It is in memory, so a restart of the RPC node empties it.
- */
 export class TransactionPool {
   readonly #context: ChainContext
   readonly #listener: PoolListener

@@ -1,3 +1,25 @@
+/**
+ * The index finds a payment by its id, address or height, also after the validators have pruned it
+ * or a resharding has replaced them. A commit event names its transactions only by short tags. So
+ * for each confirmed block that `../core.ts` passes on, the indexer fetches the batches with their
+ * receipts from one validator after another, verifies them against a commit certificate and the
+ * event, and stores them. It asks until it has a receipt, n − f validators say that they lack it,
+ * or their generation is gone. It skips Ethereum transactions, which their chain's history has.
+ *
+ * Indexing everything would take processor time from the validators that a load measures on the
+ * same machine. So a token bucket (`allowance.ts`) admits about 1,000 transactions a second, and
+ * the other batches are left out whole. Batches with a transaction that this RPC node forwarded
+ * (`submissions.ts`) have a second allowance, so that a user finds their own payment under load.
+ *
+ * Whatever is left out, skipped or lost has to be recorded, as a count or as the time of a gap. A
+ * search relies on that to say that a transaction's state is unknown, instead of saying that it
+ * waits.
+ *
+ * `keys.ts` has the layout of the entries, and `segments.ts` stores them within a bounded size.
+ * `search.ts` answers the page and `shardnet_getTransaction`; it reads a transaction's bytes with
+ * `transaction-fields.ts`, and `transaction-view.ts` derives its state and its way through the
+ * shards.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import {
   commitProblemOf,
@@ -68,11 +90,6 @@ interface ShardQueue {
   timeoutMs: number
 }
 
-/**
- * Writes confirmed blocks to the index. A commit event names its transactions only by tags, so the
- * indexer fetches each batch with its receipt, and verifies that. It asks until it has the receipt
- * or the validators have pruned it. Then, and above its allowance, it leaves gaps and counts them.
- */
 export class Indexer implements BlockListener {
   readonly #segments: Segments
   readonly #submissions: Submissions

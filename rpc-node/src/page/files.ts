@@ -1,3 +1,13 @@
+/**
+ * The testnet's page is plain JavaScript modules with lit-html and uPlot, which `../server.ts`
+ * serves as they are. This file lists them, so a new file has to be added here.
+ *
+ * `main.js` polls `/api/overview`, follows the search in the URL and renders the page; the JSON
+ * that it gets is declared in `../views.ts`. The overview consists of `shards.js`, `chart.js` and
+ * `chains.js`. `search.js` shows the result of a search, with `chain-search.js` for Ethereum's
+ * transactions and addresses and `calls.js` for calls between chains. `words.js` formats numbers,
+ * times and links.
+ */
 import { readFileSync } from 'node:fs'
 
 const HTML = 'text/html; charset=utf-8'

@@ -1,6 +1,6 @@
 /**
- * The answers of geth's `txpool_*` methods. A transaction is pending if the pool has all earlier
- * nonces of its sender, and queued if it waits for one.
+ * The answers of geth's `txpool_*` methods. A transaction is queued if it waits for an earlier
+ * nonce of its sender that the pool lacks, and pending otherwise.
  */
 import * as Address from 'ox/Address'
 import type { EvmTransaction } from '@shardnet/node/evm'

@@ -1,11 +1,23 @@
+/**
+ * Sends the transactions of a pool (`../pool.ts`, which holds them in `waiting.ts`) to validators
+ * until a block has them. Ethereum's nonces have to execute in order, and submissions to different
+ * validators overtake each other. So a sender has one run under way: up to 32 consecutive
+ * transactions to one validator. Its next run leaves when that one has ended.
+ *
+ * Only confirmed blocks decide a transaction. A validator is not trusted, so its refusal, a closed
+ * stream or a timeout merely take transactions out of their run, and they are sent again, if
+ * possible to another validator.
+ *
+ * Sending everything at once would waste work, because proposers fill blocks by bytes, and what
+ * exceeds a block's gas is ordered and then deferred. `Pace` therefore limits the gas that is under
+ * way, and `SenderQueue` shares that window fairly among the clients.
+ */
 import type { RefusalName } from '@shardnet/client/rpc'
 import { envelopeOf } from '@shardnet/node/evm'
 import { hexOf, joinBytes } from '@shardnet/protocol/primitives'
 import { type CommitEvent, resultCode, TAG_BYTES, transactionTagOf } from '@shardnet/protocol/wire'
 import type { Link } from '../../ports.ts'
 import type { ChainShard } from '../ports.ts'
-import { Pace } from './pace.ts'
-import { SenderQueue } from './sender-queue.ts'
 import type { Entry, Sender } from './waiting.ts'
 
 /** The most transactions in a run. A validator admits 64 nonces ahead, and may be a run behind. */
@@ -40,11 +52,6 @@ export interface DispatchPorts {
   onFailed(sender: Sender): void
 }
 
-/**
- * Sends a pool's transactions to validators until a block has them. Submissions overtake each
- * other, so a sender has one run under way, and the next leaves when that has its results. Only
- * confirmed blocks decide a transaction; a refusal merely leads to another validator.
- */
 export class Dispatcher {
   readonly #ports: DispatchPorts
   readonly #pace: Pace
@@ -227,5 +234,97 @@ export class Dispatcher {
     }
     if (run.isRefused) this.#ports.onFailed(sender)
     this.offer(sender)
+  }
+}
+
+/** The bounds of the window, and its growth in one block, in blocks' gas limits. */
+const WINDOW = { least: 1 / 16, most: 8, growth: 1 / 16 }
+/** The timeout of a run, as a multiple of the average time from sending to result. */
+const TIMEOUT_FACTOR = 4
+const TIMEOUT_MS_MAX = 30_000
+/** The weight of a new sample in that average. */
+const SAMPLE_WEIGHT = 0.25
+
+/**
+ * How much gas a pool may have under way, and how long it waits for results. The window and the
+ * timeout adapt as TCP's do (RFC 5681 and 6298).
+ */
+class Pace {
+  readonly #gasLimit: number
+  #window: number
+  #usualMs = 0
+  #timeouts = 0
+
+  constructor(gasLimit: number) {
+    this.#gasLimit = gasLimit
+    this.#window = gasLimit
+  }
+
+  /** The maximum sum of the gas limits that are under way. */
+  get window(): number {
+    return this.#window
+  }
+
+  /** The time after which a run without results is sent again. */
+  timeoutMs(viewTimeoutMs: number): number {
+    const firstMs = Math.max(1.5 * viewTimeoutMs, TIMEOUT_FACTOR * this.#usualMs)
+    return Math.min(firstMs * 2 ** this.#timeouts, Math.max(firstMs, TIMEOUT_MS_MAX))
+  }
+
+  /** A block deferred a transaction, or a validator was busy. */
+  onOverload(): void {
+    this.#window = Math.max(WINDOW.least * this.#gasLimit, this.#window / 2)
+  }
+
+  /** A block deferred nothing, while transactions waited for the window. */
+  onRoom(): void {
+    const grown = this.#window + WINDOW.growth * this.#gasLimit
+    this.#window = Math.min(WINDOW.most * this.#gasLimit, grown)
+  }
+
+  /** A run that was sent only once got its results after this time. */
+  onSample(ms: number): void {
+    this.#usualMs += SAMPLE_WEIGHT * (ms - this.#usualMs)
+    this.#timeouts = 0
+  }
+
+  onTimeout(): void {
+    this.#timeouts += 1
+  }
+}
+
+/**
+ * The senders that have a run to send. The client that has had the least gas is next (start-time
+ * fair queueing), and its senders follow each other in the order in which they became ready.
+ */
+class SenderQueue {
+  readonly #clients = new Map<string, { gas: number; readonly senders: Set<Sender> }>()
+  /** The gas that the last client in turn had. A newcomer starts there. */
+  #level = 0
+
+  add(client: string, sender: Sender): void {
+    const queue = this.#clients.get(client) ?? { gas: this.#level, senders: new Set() }
+    this.#clients.set(client, queue)
+    queue.senders.add(sender)
+  }
+
+  /** The client whose turn it is, with its first sender; null if none waits. */
+  peek(): { readonly client: string; readonly sender: Sender } | null {
+    let next: { client: string; sender: Sender; gas: number } | null = null
+    for (const [client, { gas, senders }] of this.#clients) {
+      const [sender] = senders
+      if (sender !== undefined && gas < (next?.gas ?? Infinity)) next = { client, sender, gas }
+      // A client without senders is remembered while it is ahead, or a pause would reset its gas.
+      else if (sender === undefined && gas <= this.#level) this.#clients.delete(client)
+    }
+    if (next === null) this.#clients.clear()
+    else this.#level = next.gas
+    return next
+  }
+
+  /** Ends the turn that `peek` gave, in which this much gas was sent. */
+  take(client: string, sender: Sender, gas: number): void {
+    const queue = this.#clients.get(client)
+    if (queue?.senders.delete(sender)) queue.gas += gas
   }
 }
