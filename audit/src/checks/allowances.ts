@@ -1,4 +1,10 @@
-/** The disk allowances of proposers, restated from docs/explanation/denial-of-service.md. */
+/**
+ * Checks that a proposer cannot fill a validator's disk with data that is never ordered. The
+ * batches and bundles of the blocks that a validator voted PREPARE for must be ordered by the
+ * chain, be stated as lost by their proposer, or fit into that proposer's allowance. The first two
+ * count towards `epochBytes`, so this bounds the log. A block may state no loss in its proposer's
+ * first turn of the epoch, and with its loss it may count for no more than a full block.
+ */
 import type { Chain } from '../read/chain.ts'
 import type { EpochRecords, RecordedBlock } from '../read/epoch-records.ts'
 import { namedBytesOf } from '../read/epoch-rules.ts'
@@ -25,10 +31,6 @@ export function lossProblem(
     : null
 }
 
-/**
- * What the blocks that a validator PREPAREd name is ordered, stated as lost by their proposer, or
- * within its allowance. The first two count towards `epochBytes`, so this bounds the log.
- */
 export function checkAllowances(
   parts: readonly PartFacts[],
   { blocks, rules, findings }: EpochRecords,

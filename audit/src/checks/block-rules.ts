@@ -1,3 +1,13 @@
+/**
+ * Checks the rules of a proposal, for every committed block and every other one that a quorum voted
+ * PREPARE for. The block belongs to this committee and is signed by the proposer of its view. Its
+ * height is its parent's plus one, and its view and time are later. It carries the certificates of
+ * its parent and of its last committed ancestor, and each view between the parent's and its own has
+ * a skip certificate. Its executed height does not fall and is not above that ancestor, and a block
+ * that is too far ahead of execution orders nothing. Where folders are pruned, a missing skip
+ * certificate is no finding. The rules of an epoch's end and of stated losses come from
+ * `../read/epoch-rules.ts` and `allowances.ts`.
+ */
 import { verify } from 'node:crypto'
 import { bytesOfHash, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
 import {
@@ -24,10 +34,6 @@ interface Parent {
 /** Adds a finding. `copy` is given if only that copy of the proposal has the fault. */
 type Report = (code: FindingCode, message: string, copy?: ProposalCopy) => void
 
-/**
- * Checks the rules that a proposal must keep: for every committed block, and for every other one
- * that a quorum PREPAREd.
- */
 export function checkBlocks(records: EpochRecords, chain: Chain, findings: FindingSink): void {
   const { shard } = records.rules
   const certified = [...records.votes.certified('prepare'), ...records.votes.certified('commit')]

@@ -1,16 +1,16 @@
+/**
+ * Copies of running validators end at different moments, so a shard may have taken messages from a
+ * block that the copies of their source lack. `toCommonEnd` ends every shard's history at the
+ * newest block that needs nothing which is missing: a consistent cut (Chandy and Lamport, 1985).
+ * What was committed before the first copy began needs nothing later, so it stays.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'
 import { type KeptEpoch, unbrokenFrom } from './history.ts'
 
 type History = readonly KeptEpoch[]
 
-/**
- * Copies of running validators end at different moments, so a shard may have taken messages from a
- * block that the copies of their source lack. This ends every shard's history at the newest block
- * that needs nothing which is missing: a consistent cut (Chandy and Lamport, 1985). What was
- * committed before the first copy began needs nothing later, so it stays.
- * @param heights by shard, a height that was committed by then.
- */
+/** @param heights by shard, a height that was committed by then. */
 export function toCommonEnd(
   histories: readonly History[],
   heights: readonly number[],

@@ -1,3 +1,11 @@
+/**
+ * Checks the shards against each other, after all are replayed. A bundle in a log must come from a
+ * committed block of its source, and hold the messages that the source's replay sent. No shard may
+ * have taken more messages than its source sent, and balances, escrows and money in flight must add
+ * up to the supply of the first generation. Each call that an Ethereum chain posted must have had
+ * its first attempt, or be in an inbox, unless fragments between the two shards are still in
+ * flight.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
 import { blockAt } from '../read/chain.ts'

@@ -1,3 +1,12 @@
+/**
+ * Checks the cut of a resharding, which is the state that a successor inherits. A successor may run
+ * only if its predecessor decided for it, or if it began with exported snapshots. Each of its
+ * shards must begin with exactly the accounts and clients' cells of its slots, and with nothing
+ * else. The audit computes that state from its own replay of the predecessor, and compares it with
+ * the certified headers of epoch 0, with snapshot 1 and with each validator's `inherited.json`.
+ * Without the predecessor's final state, those can only be compared with each other, and the cut is
+ * `notChecked`.
+ */
 import type { Roots } from '@shardnet/protocol/wire'
 import { provedLinks } from '../read/chain.ts'
 import type { DrainOutcome } from './drain-outcome.ts'

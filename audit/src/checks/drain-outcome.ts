@@ -1,3 +1,10 @@
+/**
+ * Finds what a generation leaves to its successor, and checks that a drain left nothing behind.
+ * Once shard 0 has decided, every shard must be in the last round of that attempt, with no escrow
+ * open, no money that arrived after it had drained, and no money or fragment in flight. These
+ * checks know no rule of the rounds, so they find a wrong one that the ledger and the replay share.
+ * A shard that is behind is a finding only if its folders are sure to show its last state.
+ */
 import type { Drain } from '@shardnet/protocol/wire'
 import { hasFragmentsInFlight, inFlightOf, type ReplayedShard } from './cross-shard.ts'
 import type { FindingLog } from '../findings/finding-log.ts'
@@ -20,10 +27,6 @@ export type DrainOutcome =
       readonly final: ReadonlySet<Replay>
     }
 
-/**
- * Whether shard 0 has decided; if so, checks that nothing was left under way. These checks know no
- * rule of the rounds, so they find a wrong one that the ledger and the replay share.
- */
 export function drainOutcomeOf(
   shards: readonly ReplayedShard[],
   findings: FindingLog,

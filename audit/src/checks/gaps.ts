@@ -1,3 +1,8 @@
+/**
+ * Finds what the files of a generation did not allow to check. That is a cut that was not compared,
+ * a shard with the folders of fewer than f + 1 validators, and a supply that is unknown. Each is a
+ * gap, which keeps the audit from passing without being a finding.
+ */
 import type { FolderFacts } from '../read/folder.ts'
 import type { Gap, GenerationReport } from '../findings/report.ts'
 import type { NetworkFacts } from '../formats/network.ts'

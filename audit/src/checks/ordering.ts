@@ -1,3 +1,14 @@
+/**
+ * Checks what the committed blocks of an epoch order. The batches of each author come in sequence,
+ * without a gap, and each once; their sequences begin anew in each epoch. The imports of a block
+ * are sorted by source. Each continues its source's messages without a gap, adds a message or an
+ * acknowledgement, and repeats only a bounded number. Whatever a block names must be what the name
+ * says, and must be in some folder unless folders are pruned.
+ *
+ * `orderChain` returns the blocks with what they name, ready to execute. It ends before the first
+ * block that names something which no folder has, because nothing after that can be executed. The
+ * validator has these rules in `protocol/src/consensus/state/ordering.ts`.
+ */
 import { must } from '@shardnet/protocol/primitives'
 import type { BatchReference, EpochStart, ImportReference } from '@shardnet/protocol/wire'
 import type { Chain } from '../read/chain.ts'
@@ -25,12 +36,6 @@ interface Start {
   readonly validator: number | undefined
 }
 
-/**
- * Every author's batches and every source's messages in sequence, without a gap, each once; and
- * every named thing is in some folder and is what the name says. Ends before the first block that
- * names something which no folder has: nothing after it can be executed. Batch sequences begin anew
- * in each epoch; messages go on from `start`.
- */
 export function orderChain(
   records: EpochRecords,
   chain: Chain,

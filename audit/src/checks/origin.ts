@@ -1,3 +1,8 @@
+/**
+ * Computes what a network has to begin with when it starts from exported snapshots, which no drain
+ * has settled. Each snapshot must be the one that the genesis names, or the outcome is unknown. The
+ * audit settles them itself, and `cut-check.ts` compares the result with the network's first state.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ByteReader, FormatError, must } from '@shardnet/protocol/primitives'

@@ -1,15 +1,16 @@
+/**
+ * Checks that a log has what its validator signed. A validator writes down what it signs before it
+ * sends it. So whoever signed a vote that is in a verified certificate, a block that a quorum
+ * prepared, or a batch, has it in its own log, in every part that is whole. What is missing there
+ * was signed behind the log's back or is lost, and after the next start it might be signed
+ * differently. A validator that lost its disk has no activation record in any epoch in which it
+ * signed before.
+ */
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { PartFacts } from '../read/log-part.ts'
 import type { EpochRecords } from '../read/epoch-records.ts'
 
-/**
- * A validator writes down what it signs before it sends it. So whoever signed a vote that is in a
- * verified certificate, a block that a quorum prepared, or a batch, has it in its own log, in every
- * part that is whole. What is missing there was signed behind the log's back or is lost, and
- * after the next start it might be signed differently. A validator that lost its disk has no
- * activation record in any epoch in which it signed before.
- * @param growing parts whose validators wrote on after they were copied.
- */
+/** @param growing parts whose validators wrote on after they were copied. */
 export function checkWritten(
   records: EpochRecords,
   facts: readonly PartFacts[],

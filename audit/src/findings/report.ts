@@ -1,3 +1,12 @@
+/**
+ * What an audit returns. A finding is a violation, with a code for the rule that is broken, so a
+ * new check adds its code to `FindingCode` here. A gap is something that the files did not allow to
+ * check, and it keeps an audit from passing as well. The counts of what was checked are part of the
+ * report, because a check that passed on nothing proves nothing.
+ *
+ * Checks add their findings to a `FindingLog` (`finding-log.ts`), which drops repeats, limits each
+ * kind and sorts them.
+ */
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Roots, ValidatorId } from '@shardnet/protocol/wire'
 

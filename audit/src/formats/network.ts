@@ -1,3 +1,16 @@
+/**
+ * The audit's own version of the formats and constants that the validator also has. A mistake in
+ * shared code would be made by both and go unnoticed, so these files restate them from
+ * `protocol/spec` and the docs. A change of such a format has to be made here too.
+ *
+ * This file derives `ShardRules`, the constants and keys of one shard in one epoch, from the facts
+ * of a genesis, and `seating.ts` draws the seats of later configurations. `transaction-form.ts` has
+ * the static rules of transactions, with `lock-form.ts` and `envelope-form.ts`. `message.ts` and
+ * `message-tree.ts` have cross-shard messages and their Merkle tree, and `system-cells.ts` the keys
+ * of system cells and the state and markers of a drain. `evm-cells.ts` and `gateway-form.ts` read
+ * an Ethereum chain's cells and its gateway's traffic. The cryptography is in `own-hash.ts`,
+ * `vote-signatures.ts`, `own-sharing.ts` (the secret sharing of a draw) and `evm-kzg.ts`.
+ */
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import type { EvmSetup } from '@shardnet/protocol/evm'

@@ -1,3 +1,10 @@
+/**
+ * Checks what one validator signed in one epoch, from the order of its own log. It may vote only
+ * after an activation record and before a deactivation. It may sign one value for each kind and
+ * view, and not both COMMIT and SKIP in a view. The batches and bundles that a block names must be
+ * in the log before a PREPARE or COMMIT for it, and the validator's share of a contribution before
+ * the PREPARE. `checkVoteRules` adds the rules of `vote-rules.ts`.
+ */
 import { basename } from 'node:path'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Certificate, EpochStart, LogRecord, ValidatorId, Vote } from '@shardnet/protocol/wire'

@@ -1,3 +1,15 @@
+/**
+ * Replays the Ethereum chains of a shard. An EVM in JavaScript is too slow for a whole load, so the
+ * validators' own engine executes the transactions, and the audit checks around it. A chain must
+ * make a block exactly when one is due, and that block must create no ether. The engine must
+ * deliver the messages of the audit's own inboxes (`inboxes.ts`), and post those that the receipts
+ * show. `call-check.ts` checks the order of calls, their windows and the gateway's ether.
+ *
+ * A mistake inside the engine would pass all that. So ethereumjs executes as many blocks again as a
+ * budget of time allows (`evm-sample.ts`), and has to arrive at the same results, header and cells
+ * (`evm-second-engine.ts`, on the state of `evm-state.ts`). The meter's verdicts, DEFERRED and
+ * ABORTED, have no second implementation.
+ */
 import type {
   EvmBlockId,
   EvmMessage,
@@ -75,7 +87,6 @@ interface Undo {
   next: Undo | null
 }
 
-/** A shard's Ethereum chains in the replay. The validators' engine executes their transactions. */
 export class ReplayEvm {
   /** What was wrong in the blocks so far, although all validators may agree on it. */
   readonly problems: Finding[] = []
