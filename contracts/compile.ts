@@ -1,3 +1,12 @@
+/**
+ * Compiles the Solidity of `src` with the solc of npm. Running a testnet must need no compiler, so
+ * `generate.ts` writes the artefacts to `generated`, which is committed, and the validator, the RPC
+ * node and the load generator import them from there. Tests also call `compile` for contracts of
+ * their own.
+ *
+ * The gateway's code is part of block 0 of every chain. So a change of the settings here that
+ * changes that code makes testnets incompatible with earlier builds.
+ */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 

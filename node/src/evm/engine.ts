@@ -1,3 +1,22 @@
+/**
+ * The EVM of the Ethereum chains. The engine is `native/evm`, compiled to WebAssembly so that all
+ * machines run the same code. The ledger cannot load files, so it gets the engine through the port
+ * `EvmEngine`, which this file implements: it encodes a request, runs it in an instance
+ * (`instance.ts`), and decodes the answer. The engine keeps no chain's state. It reads cells
+ * through a callback, and returns the cells to write.
+ *
+ * A panic of the engine would repeat on every validator and after every restart, so a crash would
+ * stop the shard for good. `execute` therefore makes it a result. It runs the earlier transactions
+ * again in a new instance; the one that panicked is ABORTED, and the later ones are DEFERRED. A
+ * delivery that panicked gets its next attempt instead. Any other trap, such as a lack of memory,
+ * depends on the machine. It is thrown, and must never become a result.
+ *
+ * Validators and the audit execute blocks with it. A validator's signature check also uses it to
+ * parse a transaction, and compares the received envelope with the one that `envelope.ts` builds.
+ * The RPC node executes blocks too, and runs calls and traces in a second module that validators do
+ * not load. `types.ts` declares what these callers need beyond the port, `cells.ts` has the keys
+ * and values of accounts and code, and `predeploys.ts` the accounts of block 0.
+ */
 import { createRequire } from 'node:module'
 import {
   type CellWrite,
