@@ -32,6 +32,8 @@ const READ_AT_RUN_TIME = [
 
 /** The contracts that a user's Solidity imports. */
 const SOLIDITY = 'contracts/src/*.sol'
+/** The projects that the how-tos about contracts work in. */
+const PROJECTS = 'examples/{calls,contracts}/**/*.*'
 
 const LAUNCHER =
   'cli/{find-node.cjs,install-lock.cjs,kubectl-shardnet.cjs,packaged-nodes.json,processes.cjs}'
@@ -45,7 +47,7 @@ const LIBRARY_TYPES = 'rpc-node/src/evm/calls/outcome.ts'
 /** The files that the package has as the clone has them, by their paths from the root. */
 export function copiedPaths(): readonly string[] {
   const packages = LOADED_AS_FILES.map((name) => `node_modules/${name}/**`)
-  const patterns = [...READ_AT_RUN_TIME, SOLIDITY, LAUNCHER, ...packages]
+  const patterns = [...READ_AT_RUN_TIME, SOLIDITY, PROJECTS, LAUNCHER, ...packages]
   return globSync(patterns, { cwd: projectRoot }).filter(
     (path) => !/\.(?:d\.ts|map|md)$/.test(path) && statSync(join(projectRoot, path)).isFile(),
   )

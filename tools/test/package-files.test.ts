@@ -80,13 +80,30 @@ test('the npm package has every file beside the sources, and all that its launch
 test('the npm package has the Solidity that the how-to imports, and all that this imports', () => {
   const namesIn = (path: string, pattern: RegExp) =>
     [...read(path).matchAll(pattern)].map(([, name]) => `contracts/src/${name}`)
-  const direct = namesIn('docs/how-to/calls.md', /"shardnet\/contracts\/src\/([^"]+)"/g)
+  const direct = globSync('examples/calls/**/*.sol', { cwd: projectRoot }).flatMap((path) =>
+    namesIn(path, /"shardnet\/contracts\/src\/([^"]+)"/g),
+  )
   const all = [...direct, ...direct.flatMap((path) => namesIn(path, /from "\.\/([^"]+)"/g))]
   assert.ok(all.includes('contracts/src/gateway.sol'))
   assert.deepEqual(
     all.filter((path) => !isShipped(path)),
     [],
   )
+})
+
+test('the npm package has the examples of the contracts’ how-tos, which show them as they are', () => {
+  for (const name of ['contracts', 'calls']) {
+    const files = globSync(`examples/${name}/**/*.*`, { cwd: projectRoot })
+    assert.deepEqual(
+      files.filter((path) => !isShipped(path)),
+      [],
+    )
+    const shown = [
+      ...read(`docs/how-to/${name}.md`).matchAll(/^```\w+\n((?:\/\/|#) (\S+)\n.*?)^```/gms),
+    ]
+    assert.ok(shown.length > 0)
+    for (const [, text, file] of shown) assert.equal(text, read(`examples/${name}/${file}`))
+  }
 })
 
 test('the launcher and both images take the Node of the lock', () => {

@@ -17,8 +17,6 @@ const ROOT = join(import.meta.dirname, '../../..')
 export const CONTRACTS_PAGE = readFileSync(join(ROOT, 'docs/how-to/contracts.md'), 'utf8')
 /** The text of the how-to page about calls between chains. */
 export const CALLS_PAGE = readFileSync(join(ROOT, 'docs/how-to/calls.md'), 'utf8')
-/** A code block whose first line is a comment with the name of its file. */
-const NAMED_BLOCK = /^```\w+\n((?:\/\/|#) (\S+\.\w+)\n.*?)^```/gms
 /** The deadline of each command, because some clients swallow errors while they wait. */
 const COMMAND_MS_MAX = 420_000
 
@@ -26,7 +24,7 @@ const COMMAND_MS_MAX = 420_000
 export type Variables = Readonly<Record<string, string | undefined>>
 
 /**
- * A user's folder with the files of the how-to pages and those of `project/`. Its commands find the
+ * A user's folder with the files of `examples/contracts` and of `project/`. Its commands find the
  * pinned clients and `shardnet` on their path. They compile with npm's solc, and download nothing.
  */
 export class EthereumProject {
@@ -40,12 +38,12 @@ export class EthereumProject {
 
   /**
    * Fills a new folder below `parent`. Its commands get `variables` beside this process's own.
-   * @param page a page whose files it gets beside those of the one about contracts.
+   * @param examples further folders of `examples/` whose files it gets.
    */
   static async create(
     parent: string,
     variables: Variables = {},
-    page = '',
+    examples: readonly string[] = [],
   ): Promise<EthereumProject> {
     const folder = join(parent, 'project')
     const modules = join(await ensureTools(ethereumClientTools), 'node_modules')
@@ -55,8 +53,8 @@ export class EthereumProject {
       mkdirSync(dirname(join(folder, name)), { recursive: true })
       writeFileSync(join(folder, name), text, { mode })
     }
-    for (const [, text = '', name = ''] of (CONTRACTS_PAGE + page).matchAll(NAMED_BLOCK))
-      write(name, text)
+    for (const name of ['contracts', ...examples])
+      cpSync(join(ROOT, 'examples', name), folder, { recursive: true })
     write('package.json', '{ "type": "module" }')
     write('bin/shardnet', `#!/bin/sh\nexec node '${ROOT}/cli/launch.cjs' "$@"\n`, 0o755)
     const platform = `${process.platform}-${process.arch.replace('x64', 'amd64')}`

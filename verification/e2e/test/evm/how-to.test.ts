@@ -8,9 +8,9 @@ import { openTab, untilShown } from '../../suites/page/open-page.ts'
 const SHOWN_URL = 'http://127.0.0.1:7400'
 
 /** A user's shell in a new project. `type` runs a command of a page, and checks its answer. */
-async function openShell(context: TestContext, page = '') {
+async function openShell(context: TestContext, ...examples: readonly string[]) {
   const testnet = LocalTestnet.forTest(context)
-  const project = await EthereumProject.create(testnet.home, testnet.env, page)
+  const project = await EthereumProject.create(testnet.home, testnet.env, examples)
   const variables: Record<string, string> = {}
   const type = async ({ command, answer }: Typed): Promise<string> => {
     const name = /^export (\w+)=/.exec(command)?.[1]
@@ -40,7 +40,7 @@ test('the commands of the how-to page about contracts succeed and print what it 
 
 test('in the how-to page about calls, every token arrives once, and the page says what it quotes', async (context) => {
   const { page, complaints } = await openTab(context)
-  const { project, variables, type } = await openShell(context, CALLS_PAGE)
+  const { project, variables, type } = await openShell(context, 'calls')
   const steps = [
     ...CALLS_PAGE.matchAll(/^```console\n(.*?)^```|^> ([^\n]+)|^(Run the command)|^## Clean up/gms),
   ]
