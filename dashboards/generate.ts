@@ -34,6 +34,6 @@ export async function generate(): Promise<readonly GeneratedFile[]> {
       path: `${CHART}/values.schema.json`,
       content: `${JSON.stringify(chartValuesJsonSchema(), null, 2)}\n`,
     },
-    { path: 'docs/reference/metrics.md', content: metricsPage(groups, alerts()) },
+    { path: 'docs/reference/metrics.md', content: metricsPage(groups) },
   ]
 }

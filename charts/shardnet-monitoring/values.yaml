@@ -1,7 +1,7 @@
 # Name of this cluster: a label of every series, so that many clusters can write to one store.
 cluster: ''
 
-# Address that /docs/how-to/runbooks/NAME.md is appended to in alerts, such as https://git.example/shardnet/blob/main.
+# Address that /docs/how-to/runbooks.md is appended to in alerts, such as https://git.example/shardnet/blob/main.
 runbookBase: ''
 
 scrape:

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { NodeConfig } from '@shardnet/node/config'
@@ -8,7 +8,7 @@ import { LABEL } from '@shardnet/operator/labels'
 import { z } from 'zod'
 import { LocalTestnet } from './local-testnet.ts'
 
-const FOLDER = join(import.meta.dirname, '../../docs/how-to/runbooks')
+const PAGE = readFileSync(join(import.meta.dirname, '../../docs/how-to/runbooks.md'), 'utf8')
 const kinds = ['Testnet', 'Shard', 'LoadTest', 'Fault', 'Cluster'] as const
 /** Fields of Kubernetes' own kinds that runbooks name, and a file that looks like a field. */
 const FOREIGN = new Set(['allowVolumeExpansion', 'validator.key'])
@@ -82,13 +82,9 @@ function unknownFields(page: string): readonly string[] {
 }
 
 describe('runbooks', () => {
-  const pages = readdirSync(FOLDER).map((name) => {
-    return { name, text: readFileSync(join(FOLDER, name), 'utf8') }
-  })
-
   test('name only fields that exist in a CRD, the monitoring chart or node.json', () => {
-    for (const { name, text } of pages) assert.deepEqual(unknownFields(text), [], name)
-    const named = new Set(pages.flatMap(({ text }) => fieldsIn(text)))
+    assert.deepEqual(unknownFields(PAGE), [])
+    const named = new Set(fieldsIn(PAGE))
     for (const field of ['storage.size', 'spec.storage.size', 'status.generation', 'retention'])
       assert.ok(named.has(field), `${field} is seen`)
     const wrong = '`limits.pendingTransactionsMax`, `rescale: No` and \'{"spec":{"disk":1}}\''
@@ -101,7 +97,7 @@ describe('runbooks', () => {
 
   test('use only label selectors that the objects have', () => {
     const labels: readonly string[] = Object.values(LABEL)
-    const used = pages.flatMap(({ text }) => text.match(/shardnet\.dev\/[a-z-]+(?==)/g) ?? [])
+    const used = PAGE.match(/shardnet\.dev\/[a-z-]+(?==)/g) ?? []
     assert.ok(used.length > 5)
     assert.deepEqual(
       used.filter((label) => !labels.includes(label)),
@@ -119,7 +115,7 @@ describe('runbooks', () => {
         words.split(' '),
       ]),
     )
-    const typed = pages.flatMap(({ text }) => text.match(/(?<=npx shardnet )[^`\n]+/g) ?? [])
+    const typed = PAGE.match(/(?<=npx shardnet )[^`\n]+/g) ?? []
     assert.ok(typed.length > 5)
     for (const line of typed) {
       const [command = '', ...words] = line.split(' ')

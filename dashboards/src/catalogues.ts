@@ -1,3 +1,15 @@
+/**
+ * This package defines the Grafana dashboards and the Prometheus rules as code. A query that names
+ * a metric which no longer exists is no error to Prometheus; it just shows nothing. So boards and
+ * rules take the names of exported metrics from the catalogues of the programs that export them,
+ * which this file gathers, and a metric that is removed there is a type error here.
+ *
+ * `boards/` has the dashboards, and `rules/` the recording rules, the alerts and what is scraped.
+ * `scrape-labels.ts` says which labels a scrape gives to a metric. `../generate.ts` writes boards
+ * and rules into the monitoring chart, with the schema of its values (`chart/`), and writes the
+ * metrics reference (`docs/`). The tests apply `lint/` to panels and queries, which `promql/`
+ * parses.
+ */
 import { loadCatalogue } from '@shardnet/load-generator/metrics'
 import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'

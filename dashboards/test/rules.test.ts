@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { allBoards } from '../src/boards/all-boards.ts'
@@ -14,6 +14,7 @@ import {
 } from '../src/lint/query-rules.ts'
 import { analysePromql } from '../src/promql/analyse.ts'
 import { alerts } from '../src/rules/alerts.ts'
+import { alertRuleFile } from '../src/rules/rule-files.ts'
 import { givenSeries } from '../src/rules/state-rules.ts'
 import { levelLabels, levelOf } from '../src/rules/recording-rule.ts'
 import { recordingGroups } from '../src/rules/recording-rules.ts'
@@ -117,42 +118,38 @@ describe('alerts', () => {
 })
 
 describe('runbooks', () => {
-  const sections = [
-    'What it means',
-    'What to look at first',
-    'What to do',
-    'How you know that it is over',
-  ]
-  for (const { name, page, severity } of alerts()) {
-    test(`${page} explains what to do about ${name}`, () => {
-      const path = join(root, 'docs/how-to/runbooks', `${page}.md`)
-      assert.ok(existsSync(path), `docs/how-to/runbooks/${page}.md is missing`)
-      const text = readFileSync(path, 'utf8')
-      assert.match(text, new RegExp(`^# ${name}$`, 'm'))
+  const sections = readFileSync(join(root, 'docs/how-to/runbooks.md'), 'utf8')
+    .split(/^## /m)
+    .slice(1)
+
+  test('are one for each alert, under the anchor that the alert links to', () => {
+    const titles = sections.map((section) => section.slice(0, section.indexOf('\n')))
+    assert.deepEqual(
+      titles,
+      alerts().map(({ name }) => name),
+    )
+    assert.deepEqual(
+      alertRuleFile(alerts()).match(/(?<=runbook_url: ).*/g),
+      titles.map((title) => `docs/how-to/runbooks.md#${title.toLowerCase()}`),
+    )
+  })
+
+  for (const { name, severity } of alerts()) {
+    test(`explain what to do about ${name}`, () => {
+      const text = sections.find((section) => section.startsWith(`${name}\n`)) ?? ''
       assert.ok(text.includes(`Severity: ${severity}`), 'its severity')
-      const found = new Map(
-        text
-          .split(/^## /m)
-          .slice(1)
-          .map((part): [string, string] => {
-            const end = part.indexOf('\n')
-            return [part.slice(0, end).trim(), part.slice(end).trim()]
-          }),
-      )
-      for (const section of sections)
-        assert.ok((found.get(section) ?? '').length >= 80, `${section} says too little`)
-      assert.match(found.get('What to look at first') ?? '', /`/, 'a command or a board to look at')
-      assert.match(found.get('What to do') ?? '', /^\d\. /m, 'steps in their order')
+      assert.match(text, /^- .*(?:\n {2}.*)*`/m, 'a command or a series to look at')
+      assert.match(text, /^1\. .*^2\. /ms, 'steps in their order')
     })
   }
 })
 
 describe('metrics', () => {
   test('each is documented with its meaning', () => {
-    const page = metricsPage(groups, alerts())
+    const page = metricsPage(groups)
     for (const { metrics } of exporters)
       for (const { name, help } of metrics)
-        assert.ok(page.includes(`\`${name}\``) && page.includes(help), name)
+        assert.ok(new RegExp(`\`${name}[\`{]`).test(page) && page.includes(help), name)
     for (const { record } of rules) assert.ok(page.includes(`\`${record}\``), record)
   })
 

@@ -8,7 +8,7 @@ import { InputError } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 
 /**
- * The files of a testnet that docs/how-to/runbooks/safety-check-failed.md copies from a cluster:
+ * The files of a testnet that docs/how-to/runbooks.md copies from a cluster:
  * `genesis.json`, and any `genesis-*.json` of its predecessors. Disks of other networks may lie
  * beside them.
  * @throws {InputError} when no disk is of the network of the genesis.

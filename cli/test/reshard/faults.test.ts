@@ -70,7 +70,7 @@ async function deleteDisks(testnet: LocalTestnet): Promise<void> {
   await deleteDisk(testnet, (await testnet.status()).validators[3])
 }
 
-/** As docs/how-to/runbooks/safety-check-failed.md copies them from a cluster. */
+/** As docs/how-to/runbooks.md copies them from a cluster. */
 async function copyDisks(testnet: LocalTestnet): Promise<void> {
   const evidence = join(testnet.home, 'evidence')
   const { generations, networkId: newest } = await testnet.status()

@@ -1,3 +1,15 @@
+/**
+ * A board is data: rows of panels, in one file for each board, such as `overview.ts`.
+ * `all-boards.ts` lists them, and `dashboardOf` renders one as Grafana's JSON, with the variables,
+ * links and annotations that all boards share. `layout.ts` places the panels, so no board states a
+ * position.
+ *
+ * A panel is made with the builders of `panel.ts`. Its queries name their series through
+ * `select.ts`, which narrows them by the board's variables, and `lines.ts` has the common kinds of
+ * line. During a resharding two generations have a shard 0, so a query or legend that names the
+ * shard has to name the generation too. `../lint` checks that in the tests. `timeline.ts` and
+ * `rpc-node.ts` are parts of the overview.
+ */
 import type { Builder } from '@grafana/grafana-foundation-sdk/cog'
 import {
   AnnotationQueryBuilder,

@@ -1,3 +1,8 @@
+/**
+ * The values of the chart `shardnet-monitoring`. Helm ignores a misspelt value unless the chart has
+ * a schema, so `generate.ts` of this package writes the chart's `values.schema.json` from these
+ * strict objects. A new value goes here and into the chart's `values.yaml`, which has the defaults.
+ */
 import { z } from 'zod'
 
 const switchValue = z
@@ -91,7 +96,9 @@ const Grafana = z.strictObject({
 export const ChartValues = z.strictObject({
   global: z.record(z.string(), z.unknown()).optional(),
   cluster: z.string().describe('Name of this cluster: a label of every series.'),
-  runbookBase: z.string().describe('Address that docs/how-to/runbooks/… is appended to in alerts.'),
+  runbookBase: z
+    .string()
+    .describe('Address that docs/how-to/runbooks.md is appended to in alerts.'),
   scrape: z.strictObject({
     interval: duration.describe('At most 30s: the rules use a window of two minutes.'),
     timeout: duration,

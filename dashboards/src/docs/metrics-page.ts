@@ -1,22 +1,27 @@
+/**
+ * Renders `docs/reference/metrics.md` for `generate.ts`. The meaning of a metric or a recorded
+ * series is the `help` of its definition, so it is changed there, and only the text between the
+ * lists is written here. `sizing.ts` estimates what the series cost to store, and
+ * `markdown-table.ts` pads a table as the formatter would.
+ */
 import { catalogueOf, type MetricDefinition } from '@shardnet/node/metrics'
 import { exporters, type Exporter } from '../catalogues.ts'
-import type { Alert } from '../rules/alert.ts'
 import { givenSeries } from '../rules/state-rules.ts'
 import type { RecordingGroup } from '../rules/recording-rules.ts'
-import { markdownTable } from './markdown-table.ts'
 import { sizingSection } from './sizing.ts'
 
-/**
- * Renders `docs/reference/metrics.md`: exported metrics, recorded series, alerts and storage
- * estimates.
- */
-export function metricsPage(groups: readonly RecordingGroup[], alerts: readonly Alert[]): string {
+/** A label's values are listed up to this number. A scrape shows those of the others. */
+const LISTED_VALUES_MAX = 5
+
+/** The page as Markdown. */
+export function metricsPage(groups: readonly RecordingGroup[]): string {
   return `# Metrics
 
 \`npm run generate\` writes this page from the metric catalogues and \`dashboards/src/rules\`; do not edit it.
 
-Metrics use the Prometheus text format and start at zero. The last word of a name is its unit (\`total\`
-for counters). Those marked _lean_ are also exported in the [lean profile](#what-it-costs-to-store).
+Metrics use the Prometheus text format and start at zero. The last word of a name is its unit.
+Counters end in \`total\`, histograms are marked, and the others are gauges. Labels are in braces.
+Those marked _lean_ are also exported in the [lean profile](#what-it-costs-to-store).
 
 ${exporters.map(exporterSection).join('\n')}
 ## Recorded series
@@ -25,54 +30,40 @@ Recording rules compute these per testnet, for panels and alerts. Rates cover tw
 series stands for: \`instance\` (a validator), \`shard\` (over all clusters), \`generation\` (one network of a testnet), \`testnet\`, \`namespace\` or \`cluster\`. The file is
 \`charts/shardnet-monitoring/generated/recording-rules.yaml\`.
 
-${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
+${recordedItems(groups).join('\n')}
 
 During a resharding a testnet has two generations, and each has a shard 0. Throughput and resources are summed over both. Shards, validators
 and supply are those of the _current_ generation: the predecessor, until every shard of the successor has a block.
 
 ## Alerts
 
-\`page\` needs action at once, \`warning\` within working hours, and \`info\` none. The file is
-\`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`. Alerts about progress look at
-the current generation alone, so a resharding that succeeds raises none; nor does a testnet that starts or has ended. They compare
-what answers with what the hub wants, so the Prometheus that evaluates them has to scrape the hub's operator.
-
-${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}
+The [runbooks](../how-to/runbooks.md) list the alerts. The file is
+\`charts/shardnet-monitoring/generated/alerts.yaml\`.
 
 ${sizingSection(counts())}`
 }
 
 function exporterSection({ title, text, metrics }: Exporter): string {
-  const table = markdownTable(['Name', 'Kind', 'Meaning'], metrics.map(metricRow))
-  return `## ${title}\n\n${text}\n\n${table}\n`
+  return `## ${title}\n\n${text}\n\n${metrics.map(metricItem).join('\n')}\n`
 }
 
-function metricRow(definition: MetricDefinition): readonly string[] {
-  const { name, kind, isLean, help } = definition
-  const labels = labelsText(definition)
-  const meaning = [
-    help,
-    ...(labels === '' ? [] : [`By ${labels}.`]),
-    ...(definition.kind === 'histogram' ? [`Buckets: ${definition.buckets.join(', ')}.`] : []),
+function metricItem(definition: MetricDefinition): string {
+  const { name, kind, isLean, help, labels = {} } = definition
+  const names = [
+    ...Object.keys(labels),
+    ...('openLabels' in definition ? definition.openLabels : []),
   ]
-  return [`\`${name}\``, isLean === true ? `${kind}, lean` : kind, meaning.join(' ')]
+  const series = names.length === 0 ? name : `${name}{${names.join(',')}}`
+  const marks = [...(kind === 'histogram' ? [kind] : []), ...(isLean === true ? ['lean'] : [])]
+  const values = Object.entries(labels)
+    .filter(([, all]) => all.length <= LISTED_VALUES_MAX)
+    .map(([label, all]) => ` \`${label}\`: ${all.join(', ')}.`)
+  return `- \`${series}\`${marks.length === 0 ? '' : ` (${marks.join(', ')})`}: ${help}${values.join('')}`
 }
 
-function labelsText(definition: MetricDefinition): string {
-  const closed = Object.entries(definition.labels ?? {}).map(
-    ([name, values]) => `\`${name}\`: ${values.join(', ')}`,
-  )
-  const open = 'openLabels' in definition ? definition.openLabels.map((name) => `\`${name}\``) : []
-  return [...closed, ...open].join('; ')
-}
-
-function recordedRows(groups: readonly RecordingGroup[]): readonly (readonly string[])[] {
+function recordedItems(groups: readonly RecordingGroup[]): readonly string[] {
   const rules = [...groups.flatMap((group) => group.rules), ...Object.values(givenSeries)]
-  return rules.map(({ record, help }) => [`\`${record}\``, help])
-}
-
-function alertRow({ name, severity, for: wait, page }: Alert): readonly string[] {
-  return [`\`${name}\``, severity, wait, `[${page}](../how-to/runbooks/${page}.md)`]
+  return rules.map(({ record, help }) => `- \`${record}\`: ${help}`)
 }
 
 /** The number of series of one validator without Ethereum chains, under both profiles. */

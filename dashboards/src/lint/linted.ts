@@ -1,4 +1,16 @@
 /**
+ * Checks of dashboards and queries that need neither Grafana nor Prometheus, which the package's
+ * tests apply. Many follow the rules of Grafana's dashboard-linter, and name them. Each returns its
+ * problems as a list of texts.
+ *
+ * This file declares the parts of a dashboard's JSON that the rules read. Fields are optional,
+ * because the rules report the missing ones. `board-rules.ts` checks data sources, variables,
+ * texts, units and layout. `panel-rules.ts` checks that a panel shows no stale or invented value.
+ * `query-rules.ts` checks that a query parses, reads series and labels that exist, and is narrowed
+ * by the board's variables.
+ */
+
+/**
  * The parts of a Grafana dashboard's JSON that the lint rules read. Fields are optional, because
  * the rules report the missing ones.
  */

@@ -1,7 +1,7 @@
 /** Urgency: `page` needs action at once, `warning` within working hours, and `info` none. */
 export type Severity = 'page' | 'warning' | 'info'
 
-/** A Prometheus alerting rule. Its runbook is `docs/how-to/runbooks/<page>.md`. */
+/** A Prometheus alerting rule. Its runbook is a section of `docs/how-to/runbooks.md`. */
 export interface Alert {
   readonly name: string
   readonly severity: Severity
@@ -11,7 +11,6 @@ export interface Alert {
   /** One line that names the affected object; it may use Prometheus templates. */
   readonly summary: string
   readonly description: string
-  readonly page: string
 }
 
 /** The ranges and `for` times of the alerts, as Prometheus durations. Only tests shorten them. */

@@ -43,7 +43,6 @@ function safetyAlerts({ short }: AlertPace): readonly Alert[] {
       summary: `State mismatch or changed supply in ${ofShard}`,
       description:
         'Two validators have different states at one height, or the supply of the shard changed. Both are safety violations: stop the load and keep every data folder.',
-      page: 'safety-check-failed',
     },
   ]
 }
@@ -61,7 +60,6 @@ function reshardingAlert({ long }: AlertPace): Alert {
       'Testnet {{ $labels.testnet }} stays stopped in attempt {{ $labels.attempt }} of a resharding',
     description:
       'The drain neither ends nor is cancelled, or the successor does not start. Transactions are refused. Nothing is lost as long as the predecessor is kept.',
-    page: 'resharding-stuck',
   }
 }
 
@@ -84,7 +82,6 @@ function reconfigurationAlert({ long }: AlertPace): Alert {
     summary: `Configuration {{ $labels.configuration }} does not end in ${ofShard}`,
     description:
       'This shard has not changed to the next configuration, so its new keys cannot vote, or other committees lack the members that it has to release. Or it is shard 0, and cannot end its draw or misses a report. No further key joins, and no validator moves.',
-    page: 'reconfiguration-stuck',
   }
 }
 
@@ -98,7 +95,6 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: `{{ $value | humanizePercentage }} of the views are skipped in ${ofShard}`,
       description:
         'One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.',
-      page: 'skip-rate-high',
     },
     {
       name: 'ShardnetOutboxStuck',
@@ -108,7 +104,6 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: `Messages to other shards wait for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
         'Debited amounts are not credited yet. Nothing is lost: the messages are part of the shard state and are delivered when the destination recovers.',
-      page: 'outbox-stuck',
     },
     {
       name: 'ShardnetClockOffset',
@@ -118,7 +113,6 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: `The clock is off by {{ $value | humanizeDuration }} at ${ofValidator}`,
       description:
         'Safety does not depend on clocks, but block timestamps and reported latencies do.',
-      page: 'clock-offset',
     },
   ]
 }
@@ -135,7 +129,6 @@ function dealAlerts({ short }: AlertPace): readonly Alert[] {
       summary: `A deal has held money for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
         'At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height.',
-      page: 'escrow-old',
     },
   ]
 }
@@ -155,7 +148,6 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       summary: `A queue is full at ${ofValidator}`,
       description:
         'Client transactions are held back or refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.',
-      page: 'queue-full',
     },
     {
       name: 'ShardnetEventLoopLag',
@@ -165,7 +157,6 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       summary: `The event loop stalls for {{ $value | humanizeDuration }} at ${ofValidator}`,
       description:
         'Votes are sent late and views time out. The machine is probably too small or shared.',
-      page: 'event-loop-lag',
     },
     {
       name: 'ShardnetDiskFilling',
@@ -177,7 +168,6 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       summary: `Log and snapshots outgrow the disk budget at ${ofValidator}`,
       description:
         'The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget refuses transactions until it can prune.',
-      page: 'disk-filling',
     },
   ]
 }
@@ -193,7 +183,6 @@ function fullChainAlert({ short }: AlertPace): Alert {
     summary: `Ethereum chain {{ $labels.chain }} in ${ofShard} is nearly full`,
     description:
       'The chain has more than 90 % of its cells, and none is ever removed. A full chain refuses transactions that need a new account, storage slot or contract.',
-    page: 'chain-nearly-full',
   }
 }
 
@@ -207,7 +196,6 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: 'The operator of cluster {{ $labels.cluster }} is not reconciling',
       description:
         'Validators keep running, but changes to testnets, faults, load tests and expiry are delayed.',
-      page: 'operator-not-reconciling',
     },
     {
       name: 'ShardnetGeneratorLimited',
@@ -217,7 +205,6 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: 'The load generator, not testnet {{ $labels.testnet }}, limits the run',
       description:
         'Transactions are sent late or not at all. Rate and latency describe the generator, so criteria on them stay undecided.',
-      page: 'generator-limited',
     },
     {
       name: 'ShardnetBudgetExceeded',
@@ -227,7 +214,6 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       summary: 'The clusters of hub {{ $labels.cluster }} have used 80 % of their budget',
       description:
         'The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.',
-      page: 'budget-exceeded',
     },
   ]
 }

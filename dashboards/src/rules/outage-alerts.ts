@@ -31,7 +31,6 @@ export function notCommittingAlert({ short }: AlertPace): Alert {
     summary: `No new block in ${ofShard}`,
     description:
       'A healthy shard commits blocks even when idle, by default one every 9 s. Either the height of this one is constant, or none of its validators answers. Its transactions and all transfers to it are delayed.',
-    page: 'shard-not-committing',
   }
 }
 
@@ -46,7 +45,6 @@ export function rpcNodeAlert({ long }: AlertPace): Alert {
     summary: 'The RPC node of testnet {{ $labels.testnet }} is down, or does not serve a chain',
     description:
       'Clients of the URL get errors, while the validators go on. Blocks that they prune meanwhile are missing from the history for good.',
-    page: 'rpc-node-not-serving',
   }
 }
 
@@ -61,7 +59,6 @@ export function faultAlert({ long }: AlertPace): Alert {
     summary: 'A fault is injected into testnet {{ $labels.testnet }}, or has just ended',
     description:
       'Stopped validators and stalled shards of this testnet may be planned. An Alertmanager can inhibit their alerts by this one.',
-    page: 'fault-active',
   }
 }
 
@@ -80,7 +77,6 @@ export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
       summary: `Prometheus finds no pod for {{ $value }} of the validators in ${ofShard}`,
       description:
         'The pods are gone or cannot be scheduled, or this Prometheus does not scrape their cluster.',
-      page: 'validators-missing',
     },
     {
       name: 'ShardnetValidatorLagging',
@@ -92,7 +88,6 @@ export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
       summary: `Behind, down or not voting: ${ofValidator}`,
       description:
         'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
-      page: 'validator-lagging',
     },
     {
       name: 'ShardnetTestnetNotStarting',
@@ -102,7 +97,6 @@ export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
       summary: 'Testnet {{ $labels.testnet }} has not started',
       description:
         'Some of its validators have never been ready, and a shard has no block yet. Its machines cost money meanwhile.',
-      page: 'testnet-not-starting',
     },
     {
       name: 'ShardnetOperatorDown',
@@ -117,7 +111,6 @@ export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
       summary: 'No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
       description:
         'Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.',
-      page: 'operator-down',
     },
   ]
 }

@@ -30,7 +30,7 @@ export function alertRuleFile(alerts: readonly Alert[]): string {
         annotations: {
           summary: alert.summary,
           description: alert.description,
-          runbook_url: `docs/how-to/runbooks/${alert.page}.md`,
+          runbook_url: `docs/how-to/runbooks.md#${alert.name.toLowerCase()}`,
         },
       })),
     },

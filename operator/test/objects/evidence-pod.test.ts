@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { parse } from 'yaml'
 import { containerSecurity, podSecurity } from '../../src/objects/pod-security.ts'
 
-const PAGE = join(import.meta.dirname, '../../../docs/how-to/runbooks/safety-check-failed.md')
+const PAGE = join(import.meta.dirname, '../../../docs/how-to/runbooks.md')
 
 interface Pod {
   readonly spec: {

@@ -17,7 +17,7 @@ import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { shortPace } from '../../monitoring/short-pace.ts'
 
 const MAX_MS = 180_000
-const RUNBOOK = join(import.meta.dirname, '../../../../docs/how-to/runbooks/fault-active.md')
+const RUNBOOK = join(import.meta.dirname, '../../../../docs/how-to/runbooks.md')
 const ALERT = 'ShardnetOperatorDown'
 
 /** The arguments of the chart's container, with its files and its volume below a folder. */

@@ -160,7 +160,10 @@ describe('the chart of the monitoring', () => {
   test('alerts lead to the runbooks where they are published', async () => {
     const objects = await renderChart(renderings['with a Prometheus and a Grafana of its own'])
     const alerts = objects.flatMap(({ data }) => data?.['alerts.rules.yaml'] ?? []).join('\n')
-    assert.match(alerts, /runbook_url: "https:\/\/example\.org\/shardnet\/docs\/how-to\/runbooks\//)
+    assert.match(
+      alerts,
+      /runbook_url: "https:\/\/example\.org\/shardnet\/docs\/how-to\/runbooks\.md#shardnet[a-z]+"/,
+    )
     assert.doesNotMatch(alerts, /runbook_url: docs\//)
   })
 
