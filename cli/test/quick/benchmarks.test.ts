@@ -91,12 +91,12 @@ test('the simulated benchmarks have the sizes of the page, and the settings for 
     )
 })
 
-test('the README has commands that are accepted for its sweep and its simulations', async () => {
+test('the README’s sweep is accepted', async () => {
   const commands = commandsIn(read('README.md')).filter((words) => words.includes('--simulate'))
   const runs = (await Promise.all(commands.map(runsOf))).flat()
   assert.deepEqual(
     runs.map(({ testnet }) => testnet.spec.shards),
-    [2, 2, 4, 4, 8, 8, 16, 16, 112, 272],
+    [2, 2, 4, 4, 8, 8, 16, 16],
   )
 })
 

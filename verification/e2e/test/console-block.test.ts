@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { commandsInPage } from '../docs/commands.ts'
 import { formOf, typedIn, withTyped } from '../docs/console-block.ts'
 
 const PAGE = `# Page
@@ -51,12 +52,11 @@ test('the comparison of output ignores figures and column widths, but not words 
 })
 
 test('the README reshards with commands that the step pods:reshard types, in their order', async () => {
-  const commandsOf = async (file: string, heading: string) => {
-    const page = await readFile(join(import.meta.dirname, '../../..', file), 'utf8')
-    return typedIn(page, heading).map(({ command }) => command)
-  }
-  const printed = await commandsOf('README.md', 'Change the number of shards')
-  const typed = await commandsOf('docs/how-to/kubernetes.md', 'Resharding')
+  const pageOf = (file: string) => readFile(join(import.meta.dirname, '../../..', file), 'utf8')
+  const all = commandsInPage(await pageOf('README.md')).filter((each) => each.startsWith('kubectl'))
+  const printed = all.slice(all.indexOf('kubectl create -f testnet.yaml') + 1)
+  const howTo = await pageOf('docs/how-to/kubernetes.md')
+  const typed = typedIn(howTo, 'Resharding').map(({ command }) => command)
   assert.ok(printed.some((command) => command.startsWith('kubectl scale')))
   let at = 0
   for (const command of printed) {

@@ -14,8 +14,8 @@ const ROOT = join(import.meta.dirname, '../../../..')
 const CLIENT = 'node_modules/@shardnet/client'
 const PROGRAM =
   /^```js\n(import [^\n]* from '@shardnet\/client'\n.*?)^```/ms.exec(
-    readFileSync(join(ROOT, 'README.md'), 'utf8'),
-  )?.[1] ?? assert.fail('README.md has no program for the client')
+    readFileSync(join(ROOT, 'client/README.md'), 'utf8'),
+  )?.[1] ?? assert.fail('client/README.md has no program')
 /** The id, the result, and the payee's balance. */
 const PAID = /^[0-9a-f]{64} OK \d+/m
 
