@@ -17,7 +17,7 @@ export const EXAMPLES = [
   'loadtest.yaml',
   'long-load.yaml',
   'fault.yaml',
-  'contracts.yaml',
+  'erc20.yaml',
 ]
 
 const NAMESPACE = 'shardnet'

@@ -23,7 +23,7 @@ function documentsOf(file: string): readonly unknown[] {
   return parseAllDocuments(text).map((document): unknown => document.toJS())
 }
 
-for (const file of ['testnet.yaml', 'contracts.yaml'])
+for (const file of ['testnet.yaml', 'erc20.yaml'])
   test(`the validators of ${file} have the limits that a quota may demand, and fit them`, () => {
     const testnet = Testnet.parse(documentsOf(file)[0])
     const { limits } = testnet.spec.resources
@@ -31,7 +31,7 @@ for (const file of ['testnet.yaml', 'contracts.yaml'])
     assert.equal(memoryProblem(networkPlanOf(testnet, 1), limits.memory), null)
   })
 
-for (const file of ['loadtest.yaml', 'long-load.yaml', 'contracts.yaml'])
+for (const file of ['loadtest.yaml', 'long-load.yaml', 'erc20.yaml'])
   test(`both Jobs of ${file} have every request and limit that a quota may demand`, () => {
     const loadTest = LoadTest.parse(documentsOf(file).at(-1))
     const safety = {

@@ -1,6 +1,6 @@
 # Four Ethereum chains on two shards, under transfers of an ERC-20 token.
-# In a cluster: kubectl create -f examples/contracts.yaml
-# On this machine: npx shardnet start examples/contracts.yaml
+# In a cluster: kubectl create -f examples/erc20.yaml
+# On this machine: npx shardnet start examples/erc20.yaml
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet
 metadata:
