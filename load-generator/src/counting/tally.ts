@@ -70,6 +70,9 @@ export const counters = [
 ] as const
 type Counter = (typeof counters)[number]
 
+/** The most characters of a code, which for another chain is the text of its error. */
+export const CODE_LENGTH_MAX = 256
+
 export const codeCounters = ['failedByCode', 'refusedByCode', 'refusalsByCode'] as const
 
 /** A tally as JSON data, which `Tally.add` merges into the tally of another process. */

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { STEPS_PER_SLICE } from '../counting/slices.ts'
 import { shardCounters } from '../counting/stage-tally.ts'
-import { codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
+import { CODE_LENGTH_MAX, codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
 import { latencyKinds, legNames } from '../result/latency-shape.ts'
 import { Overdue } from '../result/result.ts'
 
@@ -75,7 +75,7 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   byCode: z.record(
     z.enum(codeCounters),
     z
-      .record(z.string().max(64), count)
+      .record(z.string().max(CODE_LENGTH_MAX), count)
       .refine((codes) => Object.keys(codes).length <= CODES_MAX, `at most ${CODES_MAX} codes`),
   ),
   latency: Kinds,

@@ -28,6 +28,7 @@ const sent: fc.Arbitrary<Sent> = fc
       { kind: 'committed' },
       { kind: 'failed', code: 'INSUFFICIENT' },
       { kind: 'refused', code: 'TOO_LARGE' },
+      { kind: 'refused', code: 'the long error of another chain '.repeat(6) },
       { kind: 'expired' },
       { kind: 'lost' },
     ),

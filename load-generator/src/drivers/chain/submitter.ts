@@ -1,3 +1,4 @@
+import { CODE_LENGTH_MAX } from '../../counting/tally.ts'
 import { must } from '@shardnet/protocol/primitives'
 import { LatencyHistogram } from '../../counting/latency-histogram.ts'
 import type { DriverContext } from '../../engine/driver.ts'
@@ -79,8 +80,9 @@ export class Submitter {
 
   /** Maps a node's error text to a counter key; beyond `CODES_MAX` texts, to `other errors`. */
   codeOf(text: string): string {
-    if (this.#codes.size < CODES_MAX) this.#codes.add(text)
-    return this.#codes.has(text) ? text : 'other errors'
+    const code = text.slice(0, CODE_LENGTH_MAX)
+    if (this.#codes.size < CODES_MAX) this.#codes.add(code)
+    return this.#codes.has(code) ? code : 'other errors'
   }
 
   /** Stops sending, and treats the pending requests as unanswered. */
