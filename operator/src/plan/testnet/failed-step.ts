@@ -15,7 +15,7 @@ export function failureBlocker({ cluster, status, message }: FailedStep): Blocke
   const reported =
     status === null ? `A step in ${lowered(where)} failed` : `${where} refused a step`
   const advice = status === null ? '' : adviceOf(status, cluster)
-  const text = `${reported}: ${message.replace(/\.$/, '')}. ${advice}It is tried again every minute.`
+  const text = `${reported}: ${message.replace(/\.$/, '')}. ${advice}It is tried again, at least every few minutes.`
   return { reason: 'StepFailed', message: text }
 }
 

@@ -43,9 +43,9 @@ const BUSY_SHARE_MIN = 0.85
 
 /** What each system does for a transaction, so that nobody reads more into the ratio. */
 const WORK = {
-  'shardnet checks': 'the ed25519 signature of each transaction, in all four; BLS certificates',
+  'shardnet checks': 'the ed25519 signature of each transaction, in all four, and of each vote',
   'CometBFT checks': 'no signature of a transaction; the ed25519 signature of each vote',
-  'shardnet signs': 'votes with BLS, batches with ed25519; its clients sign before the window',
+  'shardnet signs': 'votes and batches with ed25519; its clients sign before the window',
   'CometBFT signs': 'proposals and votes with ed25519; its clients sign nothing',
   'shardnet executes': 'a transfer: balances, nonce and a Merkle root of the state',
   'CometBFT executes': 'kvstore: one key is set, in memory; the state has no Merkle root',
