@@ -1,7 +1,7 @@
 //! Runs one transaction in revm, under the meter and the limit of cells.
 use crate::cells::Cells;
 use crate::gateway;
-use crate::meter::{Aborted, Meter, MeteredPrecompiles};
+use crate::meter::{Aborted, Meter, MeteredPrecompiles, AUTHORIZATION_SURCHARGE};
 use crate::wire::Reader;
 use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction, ResultAndState};
 use revm::context::{BlockEnv, CfgEnv, Evm, TxEnv};
@@ -111,6 +111,8 @@ impl<Inspector: Default> Machine<Inspector> {
             difficulty: U256::ZERO,
             slot_num: 0,
         };
+        let for_authorizations = AUTHORIZATION_SURCHARGE * transaction.authorization_list.len() as u64;
+        cells.meter.surcharge += for_authorizations;
         mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
         let ran = run(&mut self.evm, transaction);
         mem::swap(cells, &mut self.evm.ctx.journaled_state.database);
@@ -129,7 +131,8 @@ impl<Inspector: Default> Machine<Inspector> {
                 let is_kept = cells.commit(ran.state, self.rules.cells_max);
                 (if is_kept { Outcome::Ran(ran.result) } else { Outcome::ChainFull }, gas)
             }
-            Err(EVMError::Transaction(invalid)) => (Outcome::Invalid(invalid), 0),
+            // It pays nothing, so it must not take a block's room for authorizations that nobody recovered.
+            Err(EVMError::Transaction(invalid)) => return (Outcome::Invalid(invalid), surcharge - for_authorizations),
             Err(error) => panic!("{error}"),
         };
         (outcome, gas + surcharge)

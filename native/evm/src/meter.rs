@@ -8,6 +8,10 @@ use revm::primitives::{hardfork::SpecId, Address, AddressSet};
 
 /// The highest surcharge of one transaction.
 const SURCHARGE_MAX: u64 = 4_000_000;
+/// The surcharge for an authorization of EIP-7702, whose recovery takes twice the time of ecrecover.
+pub const AUTHORIZATION_SURCHARGE: u64 = 25_000;
+/// revm recovers them all before the meter can stop it, so a longer list is refused when it is sent.
+pub const AUTHORIZATIONS_MAX: usize = 128;
 
 /// The surcharge for each gas of the precompile at an address.
 fn weight_of(precompile: &Address) -> u64 {

@@ -1,5 +1,6 @@
 //! Decodes transactions, and checks what needs no state. Refusals are in geth's words.
 use crate::machine::Rules;
+use crate::meter::AUTHORIZATIONS_MAX;
 use crate::wire::{Reader, Writer};
 use alloy_consensus::crypto::{secp256k1::recover_signer, SECP256K1N_HALF};
 use alloy_consensus::{Transaction, TxEnvelope};
@@ -110,6 +111,8 @@ pub fn check(rules: &Rules, transaction: &TxEnv) -> Result<(), String> {
         format!("insufficient gas for floor data gas cost: gas {gas}, minimum needed {floor}")
     } else if transaction.tx_type == 4 && transaction.authorization_list.is_empty() {
         "EIP-7702 transaction with empty auth list".into()
+    } else if transaction.authorization_list.len() > AUTHORIZATIONS_MAX {
+        format!("too many authorizations: have {}, limit {AUTHORIZATIONS_MAX}", transaction.authorization_list.len())
     } else if transaction.tx_type == 4 && transaction.kind.is_create() {
         "EIP-7702 transaction cannot be used to create contract".into()
     } else {

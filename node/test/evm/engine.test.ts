@@ -75,7 +75,7 @@ describe('blocks', () => {
     assert.deepEqual(
       [output.work, ...chains.blocks.map(({ hash }) => hash)],
       [
-        485_599,
+        510_599,
         '184a36a43381d9d576061f920f0b185ca190162a5b13e3d04de2732c4046e876',
         'd0f9449cf4ca6b0bbfeb007a1b38dd9df0dd68eef6d3d15f29e4cd02c408c194',
         'c4461d6b94a41e850a1deb35c7684e12394d2466d00de369f08298b7988bbe99',
@@ -203,6 +203,15 @@ describe('limits', () => {
     assert.deepEqual(output.blocks, chainsWith(RECOVERIES).execute([recovering(111)]).blocks)
   })
 
+  test('authorizations are charged, unless their transaction is invalid', () => {
+    const authorizationList = [BOB, CAROL].map((each) => signAuthorization(each, PROGRAM, 0))
+    const workAt = (nonce: number) =>
+      chainsWith('0x').execute([
+        byAlice(nonce, { type: 'eip7702', to: STRANGER, authorizationList }),
+      ]).work
+    assert.deepEqual([workAt(0), workAt(1)], [21_000 + 2 * (25_000 + 25_000), 0])
+  })
+
   test('code is charged once in each transaction, cached or not', () => {
     const { work, blocks } = chainsWith(`0x303b303b${'00'.repeat(996)}`).execute(
       [0, 1].map((nonce) => byAlice(nonce, { to: PROGRAM })),
@@ -271,7 +280,7 @@ describe('calls', () => {
     const { blocks, work } = chains.execute([
       byAlice(0, { type: 'eip7702', to: PROGRAM, accessList, authorizationList }),
     ])
-    const gas = { gasUsed: blocks[0]?.gasUsed, gasSpent: work - 7 }
+    const gas = { gasUsed: blocks[0]?.gasUsed, gasSpent: work - 7 - 25_000 }
     assert.deepEqual(result, { kind: 'returned', output: new Uint8Array(0), ...gas })
   })
 

@@ -92,6 +92,14 @@ test("what needs no state is refused in geth's words", () => {
       'max initcode size exceeded: code size 49153 limit 49152',
     ],
     [{ type: 'eip7702', authorizationList: [] }, 'EIP-7702 transaction with empty auth list'],
+    [
+      {
+        type: 'eip7702',
+        gas: 4_000_000n,
+        authorizationList: Array(129).fill(signAuthorization(BOB, ALICE.address, 0)),
+      },
+      'too many authorizations: have 129, limit 128',
+    ],
     [{ nonce: 2n ** 53n - 64n }, 'nonce has max value'],
   ]
   const parameters = { ...TEST_PARAMETERS, gasLimit: 5_000_000 }
