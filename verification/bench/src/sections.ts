@@ -95,7 +95,7 @@ export const benchSections: readonly BenchSection[] = [
       when one node of CometBFT announces the executed block, and when f + 1 validators of shardnet
       have confirmed it.`,
       `**First block** is the time until all validators answer and a block is committed. For
-      shardnet it runs from the start of \`shardnet up\`, and includes the launcher, the keys and a
+      shardnet it runs from the start of \`shardnet up\`, and includes the supervisor, the keys and a
       genesis of 10,000 accounts. For CometBFT it runs from the start of the nodes, whose keys and
       configuration are written before.`,
       `**No figure.** A system did not keep up if it committed less than 99 % of what was sent, if
