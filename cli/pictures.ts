@@ -4,8 +4,8 @@
  * a load across a resharding. No two runs give the same bytes, so `tools/generate.ts` calls it only
  * for `npm run generate -- pictures`.
  *
- * The `.cjs` files beside this one are the launchers, which run before a suitable Node is known to
- * be there. `launch.cjs` explains them, and the command itself begins in `src/main.ts`.
+ * The `.cjs` files beside this one are the launchers and their helpers, which run before a suitable
+ * Node is known to be there. Read `launch.cjs` first. The command itself begins in `src/main.ts`.
  */
 
 import { programFile } from '@shardnet/node/config'

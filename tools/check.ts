@@ -1,9 +1,9 @@
 /**
- * `npm run check`: types, lint, format, unused code, and the tests in `tools/test`, which apply the
- * rules of `tidy` to the tree. Like the other programs here, it is started by `cli/launch.cjs`,
- * whose table names the file behind each npm script.
+ * `npm run check`: types, lint, format, unused code, and the tests in `tools/test`, one of which
+ * applies the rules of `tidy` to the tree. Like the other programs here, it is started by
+ * `cli/launch.cjs`, which has a table of them.
  *
- * These are `format.ts`, `generate.ts` (files that code makes), `test.ts` and `suites.ts` (tests,
+ * Those are `format.ts`, `generate.ts` (files that code makes), `test.ts` and `suites.ts` (tests,
  * see `suites/runner.ts`), `test-infra.ts`, `image.ts` (see `image/project-image.ts`), `pack.ts`
  * (the npm packages) and `release.ts` (all files of a release). The remaining files are their
  * helpers: `run.ts` starts a program in the project's root, `command-line.ts` reads flags,

@@ -5,19 +5,19 @@
  * nothing of `protocol/src/ledger` or `node/src/host`, which `npm run check` enforces. It does
  * share the decoders of records, the genesis and the EVM's engine with the validator.
  *
- * There are two ways in. `auditTestnet` (`audit-files.ts`) takes the folders of stopped validators,
- * and `auditRunning` (`running.ts`) first copies those of running ones. The command, the operator's
- * safety check and the chaos tests call them.
+ * `auditTestnet` (`audit-files.ts`) takes the folders of stopped validators, and `auditRunning`
+ * (`running.ts`) first copies those of running ones. The command, the operator's safety check and
+ * the chaos tests call them.
  *
  * This file goes through the generations, oldest first, and gives each what its predecessor left.
- * It checks that a successor names that predecessor and repeats its funding, and that no network
- * has two successors that ran. For one generation, `audit-generation.ts` reads all folders
+ * For a resharding it checks that the successor names that predecessor and repeats its funding, and
+ * that no second successor ran. For one generation, `audit-generation.ts` reads the folders
  * (`read/`, with the formats of `formats/`) and applies the rules of `checks/`; `audit-shard.ts`
  * chooses the state from which a shard is executed again (`replay/`).
  *
- * What is wrong with the data is a finding (`findings/`), and not an exception. What the files did
- * not allow to check is a gap. An audit passes only without either, and `outcome/` words that
- * verdict.
+ * A broken rule is a finding (`findings/`), and not an exception. A report may also have gaps,
+ * which name checks that the files did not allow. An audit passes only without either, and
+ * `outcome/` words that verdict.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'

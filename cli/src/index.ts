@@ -1,4 +1,4 @@
-/** The command line's error reporting, output and run helpers, exported for the benchmarks. */
+/** The command line's error reporting, output and run helpers, exported for `verification`. */
 
 export { describeError } from './process/error-report.ts'
 export { exitCode } from './process/exit-code.ts'

@@ -1,7 +1,7 @@
 /**
- * The client of a shardnet testnet, for Node and browsers, so nothing in this package may use
- * Node's own modules. Start with `connect` in `testnet/testnet.ts`, which returns the object that
- * sends, reads and proves without trusting any one validator.
+ * The client of a shardnet testnet, for Node and browsers, so nothing in `src` may use Node's own
+ * modules. Start with `connect` in `testnet/testnet.ts`, which returns the object that sends, reads
+ * and proves. Given the network id, it does not have to trust any one validator.
  *
  * `rpc/` defines the JSON-RPC methods and calls a single validator, `genesis/` defines the genesis
  * and its hash, and `proofs/` verifies certificates and Merkle proofs. The validator imports these

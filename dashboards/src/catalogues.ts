@@ -1,8 +1,8 @@
 /**
  * This package defines the Grafana dashboards and the Prometheus rules as code. A query that names
  * a metric which no longer exists is no error to Prometheus; it just shows nothing. So boards and
- * rules take the names of exported metrics from the catalogues of the programs that export them,
- * which this file gathers, and a metric that is removed there is a type error here.
+ * rules take the names of shardnet's metrics from the catalogues of the programs that export them,
+ * which this file gathers. A use of a metric that was removed from its catalogue is a type error.
  *
  * `boards/` has the dashboards, and `rules/` the recording rules, the alerts and what is scraped.
  * `scrape-labels.ts` says which labels a scrape gives to a metric. `../generate.ts` writes boards

@@ -9,11 +9,11 @@
  * quotas and the change itself (`preflight`). A problem names the key to change, and problems are
  * collected so that one run reports many.
  *
- * Then it saves what the next run has to know, and declares the clusters (`clusters`). The hub
- * comes first, because the API servers of the others must admit its address. Unless the settings
- * name an image, each new cluster gets a registry with the release's image (`image`). Last come the
- * charts on each cluster, and the Testnet in the hub (`platform`). The operator takes over from
- * there: the program creates no validator itself.
+ * Then it saves what the next run has to know, and declares the clusters (`clusters`). The hub,
+ * which will hold the Testnet, comes first, because the other API servers must admit its address.
+ * Unless the settings name an image, each new cluster gets a registry with the release's image
+ * (`image`). Last come the charts on each cluster, and the Testnet (`platform`). The operator takes
+ * over from there: the program creates no validator itself.
  *
  * `pulumi destroy` does not run the program, so whatever has to happen at a deletion must be in the
  * stack's state. The parameters of `program` let tests replace the state, the clouds' commands, the

@@ -1,10 +1,10 @@
 /**
- * The faults of a simulation. The operator's own planner chooses their targets, in the main thread,
- * at the end of a window that is cut off for it. So a fault can ask for the proposers of all
- * shards, and begins at the same moment with any number of threads. Each member then applies its
- * part: links follow the rules of a real validator's shaper, a paused member puts everything off,
- * and a killed one also loses what is sent to it. It returns with its memory, where a real
- * validator would read the same from its log.
+ * The faults of a simulation. All shards stop at the moment at which a fault begins, and the
+ * operator's own planner chooses its targets in the main thread. So a fault can ask for the
+ * proposers of all shards, with any number of threads. Each validator then applies its part: links
+ * follow the rules of a real validator's shaper, a paused validator puts everything off, and a
+ * killed one also loses what is sent to it. It returns with its memory, where a real validator
+ * would read its log.
  */
 import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
 import { conditionOf, decideFrame, FRESH_LINK } from '@shardnet/node/parts'

@@ -1,12 +1,12 @@
 /**
  * Estimates the throughput and latency of a testnet that is too large to launch, for the `shardnet`
  * command's `--simulate`. A formula would miss the queues and timeouts of the protocol, and would
- * go stale when a rule changes. So each validator runs the real replica and relay, in simulated
- * time, on a modelled machine whose thread, disk and uplink take time. Overload then shows as
+ * go stale when a rule changes. So a simulated validator runs the real replica and relay, on a
+ * modelled machine whose thread, disk and uplink take simulated time. Overload then shows as
  * latency and backlog.
  *
- * documents.ts turns a Testnet and a LoadTest into a plan (plan.ts), and refuses any field that the
- * model would ignore. run.ts runs a plan on worker threads, and search.ts runs several to find the
+ * documents.ts turns a Testnet and a LoadTest into a plan (plan.ts), and refuses settings that the
+ * model does not have. run.ts runs a plan on worker threads, and search.ts runs several to find the
  * highest rate. shard-run.ts is one shard, member.ts one validator, and entry.ts its admission
  * queue. resources.ts and links.ts model machines and links, and costs.ts and charged-crypto.ts
  * have the CPU time of each operation. draws.ts and clients.ts send the load generator's transfers,
@@ -15,7 +15,7 @@
  *
  * Two things make large sizes affordable. The members of a shard share one ledger and one log,
  * while each is charged the time (shard-chain.ts), so a run cannot show that their execution
- * agrees. And where all shards are alike, a few are simulated whole and stand-ins replace the
+ * agrees. And where all shards are alike, a few can be simulated whole while stand-ins replace the
  * others (stand-in.ts). docs/explanation/large-scale-simulation.md says what the figures are worth.
  */
 import {

@@ -1,15 +1,14 @@
 /**
- * What a whole shard sees of a shard that is not simulated. Leaving the other shards out would also
- * leave out the bundles that they exchange with it, which are much of a validator's work. But a run
- * is sampled only if all shards have the same load and the same machines, so a stand-in can behave
- * as the whole shard does. Each bundle that it is sent, it sends from the same seat to that shard's
+ * What a whole (fully simulated) shard sees of a shard that is not simulated. Leaving the others
+ * out would also leave out the bundles that they exchange with it, which are much of a validator's
+ * work. But shards are left out only if all have the same load and machines, so a stand-in can
+ * behave as the whole shard does. Each bundle that it is sent, it sends from the same seat to a
  * partner among the whole shards (`partnerOf` in plan.ts), up to one block interval later.
  *
  * It only makes the bundle its own, with payees in the partner, a new proof, and a certificate of
  * its committee. So each whole shard exchanges bundles with as many shards as in the whole network,
  * real ledgers debit and credit each transfer, and an overloaded shard meets neighbours that are as
- * overloaded. A stand-in has no replica, ledger or clients, and so nothing to update when the rules
- * of consensus change.
+ * overloaded. A stand-in runs no replica and no ledger of its own.
  */
 import { rowHashing } from '@shardnet/node/parts'
 import { Accumulator, messageLeavesOf } from '@shardnet/protocol/crossshard'

@@ -1,5 +1,5 @@
 /**
- * The benchmarks compare shardnet with other chains, and reuse the driver of `load --chain` for
+ * Some benchmarks compare shardnet with other chains, and reuse the driver of `load --chain` for
  * that. The command offers only a schedule or a search, while a benchmark also needs a closed loop,
  * which keeps a fixed number of transactions in flight. This file connects the engine's closed loop
  * to CometBFT's kvstore, and `erc20-load.ts` sends token transfers to one EVM chain, in a closed

@@ -3,7 +3,7 @@
  * counts into a result and a report. This file is the package's main entry point, which the
  * command, the operator and the benchmarks import.
  *
- * A run begins in `runs/runs.ts`, which connects three parts. `workload/` says which transaction is
+ * A run begins in `runs/`, which connects three parts. `workload/` says which transaction is
  * sent and when, `engine/` keeps the schedule and the clock, and one of the `drivers/` talks to the
  * chain. What happens is recorded in `counting/`, and `resources/` reads the validators' metrics
  * meanwhile. After the run, `analysis/` computes the figures, `cost/` prices them, `verdict/`

@@ -1,15 +1,15 @@
 /**
  * The operator's program, as the image runs it. It reads its settings from flags and `SHARDNET_*`
  * variables, runs `startOperator` until SIGINT, SIGTERM or the loss of the lease, and exits with 2
- * for a wrong setting or a cluster that it cannot use. `run/run-operator.ts` describes the process.
+ * for a wrong setting or a cluster that is unusable at its start. `run/run-operator.ts` describes
+ * the process.
  *
- * The folders beside this file import each other in one direction. `api` defines the five kinds,
- * from which `crd` and `chart` generate files of the Helm charts. `plan` makes the decisions as
- * pure functions, `objects` builds Kubernetes objects from plans, and `client` talks to API
- * servers. `hub` and `member` hold the controllers of the two roles, and `local` carries out the
- * same plan with processes on one machine. `keys` has what the hub and `local` share about genesis
- * and keys, `safety` is the program of the safety check's Job, and `program` runs the nodes of
- * another chain.
+ * The folders beside this file import each other without cycles. `api` defines the five kinds, from
+ * which `crd` and `chart` generate files of the Helm charts. `plan` makes the decisions as pure
+ * functions, `objects` builds Kubernetes objects from plans, and `client` talks to API servers.
+ * `hub` and `member` hold the controllers of the two roles, and `local` carries out the same plan
+ * with processes on one machine. `keys` has what the hub and `local` share about genesis and keys,
+ * `safety` is the program of the safety check's Job, and `program` runs the nodes of another chain.
  */
 import { parseArgs } from 'node:util'
 import { errorMessage } from './common/error-message.ts'

@@ -3,13 +3,12 @@
  * client should not have to know which validators exist at present, so most calls are forwarded: to
  * the shard that owns the call's address, cell key, deal id, chain or payer, and otherwise to the
  * shard that the URL names, or shard 0. Up to three members are tried. A signed call goes to the
- * validator that it names, or to another member of that shard if the description has no address for
- * it.
+ * validator that it names, or to another member of that shard if that one's address is unknown.
  *
- * The RPC node itself answers what the validators may no longer know. Genesis, configurations and
- * endpoints come from the description and from `archive.ts`, as far as that has them, so that a
- * client can cross a resharding, and `shardnet_getTransaction` comes from the index unless the URL
- * names a shard. The RPC node signs nothing, so a client has to verify what it says.
+ * The RPC node itself answers what the validators may no longer know. Endpoints, genesis and the
+ * configurations of ended networks come from `description.ts` and `archive.ts`, as far as they have
+ * them, so that a client can cross a resharding. `shardnet_getTransaction` comes from the index
+ * unless the URL names a shard. The RPC node signs nothing, so a client has to verify what it says.
  */
 import { z } from 'zod'
 import { REFUSAL_NAMES, type RpcMethod, rpcMethods, SIGNED_CALLS_MAX } from '@shardnet/client/rpc'

@@ -4,8 +4,8 @@
  *
  * This file is the RPC node without its port, threads and files. It connects three parts: `follow/`
  * learns which blocks f + 1 validators confirm, `index/` stores and finds their payments, and
- * `evm/` serves the Ethereum chains. They reach the clock, the disk and the validators through
- * `ports.ts`.
+ * `evm/` serves the Ethereum chains. The core reaches the clock, the disk and the validators
+ * through `ports.ts`.
  *
  * Two promises hold for these parts. An answer is the ledger's, or an error that says what is
  * missing. And an Ethereum transaction that the pool accepted ends with a receipt, a true refusal,
@@ -15,10 +15,10 @@
  *
  * In a process, `main.ts` starts `rpc-node.ts`, which gives the core the ports of `host/` and calls
  * `tick` four times a second with the testnet's description (`description.ts`), a file that the
- * supervisor or the operator keeps current. It also adds the remaining parts: `server.ts` has the
- * HTTP routes, `calls.ts` answers or forwards the validators' JSON-RPC, `archive.ts` keeps each
- * generation's genesis and the proof of its handover, and `testnet.ts` assembles the overview
- * (`views.ts`) that `page/` shows.
+ * supervisor or the operator keeps current. Around the core, `server.ts` has the HTTP routes,
+ * `calls.ts` answers or forwards the validators' JSON-RPC, `archive.ts` keeps the generations'
+ * geneses and the proofs of their handovers, and `testnet.ts` assembles the overview (`views.ts`)
+ * that `page/` shows.
  */
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import type { TestnetDescription } from './description.ts'

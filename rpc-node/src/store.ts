@@ -1,11 +1,11 @@
 /**
- * A database that gives what was written, or an error.
+ * A database that reports damage as an error.
  *
- * LevelDB does neither on a bad disk. Its Node binding verifies no checksums of tables, and a
- * damaged part of its log is skipped while the writes after it are kept. The disk port checks the
- * tables when it opens them, and against later damage each value carries a checksum over key and
- * value. Each write replaces a marker with the write's number, so a lost write leaves its
- * predecessor's marker behind. Losing the last writes, as a power cut does, is no damage.
+ * LevelDB alone may not. Its Node binding verifies no checksums of tables, and a damaged part of
+ * its log is skipped while the writes after it are kept. The disk port checks the tables when it
+ * first opens them, and against later damage each value carries a checksum over key and value. Each
+ * write replaces a marker with the write's number, so a lost write leaves its predecessor's marker
+ * behind. Losing the last writes, as a power cut does, is no damage.
  */
 import { openEntry, sealEntry } from '@shardnet/node/sealed-entry'
 import { type Database, type Disk, type Entry, type KeyRange, StoreError } from './ports.ts'

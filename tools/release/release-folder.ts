@@ -1,8 +1,8 @@
 /**
  * A release is one folder of files, which `../release.ts` builds and which are published by a later
  * step. This file names them, and copies them from the temporary folder in which they were built to
- * `--out`, with `SHA256SUMS`. That folder may hold files of the user. So a file there is replaced
- * or removed only if the checksums of an earlier release list it and it is unchanged, and any other
+ * `--out`, with `SHA256SUMS`. That folder may hold files of the user. So only an earlier release's
+ * `SHA256SUMS` and those of its files that still match it are replaced or removed, and any other
  * file in the way is an error.
  *
  * `settings.ts` checks the version and the names under which a release is published.

@@ -1,19 +1,18 @@
 /**
  * Runs the tests, for `npm test` and `npm run suites`. `table.ts` lists the suites with their
  * steps, and a step is a command or a set of test files (`step.ts`). `choose.ts` turns a command
- * line into steps, in their short, full or exhaustive form. Test files that no step names are the
- * quick tests of `npm test`, so a new test needs an entry in the table only if it is slow or needs
- * more than Node.
+ * line into steps, in their short, full or exhaustive form. `npm test` finds the quick tests by
+ * their file names, so the table is for tests that are slow or need more than Node.
  *
  * This file runs the chosen steps in order, goes on after a failure, and ends with what failed,
- * named by the arguments that run it again. A run must not pass because nothing ran. So a step
- * fails if it has run no test, or with `--only` the run fails if the pattern matches no test. A
- * test process that exits without its summary has failed too.
+ * named by the arguments that run it again. A run must not pass because nothing ran. So a step of
+ * test files fails if it has run no test; with `--only`, a match in one such step is enough. A test
+ * process that exits without its summary has failed too.
  *
  * `run-step.ts` starts a process for each test file, or for each folder if the step is batched. If
  * the step has `needs`, the setup program of `verification/e2e` provides them first, and stays
- * until the files have run. `process.ts` gives each process a group of its own, kills it after a
- * long silence, and signals what is left of the group when it exits.
+ * until the files have run. `process.ts` gives each process a group of its own, kills a test or
+ * command after a long silence, and signals what is left of the group when it exits.
  */
 
 import { setMaxListeners } from 'node:events'

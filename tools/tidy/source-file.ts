@@ -1,6 +1,6 @@
 /**
  * The project's own rules for its tree, beyond those of the linter and the type check. This file
- * reads the text files of the tree. A rule is a function that returns a line for each problem, and
+ * reads the files that they cover. A rule is a function that returns a line for each problem, and
  * most take these files as their input, so a test can give one a few planted files and see it fail.
  * `tools/test/tidy.test.ts` applies the rules to the real tree, as a part of `npm run check`, and a
  * new rule has to be added there.
@@ -8,8 +8,8 @@
  * `dependencies.ts` keeps the order and the boundaries of packages, `levels.ts` the order of
  * folders within a package, and `replica-parts.ts` who may write the replica's state. All three
  * find imports with `imports.ts`, which matches text and uses no parser. `docstrings.ts` asks for
- * the docstrings of exports and for an opening comment in each folder of code. `files.ts` has the
- * rules on lengths, names and pages, `links.ts` checks links and their anchors, `lock.ts` checks
+ * docstrings on what a package exports and for opening comments. `files.ts` has the rules on
+ * lengths, names and pages, `links.ts` checks links and their anchors, `lock.ts` checks
  * `package-lock.json`, and `version.ts` the copies of the version.
  */
 

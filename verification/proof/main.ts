@@ -2,7 +2,7 @@
  * The command `npm run prove`. A proof about a model says little unless the model's rules are those
  * that the code is checked against, so the command has three steps.
  *
- * First Coq checks the `.v` files, in which nothing may be admitted or assumed (`coq.ts`). Then
+ * First Coq checks the `.v` files, which may have no axiom and no admitted proof (`coq.ts`). Then
  * `compare.ts` gives the logs of simulated validators, whole and damaged, to the reader that Coq
  * extracted and to the audit's `VoteRuleChecker`, and both must name the same broken rules for each
  * vote. Last, each use of a rule is removed from the model in turn, and the proof must then fail.

@@ -2,7 +2,7 @@
  * Copies of running validators end at different moments, so a shard may have taken messages from a
  * block that the copies of their source lack. `toCommonEnd` ends every shard's history at the
  * newest block that needs nothing which is missing: a consistent cut (Chandy and Lamport, 1985).
- * What was committed before the first copy began needs nothing later, so it stays.
+ * `../outcome/running-outcome.ts` checks that the cut reaches the heights seen before the copying.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'

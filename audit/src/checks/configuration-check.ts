@@ -1,7 +1,7 @@
 /**
- * Checks that committees follow from the genesis. Each configuration needs a commit certificate of
- * shard 0 under the one before it, and two different ones with the same number are a fork. A block
- * may carry only the proof of the configuration after its own, and none in shard 0.
+ * Checks that committees follow from the genesis. Each later configuration needs a commit
+ * certificate of shard 0 under the one before it, and two different ones with one number are a
+ * fork. A block may carry only the proof of the configuration after its own, and none in shard 0.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,10 +1,10 @@
 /**
- * Checks the shards against each other, after all are replayed. A bundle in a log must come from a
- * committed block of its source, and hold the messages that the source's replay sent. No shard may
- * have taken more messages than its source sent, and balances, escrows and money in flight must add
- * up to the supply of the first generation. Each call that an Ethereum chain posted must have had
- * its first attempt, or be in an inbox, unless fragments between the two shards are still in
- * flight.
+ * Checks the shards against each other, as far as their replays reach. A bundle in a log must come
+ * from a committed block of its source, and hold the messages that the source sent. In the files of
+ * stopped validators, no shard may have taken more messages than its source sent. Where the replays
+ * end at a common moment, balances, escrows and money in flight must add up to the supply of the
+ * first generation. If they do, the calls between Ethereum chains are counted too, to find lost
+ * ones.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'

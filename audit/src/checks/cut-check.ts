@@ -4,8 +4,8 @@
  * shards must begin with exactly the accounts and clients' cells of its slots, and with nothing
  * else. The audit computes that state from its own replay of the predecessor, and compares it with
  * the certified headers of epoch 0, with snapshot 1 and with each validator's `inherited.json`.
- * Without the predecessor's final state, those can only be compared with each other, and the cut is
- * `notChecked`.
+ * Without the predecessor's final state, those are still compared with each other, but the cut
+ * cannot pass.
  */
 import type { Roots } from '@shardnet/protocol/wire'
 import { provedLinks } from '../read/chain.ts'

@@ -2,7 +2,7 @@
  * Finds what a generation leaves to its successor, and checks that a drain left nothing behind.
  * Once shard 0 has decided, every shard must be in the last round of that attempt, with no escrow
  * open, no money that arrived after it had drained, and no money or fragment in flight. These
- * checks know no rule of the rounds, so they find a wrong one that the ledger and the replay share.
+ * checks look only at the outcome, so they can find a wrong rule that ledger and replay share.
  * A shard that is behind is a finding only if its folders are sure to show its last state.
  */
 import type { Drain } from '@shardnet/protocol/wire'

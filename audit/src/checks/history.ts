@@ -1,20 +1,20 @@
 /**
- * This folder has the rules that need the records of more than one folder, or a replay, and the
- * signature checks of transactions. Each file opens with its rule. `../audit-generation.ts` and
+ * This folder has most of the rules that need the records of more than one folder, or a replay, and
+ * the signature checks of transactions. `../audit.ts`, `../audit-generation.ts` and
  * `../audit-shard.ts` apply them.
  *
- * This file checks that a shard has one history. Each epoch has one end, which the next end names,
- * also where the blocks between them are pruned. Each epoch runs under the configuration that the
- * end before it names, which is at most one higher than the last, and a block imports no bundle
- * whose configuration differs from its own by more than one. For each epoch that some log has kept,
- * it then finds the committed chain and applies `block-rules.ts`, `ordering.ts`, `allowances.ts`,
- * `own-signatures.ts`, `own-height.ts` and the vote rules.
+ * This file checks that a shard has one history. An epoch has at most one end, which the next end
+ * names, also where the blocks between them are pruned. Each epoch runs under the configuration
+ * that the end before it names, which is at most one higher than the last, and a block imports no
+ * bundle whose configuration differs from its own by more than one. For the epochs that the logs
+ * have kept, it then finds the committed chain and applies `block-rules.ts`, `ordering.ts`,
+ * `allowances.ts`, `own-signatures.ts`, `own-height.ts` and the vote rules.
  *
  * `configuration-check.ts` proves the committees before the logs are read, and `signature-check.ts`
  * verifies transactions while they are. `execution.ts` compares the replay with the headers, and
- * `cross-shard.ts` compares the shards with each other. For a resharding, `drain-outcome.ts` or
- * `origin.ts` say what a predecessor left, and `cut-check.ts` compares the successor with that.
- * `common-end.ts` prepares copies of running validators, and `gaps.ts` lists what was not checked.
+ * `cross-shard.ts` compares the shards with each other. For a successor, `drain-outcome.ts` or
+ * `origin.ts` say what its predecessor left, and `cut-check.ts` compares the successor with that.
+ * `common-end.ts` prepares copies of running validators, and `gaps.ts` finds gaps in a generation.
  */
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, configurationAfter } from '@shardnet/protocol/wire'

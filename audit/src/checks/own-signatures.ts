@@ -1,10 +1,9 @@
 /**
  * Checks that a log has what its validator signed. A validator writes down what it signs before it
- * sends it. So whoever signed a vote that is in a verified certificate, a block that a quorum
- * prepared, or a batch, has it in its own log, in every part that is whole. What is missing there
- * was signed behind the log's back or is lost, and after the next start it might be signed
- * differently. A validator that lost its disk has no activation record in any epoch in which it
- * signed before.
+ * sends it, or it might sign something different after a restart. So its own log must have its
+ * votes that are in verified certificates, its blocks that a quorum prepared, and its batches. This
+ * is demanded only in epochs for which the log has an activation record, which a validator that
+ * lost its disk lacks. The copy of a running validator's log may lack the newest signatures.
  */
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { PartFacts } from '../read/log-part.ts'

@@ -1,8 +1,8 @@
 /**
  * Checks that a transaction in a batch is signed by its payer, by the rule of ZIP-215. This file
  * has the verifier, which by default shares no code with the validator's kernel.
- * `signature-queue.ts` gives it each distinct batch while the logs are read, and has the envelopes
- * of Ethereum transactions checked by `../replay/envelope-check.ts` instead.
+ * `signature-queue.ts` gives it batches while the logs are read, and has the envelopes of Ethereum
+ * transactions checked by `../replay/envelope-check.ts` instead.
  */
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { verify, type KeyObject } from 'node:crypto'

@@ -1,6 +1,6 @@
 /**
- * The audit's own version of the formats and constants that the validator also has. A mistake in
- * shared code would be made by both and go unnoticed, so these files restate them from
+ * This folder has the audit's own version of many formats and constants of the validator. A mistake
+ * in shared code would be made by both and go unnoticed, so these files restate them from
  * `protocol/spec` and the docs. A change of such a format has to be made here too.
  *
  * This file derives `ShardRules`, the constants and keys of one shard in one epoch, from the facts

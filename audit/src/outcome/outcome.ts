@@ -1,8 +1,8 @@
 /**
- * Turns an audit's report into the verdict that users see. An audit that could not look is not one
- * that found nothing, so there are three: `failed` with a finding, `notChecked` with a gap and no
- * finding, and `passed` otherwise. Blocks before the oldest usable snapshot are no gap; a verdict
- * that passes names them as left out.
+ * Turns an audit's report into the verdict that users see. It is `failed` with a finding, even one
+ * that only reports missing data, `notChecked` with a gap and no finding, and `passed` otherwise.
+ * Blocks before the snapshot from which a replay began are no gap; a verdict that passes names them
+ * as left out.
  *
  * `running-outcome.ts` decides the same for copies of running validators. There some findings mean
  * only that data is missing, and the copies have to reach what was committed before they were made.

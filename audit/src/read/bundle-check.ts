@@ -1,9 +1,8 @@
 /**
- * Checks a bundle of cross-shard messages by its bytes alone. It must be meant for this shard, and
- * its certificate must name the commit of its header. Its messages must be well formed and lie in
- * the accumulator of a pair, which in turn lies under the header's outbox root. `vote-index.ts`
- * verifies the certificate's signature, and `../checks/cross-shard.ts` compares the bundle with its
- * source.
+ * Checks what a bundle of cross-shard messages shows by itself. It must be meant for this shard,
+ * and its certificate must name the commit of its header. Its messages must be well formed, and
+ * Merkle proofs must lead from them to the header's outbox root. `vote-index.ts` verifies the
+ * certificate's signature, and `../checks/cross-shard.ts` compares the bundle with its source.
  */
 import { bytesOfHash, hashOfBytes } from '@shardnet/protocol/primitives'
 import { blockHashOf, pairLeafOf, type ImportBundle } from '@shardnet/protocol/wire'

@@ -11,8 +11,8 @@
  *
  * What a record or a file shows by itself is checked as it is read: bundles in `bundle-check.ts`,
  * evidence in `evidence.ts`, links in `epoch-rules.ts`, and snapshots in `snapshot-reader.ts` and
- * `snapshot-check.ts`. The signatures of votes and certificates are collected, and `vote-index.ts`
- * verifies them in bulk after all folders are read; nothing counts as certified before that. The
+ * `snapshot-check.ts`. The votes and certificates of the logs are collected, and `vote-index.ts`
+ * verifies their signatures in bulk after all folders are read; they prove nothing before that. The
  * checks of `../checks` then use `chain.ts` to find the committed chain, `vote-rules.ts` for the
  * rules of the safety proof, and `epoch-rules.ts` for the end of an epoch.
  */

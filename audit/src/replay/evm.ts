@@ -5,10 +5,10 @@
  * deliver the messages of the audit's own inboxes (`inboxes.ts`), and post those that the receipts
  * show. `call-check.ts` checks the order of calls, their windows and the gateway's ether.
  *
- * A mistake inside the engine would pass all that. So ethereumjs executes as many blocks again as a
+ * A mistake inside the engine could pass all that. So ethereumjs executes as many blocks again as a
  * budget of time allows (`evm-sample.ts`), and has to arrive at the same results, header and cells
- * (`evm-second-engine.ts`, on the state of `evm-state.ts`). The meter's verdicts, DEFERRED and
- * ABORTED, have no second implementation.
+ * (`evm-second-engine.ts`, on the state of `evm-state.ts`). The engine's results DEFERRED and
+ * ABORTED have no second implementation.
  */
 import type {
   EvmBlockId,

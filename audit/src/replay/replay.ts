@@ -5,15 +5,15 @@
  * or the roots will differ. `../checks/execution.ts` gives it the committed blocks and compares its
  * roots with their headers.
  *
- * A block takes its imports, runs the EVM's pass (`evm.ts`), and executes its other transactions:
- * transfers (`payments.ts`), locks of deals (`deals.ts`, `escrows.ts`), cell transactions
+ * An ordinary block takes its imports, runs its Ethereum transactions (`evm.ts`), and executes the
+ * others: transfers (`payments.ts`), locks of deals (`deals.ts`, `escrows.ts`), cell transactions
  * (`cells.ts`) and the owner's requests (`drain.ts`, `registrations.ts`). Then deadlines pass, and
  * the drain and the draw (`draws.ts`) advance. The roots come from `accounts.ts` and `cells.ts`,
  * which share `tree.ts`, from `channel.ts` and `escrows.ts`, and from `results.ts`.
  * `inherited-state.ts` computes the first state of a successor's shard.
  *
  * Two implementations of a wrong rule would still agree. So `deal-check.ts` and `call-check.ts`
- * check the effects of deals and of calls between chains without knowing the rules that produce
+ * check invariants of deals and of calls between chains, independently of the code that executes
  * them.
  */
 import { must, bytesOfHash, hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'

@@ -1,17 +1,17 @@
 /**
  * This folder turns what the user typed into checked values. Its centre is this file, which reads
- * the documents of a command: those of its FILE or the default ones, then the flags, then `--set`.
- * Most flags are short names for a field of a Testnet or a LoadTest, and `fields.ts` applies them
- * in the same way as `--set`. The document's own schema then checks the result, and an error names
- * the flag that set the field. `start`, `up`, `scale`, `load`, `sweep` and `config print` use it.
+ * the documents of a command: those of its FILE, stored ones or the defaults, with the flags on
+ * top. Many flags are short names for a field of a Testnet or a LoadTest, and `fields.ts` applies
+ * them in the same way as `--set`. The document's own schema then checks the result. `start`, `up`,
+ * `scale`, `load`, `sweep` and `config print` use this file.
  *
  * A user should not have to mend one mistake for each attempt. So most parsers add a line to a list
  * of problems and go on, and the caller throws one `InputError` with all lines.
  *
- * `command.ts` declares the flags that several commands share. The placeholder of an argument, such
- * as `<FILE>` or `<VALIDATOR>`, names its kind, and the parsers of the kinds are `testnet-name.ts`
- * and the files `typed-*.ts`. Commands share them, so that what one command prints can be typed
- * into another. A new use of such a kind needs a row in `cli/test/argument-uses.ts`.
+ * `command.ts` declares flags that several commands share. The placeholder of an argument, such as
+ * `<FILE>` or `<VALIDATOR>`, names its kind, and kinds have their parsers in `testnet-name.ts` and
+ * the files `typed-*.ts`. Commands share them, so that what one command prints can be typed into
+ * another. A new use of a kind that `cli/test/argument-uses.ts` lists needs a row in that file.
  *
  * `load-input.ts` reads the files that a workload names, and checks a load against its testnet.
  * `program-input.ts` checks a `spec.program`. `fault-flags.ts` makes faults from flags or a file,

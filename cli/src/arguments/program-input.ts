@@ -1,4 +1,4 @@
-/** What the documents of a run show of its `spec.program`, before any script runs. */
+/** Checks a run with a `spec.program` before any of its scripts runs. */
 import {
   arrivalsOf,
   durationMs,

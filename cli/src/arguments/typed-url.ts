@@ -1,4 +1,4 @@
-/** Parses URL arguments, accepting whatever the client accepts. */
+/** Parses URL arguments with the client's parser of addresses. */
 
 import { httpUrlOf } from '@shardnet/client/rpc'
 import { flagProblem } from '../process/input-error.ts'

@@ -1,7 +1,7 @@
 /**
  * The loads that this process sends: a schedule or a search, on a testnet or on another chain. For
  * a testnet of this machine it also injects the faults, records what happened to the testnet
- * meanwhile, and has its safety checked.
+ * meanwhile, and has its safety checked unless the LoadTest turns that off.
  */
 
 import {

@@ -1,4 +1,4 @@
-/** Chooses the backend from the flags of a command. Each is loaded only when it is chosen. */
+/** Chooses the backend from the flags of a command, and imports only that one. */
 
 import { type ChainFlags, typedChainFlags } from '../arguments/chain-flags.ts'
 import { type ClusterFlags, strayClusterFlags } from '../arguments/cluster-flags.ts'

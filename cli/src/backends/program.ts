@@ -1,7 +1,7 @@
 /**
- * A run of `spec.program` on this machine: its validators start, take the load of another chain
- * under the LoadTest's faults, and have to recover. That is, none exits unasked, and after the load
- * all honest ones have the same new block.
+ * A run of `spec.program`, which is another chain's node, on this machine. Its validators start,
+ * take a load under the LoadTest's faults, and have to recover. That is, the honest ones must not
+ * exit unasked, and must reach a common block after the load.
  */
 import type { LoadFigures, LoadResult, TestnetEvent } from '@shardnet/load-generator'
 import { loadResultOf } from '@shardnet/load-generator'

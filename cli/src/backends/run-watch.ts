@@ -1,7 +1,7 @@
 /**
  * The events of a load on a testnet of this machine. It hands the LoadTest's faults to the
- * supervisor, polls the supervisor's status, and keeps the same timeline of it as the hub keeps in
- * a cluster.
+ * supervisor, polls the supervisor's status, and keeps a timeline of it with the code that the
+ * operator uses in a cluster.
  */
 import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'

@@ -10,9 +10,9 @@
  * because a user who sends again might pay twice. `transaction.ts` looks an id up later,
  * `balance.ts` reads accounts, and `verify.ts` checks proofs.
  *
- * Two commands here need no client: `snapshot.ts` exports, verifies and imports the state in a
- * validator's folder, and `committees.ts` computes how large committees have to be. The flags of
- * all of them are declared in `../commands`.
+ * Two commands here need no client: `snapshot.ts` exports, verifies and imports snapshots of a
+ * shard's state, and `committees.ts` computes how large committees have to be. All these commands
+ * are declared in `../commands`.
  */
 
 import { connect, type Testnet } from '@shardnet/client'

@@ -9,10 +9,9 @@
  *
  * `start` reads a Testnet and a LoadTest from FILE and the flags, and lets the backend refuse them
  * before anything runs. Then it makes one run on a new testnet (`../backends/run.ts`), on this
- * machine or, with `--simulate`, in the model. In a real run with the default schedule, and without
- * a FILE, faults or a search, the rate rises over its first six seconds, because the validators'
- * code is still cold then. The data of a local testnet stays afterwards, so that `up` can resume
- * it.
+ * machine or, with `--simulate`, in the model. Without FILE and flags, the rate rises over the
+ * first six seconds, because the validators' code is still cold then. A local testnet of shardnet's
+ * own validators leaves its data, so that `up` can resume it.
  */
 
 import type { Command } from 'commander'

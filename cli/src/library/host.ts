@@ -1,7 +1,7 @@
 /**
- * The process behind one `launch()` of `launch.ts`. It checks the options of each call, and carries
- * it out with a `LocalBackend` whose testnets lie in a temporary folder. The end of its standard
- * input ends the testnet.
+ * The process behind one `launch()` of `launch.ts`. It carries out the library's calls on a testnet
+ * that a `LocalBackend` keeps in a temporary folder. The end of its standard input ends the
+ * testnet.
  */
 
 import { refusalText } from '@shardnet/node/config'

@@ -1,9 +1,9 @@
 /**
- * What the npm package exports: `launch()`, which gives a user's test a testnet of its own. It runs
- * in the user's process, on Node 20 or newer, while the rest of shardnet needs Node 24. So this
- * file imports nothing at run time but Node's modules, and has the launcher start `host.ts` in a
- * child process, which does the work. Each call is one line of JSON on the child's standard input,
- * and its answer one on its standard output (`messages.ts`).
+ * The npm package's main export, `launch()`, gives a user's test a testnet of its own. It runs in
+ * the user's process, on Node 20 or newer, while a testnet needs Node 24. So this file imports
+ * nothing at run time but Node's modules, and has the launcher start `host.ts` in a child process,
+ * which does the work. A request is one line of JSON on the child's standard input, and its answer
+ * one on its standard output (`messages.ts`).
  *
  * A test may forget `stop`, or be killed, and must still leave no validators behind. A handler at
  * exit would not run after SIGKILL. Instead the host stops the testnet and removes its temporary

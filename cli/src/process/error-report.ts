@@ -1,10 +1,10 @@
 /**
  * This folder has what any command needs of its own process, and this file decides how a command
  * fails. Code below the commands throws errors, and `describeError` turns one into a text and an
- * exit code (`exit-code.ts`): 2 if the user can mend the input, and 3 if the platform failed. An
- * error that it does not know is reported as a bug, with its stack trace, so a new class of
- * expected errors has to be added here. Errors of packages that are loaded lazily are recognised by
- * their name, because `instanceof` would need an import of the package. `../program.ts` calls it
+ * exit code (`exit-code.ts`), such as 2 for bad input or 3 for a failure of the platform. An error
+ * that it does not know is reported as a bug, with its stack trace, so a new class of expected
+ * errors has to be added here. Errors of packages that are loaded lazily are recognised by their
+ * name, because `instanceof` would need an import of the package. `../program.ts` uses this file
  * for a command, and sweeps and the library's host for the errors that they report and survive.
  *
  * `input-error.ts` words a problem with a flag. `interrupt.ts` turns the first Ctrl-C into an

@@ -1,7 +1,7 @@
 /**
- * A report on the disk is a folder with `result.json` and `report.html`, and with `faults.yaml` if
- * the run drew its faults. This file chooses the folder, which is `--out` or a new one named by the
- * time, writes the files, and maps a result to its exit code. `../backends/run.ts`, sweeps and
+ * A report on the disk is a folder with `result.json` and `report.html`; a run that draws its
+ * faults adds `faults.yaml`. This file takes the caller's folder or makes one named by the time,
+ * writes the files, and maps a result to its exit code. `../backends/run.ts`, sweeps and
  * `shardnet report` call it. The result's format and the page come from the load generator.
  *
  * `--out` may name a folder in which the user has files of the same names. So `report-files.ts`

@@ -7,14 +7,14 @@
  * A sweep has to survive an interruption, and keeps no list of its progress for that. The name of
  * each run's folder has a hash of the run's inputs: its documents, what the workload read from
  * files, the place where it runs and the version of shardnet. A run whose folder has a valid result
- * is not made again, unless it is in doubt and `--retry` is given. So the same command resumes, a
- * wider sweep in the same folder keeps the runs that it has, and an edit repeats the runs that it
- * affects. The hash does not cover shardnet's own code. A lock keeps a second sweep out of the
- * folder. A run that throws becomes a row with its error, and the sweep goes on.
+ * is not made again, unless `--retry` is given and its figures are doubtful, as after a failure or
+ * on a full processor. So a sweep resumes from what is in its folder. The hash covers neither
+ * shardnet's own code nor the programs that a `spec.program` starts. A lock keeps a second sweep
+ * out of the folder. A run that the backend fails to make becomes a row with its error.
  *
  * After each run the CSV, the plots and the page are written anew from the runs so far, which
  * `sweep.ts` describes. `points.ts` groups them into points, takes the means, and decides which
- * runs are in doubt. `render.ts` makes the files from `csv.ts`, `page.ts` and `plots.ts`. The last
+ * runs are doubtful. `render.ts` makes the files from `csv.ts`, `page.ts` and `plots.ts`. The last
  * has a Vega-Lite specification for each plot, with the shared style and captions in `figure.ts`
  * and the scale in `x-axis.ts`. `text.ts` is the table for the terminal. The list of metrics is the
  * load generator's `RUN_METRICS`.

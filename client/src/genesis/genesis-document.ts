@@ -1,7 +1,7 @@
 /**
  * The genesis is the document that all validators of a network agree on before its first block: the
- * layout, the protocol parameters, the funded accounts and the validators' public keys. Its hash is
- * the network id, so a client that knows the id can fetch the document from anybody and check it.
+ * layout, the protocol parameters, the funded accounts and the validators' public keys. Their hash
+ * is the network id, so a client that knows the id can fetch them from anybody and check them.
  *
  * This file has the schema, with `protocol-parameters.ts` and `evm-parameters.ts` for two of its
  * parts. `network-id.ts` computes the hash from a binary encoding of the fields, so the layout of

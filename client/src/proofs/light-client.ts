@@ -9,13 +9,13 @@
  *
  * A validator can prove only its present state, and under load a header shows the root of that
  * state some blocks later, or never. So the client asks every 50 ms, keeps the proofs that it has
- * got, and names their roots in the next request, until a certified header shows one of them. The
- * validator keeps nothing for a request.
+ * got, and names their latest roots in the next request, until a certified header shows one of
+ * them. The validator keeps nothing for a request.
  *
  * A true proof can still be out of date. An account or a cell is therefore refused if its header is
- * too old by the local clock, if its configuration has ended, or if its shard has drained for a
- * resharding. A bad answer is returned as a `ProofProblem`, while an unreachable validator and an
- * abort throw.
+ * too old by the local clock, is of a configuration that is known to have ended, or shows that its
+ * shard has drained for a resharding. A bad answer is returned as a `ProofProblem`, while an
+ * unreachable validator and an abort throw.
  *
  * `testnet/proving.ts` tries these functions on one validator after the other. Validators, the
  * operator and the RPC node use this folder too.

@@ -2,8 +2,8 @@
  * The table of a validator's JSON-RPC methods. Each row has a description and the schemas of the
  * parameters and of the result. The server in `node/src/host/rpc` parses parameters with it and
  * takes the types of its handlers from it, `rpc-client.ts` checks results with it, and
- * `npm run generate` writes docs/reference/rpc.md from it. So a new row without a handler does not
- * compile.
+ * `npm run generate` lists the methods in docs/reference/rpc.md from it. So a new row of
+ * `rpcMethods` without a handler does not compile.
  *
  * The other files named `*-methods.ts` hold the rows of one subject each, and `rpc-shapes.ts` has
  * the schemas that they share. `refusal-code.ts` lists the reasons for refusing a transaction.

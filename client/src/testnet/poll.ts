@@ -10,7 +10,7 @@
  * first waits for a recent header with a quorum's certificate (`header-search.ts`).
  *
  * While it runs, a poll also asks for new addresses and for a successor network. Reads, sends, and
- * the waits for credits and decisions are all such questions.
+ * the waits for credits and decisions are built on such questions.
  */
 import { lowestHeightOf } from '../rpc/pruned.ts'
 import { RpcCallError } from '../rpc/rpc-client.ts'

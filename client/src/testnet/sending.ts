@@ -6,14 +6,14 @@
  * So a send surveys the payer's shard (`reading.ts`), takes a free nonce (`nonces.ts`) and signs
  * one copy. `delivery.ts` offers those same bytes to one validator after the other, and meanwhile
  * asks the committee what became of them. `verdict.ts` reads one validator's answers about nonce,
- * height and drain as a verdict, which counts when f + 1 validators give the same. The order is
- * signed again only after a verdict that the copy had no effect and never will, or if the network
- * is gone and its successor shows the nonce unused. If the nonce is used and the validators no
- * longer know by which transaction, the send ends with `unknownOutcome`.
+ * height and drain as a verdict, which counts only if at least f + 1 validators give it. The order
+ * is signed again only after a verdict that the copy had no effect and never will, or if the
+ * network is gone and its successor shows the nonce unused. If the nonce is used and the validators
+ * no longer know by which transaction, the send ends with `unknownOutcome`.
  *
- * After the result `OK`, `following.ts` waits until the payees' shards have credited the
- * transaction's tag. `Testnet` calls this for transfers, cells and single locks, and `dealing.ts`
- * for the locks of a whole deal.
+ * After the result `OK`, `following.ts` waits for the credits of payees in other shards. `Testnet`
+ * calls `send` for transfers, cells and single locks, and `dealing.ts` calls it for the locks of a
+ * whole deal.
  */
 import { bytesOfHash, bytesOfHex } from '@shardnet/protocol/primitives'
 import { type Payee, transactionIdOf, transactionTagOf } from '@shardnet/protocol/wire'

@@ -6,9 +6,9 @@
  *
  * A panel is made with the builders of `panel.ts`. Its queries name their series through
  * `select.ts`, which narrows them by the board's variables, and `lines.ts` has the common kinds of
- * line. During a resharding two generations have a shard 0, so a query or legend that names the
- * shard has to name the generation too. `../lint` checks that in the tests. `timeline.ts` and
- * `rpc-node.ts` are parts of the overview.
+ * line. During a resharding two generations have a shard 0, so a grouping, join or legend that
+ * names the shard has to name the generation too. `../lint` checks that in the tests. `timeline.ts`
+ * and `rpc-node.ts` are parts of the overview.
  */
 import type { Builder } from '@grafana/grafana-foundation-sdk/cog'
 import {

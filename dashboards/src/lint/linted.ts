@@ -3,7 +3,7 @@
  * tests apply. Many follow the rules of Grafana's dashboard-linter, and name them. Each returns its
  * problems as a list of texts.
  *
- * This file declares the parts of a dashboard's JSON that the rules read. Fields are optional,
+ * This file declares the parts of a dashboard's JSON that the rules read. Most fields are optional,
  * because the rules report the missing ones. `board-rules.ts` checks data sources, variables,
  * texts, units and layout. `panel-rules.ts` checks that a panel shows no stale or invented value.
  * `query-rules.ts` checks that a query parses, reads series and labels that exist, and is narrowed

@@ -7,9 +7,9 @@
  * Counting what Prometheus finds would hide an outage, because a validator that is gone has no
  * series. So `state-rules.ts` records what the operator wants, and keeps that for a day if the
  * operator stops reporting; ratios and alerts compare with it. During a resharding a testnet has
- * two generations. `generation-rules.ts` decides which is current, and what must count a testnet
- * once goes through its `ofCurrent`. `validator-rules.ts`, `testnet-rules.ts` and `load-rules.ts`
- * have the other series.
+ * two generations. `generation-rules.ts` decides which is current, and its `ofCurrent` limits a
+ * query to that one. `validator-rules.ts`, `testnet-rules.ts` and `load-rules.ts` have the other
+ * series.
  *
  * The alerts are in `alerts.ts`, and those about what is wanted and missing in `outage-alerts.ts`.
  * A new alert needs a section in `docs/how-to/runbooks.md`. `rule-files.ts` renders rules and

@@ -4,10 +4,10 @@
  * returns a `Cluster`, which is what the platform is installed on. A cloud's SDK is large, so it is
  * loaded only for an entry that needs it.
  *
- * Validators of different clouds call each other, so their machines have public addresses, with the
- * NodePorts open. API servers admit only listed addresses, so the hub of several clusters runs its
- * operator on machines whose outgoing addresses are fixed. Machines must not outlast a forgotten
- * stack, so each cloud gets a timer of its own before its first pool.
+ * Validators of different clouds call each other, so the stack gives their machines public
+ * addresses, with the NodePorts open. API servers admit only listed addresses, so a hub that the
+ * stack creates for several clusters has fixed outgoing addresses. Machines must not outlast a
+ * forgotten stack, so a timer in the cloud, created before them, removes them when it expires.
  *
  * `pools.ts` divides an entry's machines into pools that its cloud accepts, and `registry.ts` names
  * a cluster's registry and pushes the image there. `leftovers.ts` deletes what Kubernetes made in a

@@ -7,9 +7,8 @@
  *
  * An API server would refuse a wrong `testnet` or `load` only after the clusters were created. So
  * `kind-schema.ts` checks them here, with the schemas and CEL rules of the CRDs' chart. `layout.ts`
- * derives the Testnet's placement from the clusters' capacities, and `end.ts` turns `expires` into
- * a time. `fit.ts` says whether the pods fit on the machines, which `preflight/change-check.ts`
- * asks.
+ * derives the Testnet's placement from `clouds`, and `end.ts` turns `expires` into a time. `fit.ts`
+ * says whether the pods fit on the machines, which `preflight/change-check.ts` asks.
  */
 
 import { z } from 'zod'

@@ -1,9 +1,9 @@
 /**
  * Prices the machines of a stack before anything is created. It uses the load generator's dated
  * price table, so that the preview and the report of a load have the same prices, and it asks no
- * cloud. A machine type that has no price there or in the settings is a problem of the
+ * cloud. A `machineType` that has no price there or in the settings is a problem of the
  * configuration. `whole-cost.ts` adds approximate prices for control planes, addresses, registries
- * and volumes, and says what still costs money after the machines have ended.
+ * and volumes, and says what still costs money after the stack has expired.
  */
 
 // infra/ is not a workspace, so it imports the price table by path. That module is plain data and

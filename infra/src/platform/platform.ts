@@ -7,7 +7,7 @@
  *
  * `launch-testnet.ts` then creates in the hub a Cluster object for each cluster, the Testnet, and a
  * LoadTest if the stack has a `load`. It leaves the number of shards to kubectl once the Testnet
- * exists. `testnet-outcome.ts` says how long `up` waits for the Testnet and which conditions fail
+ * exists. `testnet-outcome.ts` says which conditions of the Testnet `up` waits for and which fail
  * it, and `reach.ts` says who may reach its RPC.
  */
 

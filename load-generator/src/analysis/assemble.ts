@@ -4,11 +4,11 @@
  * counts of all, and the model in `large-scale` calls it with simulated counts. The verdict comes
  * later, in `verdict/`.
  *
- * A run has one stage for each network that it sent to, and an average over two layouts would
- * describe neither. So `stages.ts` analyses each stage by itself, and the rates and latency at the
- * top of the result are those of the last stage in whose window something committed. Counts and
- * series cover the whole run. A stage's window ends when its successor's validators are started,
- * since they may compete for the same cores, unless that would leave less than ten seconds.
+ * A resharding can divide a run into stages, one for each network, and an average over two layouts
+ * would describe neither. So `stages.ts` analyses each stage by itself, and the rates and latency
+ * at the top of the result are those of the last stage in whose window something committed. Counts
+ * and series cover the whole run. A stage's window may end as early as the start of its successor's
+ * validators, since they may compete for the same cores.
  *
  * Within a stage, `steady-state.ts` finds the warm-up and tests for trends, `kind-latency.ts` gives
  * the percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into

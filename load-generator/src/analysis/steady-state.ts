@@ -3,14 +3,13 @@
  * file decides where the warm-up of a stage ends, whether the stage is steady after it, and how
  * well its rate is known. `stages.ts` calls it with the slices of `counting/slices.ts`.
  *
- * Unless its length is given, the warm-up ends at the later of the points that MSER-5 finds for the
- * committed rate and for the backlog (`truncation.ts`), or at the end of a first phase that ramps
- * up, if that is later still. It ends no later than the first planned fault. Rate, backlog and each
- * kind's median latency are then tested for a trend (`trend-test.ts`). A long run makes tiny trends
- * significant, so a trend must also be large enough to matter. If a series has not settled by the
- * middle of the run, the test begins after a fifth, because the second half alone could hide a
- * steady climb. Neighbouring slices are correlated, so the rate's interval comes from batch means
- * (`batch-means.ts`).
+ * Unless its length is given, MSER-5 finds the warm-up in the committed rate and the backlog
+ * (`truncation.ts`), within bounds such as the end of an initial ramp and the first planned fault.
+ * Rate, backlog and median latency are then tested for a trend (`trend-test.ts`). A long run makes
+ * tiny trends significant, so a trend must also be large enough to matter. If rate or backlog has
+ * not settled by the middle of the run, the test may begin earlier, because the second half alone
+ * could hide a steady climb. Neighbouring slices are correlated, so the rate's interval comes from
+ * batch means (`batch-means.ts`).
  *
  * Commits come in bursts, one for each block. When blocks are 200 ms or more apart, rate and
  * backlog arrive here averaged over one block interval (`block-average.ts`), and a trend of the

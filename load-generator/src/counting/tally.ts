@@ -1,5 +1,5 @@
 /**
- * Everything that a run counts. A driver reports each arrival, its first sending and its final
+ * The counts of a run. A driver reports a transaction's arrival, its first sending and its final
  * status (`final-status.ts`), and the send loop adds samples of the heights and of what is in
  * flight. The tally has no clock: callers pass milliseconds since the start of the schedule, so the
  * model in `large-scale` can fill one in simulated time.

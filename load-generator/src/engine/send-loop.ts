@@ -18,8 +18,7 @@
  *
  * During a resharding, `pause-watch.ts` holds the arrivals until the driver resumes, and ends the
  * run if the pause lasts too long. `measure.ts` creates tally, clock and driver, and runs this loop
- * with them. `run.ts` is what `runs/` and the search call: it measures, and hands the counts to the
- * analysis.
+ * with them. `run.ts` calls `measure`, and hands the counts to the analysis.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { LoadRunEnd } from '../analysis/stages.ts'

@@ -1,7 +1,7 @@
 /**
- * Shows a running load to Prometheus. The command and a generator's pod each start a `LoadMeter`
- * and pass it the send loop's progress, and it serves the latest values at `GET /metrics`. These
- * values are only a live view: the result is computed from the tally, and not from them.
+ * Shows a running load to Prometheus. A generator's pod, or the command on a monitored testnet,
+ * passes the send loop's progress to a `LoadMeter`, which serves the latest values at
+ * `GET /metrics`. They are only a live view: the result is computed from the tally.
  *
  * `catalogue.ts` declares the metrics as data. The dashboards compile against it through
  * `index.ts`, so a new metric is declared there and set here.

@@ -1,8 +1,8 @@
 /**
  * The program of a load generator's pod. The operator starts an indexed Job with one pod for each
- * generator, and describes the load in the variable `SHARDNET_LOAD` (`load-pod.ts`). The genesis
- * and the workload's files (`mounted-load.ts`) are mounted. The pod runs its part of the load with
- * the functions of `runs/`, on a testnet or, through `chain-pod.ts`, on another chain.
+ * generator, and describes the load in the variable `SHARDNET_LOAD` (`load-pod.ts`). A testnet's
+ * genesis and the workload's files (`mounted-load.ts`) are mounted. The pod runs its part of the
+ * load with the functions of `runs/`, on a testnet or, through `chain-pod.ts`, on another chain.
  *
  * Several pods have to start together and give one result. The first pod is the `coordinator.ts`,
  * and each other one a `member.ts` that sends it HTTP requests. The first pod merges the counts of

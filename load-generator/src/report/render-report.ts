@@ -5,11 +5,11 @@
  * template tag of `markup.ts`, which escapes what is put in. The command calls `renderReport` when
  * it writes a result.
  *
- * This file has the order of the sections. `first-screen.ts` makes the header and the key figures,
- * and the files named `…-section.ts` and `…-sections.ts` make the rest, each from the result alone
- * and with the helpers of `tables.ts`. Most of the later sections are folded unless something in
- * them is unusual. `chart.ts` writes a chart's data into an attribute, from which `plots.js` draws
- * it in the browser with uPlot.
+ * This file has the order of the sections, which are made from the result alone, with the helpers
+ * of `tables.ts`. `first-screen.ts` makes the header, the key figures and the notes, and the files
+ * named `…-section.ts` and `…-sections.ts` make the rest. Most of the later sections are folded
+ * unless something in them is unusual. `chart.ts` writes a chart's data into an attribute, from
+ * which `plots.js` draws it in the browser with uPlot.
  *
  * The folder also compares results: `run-metrics.ts` lists the figures by which runs are compared,
  * and `compare.ts` judges their changes for `report diff`.

@@ -7,8 +7,8 @@
  * `LoadFigures` is what the generators know by themselves, and `LoadResult` adds the verdict, the
  * deviations and the safety check. The larger parts have their schemas in the files `…-shape.ts`,
  * built from those of `shapes.ts`. The files `…-text.ts` and `terms.ts` word figures for the
- * verdict, the report and the command's summary, so that these say the same. The figures themselves
- * are computed in `analysis/`.
+ * verdict, the report and the command's summary, so that these say the same. Most figures are
+ * computed in `analysis/`.
  */
 import { z } from 'zod'
 import { ChainResult } from './chain-shape.ts'

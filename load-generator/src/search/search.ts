@@ -1,15 +1,14 @@
 /**
  * Finds the knee: the highest rate at which a trial meets the objective. Trials near the knee are
  * noisy, and plain bisection never recovers from a wrong answer. Probabilistic bisection keeps a
- * posterior distribution of the knee instead, and each trial moves probability to one side of its
+ * posterior distribution of the knee instead, and a trial moves probability to one side of its
  * rate. `objective.ts` judges a trial, and trusts it more the further it is from the objective's
  * limits.
  *
- * The rate doubles until a trial misses, and then follows the posterior's median. Once the 95 %
- * interval is narrow enough, a trial near its lower end has to confirm it. A trial in which the
- * generator fell behind, or which was too short for the blocks, leaves the posterior as it is.
- * After two trials of the first kind, the search stays below the rate that the generator could not
- * offer.
+ * The search ramps the rate up, and after a miss follows the posterior's median. Once the 95 %
+ * interval is narrow enough, it tries to confirm that with a trial near the lower end. A trial in
+ * which the generator fell behind, or which was too short for the blocks, leaves the posterior as
+ * it is. Two trials of the first kind lower the highest rate that is tried.
  *
  * This file is pure: `nextStep` says what to try, and `afterTrial` takes the figures.
  * `run-search.ts` runs the trials through the engine, and then the overload, whose plan and figures

@@ -1,9 +1,9 @@
 /**
- * An account placement chooses the shard of each address of a trace. It is a JavaScript function of
- * transfers to learn from and of the number of shards, and the built-in `clpa` is such a file too
+ * An account placement chooses shards for the addresses of a trace. It is a JavaScript function of
+ * transfers to learn from and of the number of shards, and the built-in `clpa` is one too
  * (`examples/clpa.js`). `planned-load.ts` runs it before the load, in the deterministic context of
- * a user's profile. The draws use only its answers, so real and simulated runs send the same
- * transfers across shards. It does not run again during a load, not even after a resharding.
+ * a user's profile. An address for which it has no answer is placed by its hash. It does not run
+ * again during a load, not even after a resharding.
  */
 import { Random } from '@shardnet/protocol/primitives'
 import { hash } from 'node:crypto'

@@ -5,12 +5,11 @@
  * which makes both from a LoadTest, reads the files that it names, and runs its placement
  * (`placement.ts`). `packed-load.ts` carries what was read to pods in a ConfigMap.
  *
- * The draws of a testnet's own transactions follow from the settings, the seed, the send times and
- * the testnet's size. So several generators need not talk to each other about them: each draws the
+ * The draws of a testnet's own transactions follow from the workload, the send times and the
+ * testnet's size. So several generators need not talk to each other about them: each draws the
  * whole schedule, and keeps the transactions whose payer it owns (`schedule-part.ts`, `share.ts`).
- * An account has one owner, so no two generators take the same nonce. A profile draws shards and
- * indexes, which `account-layout.ts` maps to the genesis accounts, also after a resharding has
- * moved them.
+ * An account has one owner among the generators. A profile draws shards and indexes, which
+ * `account-layout.ts` maps to the genesis accounts, also after a resharding has moved them.
  */
 import { mustHold } from '@shardnet/protocol/primitives'
 import { z } from 'zod'

@@ -5,10 +5,10 @@
  * (`instance.ts`), and decodes the answer. The engine keeps no chain's state. It reads cells
  * through a callback, and returns the cells to write.
  *
- * A panic of the engine would repeat on every validator and after every restart, so a crash would
- * stop the shard for good. `execute` therefore makes it a result. It runs the earlier transactions
- * again in a new instance; the one that panicked is ABORTED, and the later ones are DEFERRED. A
- * delivery that panicked gets its next attempt instead. Any other trap, such as a lack of memory,
+ * A transaction that makes the engine panic would do so on every validator and after every restart,
+ * and stop the shard for good. So `execute` runs the earlier transactions again in a new instance;
+ * the one that panicked is ABORTED, and the later ones are DEFERRED. A message from another chain
+ * that panicked gets its next attempt instead. A trap that is no panic, such as a lack of memory,
  * depends on the machine. It is thrown, and must never become a result.
  *
  * Validators and the audit execute blocks with it. A validator's signature check also uses it to

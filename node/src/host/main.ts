@@ -6,11 +6,11 @@
  *
  * The host is the process around the runtime. It has the files, sockets, timers and threads that
  * `src/runtime` and the protocol may not touch. Imports between its folders go one way, in the
- * order of `tools/tidy/levels.ts`. `index.ts` exports the parts that the simulator runs too.
+ * order of `tools/tidy/levels.ts`. `index.ts` exports parts that the simulator runs too.
  *
  * A validator is asked to stop by SIGINT, by SIGTERM, or by the end of the IPC channel to the
- * process that started it. An error that nothing handles is written to standard error, reported to
- * the supervisor, and mapped to an exit code by `validator/last-words.ts`.
+ * process that started it. An error that ends the process is written to standard error, reported to
+ * any supervisor, and mapped to an exit code by `validator/last-words.ts`.
  */
 import { exitCode, lastWordsOf } from './validator/last-words.ts'
 

@@ -1,4 +1,4 @@
-/** The validator's runtime, for the simulator and for tests that supply its ports. */
+/** What the simulator, the performance model and tests use of the validator's runtime. */
 
 export { AGE_GROWTH, LEAD_MS } from './batches/admission-queue.ts'
 export { checkBatchFormat } from './batches/batch-checker.ts'

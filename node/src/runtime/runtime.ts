@@ -2,20 +2,20 @@
  * The part of a validator that takes a transaction from its submission to its execution. Faults
  * hide in the way that its parts are connected, and a simulator with its own copy of that wiring
  * would not find them. So a process (../host/validator/shard-host.ts) and the simulator both run
- * this class. It has no clock, file, socket, thread or promise of its own: it takes them from the
- * ports of ports.ts, which answer by callbacks that a simulator can order.
+ * this class. It has no clock, file, socket, thread or promise of its own: it reaches its machine
+ * through the ports of ports.ts, which answer by callbacks that a simulator can order.
  *
- * `submit` gives a client's transactions to the admission queue (batches/admission-queue.ts), which
- * hands the replica batches or parcels. The driver (consensus/replica-driver.ts) steps the replica,
- * writes its records and sets its timers, and the other effects come back to `#run` here. The batch
- * checker (batches/batch-checker.ts) judges what other members sent. Final blocks go to the
- * executor (chain/block-executor.ts), whose roots return to the replica and whose results free the
- * queue's nonces.
+ * A client's transactions go from `submit` to the admission queue (batches/admission-queue.ts),
+ * which hands the replica batches or parcels. The driver (consensus/replica-driver.ts) steps the
+ * replica, writes its records and sets its timers, and the other effects come back to `#run` here.
+ * The batch checker (batches/batch-checker.ts) judges what other members sent. Final blocks go to
+ * the executor (chain/block-executor.ts), whose roots return to the replica and whose results free
+ * the queue's nonces.
  *
  * A record is in the chain index before the replica learns that it is durable, so what the replica
- * announces can be served. The relay, snapshots, answers from the log and metrics are not here;
- * their owner gets what they need through `RuntimeListener`. It calls `executor.catchUp` and then
- * `start`, and feeds the messages of peers to `driver`.
+ * announces can be served. The relay, snapshots, answers from the log and metrics are not here; the
+ * runtime's owner feeds them from `RuntimeListener`. The owner calls `executor.catchUp` and then
+ * `start`, and gives the messages of peers to `driver`.
  */
 import { refusalCode } from '@shardnet/client/rpc'
 import {

@@ -4,16 +4,15 @@
  * One manifest is read by the command on a laptop and by an API server in a cluster, and both
  * should accept and refuse the same things. So each kind is defined once. A zod schema gives its
  * fields, defaults and descriptions (`testnet.ts`, `load-test.ts`, `fault.ts`, `cluster.ts`,
- * `shard.ts`, with the pod fields in `pod.ts`). What one field's schema cannot say is a CEL rule
- * (`rules.ts` and the files named `*-rules.ts`, and `load-chain.ts`). `../crd` turns both into
- * CRDs, and `checkDocument` evaluates both in this process. It skips the rules about changes and
- * those marked `isClusterOnly`, and adds checks that are not written in CEL, such as those of
- * `regions.ts`.
+ * `shard.ts`, with the pod fields in `pod.ts`). CEL rules add further constraints (`rules.ts` and
+ * the files named `*-rules.ts`, and `load-chain.ts`). `../crd` turns both into CRDs, and
+ * `checkDocument` evaluates both in this process. It skips the rules about changes and those marked
+ * `isClusterOnly`, and adds checks that are not written in CEL, such as those of `regions.ts`.
  *
- * `parse-documents.ts` reads YAML as kubectl does and gives each problem its line, and
- * `run-documents.ts` picks the Testnet, LoadTest and Faults of one run from a file. The controllers
- * read objects through `cluster-object.ts`, which does not evaluate the CEL rules again, because a
- * stored object may be older than a rule. The schemas of the statuses are in `testnet-status.ts`,
+ * `parse-documents.ts` reads YAML manifests and gives each problem its line, and `run-documents.ts`
+ * picks the Testnet, LoadTest and Faults of one run from a file. The controllers read objects
+ * through `cluster-object.ts`, which does not evaluate the CEL rules again, because a stored object
+ * may be older than a rule. The schemas of the statuses are in `testnet-status.ts`,
  * `fault-status.ts`, `resharding.ts` and `observations.ts`.
  */
 import { arrivalsOf, contradictionsOfCriteria } from '@shardnet/load-generator/schema'

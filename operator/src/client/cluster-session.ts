@@ -4,10 +4,10 @@
  * Cluster that has a kubeconfig.
  *
  * Controllers read mostly from caches. `follow` creates the informers of one kind
- * (`kind-informers.ts`, `informer.ts`), which list and then watch. The roles turn each change into
- * the key of an object in a work queue (`role.ts`, `controller-queue.ts`, `work-queue.ts`), which
- * never reconciles one key twice at a time and retries a failure with back-off. An informer also
- * reports all its objects again every ten minutes.
+ * (`kind-informers.ts`, `informer.ts`), which list and then watch. The roles turn the changes that
+ * concern them into keys of objects in a work queue (`role.ts`, `controller-queue.ts`,
+ * `work-queue.ts`), which never reconciles one key twice at a time and retries a failure with
+ * back-off. An informer also reports all its objects again every ten minutes.
  *
  * A cache may be stale, and a former leader may still be running. A `Writer` (`writer.ts`)
  * therefore checks before each request that this replica holds the lease (`lease.ts`), and can make
@@ -17,8 +17,8 @@
  *
  * `api-client.ts` sends the requests, with the credentials of `cluster-access.ts`, and
  * `resource.ts` lists the kinds. `event-recorder.ts` writes Events, and `status-throttle.ts` limits
- * the writes of a status. The operator's metrics are declared in `catalogue.ts` and filled by
- * `operator-metrics.ts` and `state-metrics.ts`.
+ * the writes of a status. The operator's metrics are in `catalogue.ts`, `operator-metrics.ts` and
+ * `state-metrics.ts`.
  */
 import { MANAGED_BY } from '../objects/labels.ts'
 import { ApiClient } from './api-client.ts'

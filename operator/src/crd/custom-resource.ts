@@ -8,10 +8,10 @@
  * quantity, a duration or a number passes when the text is malformed, which leaves that error to
  * the field's own rule.
  *
- * The other files generate test cases from the same schemas: `invalid-documents.ts` makes documents
+ * Three files generate test cases from the same schemas: `invalid-documents.ts` makes documents
  * with one error each, from the minimal values of `example.ts`, and `empty-sections.ts` makes pairs
  * of documents that must mean the same. The suite `api-server` gives them to a real API server, and
- * the tests of `infra` to the Pulumi program's validation.
+ * the tests of `infra` give some to the Pulumi program.
  */
 import type {
   V1CustomResourceDefinition,

@@ -3,11 +3,11 @@
  * turns a Testnet into Shard objects in the member clusters and leaves the validators' StatefulSets
  * to the member role, so validators go on while the hub is away.
  *
- * This file creates the informers and the four controllers, and says which changes make which
- * controller reconcile. The controllers are in `testnet`, `clusters`, `loads` and `faults`, and
- * `keys` makes geneses and signs with the owner's key. `hub-facts.ts` reads the caches at each
- * scrape for the metrics about testnets. `run/run-operator.ts` creates the role at its start, and
- * calls `begin` once it holds the lease.
+ * This file creates the four controllers, and says which changes make which controller reconcile.
+ * The controllers are in `testnet`, `clusters`, `loads` and `faults`, and `keys` makes geneses and
+ * signs with the owner's key. `hub-facts.ts` reads the caches at each scrape for the metrics about
+ * testnets. `run/run-operator.ts` creates the role at its start, and calls `begin` once it holds
+ * the lease.
  */
 import { logWaits } from '@shardnet/node/waits'
 import { objectKey, type KubernetesObject } from '../api/kubernetes-object.ts'

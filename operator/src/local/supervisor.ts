@@ -1,25 +1,25 @@
 /**
- * Runs a testnet on this machine. A testnet has to outlive the command that started it, restart
- * validators that crash, and end its faults on time. So each has a process of its own, the
+ * Runs a testnet on this machine. A testnet may outlive the command that started it, and has to
+ * restart validators that crash and end its faults on time. So each has a process of its own, the
  * supervisor (`main.ts`), which is the parent of its validators and its RPC node.
  *
  * The supervisor is a controller, and decides with the same `planTestnet` as the hub of a cluster.
  * Each turn observes the testnet, plans, and has `network/local-backend.ts` carry out the actions.
  * When none is left, it starts the validators that should run and sets a timer for the next thing
  * that is due. A new document, a fault or a change of a validator causes another turn, and turns
- * never overlap. A turn that fails shows as the status's `problem`, and is tried again after five
- * seconds. What has to last is in `testnet.json`, so a later supervisor goes on where this one was
+ * never overlap. A turn that fails shows as the status's `problem`, and is tried again within five
+ * seconds. The state is saved in `testnet.json`, so a later supervisor goes on where this one was
  * killed, also within a resharding. Faults are not stored, and end with the supervisor.
  *
- * The commands call the functions of `index.ts` in their own process, and these reach the
- * supervisor through its socket. `launch.ts` claims the folder, starts the supervisor and waits for
- * the testnet. The supervisor ends with that launcher unless it was detached. `take-down.ts` asks
- * for the status, applies a document, and stops a testnet, even one whose supervisor has crashed.
- * `refuse-change.ts` has the reasons to refuse a document.
+ * The commands call the functions of `index.ts` in their own process, and these ask the supervisor
+ * through its socket. `launch.ts` claims the folder, starts the supervisor and waits for the
+ * testnet. The supervisor ends with that launcher unless it was detached. `take-down.ts` asks for
+ * the status, applies a document, and stops a testnet, even one whose supervisor has crashed.
+ * `refuse-change.ts` has reasons to refuse a document.
  *
- * For `status`, `observe.ts` has the supervisor poll the validators, `seats.ts` reads who sits
- * where if seats are drawn, and `health.ts` judges the resulting `observation.ts`.
- * `fault-scheduler.ts` explains faults. `replace-validator.ts` gives validators new keys,
+ * For `status`, `observe.ts` has the supervisor poll the validators, `seats.ts` reads committees
+ * that were drawn at random, and `health.ts` judges the resulting `observation.ts`.
+ * `fault-scheduler.ts` times faults. `replace-validator.ts` gives validators new keys,
  * `rpc-description.ts` says what the RPC node is told, `idle-watch.ts` measures the time for
  * `idleAfter`, and `ping-regions.ts` measures emulated delays.
  */

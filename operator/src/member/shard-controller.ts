@@ -4,22 +4,22 @@
  * and observed while the hub is away. `member-role.ts` connects it to its informers, together with
  * the controller of Faults (`fault-controller.ts`, which injects through `pod-faults.ts`).
  *
- * One reconcile asks `planShard` for a step, carries it out and asks again, until a step ends it,
- * usually the report. `shard-children.ts` applies the StatefulSet, Services and disruption budget,
- * and `shard-disks.ts` grows volumes. `shard-rollout.ts` replaces outdated pods, and
- * `shard-recovery.ts` those whose volume claim was deleted. Both use evictions, which pass the same
- * PodDisruptionBudget as a node drain, so the API server bounds their sum. `shard-activations.ts`
+ * Unless the Shard is suspended, a reconcile carries out the steps of `planShard` until one ends
+ * it, usually the report. `shard-children.ts` applies the StatefulSet, Services and disruption
+ * budget, and `shard-disks.ts` grows volumes. `shard-rollout.ts` replaces outdated pods, and
+ * `shard-recovery.ts` those whose volume claim was deleted. Both ask for evictions, which the API
+ * server checks against the same PodDisruptionBudget as a node drain. `shard-activations.ts`
  * records which validators may still vote from an empty disk.
  *
- * Pods come from one watch that caches a summary of each (`shard-pods.ts`), and `pod-polling.ts`
+ * Pods come from a cache that holds a summary of each (`shard-pods.ts`), and `pod-polling.ts`
  * decides when to search them for the reason why one does not start. Ready pods do not show that a
- * shard commits, so `shard-sampler.ts` polls some of the validators; where seats are drawn,
- * `seat-watch.ts` says which pods those are. `exposed-validators.ts` finds the addresses for other
- * clusters.
+ * shard commits, so `shard-sampler.ts` polls some of the validators; `seat-watch.ts` finds a
+ * committee's pods if its members are drawn at random. `exposed-validators.ts` finds the addresses
+ * for other clusters.
  *
  * In a resharding, `resharding-watch.ts` reports a successor's standby, and `drain-watch.ts`
  * submits the hub's signed request and verifies the proofs of the drain. It also submits the cancel
- * after a timeout, so a network resumes without its hub.
+ * after a timeout, so a network can resume without its hub.
  */
 import { servedDocument, servedStatus } from '../api/cluster-object.ts'
 import type { Shard } from '../api/shard.ts'

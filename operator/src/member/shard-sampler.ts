@@ -1,7 +1,7 @@
 /**
- * Decides which validators of a Shard the member polls, and when. A committee may have thousands,
- * so it asks a sample that shifts with each round, and asks more of them more often while something
- * is wrong.
+ * Decides which validators of a Shard the member polls, and when. A committee may have hundreds, so
+ * it asks a sample that shifts with each round. The size of the sample and the pause depend on the
+ * last round.
  */
 import { type Member, Poller, type PollTarget, reachedByAThird } from '@shardnet/node/observe'
 import { PORTS, validatorHost } from '../objects/names.ts'

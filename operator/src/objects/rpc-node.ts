@@ -1,4 +1,4 @@
-/** The objects of a testnet's RPC node. None of them belongs to a generation. */
+/** Builds the Service, ConfigMap, NetworkPolicy and StatefulSet of a testnet's RPC node. */
 import type {
   V1ConfigMap,
   V1Container,

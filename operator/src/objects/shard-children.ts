@@ -1,24 +1,23 @@
 /**
- * This folder builds the Kubernetes objects that the operator writes. Its builders are pure
- * functions of a plan, and the controllers apply the results. `drift.ts` tells whether an existing
- * object still has the wanted fields, and `golden.ts` writes an example into a committed file, so
- * that a review shows a change of the objects.
+ * This folder builds most Kubernetes objects that the operator writes. Its builders are pure
+ * functions, and the controllers apply the results. `drift.ts` tells whether an existing object
+ * still has the wanted fields, and `golden.ts` renders an example for a committed file, so that a
+ * review shows a change of the objects.
  *
  * This file lists what the member keeps for one Shard: a headless Service, a NodePort Service for
  * each exposed validator, a PodDisruptionBudget, and the StatefulSet (`stateful-set.ts`, with
- * `disk-claims.ts`). The budget is one for each shard because f applies to one shard; where seats
- * are drawn, the Shard of shard 0 has one for the whole network. The headless Service is one for
- * each shard because one for the whole network would make Kubernetes reread all pods whenever one
- * changes. `kept-template.ts` keeps a pod template until the user's settings change, so that an
- * upgrade of the operator replaces no validator.
+ * `disk-claims.ts`). Where committees are drawn at random, any two pods may be in the same one, so
+ * a single budget, kept with shard 0, covers the network. Each Shard has its own headless Service
+ * because one for the whole network would make Kubernetes reread all pods whenever one changes.
+ * `kept-template.ts` keeps a pod template until the user's settings change, so that an upgrade of
+ * the operator replaces no validator.
  *
- * The hub gives each Shard a Secret of its own, so that a pod holds no keys of another shard
- * (`shard-secret.ts`). A network has `genesis-config-map.ts`, `network-policy.ts` and
- * `address-book-config-map.ts`, and a testnet has `rpc-node.ts`. A LoadTest has `load-job.ts`,
- * `load-faults.ts`, `safety-job.ts` and `result-config-map.ts`. `cluster-access.ts` has what
- * `shardnet join` writes.
+ * The hub gives each Shard a Secret of its own (`shard-secret.ts`). A network has
+ * `genesis-config-map.ts`, `network-policy.ts` and `address-book-config-map.ts`, and a testnet has
+ * `rpc-node.ts`. A LoadTest has `load-job.ts`, `load-faults.ts`, `safety-job.ts` and
+ * `result-config-map.ts`. `cluster-access.ts` has what `shardnet join` writes.
  *
- * `pod-fields.ts` applies a user's pod fields to all these pods, and `pod-security.ts` has their
+ * `pod-fields.ts` adapts a user's pod fields for these pods, and `pod-security.ts` has their
  * security contexts. Shared names and labels are in `names.ts` and `labels.ts`.
  */
 import type { Shard } from '../api/shard.ts'

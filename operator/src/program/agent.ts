@@ -1,6 +1,6 @@
 /**
- * The process beside one validator of a program, inside its namespaces. It runs the script there,
- * and opens the sockets whose bytes the host carries.
+ * The process that runs a program's setup, or one of its validators, for `host.ts`. In a
+ * validator's namespaces it also opens the sockets whose bytes the host carries.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

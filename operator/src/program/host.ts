@@ -3,15 +3,15 @@
  *
  * Each validator has a network namespace with only a loopback interface. Its agent listens there on
  * the other validators' own ports, and hands each connection to this process. This process gets a
- * connection to the real port from the target's agent, and carries the bytes (`relay.ts`). So no
- * route avoids the relay, not even to an address that a validator has learned from its peers.
- * Without namespaces the validators are plain processes with direct links.
+ * connection to the real port from the target's agent, and carries the bytes (`relay.ts`). So no IP
+ * traffic between validators avoids the relay, not even to an address learned from a peer. Without
+ * namespaces the validators are plain processes with direct links.
  *
  * A twin is a second instance with a copy of the validator's folder. The honest validators take
  * sides in turn, and each reaches the instance of its side. Faults hit the first instance.
  *
- * `index.ts` starts this process for a run of `start` or `sweep` (`cli/src/backends/program.ts`)
- * and for a benchmark, which call its methods as it calls those of its agents (`calls.ts`).
+ * `index.ts` starts this process for the CLI (`cli/src/backends/program.ts`) and for a benchmark,
+ * which call its methods as it calls those of its agents (`calls.ts`).
  * `agent.ts` runs the scripts, and `namespaces.ts` isolates and signals them.
  */
 import { durationMs } from '@shardnet/load-generator/schema'

@@ -6,7 +6,7 @@
  * come here through `start-operator.ts`, with the settings of `operator-config.ts`, and
  * `health-server.ts` serves the probes and metrics.
  *
- * The rest of the folder is what the command does in a cluster with the user's own credentials
+ * The rest of the folder is what the CLI does in a cluster with the user's own credentials
  * (`user-cluster.ts`). `served-testnet.ts` reads and edits a Testnet, `cluster-load.ts` and
  * `packed-load-test.ts` create and follow LoadTests, and `stored-results.ts` reads their results.
  * `join-cluster.ts` registers a member, `replace-pod.ts` replaces a validator's disk and keys, and

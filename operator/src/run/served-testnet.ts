@@ -1,4 +1,4 @@
-/** Reads and changes a Testnet, its pods and its Faults for a user's command. */
+/** Reads and edits a Testnet for a user's command, and reads its Shards, pods and Faults. */
 
 import type { V1Pod } from '@kubernetes/client-node'
 import { isDeepStrictEqual } from 'node:util'

@@ -12,15 +12,15 @@
  *
  * A vote, a proposal or a batch of our own is sent only after the host has reported its log record
  * as `persisted`, so that a restart cannot make the replica contradict itself. A bad message of a
- * peer gives a `refused` note with a code of violation.ts, and must not throw. Proof that more than
- * f members are faulty halts the replica.
+ * peer must not throw; violation.ts has the codes with which one is refused. The replica halts when
+ * it finds that safety is violated.
  *
  * The rules are functions in rules/: enter-view.ts (R0, with the timeouts), propose.ts (R1),
  * prepare.ts (R2), commit.ts (R3), skip.ts (R4), certificate.ts (R5), finalize.ts (R6),
  * anti-entropy.ts (R7) and evidence.ts (R8). docs/explanation/consensus.md states them with the
  * argument for safety. Beside them, batches.ts spreads transactions, send-parcel.ts is the direct
  * path, imports.ts takes messages of other shards, and epoch-end.ts hands over to the next epoch.
- * The state is in replica.ts and state/, the constants are in parameters.ts, and recovery.ts
+ * The state is in replica.ts and state/, shared constants are in parameters.ts, and recovery.ts
  * rebuilds a replica from its log.
  *
  * `ReplicaDriver` of node/src/runtime steps the replica of a validator, in a process and in the

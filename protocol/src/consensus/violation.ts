@@ -1,6 +1,6 @@
 /**
- * The codes with which a replica refuses a message or a block. A handler returns one of them, null
- * if it accepts the message, or {@link NOTHING_NEW}. The host gets the code in a `refused` note.
+ * The codes with which a replica refuses a message or a block. A handler that refuses nothing
+ * returns null or {@link NOTHING_NEW}. The host gets the code in a `refused` note.
  */
 import type { BundleRejection } from '../crossshard/check-import-bundle.ts'
 import type { LinkRejection } from '../wire/epoch-link.ts'

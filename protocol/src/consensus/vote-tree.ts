@@ -1,8 +1,8 @@
 /**
  * The tree of votes, after ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). In a committee
  * of hundreds, a collector that reads every vote takes longer than two more hops of the network. So
- * the members other than the two collectors form groups of ⌈√n⌉, and the first of each group, its
- * head, adds up the group's votes for the collectors. The groups follow from the view and the
+ * the members other than the two collectors form groups of up to ⌈√n⌉, and the first of each group,
+ * its head, adds up the group's votes for the collectors. The groups follow from the view and the
  * committee's size alone, so they rotate with the view and need no agreement.
  *
  * This file has that layout, the waits, and the rule for when a tree is faster. rules/tree-up.ts

@@ -10,8 +10,8 @@
  * bundle. `relay.ts` decides who sends which bundle when, and `check-import-bundle.ts` verifies one
  * for `../consensus/rules/imports.ts`.
  *
- * A window bounds the unacknowledged messages that transactions may cause. Credits and returns of
- * escrows, and fragments of Ethereum chains, may exceed it; this file has their bounds. See
+ * A window bounds the unacknowledged messages that transfers and locks may send. Others, such as
+ * the credits and returns of escrows and the fragments of Ethereum chains, may exceed it. See
  * docs/explanation/cross-shard.md.
  */
 import { mustHold } from '../primitives/errors.ts'

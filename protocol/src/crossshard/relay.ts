@@ -7,14 +7,13 @@
  * messages of the opposite direction, and one without messages is sent if there is nothing else to
  * carry that.
  *
- * Above 16 members, three senders are drawn for each attempt, a third of the seats apart, because
- * neighbouring seats often fail together. They push to the same two receivers. An acknowledgement
- * of only some messages postpones a resend for a bounded time there. Otherwise a Byzantine sender
- * could postpone it for ever, by delivering one message at a time.
+ * Above 16 members, three senders are drawn for each attempt, about a third of the seats apart,
+ * because neighbouring seats often fail together. They push to the same two receivers. In such a
+ * committee, an acknowledgement of only some messages postpones a resend for a bounded time.
+ * Otherwise a Byzantine sender could postpone it for ever, by delivering one message at a time.
  *
- * Above 8 shards, a pair sends one bundle per `shards` × 50 ms unless many messages wait, because
- * each bundle costs the destination's validators a certificate check. The times in the headers
- * choose the block that sends it, so that the senders agree.
+ * Above 8 shards, new messages go to a destination about once per `shards` × 50 ms unless many
+ * wait, because each bundle costs the destination's validators a certificate check.
  *
  * Safety does not depend on any of this: the destination checks each bundle, and takes each message
  * once. `node/src/host/chain/relay-pusher.ts` reports blocks and time to the relay, sets its

@@ -3,16 +3,16 @@
  * first payer, decides it here by two-phase commit in which the money is the vote. Each payer's
  * lock (`transaction-executor.ts`) debits a deposit, which is offered to the deal's escrow directly
  * or arrives as a message (`execute-import.ts`). The first payer's deposit brings the terms. The
- * last deposit pays the payees, and a refusal or the deadline returns all deposits. An escrow pays
- * only what it holds and is removed in the same step, so nothing has to be remembered of a deal
- * that has ended.
+ * last deposit pays the payees, and a payer's refusal or the deadline returns all deposits. An
+ * escrow pays only what it holds and is removed in the step that decides it, so nothing has to be
+ * remembered of a deal that has ended.
  *
  * `escrow-table.ts` holds the escrows, and `escrow.ts` has their encoding. A full table displaces
  * an old escrow and does not refuse the new one, so a flood cannot keep new deals out.
  *
  * Credits and returns to other shards ignore the outbox window, because a decision must not wait. A
  * captured shard could use that to grow an outbox without bound, by sending deposits and
- * acknowledging no return. So beyond the limit of `Outbox.takesReturns`, its money goes to the fee
+ * acknowledging no return. So beyond the limit of `Outbox.takesReturns`, its returns go to the fee
  * account. docs/explanation/cross-shard.md#deals has the rules.
  */
 import { ByteWriter } from '../primitives/byte-writer.ts'

@@ -8,10 +8,10 @@
  * Shard 0 stops at the owner's request, and the others at its marker. A shard has flushed when all
  * have stopped and it has no escrow left; from then on it sends no money. It has drained when all
  * have flushed, since it has then imported their last credits and returns. When all have drained,
- * shard 0 decides, or resumes if a shard of the successor would have too many accounts or cells.
- * Shard 0 also executes the cancel, so a cancel and the decision cannot both win. There is no
- * timeout here, because a proposer chooses the block time; the operator cancels an attempt that
- * takes too long.
+ * shard 0 decides for the successor, or resumes if a shard of it would have too many accounts or
+ * cells. Shard 0 also executes a request to cancel, so that and the decision cannot both win. There
+ * is no timeout here, because a proposer chooses the block time; the operator cancels an attempt
+ * that takes too long.
  *
  * The state lies in system cells, so checkpoints and snapshots carry it: the cell of the shard's
  * own number holds its `Drain`, and that of each other shard the latest marker from there.

@@ -1,10 +1,10 @@
 /**
  * The EVM's pass is the part of a block's execution that runs the shard's Ethereum chains. `Ledger`
  * calls it after the imports and before the other transactions. It gives the engine
- * (`../evm/engine.ts`) the waiting messages of other chains and all envelopes of the block in one
- * call, and stores the cells that the engine returns. `transaction-executor.ts` then takes each
+ * (`../evm/engine.ts`) waiting messages of other chains and all envelopes of the block in one call,
+ * and stores the cells that the engine returns. `transaction-executor.ts` then takes each
  * envelope's result in its place. The envelopes passed the batch check, so their senders are taken
- * on trust. A closing block and a stopped shard have no pass, because their state must not change.
+ * on trust. There is no pass above an epoch's closing height, or in a shard stopped for resharding.
  *
  * The messages that the gateways post in a pass are cut into fragments. Those for another shard
  * enter its outbox, like the credits of payments, and those for a chain of this shard go straight

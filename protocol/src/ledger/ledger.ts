@@ -1,6 +1,6 @@
 /**
  * The ledger is a shard's executed state: accounts, cells, escrows and outboxes. Consensus orders
- * batches without looking at that state, so the state never makes a block invalid. Each transaction
+ * batches without looking at that state, so the state never makes a batch invalid. Each transaction
  * gets a result instead, and the same blocks must give the same roots on every validator. Only
  * final blocks execute, so the tables are changed in place and nothing is rolled back.
  *
@@ -8,7 +8,7 @@
  *
  * - It takes the messages of other shards (`execute-import.ts`).
  * - It runs the Ethereum chains (`evm-pass.ts`, `inboxes.ts`).
- * - It executes the batches. `transaction-executor.ts` has the order of the results, fees,
+ * - It executes the batches. `transaction-executor.ts` has the order of the checks, fees,
  *   transfers and locks, `nonce-window.ts` the nonces, and `cell-executor.ts` the operations on
  *   cells.
  * - Unless the block lies above the closing height of its epoch, it times out deals

@@ -10,8 +10,8 @@
  * its first block under it. A stop for a resharding pauses a draw, and new keys wait for a running
  * draw to end, so that the owner cannot discard a draw.
  *
- * The state lies in system cells, so checkpoints and snapshots carry it. `Ledger` calls `advance`
- * at the end of a block. See docs/explanation/reconfiguration.md.
+ * The state lies in system cells, so checkpoints and snapshots carry it. `Ledger.executeBlock`
+ * calls `advance`. See docs/explanation/reconfiguration.md.
  */
 import {
   applyDrawStep,

@@ -3,13 +3,13 @@
  * never vote in an epoch whose votes it has forgotten. Nor may it leave early, or its committee
  * could lose its quorum before its last epoch ends.
  *
- * So it moves to the next configuration only with its committee's last link, the one that ends the
- * last epoch under the old configuration. A member that keeps its seat and is in that epoch does
- * not move, but hands over as at any epoch end. A validator that is two or more configurations
- * behind needs no link, and skips to the one before the newest. An empty disk does the same from
- * its first seat. It must not begin in its newest seat: it could vote there while its former shard
- * is still open, lose its disk again, have that shard confirm it, and arrive a second time with the
- * right to vote.
+ * So a member that is one configuration behind moves only with its committee's last link, which
+ * ends the last epoch under the old configuration. If it keeps its seat and is in that epoch, it
+ * does not move, but hands over as at any epoch end. A member that is further behind needs no link,
+ * and skips to the configuration before the newest. A validator with an empty disk follows these
+ * rules from its key's first seat. If it went straight to its newest seat, it could vote in it
+ * while its former shard is still open, lose its disk again, have that shard confirm it, and arrive
+ * a second time with the right to vote.
  *
  * `node/src/host/membership/mover.ts` calls `planMove`. See
  * docs/explanation/reconfiguration.md#a-move.

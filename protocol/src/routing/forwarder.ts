@@ -1,7 +1,7 @@
 /**
- * With `routing: xor`, bundles travel from contact to contact, as in the inter-committee routing of
- * RapidChain (Zamani et al., CCS 2018). No hop needs a majority here, because a bundle proves
- * itself.
+ * With `routing: xor`, bundles reach a shard from contact to contact, as in the inter-committee
+ * routing of RapidChain (Zamani et al., CCS 2018). No hop needs a majority here, because a bundle
+ * proves itself.
  *
  * The origin signs a bundle for its receiver, and gives it a path number. Origin, receiver and path
  * determine the route, so each seat can check that it is on the route and that the sender comes

@@ -1,18 +1,18 @@
 /**
- * Finds the addresses that a validator's address book lacks or has wrong. A record is a seat's
- * address and a version, signed with its peer key, and only a higher version replaces one
+ * Finds the addresses of seats for a validator whose address book is incomplete. A record is a
+ * seat's address and a version, signed with its peer key, and only a higher version replaces one
  * (`directory.ts`). A validator exchanges records with its committee and its contacts. With a
  * complete book it looks nothing up, and sends nothing until it is asked.
  *
- * A lookup begins when a member of the committee, a contact, or a seat for which there was a frame
- * in the last minute is unreachable. It asks the known seat that is closest to the wanted shard,
- * which answers with the records that it has of the wanted seat and of its contacts on the way. The
- * next seat is asked after that answer or a timeout. A newer record ends the lookup. It fails after
- * 32 questions or when nobody is left to ask, and the pause before another one doubles up to 64
- * timeouts.
+ * A lookup begins when a member of the committee, a contact, or a seat that the validator has
+ * recently tried to send to is unreachable. It asks some known seats in turn, the closest to the
+ * wanted shard first. Each answers with the records that it has of the wanted seat and of its
+ * contacts on the way, which can then be asked too. A newer record of the wanted seat ends the
+ * lookup. It fails after 32 questions or when nobody is left to ask, and the pause before another
+ * one doubles up to 64 timeouts.
  *
- * A Byzantine seat cannot forge a record. Nor can it choose who is asked next, because the asker
- * computes the answerer's table itself. Questions are limited for each asker and in all.
+ * A Byzantine seat cannot forge another's record. Nor can it lead the lookup to seats outside its
+ * table, because the asker computes that itself. Questions are limited for each asker and in all.
  * `node/src/host/network/finder-host.ts` passes in frames and time, and carries out the effects.
  */
 import { decodeWith } from '../primitives/byte-reader.ts'

@@ -1,9 +1,9 @@
 /**
  * A validator of a successor network begins with the accounts and cells that its slots had in the
- * predecessor. It first waits for an epoch link of the old shard 0 that shows the decision for its
- * own network id. Then it fetches, by a `Join` each, a snapshot of every old shard whose slots
- * overlap its own. These must show the last round of the decided attempt, because a shard may have
- * drained in an attempt that was cancelled, and executed transactions since.
+ * predecessor. It first waits for an epoch link in which the old shard 0 decides to hand over to
+ * this network. Then it fetches, by a `Join` each, a snapshot of every old shard whose slots
+ * overlap its own. These must be from the end of that same attempt to reshard, because a shard may
+ * have drained in an attempt that was cancelled, and executed transactions since.
  * `node/src/host/snapshot/standby.ts` carries the requests.
  *
  * `inherit-ledger.ts` verifies the files and builds the ledger at height 0. It keeps the accounts

@@ -6,9 +6,9 @@
  *
  * A valid offer can still be old, and a peer that kept its old snapshots and answers first could
  * cause one join for each past epoch. So a join takes only the newest epoch that an offer proves or
- * the one before, and ends only once a quorum, itself included, has answered. Either condition is
- * waived after four timeouts without a new piece or without the answers. Neither applies if the
- * caller chooses the snapshot by `accepts`.
+ * the one before, and ends only once a quorum, itself included, has answered. The first condition
+ * is waived after four timeouts without progress, and the second four timeouts after the start.
+ * Neither applies if the caller chooses the snapshot by `accepts`.
  *
  * No root covers a manifest's counts of rows, so an offer can name a piece that nobody can deliver.
  * Therefore up to three offers are fetched at a time, which also bounds the memory. Offers that

@@ -1,10 +1,10 @@
 /**
- * The messages between validators, and the way into the formats of this folder. Validators hash and
- * sign bytes, so they must all encode a value in the same way, and must survive whatever a peer
- * sends. The formats are therefore binary, big-endian and written by hand, mostly as a pair of
- * `write…` and `read…` functions. A reader bounds lengths and throws `FormatError`, which
- * `decodeWith` turns into a value; it verifies no signature. protocol/spec/wire-format.md gives the
- * bytes and protocol/spec/vectors pins them, so both change with a format.
+ * This file has the peer messages, and its folder the other formats. Validators hash and sign
+ * bytes, so they must all encode a value in the same way, and must survive whatever a peer sends.
+ * The formats are therefore binary, big-endian and written by hand, mostly as a pair of `write…`
+ * and `read…` functions. A reader bounds lengths and throws `FormatError`, which `decodeWith` turns
+ * into a value; it verifies no signature. protocol/spec/wire-format.md gives the bytes and
+ * protocol/spec/vectors pins them, so both change with a format.
  *
  * A peer message is a version, a tag and its fields. It names no sender, because the connection
  * authenticates that. Votes, certificates and the other kinds in `STAMPED` end with the sender's

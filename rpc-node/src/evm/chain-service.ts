@@ -5,12 +5,12 @@
  * the validators (`pool.ts`), and answers Ethereum's methods from history and pool (`eth/`, and
  * `calls/` for calls between chains). This file connects those parts.
  *
- * A history on disk may be old, damaged, or of a ledger that was discarded, and nothing in it says
- * so. One rule covers all of these: each time the history is opened, the chain answers only once f
- * + 1 validators have confirmed a present head that the history reaches. From then on it answers
- * through outages too. A history that is damaged or that the validators contradict is set aside and
- * fetched again, and one whose disk failed is opened again. The pool lasts through both. If a
- * history that was fetched again is contradicted at the same block, the chain stays unserved.
+ * A history on disk may be old, or of a ledger that was discarded. So each time it is opened, the
+ * chain answers only once the history has reached a block that f + 1 validators have confirmed as
+ * their newest. From then on it answers even while the validators are down. A history that is
+ * damaged or that the validators contradict is set aside and fetched again, and one whose disk
+ * failed is opened again. The pool lasts through both. If fetching again stops at the same
+ * contradiction, the chain stays unserved.
  *
  * In a process the services run in worker threads, so that execution does not delay the main
  * thread. On the main thread, `chains.ts` tells them of shards and commit events and keeps the

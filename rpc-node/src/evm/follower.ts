@@ -2,7 +2,7 @@
  * Fetches, verifies and executes the blocks of one Ethereum chain, and appends them to its history.
  * A validator may lie, so the follower needs a trusted hash for a block before it takes the block.
  * It has the newest hashes from commit events that f + 1 validators confirmed, and older ones by
- * following `parentHash` down from those. An idle or stopped shard sends no event, so at the start,
+ * following `parentHash` down from those. An idle or stopped shard may be silent, so at the start,
  * when the generations change and after 10 s without an event it asks for the newest block, and
  * waits for f + 1 equal answers.
  *

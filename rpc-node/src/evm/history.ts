@@ -5,10 +5,10 @@
  * consecutive ordinals, among which it finds the version of a block by bisection.
  *
  * A block, its receipts and its changes of state are one atomic write, so a reader sees all of them
- * or none. Each block lists the entries that go with it, among them the versions that it replaced.
- * When the history exceeds its budget, the oldest blocks are dropped by these lists. Block 0 and
- * the present state stay. From `oldest` up to the head, every block and its state must be readable;
- * after a gap, `oldest` is the first block behind it.
+ * or none. When the history exceeds its budget, the oldest blocks are dropped, each by a list of
+ * the entries that go with it, among them the versions that it replaced. Block 0 and the present
+ * state stay. From `oldest` up to the head, every block and its state must be readable, so `oldest`
+ * moves past dropped blocks and gaps.
  */
 import { keccak } from '@shardnet/node/evm'
 import {

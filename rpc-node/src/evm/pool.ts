@@ -1,17 +1,16 @@
 /**
  * The pool of one Ethereum chain. A tool sends a transaction once and then waits for its receipt,
  * while a validator may refuse it, defer it, crash with it, or be replaced at a resharding. So the
- * pool keeps each transaction that it accepted, and sends it again until a block of the history has
- * it or it has to be dropped. It is in memory, so a restart of the RPC node empties it.
+ * pool keeps each transaction that it accepted, and sends it again as needed, until it has run or
+ * has to be dropped. It is in memory, so a restart of the RPC node empties it.
  *
  * `pool/waiting.ts` holds the transactions by sender and nonce, with the rules for funds,
  * replacement and room. `pool/dispatcher.ts` sends them to the validators. This file settles them
- * against the history. A transaction stays until the history has its block, so that its hash is not
- * unknown in between. It is dropped if it is replaced, if another one has used its nonce, if its
- * sender cannot pay, if the meter aborted it, if the chain is full, or if an earlier nonce has been
- * missing for ten minutes. The pool remembers the reason, which `eth/` reports. If the nonce was
- * used in blocks that the history lacks, the transaction may have run, and the reason has to say
- * that this is unknown.
+ * against the history. It removes a transaction that has run when the history reaches its block, so
+ * that its hash is not unknown in between. One is dropped for reasons such as a replacement, a used
+ * nonce, a lack of funds, or an earlier nonce that has been missing for ten minutes. The pool
+ * remembers the reasons of recent drops, which `eth/` reports. If the nonce was used in blocks that
+ * the history lacks, the transaction may have run, and the reason has to say that this is unknown.
  *
  * `chain-service.ts` owns the pool and passes it blocks, commit events and ticks. `eth/sending.ts`
  * adds the clients' transactions.

@@ -1,7 +1,7 @@
 /**
  * The state that the page shows. The judge of `@shardnet/node/observe` decides whether the shards
- * commit; this adds what only the RPC node knows: confirmed blocks, and its description's faults
- * and resharding. It has no clock.
+ * commit; this file adds the blocks that the RPC node saw confirmed, and the faults and the
+ * resharding of the testnet's description. It reads no clock.
  */
 import {
   faultSentence,

@@ -1,10 +1,10 @@
 /**
  * Follows the blocks of one generation of a testnet. One validator may lie or be down, so a block
- * counts only when f + 1 members of its shard have sent the same commit event. The port `Feed` does
- * that counting over a stream to each validator, which is why a network of more than 1,024
- * validators is not followed. This file adds what the feed cannot decide. If a shard is more than
- * 1,000 blocks ahead, if its validators have pruned the next event, or if that has not come for two
- * minutes although they have later ones, it skips forward and reports a gap to its listener.
+ * counts only when f + 1 members of its shard have reported the same commit event. The port `Feed`
+ * counts that over a stream to each validator, which is why a network of more than 1,024 validators
+ * is not followed. This file adds what the feed cannot decide. If a shard is more than 1,000 blocks
+ * ahead, if its validators have pruned the next event, or if that has not come for two minutes
+ * although they have later ones, it skips forward and reports a gap to its listener.
  *
  * `networks.ts` keeps one `Network` for each generation of the description, and `../core.ts` passes
  * their blocks on to the index and the chains. The other files derive what the page shows, for

@@ -1,6 +1,6 @@
 /**
- * This folder implements `../ports.ts` in a real process, for `../rpc-node.ts` and the worker
- * threads of the chains. This file reaches the validators: by JSON-RPC, by the passive streams on
+ * This folder has the real clock, disk and validators of `../ports.ts`, for `../rpc-node.ts` and
+ * the chains' workers. This file reaches the validators: by JSON-RPC, by the passive streams on
  * which blocks are followed, by the streams on which a pool submits transactions (`links.ts`), and
  * by the subscriptions that keep a shard from sleeping (`waker.ts`). `level-disk.ts` is the disk,
  * as LevelDB databases whose tables `level-table.ts` checks before they are first opened, and

@@ -1,14 +1,14 @@
 /**
  * The index finds a payment by its id, address or height, also after the validators have pruned it
  * or a resharding has replaced them. A commit event names its transactions only by short tags. So
- * for each confirmed block that `../core.ts` passes on, the indexer fetches the batches with their
+ * for the confirmed blocks that `../core.ts` passes on, the indexer fetches the batches with their
  * receipts from one validator after another, verifies them against a commit certificate and the
- * event, and stores them. It asks until it has a receipt, n − f validators say that they lack it,
+ * event, and stores them. It asks until it has a receipt, enough validators say that they lack it,
  * or their generation is gone. It skips Ethereum transactions, which their chain's history has.
  *
  * Indexing everything would take processor time from the validators that a load measures on the
- * same machine. So a token bucket (`allowance.ts`) admits about 1,000 transactions a second, and
- * the other batches are left out whole. Batches with a transaction that this RPC node forwarded
+ * same machine. So a token bucket (`allowance.ts`) limits it to about 1,000 transactions a second,
+ * and other batches are left out whole. Batches with a transaction that this RPC node forwarded
  * (`submissions.ts`) have a second allowance, so that a user finds their own payment under load.
  *
  * Whatever is left out, skipped or lost has to be recorded, as a count or as the time of a gap. A

@@ -2,8 +2,8 @@
  * The testnet's page is plain JavaScript modules with lit-html and uPlot, which `../server.ts`
  * serves as they are. This file lists them, so a new file has to be added here.
  *
- * `main.js` polls `/api/overview`, follows the search in the URL and renders the page; the JSON
- * that it gets is declared in `../views.ts`. The overview consists of `shards.js`, `chart.js` and
+ * `main.js` polls `/api/overview`, follows the search in the URL and renders the page; the JSON of
+ * overview and search is in `../views.ts`. The overview consists of `shards.js`, `chart.js` and
  * `chains.js`. `search.js` shows the result of a search, with `chain-search.js` for Ethereum's
  * transactions and addresses and `calls.js` for calls between chains. `words.js` formats numbers,
  * times and links.

@@ -1,8 +1,8 @@
 /**
- * The command `npm run bench`, which also records the figures of docs/reference/benchmarks.md. A
- * figure that a `shardnet` command can measure comes from a manifest: `manifest-sections.ts` has
- * those scripts, and `record-manifests.ts` runs them. The benches of `benches.ts` measure the rest,
- * such as the parts of a validator, a closed loop, and other systems. Each returns single figures
+ * The command `npm run bench`, which also records the figures of docs/reference/benchmarks.md. Some
+ * of them come from scripts of `shardnet` commands: `manifest-sections.ts` has the scripts, and
+ * `record-manifests.ts` runs them. Others come from the benches of `benches.ts`, which measure for
+ * example the parts of a validator, peak throughput, and other systems. Each returns single figures
  * (`figures.ts`) or appends rows to a table (`tables.ts`).
  *
  * The speed of a machine drifts, so `run-benches.ts` interleaves the repetitions, and `against.ts`
@@ -10,7 +10,7 @@
  * unreliable, and the command then exits with 1.
  *
  * `record.ts` saves a table in `results/` with its command and commit, and refuses uncommitted
- * sources. `page.ts` makes the page from those files, so generating it measures nothing.
+ * changes to the code. `page.ts` makes the page from those files, and measures nothing.
  * `--operator` is handed to verification/e2e/scale, which needs Kubernetes.
  */
 

@@ -1,7 +1,7 @@
 /**
  * The sections of the benchmarks page that are runs of the product. Each has a script of `shardnet`
  * commands, which the page shows and `--manifests` runs as it stands, and makes its table from the
- * `result.json` files that the script writes. The manifests are in the root's `benchmarks/`.
+ * `result.json` files that the script writes. The manifests are in `benchmarks/` and `examples/`.
  */
 
 import type { LoadResult } from '@shardnet/load-generator'

@@ -9,12 +9,12 @@
  * `slow-links` have those of their names. They share the client in `workload`, the comparison in
  * `checks`, and the control of the testnet in `testnet`. Where a scenario has to reach into a
  * validator, a program of its own patches the process and then starts the unchanged validator, so
- * the product needs no switch for the test.
+ * the product needs no switch for that.
  *
- * A run in which the faults had no effect proves nothing. So a result lists what is `missing`
+ * A run in which the faults had no effect proves nothing. So a scenario can list what is `missing`
  * beside its `violations`, and a clean run with something missing does not count and exits with 3
- * (`result.ts`). A seed repeats what is drawn, but not the timing of the processes. A new scenario
- * is named in `options.ts` and dispatched here.
+ * (`result.ts`). A seed repeats the schedule of faults, but not the timing of the processes. A new
+ * scenario is named in `options.ts` and dispatched here.
  */
 
 import { writeFileSync } from 'node:fs'

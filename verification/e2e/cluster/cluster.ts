@@ -1,8 +1,8 @@
 /**
  * Starts Kubernetes clusters on this machine for the end-to-end suites. An imitated API server
- * would not apply Kubernetes' own validation, permissions and controllers, so a cluster consists of
- * the real programs, in pinned versions (`build`). They run as plain processes (`process`), and
- * need neither Docker nor a registry.
+ * would not apply Kubernetes' own validation, permissions and controllers, so a cluster runs
+ * Kubernetes itself, in a pinned version (`build`). Its programs are plain processes (`process`),
+ * and need neither Docker nor a registry.
  *
  * A cluster has a control plane (`control-plane`), and may have nodes of two kinds. Fake nodes
  * (`fake-nodes`) are cheap, and their pods run nothing. Real nodes (`real-nodes`) run pods, and

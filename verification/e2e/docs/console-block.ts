@@ -1,9 +1,9 @@
 /**
- * Lets tests run the commands of the documentation as they stand in the pages, so that a page
- * cannot drift from the program. This file reads a `console` block as commands with their answers,
+ * Lets tests run commands of the documentation as they stand in the pages, and so notice when a
+ * page drifts from the program. This file reads a `console` block as commands with their answers,
  * and can write new answers into it. Figures and times differ from run to run, so answers are
- * compared by their form, which keeps the lines and the words. `commands.ts` lists the commands of
- * a whole page or of a chart's notes, without answers.
+ * compared without them (`formOf`). `commands.ts` lists the commands of a whole page or of a
+ * chart's notes, without answers.
  */
 
 import assert from 'node:assert/strict'

@@ -1,9 +1,9 @@
 /**
  * Builds the folder in which tests use real Ethereum tools on a testnet, as a user would. It holds
- * the files that the how-to pages use, and those of `project/`, whose `clients` are the tests' own
+ * the files of `examples/contracts`, and those of `project/`, whose `clients` are the tests' own
  * programs. The tools are pinned and compile with npm's solc, so their commands download nothing.
- * `lying-validator.ts` is a validator program in which one member of each shard alters the Ethereum
- * blocks that it serves and swallows submissions, to test the RPC node behind those tools.
+ * `lying-validator.ts` is a validator program in which one member of each shard can alter the
+ * Ethereum blocks that it serves and swallow submissions, to test the RPC node behind those tools.
  */
 
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'

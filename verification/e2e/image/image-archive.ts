@@ -1,6 +1,6 @@
 /**
- * Builds the images that suites load into real nodes, with the program behind `npm run image`, so
- * the suites test what ships and need no container engine. `application-tree.ts` gives the same
+ * Builds images for suites to load into real nodes. It uses the program behind `npm run image`, so
+ * they test what ships, and the build needs no Docker. `application-tree.ts` gives the same
  * files as a folder, for tests that run the bundled operator as a process. `image-checks.ts`
  * asserts that the native add-ons and the validator load in an image. `two-platforms.ts` makes a
  * small archive of the release's shape, for tests that push an image and do not run it.

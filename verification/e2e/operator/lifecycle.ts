@@ -7,9 +7,9 @@
  *
  * A pod cannot be killed at an exact moment. So the operator runs as a local process with its
  * service account's permissions (`operator-process.ts`), and reaches the API server through a proxy
- * (`fixture.ts`). There are many cases, so a run takes a sample (`case-choice.ts`), and runs
- * several at once in separate namespaces (`lanes.ts`). The suite `control-plane` runs them. Other
- * suites also use `suite-cluster.ts` for their shared cluster, and `install.ts` for the charts.
+ * (`fixture.ts`). There are many cases, so a run takes a sample by default (`case-choice.ts`), and
+ * runs several at once in separate namespaces (`lanes.ts`). The suite `control-plane` runs them.
+ * Other suites also use `suite-cluster.ts` for their cluster, and `install.ts` for the charts.
  */
 
 import assert from 'node:assert/strict'

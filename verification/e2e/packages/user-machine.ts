@@ -1,9 +1,9 @@
 /**
  * Imitates a user who has Node, npm and the files of the two npm packages, and no clone. A test
  * inside the clone would not notice a file or a dependency that a package lacks. So this user has a
- * temporary home, whose path has a space, a short `PATH`, and an environment without the variables
- * that the clone's launcher sets. `packed-files.ts` packs the sources, or takes the release that
- * `SHARDNET_RELEASE` names. The tests of `suites/packages` type their commands here.
+ * temporary home with a space in its path, a short `PATH`, and none of the test's `SHARDNET_`
+ * variables. `packed-files.ts` packs the sources, or takes the release that `SHARDNET_RELEASE`
+ * names. The tests of `suites/packages` type their commands here.
  */
 
 import assert from 'node:assert/strict'

@@ -1,13 +1,13 @@
 /**
- * An EKS cluster with its node groups and add-ons, and with a budget if the stack has one. It uses
- * plain resources, because the packaged component would hide them from tests. EKS marks no storage
- * class as the default, so the cluster tells the platform which one to create.
+ * An EKS cluster with its node groups, its add-ons and an optional budget. It uses plain resources,
+ * because the packaged component would hide them from tests. EKS marks no storage class as the
+ * default, so the cluster tells the platform which one to create.
  *
  * `aws-network.ts` has public subnets, and for the hub of several clusters a private one behind a
  * NAT gateway with a fixed address. `aws-roles.ts` has the roles and administrators, and
  * `aws-registry.ts` the ECR repository. `aws-end.ts` has the timers that scale the node groups to
- * zero. A timer is created before its group and has to know the group's name. That name counts the
- * starts of the machines, so an `up` after the end replaces the group.
+ * zero when the stack expires. A timer is created before its group, and finds it by name. That name
+ * counts the starts of the machines, so an `up` after the expiry replaces the group.
  */
 
 import * as pulumi from '@pulumi/pulumi'

@@ -1,13 +1,12 @@
 /**
- * An AKS cluster in a resource group of its own, with its agent pools, and with a budget if the
- * stack has one. AKS requires a system pool, which here carries validators too, and in the hub of
- * several clusters the operator. The machines reach their own API server from outside, so their
- * public addresses come from prefixes that `azure-network.ts` reserves beforehand, and that the API
- * server admits.
+ * An AKS cluster in a resource group of its own, with its agent pools and an optional budget. AKS
+ * requires a system pool, which here carries validators too, and in the hub of several clusters the
+ * operator. The machines reach their own API server from outside, so their public addresses come
+ * from prefixes that `azure-network.ts` reserves beforehand, and that the API server admits.
  *
- * `azure-registry.ts` has the ACR. `azure-end.ts` has the timer, which stops the whole cluster, and
- * the command by which an `up` after the end starts it again. What Kubernetes creates in Azure is
- * deleted with the cluster, so no clean-up is needed here.
+ * `azure-registry.ts` has the ACR. `azure-end.ts` has the timer that stops the whole cluster when
+ * the stack expires, and the command by which a later `up` starts it again. What Kubernetes creates
+ * in Azure is deleted with the cluster, so no clean-up is needed here.
  */
 
 import * as pulumi from '@pulumi/pulumi'

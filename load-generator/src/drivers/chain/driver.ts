@@ -3,7 +3,7 @@
  * chains, and each Ethereum chain of a testnet. `chain.ts` declares the two things that differ
  * between them: a `Chain` makes the RPC calls, and a `Source` gives signed transactions, such as
  * those of `signed-file.ts`. `runs/session.ts` creates the driver, after `network.ts` has
- * identified the endpoints and timed their blocks.
+ * identified the endpoints.
  *
  * A node may accept a transaction and drop it silently, so only blocks say that one has committed.
  * `follower.ts` polls the head of every endpoint and reads the blocks by number, and `agreement.ts`

@@ -1,8 +1,8 @@
 /**
  * CometBFT's JSON-RPC as the `Chain` that `../chain/driver.ts` loads; `runs/connect.ts` chooses it
  * for `--chain cometbft`. Transactions leave by `broadcast_tx_sync`, whose answer has the code of
- * CheckTx. A code other than 0 is a permanent refusal, unless the log tells of a full mempool or
- * the Cosmos SDK uses the code for a passing state. Headers list no transactions, so outcomes come
+ * CheckTx. A code other than 0 counts as invalid, unless the log tells of a full mempool or the
+ * Cosmos SDK uses the code for a temporary state. Headers list no transactions, so outcomes come
  * from `block` and `block_results`, and a transaction is recognised by the SHA-256 of its bytes.
  *
  * This file also makes the transactions of the profile `kvstore`, and counts the evidence of

@@ -6,9 +6,9 @@
  * gateway's logs of a call between chains with those of its delivery, which may be seen first.
  *
  * A transaction that calls other chains gets its final status with its last delivery, so the
- * chains' drivers report to this one instead of the tally. The transactions of the set-up and of
- * `close` are not measured. The invariant is checked only when no transaction and no call is under
- * way, and is undecided if the run ends before that, or if a reorganisation has undone logs.
+ * chains' drivers report to this one instead of the tally. The application's set-up and its closing
+ * are not measured. The invariant is checked only when no transaction and no call is under way, and
+ * is undecided if the run ends before that, or if a reorganisation has undone logs.
  */
 import { shardOfChain } from '@shardnet/protocol/evm'
 import { must, Random } from '@shardnet/protocol/primitives'

@@ -5,15 +5,15 @@
  * money of a load that was killed, without any file.
  *
  * The steps keep a mistake cheap. `plan.ts` prices every transaction at its gas limit and fee cap,
- * and refuses a load above `spendMax` or the balance before anything is signed. `findSenders` waits
- * until nothing else uses the key. `prepare` replaces transactions that are stuck in the pool, and
+ * and refuses a load above `spendMax` or the balance before a sender is paid. `findSenders` checks
+ * that nothing else uses the key. `prepare` replaces transactions that are stuck in the pool, and
  * `rehearsal.ts` sends a trial transfer from the funder to itself, which shows whether the chain
  * takes the fee and what it charges beside gas. Only then does `fund` pay the senders. `refund` has
  * to follow, also after an error: `refund.ts` sweeps the balances, and raises its offer when a node
  * refuses it (`fees.ts`), within a fee cap that the user gave.
  *
- * These transactions are not measured. `delivery.ts` repeats them until their nonces are used, and
- * `accounts.ts` reads state by block number, since one URL may lead to nodes at different heights.
+ * These transactions are not measured, and `delivery.ts` sends and repeats them. `accounts.ts`
+ * prefers to read state by block number, since one URL may lead to nodes at different heights.
  *
  * `runs/chain-load.ts` takes all these steps. On a testnet's own chains, `runs/evm-load.ts` only
  * plans and funds, and the senders keep the rest for the next load.

@@ -3,15 +3,14 @@
  * transaction first goes to its payer's entry, one of a few validators of its shard
  * (`counting/entries.ts`), because few large batches cost a committee less than many small ones.
  * That validator may be dead or Byzantine, so the same bytes go to the next one if no block orders
- * them, and an entry that leaves a transaction overdue is replaced. For the same reason, it takes
+ * them, and a spare validator, if there is one, becomes the entry. For the same reason, it takes
  * f + 1 permanent refusals to end a transaction as refused.
  *
  * A fixed timeout would make a slow shard slower still: only one copy takes effect, but validators
- * verify and order each. So a transaction that a validator holds is copied only after a fixed pause
- * and three ordering times of its shard. `OrderingTimes` takes the longest recent wait for a block
- * at each validator, and leaves out the f slowest validators. Pending transactions count with their
- * age, so a shard that is slow or stalled as a whole gets no such copies, even before its first
- * block.
+ * verify and order each. So a transaction that a connected validator holds is copied only when it
+ * has waited for both a fixed pause and three ordering times of its shard. `OrderingTimes` takes
+ * the longest recent wait for a block at each validator, and leaves out the f slowest validators.
+ * Pending transactions count with their age, so that a stall can show before the next block does.
  *
  * A validator gets no more transactions than it has granted, and none for a while after it has
  * answered `busy` (`SendWindow`). The others wait here, oldest first, and go to any validator with

@@ -14,8 +14,8 @@
  * A resharding is followed from confirmed commit events alone (`drain-watch.ts`), so f validators
  * can neither fake nor hide one. When a shard stops, the driver pauses the run, and if the attempt
  * is cancelled, it goes on with the same transactions in flight. When the network has drained, what
- * has had no effect is expired. It is not signed again, because its payer, payee and cell may no
- * longer share shards as they were drawn. The driver then signs for the successor while
+ * has had no effect is given up. It is not signed again, because its payer, payee and cell may no
+ * longer share shards as they were drawn. A run that goes on then signs for the successor while
  * `successor-search.ts` looks for its validators, and resumes when every new shard has a confirmed
  * block. A change of committees pauses nothing, and is only recorded (`reconfiguration-log.ts`).
  *

@@ -6,9 +6,9 @@
  * counted as a substitution. Worker threads sign the rows (`signing-pool.ts`, `signer.ts`), and
  * `signed-supply.ts` hands them to `driver.ts` in the order of the plan.
  *
- * `supply-plan.ts` and `signing-plan.ts` decide how far ahead that happens: about two seconds if
- * the workers keep up with the rate, and otherwise before the clock starts. A schedule with deals
- * is always signed while it runs, since a deal's deadline counts from a recent height.
+ * `supply-plan.ts` and `signing-plan.ts` decide how far ahead that happens. A schedule that the
+ * workers could not keep up with is signed before the clock starts, unless it has deals, since a
+ * deal's deadline counts from a recent height.
  *
  * A signature holds for one network and a range of heights. So the unsent supply is dropped, and
  * planned again from the first unsent arrival, for a successor and after a pause that has used up

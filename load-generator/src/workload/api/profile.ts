@@ -1,6 +1,6 @@
 /**
- * What a profile is made of. A built-in `Profile` has fields for `spec.workload` and a source of
- * drafts. A `Draft` says who does what, by shard and index, and has no nonce, validity or
+ * What a profile of a testnet's own transactions is made of: fields for `spec.workload`, and a
+ * source of drafts. A `Draft` says who does what, by shard and index, and has no nonce, validity or
  * signature, so the driver and the model in `large-scale` can use the same draws. A source must
  * give the same drafts for the same settings, context and send times, because several generators
  * draw one schedule independently. `fields.ts` has the fields that several profiles share.

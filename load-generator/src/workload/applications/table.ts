@@ -1,14 +1,14 @@
 /**
  * The built-in applications: loads that deploy the contracts of `contracts/src`, call them, and
- * check an invariant afterwards. Each file implements `../api/application.ts`, as a user's own
- * does, and `drivers/evm/application-driver.ts` runs it. An entry in this table makes it a profile.
+ * check an invariant afterwards. Each implements `../api/application.ts`, as a user's own does, and
+ * `drivers/evm/application-driver.ts` runs it. An entry in this table makes it a profile.
  * `deployment.ts` has what most of them share, and `invariants/` the checks, except that of
  * `token`.
  *
  * The schedule decides when a call is sent, so `next` has to return one even while the application
- * waits for a block. `kitties`, `poker` and `market` then withdraw ether, which is always possible,
- * so the rate holds while a shard stalls. Auctions and hands are timed by the blocks' timestamps,
- * and `close` finishes what is open after the load.
+ * waits for a block. `kitties`, `poker` and `market` withdraw ether when they have no other call to
+ * make. Auctions and hands are timed by the blocks' timestamps, and `close` settles those that are
+ * open after the load.
  *
  * The applications are loads, and no products. All data on a chain are public, so `poker` has no
  * hidden deck and its bets are blind, and `access` encrypts nothing. The provider in `market` adds

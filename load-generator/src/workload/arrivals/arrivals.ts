@@ -6,8 +6,8 @@
  * it for 1, 2, 3 and so on, or for the points of a Poisson process of rate one. A replay's recorded
  * times replace the curve.
  *
- * The times follow from the schedule and the seed alone. The engine and the signing of shardnet's
- * driver rely on that: each has an `ArrivalClock` of its own, and both get the same times.
+ * The same `Arrivals` and seed give the same times. The engine and the signing of shardnet's driver
+ * rely on that: each has an `ArrivalClock` of its own.
  */
 import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../../common/duration.ts'

@@ -1,6 +1,6 @@
 /**
  * Runs a user's JavaScript file: a profile, an application or, for `../placement.ts`, a placement.
- * Every generator draws the whole schedule, so a file has to draw the same in each. An ordinary
+ * A profile has to draw the same in every generator, since each draws the whole schedule. A plain
  * import would keep its variables between runs, and could read the clock. So each use evaluates the
  * text in a new VM context, in which `Math.random` and `Date` throw. This guards against mistakes,
  * and is no protection from hostile code.

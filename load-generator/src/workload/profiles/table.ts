@@ -6,7 +6,7 @@
  * (`module.ts`), and derives the schema from the whole list. All profiles share one flat group of
  * fields, so two that use the same name must use the same field.
  *
- * The profiles of `evm.ts` draw no drafts, and only name what the driver of EVM chains sends.
+ * The list also has the profiles of `evm.ts`, which draw no drafts: the EVM driver sends them.
  * `chain-spec.ts` has the settings and profiles of a load on somebody else's chain.
  */
 import { blob } from './blob.ts'

@@ -6,10 +6,10 @@
  * Every validator reports how long ago it executed a block, and its present view timeout. So one
  * poll is enough for a verdict, and no validator's clock is compared with the observer's. For the
  * age of the last block, the timeout and the wait for a processor, the judge takes the value that
- * more than a third of those asked reach. That is the (f + 1)-th of a committee of 3f + 1, so
- * faulty validators cannot choose it unless they alone answer.
+ * more than a third of those asked reach. That is the (f + 1)-th of a committee of 3f + 1, so if
+ * all answer, f faulty validators cannot move it outside the range of the honest answers.
  *
- * A shard has stalled when its last block is older than 9 s plus f + 1 view timeouts, and at least
+ * A shard has stalled when no block has been seen for 9 s plus f + 1 view timeouts, and at least
  * 13 s. While its validators are short of CPU, the limit is at least 39 s. The histories
  * (`history.ts`) keep the last answer of a validator that misses a poll, and excuse one that is
  * briefly slow, so that a state does not flap.

@@ -10,8 +10,8 @@
  * that a kill lasts although Kubernetes restarts the container at once. The port also measures
  * round trips to peers where regions are emulated.
  *
- * A restart must not heal a fault, so `link-rule-store.ts` and `hold-store.ts` write rules and
- * holds to the data folder before they answer. Each has an end on the wall clock, so a forgotten
+ * A restart must not end a link rule or a hold, so `link-rule-store.ts` and `hold-store.ts` write
+ * them to the data folder before they answer. Each has an end on the wall clock, so a forgotten
  * fault ends by itself. `runValidator` waits for the holds, and `Validator.open` restores the rules
  * before it creates the network.
  */

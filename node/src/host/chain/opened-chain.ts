@@ -3,8 +3,8 @@
  * start, and again after a join, a standby or a move, so all of these continue the way a restart
  * after a crash does.
  *
- * The log is read first, because it alone says what this validator has signed. `log-replay.ts`
- * gives each record to the replica's recovery and to the index of positions. The ledger then comes
+ * The replica comes from the log, which alone says what this validator has signed. `log-replay.ts`
+ * gives the records to the replica's recovery and to the index of positions. The ledger then comes
  * from the best source that fits the log (`state-sources.ts`, `opened-state.ts`): a fetched
  * snapshot that is ahead of it, the checkpoint, a snapshot of an epoch that the log still has, or
  * the first state (`first-state.ts`). Checkpoint and snapshots are caches, and a damaged one is

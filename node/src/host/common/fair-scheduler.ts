@@ -4,8 +4,8 @@
  * limit on requests per second would not prevent that, because requests differ widely in cost.
  *
  * So each piece of work waits for its client's turn, and the client is charged the time that the
- * piece took. `FairQueue` serves the group of clients that has used least, and within it the client
- * that has. All clients together spend from a credit that grows by a share of the elapsed time.
+ * piece took. `FairQueue` favours the groups of clients that have used little, and likewise within
+ * a group. All clients together spend from a credit that grows by a share of the elapsed time.
  * `SpareTime` sets that share, within fixed bounds, to half of the time that the thread's other
  * work leaves. `FairScheduler` runs the pieces, and returns to the event loop after 5 ms. It cannot
  * interrupt a piece, so callers have to keep each one short.

@@ -3,8 +3,8 @@
  * builds the replica's `CryptoPort`, whose calls are synchronous. It signs and verifies votes, with
  * BLS or as lists of Ed25519 signatures, and the signatures of peers (`peer-signatures.ts`).
  *
- * The signatures of transactions are far more numerous. `signature-pool.ts` checks them in a worker
- * thread unless they are few, with the batch verification that `kernel.ts` loads from `native/`.
+ * The signatures of transactions are far more numerous. `signature-pool.ts` checks them, large jobs
+ * in a worker thread, with the batch verification that `kernel.ts` loads from `native/`.
  * `erasure-coder.ts` has the Reed-Solomon code of batches, `row-hashing.ts` the fastest SHA-256 for
  * the ledger's rows, and `ledger-parameters.ts` gives a ledger its hashing, its verifier and its
  * EVM.

@@ -2,16 +2,16 @@
  * Verifies many Ed25519 signatures at once with the Rust kernel of `native/`. The kernel has
  * several builds, from vector arithmetic for AVX-512 down to WebAssembly, and all follow ZIP-215,
  * under which a batch and a single check accept the same signatures. `kernel-choice.ts` takes the
- * fastest build that loads and gives the known answers of `self-test.ts`, unless
- * `SHARDNET_SIGNATURE_KERNEL` names one.
+ * fastest native build that loads and gives the known answers of `self-test.ts`, or else
+ * WebAssembly, unless `SHARDNET_SIGNATURE_KERNEL` names one.
  *
  * The vector arithmetic is our own, and an error in it would make validators disagree. So
  * curve25519-dalek repeats one call in a hundred, chosen at random, and each refusal of a member's
  * batch. At the first difference `lanes-switch.ts` turns the vector arithmetic off for the whole
  * process, and dalek's verdict stands. Votes never use that arithmetic.
  *
- * `signature-pool.ts` and its worker call this through `verify-jobs.ts`, which has the EVM check
- * envelopes. The kernel also derives the public keys of the funded accounts.
+ * `signature-pool.ts` and its worker call this through `verify-jobs.ts`, which leaves Ethereum
+ * transactions to the EVM. The kernel also derives the public keys of the funded accounts.
  */
 import { randomFillSync, randomInt } from 'node:crypto'
 import { must, mustHold, equalBytes } from '@shardnet/protocol/primitives'

@@ -3,10 +3,10 @@
  * are the same validators: each signs with its own keys, syncs its own log, executes every block
  * and has its own ports for clients. What differs is their `ProcessResources`. Frames travel in
  * memory (`memory-network.ts`), through the same shapers and with the same bounds as over libp2p.
- * The check of a vote, a certificate or a member's batch is made once, and kept under a hash of all
- * its arguments, so each validator gets the answer that it would have computed
- * (`shared-checks.ts`). A shard's first ledger is built once and copied (`first-ledgers.ts`), and
- * metrics report equal parts of the process (`process-shares.ts`).
+ * The checks of votes, certificates and members' batches are cached under a hash of their
+ * arguments, so each validator gets the answer that it would have computed (`shared-checks.ts`).
+ * Validators that start together copy their shard's first ledger (`first-ledgers.ts`), and metrics
+ * report equal parts of the process (`process-shares.ts`).
  *
  * The local supervisor sends orders over the IPC channel in place of signals, and `dense-seat.ts`
  * carries them out for one validator. A kill cuts it off and abandons its log, so that it loses the

@@ -1,6 +1,6 @@
 /**
  * Takes a validator from one seat to the next. The mover fetches, stores and serves the proofs of
- * configurations and the last links of committees, and makes each durable before it uses it. When
+ * configurations and the last links, which certify the end of a committee's final epoch. When
  * `planMove` says so, it has the shard log the move and start again from the log, in the new seat.
  *
  * A shard may be unable to commit until its newcomer arrives, and that member leaves only when its
@@ -11,8 +11,8 @@
  * The new committee ignores a former member that has missed its move. So a validator also asks when
  * it takes a seat, when a peer claims a later configuration, and twice a second while it fetches a
  * state or its shard seems stalled. It answers validators of any shard, and keeps its last link
- * beyond its log, because it may be the only one that has it. It reads at most 20 such frames a
- * second from each peer and 640 from all, and ignores a peer's for ten seconds after a wrong proof.
+ * beyond its log, because it may be the only one that has it. It reads such frames at a bounded
+ * rate, and ignores a peer's for ten seconds after a proof in one has failed its check.
  *
  * The mover has no timer and no file, so the simulator runs it too. In a process, `membership.ts`
  * gives it both, routes frames between seats and validator ids, and tells the peer network of

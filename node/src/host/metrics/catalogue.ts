@@ -1,15 +1,15 @@
 /**
  * Defines a validator's Prometheus metrics as data, here and in `chain-catalogue.ts`.
  * `create-metrics.ts` makes a registry and a typed handle for each definition, and the package
- * `dashboards` builds its panels, its rules and the reference page from the same definitions. So a
- * misspelt metric or label does not compile.
+ * `dashboards` builds its panels, its rules and the reference page from the same definitions. A
+ * write to a misspelt metric or label does not compile.
  *
  * A definition lists the values of its labels, so its series exist from the start and their number
  * is known. Gauges with `openLabels` are the exception. In a network of over 1,000 validators, most
  * export by default only the metrics marked `isLean` (`profile.ts`).
  *
- * `validator/validator-metrics.ts` writes most values. Those of the process, the network and the
- * RPC server come from `process-metrics.ts`, `network/network-metrics.ts` and `rpc/rpc-meter.ts`.
+ * `validator/validator-metrics.ts` writes most values. Others come from `process-metrics.ts`,
+ * `network/network-metrics.ts` and the RPC server (`rpc/rpc-meter.ts`).
  * `parse-metrics.ts` reads a scrape, for the programs that measure validators.
  */
 import { REFUSAL_NAMES } from '@shardnet/client/rpc'

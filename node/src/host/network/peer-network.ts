@@ -1,5 +1,5 @@
 /**
- * Carries frames between validators, over libp2p with TCP, Noise and yamux. Only the current peer
+ * Carries frames between validators, over libp2p with TCP, Noise and yamux. Only the newest known
  * key of a validator is admitted (`connection-gater.ts`, `committee-directory.ts`), and the
  * handshake is bound to the network id, so the handler knows who sent each frame. Delivery is not
  * guaranteed: a frame may be dropped by a full queue or lost with its stream, and the protocol has
@@ -12,7 +12,7 @@
  * `handshake-limit.ts` bound what a peer or a stranger can cost inside libp2p, and `lean-noise.ts`
  * and `noise-crypto.ts` make its encryption cheaper.
  *
- * `peer-link.ts` keeps one peer connected, and dials again after a failure. Members of the own
+ * `peer-link.ts` connects to one peer, and dials again after a failure. Members of the own
  * committee are dialled from the start, and others at the first frame for them. In a large network,
  * `foreign-link-slots.ts` bounds the links to other shards. An address comes from the address book
  * or from a record that its validator has signed (`known-addresses.ts`, `finder-host.ts`).

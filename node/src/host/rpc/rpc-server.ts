@@ -4,19 +4,18 @@
  * replaced while the port stays open. It uses plain node:http and ws, because a testnet starts many
  * validators on one machine, where start-up time and memory count.
  *
- * Anybody may connect, and the server shares its thread with consensus. So reading, parsing and
- * answering all wait for the client's turn in a `FairScheduler` (`socket-reader.ts`), and
+ * Anybody may connect, and the server shares its thread with consensus. So clients take turns at
+ * the thread in a `FairScheduler`, even for the parsing of their bytes (`socket-reader.ts`), and
  * connections and buffers are bounded (`rpc-limits.ts`). Refusing newcomers at a bound would let
- * one client lock all others out. Instead, a new connection evicts the longest idle one of the
- * address that has most, and when buffers are full the address that holds most loses its largest
- * connection (`connections.ts`). An error in serving a client ends that call or connection, and not
- * the validator.
+ * one client lock all others out. Instead, the server makes room by closing connections of the
+ * addresses that hold many connections or bytes (`connections.ts`). An error in serving a client
+ * ends that call or connection, and not the validator.
  *
- * An HTTP request goes through `http-routes.ts` and `json-rpc.ts` to `methods.ts`, which checks its
- * parameters against the table in `client/src/rpc` and submits transactions. The methods that only
- * read are in `lookups.ts` and the files named `*-lookups.ts`. `committee-calls.ts` signs answers,
- * and forwards calls to other validators. `data-export.ts` serves the log to the audit, which needs
- * a token.
+ * A JSON-RPC call over HTTP goes through `http-routes.ts` and `json-rpc.ts` to `methods.ts`, which
+ * checks its parameters against the table in `client/src/rpc` and submits transactions. The methods
+ * that read the chain are in `lookups.ts` and the files named `*-lookups.ts`. `committee-calls.ts`
+ * signs answers, and forwards calls to other validators. `data-export.ts` serves the log to the
+ * audit, which needs a token.
  *
  * `web-sockets.ts` gives each WebSocket a `client-guard.ts`, and a `subscribe-session.ts` or a
  * `stream-session.ts`. Their commit events come from one bounded ring (`commit-ring.ts`) at each

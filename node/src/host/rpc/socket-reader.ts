@@ -1,12 +1,12 @@
 /**
  * Makes reading and parsing count against a client's share of time. Node would hand each socket's
  * bytes to the HTTP or WebSocket parser as they arrive, up to 2 MiB of every socket in one turn of
- * the event loop. Here each read of at most 64 KiB waits for its client's turn, and the socket is
- * not read meanwhile, so TCP slows the sender down.
+ * the event loop. Here each read waits until the `FairScheduler` gives its client a turn, and the
+ * socket is not read meanwhile, so TCP slows the sender down.
  *
  * Turns go to groups of connections, and then to the connections of a group (`FairQueue`). Each IP
- * address has two groups, for small and for large requests. So more connections gain an address
- * nothing, and large requests do not delay small ones even behind a proxy's one address.
+ * address has two groups, for small and for large requests. So more connections give a group no
+ * more time, and small requests do not queue behind large ones even from a proxy's one address.
  */
 import type { Socket } from 'node:net'
 import { BULK } from '../common/fair-scheduler.ts'

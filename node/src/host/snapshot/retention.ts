@@ -9,7 +9,7 @@
  * first, and then the older snapshot. A snapshot that exceeds the disk budget is left out, unless a
  * successor or a newcomer waits for it.
  *
- * The decisions are steps of one file operation each, and a crash may follow any of them. This file
+ * The decisions are a sequence of small steps, and a crash may follow any of them. This file
  * does no I/O, so the simulator runs it too. `snapshot-manager.ts` carries the steps out on
  * `snapshot-folder.ts`, at the pace of `snapshot-pace.ts`, and reads snapshots for peers.
  *

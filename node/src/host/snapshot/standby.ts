@@ -1,14 +1,14 @@
 /**
- * The standby is what a successor's validator does until it has its predecessor's state. It is not
- * part of the old peer network, so it asks the old validators by RPC, at the addresses of
+ * In a resharding, a validator of the new network stands by to fetch the state of the old one. It
+ * is not part of the old peer network, so it asks the old validators by RPC, at the addresses of
  * `predecessor-address-book.ts`. It fetches their genesis, checks it against the network id that
  * its own genesis names, and follows their configurations if they have any. Then it runs an
- * `Inheritance`, whose requests the old validators hold until they have a snapshot to offer or some
- * seconds have passed (`successor-offers.ts`).
+ * `Inheritance`, whose requests the old validators may hold for some seconds while they have no
+ * snapshot to offer (`successor-offers.ts`).
  *
  * Its status says whether enough old validators answer, so that a blocked connection is found
- * before the old network stops. What it has fetched is saved by `inheritance-files.ts`, so that a
- * restart does not need the predecessor. `../validator/snapshot-host.ts` runs it.
+ * before the old network stops. Once the state is complete, `inheritance-files.ts` saves it, so
+ * that a restart does not need the old network. `../validator/snapshot-host.ts` runs the standby.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'

@@ -1,14 +1,13 @@
 /**
- * The start of a validator that has a process of its own. A validator whose keys come from a dealer
- * runs at once. One without a dealer first takes part in the genesis ceremony unless that is over
- * (`hold-ceremony.ts`). If neither the genesis nor a known configuration has its keys, as after a
- * lost disk, it then shows a claim for new keys and waits until they are registered
+ * The start of a validator that has a process of its own. With keys from a dealer, it goes straight
+ * to `runValidator`. Without a dealer it first takes part in the genesis ceremony unless that is
+ * over (`hold-ceremony.ts`). If neither the genesis nor a known configuration has its keys, as
+ * after a lost disk, it then shows a claim for new keys and waits until they are registered
  * (`await-registration.ts`). During both waits, `waiting-server.ts` answers on its HTTP port.
  *
- * `../main.ts` calls `run` directly, or through `run-pod.ts` on Kubernetes. A pod first writes its
- * configuration, genesis and address books (`pod-setup.ts`) from its environment (`pod-config.ts`)
- * and its mounts (`cluster-book.ts`). `small-book.ts` is the command `book`, which prints a reduced
- * address book.
+ * `../main.ts` calls `run` directly, or through `run-pod.ts` on Kubernetes. A pod first writes the
+ * validator's files (`pod-setup.ts`) from its environment (`pod-config.ts`) and its mounts
+ * (`cluster-book.ts`). `small-book.ts` is the command `book`, which prints a reduced address book.
  */
 import { pino } from 'pino'
 import { START_GATE_VARIABLE, type ValidatorReport } from '../../config/supervision.ts'

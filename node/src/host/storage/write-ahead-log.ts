@@ -1,11 +1,11 @@
 /**
  * The validator's write-ahead log in files (protocol/spec/log-format.md). A validator must not send
- * a vote before that is durable, or after a crash it could sign a contradicting one. A sync for
+ * a vote before it is durable in the log, or after a crash it could contradict it. A sync for
  * each record would be too slow, so the log commits in groups: while one group is written and
  * synced, the next one gathers, and it is written only after that sync. So a crash can tear only
  * the last group, which lets recovery tell a torn tail from damage.
  *
- * A failed write or sync stops the log for good, because after a failed fsync nobody knows what is
+ * A group that fails stops the log for good, because after a failed fsync nobody knows what is
  * on the disk (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).
  * `protocol/src/log` decides the layout of the bytes and what is torn, and this folder does the
  * reading and writing, through `file-port.ts`, for which tests substitute a disk that fails.

@@ -15,12 +15,12 @@
  * through `validator-metrics.ts`.
  *
  * A fetched state is never swapped into a running runtime. It is written to the disk, and a new
- * shard host continues from there, as after a crash. At the end of a standby and at both ends of a
- * move only the shard host is replaced, and `held-frames.ts` keeps the newest frames that arrive
- * before the state does. After any other join the whole validator is opened again, so that the old
- * ledger is freed before the next is read.
+ * shard host continues from there, as after a crash. When it inherits a predecessor's state or
+ * moves to a new seat, only the shard host is replaced, and `held-frames.ts` keeps the newest
+ * frames that arrive before the state does. After any other join the whole validator is opened
+ * again, so that the old ledger is freed before the next is read.
  *
- * A halt for safety leaves a file that prevents the next start (`halt-file.ts`).
+ * `run-validator.ts` saves a halt for safety in a file that prevents a restart (`halt-file.ts`).
  */
 import type { Logger } from 'pino'
 import { stallAfterMsOf } from '@shardnet/client/genesis'

@@ -1,23 +1,22 @@
 /**
  * Admits clients' transactions, and packs them into this validator's batches, or at light load into
- * parcels. Checking a signature is the expensive step, and clients can send more than a shard
- * executes. A queue of fixed length would hold a second's work on one machine and a minute's on
- * another, and clients send what waits too long to a second validator, which doubles the work. So
- * the capacity follows the measured pace (admission-limit.ts), and what does not fit is turned away
- * unchecked, with a time to retry (retry-schedule.ts).
+ * parcels for the proposer's batch. Checking a signature is the expensive step, and clients can
+ * send more than a shard executes. A queue of fixed length would hold a second's work on one
+ * machine and a minute's on another, and clients send what waits too long to a second validator,
+ * which doubles the work. So the capacity follows the measured pace (admission-limit.ts), and what
+ * does not fit is turned away unchecked, with a time to retry (retry-schedule.ts).
  *
  * `Runtime.submit` calls `submit`, which checks the form at once, and the payer and nonce against
  * the executed state (payer-admission.ts, or envelope-admission.ts for Ethereum transactions).
  * Transactions then wait in a share for each connection (check-queue.ts), until their signatures
  * are checked many at a time (signature-check.ts). Only a valid signature reserves its payer's
- * nonce (pending-nonces.ts), since anybody can name a payer. The owner's requests bypass this queue
- * (owner-requests.ts).
+ * nonce (pending-nonces.ts), since anybody can name a payer. The requests of the network's owner
+ * are checked at once (owner-requests.ts).
  *
- * Checked transactions gather (packed-batch.ts) until a batch is full, or is old enough and the
- * next block is near. They leave when the replica's quota has room. A client gets its
- * acknowledgement once the batch is on our disk, or the parcel is in a final block (under-way.ts).
- * Execution frees the nonce, but a payment whose nonce came too early is packed again while it is
- * valid.
+ * A batch gathers (packed-batch.ts) until it is full, or is old enough and the next block is near.
+ * It leaves when the replica's quota has room. A client gets its acknowledgement once the batch is
+ * on our disk, or the parcel is in a final block (under-way.ts). Execution frees the nonce, unless
+ * the transaction came too early for its nonce and is packed again.
  *
  * The batches and parcels of other members take another way, through batch-checker.ts.
  */

@@ -5,9 +5,8 @@
  * signatures. One bad signature makes the whole body invalid. If the signature port has no
  * capacity, the answer is `unchecked`, which says nothing about the body.
  *
- * Bodies of batches that were found valid are remembered by their hash. At the end of an epoch each
- * waiting batch comes again under a new header, and at saturation checking them anew would be
- * seconds of work.
+ * The hashes of recent valid batch bodies are remembered. At the end of an epoch, waiting batches
+ * come again under new headers, and at saturation checking them anew would be seconds of work.
  */
 import { hash } from 'node:crypto'
 import type { BatchVerdict, Effect, Input } from '@shardnet/protocol/consensus'

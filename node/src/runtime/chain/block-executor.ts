@@ -8,9 +8,9 @@
  *
  * chain-index.ts knows where batches, bundles, proposals and commit certificates lie in the log,
  * and which block is final at each height. It is kept in memory (position-table.ts), and rebuilt at
- * each start. log-lookup.ts has the searches that use it, including the answers to peers' requests.
- * They are generators that yield positions and receive bytes, so that the same search runs on a
- * real disk and on a simulated one.
+ * each start. log-lookup.ts has searches that use it, such as the answers to peers' requests. They
+ * are generators that yield positions and receive bytes, so that the same search runs on a real
+ * disk and on a simulated one.
  */
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { Hash } from '@shardnet/protocol/primitives'

@@ -1,12 +1,11 @@
 /**
- * What the definitions of the kinds are built from, so that a file is checked as an API server
- * would check it.
+ * This folder has the parts from which the five kinds are defined, for checks of a file as well as
+ * for an API server.
  *
  * A {@link Rule} is a CEL expression at a path of a document. `crd/custom-resource.ts` puts it into
  * the CRD, so that the API server enforces it without a webhook, and `broken-rules.ts` evaluates
- * the same text for `checkDocument`, with the Kubernetes functions of `kubernetes-cel.ts`. Each
- * rule carries a specification that breaks it, from which `crd/invalid-documents.ts` makes a test
- * case.
+ * rules for `checkDocument`, with the Kubernetes functions of `kubernetes-cel.ts`. Each rule
+ * carries a specification that breaks it, from which `crd/invalid-documents.ts` makes a test case.
  *
  * `field.ts` has the common field types with their error messages, and `problem.ts` words zod's
  * errors as what was expected and what was found. `structural-schema.ts` converts a JSON Schema to

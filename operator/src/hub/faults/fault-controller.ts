@@ -3,12 +3,12 @@
  * cannot ask each other, so the hub fixes what the selection depends on once and writes it into the
  * Fault's status as an order.
  *
- * Each reconcile gathers a snapshot for `planHubFault`, and writes the status that this returns.
+ * A reconcile gathers a snapshot for `planHubFault`, and writes the status that this returns.
  * `faulted-testnet.ts` describes the testnet, and asks validators who proposes if the selector
  * needs that. `fault-handover.ts` then keeps a copy of the Fault, with the order, in each other
  * cluster that has targets, and deletes the copy when the fault has ended there or the Fault is
  * gone. Members report in `status.local` (`member/fault-controller.ts`), and the hub adds the
- * reports up. `active-faults.ts` lists the injected Faults for a Testnet's conditions.
+ * reports up. `active-faults.ts` lists the active Faults for a Testnet's conditions.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { servedDocument, servedStatus } from '../../api/cluster-object.ts'

@@ -5,13 +5,13 @@
  * With a dealer, the validators' keys derive from the testnet's root Secret (`root-secret.ts`), so
  * equal inputs give the same genesis, and a deleted ConfigMap can be built again. Thousands of keys
  * take seconds, in which the main thread has to renew the lease. The work therefore runs in a
- * worker thread, which divides the committees of a large network among more threads
+ * worker thread, which can divide the committees of a large network among more threads
  * (`committee-pool.ts`) and compresses the text as they arrive. The Testnet controller gets a
  * genesis through `genesis-cache.ts`.
  *
  * Without a dealer, this file builds only the parameters of a ceremony. `key-coordinator.ts` holds
- * the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps one
- * coordinator for each such generation.
+ * the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps a
+ * testnet's coordinators.
  *
  * The root Secret also yields the validators' tokens and the owner's key, with which
  * `drain-orders.ts` signs the request and the cancel of a resharding.

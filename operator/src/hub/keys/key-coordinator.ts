@@ -1,17 +1,17 @@
 /**
- * The hub's coordinator of one generation without a dealer. `key-coordinators.ts` advances it in
- * each reconcile of the Testnet, and its rounds run in the background.
+ * The hub's coordinator of one generation without a dealer. `key-coordinators.ts` advances it from
+ * the reconciles of the Testnet, and its rounds run in the background.
  *
  * The generation's first genesis ConfigMap begins with the parameters, and the pods start with
  * those. Each round asks the pods for their reports, and publishes what `planCeremony` decides:
- * first the registry of their key records, and then, once a pod shows the draw, the genesis, which
- * makes the ConfigMap immutable. Each write is conditional on the version before it. So there is
- * one registry even with two leaders, and a new leader needs nothing but that ConfigMap. After a
- * write the pods are annotated, because a kubelet otherwise takes about a minute to update a mount.
+ * first the registry of their key records, and then, once a pod proves the draw of seats, the
+ * genesis, which makes the ConfigMap immutable. Each write is conditional on the version before it.
+ * So there is one registry even with two leaders, and a new leader needs nothing but that
+ * ConfigMap. Annotating the pods after a write makes their kubelets update the mount at once.
  *
- * Afterwards, while a Shard has pods that are not ready, a `Registrar` asks them for new keys and
- * registers those. The key is first written on the pod's volume claim, and no other key is signed
- * for that claim. Otherwise a faulty pod could end epochs at will.
+ * Afterwards, while a Shard has pods that are not ready, a `Registrar` looks for new keys to
+ * register. A key is first written on the pod's volume claim, and no other key is signed for that
+ * claim. A registration ends an epoch, so a faulty pod must not get one at will.
  */
 import { type CeremonyReport, fetchCeremonyReport } from '@shardnet/node/client'
 import { ownerSeedOf, parseDraft } from '@shardnet/node/config'

@@ -1,19 +1,19 @@
 /**
- * Runs a LoadTest in the hub's cluster. Each reconcile describes the testnet (`loaded-testnet.ts`)
- * and the Job (`load-pods.ts`) to `planLoadTest`, and takes the step that this returns. The
- * progress is in the LoadTest's status (`load-test-status.ts`) and in its Jobs, so a new leader
- * goes on with a run.
+ * Runs a LoadTest in the hub's cluster. A reconcile describes the testnet (`loaded-testnet.ts`) and
+ * the Job (`load-pods.ts`) to `planLoadTest`, and takes the step that this returns. The progress is
+ * kept in the cluster, mainly in the status (`load-test-status.ts`), so a new leader goes on with a
+ * run.
  *
  * `load-test-start.ts` creates the Job of the generators, and once all its pods have begun, the
  * LoadTest's Faults. During the run `load-observer.ts` records in the status what happens to the
- * testnet. It lists the validators' pods in every cluster (`pod-census.ts`) and needs no watch of
- * them, because a pod carries the times of its last restart and readiness. `successor-notices.ts`
- * sends the generators the addresses of a resharding's new network.
+ * testnet. It lists the validators' pods (`pod-census.ts`) and needs no watch of them, because a
+ * pod carries the times of its last restart and readiness. `successor-notices.ts` sends the
+ * generators the addresses of a resharding's new network.
  *
  * The first generator prints the figures of all to its log. `load-test-end.ts` reads them there,
- * waits for the safety check (`load-safety.ts`), makes the result and stores it in a ConfigMap that
- * outlives the LoadTest. `safety-jobs.ts` runs the Job of that check, and also the one that checks
- * the inherited state after a resharding. A load of another chain has no safety check and no
+ * adds the outcome of any safety check (`load-safety.ts`) and makes the result, for a ConfigMap
+ * that outlives the LoadTest. `safety-jobs.ts` runs the Job of that check, and also the one that
+ * checks the inherited state after a resharding. A load of another chain has no safety check and no
  * observations.
  */
 import { servedDocument, problemsOfObject, servedStatus } from '../../api/cluster-object.ts'

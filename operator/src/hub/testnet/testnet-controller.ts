@@ -1,8 +1,8 @@
 /**
- * Reconciles a Testnet in the hub. Each pass takes a snapshot from the caches, asks `planHub` for
- * actions, carries them out, and restores what somebody deleted or changed. A pass that took
- * actions usually leaves the status to the next one, which sees their effect. A step that fails in
- * one cluster does not stop the steps in the others.
+ * Reconciles a Testnet in the hub. A pass takes a snapshot from the caches, asks `planHub` for
+ * actions, carries them out, and repairs the objects of the testnet's networks. A pass that took
+ * actions usually leaves the status to the next one, which sees their effect. An action that fails
+ * does not stop those that do not depend on it.
  *
  * `hub-actions.ts` executes the actions: it writes Shards with their key Secrets, gives them drain
  * orders, and removes them. `network-reconciler.ts` keeps what a whole network needs in each
@@ -13,10 +13,9 @@
  * leader records an attempt, one of the two writes fails.
  *
  * `cut-checker.ts` runs the Job that checks a successor's inherited state. `rpc-nodes.ts` keeps the
- * RPC node in the hub's cluster. Its pod template names no generation, so a resharding does not
- * replace it; what changes is in a ConfigMap (`rpc-description.ts`). `rpc-node-reports.ts` polls it
- * in the background, and the condition `Ready` and the removal of a predecessor depend on its
- * report.
+ * RPC node in the hub's cluster. Its pod template names no generation, so that the pod can outlast
+ * a resharding; the generations are in a ConfigMap (`rpc-description.ts`). `rpc-node-reports.ts`
+ * polls it in the background, for the condition `Ready` and the removal of a predecessor.
  *
  * Owner references do not reach other clusters, so a Testnet that uses a named Cluster has a
  * finalizer. One that has used none has no finalizer, and can be deleted without an operator.

@@ -1,17 +1,17 @@
 /**
  * Carries out the actions of a plan with the processes and files of this machine, and observes what
  * became of them. It is the counterpart of `hub` and `member`, which do the same with objects of an
- * API server. The supervisor calls it in each turn.
+ * API server. The supervisor calls it as it reconciles.
  *
  * The supervisor can be killed between any two steps, and the next one knows only `testnet.json`
- * and the files. So the order of writes matters. A set's configuration is written before the set is
- * saved, because a saved set is started and not applied again. A validator is saved as activated
- * before its first start, so that it is never initialised again after it may have voted. An attempt
- * to reshard is saved before its request is signed. The folder of a removed generation stays while
- * another descends from it, because the audit reads them as one history.
+ * and the files. So the order of writes matters. The configurations of a shard's validators are
+ * written before these are saved, because saved validators get started. A validator is saved as
+ * activated before its first start, so that it is never initialised again after it may have voted.
+ * An attempt to reshard is saved before its request is signed. The folder of a removed generation
+ * stays while another descends from it, because the audit reads them as one history.
  *
  * `create-network.ts` writes genesis, keys, configurations and address books. `generation.ts` holds
- * the validators of one generation, reports them to the planner, and drives what takes many turns:
+ * the validators of one generation, reports them to the planner, and drives what takes many steps:
  * `ceremony-driver.ts` makes a genesis without a dealer, `drain-driver.ts` submits a resharding's
  * request and accepts only an outcome that shard 0 proves, and `registration-driver.ts` registers
  * new keys. `describe-testnet.ts` turns state and plan into a status, also for a testnet that is

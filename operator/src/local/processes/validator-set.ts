@@ -2,17 +2,16 @@
  * The child processes of a supervisor. A `ValidatorSet` is to a shard's validators on this machine
  * what a StatefulSet is in a cluster. It knows of each whether it runs, how it last ended, and when
  * it may start again. `planValidators` decides from that, and `../network/local-backend.ts` starts
- * those that are due. A validator that exits by itself restarts on the same ports, after a delay
- * that doubles from 250 ms to 30 seconds while it keeps exiting early (`back-off.ts`). A kill by a
- * fault adds no such delay. Kills and pauses are remembered by the id of their fault, so that
- * overlapping faults do not undo each other.
+ * those that are due. A validator that exits by itself is due again after a delay that doubles from
+ * 250 ms to 30 seconds while it keeps exiting early (`back-off.ts`). A kill by a fault adds no such
+ * delay. Kills and pauses are remembered by the id of their fault, so that overlapping faults do
+ * not undo each other.
  *
  * A `Runner` hides how a validator runs: as a process of its own (`validator-process.ts`), or with
  * the others of its generation in one process (`dense-runner.ts`). Either process has an IPC
  * channel to the supervisor, on which it reports, and exits when that closes. `supervised-run.ts`
- * follows the reports of one start, and `start-gate.ts` holds validators that start together until
- * the others are prepared too. `status-probe.ts` polls a validator for what a resharding has to
- * know.
+ * follows the reports of one start, and `start-gate.ts` lets validators that start together wait
+ * briefly for each other. `status-probe.ts` polls a validator for what a resharding has to know.
  *
  * `rpc-node-process.ts` runs the testnet's RPC node, with the same back-off, and kills it if it
  * falls silent.

@@ -15,8 +15,8 @@
  * not removed as a whole: `own-files.ts` removes what matches the patterns in `testnet-files.ts`,
  * and a new kind of file needs a pattern there. `root-secret.ts` and `admin-secret.ts` keep the
  * secrets behind keys and tokens. `ports.ts` finds ports for validators, and `rpc-address.ts`
- * reserves that of the RPC node. `mode.ts` has the sizes from which a testnet is dense by default,
- * and `advice.ts` words the commands that messages suggest.
+ * reserves that of the RPC node. `mode.ts` says at which sizes validators share a process, and
+ * `advice.ts` words the commands that messages suggest.
  */
 
 import { Address } from '@shardnet/node/config'

@@ -1,8 +1,8 @@
 /**
  * Turns a fault into steps on single validators. `planFault` applies the selector to the
  * committees, and gives each target a kill, a pause or link rules. Only the targets get rules,
- * which can shape both directions, so a validator that is not hit needs no request. The local
- * backend, the hub, the members and the performance model all call it.
+ * which can shape both directions, so the other validators need none. The local backend, the hub,
+ * the members and the performance model all call it.
  *
  * It is deterministic, and a fault in several clusters relies on that. `hub-fault.ts` decides when
  * a Fault begins, and writes what the selection depends on, such as the proposers of that moment,

@@ -4,12 +4,12 @@
  *
  * The coordinator's whole state is the document that it has published. While that has no
  * committees, `planCeremony` waits for a key record from every validator, verifies their signatures
- * and proofs of possession and that no key occurs twice, and then publishes the registry. After
- * that it publishes the genesis as soon as any validator shows a valid proof of the draw. Otherwise
- * it says whom it waits for.
+ * and proofs of possession and that no key occurs twice, and then has their list published, the
+ * registry. The genesis follows as soon as any validator shows a valid proof of the random draw of
+ * committees. Otherwise it says why it waits.
  *
  * `registration.ts` decides whether the owner signs for the new keys of a validator that lost its
- * disk, and `replacement.ts` whether a user may have a validator give up its keys now.
+ * disk, and `replacement.ts` whether a testnet allows giving up keys now.
  */
 import { type CeremonyReport, REGISTRY_REFUSALS } from '@shardnet/node/client'
 import {

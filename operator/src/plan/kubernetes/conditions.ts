@@ -5,10 +5,10 @@
  * merit an Event.
  *
  * The folder has the other pure decisions that concern Kubernetes and not a network.
- * `status-writing.ts` lets a significant change of a status be written at once, and other changes
- * every 30 seconds. `pod-problem.ts` reads from pods why they do not start, and words the advice.
- * `cluster-image.ts` completes an image that is only a digest, and `kubeconfig-refusal.ts` refuses
- * a kubeconfig from a Secret that would run a program or read a file.
+ * `status-writing.ts` decides whether a changed status is written at once or after a pause.
+ * `pod-problem.ts` reads from pods why they do not start, and words the advice. `cluster-image.ts`
+ * completes an image that is only a digest, and `kubeconfig-refusal.ts` refuses a kubeconfig from a
+ * Secret that would run a program or read a file.
  */
 import type { Condition } from '../../api/condition.ts'
 

@@ -1,16 +1,16 @@
 /**
  * The steps of a LoadTest in a cluster, which `hub/loads/load-test-controller.ts` carries out.
- * `planLoadTest` derives the next one from the status, the testnet and the Job, so a new leader
- * needs no memory of the run.
+ * `planLoadTest` derives the next one from the objects in the cluster, so a new leader needs no
+ * memory of the run.
  *
- * A LoadTest waits until its testnet can be loaded (`load-start.ts`) and the earlier LoadTests of
- * that testnet have ended, because two would send from the same accounts. It runs once: if its Job
- * is gone after it was started, it is aborted and not repeated. The exception is a Job whose
- * network was resharded before the load began, which is withdrawn and made again for the successor.
- * `generator-end.ts` gives the verdict of a load that left no result, and `safety-plan.ts` has the
- * steps and the resources of the safety check's Job.
+ * A LoadTest waits until its testnet can be loaded (`load-start.ts`) and no other LoadTest of that
+ * testnet is ahead of it, because two would send from the same accounts. A load is not repeated:
+ * losing its Job while it runs aborts the LoadTest. A Job whose network was resharded before the
+ * load began is withdrawn and made again for the successor. `generator-end.ts` gives the verdict of
+ * a load whose Job failed, and `safety-plan.ts` has the steps and the resources of the safety
+ * check's Job.
  *
- * `timeline.ts` records what happens to a testnet under load, here and on one machine, and
+ * `timeline.ts` records what happens to a testnet under load, in a cluster or on one machine, and
  * `cluster-observation.ts` feeds it from Shards and pods.
  */
 import { caveatsOf, verdictMessage } from '@shardnet/load-generator/schema'

@@ -1,9 +1,9 @@
 /**
  * The timeline of a testnet under load, on this machine and in a cluster. Whoever runs a load looks
  * at its testnet now and then, and describes what it sees as an `Observation`. `timelineAfter`
- * compares that with the timeline so far: a field with another value is an edit, a validator that
- * exited is a restart, and a long time since the last look is a gap. When the load has ended,
- * `eventsOfRun` adds the LoadTest's own faults, and `loadResultOf` takes the events.
+ * compares that with the timeline so far, and adds events such as an edit of the Testnet, the
+ * restart of a validator, or a long gap between two looks. When the load has ended, `eventsOfRun`
+ * adds the LoadTest's own faults, and `loadResultOf` takes the events.
  *
  * A timeline is bounded and is plain JSON. The hub keeps it in the LoadTest's status, so the next
  * operator goes on from it.

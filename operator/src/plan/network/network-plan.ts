@@ -1,9 +1,9 @@
 /**
  * The terms in which a testnet is planned. A testnet is a series of generations, and each
- * generation is a network with a genesis of its own. A {@link NetworkPlan} holds the inputs of that
- * genesis, and never changes. Values that the operator chooses for it, such as `epochBytes` and the
- * chain id, do not count as differences when it is compared with the Testnet later, so larger disks
- * do not start another network.
+ * generation is a network with a genesis of its own. A {@link NetworkPlan} holds the parameters of
+ * that genesis, and never changes. Values that the operator chooses for it, such as `epochBytes`
+ * and the chain id, do not count as differences when it is compared with the Testnet later, so
+ * larger disks do not start another network.
  *
  * `placement.ts` assigns the validators to clusters from the specification alone. The validators of
  * one shard in one cluster are a set (`shard-plan.ts`), which on Kubernetes travels to its member

@@ -1,6 +1,6 @@
 /**
  * What follows from the RPC node's report, on a laptop and in a cluster alike: whether it serves
- * the testnet, what its histories lack, and how long a predecessor stays for it.
+ * the testnet, which blocks it lacks, and how long a predecessor stays for it.
  */
 import type { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { isLiving, succeeds } from './generations.ts'

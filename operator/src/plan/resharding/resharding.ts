@@ -2,14 +2,14 @@
  * Decides how a ledger passes from a predecessor to a successor, and which of the two must stay.
  * `planTestnet` calls it for both backends.
  *
- * The successor is created first, and its validators stand by. When all of them do and each old
- * shard has a quorum, the plan records an attempt with the successor. Only a later plan, which
- * observes that record, gives the predecessor's sets the request to drain. A signed request never
- * expires, and whoever has seen it can submit it. A successor with a recorded attempt therefore
- * stays until shard 0 proves an outcome, even if the Testnet no longer asks for it; such an edit
- * cancels the attempt. After a decision the successor has the ledger, and serves once each of its
- * shards has a quorum. After any other outcome the predecessor has resumed, and the successor may
- * be removed or tried again.
+ * The successor is created first, and its validators stand by. Only when all of them do and each
+ * old shard has a quorum does the plan record an attempt with the successor. Only a later plan,
+ * which observes that record, gives the predecessor's sets the request to drain. A signed request
+ * never expires, and whoever has seen it can submit it. Unless the whole testnet ends, a successor
+ * with a recorded attempt therefore stays until shard 0 proves an outcome; an edit can only ask for
+ * a cancel. If the outcome is the handover, the successor has the ledger, and serves once each of
+ * its shards has a quorum. After any other outcome the predecessor has resumed, and the successor
+ * may be removed or tried again.
  *
  * A backend must store a record only if neither it nor the generation's removal mark has changed
  * since they were observed. Then, of two operators with different views, only one succeeds. A new
@@ -18,9 +18,9 @@
  *
  * `drain.ts` has the timeout, and reads an attempt's outcome from the proof. `resharding-state.ts`
  * words the phases and problems, and `validator-reports.ts` weighs what validators report. In a
- * cluster, `cut-check.ts` then keeps the predecessor until a Job has checked the inherited state. A
- * check without a result is repeated, and one with a finding is not, because pruning could make a
- * later one pass.
+ * cluster, `cut-check.ts` decides how long the predecessor stays for a check of the inherited
+ * state. A check without a result is repeated, and one with a finding is not, because pruning could
+ * make a later one pass.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { refusalText, successorProblems } from '@shardnet/node/config'

@@ -2,10 +2,10 @@
  * The decisions of a member about one Shard. `member/shard-controller.ts` calls `planShard` again
  * after each step, until it gets one that ends the reconcile.
  *
- * The order of the steps matters. That all validators were ready is reported only after the
- * disruption budget is applied and activations are closed, because the hub and later reconciles
- * rely on both. Lost disks are replaced only after that report, since a validator on an empty disk
- * could otherwise vote at once.
+ * The order of the steps matters. When all validators are first ready, the report of that comes
+ * after the steps that apply the disruption budget and close activations, the right to vote from an
+ * empty disk. Lost disks are replaced only after that report, since their validators could
+ * otherwise vote at once.
  *
  * `rollout.ts` chooses the outdated pods to replace, and `recovery.ts` the pods to evict for a
  * deleted volume claim, both within the budget. `readiness-history.ts` decides when pods are

@@ -4,14 +4,13 @@
  * commits is observed by the members, and the hub only combines their reports.
  *
  * A Shard's status stays as it is when its operator or its cluster is away, so it cannot simply be
- * believed. `testnet-health.ts` treats one that is 90 seconds old, or whose cluster does not
- * answer, as unknown. It also decides `Available`, from the parts of each shard in all clusters,
- * and picks the most specific problem for `Degraded`. `testnet-conditions.ts` makes all conditions,
- * and reads the column `STATUS` from them so that the two agree.
+ * believed. `testnet-health.ts` treats one observed 90 seconds ago or more, or whose cluster does
+ * not answer, as unknown. It also decides `Available`, from the parts of each shard in all
+ * clusters, and picks the most specific problem for `Degraded`. `testnet-conditions.ts` makes all
+ * conditions, and reads the column `STATUS` from them so that the two agree.
  *
- * This file adds the counts and figures of the generation that serves, and says which changes are
- * written at once. `resharding-status.ts` adds the fields about the current and the last
- * resharding.
+ * This file adds the counts and figures, and says which changes are written at once.
+ * `resharding-status.ts` adds the fields about the current and the last resharding.
  */
 import type { Condition } from '../../api/condition.ts'
 import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'

@@ -1,14 +1,13 @@
 /**
  * Moves disruption budget between the parts of a shard that lies in several clusters. Clusters
  * cannot see each other's PodDisruptionBudgets, so the budgets of the parts add up to at most f,
- * and with more than f parts some have none. Such a part could never replace a pod or let a node be
- * drained.
+ * and with more than f parts some have none. Such a part could never evict a ready pod or let a
+ * node be drained.
  *
  * It therefore borrows one unit from the first part that has a budget, for a rollout or when its
  * Shard reports `draining`. The lender's budget is lowered first. `planHub` raises the borrower's
- * only when the sum stays within f and the other parts have settled, which they report once their
- * new budget is in force and all their validators are ready. Rollouts and the lender's own drains
- * come before the drains of borrowers.
+ * only when the sum stays within f and the other parts have settled (`SetProgress`). A new loan for
+ * a node drain waits for rollouts and for the lender's own drains.
  */
 import type { Action } from '../network/action.ts'
 import { disruptionBudgetOf } from '../network/budget.ts'

@@ -3,14 +3,13 @@
  * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which no vote
  * depends.
  *
- * In a committee of up to six, they go to all at once. In a larger one they are collected, and go
- * to the proposer of the first view whose block we have not seen, or to all while votes do
- * (votes.ts). When that view changes, the next proposer gets all that still waits. A bundle of
- * another shard reaches only a few members, its first receivers, who offer it to the others so that
- * these fetch it.
+ * In a committee of up to six, they go to all at once. In a larger one new ones are collected, and
+ * go to the proposer of the first view whose block we have not seen, or to all while votes do
+ * (votes.ts). When that view changes, the next proposer gets what still waits. Another shard sends
+ * a bundle to only a few members, its first receivers, who offer it to the others or pass it on.
  *
  * Acknowledgements can be lost, and a restart forgets those of others. So what stays unordered is
- * announced again, at growing intervals.
+ * announced again, at intervals that grow up to a limit.
  */
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'

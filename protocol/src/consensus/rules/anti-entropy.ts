@@ -3,12 +3,12 @@
  * that are behind. Simplex (Chan and Pass, TCC 2023) needs no such rule, because its network loses
  * no message. It serves liveness only, so Coq has no rule for it.
  *
- * A peer whose message shows that it is behind gets our highest certificate of each kind, at most
- * once in a network delay. A peer that sends nothing is reached by a timer, the tick, whose pause
- * begins at four network delays and grows by half while the view lasts, up to the full timeout.
- * Each tick retries fetches and repeats overdue acknowledgements. Once the view is late, it also
- * sends everybody our highest certificates, our proposal, PREPARE and SKIP of this view, and our
- * newest four open COMMITs. early-repair.ts repeats sooner in committees of up to 16.
+ * `answerBehind` sends a peer our highest certificate of each kind, at most once in a network
+ * delay. A peer that sends nothing is reached by a timer, the tick, whose pause begins at four
+ * network delays and grows by half while the view lasts, up to the full timeout. Each tick retries
+ * overdue fetches and acknowledgements. Once the view is late, it also sends everybody our highest
+ * certificates, our proposal, PREPARE and SKIP of this view, and our newest four COMMITs above the
+ * committed view. early-repair.ts repeats sooner in committees of up to 16.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'

@@ -1,7 +1,7 @@
 /**
  * Batch dissemination. If blocks carried their transactions, the uplink of one proposer would limit
- * the whole shard. So each member sends its clients' transactions ahead as the author of batches,
- * and proposals order their digests, as in Narwhal (Danezis et al., EuroSys 2022). Unlike there,
+ * the whole shard. So members send their clients' transactions ahead as the authors of batches, and
+ * proposals order their digests, as in Narwhal (Danezis et al., EuroSys 2022). Unlike in Narwhal,
  * acknowledgements are unsigned, and the prepare certificate proves availability.
  *
  * The host packs a body, and `onPacked` gives it the author's next sequence number, signs it and

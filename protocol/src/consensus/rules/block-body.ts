@@ -1,7 +1,7 @@
 /**
  * Availability and order of a block's body, for R2, R3 and R6. A block names digests, as in Narwhal
- * (Danezis et al., EuroSys 2022), so a vote has to wait for their bytes. The Coq model has no
- * bodies; `R2_block_held` covers the block itself.
+ * (Danezis et al., EuroSys 2022), so a vote for it has to wait for their bytes. The Coq model has
+ * no bodies; `R2_block_held` covers the block itself.
  */
 import type { BlockBody } from '../../wire/block.ts'
 import type { Proposal } from '../../wire/proposal.ts'

@@ -7,9 +7,9 @@
  * verified once. If it is invalid, bisection finds one bad vote. Its sender is charged for the
  * search, and its later votes of the epoch are verified one by one.
  *
- * Two valid certificates that exclude each other halt the replica. A certificate at or below the
- * committed view is of no use any more, and anybody can replay one. So it is verified only if it
- * contradicts the final chain, or names a vote of ours of which we have no record.
+ * The replica halts when it finds two valid certificates that exclude each other. But anybody can
+ * replay a certificate at or below the committed view, so `acceptCertificate` verifies such a one
+ * only if it contradicts the final chain, or names a vote of ours of which we have no record.
  * Coq (verification/proof/Rules.v): `take`, `R5_alarm`, `R6_old_ignored`.
  */
 import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'

@@ -1,8 +1,8 @@
 /**
- * Signature checks for all rules. A certificate is the host's aggregate of votes, a list of Ed25519
- * signatures or one BLS signature, where ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018)
- * has a collective Schnorr signature (CoSi). The checks go through ../state/signature-checks.ts,
- * which remembers recent verdicts and counts the cost.
+ * The signature checks that rules share. A certificate is the host's aggregate of votes, a list of
+ * Ed25519 signatures or one BLS signature, where ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P
+ * 2018) has a collective Schnorr signature (CoSi). The checks go through
+ * ../state/signature-checks.ts, which remembers recent verdicts and counts the cost.
  * Coq (verification/proof/Rules.v): `certificate_checked`.
  */
 import { must } from '../../primitives/errors.ts'

@@ -1,14 +1,14 @@
 /**
  * Erasure-coded batches, after the IDA gossip of RapidChain (Zamani et al., CCS 2018). An author
  * that sends its batch to everybody is limited by its uplink, while the other uplinks are idle. So
- * it may send one Reed-Solomon chunk to each other member, at most 256, and these carriers forward
+ * it may send one Reed-Solomon chunk to each of up to 256 other members, and these carriers forward
  * their chunks to all. ../chunk-code.ts has the code and the carriers, ../state/uplink-load.ts
  * decides when it is faster, batches.ts sends the chunks, and this file receives them.
  *
- * The author signs the Merkle root of the chunks, and the first root that arrives takes the batch's
- * place in the author's quota. Of each carrier only the chunk that belongs to its seat is checked,
- * and only once. With enough chunks the body is decoded once, and then checked like any batch:
- * chunks are only a transport, and the hash of the body decides what a batch is.
+ * The author signs the Merkle root of the chunks, and the first validly signed root for a sequence
+ * number stands. From then on, each carrier's chunk is checked at most once. With enough chunks the
+ * body is decoded once, and then checked like any batch: chunks are only a transport, and the hash
+ * of the body decides what a batch is.
  *
  * Lost chunks are not requested. A batch whose chunks stop coming is fetched whole, like any other
  * that is missing.

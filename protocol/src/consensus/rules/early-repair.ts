@@ -1,13 +1,13 @@
 /**
- * The early part of R7. With f members dead every quorum needs all others, so each lost message
- * stops a view or an author, and the tick would come many blocks later. Only committees of up to
- * 16, in which everybody then hears every vote and acknowledgement, can tell what is missing.
+ * The early part of R7. With f members dead every quorum needs all others, so one lost message can
+ * stop a view or an author until the next tick (anti-entropy.ts). Only committees of up to 16, in
+ * which everybody then hears every vote and acknowledgement, can tell what is missing.
  *
- * A round lasts from our first vote in a view to the view's end. If it takes three times the median
- * of the recent ones, and at least a network delay, we send our vote again and ask the members
- * whose vote we lack for the view's certificates. A healthy shard has votes to spare, so this
- * happens only after a recent view was skipped or needed the tick, and at most five times in a
- * view. Apart from that, a missing batch is fetched as soon as a later one of its author is logged.
+ * A round lasts from our first vote in a view to the view's end. If a vote has no result after
+ * three median rounds, and at least a network delay, we send it again and ask the members whose
+ * vote we lack for the view's certificates. A healthy shard has votes to spare, so this happens
+ * only after a recent view was skipped or needed the tick, and at most five times in a view. A
+ * batch can also be fetched before the tick, when a later one of its author shows that it was lost.
  */
 import type { Vote } from '../../wire/peer-message.ts'
 import { UNORDERED_BATCHES_MAX } from '../parameters.ts'

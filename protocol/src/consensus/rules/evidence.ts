@@ -1,9 +1,9 @@
 /**
- * R8, evidence of equivocation: two signatures of one member that exclude each other are logged.
- * For the rest of the epoch, that member's batches are logged only if a block names them
- * (batch-quota.ts), and its offers of bundles are ignored (imports.ts). Its first vote of each kind
- * still counts. The rule is an addition to Simplex, and safety does not depend on it, so Coq has no
- * rule for it.
+ * R8, evidence of equivocation: two signatures of one member that exclude each other prove it
+ * faulty, and the first such pair is logged. For the rest of the epoch, that member's batches are
+ * logged only if a block names them (batch-quota.ts), and its offers of bundles are ignored
+ * (imports.ts). Its first vote of each kind still counts. Safety does not depend on this addition
+ * to Simplex, so Coq has no rule for it.
  */
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Replica } from '../replica.ts'

@@ -2,13 +2,12 @@
  * Fetching of missing blocks, bodies and certificates, for R1, R2, R3 and R6. In Simplex (Chan and
  * Pass, TCC 2023) players forward whole notarized chains; here a replica requests what it lacks. A
  * rule puts the block, batch or bundle that it misses into a queue (../state/fetch-queue.ts), with
- * the members that should have it. They are asked one at a time, and one that answers wrongly is
- * dropped from that search.
+ * the members that should have it, which are asked one at a time.
  *
- * Requested data is exempt from the limits on what peers send unasked, and a proposer can name any
- * hash as any kind of data. So a batch or bundle counts as requested only if it agrees with the
- * whole reference, and not just with the digest. Blocks are requested by hash alone, because a
- * certificate covers that hash.
+ * Data that a block needs bypasses the authors' quotas and the queue of bundles, and a proposer can
+ * name any hash as any kind of data. So a batch or bundle counts as needed only if it agrees with
+ * the whole reference, and not just with the digest. For a block in the queue its hash is enough,
+ * because a certificate covers that.
  *
  * This file also answers requests for certificates, and limits how often a member gets a block or
  * bundle from memory. What is only in the log, the host serves.

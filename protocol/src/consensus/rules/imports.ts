@@ -6,8 +6,8 @@
  * A member of another shard can make any number of valid bundles, and each costs the check of a
  * certificate. So a bundle that no block names waits in a queue with a fixed share of the thread
  * (../state/import-queue.ts), which is refunded when a final block orders it. A bundle that we
- * fetch because a block names it is checked at once. A checked bundle is announced to our committee
- * (announce.ts), and stays in memory (../state/import-pool.ts). It is logged only with a block that
+ * fetch because a block names it bypasses the queue. A valid bundle is announced to our committee
+ * (announce.ts), and kept in memory (../state/import-pool.ts). It is logged only with a block that
  * names it.
  */
 import { type BundleRejection, checkImportBundle } from '../../crossshard/check-import-bundle.ts'

@@ -1,7 +1,7 @@
 /**
- * When a validator with an empty or old log may vote again: from the first epoch that provably
- * began after its process started. The rule is the project's own. The Coq model ends earlier: by
- * its `activation_record` such a member never votes again. See docs/explanation/epochs.md.
+ * A validator with an empty or old log may vote again only in an epoch that provably began after
+ * its process started. The rule is the project's own, and the Coq model lacks it: by Coq's
+ * `activation_record` such a member never votes again. See docs/explanation/epochs.md.
  */
 import type { Replica } from '../replica.ts'
 

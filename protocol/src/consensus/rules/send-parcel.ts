@@ -1,14 +1,14 @@
 /**
  * The direct path at the validator that a client talks to. At light load, most of a transaction's
  * latency would be the wait for its batch to be packed and acknowledged. So the validator sends
- * checked transactions to the next proposer as a parcel, and that proposer makes the batch
+ * checked transactions to an upcoming proposer as a parcel, and that proposer makes the batch
  * (receive-parcel.ts). This is the project's own policy, on which no vote depends.
  *
  * A proposer may be dead or leave a parcel out. So the sender keeps it, and looks for its bytes in
  * that proposer's batches. If the turn passes without it, it goes to a later proposer. After three
  * proposers, or when its time is up, it returns to the host for a batch of our own. The host gets
  * `parcelOrdered` only when a final block has the parcel, because a faulty proposer's batch may
- * never be ordered. A transaction can reach two batches in this way, and the ledger executes it
+ * never be ordered. A transaction can reach several batches in this way, but takes effect at most
  * once.
  *
  * `parcelCapacity` tells the host when the path is open. ../state/direct-path.ts measures whether

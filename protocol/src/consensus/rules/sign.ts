@@ -1,6 +1,6 @@
 /**
- * The durability rules: a vote counts only once it is on disk, and a replica that meets its own
- * signature on something that its log lacks signs nothing more. They are additions to Simplex (Chan
+ * The durability rules: a vote counts only once it is on disk, and a replica stops signing when it
+ * notices its own signature on something that its log lacks. They are additions to Simplex (Chan
  * and Pass, TCC 2023), whose players never crash and recover.
  * Coq (verification/proof/Rules.v): `durable_before_it_counts`, `R6_above_committed`.
  */

@@ -1,8 +1,8 @@
 /**
- * The tree of votes (../vote-tree.ts), downwards: certificates go from the collectors through the
- * heads to their groups. A member that sent its vote directly may have a dead head, so it gets the
- * certificate from the collector. This is apart from tree-up.ts because certificate.ts calls it,
- * and tree-up.ts calls certificate.ts.
+ * The tree of votes (../vote-tree.ts), downwards: prepare and commit certificates go from the
+ * collectors through the heads to their groups. A member that sent its vote directly may have a
+ * dead head, so it gets the certificate from the collector. This is apart from tree-up.ts because
+ * certificate.ts calls it, and tree-up.ts calls certificate.ts.
  */
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'

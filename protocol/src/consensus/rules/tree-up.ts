@@ -10,8 +10,8 @@
  * fails, it finds the bad senders by bisection and charges them for the search.
  *
  * A head may be dead or faulty. A member that has no certificate after `fallbackMs` therefore sends
- * its vote to the collectors itself, and does so at once if its head's last turn as proposer was
- * skipped. The deadlines of views allow for that wait.
+ * its vote to the collectors itself, and the deadlines of views allow for that wait. If a head's
+ * last turn as proposer was skipped, the others of its group bypass it at once.
  */
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'

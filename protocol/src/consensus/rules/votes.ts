@@ -1,13 +1,13 @@
 /**
  * Sends and counts the votes of R2, R3 and R4. As in Simplex (Chan and Pass, TCC 2023), they go to
  * all members in a committee of up to six. That is n² messages, so in a larger one PREPARE and
- * COMMIT go to two collectors, the proposers of this view and the next, or up the tree of votes
- * (tree-up.ts). Up to 16 members, they go to all again while some member's last turn was skipped.
+ * COMMIT first go to two collectors, the proposers of this view and the next, or up the tree of
+ * votes (tree-up.ts). Up to 16 members, they go to all while some member's last turn was skipped.
  * SKIP always goes to all.
  *
  * Each member has one place for each kind of vote in a view. A vote is stored without a check of
- * its signature, unless its sender has sent a bad one in this epoch; certificate.ts verifies the
- * aggregate. Two validly signed votes that exclude each other become evidence.
+ * its signature, unless its sender has spoiled an aggregate in this epoch; certificate.ts verifies
+ * the aggregate. Two validly signed votes that exclude each other are evidence (evidence.ts).
  * Coq (verification/proof/Rules.v): `durable_before_it_counts`.
  */
 import type { VoteEvidence } from '../../wire/log-record.ts'

@@ -1,6 +1,6 @@
 /**
- * Who pays for each byte in this epoch's part of the log until a final block accounts for it. An
- * epoch closes by the bytes that its final blocks account for, so the allowances bound the rest.
+ * Charges logged batches and bundles to their authors and proposers until a final block accounts
+ * for them. An epoch closes by the bytes accounted for, and the members' allowances bound the rest.
  *
  * A final block accounts for what it orders, and for its `lostBytes`: what earlier blocks of its
  * proposer named in vain, such as a bundle that the relay has since sent under another digest.

@@ -2,17 +2,17 @@
  * Bounds the time that the members of our committee can make the replica's one thread spend.
  * Limiting only invalid messages would not do, since a faulty member can send valid ones that cost
  * a signature check and bring nothing. So each member has a leaky bucket, in units of one Ed25519
- * check, and step.ts charges each message to its sender, whatever its verdict. signature-checks.ts
- * counts the checks.
+ * check, and step.ts charges each message that it examines to its sender, whatever its verdict.
+ * signature-checks.ts counts the checks.
  *
- * Charging is the default, so a rule that forgets the matter makes nothing free. A rule waives the
- * checks that brought something needed, such as a view's first block or a new certificate, or names
- * the members that caused them. Reading the answer to our own request is free, because a third
- * party can make it late. A member over its budget is not heard with the kinds of messages that
- * brought it there, so that its other messages still count. Undecodable bytes stop all kinds.
+ * Charging is the default, so a message's handler that forgets the matter makes nothing free. A
+ * rule waives the checks that brought something needed, such as a view's first block or a new
+ * certificate, or names the members that caused them. Asking a member for data gives it credit for
+ * our reading of the answer. A member over its budget is not heard with the kinds of messages that
+ * filled its bucket, or with any kind if undecodable bytes were among them.
  *
- * Answers from our memory have separate budgets here, in bytes. Bundles have a share of their own
- * (import-queue.ts), and the disk has allowances (disk-shares.ts).
+ * Pages of certificates and repeated blocks and bundles that we serve have budgets in bytes. The
+ * checks of bundles (import-queue.ts) and the disk (disk-shares.ts) have limits of their own.
  */
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'
 import { drawBytesOf } from '../../wire/draw-step.ts'

@@ -1,13 +1,13 @@
 /**
- * Ethereum's JSON-RPC for one chain, without its transport. `../chain-service.ts` passes it each
- * call, each new block and the changes of the pool. Tools match geth's error messages, so errors
- * have geth's words where geth has the same error (`answers.ts`).
+ * Ethereum's JSON-RPC for one chain, without its transport. `../chain-service.ts` passes it calls,
+ * new blocks and the changes of the pool. Tools recognize some errors by their messages, so those
+ * have geth's words and codes (`answers.ts`).
  *
  * `methods.ts` has the table of methods, and `params.ts` and `call-params.ts` parse their
- * parameters. Methods find blocks, states and transactions through `chain-reader.ts`. Where the
- * history lacks blocks, the reader throws instead of answering null, because a tool would conclude
- * from null that a transaction never ran. `block-view.ts` and `decoding.ts` turn the stored RLP
- * into JSON.
+ * parameters. Methods find blocks, states and transactions through `chain-reader.ts`. If a
+ * transaction may be in a block that the history lacks, Ethereum's methods fail instead of
+ * answering null, from which a tool would conclude that it never ran. `block-view.ts` and
+ * `decoding.ts` turn the stored RLP into JSON.
  *
  * The larger methods have files of their own: `simulation.ts` for calls, estimates and access
  * lists, `tracing.ts` for traces, `logs.ts` for searches of logs, `watches.ts` for filters and
@@ -15,9 +15,9 @@
  * of the pool.
  *
  * The thread that answers also executes the chain's blocks. So work of many steps, such as a search
- * of logs or an estimate, is a generator, which `session.ts` runs in slices of about 10 ms in the
- * client's turns. The history moves on between two slices, so such work must look its state up
- * again after a pause.
+ * of logs or an estimate, is a generator, which `session.ts` runs in slices of about 10 ms. Blocks
+ * and other clients run between two slices, so such work must look its state up again after a
+ * pause.
  */
 import type { ChainListener } from '../ports.ts'
 import { errorCode, EthError } from './answers.ts'

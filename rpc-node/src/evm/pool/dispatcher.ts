@@ -1,16 +1,16 @@
 /**
  * Sends the transactions of a pool (`../pool.ts`, which holds them in `waiting.ts`) to validators
  * until a block has them. Ethereum's nonces have to execute in order, and submissions to different
- * validators overtake each other. So a sender has one run under way: up to 32 consecutive
- * transactions to one validator. Its next run leaves when that one has ended.
+ * validators overtake each other. So a sender has at most one run under way: up to 32 consecutive
+ * transactions to one validator. Its next run leaves after that one has ended.
  *
- * Only confirmed blocks decide a transaction. A validator is not trusted, so its refusal, a closed
- * stream or a timeout merely take transactions out of their run, and they are sent again, if
- * possible to another validator.
+ * Only confirmed blocks give results. A validator is not trusted, so its refusal, a closed stream
+ * or a timeout decides nothing: transactions that leave their run for such a reason are sent again,
+ * preferably to another validator.
  *
  * Sending everything at once would waste work, because proposers fill blocks by bytes, and what
  * exceeds a block's gas is ordered and then deferred. `Pace` therefore limits the gas that is under
- * way, and `SenderQueue` shares that window fairly among the clients.
+ * way, and `SenderQueue` shares that amount fairly among the clients.
  */
 import type { RefusalName } from '@shardnet/client/rpc'
 import { envelopeOf } from '@shardnet/node/evm'

@@ -2,9 +2,8 @@
  * The bench `calibration` compares the CPU time that the large-scale model charges a member with
  * that of a real validator. A committee of hundreds does not fit on one machine as processes. So
  * `record.ts` simulates it with real signatures (`real-keys.ts`), and records what one member
- * receives. `replay.ts` then sends those frames to one real validator (`real-validator.ts`), each
- * at its time and over its sender's own connection (`replay-peer.ts`), and reads the CPU time of
- * its threads.
+ * receives. `replay.ts` then plays the recording to one real validator (`real-validator.ts`), with
+ * a connection for each sender (`replay-peer.ts`), and reads the CPU time of its threads.
  *
  * The recording must end before that member's turn to propose, because the real validator would
  * propose another block. This file divides the measured time into the model's groups of costs, and

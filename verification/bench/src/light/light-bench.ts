@@ -1,10 +1,10 @@
 /**
  * The bench `light` measures latency, cores, memory and the time to the first block at light load,
  * beside CometBFT or a baseline version of shardnet. A row (`rows.ts`) is one figure of one trial
- * (`trials.ts`), usually with a second trial to compare it with. Rows share trials, so a repetition
- * runs each needed trial once, and every second repetition reverses their order.
+ * (`trials.ts`), usually with a second trial to compare it with. Rows can share a run of a trial,
+ * and every second repetition reverses the order of the runs.
  *
- * `runs.ts` starts a new network for each trial and measures it. `shardnet-system.ts` drives a
+ * `runs.ts` starts a new network for each run and measures it. `shardnet-system.ts` drives a
  * version through its own command line, so that the baseline has its own launcher, defaults and
  * load generator. `reading.ts` decides by one rule for both systems whether a system kept up with
  * the load, and `summaries.ts` makes the table.

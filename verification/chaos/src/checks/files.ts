@@ -1,10 +1,10 @@
 /**
  * Compares what the client was told with the files of a stopped testnet. The audit replays the
  * validators' files, and reports each transaction that it executes. `history.ts` then demands that
- * each one which was acknowledged or seen committed took effect exactly once, with the reported
- * result and height, and that the chain of each honest validator reaches that far. The load has
- * drained by then, so money in flight or in escrow is a violation too. A transaction in a pruned
- * part of the chain is only checked for a second effect.
+ * each transaction which the client saw acknowledged or committed took effect exactly once, with
+ * the reported result and height. A transaction in a pruned part of the chain is only checked for a
+ * second effect. The scenario has waited for its load to finish, so money in flight or in escrow is
+ * a violation too.
  *
  * `cells.ts` needs no files: it checks that the client's history of each cell is linearizable, with
  * the search of `linearizability.ts` and the model of `register-model.ts`. `Workload.verify` calls

@@ -1,9 +1,9 @@
 /**
  * The scenario `hostile-contracts` tests that expensive contracts cannot stop a shard. The attacker
- * (`attacker.ts`) first fills one Ethereum chain with storage. Then it keeps the blocks full of the
- * dearest programs, through the RPC node and straight to the validators, and adds forged envelopes,
- * transactions behind a missing nonce, and looping calls. One validator is down for the second
- * quarter of the attack. `setup.ts` has the chains, accounts and programs.
+ * (`attacker.ts`) first fills one Ethereum chain with storage. Then it floods the shard with calls
+ * of such contracts, through the RPC node and straight to the validators, and adds forged
+ * envelopes, transactions behind a missing nonce, and looping calls. One validator is down for a
+ * part of the attack. `setup.ts` has the chains, accounts and programs.
  *
  * Meanwhile the shard must not count as stalled or without a quorum, and payments must commit in a
  * median of at most 10 s (`contract-result.ts`). The transfers of an honest Ethereum client must

@@ -1,7 +1,7 @@
 /**
  * The scenario `faults` runs two shards of four validators under load, injects process, network and
  * disk faults, and then checks the files. Each shard follows its own endless schedule, which the
- * seed decides (`schedule.ts`). The two run side by side, and `killAll` takes a lock so that it
+ * seed decides (`schedule.ts`). The two run side by side, but the step that kills all validators
  * runs alone.
  *
  * A step (`steps.ts`, `kill-steps.ts`) injects one fault, checks how the victim reacts, and waits

@@ -5,9 +5,9 @@
  * slow uplink (`relays.ts`). `validator.ts` makes a validator dial the relays, whose addresses it
  * reads from a file (`relay-files.ts`).
  *
- * Transfers with long payloads fill the uplinks. A stalled stream or a connection that is opened
- * anew is a violation. The run does not count if the uplinks were not nearly full, or if committed
- * payloads explain less than half of their rate (`link-result.ts`).
+ * Transfers with long payloads fill the uplinks. A stalled stream is a violation, and so is a new
+ * connection during the measurement. The run does not count if the uplinks were not nearly full, or
+ * if committed payloads explain less than half of their rate (`link-result.ts`).
  */
 
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,7 +1,7 @@
 /**
- * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder, which is kept after a
- * violation. A wait that sees no progress for two minutes throws a `StuckError`, which the
- * scenarios report as a violation.
+ * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder, which
+ * `withTemporaryTestnet` keeps after a violation. Its waits throw a `StuckError` when they see no
+ * progress for two minutes.
  *
  * The other files here act on that testnet and observe it. `inject.ts` puts faults through the
  * supervisor, and `probes.ts`, `log-since.ts` and `process-state.ts` read what the validators do.

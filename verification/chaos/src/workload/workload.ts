@@ -1,15 +1,15 @@
 /**
  * The honest load of the chaos scenarios: transfers (`transfer-load.ts`), operations on cells where
  * the testnet has no contracts (`cell-load.ts`), and deals if the scenario asks for them
- * (`deal-load.ts`). The load generator keeps only totals and gives a transaction up at some point,
- * which is too little to check each answer. So this load goes through `client.ts`, which resends a
- * transaction until it sees its commit, and records what it was told. An acknowledgement counts
- * only from a validator whose data the scenario does not destroy.
+ * (`deal-load.ts`). The load generator keeps statistics and gives a transaction up at some point,
+ * which is too little to check each answer. So this load goes through `client.ts`, which resends
+ * overdue transactions and records what it was told of each. An acknowledgement counts only from a
+ * validator whose log the scenario does not destroy.
  *
  * A scenario starts the load, does its harm, and calls `drain`, which waits until all is committed
  * and no money is in flight or in escrow. When the validators have stopped, `verify` hands the
- * history to `../checks`. `under-load.ts` starts and stops load and testnet for the scenarios that
- * need nothing special there.
+ * history to `../checks`. `under-load.ts` runs a scenario's steps under this load, and then stops
+ * load and testnet.
  */
 
 import { readFileSync } from 'node:fs'

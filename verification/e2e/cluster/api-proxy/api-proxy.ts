@@ -5,9 +5,9 @@
  * delayed, held, left unanswered, or cut off before or after it took effect. `watch-filter.ts`
  * splits a watch into its events, so that one can be dropped or the watch cut.
  *
- * Credentials pass unchanged, so the client keeps its own permissions. The proxy serves plain HTTP
- * on loopback, or TLS if it is given a certificate, because Go clients send credentials only over
- * TLS.
+ * The `Authorization` header passes unchanged, so a client with a token keeps its own permissions.
+ * The proxy serves plain HTTP on loopback, or TLS if it is given a certificate, because Go clients
+ * send their token only over TLS.
  */
 
 import {

@@ -2,9 +2,9 @@
  * The Kubernetes client of the end-to-end suites, which shares no code with the operator under
  * test. Unlike `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals,
  * so a test can see what an API server does with them. `ask` returns an answer of any status, and
- * `must` retries while the server is busy and throws on a refusal. `kubeconfig.ts` writes and reads
- * the access to a cluster, and `kind-schemas.ts` writes the JSON schemas of the kinds that a server
- * has.
+ * `must` retries for a while if the server is busy, and throws on a refusal. `kubeconfig.ts` writes
+ * and reads the access to a cluster, and `kind-schemas.ts` writes the JSON schemas of the kinds
+ * that a server has.
  */
 
 import { Agent, request } from 'node:https'

@@ -5,8 +5,8 @@
  * The first packet of each forwarded connection passes two chains: that of its source's egress, and
  * that of its destination's ingress. A pod that no policy selects is open in that direction. The
  * chains are in the table mangle, so they see addresses after a Service's translation, and come
- * before kube-proxy's rules. As the API demands, a node's own traffic to its pods always passes.
- * What shardnet's policies do not use is refused, so that nothing passes unnoticed.
+ * before kube-proxy's filter. As the API demands, a node's own traffic to its pods always passes.
+ * `except` and `matchExpressions` are not implemented, and throw instead of being ignored.
  */
 import assert from 'node:assert/strict'
 

@@ -2,7 +2,7 @@
  * Runs real Kubernetes nodes on this machine, for the suites whose pods have to run. It needs root,
  * but no virtual machine and no registry. Each node is a containerd, a kubelet and a kube-proxy
  * (`node-files.ts`) in a network namespace of its own, with its own control group for pods
- * (`control-groups.ts`). Images are imported from archives.
+ * (`control-groups.ts`). `load` imports images from archives.
  *
  * A further namespace connects the nodes (`network.ts`, `cni.ts`). The host's devices and routes
  * are left alone, so several clusters can use the same addresses (`addresses.ts`). The control
@@ -11,7 +11,7 @@
  * `prepare` must run before the API server starts, and `join` after it. `startCluster` calls both.
  *
  * Small programs provide what a cluster gets from add-ons: `dns.ts` starts CoreDNS, `volumes.ts`
- * makes a folder for each claim, and `policies.ts` enforces NetworkPolicies with the rules of
+ * provides folders as volumes, and `policies.ts` enforces NetworkPolicies with the rules of
  * `policy-rules.ts`. `internet.ts` connects several clusters by public addresses, as if they were
  * in different clouds.
  *

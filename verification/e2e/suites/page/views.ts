@@ -1,4 +1,4 @@
-/** Answers of an RPC node, for states that a small testnet does not reach. */
+/** Made-up answers of an RPC node, with which tests show the testnet's page in chosen states. */
 import type {
   ChainRow,
   Overview,

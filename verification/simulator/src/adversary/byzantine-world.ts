@@ -11,9 +11,9 @@
  * reflection, so that new ones are covered (`one-field.ts`). It also withholds, replays and floods,
  * and has attacks that were written for one purpose, such as signatures from another epoch or shard
  * (`cross-context-signer.ts`), wrong chunks (`chunk-forger.ts`) and filled tables
- * (`table-filler.ts`). A new attack on the content of a message belongs there.
+ * (`table-filler.ts`). A new attack on the content of a message belongs in the forger.
  *
- * Two tests exceed f on purpose. In `fork-world.ts`, f + 1 twins must fork a shard, and the fork
+ * Two files here exceed f by design. In `fork-world.ts`, f + 1 twins must fork a shard, and that
  * must be detected and blamed on them. In `lone-voter.ts`, one replica faces an adversary that
  * holds all other keys, which reaches vote rules that f faulty members do not trigger.
  */

@@ -1,22 +1,22 @@
 /**
- * The checkers test the invariants of verification/docs/testing.md while a world runs. A check that
- * used the replica's own code would share its bugs. So they watch each honest machine from outside,
- * through the calls of `MachineWatch`: what it boots from, sends, makes durable, commits and
- * executes. They count quorums themselves (`committee-facts.ts`), and execute blocks again with the
- * audit's executor (`re-execution.ts`).
+ * The checkers test invariants of verification/docs/testing.md while a world runs. The calls of
+ * `MachineWatch` tell them what each honest machine boots from, sends, makes durable, commits and
+ * executes. A check that used the replica's own code would share its bugs. So they count quorums
+ * themselves (`committee-facts.ts`), and execute blocks again with the audit's executor
+ * (`re-execution.ts`).
  *
  * This file hands each observation to the checkers that need it. `agreement.ts` compares the
  * validators' chains, `signature-tap.ts` and `vote-rules.ts` check what a key signs, `log-order.ts`
  * and `folders.ts` check the disk, and `client-history.ts` checks what clients were promised.
  * Epochs, deals, drains, draws, moves and Ethereum chains have `epoch-order.ts`,
  * `deal-outcomes.ts`, `drains.ts`, `draws.ts`, `moves.ts` and `chains.ts`. The limits of resources
- * are measured in `../meters`. Progress cannot be seen in a single event, so the world itself calls
+ * are measured in `../meters`. Progress cannot be seen in a single event, so a liveness run uses
  * `liveness.ts`, `block-gaps.ts`, `budgets.ts` and `full-tables.ts` after its fault phase.
  *
- * A violation is reported to the `Verdict` under the invariant's number, and is not thrown. An
- * error in a validator's process counts as one, and so does a stop that no injected fault of its
- * disk excuses. A new invariant needs a row in that page's table, and a seeded bug in `../mutants`
- * which shows that its checker can fail.
+ * A violation is reported to the `Verdict`, and is not thrown. It is also a violation if an honest
+ * validator fails or stops itself, unless an injected fault of its disk explains that. A new
+ * invariant needs a row in the table of testing.md, and a seeded bug in `../mutants` which shows
+ * that its checker can fail.
  */
 
 import type { Effect, ServeRequest } from '@shardnet/protocol/consensus'

@@ -4,14 +4,14 @@
  * world tests the limits on disk, memory and work.
  *
  * It runs the real protocol, and beside it has up to four habits that the seed draws (`habits.ts`).
- * A habit combines a subject, such as its own batches or slices of an outbox, with places or views,
- * with roles, such as pushing or announcing the objects or naming them in its block, and with an
- * audience for each role. The drawn habits are not written for known attacks: the meters say which
- * of them do harm. What it pushes, announces or requests bypasses the network's faults, and its
- * habits stop when it has spent its share of the messages and bytes that a world can afford.
+ * A habit says which objects it makes, what it does with them, and who gets them. One habit might
+ * sign many batches and push another one to each member, for example. The drawn habits are not
+ * written for known attacks: the meters say which of them do harm. The messages that a habit adds
+ * bypass the network's faults, and the habits stop when the composer has spent its share of the
+ * messages and bytes that a world can afford.
  *
  * `maker.ts` makes the objects, `references.ts` names and announces them, `snapshots.ts` answers
- * members that join, and `pool.ts` keeps what the composers of a world have met. `scenarios.ts` has
+ * members that join, and the composers of a world share objects in `pool.ts`. `scenarios.ts` has
  * worlds with fixed habits, which drawn seeds seldom reach. `adversary/byzantine-world.ts` seats
  * the composers.
  */

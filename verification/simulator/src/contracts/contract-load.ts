@@ -1,10 +1,10 @@
 /**
  * The clients of a world's Ethereum chains. Like an RPC node's pool, they send a transaction again
- * until its nonce is used, in a successor too, and replace one that can never run by a
+ * until its nonce is used, also across a resharding, and replace one that can never run by a
  * cancellation. They also send runs of nonces that overtake each other, and hand forged envelopes
- * to validators and to Byzantine authors. After the faults, the world demands that their
- * transactions and messages are in blocks. Where nothing else keeps the shards busy, calls between
- * chains must also be answered promptly, and the shards must then fall idle.
+ * to validators and to Byzantine authors. A liveness run demands that their transactions and
+ * messages get into blocks. Some quiet worlds also demand that calls between chains are answered
+ * promptly, and that the shards then fall idle.
  *
  * A replay with the validators' engine would share its mistakes. So `chain-model.ts` predicts
  * results and balances without an EVM, from the intent with which `calls.ts` or `gateway-calls.ts`

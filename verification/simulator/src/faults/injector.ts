@@ -1,18 +1,18 @@
 /**
  * Injects the faults of a world's plan during its fault phase. The plan gives each kind of fault a
  * mean pause, and each kind has a random stream of its own, so that leaving one out while a failure
- * is shrunk does not change what the others draw. The world starts and stops the injector, and
- * itself undoes what outlasts the phase.
+ * is shrunk disturbs the others little. The world starts and stops the injector, and heals machines
+ * and links itself before it demands progress.
  *
  * A new fault is named in `fault-plan.ts` and dispatched here. `network-faults.ts` and
  * `partition.ts` act on links, `machine-faults.ts` on processes, clocks and disks, and
- * `folder-faults.ts` causes the faults after which a machine needs a snapshot. `edge-crash.ts`
+ * `folder-faults.ts` on data folders and snapshots, for example by a wipe. `edge-crash.ts`
  * chooses between which two acts a process dies, and `freeze.ts` chooses the machines that stay
  * faulty while the others must make progress.
  *
  * Lasting damage to a disk counts in f together with the Byzantine validators, so such a fault has
  * to ask `fault-targets.ts` whether the shard can bear it. A fault that nothing runs into tests
- * nothing, so `fault-counts.ts` counts how often each took effect.
+ * nothing, so `fault-counts.ts` counts those that really happened.
  */
 
 import type { Machine } from '../world/machine.ts'

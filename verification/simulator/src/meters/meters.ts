@@ -1,14 +1,14 @@
 /**
- * The meters measure what honest validators spend, and compare it with the formulas of
- * docs/reference/resource-limits.md (I12 and I25 to I29). A replica whose accounting is wrong would
- * report that all is well, so they watch its log records, effects, frames and heap instead.
+ * The meters measure what honest validators spend, and compare it with the documented limits (I12
+ * and I25 to I29 in verification/docs/testing.md). A replica whose accounting is wrong would report
+ * that all is well, so they count for themselves, from its log records, effects, frames and heap.
  *
  * The checkers pass their observations to this file, which keeps the meters of each process:
  * `disk-meter.ts` for the bytes of an epoch's log, `work-meter.ts` for the checks that faulty
  * members cause, `parcel-meter.ts` for the direct path, and `traffic-meter.ts` for what honest
- * members send each other. `heap-meter.ts` finds memory by a walk through the objects
- * (`heap-walk.ts`), so a new table counts without a change to the meter. Walks are expensive, so
- * the machines take turns. `peaks.ts` keeps how near a meter came to its limit, for the summary of
+ * members send each other. `heap-meter.ts` walks through a replica's objects (`heap-walk.ts`), so a
+ * new table there counts without a change to the meter. Walks are expensive, so one machine is
+ * walked from time to time. `peaks.ts` keeps how near a meter came to its limit, for the summary of
  * a run.
  */
 

@@ -1,19 +1,19 @@
 /**
  * A checker that never fails may be blind, so seeded bugs (mutants) test the checkers. A mutant is
- * a set of edits to the product's real source, each at a statement below a comment such as
+ * a set of edits to the product's real source, each to the code below a comment such as
  * `// mutant: small-quorum`. No file is changed: a worker thread applies the edits while it loads
  * the modules (`mutate-source.ts`). So `mutant-worker.ts` must import the simulator only after it
  * has installed that hook.
  *
- * The worker runs seeds until a world reports a violation. Ordinary seeds seldom reach some
- * statements, so the fields below can direct the search to other worlds. A mutant with a `rule`
- * removes a rule of the safety proof, and counts as caught only when the violation names that rule.
- * A mark that no loaded module has, or an edit that uses a name which no longer exists, is an error
- * and no catch.
+ * The worker tries a limited number of seeds, and stops at a violation. Ordinary seeds seldom reach
+ * some statements, so the fields below can direct the search to other worlds. A mutant with a
+ * `rule` removes a rule of the safety proof, and counts as caught only when the violation names
+ * that rule. If no loaded module has the comment that an edit names, the search fails with an
+ * error.
  *
- * The files `*-mutants.ts` list the bugs by subject, and `bank.ts` joins the lists. The exception
- * is `run-mutants.ts`, which runs the searches of `npm run sim -- --mutants` on all cores, and
- * gives up a seed that does not end.
+ * `bank.ts` joins the lists of bugs, which are in files by subject, such as `epoch-mutants.ts`.
+ * `run-mutants.ts` runs the searches of `npm run sim -- --mutants` on all cores, and gives up a
+ * search in which a seed does not end.
  */
 
 import type { EvmParameters } from '@shardnet/protocol/evm'

@@ -1,14 +1,14 @@
 /**
  * Runs the generations of a resharded ledger as one world after the other. A successor needs only
- * the files of its predecessor, so the two do not have to run at the same time. When a world has
- * decided, `predecessor-servers.ts` serves its snapshots to the next: honest validators from their
- * folders, and Byzantine ones from any snapshot that ever existed. The clients' memory and the
- * checkers' replays are handed on too, so that the invariants are checked across generations.
+ * the files of its predecessor, so the two do not have to run at the same time. Once a world has
+ * decided on its successor, `predecessor-servers.ts` serves its snapshots: honest validators from
+ * their folders, and Byzantine ones from any snapshot that ever existed. The clients' memory and
+ * the checkers' replays are handed on too, so that the invariants are checked across generations.
  *
  * Before the successor starts, this file checks that no snapshot of shard 0 gives the ledger to
  * another successor that the owner had named (I23). `generation-plans.ts` draws the plans. The
- * drain within a world is driven by `world/resharding.ts`. `run/run-plan.ts` calls `runGenerations`
- * also for a plan that does not reshard, which is then a single world.
+ * drain within a world is driven by `world/resharding.ts`. `runGenerations` also takes a plan that
+ * does not reshard, which is then a single world.
  */
 
 import { trustOf } from '@shardnet/protocol/consensus'

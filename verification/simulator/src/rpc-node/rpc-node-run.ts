@@ -2,10 +2,10 @@
  * Runs the worlds of a testnet beside one RPC node, which outlasts them: perhaps a ledger that is
  * discarded, then the plan's world and its successors.
  *
- * The validators have their usual faults and checkers. The RPC node is its own `Core` and
- * `ChainService`s on simulated ports, with faults of its own. Two clients compare all its answers
- * with what the validators executed. After the faults it has to serve every chain, empty its pools,
- * and index what the validators still have.
+ * The plan's validators have their usual faults and checkers. The RPC node is the product's `Core`
+ * and `ChainService`s on simulated ports, with faults of its own. Two clients question it, and
+ * compare its answers with what the validators executed. After the faults it has to serve every
+ * chain, empty its pools, and bring its index up to date.
  */
 import { must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetDescription } from '@shardnet/rpc-node/description'

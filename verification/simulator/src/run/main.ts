@@ -5,12 +5,12 @@
  *
  * A range is split into jobs for a pool of worker threads (`run-range.ts`, `job.ts`,
  * `seed-job.ts`). Jobs start in ascending order, and those under way are finished after a failure
- * or a signal, so an interrupted run leaves no gap and `--first` can continue it. A violation is a
- * value and gives exit code 1. An unexpected exception is a defect of the simulator and gives 3.
+ * or a signal, so an interrupted run leaves no gap and `--first` can continue it. A failed seed
+ * gives exit code 1. An exception that escapes from a job is a defect of the simulator and gives 3.
  *
- * `run-one.ts` and `run-twin.ts` replay a failure and shrink it. `shrink.ts` leaves out one fault
- * or part of the world after the other, as long as the same invariant is violated and the run gets
- * no longer. `totals.ts` and `report.ts` make the summary.
+ * `run-one.ts` and `run-twin.ts` replay a failure and shrink it. `shrink.ts` tries to do without
+ * each fault or part of the world, and keeps it out if the same invariant is violated and the run
+ * gets no longer. `totals.ts` and `report.ts` make the summary.
  */
 
 import { writeFileSync } from 'node:fs'

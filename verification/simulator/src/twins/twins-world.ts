@@ -2,8 +2,8 @@
  * A Twins scenario tests consensus alone, after Bano et al., "Twins: BFT Systems Made Robust"
  * (OPODIS 2021). Byzantine behaviour that is written by hand covers the attacks that its author
  * thought of. Here f validators instead run twice with the same key, and partitions show the two
- * copies different parts of the network. Together they equivocate and vote twice, without malicious
- * code.
+ * copies different parts of the network. Together they can equivocate and vote twice, without
+ * malicious code.
  *
  * The nodes are the real replicas without ledger, codecs or files (`twins-node.ts`), so a scenario
  * is far cheaper than a world. Its number decides the committee, the rounds with their partitions
@@ -11,8 +11,8 @@
  * network heals, and each node without a twin must commit further blocks. `twins-check.ts` checks
  * the invariants of consensus on those nodes, and counts what the twins really did.
  *
- * `npm run sim -- --twins` runs ranges of scenarios, and the search for a seeded bug runs some
- * beside its ordinary seeds. Twins in whole worlds are in `adversary/twins.ts`.
+ * `npm run sim -- --twins` runs ranges of scenarios, and some searches for seeded bugs run them
+ * too. Twins in whole worlds are in `adversary/twins.ts`.
  */
 
 import { Trace } from '@shardnet/large-scale/parts'

@@ -10,10 +10,10 @@
  * other work waits (`main-thread.ts`).
  *
  * A crash at a random time would seldom fall between two acts that follow each other at once, such
- * as a write and a send. So the process calls `edge` between such acts, and before each effect of
- * the replica, and a fault can arm a crash at a number of edges or at a named one. A kill keeps the
- * page cache, and a power cut may lose or tear what was not synced (`disk.ts`). Callbacks of an
- * ended process must not run, so `later` ties each to its incarnation.
+ * as a write and a send. So the process calls `edge` at such points, and before each effect of the
+ * replica, and a fault can arm a crash at the n-th call or at one with a given name. A kill keeps
+ * the page cache, and a power cut may lose or tear what was not synced (`disk.ts`). Callbacks of an
+ * ended process must not run, so `later` ties each to the process that set it.
  *
  * The machine reports what it does to a `MachineWatch` (`machine-watch.ts`), which for an honest
  * validator is the checkers.

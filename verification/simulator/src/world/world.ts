@@ -13,9 +13,9 @@
  *
  * A run begins with a fault phase, and a safety run ends with it. A liveness run then demands
  * progress (I11). In some of these, up to f machines of each shard first stay faulty, and the
- * others must get on alone. Then the faults end: the shards must reach their heights, validators
- * must catch up and vote, and what was acknowledged must arrive. A world stops at its first
- * violation, unless it is meant to fork.
+ * others must get on alone. Then the machines are healed: the shards must reach a target height,
+ * validators must catch up and vote, and what was acknowledged must be in a block. A world stops at
+ * its first violation, unless it is meant to fork.
  *
  * `machine.ts` tells how a validator runs in a world. `network.ts` loses, delays and repeats
  * frames, `load.ts` and `deal-load.ts` are the clients, and `genesis.ts` makes the keys and

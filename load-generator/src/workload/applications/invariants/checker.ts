@@ -2,13 +2,13 @@
  * What the checks of the applications' invariants share. A check that asked the application what it
  * had sent would repeat the application's mistakes. So each check in this folder knows its
  * contract's rules and imports nothing of the draws: it goes through the logs of the chains, and
- * compares them with the contract's views and ether at the end. The application of the same name
- * calls it as its `check`.
+ * compares them with the contract's state after the load. The application of the same name calls it
+ * as its `check`.
  *
  * `Checker` counts the items that hold and collects the violations. A run that never came to the
- * case in question, such as an auction with two bidders, must not pass for that, so `needs` leaves
- * it undecided. `Debts` checks what a contract owes to accounts, and `laplace.ts` tests the noise
- * of `market`.
+ * case in question, such as an auction with two bidders, proves nothing about it, so `needs` leaves
+ * the invariant undecided. `Debts` checks what a contract owes to accounts, and `laplace.ts` tests
+ * the noise of `market`.
  */
 import type { ApplicationContext, Contract, Findings, Log } from '../../api/application.ts'
 
