@@ -55,6 +55,7 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     networkId: 'a'.repeat(64) as Hash,
     isStopped: false,
     missesEvents: false,
+    missesBlocks: false,
     behaviours: Array.from<Behaviour>({ length: 4 }).fill('honest'),
     sent: 0,
     dropped: new Map<Hash, string>(),
@@ -120,7 +121,7 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     const event = { batches: [{ tags, results }] } as unknown as CommitEvent
     if (!world.missesEvents) pool.onEvent(event)
     const block = output?.blocks.find(({ chain }) => chain === 0)
-    if (block !== undefined)
+    if (block !== undefined && !world.missesBlocks)
       await history.append(block, world.networkId).then(() => pool.onBlock(block))
     pool.tick(true)
   }
@@ -257,6 +258,17 @@ test('a gap expires, and nonces behind gaps leave room for others', async (t) =>
   await step()
   assert.deepEqual([pool.size, world.dropped.size], [0, 5])
   add(transfer(ALICE, 1, large))
+})
+
+test('an executed transaction does not expire as a gap while the history lacks its block', async (t) => {
+  const { pool, world, step, add } = await start(t)
+  world.missesBlocks = true
+  const [executed, early] = [add(transfer(ALICE, 0)), add(transfer(ALICE, 2))]
+  await step()
+  world.nowMs += 600_000
+  await step()
+  assert.deepEqual([...world.dropped.keys()], [early.hash])
+  assert.equal(pool.find(executed.hash), executed)
 })
 
 test('what the meter aborts behind another transaction is dropped with that reason', async (t) => {

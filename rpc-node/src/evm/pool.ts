@@ -2,15 +2,15 @@
  * The pool of one Ethereum chain. A tool sends a transaction once and then waits for its receipt,
  * while a validator may refuse it, defer it, crash with it, or be replaced at a resharding. So the
  * pool keeps each transaction that it accepted, and sends it again as needed, until it has run or
- * has to be dropped. It is in memory, so a restart of the RPC node empties it.
+ * has to be dropped. It is in memory, so a restart of the chain's thread empties it.
  *
  * `pool/waiting.ts` holds the transactions by sender and nonce, with the rules for funds,
  * replacement and room. `pool/dispatcher.ts` sends them to the validators. This file settles them
- * against the history. It removes a transaction that has run when the history reaches its block, so
- * that its hash is not unknown in between. One is dropped for reasons such as a replacement, a used
- * nonce, a lack of funds, or an earlier nonce that has been missing for ten minutes. The pool
- * remembers the reasons of recent drops, which `eth/` reports. If the nonce was used in blocks that
- * the history lacks, the transaction may have run, and the reason has to say that this is unknown.
+ * against the history. A transaction that has run stays until the history reaches its block, so
+ * that its hash is not unknown in between. Others are dropped for reasons such as a replacement, a
+ * used nonce, a lack of funds, or an earlier nonce that has been missing for ten minutes. The pool
+ * remembers the reasons of recent drops. If the nonce was used in blocks that the history lacks,
+ * the transaction may have run, and the reason has to say that this is unknown.
  *
  * `chain-service.ts` owns the pool and passes it blocks, commit events and ticks. `eth/sending.ts`
  * adds the clients' transactions.
@@ -233,10 +233,10 @@ export class TransactionPool {
     for (const sender of stuck.slice(0, SETTLED_IN_A_TICK)) {
       this.#settle(sender, [])
       if (sender.entries.has(sender.next) || nowMs - sender.activeAtMs < GAP_MS_MAX) continue
+      const refusal = `nonce too high: nonce ${sender.next} did not arrive in time`
+      // Those below the gap are executed, and wait only for the history.
       for (const entry of sender.entries.values())
-        this.#drop(sender, entry, {
-          refusal: `nonce too high: nonce ${sender.next} did not arrive in time`,
-        })
+        if (entry.transaction.nonce > sender.next) this.#drop(sender, entry, { refusal })
     }
   }
 
