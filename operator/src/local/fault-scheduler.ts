@@ -5,8 +5,8 @@
  *
  * Whom a fault hits is decided by `planFault` when it is due, since the proposer is not known
  * earlier. A validator that cannot be reached is tried again until the fault's end, and a fault
- * that has hit nobody by then has `failed`. On a busy machine a fault begins late, so its length
- * counts from the first validator that it hits.
+ * that has hit nobody by then has `failed`. On a busy machine a fault begins late, and its end is
+ * then put off too.
  *
  * `fault-executor.ts` has the supervisor's ports. It kills and pauses validators through their
  * `ValidatorSet`, and sends network faults to their admin APIs as link rules with a duration.
@@ -204,11 +204,13 @@ export class FaultScheduler {
 
   /** Returns the steps that could not be done now. */
   async #apply(entry: Entry, steps: readonly FaultStep[]): Promise<readonly FaultStep[]> {
-    const { id, endsAtMs } = entry.status
+    const { id, fault, appliedAtMs, endsAtMs } = entry.status
+    // The length counts from the first hit.
+    const forMs =
+      appliedAtMs === null ? windowOf(fault).forMs : Math.max(0, Math.ceil(endsAtMs - Date.now()))
     const left: FaultStep[] = []
     await Promise.all(
       steps.map(async (step) => {
-        const forMs = Math.max(0, Math.ceil(endsAtMs - Date.now()))
         try {
           await this.#ports.carryOut(id, step, forMs)
         } catch (error) {

@@ -168,3 +168,18 @@ test('a fault that begins late lasts as long as it was asked to', async (context
   assert.deepEqual(status?.targets, ['2'])
   assert.deepEqual(forMs, [100])
 })
+
+test('a fault that first hits on a retry lasts as long as its status says', async () => {
+  const forMs: number[] = []
+  const scheduler = new FaultScheduler({
+    observe: () => Promise.resolve([{ shard: 0, size: 4, proposer: null }]),
+    carryOut: (_id, _step, leftMs) =>
+      forMs.push(leftMs) === 1 ? Promise.reject(new Error('down')) : Promise.resolve(),
+    undo: () => Promise.resolve(),
+    nameOf: ({ validator }) => String(validator),
+  })
+  await scheduler.add([on(0, { action: 'partition', for: '1h' })])
+  await until('it is tried again', () => forMs.length === 2)
+  await scheduler.clear(null)
+  assert.equal(forMs[1], 3_600_000)
+})
