@@ -277,3 +277,8 @@ test('a status says which figures did not settle, and what was not checked', () 
   const { caveats } = figuresOfResult({ ...result, steadyState })
   assert.equal(caveats, 'not steady, safety not checked')
 })
+
+test('a load that has begun is not repeated, even if the creation of its Job was not recorded', () => {
+  const status = { startTime: started.startTime }
+  assert.equal(planLoadTest({ status, testnet: null, job: null }).kind, 'end')
+})

@@ -4,11 +4,11 @@
  * memory of the run.
  *
  * A LoadTest waits until its testnet can be loaded (`load-start.ts`) and no other LoadTest of that
- * testnet is ahead of it, because two would send from the same accounts. A load is not repeated:
- * losing its Job while it runs aborts the LoadTest. A Job whose network was resharded before the
- * load began is withdrawn and made again for the successor. `generator-end.ts` gives the verdict of
- * a load whose Job failed, and `safety-plan.ts` has the steps and the resources of the safety
- * check's Job.
+ * testnet is ahead of it, because two would send from the same accounts. Once its status records a
+ * Job, losing that Job during the load aborts it, so that the load is not repeated. If a successor
+ * takes over the ledger before the load begins, the Job is withdrawn, to be made again for the new
+ * network. `generator-end.ts` gives the verdict of a load whose Job failed, and `safety-plan.ts`
+ * has the steps and the resources of the safety check's Job.
  *
  * `timeline.ts` records what happens to a testnet under load, in a cluster or on one machine, and
  * `cluster-observation.ts` feeds it from Shards and pods.
@@ -125,7 +125,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
   if (status.loadEndTime !== undefined) return { kind: 'collectResult' }
   if (testnet?.isSuspended === true && job?.isComplete !== true)
     return { kind: 'end', verdict: 'Aborted', why: 'The testnet was suspended.' }
-  const wasStarted = status.generators !== undefined
+  const wasStarted = status.generators !== undefined || status.startTime !== undefined
   if (job === null || !job.isOurs) {
     if (wasStarted) {
       return { kind: 'end', verdict: 'Aborted', why: 'Its load generator was removed.' }
