@@ -1,13 +1,13 @@
 /**
  * Prices machines, disks and egress in US dollars. The prices come from one dated table with
- * sources (`price-table.ts`), so pricing needs no network, and a price that is only estimated is
- * named in the notes. A machine that is not in the table and has no price of its own makes the bill
+ * sources (`price-table.ts`), so pricing needs no network, and the notes point out estimates. A
+ * machine may have an hourly price of its own. One that has no price in either way makes the bill
  * `unpriced`, with the field at fault. Traffic within a region counts as free.
  *
- * `run-cost.ts` makes two bills for the engine: an estimate from the schedule, and the actual one
- * from the run's duration and the validators' byte counters. `traffic.ts` divides the bytes among
- * the places for both. `layout.ts` makes the bill of a simulated network, and the Pulumi program in
- * `infra` uses this file to price machines before it creates them.
+ * `run-cost.ts` prices a run for the engine, both as it was scheduled and as it went. `traffic.ts`
+ * works out the bytes between groups of machines, by an estimate or from the validators' counters.
+ * `layout.ts` makes the bill of a simulated network, and the Pulumi program in `infra` uses this
+ * file to price machines before it creates them.
  */
 import type { Cost, CostFigures } from '../result/cost-shape.ts'
 import {
@@ -223,7 +223,10 @@ function notesOf(bill: Bill, machines: Cost['machines']): string[] {
       'Egress uses the list prices of 2023 at the lowest tier; traffic inside a region counts ' +
         'as free.',
     )
-  return notes
+  for (const { cloud, region } of bill.machines)
+    if (pricesOf(cloud, region) === null)
+      notes.push(`Traffic from ${region} has no known price, and counts as free.`)
+  return [...new Set(notes)]
 }
 
 function isCloud(name: string): name is Cloud {

@@ -106,7 +106,7 @@ export function problemsOfReplay(
   }
   const needed = accountsNeededFor({ replay, placement }, shards)
   if (needed <= accountsPerShard) return []
-  const expected = `at least ${needed} for the addresses of ${facts.transfers} replayed transfers (or take fewer with --set rows=N)`
+  const expected = `at least ${needed} for the addresses of ${facts.transfers} replayed transfers (workload.rows takes fewer)`
   return [
     {
       path: 'spec.genesis.accountsPerShard',
