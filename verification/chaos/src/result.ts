@@ -34,7 +34,7 @@ export interface CheckedFigures {
   readonly cellOperations: number
   readonly cellsChecked: number
   /** Absent from a run without deals. */
-  readonly deals?: { readonly sent: number; readonly paid: number }
+  readonly deals?: { readonly sent: number; readonly paid: number; readonly timedOut: number }
   /** Where the replay began, and the client's transactions below that; absent from the genesis. */
   readonly pruned?: { readonly replayedFrom: string; readonly transactions: number }
 }

@@ -1,13 +1,13 @@
 /**
- * The scenarios `hostile-clients` and `hostile-member` attack one shard of four under an honest
- * load. This file measures the honest throughput before, under and after the attack, and then
- * checks the files. Under and after the attack, at least half of the earlier throughput must be
- * left (`attack-result.ts`).
+ * The scenarios `hostile-clients` and `hostile-member` attack a shard of four validators under an
+ * honest load. This file measures the honest throughput before, under and after the attack, and
+ * then checks the files. Under and after it, at least half of the earlier throughput must be left
+ * (`attack-result.ts`).
  *
  * The attacker is in another process, which attacks while a trigger file exists and reports what it
  * did in a second file (`attack-loop.ts`). It shares the machine with its victims, and could slow
- * them just by computing, so it is held to half a core (`half-core.ts`). A run does not count if it
- * took clearly more, or left a kind of attack untried.
+ * them just by computing, so it is held to half a core (`half-core.ts`). A run does not count if
+ * the attacker took clearly more, or left a kind of attack untried.
  *
  * `hostile-clients.ts` fills the validators' connections and subscriptions, and sends deep JSON,
  * wrong signatures and expensive lookups. `hostile-member.ts` rewrites the messages of one
@@ -92,7 +92,6 @@ export class AttackRun {
       const launched = await this.#testnet.launch(document(this.#attack), this.#signal)
       const status = await this.#testnet.status()
       const seen = await this.#underLoad(launched, status)
-      const isClean = this.#violations.length === 0
       const result = checkAttack({
         attack: this.#attack,
         seed: this.#options.seed,
@@ -103,10 +102,11 @@ export class AttackRun {
             ? { bytes: this.#diskBytes, bytesMax: DISK_BYTES_MIN }
             : null,
         violations: this.#violations,
-        folder: isClean ? null : this.#testnet.home,
+        folder: this.#testnet.home,
       })
-      if (isClean) this.#testnet.remove()
-      return result
+      if (result.violations.length > 0) return result
+      this.#testnet.remove()
+      return { ...result, folder: null }
     } finally {
       clients?.kill('SIGKILL')
       await this.#testnet.stop()

@@ -1,9 +1,9 @@
 /**
- * The scenario `deals` tests that deals stay atomic through crashes and timeouts, on three shards
- * of four. It kills all validators while escrows are open. Then it pauses one shard for two
- * deadlines, so that deals time out and late deposits must be refunded. At the end no escrow may be
- * left, and `workload/deal-load.ts` reads from the balances whether each deal paid all of its
- * payees or none.
+ * The scenario `deals` tests that deals (atomic transfers between shards) survive crashes and
+ * timeouts. On three shards, it kills all validators while escrows are open. Then it pauses one
+ * shard for twice a deal's time limit, so that late deposits must be refunded. At the end no escrow
+ * may be left, and `workload/deal-load.ts` reads from the balances whether each deal paid all of
+ * its payees or none.
  */
 
 import { programFile } from '@shardnet/node/config'
@@ -43,13 +43,14 @@ export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSig
     underLoad(testnet, options, say),
   )
   const { violations, ...checked } = seen
+  const missing = checked.deals?.timedOut ? [] : ['no deal timed out while a shard stood still']
   const run = { format: 1, scenario: 'deals', seed: options.seed, commit: commitOfClone() }
   const text = [
     `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
-    `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
-    ...scenarioVerdict(violations, folder),
+    `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid, ${checked.deals?.timedOut} of willing payers timed out.`,
+    ...scenarioVerdict(violations, folder, missing),
   ].join('\n')
-  return { result: { ...run, checked, violations, missing: [] }, text }
+  return { result: { ...run, checked, violations, missing }, text }
 }
 
 async function underLoad(testnet: LocalTestnet, { seed, rate }: ChaosOptions, say: Say) {

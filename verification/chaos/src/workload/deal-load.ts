@@ -33,6 +33,8 @@ export class DealLoad {
   readonly #payers: readonly (readonly Payer[])[]
   readonly #inFlight = new Map<Payer, number>()
   readonly #deals: DealTerms[] = []
+  /** The deals whose payers all take part and have the funds. Only a deadline ends them unpaid. */
+  readonly #sound = new Set<DealTerms>()
 
   constructor(options: DealLoadOptions) {
     this.#options = options
@@ -64,6 +66,7 @@ export class DealLoad {
       payload: new Uint8Array(0),
     }
     this.#deals.push(terms)
+    if (poor === null && absent === null) this.#sound.add(terms)
     for (const [index, payer] of payers.entries()) {
       if (payer === absent) continue
       const validUntil = client.heightOf(payer.shard) + VALID_FOR_HEIGHTS
@@ -81,13 +84,15 @@ export class DealLoad {
     const { shards, balance } = this.#options
     const violations: string[] = []
     const spent = new Map<string, number>()
-    let paid = 0
-    for (const [number, { payers, payees }] of this.#deals.entries()) {
+    let [paid, timedOut] = [0, this.#sound.size]
+    for (const [number, terms] of this.#deals.entries()) {
+      const { payers, payees } = terms
       const got = await Promise.all(
         payees.map(({ address }) => balanceOf(shardOfKey(address, shards), hexOf(address))),
       )
       if (got.every((amount) => amount === 0)) continue
       paid += 1
+      if (this.#sound.has(terms)) timedOut -= 1
       if (payees.some(({ amount }, i) => amount !== got[i]))
         violations.push(`deal ${number} paid its payees ${got.join(' and ')}, not as agreed`)
       for (const { address, amount } of payers)
@@ -100,7 +105,7 @@ export class DealLoad {
       if (found !== expected) violations.push(`payer ${address} has ${found}, not ${expected}`)
     }
     if (paid === 0) violations.push('no deal was paid, so nothing is proved about deals')
-    return { sent: this.#deals.length, paid, violations }
+    return { sent: this.#deals.length, paid, timedOut, violations }
   }
 
   #count(payer: Payer, change: number): void {

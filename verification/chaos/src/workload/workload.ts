@@ -6,10 +6,10 @@
  * overdue transactions and records what it was told of each. An acknowledgement counts only from a
  * validator whose log the scenario does not destroy.
  *
- * A scenario starts the load, does its harm, and calls `drain`, which waits until all is committed
- * and no money is in flight or in escrow. When the validators have stopped, `verify` hands the
- * history to `../checks`. `under-load.ts` runs a scenario's steps under this load, and then stops
- * load and testnet.
+ * A scenario starts the load, does its harm, and calls `drain`, which waits until no transaction is
+ * pending and no money is in flight or in escrow. When the validators have stopped, `verify` hands
+ * the history to `../checks`. `under-load.ts` can run a scenario's steps under this load, and then
+ * stops load and testnet.
  */
 
 import { readFileSync } from 'node:fs'
@@ -150,7 +150,9 @@ export class Workload {
     const cells = checkCells(this.#cells.histories)
     const deals = this.#dealVerdict
     return {
-      ...(deals === null ? {} : { deals: { sent: deals.sent, paid: deals.paid } }),
+      ...(deals === null
+        ? {}
+        : { deals: { sent: deals.sent, paid: deals.paid, timedOut: deals.timedOut } }),
       sent: client.entries.length,
       acknowledged: client.acknowledged,
       committed: client.committed,

@@ -33,7 +33,7 @@ const TWINS_PER_SEED = 4
  * A name changed in the source and not in the mutant: such a process ends by itself, which proves
  * no checker.
  */
-const STALE_NAME = / is not (?:defined|a function)\b/
+const STALE_NAME = / is not (?:defined|a function)\b|Cannot read properties of undefined/
 
 function inTwins(seed: number): Violation | null {
   for (let scenario = 0; scenario < TWINS_PER_SEED; scenario++) {
