@@ -66,6 +66,10 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
     : null
   const testnet = seeded?.document ?? documentFor(file, flags, problems)
   if (seeded === null && isSupervised(localPlace(), testnet.metadata.name)) {
+    if (flags.monitor)
+      throw new InputError([
+        flagProblem('--monitor', 'a testnet that does not run yet', testnet.metadata.name),
+      ])
     const backend = new (await import('../backends/local.ts')).LocalBackend()
     return runChange(backend, testnet, { json: flags.json, mode, listen: flags.listen })
   }
