@@ -1,11 +1,11 @@
 /**
- * Makes the screenshots in `docs/pictures`. It runs real testnets with the `shardnet` command, and
+ * Makes screenshots for `docs/pictures`. It runs real testnets with the `shardnet` command, and
  * has Chromium photograph a report, the testnet's page while a validator is down, and the report of
  * a load across a resharding. No two runs give the same bytes, so `tools/generate.ts` calls it only
  * for `npm run generate -- pictures`.
  *
- * The `.cjs` files beside this one are the launchers and their helpers, which run before a suitable
- * Node is known to be there. Read `launch.cjs` first. The command itself begins in `src/main.ts`.
+ * The `.cjs` files beside this one are the launchers and their helpers, which must run on an old
+ * Node too. Read `launch.cjs` first. The command itself begins in `src/main.ts`.
  */
 
 import { programFile } from '@shardnet/node/config'

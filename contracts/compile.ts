@@ -4,8 +4,8 @@
  * node and the load generator import them from there. Tests also call `compile` for contracts of
  * their own.
  *
- * The gateway's code is part of block 0 of every chain. So a change of the settings here that
- * changes that code makes testnets incompatible with earlier builds.
+ * The code of `gateway.sol` is part of block 0 of every Ethereum chain. So settings here that
+ * change that code make such chains incompatible with earlier builds.
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'

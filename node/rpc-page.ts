@@ -1,11 +1,11 @@
 /**
- * Writes the part of docs/reference/rpc.md that lists the methods, from their table in
- * `client/src/rpc`. Each schema is converted to JSON Schema, which describes what is on the wire,
- * and is shown as a list of fields. The methods in `WITHOUT_FIELDS` get only their description. The
- * text outside the two markers is written by hand, and stays.
+ * Makes the part of docs/reference/rpc.md that lists the methods, from their table in
+ * `client/src/rpc`. Parameters and results are described from their JSON Schema, which says what is
+ * on the wire. The methods in `WITHOUT_FIELDS` get only their description. The text outside the two
+ * markers is written by hand, and stays.
  *
- * `states-page.ts` does the same for the table of docs/reference/states.md. `generate.ts` returns
- * both pages, and the test vectors of `protocol/spec`, to `npm run generate`.
+ * `states-page.ts` likewise makes the table of docs/reference/states.md. `generate.ts` returns both
+ * pages, and the test vectors of `protocol/spec`, to `npm run generate`.
  */
 import { z } from 'zod'
 import {

@@ -8,7 +8,7 @@
  * (the npm packages) and `release.ts` (all files of a release). The remaining files are their
  * helpers: `run.ts` starts a program in the project's root, `command-line.ts` reads flags,
  * `test-counts.ts` reads the counts in a test's output, and `user-cache-folder.ts` and
- * `recently-used.ts` keep downloads between clones.
+ * `recently-used.ts` manage a cache that clones share.
  */
 
 import { installed, run } from './run.ts'

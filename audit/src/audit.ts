@@ -3,21 +3,21 @@
  * proves little, since they run the same code and would share a bug. So the audit reads their logs
  * and snapshots with its own readers, and executes the blocks with its own ledger. It must import
  * nothing of `protocol/src/ledger` or `node/src/host`, which `npm run check` enforces. It does
- * share the decoders of records, the genesis and the EVM's engine with the validator.
+ * share other code with the validator, such as the decoders of records and the EVM's engine.
  *
  * `auditTestnet` (`audit-files.ts`) takes the folders of stopped validators, and `auditRunning`
  * (`running.ts`) first copies those of running ones. The command, the operator's safety check and
  * the chaos tests call them.
  *
  * This file goes through the generations, oldest first, and gives each what its predecessor left.
- * For a resharding it checks that the successor names that predecessor and repeats its funding, and
- * that no second successor ran. For one generation, `audit-generation.ts` reads the folders
- * (`read/`, with the formats of `formats/`) and applies the rules of `checks/`; `audit-shard.ts`
- * chooses the state from which a shard is executed again (`replay/`).
+ * It compares the genesis of a resharding's successor with its predecessor's, and checks that no
+ * second successor ran. For one generation, `audit-generation.ts` reads the folders (`read/`, with
+ * the formats of `formats/`) and applies the rules of `checks/`; `audit-shard.ts` chooses the state
+ * from which a shard is executed again (`replay/`).
  *
- * A broken rule is a finding (`findings/`), and not an exception. A report may also have gaps,
- * which name checks that the files did not allow. An audit passes only without either, and
- * `outcome/` words that verdict.
+ * A rule that validators broke is reported as a finding (`findings/`), and not thrown. A report may
+ * also have gaps, which name checks that were not made in full. An audit passes only without
+ * either, and `outcome/` words that verdict.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'

@@ -4,12 +4,12 @@
  * bundle with the words that the user typed.
  *
  * `program.ts` builds a Commander program from the files in `commands`, and runs it. Commander
- * would stop at the first unknown flag, so `unknown-options.ts` looks at the line before it and
- * names them all. A command hands its exit code to a callback, and what it throws becomes a message
- * and an exit code in `process/error-report.ts`. `help.ts` groups the commands on the first help
- * screen, and holds the examples. Two files here are programs of their own: `help-texts.ts` prints
- * the help of all commands when the npm package is made, and `prepare.ts` fills the caches after an
- * install in a clone.
+ * would stop at a command's first unknown flag, so `unknown-options.ts` runs first and names them
+ * all. A command hands its exit code to a callback, and what it throws becomes a message and an
+ * exit code in `process/error-report.ts`. `help.ts` groups the commands on the first help screen,
+ * and holds the examples. Two files here are programs of their own: `help-texts.ts` prints the help
+ * of all commands when the npm package is made, and `prepare.ts` fills the caches after an install
+ * in a clone.
  *
  * The folders have levels, and each imports only from lower ones (`tools/tidy/levels.ts`). From the
  * lowest, they are `process` (exit codes, errors, signals and paths), `results` (reports on the

@@ -1,6 +1,6 @@
 /**
  * The Pulumi program, which `guard.mjs` calls after it has checked the version of Node. It creates
- * or uses Kubernetes clusters, installs the operator and monitoring, and runs one Testnet.
+ * or uses Kubernetes clusters, installs the operator and optional monitoring, and runs one Testnet.
  *
  * A cloud reports a mistake late, when other resources already cost money, and Pulumi deletes what
  * a program no longer declares, which may hold the ledger. So the program first checks, and
@@ -11,13 +11,13 @@
  *
  * Then it saves what the next run has to know, and declares the clusters (`clusters`). The hub,
  * which will hold the Testnet, comes first, because the other API servers must admit its address.
- * Unless the settings name an image, each new cluster gets a registry with the release's image
- * (`image`). Last come the charts on each cluster, and the Testnet (`platform`). The operator takes
- * over from there: the program creates no validator itself.
+ * Unless the setting `image` names one to pull, each cluster that the stack creates gets a registry
+ * with the image (`image`). Last come the charts on each cluster, and the Testnet (`platform`). The
+ * operator takes over from there: the program creates no validator itself.
  *
  * `pulumi destroy` does not run the program, so whatever has to happen at a deletion must be in the
  * stack's state. The parameters of `program` let tests replace the state, the clouds' commands, the
- * time and the hub's answer.
+ * time and the hub's Testnet.
  */
 
 import * as pulumi from '@pulumi/pulumi'

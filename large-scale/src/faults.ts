@@ -1,9 +1,9 @@
 /**
- * The faults of a simulation. All shards stop at the moment at which a fault begins, and the
- * operator's own planner chooses its targets in the main thread. So a fault can ask for the
- * proposers of all shards, with any number of threads. Each validator then applies its part: links
- * follow the rules of a real validator's shaper, a paused validator puts everything off, and a
- * killed one also loses what is sent to it. It returns with its memory, where a real validator
+ * The faults of a simulation. The threads meet at the simulated time at which a fault begins, and
+ * the operator's own planner chooses its targets in the main thread. So a fault can ask for the
+ * proposers of all shards, with any number of threads. Each validator then applies its part: a real
+ * validator's code delays or drops frames, a paused validator puts its work off, and a killed one
+ * also loses the frames that reach it. A killed validator returns with its memory, where a real one
  * would read its log.
  */
 import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'

@@ -1,10 +1,10 @@
 /**
  * Runs a plan on worker threads (threads.ts, worker.ts), each with some of the shards
- * (shard-group.ts). Shards affect each other only through frames, and no frame between shards takes
- * less than one window of simulated time. So the threads run a window independently, and then
- * exchange their frames, which are taken in the order of the sending shards. The same plan
- * therefore gives the same figures with any number of threads. A run ends when the load is over and
- * no transfer is open, when the drain time has passed, or when an invariant is violated.
+ * (shard-group.ts). A frame between shards takes at least a fixed simulated time, the window. So
+ * the threads run a window independently, and then exchange their frames, which are taken in the
+ * order of the sending shards. A complete run therefore gives the same simulated figures with any
+ * number of threads. It is complete when the load is over, and either no transfer is open or the
+ * drain time has passed. A violated invariant ends it early.
  */
 import { once, setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'

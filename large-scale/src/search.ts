@@ -1,8 +1,8 @@
 /**
- * Finds the highest rate that a simulated testnet carries. Trials are costly, so the search does
- * not climb from the bottom. After a first trial, it guesses the rate at which the first resource
- * is full, from how busy the validators were and what one more transfer costs (bottleneck.ts). It
- * moves from there in growing steps until one rate is carried and one is missed, and then bisects.
+ * Finds the highest rate that a simulated testnet carries, within a given range. Trials are costly,
+ * so the search jumps ahead to the rate at which a resource should be full, judging by how busy the
+ * validators were and what one more transfer costs (bottleneck.ts). Once it has both a carried and
+ * a missed rate, it narrows the gap between them.
  *
  * The load generator's code judges each trial, but none is repeated, since the same plan gives the
  * same figures. The count of open transfers rises and falls with every block, so a slow growth of

@@ -7,11 +7,11 @@
  *
  * documents.ts turns a Testnet and a LoadTest into a plan (plan.ts), and refuses settings that the
  * model does not have. run.ts runs a plan on worker threads, and search.ts runs several to find the
- * highest rate. shard-run.ts is one shard, member.ts one validator, and entry.ts its admission
- * queue. resources.ts and links.ts model machines and links, and costs.ts and charged-crypto.ts
- * have the CPU time of each operation. draws.ts and clients.ts send the load generator's transfers,
- * and faults.ts applies faults. tally.ts and meter.ts count, and result.ts evaluates the counts
- * with the load generator's code.
+ * highest rate. shard-run.ts is one shard, member.ts one validator, and entry.ts an admission
+ * queue. resources.ts and links.ts model machines and links, and costs.ts and charged-*.ts have the
+ * CPU times. draws.ts and clients.ts send the load generator's transfers, and faults.ts applies
+ * faults. tally.ts and meter.ts count, and result.ts evaluates the counts with the load generator's
+ * code.
  *
  * Two things make large sizes affordable. The members of a shard share one ledger and one log,
  * while each is charged the time (shard-chain.ts), so a run cannot show that their execution

@@ -1,13 +1,13 @@
 /**
  * What a whole (fully simulated) shard sees of a shard that is not simulated. Leaving the others
  * out would also leave out the bundles that they exchange with it, which are much of a validator's
- * work. But shards are left out only if all have the same load and machines, so a stand-in can
- * behave as the whole shard does. Each bundle that it is sent, it sends from the same seat to a
- * partner among the whole shards (`partnerOf` in plan.ts), up to one block interval later.
+ * work. But shards are left out only if the model treats all alike, so a stand-in can behave as a
+ * whole shard does. It passes each bundle that it is sent on to a partner among the whole shards
+ * (`partnerOf` in plan.ts), with a lag, since real shards are not in step.
  *
- * It only makes the bundle its own, with payees in the partner, a new proof, and a certificate of
- * its committee. So each whole shard exchanges bundles with as many shards as in the whole network,
- * real ledgers debit and credit each transfer, and an overloaded shard meets neighbours that are as
+ * It first makes the bundle its own, with payees in the partner, a new proof, and a certificate of
+ * its committee. So a whole shard exchanges bundles with as many shards as in the full network,
+ * real ledgers do the debits and credits, and an overloaded shard meets neighbours that are as
  * overloaded. A stand-in runs no replica and no ledger of its own.
  */
 import { rowHashing } from '@shardnet/node/parts'

@@ -1,9 +1,9 @@
 /**
  * Some benchmarks compare shardnet with other chains, and reuse the driver of `load --chain` for
- * that. The command offers only a schedule or a search, while a benchmark also needs a closed loop,
- * which keeps a fixed number of transactions in flight. This file connects the engine's closed loop
- * to CometBFT's kvstore, and `erc20-load.ts` sends token transfers to one EVM chain, in a closed
- * loop or at a fixed rate. `verification/bench` calls both through `index.ts`.
+ * that. They need a closed loop, which keeps a fixed number of transactions in flight, and that
+ * command has none. This file connects the engine's closed loop to CometBFT's kvstore, and
+ * `erc20-load.ts` sends token transfers to one EVM chain, in a closed loop or at a fixed rate.
+ * `verification/bench` calls both through `index.ts`.
  */
 import { type ChainTarget, withNetwork } from '../src/runs/connect.ts'
 import { driverOf, engineOptionsOf } from '../src/runs/session.ts'

@@ -1,8 +1,7 @@
 /**
  * The operator's program, as the image runs it. It reads its settings from flags and `SHARDNET_*`
- * variables, runs `startOperator` until SIGINT, SIGTERM or the loss of the lease, and exits with 2
- * for a wrong setting or a cluster that is unusable at its start. `run/run-operator.ts` describes
- * the process.
+ * variables, and runs `startOperator` until SIGINT, SIGTERM or the loss of the lease.
+ * `run/run-operator.ts` describes the process.
  *
  * The folders beside this file import each other without cycles. `api` defines the five kinds, from
  * which `crd` and `chart` generate files of the Helm charts. `plan` makes the decisions as pure

@@ -5,7 +5,7 @@
  * shard that the URL names, or shard 0. Up to three members are tried. A signed call goes to the
  * validator that it names, or to another member of that shard if that one's address is unknown.
  *
- * The RPC node itself answers what the validators may no longer know. Endpoints, genesis and the
+ * The RPC node answers some calls itself, as validators come and go. Endpoints, genesis and the
  * configurations of ended networks come from `description.ts` and `archive.ts`, as far as they have
  * them, so that a client can cross a resharding. `shardnet_getTransaction` comes from the index
  * unless the URL names a shard. The RPC node signs nothing, so a client has to verify what it says.

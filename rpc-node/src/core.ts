@@ -2,16 +2,16 @@
  * The RPC node is the process behind a testnet's URL. Validators are killed on purpose, prune their
  * logs and are replaced at a resharding, so none of them can offer a lasting address or a history.
  *
- * This file is the RPC node without its port, threads and files. It connects three parts: `follow/`
- * learns which blocks f + 1 validators confirm, `index/` stores and finds their payments, and
- * `evm/` serves the Ethereum chains. The core reaches the clock, the disk and the validators
+ * This file is the RPC node's core, which has no port, thread or file of its own. It connects three
+ * parts: `follow/` learns which blocks f + 1 validators confirm, `index/` indexes their payments,
+ * and `evm/` serves the Ethereum chains. The core reaches the clock, the disk and the validators
  * through `ports.ts`.
  *
- * Two promises hold for these parts. An answer is the ledger's, or an error that says what is
- * missing. And an Ethereum transaction that the pool accepted ends with a receipt, a true refusal,
- * or an error that says that its fate is unknown, unless a restart empties the pool first. So the
- * core trusts neither one validator nor its own disk (`store.ts`), and does not report what it
- * lacks as not having happened. The simulator runs the core against whole testnets to check that.
+ * These parts must not misreport the ledger. So the core trusts neither one validator nor its own
+ * disk (`store.ts`), and it does not take the blocks that it has missed or pruned for empty ones.
+ * Likewise, when a chain's pool drops an Ethereum transaction, it has to give a true reason, or say
+ * that the transaction's fate is unknown. The simulator runs the core against whole testnets to
+ * check that.
  *
  * In a process, `main.ts` starts `rpc-node.ts`, which gives the core the ports of `host/` and calls
  * `tick` four times a second with the testnet's description (`description.ts`), a file that the

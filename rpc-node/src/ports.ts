@@ -1,6 +1,6 @@
 /**
- * What the RPC node's logic needs of its machine: a clock, a disk and the validators. A process
- * supplies them from `host/`, and the simulator from its event queue.
+ * The ports through which the RPC node's core (`core.ts`) reaches the clock, the disk and the
+ * validators. A process supplies them from `host/`, and the simulator has its own.
  */
 import type { Genesis } from '@shardnet/client/genesis'
 import type { GenesisTrust } from '@shardnet/client/proofs'

@@ -1,11 +1,11 @@
 /**
- * A database that reports damage as an error.
+ * A database with checks for damage, which it reports as an error.
  *
- * LevelDB alone may not. Its Node binding verifies no checksums of tables, and a damaged part of
- * its log is skipped while the writes after it are kept. The disk port checks the tables when it
- * first opens them, and against later damage each value carries a checksum over key and value. Each
- * write replaces a marker with the write's number, so a lost write leaves its predecessor's marker
- * behind. Losing the last writes, as a power cut does, is no damage.
+ * LevelDB alone can miss damage. Its Node binding verifies no checksums of tables, and a damaged
+ * part of its log is skipped while later writes are kept. So the disk port checks a database's
+ * tables when it first opens it, and each value carries a checksum over key and value. Each write
+ * also updates a numbered marker, by which `open` notices a write that was lost before a kept one.
+ * Losing the last writes, as in a power cut, is no damage.
  */
 import { openEntry, sealEntry } from '@shardnet/node/sealed-entry'
 import { type Database, type Disk, type Entry, type KeyRange, StoreError } from './ports.ts'

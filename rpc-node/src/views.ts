@@ -1,4 +1,4 @@
-/** The JSON that the RPC node serves to its page. Times are Unix milliseconds. */
+/** The JSON of `/api/overview` and `/api/search`. Points in time are Unix milliseconds. */
 import type { ShardState, ShownState } from '@shardnet/node/observe'
 import type { TransactionOutcome } from './evm/calls/outcome.ts'
 

@@ -3,13 +3,13 @@
  * `npm run release`. An image is only tar archives and JSON that names them by their hashes, so
  * `oci-image.ts` writes those itself. No step runs inside the image, so one machine with Debian
  * builds for each architecture of `platform.ts` without emulation. Entries are sorted and have a
- * fixed time and owner (`image-file.ts`, `tar.ts`), so the same files give the same digest.
+ * fixed time and owner (`image-file.ts`, `tar.ts`), so the same files give the same archive.
  *
  * `image-contents.ts` lists the files of two layers. The first is what a base image would bring
  * (`runtime-files.ts`): Node from its npm package, the shared libraries (`shared-libraries.ts`),
  * and a few files in `/etc`. It seldom changes, so its compressed form is cached
  * (`compressed-once.ts`). The second is the application (`application-files.ts`), laid out as in a
- * clone: a bundle of each program that a pod runs (`bundle.ts`), the files that these read, and the
+ * clone: bundles of our programs that run in pods (`bundle.ts`), the files that these read, and the
  * packages that are not bundled. A new program is listed in `bundle.ts`, and a new file in
  * `application-files.ts`. `npm-package.ts` fetches and checks a package of another architecture.
  *

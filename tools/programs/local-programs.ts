@@ -1,10 +1,10 @@
 /**
- * Bundles the programs that run on a user's machine: the command, the supervisor, the validator,
- * the RPC node and their workers. Node can run the sources as they are, but it then has to find and
- * compile their files one by one, in each process of a testnet. In a clone, `cli/bundles.cjs` runs
- * `main.ts` when the hash of a source has changed, and the sources run if that fails.
- * `../release/pack-command.ts` puts the same bundles into the npm package. A new program or worker
- * has to be listed in `PROGRAMS`.
+ * Bundles programs that run on a user's machine, such as the command, the validator and the RPC
+ * node. Node can run the sources as they are, but it then has to find and compile their files one
+ * by one, in each process of a testnet. In a clone, `cli/bundles.cjs` renews outdated bundles with
+ * `main.ts` before a command uses them, and the sources run if that fails.
+ * `../release/pack-command.ts` bundles the same programs for the npm package. A program or worker
+ * of ours that they start has to be listed in `PROGRAMS`.
  *
  * The programs are modules that share their common parts, except for the validator, which starts
  * many times at once. It is one script, so that `script-loader.ts` can keep its bytecode from a

@@ -1,8 +1,8 @@
 /**
- * A release is one folder of files, which `../release.ts` builds and which are published by a later
- * step. This file names them, and copies them from the temporary folder in which they were built to
- * `--out`, with `SHA256SUMS`. That folder may hold files of the user. So only an earlier release's
- * `SHA256SUMS` and those of its files that still match it are replaced or removed, and any other
+ * A release is one folder of files, which `../release.ts` builds and a later step publishes. This
+ * file names them, copies them to `--out`, and writes their `SHA256SUMS`. The user may keep other
+ * files in `--out`. If it has a `SHA256SUMS` that names a shardnet image, that list is taken for an
+ * earlier release's, and is removed with the files of that release that still match it. Any other
  * file in the way is an error.
  *
  * `settings.ts` checks the version and the names under which a release is published.

@@ -2,15 +2,15 @@
  * Runs the tests, for `npm test` and `npm run suites`. `table.ts` lists the suites with their
  * steps, and a step is a command or a set of test files (`step.ts`). `choose.ts` turns a command
  * line into steps, in their short, full or exhaustive form. `npm test` finds the quick tests by
- * their file names, so the table is for tests that are slow or need more than Node.
+ * their file names, so a new one needs no entry in the table.
  *
- * This file runs the chosen steps in order, goes on after a failure, and ends with what failed,
+ * This file runs the chosen steps in order, goes on after a failure, and then lists what failed,
  * named by the arguments that run it again. A run must not pass because nothing ran. So a step of
- * test files fails if it has run no test; with `--only`, a match in one such step is enough. A test
- * process that exits without its summary has failed too.
+ * test files fails if it has run no test; with `--only`, a match in one such step is enough. A
+ * process of such a step that exits without its summary has failed too.
  *
  * `run-step.ts` starts a process for each test file, or for each folder if the step is batched. If
- * the step has `needs`, the setup program of `verification/e2e` provides them first, and stays
+ * the step has `needs`, the setup program of `verification/e2e` checks or provides them, and stays
  * until the files have run. `process.ts` gives each process a group of its own, kills a test or
  * command after a long silence, and signals what is left of the group when it exits.
  */

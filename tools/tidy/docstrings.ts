@@ -50,7 +50,7 @@ const OPENING_COMMENT = /^(?:#!.*\n)?\/\*\*((?:(?!\*\/)[^])*)\*\/\n(?:\n|import 
 const SENTENCES_MIN = 3
 
 /** The opening comment of a file, without its asterisks; empty if it has none. */
-export function openingCommentOf({ text }: SourceFile): string {
+function openingCommentOf({ text }: SourceFile): string {
   return (OPENING_COMMENT.exec(text)?.[1] ?? '').replace(/^ ?\*? ?/gm, '').trim()
 }
 

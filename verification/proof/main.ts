@@ -3,8 +3,8 @@
  * that the code is checked against, so the command has three steps.
  *
  * First Coq checks the `.v` files, which may have no axiom and no admitted proof (`coq.ts`). Then
- * `compare.ts` gives the logs of simulated validators, whole and damaged, to the reader that Coq
- * extracted and to the audit's `VoteRuleChecker`, and both must name the same broken rules for each
+ * `compare.ts` checks the logs of simulated validators, whole and damaged, with code extracted from
+ * the model and with the audit's `VoteRuleChecker`. Both must name the same broken rules for each
  * vote. Last, each use of a rule is removed from the model in turn, and the proof must then fail.
  * verification/proof/README.md says what is proved.
  */

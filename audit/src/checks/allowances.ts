@@ -1,9 +1,9 @@
 /**
- * Checks that a proposer cannot fill a validator's disk with data that is never ordered. The
- * batches and bundles of the blocks that a validator voted PREPARE for must be ordered by the
- * chain, be stated as lost by their proposer, or fit into that proposer's allowance. The first two
- * count towards `epochBytes`, so this bounds the log. A block may state no loss in its proposer's
- * first turn of the epoch, and with its loss it may count for no more than a full block.
+ * Checks that no proposer filled a validator's disk with data that is never ordered. The batches
+ * and bundles of the blocks that a validator voted PREPARE for must be ordered by the chain, be
+ * stated as lost in a committed block of their proposer, or fit into that proposer's allowance.
+ * Ordered and lost bytes count towards `epochBytes`. A block may state no loss in its proposer's
+ * first turn of the epoch, and its loss and its data together may not exceed the allowance.
  */
 import type { Chain } from '../read/chain.ts'
 import type { EpochRecords, RecordedBlock } from '../read/epoch-records.ts'

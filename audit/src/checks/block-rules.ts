@@ -3,10 +3,10 @@
  * voted PREPARE for. A block belongs to this committee and is signed by the proposer of its view.
  * Its height is its parent's plus one, and its view and time are later. It carries certificates for
  * its parent and its last committed ancestor, if those are of its epoch. Each view between the
- * parent's and its own has a skip certificate, unless folders are pruned. Its executed height does
- * not fall and is not above that ancestor, and a block that is too far ahead of execution orders
- * nothing. The rules of an epoch's end and of stated losses come from `../read/epoch-rules.ts` and
- * `allowances.ts`.
+ * parent's and its own needs a skip certificate, which is demanded where the logs are complete. Its
+ * executed height does not fall and is not above that ancestor, and a block that is too far ahead
+ * of execution orders nothing. The rules of an epoch's end and of stated losses come from
+ * `../read/epoch-rules.ts` and `allowances.ts`.
  */
 import { verify } from 'node:crypto'
 import { bytesOfHash, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'

@@ -1,7 +1,7 @@
 /**
  * Copies of running validators end at different moments, so a shard may have taken messages from a
- * block that the copies of their source lack. `toCommonEnd` ends every shard's history at the
- * newest block that needs nothing which is missing: a consistent cut (Chandy and Lamport, 1985).
+ * block that the copies of the sending shard lack. `toCommonEnd` shortens the shards' histories
+ * until no such import is left, which gives a consistent cut (Chandy and Lamport, 1985).
  * `../outcome/running-outcome.ts` checks that the cut reaches the heights seen before the copying.
  */
 import { must } from '@shardnet/protocol/primitives'

@@ -3,8 +3,7 @@
  * from a committed block of its source, and hold the messages that the source sent. In the files of
  * stopped validators, no shard may have taken more messages than its source sent. Where the replays
  * end at a common moment, balances, escrows and money in flight must add up to the supply of the
- * first generation. If they do, the calls between Ethereum chains are counted too, to find lost
- * ones.
+ * first generation. `checkCallsUnderWay` looks for calls between Ethereum chains that were lost.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'

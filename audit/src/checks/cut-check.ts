@@ -1,11 +1,10 @@
 /**
- * Checks the cut of a resharding, which is the state that a successor inherits. A successor may run
- * only if its predecessor decided for it, or if it began with exported snapshots. Each of its
- * shards must begin with exactly the accounts and clients' cells of its slots, and with nothing
- * else. The audit computes that state from its own replay of the predecessor, and compares it with
- * the certified headers of epoch 0, with snapshot 1 and with each validator's `inherited.json`.
- * Without the predecessor's final state, those are still compared with each other, but the cut
- * cannot pass.
+ * Checks the cut of a resharding, which is the state that a successor inherits. A successor that
+ * does not start from exported snapshots may run only if its predecessor decided for it. Each shard
+ * of a successor must begin with exactly the accounts and cells of its slots, without system cells.
+ * The audit computes that state itself from the predecessor's final state, and compares it with the
+ * certified headers of epoch 0, with snapshot 1 and with the validators' `inherited.json`. If the
+ * final state is unknown, those are still compared with each other, but the cut cannot pass.
  */
 import type { Roots } from '@shardnet/protocol/wire'
 import { provedLinks } from '../read/chain.ts'

@@ -1,9 +1,9 @@
 /**
  * Finds what a generation leaves to its successor, and checks that a drain left nothing behind.
- * Once shard 0 has decided, every shard must be in the last round of that attempt, with no escrow
- * open, no money that arrived after it had drained, and no money or fragment in flight. These
- * checks look only at the outcome, so they can find a wrong rule that ledger and replay share.
- * A shard that is behind is a finding only if its folders are sure to show its last state.
+ * Once shard 0 has decided for a successor, every shard must have finished that attempt to drain,
+ * with no escrow open, no money that arrived afterwards, and no money or fragment in flight. These
+ * checks judge the result of a drain, so they can find a wrong rule that ledger and replay share.
+ * An unfinished drain is a finding only if the shard's folders are sure to show its last state.
  */
 import type { Drain } from '@shardnet/protocol/wire'
 import { hasFragmentsInFlight, inFlightOf, type ReplayedShard } from './cross-shard.ts'

@@ -1,10 +1,10 @@
 /**
  * Checks that the committee signed what the ledger's rules give. It executes the ordered blocks in
- * the audit's replay, and each header must name the state, outbox and result roots, the drain and
- * the next configuration that the replay has at the header's executed height. Each validator must
- * have started an epoch with the replay's counts of messages, and no nonce may be used twice. The
- * findings of the replay's own checks of deals and Ethereum chains are collected here, and Ethereum
- * blocks are offered to the second engine.
+ * the audit's replay, and their headers must name the state, outbox and result roots, the drain and
+ * the next configuration that the replay has at the header's executed height. A log must start an
+ * epoch with the replay's counts of messages, and no account may use a nonce twice. The findings of
+ * the replay's own checks of deals and Ethereum chains are collected here, and Ethereum blocks are
+ * offered to `../replay/evm-sample.ts` for a second execution.
  */
 import type { Roots } from '@shardnet/protocol/wire'
 import type { EvmSample } from '../replay/evm-sample.ts'

@@ -1,7 +1,7 @@
 /**
  * Finds the gaps of a generation that ran: an inherited state that was not compared, a shard with
- * the folders of fewer than f + 1 validators, and an unknown supply. A gap is a check that the
- * files did not allow. It keeps the audit from passing without being a finding.
+ * the folders of fewer than f + 1 validators, and an unknown supply. A gap is a check that was not
+ * made in full. It keeps the audit from passing without being a finding.
  */
 import type { FolderFacts } from '../read/folder.ts'
 import type { Gap, GenerationReport } from '../findings/report.ts'

@@ -3,12 +3,12 @@
  * the signature checks of transactions. `../audit.ts`, `../audit-generation.ts` and
  * `../audit-shard.ts` apply them.
  *
- * This file checks that a shard has one history. An epoch has at most one end, which the next end
- * names, also where the blocks between them are pruned. Each epoch runs under the configuration
- * that the end before it names, which is at most one higher than the last, and a block imports no
- * bundle whose configuration differs from its own by more than one. For the epochs that the logs
- * have kept, it then finds the committed chain and applies `block-rules.ts`, `ordering.ts`,
- * `allowances.ts`, `own-signatures.ts`, `own-height.ts` and the vote rules.
+ * This file checks that a shard has one history. At most one block ends an epoch, and the next
+ * epoch's end names it, also where the blocks between them are pruned. An end names the next
+ * epoch's configuration, which is its own or the one after it, and a block imports no bundle whose
+ * configuration differs from its own by more than one. For the epochs that the logs have kept, this
+ * file then finds the committed chain and applies `block-rules.ts`, `ordering.ts`, `allowances.ts`,
+ * `own-signatures.ts`, `own-height.ts` and the vote rules.
  *
  * `configuration-check.ts` proves the committees before the logs are read, and `signature-check.ts`
  * verifies transactions while they are. `execution.ts` compares the replay with the headers, and

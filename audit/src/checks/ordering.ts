@@ -1,13 +1,13 @@
 /**
  * Checks what the committed blocks of an epoch order. The batches of each author come in sequence,
  * without a gap, and each once; their sequences begin anew in each epoch. The imports of a block
- * are sorted by source. Each continues its source's messages without a gap, adds a message or an
- * acknowledgement, and repeats only a bounded number. Whatever a block names must be what the name
- * says, and must be in some folder unless folders are pruned.
+ * are sorted by source. Each continues its source's messages without a gap and adds a message or an
+ * acknowledgement, and repeats of earlier messages are limited. A batch or bundle must match the
+ * block's reference to it, and where the logs are complete it must be in one of them.
  *
- * `orderChain` returns the blocks with what they name, ready to execute. It ends before the first
- * block that names something which no folder has, because nothing after that can be executed. The
- * validator has these rules in `protocol/src/consensus/state/ordering.ts`.
+ * `orderChain` returns the blocks with their batches and bundles, ready to execute. It ends before
+ * the first block with a reference that it cannot resolve, because nothing after that can be
+ * executed. The validator's rules of order are in `protocol/src/consensus/state/ordering.ts`.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { BatchReference, EpochStart, ImportReference } from '@shardnet/protocol/wire'

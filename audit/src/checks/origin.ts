@@ -1,7 +1,7 @@
 /**
- * Computes what a network has to begin with when it starts from exported snapshots, which no drain
- * has settled. Each snapshot must be the one that the genesis names, or the outcome is unknown. The
- * audit settles them itself, and `cut-check.ts` compares the result with the network's first state.
+ * Computes the first state of a network that starts from exported snapshots, for `cut-check.ts`. No
+ * drain has settled them, so the audit itself pays out the money in flight and in escrows. If a
+ * snapshot is missing or is not the one that the genesis names, that state stays unknown.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,9 +1,9 @@
 /**
  * Checks, within one epoch, that a validator has what it vouched for. Its log may be behind the
- * others. But with a PREPARE it has vouched for the chain up to the block's last committed
- * ancestor, and for the batches and bundles up to an executed height that the block newly shows, so
- * those must be in its own log. `ownHeightOf` also returns the height up to which the log holds the
- * chain with all that it names.
+ * others, but a PREPARE vouches for the chain up to the block's last committed ancestor. If the
+ * block has a higher executed height than its parent, the vote also vouches for the batches and
+ * bundles up to that height. `ownHeightOf` also returns the height up to which the log holds the
+ * chain with its batches and bundles.
  */
 import type { Chain } from '../read/chain.ts'
 import type { FindingSink } from '../findings/finding-log.ts'

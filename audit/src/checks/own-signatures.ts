@@ -2,8 +2,8 @@
  * Checks that a log has what its validator signed. A validator writes down what it signs before it
  * sends it, or it might sign something different after a restart. So its own log must have its
  * votes that are in verified certificates, its blocks that a quorum prepared, and its batches. This
- * is demanded only in epochs for which the log has an activation record, which a validator that
- * lost its disk lacks. The copy of a running validator's log may lack the newest signatures.
+ * is demanded only in epochs for which the log has an activation record, since a validator may have
+ * lost its disk in another. The copy of a running validator's log may lack the newest signatures.
  */
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { PartFacts } from '../read/log-part.ts'

@@ -1,7 +1,7 @@
 /**
  * What an audit returns. A finding reports a broken rule, or data that is missing or unreadable,
- * and a new check adds its code to `FindingCode` here. A gap names a check that the files did not
- * allow, and it keeps an audit from passing as well. The counts of what was checked are part of the
+ * and a new check adds its code to `FindingCode` here. A gap names a check that was not made in
+ * full, and it keeps an audit from passing as well. The counts of what was checked are part of the
  * report, because a check that passed on nothing proves nothing.
  *
  * Checks add their findings to a `FindingLog` (`finding-log.ts`), which drops repeats, limits each

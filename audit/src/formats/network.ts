@@ -8,8 +8,8 @@
  * the static rules of transactions, with `lock-form.ts` and `envelope-form.ts`. `message.ts` and
  * `message-tree.ts` have cross-shard messages and their Merkle tree, and `system-cells.ts` the keys
  * of system cells and the state and markers of a drain. `evm-cells.ts` and `gateway-form.ts` read
- * an Ethereum chain's cells and its gateway's traffic. The cryptography is in `own-hash.ts`,
- * `vote-signatures.ts`, `own-sharing.ts` (the secret sharing of a draw) and `evm-kzg.ts`.
+ * an Ethereum chain's cells and its gateway's traffic. `own-hash.ts`, `vote-signatures.ts`,
+ * `own-sharing.ts` (the secret sharing of a draw) and `evm-kzg.ts` have cryptographic routines.
  */
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'

@@ -4,8 +4,8 @@
  * Blocks before the snapshot from which a replay began are no gap; a verdict that passes names them
  * as left out.
  *
- * `running-outcome.ts` decides the same for copies of running validators. There some findings mean
- * only that data is missing, and the copies have to reach what was committed before they were made.
+ * `running-outcome.ts` gives the verdict for copies of running validators. It treats some findings
+ * of missing data as gaps, and demands that the copies reach what was committed before the copying.
  * `report-facts.ts` lists what was checked, as the lines that are printed with the verdict.
  */
 import { describeGaps } from '../checks/gaps.ts'

@@ -1,20 +1,20 @@
 /**
  * Reads one validator's data folder, for `../audit-generation.ts`. The logs of a shard mostly
  * repeat each other, and may be larger than memory. So a log is read once, in order
- * (`log-reader.ts`), and each distinct block, batch, bundle and certificate is kept once for its
- * shard and epoch (`shard-records.ts`, `epoch-records.ts`). Batch bodies and messages stay on disk
- * until the replay reads them again (`record-reader.ts`).
+ * (`log-reader.ts`), and equal blocks, batches and bundles of different logs share one entry for
+ * their shard and epoch (`shard-records.ts`, `epoch-records.ts`). Batch bodies and messages stay on
+ * disk until the replay reads them again (`record-reader.ts`).
  *
  * This file divides a log into one part for each epoch, and follows its owner from seat to seat.
  * The seat comes from the audit's own draw, and a log that claims another one is a finding.
  * `log-part.ts` keeps what a part says about its owner, and checks the owner's votes in it.
  *
- * What a record or a file shows by itself is checked as it is read: bundles in `bundle-check.ts`,
- * evidence in `evidence.ts`, links in `epoch-rules.ts`, and snapshots in `snapshot-reader.ts` and
- * `snapshot-check.ts`. The votes and certificates of the logs are collected, and `vote-index.ts`
- * verifies their signatures in bulk after all folders are read; they prove nothing before that. The
- * checks of `../checks` then use `chain.ts` to find the committed chain, `vote-rules.ts` for the
- * rules of the safety proof, and `epoch-rules.ts` for the end of an epoch.
+ * Some checks need just one record or file, and run as it is read: bundles in `bundle-check.ts`,
+ * evidence in `evidence.ts`, epoch links in `epoch-rules.ts`, and snapshots in `snapshot-reader.ts`
+ * and `snapshot-check.ts`. Votes and certificates are collected, and `vote-index.ts` verifies their
+ * signatures in bulk after all folders are read; they prove nothing before that. The checks of
+ * `../checks` then use `chain.ts` to find the committed chain, `vote-rules.ts` for the rules of the
+ * safety proof, and `epoch-rules.ts` for the end of an epoch.
  */
 import { basename } from 'node:path'
 import { decodeWith, must } from '@shardnet/protocol/primitives'

@@ -1,9 +1,9 @@
 /**
- * Checks what one validator signed in one epoch, from the order of its own log. It may vote only
+ * Checks the votes of one validator in one epoch, from the order of its own log. It may vote only
  * after an activation record and before a deactivation. It may sign one value for each kind and
- * view, and not both COMMIT and SKIP in a view. The batches and bundles that a block names must be
- * in the log before a PREPARE or COMMIT for it, and the validator's share of a contribution before
- * the PREPARE. `checkVoteRules` adds the rules of `vote-rules.ts`.
+ * view, and not both COMMIT and SKIP in a view. A block's batches and bundles must be in the log
+ * before a PREPARE or COMMIT for it, and if the block contributes to a draw of seats, the
+ * validator's secret share before the PREPARE. `checkVoteRules` adds the rules of `vote-rules.ts`.
  */
 import { basename } from 'node:path'
 import type { Hash } from '@shardnet/protocol/primitives'

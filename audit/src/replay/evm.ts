@@ -1,14 +1,14 @@
 /**
  * Replays the Ethereum chains of a shard. An EVM in JavaScript is too slow for a whole load, so the
  * validators' own engine executes the transactions, and the audit checks around it. A chain must
- * make a block exactly when one is due, and that block must create no ether. The engine must
- * deliver the messages of the audit's own inboxes (`inboxes.ts`), and post those that the receipts
- * show. `call-check.ts` checks the order of calls, their windows and the gateway's ether.
+ * make a block exactly when one is due, and that block must create no ether. What the engine
+ * delivers must match the audit's own inboxes (`inboxes.ts`), and what it posts must match the
+ * receipts. `call-check.ts` checks the order and flow control of calls, and the gateway's ether.
  *
- * A mistake inside the engine could pass all that. So ethereumjs executes as many blocks again as a
- * budget of time allows (`evm-sample.ts`), and has to arrive at the same results, header and cells
- * (`evm-second-engine.ts`, on the state of `evm-state.ts`). The engine's results DEFERRED and
- * ABORTED have no second implementation.
+ * A mistake inside the engine could pass all that. So ethereumjs repeats blocks as far as a budget
+ * of time allows (`evm-sample.ts`), and has to arrive at the same results, header and cells
+ * (`evm-second-engine.ts`, on the state of `evm-state.ts`). Some verdicts of the engine, such as
+ * DEFERRED and ABORTED, are taken on trust.
  */
 import type {
   EvmBlockId,

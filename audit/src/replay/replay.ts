@@ -13,8 +13,7 @@
  * `inherited-state.ts` computes the first state of a successor's shard.
  *
  * Two implementations of a wrong rule would still agree. So `deal-check.ts` and `call-check.ts`
- * check invariants of deals and of calls between chains, independently of the code that executes
- * them.
+ * also check invariants of deals and of calls between chains.
  */
 import { must, bytesOfHash, hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
 import { type BlockHeader, type Roots, pairLeafOf, type PairState } from '@shardnet/protocol/wire'

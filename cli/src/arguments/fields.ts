@@ -1,7 +1,7 @@
 /**
  * Sets the fields of manifests from the command line. A `Setting` is a value for one field, such as
- * `--set` or `--shards` gives, and is applied to a document before that is checked. Paths and types
- * come from the document's JSON Schema, so a new field needs no code here.
+ * `--set` or `--shards` gives, and `withSettings` applies settings and checks the result. Paths and
+ * types come from the document's JSON Schema, so a new field needs no code here.
  */
 
 import {

@@ -1,17 +1,17 @@
 /**
- * This folder turns what the user typed into checked values. Its centre is this file, which reads
- * the documents of a command: those of its FILE, stored ones or the defaults, with the flags on
- * top. Many flags are short names for a field of a Testnet or a LoadTest, and `fields.ts` applies
- * them in the same way as `--set`. The document's own schema then checks the result. `start`, `up`,
- * `scale`, `load`, `sweep` and `config print` use this file.
+ * This folder turns what the user typed into checked values. Its centre is this file, which puts a
+ * command's flags on top of a Testnet or a LoadTest, such as that of its FILE or the default one.
+ * Many flags are short names for a field of those documents, and `fields.ts` applies them in the
+ * same way as `--set`. The document's own schema then checks the result. `start`, `up`, `scale`,
+ * `load`, `sweep` and `config print` use this file.
  *
  * A user should not have to mend one mistake for each attempt. So most parsers add a line to a list
  * of problems and go on, and the caller throws one `InputError` with all lines.
  *
  * `command.ts` declares flags that several commands share. The placeholder of an argument, such as
- * `<FILE>` or `<VALIDATOR>`, names its kind, and kinds have their parsers in `testnet-name.ts` and
+ * `<FILE>` or `<VALIDATOR>`, names its kind, and common kinds have parsers in `testnet-name.ts` and
  * the files `typed-*.ts`. Commands share them, so that what one command prints can be typed into
- * another. A new use of a kind that `cli/test/argument-uses.ts` lists needs a row in that file.
+ * another. `cli/test/argument-uses.ts` has the table of uses with which tests try their spellings.
  *
  * `load-input.ts` reads the files that a workload names, and checks a load against its testnet.
  * `program-input.ts` checks a `spec.program`. `fault-flags.ts` makes faults from flags or a file,

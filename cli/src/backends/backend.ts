@@ -5,17 +5,17 @@
  * supports. `open-backend.ts` chooses the backend from the flags, and `run.ts` puts the steps of a
  * run together.
  *
- * `Backend` has those steps. `start` and `sweep` call `check` first, which refuses what the
- * documents show to be impossible in that place. `LastingBackend` adds what makes sense only if
- * testnets and results outlast the command, such as status, logs, faults, changes and reports. The
- * model does not implement it. `up`, `down` and the library work only on this machine, and use
- * `LocalBackend` directly.
+ * `Backend` has those steps. `start` and `sweep` call `check` first, so that a place can refuse the
+ * documents before anything runs. `LastingBackend` adds what makes sense only if testnets and
+ * results outlast the command, such as status, logs, faults, changes and reports. The model does
+ * not implement it. `up`, `down` and the library work only on this machine, and use `LocalBackend`
+ * directly.
  *
  * On this machine a supervisor process runs the validators, and the command's own process makes the
  * load (`local-load.ts`) and records what happens meanwhile (`run-watch.ts`). `change-testnet.ts`
- * and `follow-change.ts` hand the supervisor a new document and follow the resharding, and
- * `program.ts` runs another chain's node in place of shardnet's. In a cluster the operator does the
- * work, and the backend writes objects and reads their status.
+ * and `follow-change.ts` hand the supervisor a new document and follow the change. `program.ts`
+ * runs another chain's node, without a supervisor. In a cluster the operator does the work, and the
+ * backend writes objects and reads their status.
  *
  * The folder also holds the work of `dump` (`dump.ts`, `dump-local.ts`), `validator replace`
  * (`replace.ts`) and `doctor` (`machine-checks.ts`).

@@ -1,7 +1,7 @@
 /**
- * The loads that this process sends: a schedule or a search, on a testnet or on another chain. For
- * a testnet of this machine it also injects the faults, records what happened to the testnet
- * meanwhile, and has its safety checked unless the LoadTest turns that off.
+ * The loads that this process sends: a schedule or a search, on a testnet or on another chain.
+ * Where it has the status of a local supervisor, and not just URLs, it also has the LoadTest's
+ * faults injected and records what happens to the testnet meanwhile.
  */
 
 import {

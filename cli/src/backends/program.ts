@@ -1,7 +1,7 @@
 /**
  * A run of `spec.program`, which is another chain's node, on this machine. Its validators start,
- * take a load under the LoadTest's faults, and have to recover. That is, the honest ones must not
- * exit unasked, and must reach a common block after the load.
+ * take a load under the LoadTest's faults, and have to recover: they must not exit unasked, and
+ * must reach a common block after the load. One that runs twice with its key (a twin) is exempt.
  */
 import type { LoadFigures, LoadResult, TestnetEvent } from '@shardnet/load-generator'
 import { loadResultOf } from '@shardnet/load-generator'

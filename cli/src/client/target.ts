@@ -3,7 +3,7 @@
  * them to it. With `--target` it takes the given URLs, and the network id of `--genesis` if there
  * is one. Otherwise it asks the supervisor of a testnet on this machine, which knows the network
  * id, and passes on the addresses of the validators beside that of the RPC node, in case that is
- * down. Signing, sending and checking answers are left to `@shardnet/client`.
+ * down. The result is a `Testnet` of `@shardnet/client`, which signs, sends and proves.
  *
  * `send.ts` turns flags into a `Sendable`, with `send-cell.ts` for cells and `deal-input.ts` for
  * deals. `outcome.ts` sends it, and prints the last known state also after a timeout or Ctrl-C,

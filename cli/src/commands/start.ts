@@ -2,10 +2,10 @@
  * `shardnet start`, which `npm start` runs, and the pattern of the other commands in this folder. A
  * command's file exports a function that declares its arguments, flags and action, and
  * `../program.ts` lists these functions. The action checks what was typed, has the lower folders do
- * the work, and passes an exit code to `end`. Flags that several commands share are declared in
- * `../arguments`. The files of all commands are loaded at each start, so an action imports heavy
- * modules only when it runs. `up-launch.ts`, `report-diff.ts` and `run-change.ts` declare no
- * command: they hold steps of `up`, of `report diff`, and of a change by `up` or `scale`.
+ * the work, and passes an exit code to `end`. `../arguments` has helpers for common groups of
+ * flags. The program imports the files of all commands, so an action imports heavy modules only
+ * when it runs. `up-launch.ts`, `report-diff.ts` and `run-change.ts` declare no command: they hold
+ * steps of `up`, of `report diff`, and of a change by `up` or `scale`.
  *
  * `start` reads a Testnet and a LoadTest from FILE and the flags, and lets the backend refuse them
  * before anything runs. Then it makes one run on a new testnet (`../backends/run.ts`), on this

@@ -5,7 +5,7 @@
  * another, on any backend.
  *
  * A sweep has to survive an interruption, and keeps no list of its progress for that. The name of
- * each run's folder has a hash of the run's inputs: its documents, what the workload read from
+ * each run's folder has a hash of the run's inputs: its specs, what the workload read from local
  * files, the place where it runs and the version of shardnet. A run whose folder has a valid result
  * is not made again, unless `--retry` is given and its figures are doubtful, as after a failure or
  * on a full processor. So a sweep resumes from what is in its folder. The hash covers neither

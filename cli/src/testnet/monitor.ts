@@ -1,9 +1,9 @@
 /**
- * `up --monitor` runs the machine's Prometheus beside a local testnet, with the rules and alerts of
+ * `up --monitor` runs Prometheus beside the testnet that it launches, with the rules and alerts of
  * the monitoring chart. Validators change at a resharding, and loads come from other processes, so
  * Prometheus finds its targets in files in the testnet's folder (`monitor-files.ts`). `up` rewrites
- * those of the validators as it follows the status, and a load can add its own while it runs. In a
- * cluster some rules read metrics of the operator, so this process serves such series from the
+ * those of the validators as it follows the status, and a load can add its own while it runs. Some
+ * rules read metrics of a cluster's operator, so this process serves such series from the
  * supervisor's status (`monitor-state.ts`).
  */
 

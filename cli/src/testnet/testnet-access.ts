@@ -4,10 +4,10 @@
  * of the validators. `../backends/local.ts` calls it.
  *
  * For a testnet of this machine that follows from the supervisor's status (`load-network.ts`). With
- * `--target` there are only URLs, and one is enough. A load follows the validators directly, so an
- * RPC node is asked for their addresses. A commit counts when f + 1 validators report it, so where
- * fewer of a shard are known, a validator is asked for the addresses of the others. The validators
- * then describe the network, and the accounts are derived from its seed.
+ * `--target` there are only URLs, and one can be enough. An RPC node is asked for the addresses of
+ * the validators. Payments count as committed when f + 1 validators report them, so where fewer of
+ * a shard are known, a validator is asked for the addresses of the others. The validators then
+ * describe the network, and the accounts are derived from its seed.
  *
  * `safety.ts` runs the audit on a local testnet, stopped or running, and `copied-files.ts`
  * describes disks that were copied from a cluster for it. `origin.ts` checks the snapshots of `up

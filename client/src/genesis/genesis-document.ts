@@ -6,8 +6,8 @@
  * This file has the schema, with `protocol-parameters.ts` and `evm-parameters.ts` for two of its
  * parts. `network-id.ts` computes the hash from a binary encoding of the fields, so the layout of
  * the JSON text does not matter, and a new field has to be added there by hand. It also derives the
- * first committees. `accounts.ts` derives the secrets and slots of the funded accounts from the
- * public seed.
+ * first committees. `accounts.ts` derives the funded accounts' secrets from the public seed, and
+ * their slots from their indexes.
  *
  * The schemas check the form of each field. `node/src/config` creates a genesis, and checks the
  * rules between its fields and the proofs of possession.

@@ -14,11 +14,11 @@
  *
  * A true proof can still be out of date. An account or a cell is therefore refused if its header is
  * too old by the local clock, is of a configuration that is known to have ended, or shows that its
- * shard has drained for a resharding. A bad answer is returned as a `ProofProblem`, while an
- * unreachable validator and an abort throw.
+ * shard has drained for a resharding. A bad or late answer is returned as a `ProofProblem`, while a
+ * failed connection and an abort throw.
  *
- * `testnet/proving.ts` tries these functions on one validator after the other. Validators, the
- * operator and the RPC node use this folder too.
+ * `testnet/proving.ts` tries these functions on several validators. The validator, the operator and
+ * the RPC node use this folder too.
  */
 import {
   type Account,

@@ -1,13 +1,13 @@
 /**
  * Asks the members of one shard's committee the same question until their answers decide it. Each
  * member is asked again and again at its own pace, so one that hangs holds up no other, and only
- * its latest answer counts. The caller's `decide` says when the answers suffice, which is usually
+ * its latest answer counts. The caller's `decide` says when the answers suffice, for example
  * when f + 1 are equal.
  *
  * That number protects only within the present committee. Answers of two committees do not add up,
  * so a poll begins again when the client learns of a new configuration. Where committees change,
  * f + 1 members of a former one might all be faulty by now, so a question that relies on their word
- * first waits for a recent header with a quorum's certificate (`header-search.ts`).
+ * needs a recent header with a quorum's certificate (`header-search.ts`).
  *
  * While it runs, a poll also asks for new addresses and for a successor network. Reads, sends, and
  * the waits for credits and decisions are built on such questions.

@@ -3,13 +3,13 @@
  * because the first copy may still be ordered. Never signing again would fail whenever another
  * process takes the same nonce, the copy expires, or a resharding stops the shard.
  *
- * So a send surveys the payer's shard (`reading.ts`), takes a free nonce (`nonces.ts`) and signs
- * one copy. `delivery.ts` offers those same bytes to one validator after the other, and meanwhile
- * asks the committee what became of them. `verdict.ts` reads one validator's answers about nonce,
- * height and drain as a verdict, which counts only if at least f + 1 validators give it. The order
- * is signed again only after a verdict that the copy had no effect and never will, or if the
- * network is gone and its successor shows the nonce unused. If the nonce is used and the validators
- * no longer know by which transaction, the send ends with `unknownOutcome`.
+ * So a send surveys the payer's shard (`reading.ts`), reserves a nonce (`nonces.ts`) and signs one
+ * copy. `delivery.ts` offers those same bytes to one validator after the other, and meanwhile asks
+ * the committee what became of them. `verdict.ts` reads one validator's answers as a verdict, which
+ * counts only if at least f + 1 validators give it. The order is signed again only after a verdict
+ * that the copy had no effect and never will, or if a resharding has replaced the network and its
+ * successor shows the nonce unused. If the nonce is used and the validators no longer know by which
+ * transaction, the send ends with `unknownOutcome`.
  *
  * After the result `OK`, `following.ts` waits for the credits of payees in other shards. `Testnet`
  * calls `send` for transfers, cells and single locks, and `dealing.ts` calls it for the locks of a

@@ -7,10 +7,10 @@
  * successor once the present network has certified the handover. `network.ts` knows the committees
  * of one generation, and `directory.ts` collects the addresses that validators name. An address
  * needs no trust, because `validator.ts` accepts an answer only with the signature of the member
- * that was asked, over a request with a random id. A validator forwards such a request to the
- * right one, so one open port reaches all. `poll.ts` asks a whole committee, because among f + 1
- * members that agree at least one is honest. `proxy.ts` adds the caller's headers and waits out
- * rate limits, for the caller's own URLs only.
+ * that was asked, over a request with a random id. Validators forward such requests, so the client
+ * need not reach each one itself. `poll.ts` asks a whole committee, because among f + 1 members
+ * that agree at least one is honest. `proxy.ts` adds the caller's headers and waits out rate
+ * limits, for the caller's own URLs only.
  *
  * The methods here check their input (`inputs.ts`, `orders.ts`) and hand the work to other files:
  * `reading.ts` for balances and cells, `sending.ts` for transactions, `following.ts` and

@@ -1,7 +1,7 @@
 /**
  * Renders `docs/reference/metrics.md` for `generate.ts`. The meaning of a metric or a recorded
- * series is the `help` of its definition, so it is changed there, and only the text between the
- * lists is written here. `sizing.ts` estimates what the series cost to store, and
+ * series is the `help` of its definition, and a program's introduction is in `../catalogues.ts`, so
+ * they are changed there. `sizing.ts` estimates what the series cost to store, and
  * `markdown-table.ts` pads a table as the formatter would.
  */
 import { catalogueOf, type MetricDefinition } from '@shardnet/node/metrics'

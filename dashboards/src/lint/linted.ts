@@ -5,9 +5,9 @@
  *
  * This file declares the parts of a dashboard's JSON that the rules read. Most fields are optional,
  * because the rules report the missing ones. `board-rules.ts` checks data sources, variables,
- * texts, units and layout. `panel-rules.ts` checks that a panel shows no stale or invented value.
- * `query-rules.ts` checks that a query parses, reads series and labels that exist, and is narrowed
- * by the board's variables.
+ * texts, units and layout. `panel-rules.ts` looks for panels that would show a stale or invented
+ * value. `query-rules.ts` checks, among other things, that a query parses, reads series that exist,
+ * and is narrowed by the board's variables.
  */
 
 /**

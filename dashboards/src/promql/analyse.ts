@@ -1,8 +1,8 @@
 /**
  * Finds the series that a PromQL expression reads, with their matchers, range and enclosing
  * function, for `../lint/query-rules.ts` and the tests. It parses with Prometheus' own grammar, so
- * it also reports syntax errors. That grammar does not know Grafana's variables for durations, such
- * as `$__rate_interval`, so they are replaced by a fixed duration before parsing.
+ * it also reports syntax errors. That grammar does not know Grafana's `$__rate_interval`,
+ * `$__interval` and `$__range`, so these are replaced by a fixed duration before parsing.
  */
 import type { SyntaxNode } from '@lezer/common'
 import { parser } from '@prometheus-io/lezer-promql'

@@ -1,8 +1,8 @@
 /**
  * The series that Prometheus computes, so that panels and alerts share one definition of a figure.
  * A name begins with its level, which says what one series stands for (`recording-rule.ts`). The
- * rules are one group that is evaluated in order, and a rule may read only earlier rules or its own
- * last value.
+ * rules are one group that is evaluated in order, so a rule must not read the series of a later
+ * one.
  *
  * Counting what Prometheus finds would hide an outage, because a validator that is gone has no
  * series. So `state-rules.ts` records what the operator wants, and keeps that for a day if the
@@ -11,9 +11,9 @@
  * query to that one. `validator-rules.ts`, `testnet-rules.ts` and `load-rules.ts` have the other
  * series.
  *
- * The alerts are in `alerts.ts`, and those about what is wanted and missing in `outage-alerts.ts`.
- * A new alert needs a section in `docs/how-to/runbooks.md`. `rule-files.ts` renders rules and
- * alerts for the monitoring chart, and `scrape-file.ts` the jobs that the chart scrapes.
+ * `alerts.ts` lists the alerts, including those of `outage-alerts.ts`. A new alert needs a section
+ * in `docs/how-to/runbooks.md`. `rule-files.ts` renders rules and alerts for the monitoring chart,
+ * and `scrape-file.ts` the jobs that the chart scrapes.
  */
 import { generationRules } from './generation-rules.ts'
 import { loadRules } from './load-rules.ts'

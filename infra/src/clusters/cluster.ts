@@ -1,17 +1,17 @@
 /**
  * What the clusters of all clouds have in common. `make-cluster.ts` turns an entry of `clouds` into
- * `ClusterArgs` for the folder `aws`, `gcp` or `azure`, or wraps a cluster that exists. Each
- * returns a `Cluster`, which is what the platform is installed on. A cloud's SDK is large, so it is
- * loaded only for an entry that needs it.
+ * a `Cluster`, on which the platform is installed. It wraps a cluster that exists, or passes
+ * `ClusterArgs` to the folder `aws`, `gcp` or `azure`. A cloud's SDK is large, so it is loaded on
+ * demand.
  *
- * Validators of different clouds call each other, so the stack gives their machines public
- * addresses, with the NodePorts open. API servers admit only listed addresses, so a hub that the
- * stack creates for several clusters has fixed outgoing addresses. Machines must not outlast a
- * forgotten stack, so a timer in the cloud, created before them, removes them when it expires.
+ * The clusters that the stack creates are alike in three ways. Validators call each other across
+ * clouds, so their machines have public addresses and open NodePorts. API servers admit only listed
+ * addresses, so a hub of several clusters has fixed outgoing ones. Machines must not outlast a
+ * forgotten stack, so a timer in the cloud, created before them, ends them when it expires.
  *
  * `pools.ts` divides an entry's machines into pools that its cloud accepts, and `registry.ts` names
- * a cluster's registry and pushes the image there. `leftovers.ts` deletes what Kubernetes made in a
- * cloud and Pulumi does not know.
+ * a cluster's registry and pushes the image there. `leftovers.ts` deletes disks and the like that
+ * Kubernetes leaves behind on AWS and GCP.
  */
 
 import type * as pulumi from '@pulumi/pulumi'

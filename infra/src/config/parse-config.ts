@@ -2,8 +2,7 @@
  * Checks a stack's settings without asking a cloud, and returns the configuration or its problems,
  * each with the key to change (`problem.ts`). `read-config.ts` reads the settings from Pulumi, and
  * `stack-config.ts` has their schema, where a new key is added and documented. This file checks
- * their form first, and then what they say about each other: names, networks, capacity, ports and
- * budget.
+ * their form first, and then what they say about each other, such as names, capacity and budget.
  *
  * An API server would refuse a wrong `testnet` or `load` only after the clusters were created. So
  * `kind-schema.ts` checks them here, with the schemas and CEL rules of the CRDs' chart. `layout.ts`

@@ -1,9 +1,9 @@
 /**
- * Prices the machines of a stack before anything is created. It uses the load generator's dated
- * price table, so that the preview and the report of a load have the same prices, and it asks no
- * cloud. A `machineType` that has no price there or in the settings is a problem of the
- * configuration. `whole-cost.ts` adds approximate prices for control planes, addresses, registries
- * and volumes, and says what still costs money after the stack has expired.
+ * Prices the machines that a stack would create, without asking a cloud. It uses the load
+ * generator's dated price table, as the report of a load does. An entry of `clouds` whose
+ * `machineType` has no price there or in the settings is a problem of the configuration.
+ * `whole-cost.ts` adds approximate prices for other resources, such as control planes and volumes,
+ * and says how much the stack still costs after it has expired.
  */
 
 // infra/ is not a workspace, so it imports the price table by path. That module is plain data and

@@ -1,9 +1,9 @@
 /**
- * Pushes the release's image into a cluster's registry, with skopeo, so that the user needs neither
+ * Pushes an image archive into a cluster's registry, with skopeo, so that the user needs neither
  * Docker nor a registry of their own. The copy keeps the archive's digest, by which the pods name
- * the image. A registry that has that digest gets nothing, and a failed push is retried, because a
- * new registry and the rights on it take a while to be known. `clusters/registry.ts` calls this
- * file.
+ * the image, and is skipped if the registry reports that digest. Reaching a new registry is tried
+ * several times, because its name and the rights on it take a while to be known.
+ * `clusters/registry.ts` calls this file.
  *
  * `archive.ts` verifies the archive beforehand, and `inspect.ts` reads an image's digest and
  * platforms. `cloud-login.ts` gets short-lived logins through the clouds' providers. Such a login

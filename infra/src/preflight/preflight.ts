@@ -3,10 +3,10 @@
  * costs money until it is destroyed. They change nothing in a cloud or a cluster. This file checks
  * each cloud's credentials, and the kubeconfig of each existing cluster (`kubeconfig-check.ts`).
  * `launch-check.ts` checks placeholders, programs, the image and this machine's address.
- * `quotas.ts` compares what the stack needs (`quota-needs.ts`) with what the clouds say is left
- * (`quota-answers.ts`), and a quota that cannot be read gives a warning.
+ * `quotas.ts` compares what the stack needs (`quota-needs.ts`) with the quotas that the settings or
+ * the clouds state (`quota-answers.ts`), and warns of one that stays unknown.
  *
- * `change-check.ts` protects the ledger of a stack that runs already. Pulumi changes machines
+ * `change-check.ts` guards a running testnet's ledger against accidents. Pulumi changes machines
  * before the Testnet that depends on them, so an `up` could remove validators that a resharding
  * still needs. The check compares the settings with what `deployed.ts` reads from the stack's state
  * and from the hub. `stack-record.ts` keeps in that state what one `up` decides and the next has to

@@ -1,8 +1,8 @@
 /**
  * The internals of the large-scale simulation, exported as `@shardnet/large-scale/parts`. The
  * calibration in verification/bench runs a shard from them and records what one member receives,
- * and the simulator borrows the charged signatures and the trace. They are apart from ../index.ts,
- * which has what the `shardnet` command needs, and ../simulate.ts explains how they fit together.
+ * and verification/simulator borrows some, such as the trace. ../index.ts exports what the
+ * `shardnet` command needs, and ../simulate.ts explains how the parts fit together.
  */
 
 export { createChargedCoder } from '../charged-coder.ts'

@@ -6,16 +6,16 @@
  *
  * A resharding can divide a run into stages, one for each network, and an average over two layouts
  * would describe neither. So `stages.ts` analyses each stage by itself, and the rates and latency
- * at the top of the result are those of the last stage in whose window something committed. Counts
- * and series cover the whole run. A stage's window may end as early as the start of its successor's
- * validators, since they may compete for the same cores.
+ * at the top of the result are those of the last stage whose measured window has a commit. `counts`
+ * and `series` cover the whole run. A stage's window may end as early as the start of its
+ * successor's validators, since they may compete for the same cores.
  *
  * Within a stage, `steady-state.ts` finds the warm-up and tests for trends, `kind-latency.ts` gives
  * the percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into
  * the usage from which `bottleneck.ts` names the full resource. `generator-limit.ts` tells whether
  * the generator kept its schedule. For EVM and CometBFT chains, `chain.ts` adds what the driver
- * saw, and `chain-limit.ts` finds the bottleneck from gas, pool and RPC. `criteria.ts` is the
- * schema of what a run must show to pass.
+ * saw, and `chain-limit.ts` names the bottleneck. `criteria.ts` is the schema of the criteria that
+ * a user sets for a run.
  */
 import { certificateSchemeOf } from '@shardnet/client/genesis'
 import { entrySeatsOf } from '../counting/entries.ts'

@@ -15,9 +15,9 @@
  * backlog arrive here averaged over one block interval (`block-average.ts`), and a trend of the
  * rate must also exceed what random arrivals explain.
  *
- * A run without a trend is not yet steady. It is `unknown` if it has too few slices or blocks, if
- * the rate's interval is too wide, if a trend that would matter is clear but not significant, or if
- * the median latency has made a step.
+ * Finding no trend does not prove a run steady. The answer is `unknown` when the evidence leaves a
+ * doubt, for example when the run is too short, the rate's interval is too wide, or the median
+ * latency has made a step.
  */
 import type { SteadyState, Trend } from '../result/steady-state-shape.ts'
 import { durationText } from '../common/duration.ts'

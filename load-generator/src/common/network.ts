@@ -1,9 +1,9 @@
 /**
- * What the other folders of the load generator know of a testnet, and how they say that a run
- * cannot take place. `NetworkFacts` is the identity and size that a result reports, and
- * `LoadNetwork` adds the genesis accounts that a load pays from. A `LoadError` blames the testnet
- * or the generator's machine, while a `LoadProblem` names a field of the input; `workload-error.ts`
- * throws a list of the latter.
+ * Types that the folders of the load generator share, for a testnet and for a run that cannot take
+ * place. `NetworkFacts` is the identity and size that a result reports, and `LoadNetwork` adds the
+ * genesis accounts that a load pays from. A `LoadError` says why a run cannot start or go on. A
+ * `LoadProblem` points at a mistake in the input, and the error of `workload-error.ts` carries a
+ * list of them.
  *
  * This folder is the lowest level of the package, and imports no other folder. It also has the
  * texts that people write for times (`duration.ts`) and for ether (`amount.ts`).

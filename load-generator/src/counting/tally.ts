@@ -8,15 +8,15 @@
  * behind it. A commit counts towards the rate at the time of the commit, and towards latency at its
  * scheduled time.
  *
- * A list of all transactions would grow with the run, so there are only counters and histograms
- * (`latency-histogram.ts`, and `kind-latencies.ts` for kinds and legs). `series.ts` keeps the rows
- * of the report's charts, and `slices.ts` the finer observations of the steady-state test; both
- * merge neighbours when they are full. `stage-tally.ts` has what is counted for each network of a
- * resharded run, and `pause-log.ts` the pauses. `overdue-log.ts` keeps when transactions expired or
- * timed out, so that the verdict can put them down to a fault of which it learns later.
+ * A list of all transactions would grow with the run, so they go into counters and histograms
+ * (`latency-histogram.ts`, `kind-latencies.ts`). `series.ts` keeps the rows of the report's charts,
+ * and `slices.ts` the observations of the steady-state test; both merge neighbours when they are
+ * full. `stage-tally.ts` has what is counted for each network of a resharded run, and
+ * `pause-log.ts` the pauses. `overdue-log.ts` keeps when transactions expired or timed out, so that
+ * the verdict can put them down to a fault of which it learns later.
  *
- * `record` and `add` carry a tally to another process and merge it there. A new counter has to be
- * in `counters` to take part in that, and any other new field also in `runs/tally-shape.ts`.
+ * `record` and `add` carry a tally to another process and merge it there. They cover a counter that
+ * is listed in `counters`. New kinds of data need code in both, and in `runs/tally-shape.ts`.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from './final-status.ts'

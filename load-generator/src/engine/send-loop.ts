@@ -11,14 +11,12 @@
  * would cost more than the transaction. That adds 5 ms to the mean latency, so below 1,500
  * transactions a second the ticks may be shorter.
  *
- * After the schedule, the loop waits for final statuses: by default for a minute after the last
- * send, or for 20 slow blocks up to four minutes. What is still open then counts as lost only if it
- * has had this time, and the driver could see its shards. An interruption cuts the wait to ten
- * seconds.
+ * After the schedule, the loop waits a limited time for final statuses, and an interruption cuts
+ * that wait short. The driver then decides how to count what is still open.
  *
- * During a resharding, `pause-watch.ts` holds the arrivals until the driver resumes, and ends the
- * run if the pause lasts too long. `measure.ts` creates tally, clock and driver, and runs this loop
- * with them. `run.ts` calls `measure`, and hands the counts to the analysis.
+ * When a driver reports the pause of a resharding, `pause-watch.ts` holds the arrivals until the
+ * driver resumes, and ends the run if the pause lasts too long. `measure.ts` creates tally, clock
+ * and driver, and runs this loop with them.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { LoadRunEnd } from '../analysis/stages.ts'

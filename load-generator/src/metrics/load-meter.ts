@@ -1,7 +1,7 @@
 /**
- * Shows a running load to Prometheus. A generator's pod, or the command on a monitored testnet,
- * passes the send loop's progress to a `LoadMeter`, which serves the latest values at
- * `GET /metrics`. They are only a live view: the result is computed from the tally.
+ * Shows a running load to Prometheus. A `LoadMeter`, in a generator's pod or in the command, is
+ * given the send loop's progress and serves the latest values at `GET /metrics`. They are only a
+ * live view: the result is computed from the tally.
  *
  * `catalogue.ts` declares the metrics as data. The dashboards compile against it through
  * `index.ts`, so a new metric is declared there and set here.

@@ -1,9 +1,9 @@
 /**
  * The first of several generators, at which all meet three times: when they are present, when they
  * are ready to send, and with their reports after the run. Each other generator (`member.ts`) sends
- * an HTTP request for each meeting. The first two are answered only when all have arrived, so a
- * connection that closes before its answer means that a generator has exited, and aborts the run
- * for all. So does a generator that does not come in time.
+ * an HTTP request for each meeting. At the first two, the request stays open while it waits for the
+ * others, so a connection that closes before its answer is taken for a generator's exit, and aborts
+ * the run. So does a generator that does not come in time.
  *
  * The clocks of machines differ, so the start is no time of day: each generator starts one second
  * after it has learned that all are ready.

@@ -10,9 +10,9 @@
  * So a pod needs no access to the API server. The verdict is the operator's work, since it knows
  * the faults and the safety check.
  *
- * `pod-server.ts` serves the coordinator's requests, and tells whether the load has started. It
- * also receives the addresses of a successor network from the operator (`successors.ts`), so that a
- * load can go on across a resharding.
+ * `pod-server.ts` takes the members' requests, and tells whether the load has started. It also
+ * receives the addresses of a successor network from the operator (`successors.ts`), so that a load
+ * can go on across a resharding.
  */
 import type { Target } from '@shardnet/node/follow'
 import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'

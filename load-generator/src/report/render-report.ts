@@ -1,9 +1,8 @@
 /**
  * Renders a result as `report.html`. A report is passed around as one file, so styles, scripts and
  * data are all in the page, and its Content-Security-Policy lets it load nothing (`page.ts`). A
- * result may come from anywhere and has texts of foreign nodes, so pages are built with the
- * template tag of `markup.ts`, which escapes what is put in. The command calls `renderReport` when
- * it writes a result.
+ * result may come from anywhere and quote other people's nodes, so pages are built with the
+ * template tag of `markup.ts`, which escapes the strings that are put in.
  *
  * This file has the order of the sections, which are made from the result alone, with the helpers
  * of `tables.ts`. `first-screen.ts` makes the header, the key figures and the notes, and the files

@@ -24,7 +24,7 @@ export interface RunMetric {
   readonly better?: 'higher' | 'lower'
   /** The name and the axis title of a plot that shows it alone. */
   readonly plot?: { readonly name: string; readonly axis: string }
-  /** Set if only the CSV has it. */
+  /** Set if a sweep's table and a comparison leave it out. */
   readonly isDetail?: true
   /** Null if a run does not have it, and infinity for a recovery that the load did not see. */
   readonly of: (result: LoadResult) => number | null

@@ -1,13 +1,13 @@
 /**
  * A client sees that a testnet is slow, but not why. So the engine (`engine/measure.ts`) has the
- * validators' Prometheus metrics read during a run, about twelve times or, in a short run, every
- * two seconds. `scrape.ts` fetches them, and `reading.ts` picks the totals that the analysis needs.
- * Each reading also has the processor time of the generator and, if all validators are on loopback,
- * of the whole machine, from which the analysis tells the share of other programs.
+ * validators' Prometheus metrics read at intervals during a run. `scrape.ts` fetches them, and
+ * `reading.ts` picks the totals that the analysis needs. Each reading also has the processor time
+ * of the generator and, if all validators are on loopback, of the whole machine, so that the
+ * analysis can estimate the share of other programs.
  *
  * Reading must not disturb the run. Of more than 64 validators an evenly spread sample is read, and
- * a validator that does not answer within three seconds is left out of that reading. Polling stops
- * for the pause of a resharding, and goes on with the successor's validators.
+ * a validator that does not answer within three seconds is left out of that reading. While a run is
+ * paused for a resharding, polling stops. It goes on with the validators that serve afterwards.
  */
 import type { Target } from '@shardnet/node/follow'
 import { cpus } from 'node:os'

@@ -4,7 +4,7 @@
  * stored and read again by other programs, so `RESULT_FORMAT` has to grow when an older reader
  * would misread a new one.
  *
- * `LoadFigures` is what the generators know by themselves, and `LoadResult` adds the verdict, the
+ * `LoadFigures` describes a run before it is judged, and `LoadResult` adds the verdict, the
  * deviations and the safety check. The larger parts have their schemas in the files `…-shape.ts`,
  * built from those of `shapes.ts`. The files `…-text.ts` and `terms.ts` word figures for the
  * verdict, the report and the command's summary, so that these say the same. Most figures are

@@ -1,19 +1,19 @@
 /**
  * The kinds of run on a testnet: by a schedule, in a closed loop, and as a search. The engine knows
- * no chain and a driver keeps no schedule, so this folder connects them. The command, a generator's
- * pod and the benchmarks call these functions, and get figures without a verdict.
+ * no chain, so this folder connects it with a driver. The command, a generator's pod and the
+ * benchmarks call these functions, and get figures without a verdict.
  *
  * A testnet's own transactions take the driver of `drivers/shardnet`. For Ethereum transactions,
- * `evm-load.ts` funds senders and loads the chains through the RPC node; it is imported on first
- * use, since it needs Ethereum's libraries. A load on somebody else's chain begins in
- * `chain-load.ts`: `connect.ts` checks the endpoints, `sizing.ts` fits a search to the chain's
- * blocks, and `session.ts` presents the chain to the engine as a network of one shard.
+ * `evm-load.ts` loads the testnet's chains through the RPC node; it is imported on first use, since
+ * it needs Ethereum's libraries. A load on somebody else's chain begins in `chain-load.ts`:
+ * `connect.ts` checks the endpoints, `sizing.ts` fits a search to the chain's blocks, and
+ * `session.ts` presents the chain to the engine as a network of one shard.
  *
  * Several generators can share one schedule (`team.ts`). On a testnet's own accounts each sends the
  * transactions whose payers it owns, and on EVM and CometBFT chains they take the arrivals in turn.
  * They meet through the interface of `rendezvous.ts`, which `pod/` implements. Percentiles cannot
- * be added up, so each generator reports its tally (`tally-shape.ts`), and the first one merges and
- * analyses them (`part-report.ts`).
+ * be added up, so the first generator gets the tallies of the others (`tally-shape.ts`), and merges
+ * them with its own for the analysis (`part-report.ts`).
  */
 import { must } from '@shardnet/protocol/primitives'
 import { ALONE, type Team } from './team.ts'

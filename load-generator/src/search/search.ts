@@ -7,12 +7,12 @@
  *
  * The search ramps the rate up, and after a miss follows the posterior's median. Once the 95 %
  * interval is narrow enough, it tries to confirm that with a trial near the lower end. A trial in
- * which the generator fell behind, or which was too short for the blocks, leaves the posterior as
- * it is. Two trials of the first kind lower the highest rate that is tried.
+ * which the generator fell behind, or which was too short for the chain's block interval, leaves
+ * the posterior as it is.
  *
  * This file is pure: `nextStep` says what to try, and `afterTrial` takes the figures.
- * `run-search.ts` runs the trials through the engine, and then the overload, whose plan and figures
- * are in `overload.ts`. The model in `large-scale` records its trials with `afterTrial` too.
+ * `run-search.ts` runs the trials through the engine, and can then test the recovery from an
+ * overload (`overload.ts`). The model in `large-scale` records its trials with `afterTrial` too.
  * `search-spec.ts` has the schema of `spec.search` and its defaults.
  */
 import { CONFIDENCE } from '../analysis/distributions.ts'

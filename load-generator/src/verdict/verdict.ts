@@ -1,16 +1,16 @@
 /**
  * How a run gets its result. The load generators count (`LoadFigures`), the backend reports what
  * happened to the testnet (`TestnetEvent`), and the audit reads the validators' files
- * (`SafetyCheck`). The command, the operator and the model pass what they have of these to
+ * (`SafetyCheck`). The command, the operator and `large-scale` pass what they have of these to
  * `loadResultOf`, which refuses figures that already have a verdict. It puts the events on the
  * run's clock, measures the effects of faults and restarts (`effect.ts`), and reduces everything to
  * the `Evidence` (`evidence.ts`) from which `decision.ts` decides.
  *
- * A missed criterion fails a run, but rate and latency are judged only if they describe the
- * testnet. `checks.ts` has the single criteria. `failures.ts` tells planned failures from unplanned
- * ones, and `progress.ts` finds stalls that no fault explains. `chain-text.ts` adapts the verdict
- * to EVM and CometBFT chains. A run can pass with figures that should not be quoted, and
- * `caveats.ts` gives the marks that say so.
+ * A failed safety check fails a run, while rate and latency may be left unjudged, as when the
+ * generator fell behind. `checks.ts` has the single criteria. `failures.ts` tells planned failures
+ * from unplanned ones, and `progress.ts` finds stalls that no fault explains. `chain-text.ts`
+ * adapts the verdict to EVM and CometBFT chains. A run can pass with figures that should not be
+ * quoted, and `caveats.ts` gives the marks that say so.
  */
 import { mustHold } from '@shardnet/protocol/primitives'
 import { effectOf } from './effect.ts'

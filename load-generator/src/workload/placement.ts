@@ -1,9 +1,9 @@
 /**
- * An account placement chooses shards for the addresses of a trace. It is a JavaScript function of
- * transfers to learn from and of the number of shards, and the built-in `clpa` is one too
- * (`examples/clpa.js`). `planned-load.ts` runs it before the load, in the deterministic context of
- * a user's profile. An address for which it has no answer is placed by its hash. It does not run
- * again during a load, not even after a resharding.
+ * An account placement chooses shards for the addresses of recorded or synthetic transfers. It is a
+ * JavaScript function of transfers to learn from and of the number of shards, as is the built-in
+ * `clpa` (`examples/clpa.js`). `planned-load.ts` runs it before the load, in a VM context of
+ * `profiles/module.ts`. An address for which it has no answer is placed by its hash. It does not
+ * run again during a load, not even after a resharding.
  */
 import { Random } from '@shardnet/protocol/primitives'
 import { hash } from 'node:crypto'

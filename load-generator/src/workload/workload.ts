@@ -1,13 +1,13 @@
 /**
- * A workload says which transactions a load sends. This file joins the profiles of `profiles/` into
- * the schema of `spec.workload`, and gives the source of a profile's draws. When they are sent is
- * the matter of `arrivals/`. The command, a generator's pod and the model call `planned-load.ts`,
- * which makes both from a LoadTest, reads the files that it names, and runs its placement
- * (`placement.ts`). `packed-load.ts` carries what was read to pods in a ConfigMap.
+ * A workload says which transactions a load sends, and `arrivals/` says when. This file joins the
+ * profiles of `profiles/` into the schema of `spec.workload`, and gives the source of a profile's
+ * draws. `planned-load.ts` makes the workload and the arrivals from a LoadTest, reads the files
+ * that it names, and runs its placement of accounts (`placement.ts`). `packed-load.ts` carries what
+ * was read to pods in a ConfigMap.
  *
  * The draws of a testnet's own transactions follow from the workload, the send times and the
- * testnet's size. So several generators need not talk to each other about them: each draws the
- * whole schedule, and keeps the transactions whose payer it owns (`schedule-part.ts`, `share.ts`).
+ * testnet's size. So several generators need not talk to each other about them: each can draw the
+ * same schedule, and sends only transactions whose payer it owns (`schedule-part.ts`, `share.ts`).
  * An account has one owner among the generators. A profile draws shards and indexes, which
  * `account-layout.ts` maps to the genesis accounts, also after a resharding has moved them.
  */

@@ -1,9 +1,8 @@
 /**
- * Reads what a validator starts with, and checks that the files belong together: `node.json` and
- * the address book (`node-config.ts`), the genesis (`genesis.ts`) and its keys
- * (`validator-keys.ts`). `runValidator` calls this before it opens the data folder. Bad input is a
- * `ConfigError`, which lists a file's problems together, each with its field and what was expected
- * (`problems.ts`).
+ * Reads what a validator starts with: `node.json` and the address book (`node-config.ts`), the
+ * genesis (`genesis.ts`) and the validator's keys (`validator-keys.ts`). It also checks `node.json`
+ * against the genesis. `runValidator` calls this before it opens the data folder. Bad input is a
+ * `ConfigError`, which says where a problem is and what was expected (`problems.ts`).
  *
  * A sum of BLS keys can be forged unless each key has a proof of possession (`possession.ts`), and
  * checking all proofs of a large network would delay the start. So `proven-keys.ts` checks the
@@ -13,9 +12,9 @@
  * The operator and the command use this folder to create the same files, so it imports nothing of
  * the host. `genesis-checks.ts` and `protocol-checks.ts` have the rules between the fields of a
  * genesis, `ceremony.ts` the documents of a network without a dealer, and `accounts.ts` the table
- * of funded accounts. `disk-budget.ts` and `evm-budget.ts` compute the disk and memory that a
- * genesis needs. `tokens.ts` derives a validator's bearer tokens, and `supervision.ts` and
- * `node-flags.ts` say how a supervisor talks to its process and starts it.
+ * of funded accounts. `disk-budget.ts` estimates the disk that a genesis needs, and `evm-budget.ts`
+ * what Ethereum chains add to disk and memory. `tokens.ts` derives a validator's bearer tokens, and
+ * `supervision.ts` and `node-flags.ts` say how a supervisor talks to its process and starts it.
  */
 import { bytesOfHex, must, type Hash } from '@shardnet/protocol/primitives'
 import { loadShardAccounts } from './accounts.ts'

@@ -7,9 +7,9 @@
  *
  * A transaction that makes the engine panic would do so on every validator and after every restart,
  * and stop the shard for good. So `execute` runs the earlier transactions again in a new instance;
- * the one that panicked is ABORTED, and the later ones are DEFERRED. A message from another chain
- * that panicked gets its next attempt instead. A trap that is no panic, such as a lack of memory,
- * depends on the machine. It is thrown, and must never become a result.
+ * the one that panicked is ABORTED, and the later ones are DEFERRED. It also recovers from a panic
+ * at a message from another chain. A trap that is no panic, such as a lack of memory, depends on
+ * the machine. It is thrown, and must never become a result.
  *
  * Validators and the audit execute blocks with it. A validator's signature check also uses it to
  * parse a transaction, and compares the received envelope with the one that `envelope.ts` builds.

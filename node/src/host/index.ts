@@ -1,6 +1,6 @@
 /**
- * The parts of the host that other packages use without starting a validator. The simulator runs
- * many of them beside the runtime.
+ * Parts of the host that other packages use without starting a validator. The simulator runs many
+ * of them beside the runtime.
  */
 
 export { ChainReader } from './chain/chain-reader.ts'

@@ -1,14 +1,14 @@
 /**
  * The entry point of the validator's program, which the local supervisor and the container image
- * run. It imports the code of a command only when that command is chosen: `startup/` for `run` and
- * `pod`, and `dense/` for many validators in one process. All three end up in
- * `validator/run-validator.ts`, and `validator/validator.ts` is the place to read on.
+ * run. It imports the code of its commands on demand: `startup/` for `run` and `pod`, and `dense/`
+ * for many validators in one process. All three end up in `validator/run-validator.ts`, and
+ * `validator/validator.ts` is the place to read on.
  *
  * The host is the process around the runtime. It has the files, sockets, timers and threads that
  * `src/runtime` and the protocol may not touch. Imports between its folders go one way, in the
  * order of `tools/tidy/levels.ts`. `index.ts` exports parts that the simulator runs too.
  *
- * A validator is asked to stop by SIGINT, by SIGTERM, or by the end of the IPC channel to the
+ * The process is asked to stop by SIGINT, by SIGTERM, or by the end of the IPC channel to the
  * process that started it. An error that ends the process is written to standard error, reported to
  * any supervisor, and mapped to an exit code by `validator/last-words.ts`.
  */

@@ -5,17 +5,17 @@
  * this class. It has no clock, file, socket, thread or promise of its own: it reaches its machine
  * through the ports of ports.ts, which answer by callbacks that a simulator can order.
  *
- * A client's transactions go from `submit` to the admission queue (batches/admission-queue.ts),
+ * The transactions that `submit` admits go to the admission queue (batches/admission-queue.ts),
  * which hands the replica batches or parcels. The driver (consensus/replica-driver.ts) steps the
- * replica, writes its records and sets its timers, and the other effects come back to `#run` here.
- * The batch checker (batches/batch-checker.ts) judges what other members sent. Final blocks go to
+ * replica, writes its records and sets its timers, and passes effects such as commits to `#run`.
+ * The batch checker (batches/batch-checker.ts) judges other members' batches. Final blocks go to
  * the executor (chain/block-executor.ts), whose roots return to the replica and whose results free
  * the queue's nonces.
  *
- * A record is in the chain index before the replica learns that it is durable, so what the replica
- * announces can be served. The relay, snapshots, answers from the log and metrics are not here; the
- * runtime's owner feeds them from `RuntimeListener`. The owner calls `executor.catchUp` and then
- * `start`, and gives the messages of peers to `driver`.
+ * The chain index learns of a durable record before the replica does, so what the replica announces
+ * can be served. The relay, snapshots, answers from the log and metrics are not here; the runtime's
+ * owner feeds them from `RuntimeListener`. The owner brings a restored ledger up to date with
+ * `executor.catchUp` before `start`, and gives consensus messages to `driver`.
  */
 import { refusalCode } from '@shardnet/client/rpc'
 import {

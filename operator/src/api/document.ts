@@ -1,19 +1,18 @@
 /**
  * The five kinds of `shardnet.dev/v1alpha1`, and the validation of a document of any of them.
  *
- * One manifest is read by the command on a laptop and by an API server in a cluster, and both
- * should accept and refuse the same things. So each kind is defined once. A zod schema gives its
- * fields, defaults and descriptions (`testnet.ts`, `load-test.ts`, `fault.ts`, `cluster.ts`,
- * `shard.ts`, with the pod fields in `pod.ts`). CEL rules add further constraints (`rules.ts` and
- * the files named `*-rules.ts`, and `load-chain.ts`). `../crd` turns both into CRDs, and
- * `checkDocument` evaluates both in this process. It skips the rules about changes and those marked
- * `isClusterOnly`, and adds checks that are not written in CEL, such as those of `regions.ts`.
+ * One manifest is read by the CLI on a laptop and by an API server in a cluster, and their checks
+ * should not drift apart. So each kind is defined once. A zod schema gives its fields, defaults and
+ * descriptions (`testnet.ts`, `load-test.ts`, `fault.ts`, `cluster.ts`, `shard.ts`, with the pod
+ * fields in `pod.ts`). CEL rules, which `rules.ts` collects, add further constraints. `../crd`
+ * turns both into CRDs, and `checkDocument` evaluates both in this process. It skips the rules
+ * about changes and those marked `isClusterOnly`, and adds checks that are not written in CEL, such
+ * as those of `regions.ts`.
  *
  * `parse-documents.ts` reads YAML manifests and gives each problem its line, and `run-documents.ts`
- * picks the Testnet, LoadTest and Faults of one run from a file. The controllers read objects
- * through `cluster-object.ts`, which does not evaluate the CEL rules again, because a stored object
- * may be older than a rule. The schemas of the statuses are in `testnet-status.ts`,
- * `fault-status.ts`, `resharding.ts` and `observations.ts`.
+ * picks the Testnet, LoadTest and Faults of one run from a file. `cluster-object.ts` parses stored
+ * objects for the controllers. It does not evaluate the CEL rules again, because an object may be
+ * older than a rule. The schemas of the statuses are in `testnet-status.ts` and `fault-status.ts`.
  */
 import { arrivalsOf, contradictionsOfCriteria } from '@shardnet/load-generator/schema'
 import { z } from 'zod'

@@ -5,8 +5,8 @@
  * The chart `shardnet-crds` gets a CRD for each kind, and the ClusterRoles of `user-roles.ts`,
  * which Kubernetes adds to its roles `view`, `edit` and `admin`. The chart `shardnet-operator` gets
  * the schema of its values from `values.ts`, and lists of RBAC rules from the table in `rbac.ts`,
- * among which its templates choose by role. A controller that makes a new kind of request needs a
- * row in that table. The table lets the operator read Secrets by name but not list them, and has no
+ * which its templates put into Roles and ClusterRoles. A permission that a controller needs has to
+ * be in that table. The table lets the operator read Secrets by name but not list them, and has no
  * wildcard.
  */
 import { stringify } from 'yaml'

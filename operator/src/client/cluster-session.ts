@@ -1,7 +1,7 @@
 /**
  * The operator's connection to one cluster, and the parts from which its controllers are built. The
- * hub and the member share one session with their own cluster, and the hub opens another for each
- * Cluster that has a kubeconfig.
+ * roles of one process share a session with their own cluster, and the hub opens further sessions
+ * from the kubeconfigs of Clusters.
  *
  * Controllers read mostly from caches. `follow` creates the informers of one kind
  * (`kind-informers.ts`, `informer.ts`), which list and then watch. The roles turn the changes that
@@ -12,13 +12,13 @@
  * A cache may be stale, and a former leader may still be running. A `Writer` (`writer.ts`)
  * therefore checks before each request that this replica holds the lease (`lease.ts`), and can make
  * a write conditional on the version that was read. When such a write fails with 404 or 409, the
- * session rereads that object into its informers, so that the next reconcile does not depend on a
+ * session refreshes any cached copy of that object, so that the next reconcile does not depend on a
  * watch event that may have been lost.
  *
  * `api-client.ts` sends the requests, with the credentials of `cluster-access.ts`, and
- * `resource.ts` lists the kinds. `event-recorder.ts` writes Events, and `status-throttle.ts` limits
- * the writes of a status. The operator's metrics are in `catalogue.ts`, `operator-metrics.ts` and
- * `state-metrics.ts`.
+ * `resource.ts` lists the kinds. `event-recorder.ts` writes Events, and `status-throttle.ts` delays
+ * minor changes of a status. The operator's metrics are in `catalogue.ts`, `operator-metrics.ts`
+ * and `state-metrics.ts`.
  */
 import { MANAGED_BY } from '../objects/labels.ts'
 import { ApiClient } from './api-client.ts'

@@ -8,10 +8,10 @@
  * quantity, a duration or a number passes when the text is malformed, which leaves that error to
  * the field's own rule.
  *
- * Three files generate test cases from the same schemas: `invalid-documents.ts` makes documents
- * with one error each, from the minimal values of `example.ts`, and `empty-sections.ts` makes pairs
- * of documents that must mean the same. The suite `api-server` gives them to a real API server, and
- * the tests of `infra` give some to the Pulumi program.
+ * Test cases come from the same schemas: `invalid-documents.ts` makes documents that must be
+ * refused, from the minimal values of `example.ts`, and `empty-sections.ts` makes pairs of
+ * documents that must mean the same. The suite `api-server` gives them to a real API server, and
+ * the tests of `infra` give some to the checks of its configuration.
  */
 import type {
   V1CustomResourceDefinition,

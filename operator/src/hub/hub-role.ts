@@ -5,7 +5,7 @@
  *
  * This file creates the four controllers, and says which changes make which controller reconcile.
  * The controllers are in `testnet`, `clusters`, `loads` and `faults`, and `keys` makes geneses and
- * signs with the owner's key. `hub-facts.ts` reads the caches at each scrape for the metrics about
+ * signs with the owner's key. `hub-facts.ts` reads the caches for the leader's metrics about
  * testnets. `run/run-operator.ts` creates the role at its start, and calls `begin` once it holds
  * the lease.
  */

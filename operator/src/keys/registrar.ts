@@ -3,15 +3,15 @@
  * validator makes new keys and shows a claim to its id, and cannot vote until the owner has signed
  * a `register` transaction and a configuration has those keys.
  *
- * One step fetches the claims, follows the verified configurations of other validators, and asks
- * `planRegistration` about each claim. A signed request never expires and each registration ends an
- * epoch, so the registrar signs only a key that its caller admits for that disk, and only while a
- * quorum of the validator's shard answers. It submits the request to a few members of shard 0. It
- * keeps nothing but a cache, so a step can be repeated by another process.
- * `hub/keys/key-coordinator.ts` and `local/network/registration-driver.ts` call it.
+ * One step fetches the claims, follows the verified configurations of other validators, and lets
+ * `planRegistration` judge the claims. A signed request never expires and can end an epoch, so the
+ * registrar signs only a key that its caller admits, and only while a quorum of the validator's
+ * shard answers. It submits the request to a few members of shard 0. It stores nothing, so a step
+ * can be repeated by another process. `hub/keys/key-coordinator.ts` and
+ * `local/network/registration-driver.ts` call it.
  *
- * Beside it, `genesis-inputs.ts` derives the account table and the stated fields of a genesis, for
- * the hub and the local backend alike.
+ * Beside it, `genesis-inputs.ts` derives the account table and the fields of a genesis that follow
+ * from a network's plan, for the hub and the local backend alike.
  */
 import { AccountSigner } from '@shardnet/client'
 import { followConfigurations, type GenesisTrust } from '@shardnet/client/proofs'

@@ -1,6 +1,6 @@
 /**
  * The health of a local testnet. The judge of `@shardnet/node/observe` decides whether its shards
- * commit; this adds what only a supervisor knows: processes, ceremony, resharding and RPC node.
+ * commit; this adds what the supervisor knows, for example of processes and of a resharding.
  */
 import {
   AVAILABILITIES,

@@ -1,20 +1,20 @@
 /**
- * Runs a testnet on this machine. A testnet may outlive the command that started it, and has to
- * restart validators that crash and end its faults on time. So each has a process of its own, the
- * supervisor (`main.ts`), which is the parent of its validators and its RPC node.
+ * Runs a testnet of shardnet's validators on this machine. Such a testnet may outlive the command
+ * that started it, and has to restart crashed validators and end its faults on time. So it has a
+ * process of its own, the supervisor (`main.ts`), the parent of its validators and its RPC node.
  *
  * The supervisor is a controller, and decides with the same `planTestnet` as the hub of a cluster.
  * Each turn observes the testnet, plans, and has `network/local-backend.ts` carry out the actions.
  * When none is left, it starts the validators that should run and sets a timer for the next thing
  * that is due. A new document, a fault or a change of a validator causes another turn, and turns
  * never overlap. A turn that fails shows as the status's `problem`, and is tried again within five
- * seconds. The state is saved in `testnet.json`, so a later supervisor goes on where this one was
- * killed, also within a resharding. Faults are not stored, and end with the supervisor.
+ * seconds. The state is saved in `testnet.json`, so a later supervisor can go on where this one was
+ * killed, also within a resharding. It does not take over the faults.
  *
- * The commands call the functions of `index.ts` in their own process, and these ask the supervisor
- * through its socket. `launch.ts` claims the folder, starts the supervisor and waits for the
- * testnet. The supervisor ends with that launcher unless it was detached. `take-down.ts` asks for
- * the status, applies a document, and stops a testnet, even one whose supervisor has crashed.
+ * The commands call the functions of `index.ts` in their own process, and the supervisor takes
+ * their requests on a socket. `launch.ts` claims the folder, starts the supervisor and waits for
+ * the testnet. The supervisor ends with that launcher unless it was detached. `take-down.ts` asks
+ * for the status, applies a document, and stops a testnet, even one whose supervisor has crashed.
  * `refuse-change.ts` has reasons to refuse a document.
  *
  * For `status`, `observe.ts` has the supervisor poll the validators, `seats.ts` reads committees

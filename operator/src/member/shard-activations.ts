@@ -3,12 +3,12 @@
  * disk. A validator with that record votes from the genesis on, which is safe only if it has never
  * voted before: one that lost its disk has forgotten its votes.
  *
- * This matters only for keys from a dealer. A new Shard's Secret has `activations: open`. While
- * some validators do not start, the member narrows this to those that it has not seen ready, and
- * once all were ready at the same time it closes activations for good. Each of its writes is
- * conditional on the version that was read, so a late one cannot reopen them. A validator that
- * loses its disk before the member saw it ready is activated again, although it may have voted
- * already. `shard-controller.ts` calls this.
+ * This matters only for keys from a dealer. A new Shard begins with `activations: open`. If it is
+ * slow to start, the member excludes the validators that it finds ready when it inspects the pods,
+ * and once all are ready at the same time it closes activations. Each of its writes is conditional
+ * on the version that was read, so a late one cannot reopen them. Until the mounted Secret excludes
+ * it, a validator that loses its disk is activated again, although it may have voted already.
+ * `shard-controller.ts` calls this.
  */
 import type { Shard } from '../api/shard.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'

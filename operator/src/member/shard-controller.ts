@@ -1,8 +1,8 @@
 /**
  * The member role's controller of Shards, which turns each Shard of this cluster into a StatefulSet
- * and reports its status. It reads nothing from the hub, so validators are restarted, rolled out
- * and observed while the hub is away. `member-role.ts` connects it to its informers, together with
- * the controller of Faults (`fault-controller.ts`, which injects through `pod-faults.ts`).
+ * and reports its status. It reads nothing from the hub, so it keeps working while the hub is away.
+ * `member-role.ts` connects it to its informers, together with the controller of Faults
+ * (`fault-controller.ts`, which injects through `pod-faults.ts`).
  *
  * Unless the Shard is suspended, a reconcile carries out the steps of `planShard` until one ends
  * it, usually the report. `shard-children.ts` applies the StatefulSet, Services and disruption

@@ -1,5 +1,5 @@
 /**
- * Decides which validators of a Shard the member polls, and when. A committee may have hundreds, so
+ * Polls the validators of a Shard for its health and its figures. A committee may have hundreds, so
  * it asks a sample that shifts with each round. The size of the sample and the pause depend on the
  * last round.
  */

@@ -1,24 +1,24 @@
 /**
  * This folder builds most Kubernetes objects that the operator writes. Its builders are pure
- * functions, and the controllers apply the results. `drift.ts` tells whether an existing object
- * still has the wanted fields, and `golden.ts` renders an example for a committed file, so that a
- * review shows a change of the objects.
+ * functions, and their callers apply the results. `drift.ts` tells whether an existing object still
+ * has the wanted fields, and `golden.ts` renders some of the objects for a committed file, so that
+ * a review shows how they change.
  *
  * This file lists what the member keeps for one Shard: a headless Service, a NodePort Service for
  * each exposed validator, a PodDisruptionBudget, and the StatefulSet (`stateful-set.ts`, with
  * `disk-claims.ts`). Where committees are drawn at random, any two pods may be in the same one, so
  * a single budget, kept with shard 0, covers the network. Each Shard has its own headless Service
  * because one for the whole network would make Kubernetes reread all pods whenever one changes.
- * `kept-template.ts` keeps a pod template until the user's settings change, so that an upgrade of
- * the operator replaces no validator.
+ * `kept-template.ts` keeps a pod template while its settings and image stay the same, so that a
+ * newer operator, which might build it differently, need not replace the validators.
  *
- * The hub gives each Shard a Secret of its own (`shard-secret.ts`). A network has
- * `genesis-config-map.ts`, `network-policy.ts` and `address-book-config-map.ts`, and a testnet has
- * `rpc-node.ts`. A LoadTest has `load-job.ts`, `load-faults.ts`, `safety-job.ts` and
- * `result-config-map.ts`. `cluster-access.ts` has what `shardnet join` writes.
+ * The hub gives each Shard a Secret (`shard-secret.ts`). For a network see `genesis-config-map.ts`,
+ * `network-policy.ts` and `address-book-config-map.ts`, for a testnet `rpc-node.ts`, and for a
+ * LoadTest `load-job.ts`, `load-faults.ts`, `safety-job.ts` and `result-config-map.ts`.
+ * `cluster-access.ts` has what `shardnet join` writes.
  *
- * `pod-fields.ts` adapts a user's pod fields for these pods, and `pod-security.ts` has their
- * security contexts. Shared names and labels are in `names.ts` and `labels.ts`.
+ * `pod-fields.ts` adapts a user's pod fields for the pods built here, and `pod-security.ts` has
+ * their security contexts. Shared names and labels are in `names.ts` and `labels.ts`.
  */
 import type { Shard } from '../api/shard.ts'
 import { ValidatorPod } from '../api/testnet.ts'

@@ -1,18 +1,18 @@
 /**
  * The process that runs the validators of `spec.program`, and holds their links.
  *
- * Each validator has a network namespace with only a loopback interface. Its agent listens there on
- * the other validators' own ports, and hands each connection to this process. This process gets a
- * connection to the real port from the target's agent, and carries the bytes (`relay.ts`). So no IP
- * traffic between validators avoids the relay, not even to an address learned from a peer. Without
- * namespaces the validators are plain processes with direct links.
+ * In an isolated run each validator has a network namespace with only a loopback interface. Its
+ * agent (`agent.ts`) listens there on the ports of its peers, and hands each connection to this
+ * process. This process gets a connection to the real port from the target's agent, and carries the
+ * bytes (`relay.ts`). So no IP traffic between validators avoids the relay, not even to an address
+ * learned from a peer. In other runs the validators are plain processes with direct links.
  *
- * A twin is a second instance with a copy of the validator's folder. The honest validators take
- * sides in turn, and each reaches the instance of its side. Faults hit the first instance.
+ * A twin is a second instance with a copy of the validator's folder. The validators without a twin
+ * are split in two halves, each of which reaches one of the instances. Faults hit the original.
  *
  * `index.ts` starts this process for the CLI (`cli/src/backends/program.ts`) and for a benchmark,
- * which call its methods as it calls those of its agents (`calls.ts`).
- * `agent.ts` runs the scripts, and `namespaces.ts` isolates and signals them.
+ * which call its methods as it calls those of its agents (`calls.ts`). The agents run the program's
+ * scripts, and `namespaces.ts` has the means to isolate and signal them.
  */
 import { durationMs } from '@shardnet/load-generator/schema'
 import { programFile } from '@shardnet/node/config'

@@ -1,8 +1,8 @@
 /**
- * Carries TCP connections between the validators of a program, under the conditions of their links.
- * A partition withholds bytes and loses none, as TCP does, and closes no connection. Latency is
- * added when bytes arrive, and bandwidth is spent when they leave, so that nothing stays queued
- * behind a limit that has ended.
+ * Carries TCP connections to a program's validators, under the conditions of their links. A
+ * partition withholds bytes and loses none, as TCP does, and closes no connection. Latency is added
+ * when bytes arrive, and bandwidth is spent when they leave, so that a bandwidth limit that has
+ * ended delays nothing more.
  */
 import type { Socket } from 'node:net'
 

@@ -1,16 +1,16 @@
 /**
- * The operator's process. It checks the API server's version and the CRDs, creates the hub role,
- * the member role or both on one session, fills the caches, and then waits for the lease. So a
- * replica that stands by can take over at once. Controllers begin only in the leader, and a leader
- * that loses the lease stops and does not try to get it back. `main.ts` and `shardnet operator`
- * come here through `start-operator.ts`, with the settings of `operator-config.ts`, and
- * `health-server.ts` serves the probes and metrics.
+ * The operator's process. It checks the API server's version and that Shards can be listed, and
+ * creates the hub role, the member role or both. It fills its caches before it waits for the lease,
+ * so a replica that stands by is ready to take over. Controllers begin only in the leader, and a
+ * leader that loses the lease stops and does not try to get it back. `main.ts` and
+ * `shardnet operator` come here through `start-operator.ts`, with the settings of
+ * `operator-config.ts`, and `health-server.ts` serves the probes and metrics.
  *
  * The rest of the folder is what the CLI does in a cluster with the user's own credentials
  * (`user-cluster.ts`). `served-testnet.ts` reads and edits a Testnet, `cluster-load.ts` and
  * `packed-load-test.ts` create and follow LoadTests, and `stored-results.ts` reads their results.
- * `join-cluster.ts` registers a member, `replace-pod.ts` replaces a validator's disk and keys, and
- * `dump-cluster.ts` saves evidence. `operator-search.ts` explains why no operator has seen an
+ * `join-cluster.ts` registers a member, `replace-pod.ts` has a validator's disk and keys replaced,
+ * and `dump-cluster.ts` saves evidence. `operator-search.ts` explains why no operator has seen an
  * object.
  */
 import { randomUUID } from 'node:crypto'

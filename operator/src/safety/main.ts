@@ -1,13 +1,13 @@
 /**
- * The program of the safety check's Job, which the hub runs after a LoadTest and after a resharding
+ * The program of the Job with which the hub checks a testnet's safety after a load or a resharding
  * (`hub/loads/safety-jobs.ts`). Its configuration and the paths of its mounts are in
- * `safety-pod.ts`. `check-mounted.ts` loads each generation's genesis and addresses from those
- * mounts, and has the audit copy and check the files of the running validators, with tokens that
- * can only read their data.
+ * `safety-pod.ts`. `check-mounted.ts` loads the genesis and addresses of the mounted generations,
+ * and has the audit copy and check the files of the running validators, with tokens that can only
+ * read their data.
  *
  * It prints the outcome for people, and again in the form of `safety-outcome.ts` for the hub, which
- * reads the pod's log. It exits with 0 whatever it found: another exit code says that it could not
- * run.
+ * reads the pod's log. It exits with 0 whatever the outcome is: another exit code says that it did
+ * not finish.
  */
 import { resultLines } from '@shardnet/load-generator/pod'
 import { parseJson, parseWith } from '@shardnet/node/config'

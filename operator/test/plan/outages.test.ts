@@ -266,7 +266,7 @@ const OF_STATES = [
   'FaultActive',
   'RpcNodeFails',
 ]
-const REASONS = [...documented('Reason'), ...SYMPTOMS, ...OF_STATES]
+const REASONS = new Set([...documented('Reason'), ...SYMPTOMS, ...OF_STATES])
 
 /** What has to hold between STATUS and the conditions at any moment. */
 function assertConsistent(status: TestnetStatus): void {
@@ -286,7 +286,7 @@ function assertConsistent(status: TestnetStatus): void {
     ...(is('Degraded') ? [degraded] : []),
   ]) {
     assert.ok(state.includes(shown.reason) && message.includes(shown.message), shown.reason)
-    assert.ok(REASONS.includes(shown.reason), shown.reason)
+    assert.ok(REASONS.has(shown.reason), shown.reason)
   }
   if (available.status === 'False')
     assert.ok(is('Degraded') && (is('Reconciling') || is('Stalled')))

@@ -2,13 +2,13 @@
  * Rebuilds a replica from its log after a restart. A validator that forgot a vote could sign a
  * conflicting one, and would then count among the f faulty members. `Recovery` therefore replays
  * the records in order, with sending and logging turned off, and restores what the validator
- * signed. It returns `commit` effects for the blocks that become final on the way.
+ * signed. It returns `commit` effects for the final blocks whose data the log holds.
  *
- * The view has no record of its own. The replica resumes in the highest view that its votes,
- * proposals and certificates imply, and sends its open votes again when it starts (step.ts). It may
- * vote only if the log has an activation record for its seat and epoch, or the record of a move
- * that allows it. Whether the log is an old copy cannot be seen here; rules/log-check.ts asks the
- * members.
+ * The view has no record of its own. The replica resumes in the highest view that its own votes and
+ * proposals and its certificates imply, and sends its open votes again when it starts (step.ts). It
+ * may vote only if the log says so: by an activation record for its seat and epoch, or in the
+ * record of its move to that seat. Whether the log is an old copy cannot be seen here;
+ * rules/log-check.ts asks the members.
  */
 import { batchDigestOf } from '../wire/batch.ts'
 import { blockHashOf, configurationAfter, type Roots } from '../wire/block.ts'

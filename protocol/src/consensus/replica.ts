@@ -5,7 +5,7 @@
  *
  * The parts that `createEpochParts` makes, such as blocks, votes, certificates and batches, are
  * replaced when an epoch begins. The others, such as the budgets of peers and the measured turns of
- * proposers, outlast it. New state has to be put into one of these two groups.
+ * proposers, are kept across epochs. New state has to be put into one of these two groups.
  */
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'

@@ -10,10 +10,10 @@
  * finalizing and delivering blocks, ending the epoch, voting and proposing. Those rules check their
  * own conditions, so a block, its data and its certificates may arrive in any order.
  *
- * A vote, a proposal or a batch of our own is sent only after the host has reported its log record
- * as `persisted`, so that a restart cannot make the replica contradict itself. A bad message of a
- * peer must not throw; violation.ts has the codes with which one is refused. The replica halts when
- * it finds that safety is violated.
+ * A vote, a proposal or a batch of our own is sent only when its log record is on disk, so that a
+ * restart cannot make the replica contradict itself. A bad message of a peer must not throw;
+ * violation.ts has the codes with which one is refused. The replica halts when it finds that safety
+ * is violated.
  *
  * The rules are functions in rules/: enter-view.ts (R0, with the timeouts), propose.ts (R1),
  * prepare.ts (R2), commit.ts (R3), skip.ts (R4), certificate.ts (R5), finalize.ts (R6),
@@ -24,7 +24,7 @@
  * rebuilds a replica from its log.
  *
  * `ReplicaDriver` of node/src/runtime steps the replica of a validator, in a process and in the
- * simulator. `MemoryReplica` and the large-scale simulation have hosts of their own.
+ * simulator. `MemoryReplica` and the large-scale simulation call `step` without it.
  */
 import type { ImportReference } from '../wire/block.ts'
 import { type PeerMessage, epochOf } from '../wire/peer-message.ts'

@@ -1,6 +1,6 @@
 /**
- * The codes with which a replica refuses a message or a block. A handler that refuses nothing
- * returns null or {@link NOTHING_NEW}. The host gets the code in a `refused` note.
+ * The codes with which a replica refuses a message or a block. The `refused` notes for the host
+ * carry them. Null or {@link NOTHING_NEW} in place of a code means nothing to report.
  */
 import type { BundleRejection } from '../crossshard/check-import-bundle.ts'
 import type { LinkRejection } from '../wire/epoch-link.ts'

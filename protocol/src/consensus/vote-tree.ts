@@ -1,9 +1,9 @@
 /**
- * The tree of votes, after ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). In a committee
- * of hundreds, a collector that reads every vote takes longer than two more hops of the network. So
- * the members other than the two collectors form groups of up to ⌈√n⌉, and the first of each group,
- * its head, adds up the group's votes for the collectors. The groups follow from the view and the
- * committee's size alone, so they rotate with the view and need no agreement.
+ * The tree of votes, after ByzCoinX of OmniLedger (Kokoris-Kogias et al., S&P 2018). Two
+ * collectors, the proposers of this view and the next, gather the votes. Reading hundreds of
+ * votes can take them longer than two more network hops. So the others form groups of up to ⌈√n⌉,
+ * and the first of each, its head, adds up the group's votes. The groups follow from the view and
+ * the committee's size alone, so they rotate and need no agreement.
  *
  * This file has that layout, the waits, and the rule for when a tree is faster. rules/tree-up.ts
  * takes PREPARE and COMMIT votes to the collectors, and rules/tree-down.ts brings the certificates

@@ -1,19 +1,18 @@
 /**
  * The relay decides which bundles this validator pushes to other shards. One sender could be
- * faulty, and sending from all members to all would multiply the traffic. So every member runs the
- * same rule, by which f + 1 members in rotation each push a bundle to two members of the
- * destination. The turn follows from the message number. If no acknowledgement comes, the next
- * f + 1 send again, after a timeout that doubles up to a maximum. A bundle also acknowledges the
- * messages of the opposite direction, and one without messages is sent if there is nothing else to
- * carry that.
+ * faulty, and sending from all members to all would multiply the traffic. So in a committee of up
+ * to 16, f + 1 members in rotation each push new messages to two members of the destination. The
+ * turn follows from the message number and the attempt. Unacknowledged messages are sent again,
+ * after a timeout that doubles up to a maximum. A bundle also acknowledges the messages of the
+ * opposite direction, and one without messages is sent if there is nothing else to carry that.
  *
  * Above 16 members, three senders are drawn for each attempt, about a third of the seats apart,
  * because neighbouring seats often fail together. They push to the same two receivers. In such a
  * committee, an acknowledgement of only some messages postpones a resend for a bounded time.
  * Otherwise a Byzantine sender could postpone it for ever, by delivering one message at a time.
  *
- * Above 8 shards, new messages go to a destination about once per `shards` × 50 ms unless many
- * wait, because each bundle costs the destination's validators a certificate check.
+ * Above 8 shards, small bundles of new messages are paced to about one per destination in
+ * `shards` × 50 ms, because each costs the destination's validators a certificate check.
  *
  * Safety does not depend on any of this: the destination checks each bundle, and takes each message
  * once. `node/src/host/chain/relay-pusher.ts` reports blocks and time to the relay, sets its

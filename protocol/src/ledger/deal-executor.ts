@@ -1,11 +1,11 @@
 /**
  * A deal is an atomic transfer between parties in any shards. Its coordinator shard, that of the
- * first payer, decides it here by two-phase commit in which the money is the vote. Each payer's
- * lock (`transaction-executor.ts`) debits a deposit, which is offered to the deal's escrow directly
- * or arrives as a message (`execute-import.ts`). The first payer's deposit brings the terms. The
- * last deposit pays the payees, and a payer's refusal or the deadline returns all deposits. An
- * escrow pays only what it holds and is removed in the step that decides it, so nothing has to be
- * remembered of a deal that has ended.
+ * first payer, decides it here by two-phase commit in which the money is the vote. A payer's lock
+ * (`transaction-executor.ts`) offers its money to the deal's escrow as a deposit, directly or in a
+ * message (`execute-import.ts`). The first payer's deposit brings the terms. An escrow pays the
+ * payees once it has all deposits, and returns those that it has if the deal fails, as at its
+ * deadline. It pays only what it holds and is removed in the step that decides it, so nothing has
+ * to be remembered of a deal that has ended.
  *
  * `escrow-table.ts` holds the escrows, and `escrow.ts` has their encoding. A full table displaces
  * an old escrow and does not refuse the new one, so a flood cannot keep new deals out.

@@ -1,22 +1,22 @@
 /**
- * Before a successor network can take over the accounts and cells, no money may be under way
+ * Before a resharding hands the accounts and cells to a successor, no money may be under way
  * between shards or in an escrow. Stopping transactions is not enough, because messages that were
  * already sent still cause credits and returns. So the shards drain in rounds, and announce them by
  * markers in their outboxes. Outboxes are ordered, so a shard that has imported a marker has
  * imported everything that was sent before it (Chandy and Lamport, 1985).
  *
- * Shard 0 stops at the owner's request, and the others at its marker. A shard has flushed when all
- * have stopped and it has no escrow left; from then on it sends no money. It has drained when all
- * have flushed, since it has then imported their last credits and returns. When all have drained,
- * shard 0 decides for the successor, or resumes if a shard of it would have too many accounts or
- * cells. Shard 0 also executes a request to cancel, so that and the decision cannot both win. There
- * is no timeout here, because a proposer chooses the block time; the operator cancels an attempt
- * that takes too long.
+ * Shard 0 stops at the owner's request, and the others at its marker. A shard has flushed when it
+ * knows that all have stopped and has no escrow left, so it has no more money to send. It has
+ * drained when it has imported the others' markers of that round, and so their last credits and
+ * returns. When all have drained, shard 0 decides for the successor, or resumes if a new shard
+ * would have too many accounts or cells. Shard 0 also executes a request to cancel, so a cancel and
+ * the decision cannot both win. There is no timeout here, because a proposer chooses the block
+ * time; an attempt that takes too long has to be cancelled.
  *
  * The state lies in system cells, so checkpoints and snapshots carry it: the cell of the shard's
  * own number holds its `Drain`, and that of each other shard the latest marker from there.
  * `transaction-executor.ts` passes in requests, `execute-import.ts` passes in markers, and `Ledger`
- * calls `advance` at the end of a block. See docs/explanation/resharding.md.
+ * calls `advance`. See docs/explanation/resharding.md.
  */
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'

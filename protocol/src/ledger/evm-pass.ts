@@ -1,21 +1,21 @@
 /**
  * The EVM's pass is the part of a block's execution that runs the shard's Ethereum chains. `Ledger`
  * calls it after the imports and before the other transactions. It gives the engine
- * (`../evm/engine.ts`) waiting messages of other chains and all envelopes of the block in one call,
- * and stores the cells that the engine returns. `transaction-executor.ts` then takes each
- * envelope's result in its place. The envelopes passed the batch check, so their senders are taken
- * on trust. There is no pass above an epoch's closing height, or in a shard stopped for resharding.
+ * (`../evm/engine.ts`) waiting messages of other chains and the block's Ethereum transactions in
+ * one call, and stores the cells that it returns. `transaction-executor.ts` later puts the results
+ * among those of the block. The batch check has verified the senders, so they are taken on trust.
+ * There is no pass above an epoch's closing height, or in a shard stopped for resharding.
  *
- * The messages that the gateways post in a pass are cut into fragments. Those for another shard
- * enter its outbox, like the credits of payments, and those for a chain of this shard go straight
- * into an inbox (`inboxes.ts`). An import only appends fragments to an inbox and runs no contract,
- * so it cannot fail, and a stopped shard still takes them. Inboxes are cells of their chain, so a
- * successor inherits the waiting messages.
+ * The messages that chains post to each other are cut into fragments. Those for another shard enter
+ * the outbox to it, like the credits of payments, and those for a chain of this shard go straight
+ * into an inbox (`inboxes.ts`). Importing a fragment runs no contract, so it cannot fail, and a
+ * stopped shard still does it. Inboxes are cells of their chain, so a successor inherits the
+ * waiting messages.
  *
  * A pass offers whole messages, one of each inbox in turn, and removes as many as the engine has
- * taken. If an outbox is too full for fragments, the chains of that shard are closed: the engine
- * aborts transactions that post to them, and their own messages wait, since a delivery may have to
- * answer.
+ * taken. If the outbox to a shard is too full for fragments, that shard's chains are closed: the
+ * engine aborts transactions that post to them, and messages from them wait, since a delivery may
+ * have to answer.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { chainsOfShard, shardOfChain, slotOfChain } from '../evm/chains.ts'

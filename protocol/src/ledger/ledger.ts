@@ -1,8 +1,8 @@
 /**
- * The ledger is a shard's executed state: accounts, cells, escrows and outboxes. Consensus orders
- * batches without looking at that state, so the state never makes a batch invalid. Each transaction
- * gets a result instead, and the same blocks must give the same roots on every validator. Only
- * final blocks execute, so the tables are changed in place and nothing is rolled back.
+ * The ledger is a shard's executed state: accounts, cells, escrows and outboxes. A batch is checked
+ * and ordered before it executes, and the state never makes it invalid. Each transaction gets a
+ * result instead, and the same blocks must give the same roots on every validator. Only final
+ * blocks execute, so the tables are changed in place and nothing is rolled back.
  *
  * `executeBlock`, which `node/src/runtime/chain/final-block.ts` calls, does the following in order:
  *

@@ -1,14 +1,13 @@
 /**
- * The ledger's part in changing committees. Shard 0 makes each configuration, in three phases. It
- * waits until a draw is due by block time or registered keys are waiting (`registrations.ts`). For
- * a draw, it applies the steps that blocks carry (`../membership/draw.ts`) until they give a
- * randomness; new keys need no draw. Then it shows the configuration as `next` in its roots, and
- * waits until every shard has reported that it runs under it. So at most two configurations are in
- * force at a time.
+ * The ledger's part in changing committees. Shard 0 makes each new configuration. It waits until a
+ * draw is due by block time or registered keys are waiting (`registrations.ts`). For a draw, it
+ * applies the steps that blocks carry (`../membership/draw.ts`) until they give a randomness; new
+ * keys need no draw. Then it shows the configuration as `next` in its roots, and waits until every
+ * shard has reported that it runs under it. So at most two configurations are in force at a time.
  *
- * Another shard takes the configuration from a block, and sends its report through the outbox with
- * its first block under it. A stop for a resharding pauses a draw, and new keys wait for a running
- * draw to end, so that the owner cannot discard a draw.
+ * Another shard takes the configuration from a block, and reports through its outbox once it runs
+ * under it. A stop for a resharding pauses a draw, and new keys wait for a running draw to end, so
+ * the owner cannot discard a draw by a cancelled resharding or by registering a key.
  *
  * The state lies in system cells, so checkpoints and snapshots carry it. `Ledger.executeBlock`
  * calls `advance`. See docs/explanation/reconfiguration.md.

@@ -4,13 +4,13 @@
  * durable. Damage to earlier bytes looks the same to a checksum, but treating it as the end of the
  * log would make the validator forget votes that it has sent.
  *
- * The format tells the two apart. Records are written in numbered groups, and a group is written
- * only after the one before it is synced (log-tail.ts). So an unreadable group is damage if a later
- * group or segment follows it, and otherwise counts as a torn write (scan-segment.ts). The checksum
- * of a group's header includes a random salt of its segment, so that bytes in a client's
+ * So records are written in numbered groups, and a group is written only after the one before it is
+ * synced (log-tail.ts). An unreadable group is thus damage if a later group or segment follows it
+ * (scan-segment.ts). After a crash, damage to the last group passes for a cut-off write. The
+ * checksum of a group's header includes a random salt of its segment, so that bytes in a client's
  * transaction cannot pass for a later group (format.ts). After a clean exit, a mark says where the
- * log ended (shutdown-mark.ts), which also reveals a log that was truncated afterwards. Damage
- * throws a `LogError`, and the validator does not start.
+ * log ended (shutdown-mark.ts), which also reveals a log that was truncated afterwards. Damage that
+ * is found throws a `LogError`, and the validator does not start.
  *
  * Nothing in this folder does I/O. `scanLog` is a generator that yields the reads that it needs and
  * the records that it finds. `repairOf` then says what the host must do to the last segment before

@@ -2,7 +2,7 @@
  * Who sits in which committee. Configuration 0 is the genesis, and each later one has either a new
  * randomness or new keys. Its proof is a header of shard 0 that shows it, certified by the
  * committee of the configuration before. So no other shard chooses its own successors, and
- * validators and clients follow the chain of proofs from the genesis at one signature check each.
+ * validators and clients follow the chain of proofs from the genesis by one certificate each.
  * This file holds that chain, and derives the seats and keys of any configuration in it.
  *
  * The other parts are these:

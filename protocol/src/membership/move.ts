@@ -6,10 +6,10 @@
  * So a member that is one configuration behind moves only with its committee's last link, which
  * ends the last epoch under the old configuration. If it keeps its seat and is in that epoch, it
  * does not move, but hands over as at any epoch end. A member that is further behind needs no link,
- * and skips to the configuration before the newest. A validator with an empty disk follows these
- * rules from its key's first seat. If it went straight to its newest seat, it could vote in it
- * while its former shard is still open, lose its disk again, have that shard confirm it, and arrive
- * a second time with the right to vote.
+ * and skips to the configuration before the newest. A replaced key does not move at all. A
+ * validator with an empty disk follows these rules from its key's first seat. If it went straight
+ * to its newest seat, it could vote there, lose its disk again, and regain the right to vote from a
+ * former shard whose last epoch has not ended.
  *
  * `node/src/host/membership/mover.ts` calls `planMove`. See
  * docs/explanation/reconfiguration.md#a-move.

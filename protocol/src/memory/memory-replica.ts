@@ -1,10 +1,10 @@
 /**
  * Validators in memory, for tests and simulations that need real consensus but no process around
- * it. `MemoryReplica` runs the effects of a real replica on a simulated clock (event-queue.ts). Its
- * disk is a list of records, and its ledger only hashes the blocks. A crash drops the writes that
- * are not yet durable, and a restart replays the rest through the real `Recovery`. A subclass
- * decides how messages travel and how long a write takes; the tests of consensus and of the audit
- * have one, and so has the simulator's Twins.
+ * it. `MemoryReplica` runs a real replica on a simulated clock (event-queue.ts). Its disk is a list
+ * of records, and its ledger only hashes the blocks. A crash drops the writes that are not yet
+ * durable, and a restart replays the rest through the real `Recovery`. A subclass decides how
+ * messages travel and how long a write takes; the tests of consensus and of the audit have one, and
+ * so has the simulator's Twins.
  *
  * memory-log.ts answers peers' requests from records in memory. stand-in-crypto.ts has signatures
  * that cost almost nothing and aggregate like real ones, but that anybody could forge. The

@@ -1,14 +1,13 @@
 /**
- * With `routing: xor`, bundles reach a shard from contact to contact, as in the inter-committee
- * routing of RapidChain (Zamani et al., CCS 2018). No hop needs a majority here, because a bundle
- * proves itself.
+ * With `routing: xor`, bundles reach a shard along the contacts of `table.ts`, as in the
+ * inter-committee routing of RapidChain (Zamani et al., CCS 2018). No hop needs a majority here,
+ * because a bundle proves itself.
  *
  * The origin signs a bundle for its receiver, and gives it a path number. Origin, receiver and path
  * determine the route, so each seat can check that it is on the route and that the sender comes
- * right before it. It then sends one unchanged copy without decoding the bundle, so a route has no
- * loops. The last seat checks the origin's signature, so that a forwarder cannot have a forged
- * bundle counted against the origin. Each routed bundle gets the next path number, so a resend can
- * take another route.
+ * right before it. A seat that passes a bundle on neither decodes nor changes it. The last seat
+ * checks the origin's signature, so that a forwarder cannot have a forged bundle counted against
+ * the origin. Each routed bundle gets the next path number, so a resend can take another route.
  *
  * The bytes that a seat reads are limited for all senders together, and those that it passes on for
  * each pair of sender and next hop. `node/src/host/chain/relay-pusher.ts` calls this.

@@ -1,15 +1,15 @@
 /**
  * Finds the addresses of seats for a validator whose address book is incomplete. A record is a
- * seat's address and a version, signed with its peer key, and only a higher version replaces one
- * (`directory.ts`). A validator exchanges records with its committee and its contacts. With a
- * complete book it looks nothing up, and sends nothing until it is asked.
+ * seat's address and a version, signed with its peer key, and a higher version replaces a lower one
+ * (`directory.ts`). A validator exchanges records with its neighbours: the seats of its shard in
+ * the genesis, and its contacts (`table.ts`). With a complete book it looks nothing up, and sends
+ * nothing until it is asked.
  *
- * A lookup begins when a member of the committee, a contact, or a seat that the validator has
- * recently tried to send to is unreachable. It asks some known seats in turn, the closest to the
- * wanted shard first. Each answers with the records that it has of the wanted seat and of its
- * contacts on the way, which can then be asked too. A newer record of the wanted seat ends the
- * lookup. It fails after 32 questions or when nobody is left to ask, and the pause before another
- * one doubles up to 64 timeouts.
+ * A lookup searches for an unreachable seat that is a neighbour or was recently sent to. It asks
+ * known seats in turn, the closest to the wanted shard first. An answer brings the records that its
+ * sender has of the wanted seat and of its contacts on the way, which can then be asked too. A
+ * newer record of the wanted seat ends the lookup. It fails after 32 questions or when nobody is
+ * left to ask, and the pause before another one doubles up to 64 timeouts.
  *
  * A Byzantine seat cannot forge another's record. Nor can it lead the lookup to seats outside its
  * table, because the asker computes that itself. Questions are limited for each asker and in all.

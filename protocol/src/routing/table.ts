@@ -2,8 +2,8 @@
  * A validator has to reach validators of other shards, but need not know or connect to all of them.
  * Its XOR table, as in Kademlia and RapidChain, names a few contacts. Shard numbers are the ids.
  * For each bit, a bucket holds up to three shards whose highest bit that differs from the own
- * shard's is that one, and up to three seats of each. Each hop matches at least one more bit of the
- * destination, so at most ⌈log₂ shards⌉ hops reach any shard.
+ * shard's is that one, and up to three seats of each. A hop towards a shard matches at least one
+ * more of its leading bits, so at most ⌈log₂ shards⌉ hops reach any shard.
  *
  * Contacts are drawn from the network id and the owner's peer key in the genesis. So anybody can
  * compute anybody's table, and check that an answer or a route follows it.

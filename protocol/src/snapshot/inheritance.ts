@@ -1,10 +1,10 @@
 /**
- * A validator of a successor network begins with the accounts and cells that its slots had in the
- * predecessor. It first waits for an epoch link in which the old shard 0 decides to hand over to
- * this network. Then it fetches, by a `Join` each, a snapshot of every old shard whose slots
- * overlap its own. These must be from the end of that same attempt to reshard, because a shard may
- * have drained in an attempt that was cancelled, and executed transactions since.
- * `node/src/host/snapshot/standby.ts` carries the requests.
+ * A shard of a successor network begins with the accounts and cells that its slots had in the
+ * predecessor. To get them from the old validators, this file waits for an epoch link in which the
+ * old shard 0 decides to hand over to this network. Then it fetches, by a `Join` each, a snapshot
+ * of every old shard that has some of those slots. These must be from the end of that same attempt
+ * to reshard, because a shard may have drained in an attempt that was cancelled, and executed
+ * transactions since. `node/src/host/snapshot/standby.ts` carries the requests.
  *
  * `inherit-ledger.ts` verifies the files and builds the ledger at height 0. It keeps the accounts
  * and cells of the shard's slots without the system cells, and starts outboxes and escrows empty.

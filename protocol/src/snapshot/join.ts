@@ -1,8 +1,8 @@
 /**
  * A join (state sync) fetches a snapshot from the members of a shard. It asks each peer for an
- * offer, which is an epoch link and a manifest, and then for the pieces of that offer. Link,
+ * offer, which is an epoch link and a manifest, and then fetches the pieces of some offers. Link,
  * manifest and each piece are verified, so one honest peer is enough. Peers with equal offers share
- * the work, and a piece that was fetched for one offer counts for others that have it.
+ * the work, and offers that are fetched at the same time share their equal pieces.
  *
  * A valid offer can still be old, and a peer that kept its old snapshots and answers first could
  * cause one join for each past epoch. So a join takes only the newest epoch that an offer proves or
@@ -11,8 +11,8 @@
  * Neither applies if the caller chooses the snapshot by `accepts`.
  *
  * No root covers a manifest's counts of rows, so an offer can name a piece that nobody can deliver.
- * Therefore up to three offers are fetched at a time, which also bounds the memory. Offers that
- * f + 1 peers made come first, and one whose download stalls comes last.
+ * Therefore up to three offers are fetched at a time, which also bounds the memory. An offer moves
+ * to the front of the queue when f + 1 peers have made it, and to the back when it stalls.
  *
  * `node/src/host/snapshot/join-host.ts` runs a join on the peer network, and `inheritance.ts` runs
  * one for each shard of a predecessor that it needs.

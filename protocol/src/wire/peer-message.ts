@@ -1,5 +1,5 @@
 /**
- * This file has the peer messages, and its folder the other formats. Validators hash and sign
+ * This file has the peer messages; related formats are in its folder. Validators hash and sign
  * bytes, so they must all encode a value in the same way, and must survive whatever a peer sends.
  * The formats are therefore binary, big-endian and written by hand, mostly as a pair of `write…`
  * and `read…` functions. A reader bounds lengths and throws `FormatError`, which `decodeWith` turns
@@ -11,12 +11,12 @@
  * epoch. A new kind needs a type, a tag, a writer and a reader here, and a case in
  * ../consensus/step.ts.
  *
- * The formats of consensus are in block.ts, proposal.ts, certificate.ts, vote-list.ts, batch.ts,
- * chunk.ts and epoch-link.ts. committee.ts has quorums, proposers and the slots of a shard, and
- * check-commit.ts verifies a header's commit certificate. import-bundle.ts and outbox-message.ts
- * are what shards send each other. Clients make transactions (transaction.ts) and get commit events
- * (commit-event.ts) with result codes (result-code.ts). log-record.ts has the records of a
- * validator's log.
+ * The main formats of consensus are in block.ts, proposal.ts, certificate.ts, vote-list.ts,
+ * batch.ts, chunk.ts and epoch-link.ts. committee.ts has quorums, proposers and the slots of a
+ * shard, and check-commit.ts verifies a header's commit certificate. Shards send each other bundles
+ * (import-bundle.ts) of messages (outbox-message.ts). Clients make transactions (transaction.ts)
+ * and get commit events (commit-event.ts) with result codes (result-code.ts). log-record.ts has the
+ * records of a validator's log.
  */
 import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'

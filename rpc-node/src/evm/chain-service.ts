@@ -17,7 +17,7 @@
  * shards of the chains in use awake, `routes.ts` takes requests by HTTP and WebSocket, and
  * `chain-thread.ts` starts and restarts the workers. In a worker (`chain-worker.ts`), `json-rpc.ts`
  * parses requests and batches, and `turns.ts` shares the time between blocks and clients.
- * `budget.ts` is the rule by which clients share memory and other bounded amounts.
+ * `budget.ts` divides a bounded amount, such as memory, among clients.
  */
 import { loadEvmEngine } from '@shardnet/node/evm'
 import { readEvmHead } from '@shardnet/protocol/evm'

@@ -11,10 +11,10 @@
  * on the history's state. If that gives another hash, or a confirmed block shows that the history
  * is another ledger's, the follower ends with a `contradiction`.
  *
- * Validators prune old blocks. A block counts as lost when n − f validators of each generation that
- * could have it say that they lack it, and f + 1 of one generation say that it is too old. The
- * follower then takes the chain's cells from the shard's newest snapshot (`follower-snapshot.ts`),
- * and the history continues after a gap.
+ * Validators prune old blocks. A block that nobody supplies counts as lost when n − f validators of
+ * each running generation that could have it say that they lack it, and f + 1 of one generation say
+ * that it is too old. The follower then asks for a snapshot with a later state of the chain
+ * (`follower-snapshot.ts`), from which the history continues after a gap.
  *
  * `chain-service.ts` creates a follower each time it has opened the history. The follower also ends
  * when the history fails.

@@ -7,8 +7,8 @@
  * A block, its receipts and its changes of state are one atomic write, so a reader sees all of them
  * or none. When the history exceeds its budget, the oldest blocks are dropped, each by a list of
  * the entries that go with it, among them the versions that it replaced. Block 0 and the present
- * state stay. From `oldest` up to the head, every block and its state must be readable, so `oldest`
- * moves past dropped blocks and gaps.
+ * state stay. From block `oldest` up to the head, every block and its state must be readable, so
+ * `oldest` moves past the blocks that were dropped or that the follower had to skip.
  */
 import { keccak } from '@shardnet/node/evm'
 import {

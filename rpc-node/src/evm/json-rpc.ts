@@ -1,4 +1,4 @@
-/** JSON-RPC 2.0 with the errors and the tolerance of geth, on which Ethereum's tools rely. */
+/** Parses and answers JSON-RPC 2.0 calls and batches. It is modelled on geth, as tools expect. */
 import { isJsonWithin } from '@shardnet/node/rpc'
 import type { Budget } from './budget.ts'
 import { errorCode } from './eth/answers.ts'

@@ -6,10 +6,10 @@
  * ahead, if its validators have pruned the next event, or if that has not come for two minutes
  * although they have later ones, it skips forward and reports a gap to its listener.
  *
- * `networks.ts` keeps one `Network` for each generation of the description, and `../core.ts` passes
- * their blocks on to the index and the chains. The other files derive what the page shows, for
- * `../testnet.ts`: `activity.ts` has the rates and latencies, `health.ts` the states of shards and
- * validators, and `periods.ts` the faults and reshardings on the time axis.
+ * `networks.ts` keeps one `Network` for each generation whose validators run, and `../core.ts`
+ * passes their blocks on to the index and the chains. The other files derive what the page shows,
+ * for `../testnet.ts`: `activity.ts` has the rates and latencies, `health.ts` the states of shards
+ * and validators, and `periods.ts` the recent faults and reshardings.
  */
 import { nullIfCallFailed } from '@shardnet/client/rpc'
 import type { Hash } from '@shardnet/protocol/primitives'

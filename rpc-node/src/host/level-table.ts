@@ -1,6 +1,6 @@
 /**
  * Checks a table file of LevelDB against the checksums of its blocks, which LevelDB's Node binding
- * never does. A damaged filter or index would make entries look absent, or abort the process.
+ * never does. A damaged filter or index could make entries look absent, or abort the process.
  * The format is in LevelDB's doc/table_format.md.
  */
 import crc32c from 'crc-32/crc32c.js'

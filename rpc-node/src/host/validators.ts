@@ -1,10 +1,10 @@
 /**
  * This folder has the real clock, disk and validators of `../ports.ts`, for `../rpc-node.ts` and
- * the chains' workers. This file reaches the validators: by JSON-RPC, by the passive streams on
- * which blocks are followed, by the streams on which a pool submits transactions (`links.ts`), and
- * by the subscriptions that keep a shard from sleeping (`waker.ts`). `level-disk.ts` is the disk,
- * as LevelDB databases whose tables `level-table.ts` checks before they are first opened, and
- * `clock.ts` is the clock.
+ * the chains' workers. This file reaches the validators: by JSON-RPC, by the streams on which
+ * blocks are followed, by those on which a pool submits transactions (`links.ts`), and by the
+ * subscriptions that keep a shard from sleeping (`waker.ts`). `clock.ts` is the clock.
+ * `level-disk.ts` is the disk, as LevelDB databases. Before it first opens one, it checks its
+ * tables with `level-table.ts`.
  */
 import { RpcClient } from '@shardnet/client/rpc'
 import { ConnectionPool, openWebSocketStream } from '@shardnet/node/follow'

@@ -1,24 +1,23 @@
 /**
- * The index finds a payment by its id, address or height, also after the validators have pruned it
- * or a resharding has replaced them. A commit event names its transactions only by short tags. So
- * for the confirmed blocks that `../core.ts` passes on, the indexer fetches the batches with their
- * receipts from one validator after another, verifies them against a commit certificate and the
- * event, and stores them. It asks until it has a receipt, enough validators say that they lack it,
- * or their generation is gone. It skips Ethereum transactions, which their chain's history has.
+ * The index keeps recent payments, so that they can be found after the validators have pruned them
+ * or handed the ledger on in a resharding. A commit event names its transactions only by short
+ * tags. So for the confirmed blocks that `../core.ts` passes on, the indexer fetches the batches
+ * with their receipts from one validator after another, verifies them against a commit certificate
+ * and the event, and stores them. Ethereum transactions are left to their chain's history.
  *
  * Indexing everything would take processor time from the validators that a load measures on the
- * same machine. So a token bucket (`allowance.ts`) limits it to about 1,000 transactions a second,
- * and other batches are left out whole. Batches with a transaction that this RPC node forwarded
- * (`submissions.ts`) have a second allowance, so that a user finds their own payment under load.
+ * same machine. So batches have to pass a token bucket (`allowance.ts`) of about 1,000 transactions
+ * a second, or are left out whole. Those with a payment that this RPC node recently forwarded
+ * (`submissions.ts`) can pass a second bucket instead, so that users can find their own payments
+ * under load.
  *
- * Whatever is left out, skipped or lost has to be recorded, as a count or as the time of a gap. A
- * search relies on that to say that a transaction's state is unknown, instead of saying that it
- * waits.
+ * The indexer keeps track of the batches that it leaves out and of gaps in the blocks. A search
+ * relies on that to say that a transaction's state is unknown, instead of saying that it waits.
  *
  * `keys.ts` has the layout of the entries, and `segments.ts` stores them within a bounded size.
- * `search.ts` answers the page and `shardnet_getTransaction`; it reads a transaction's bytes with
- * `transaction-fields.ts`, and `transaction-view.ts` derives its state and its way through the
- * shards.
+ * `search.ts` looks them up for the page and `shardnet_getTransaction`; it reads a transaction's
+ * bytes with `transaction-fields.ts`, and `transaction-view.ts` derives its state and its way
+ * through the shards.
  */
 import { isDeepStrictEqual } from 'node:util'
 import {

@@ -3,8 +3,8 @@
  * serves as they are. This file lists them, so a new file has to be added here.
  *
  * `main.js` polls `/api/overview`, follows the search in the URL and renders the page; the JSON of
- * overview and search is in `../views.ts`. The overview consists of `shards.js`, `chart.js` and
- * `chains.js`. `search.js` shows the result of a search, with `chain-search.js` for Ethereum's
+ * that route and of `/api/search` is in `../views.ts`. `shards.js`, `chart.js` and `chains.js` draw
+ * parts of the overview. `search.js` shows a search's result, with `chain-search.js` for Ethereum's
  * transactions and addresses and `calls.js` for calls between chains. `words.js` formats numbers,
  * times and links.
  */

@@ -6,11 +6,11 @@
  * (`figures.ts`) or appends rows to a table (`tables.ts`).
  *
  * The speed of a machine drifts, so `run-benches.ts` interleaves the repetitions, and `against.ts`
- * runs another commit and the working tree in pairs. A bench warns of what makes its figures
- * unreliable, and the command then exits with 1.
+ * runs another commit and the working tree in pairs. A bench can warn that its figures are
+ * unreliable, and the warning is recorded with them.
  *
  * `record.ts` saves a table in `results/` with its command and commit, and refuses uncommitted
- * changes to the code. `page.ts` makes the page from those files, and measures nothing.
+ * changes to tracked code. `page.ts` makes the page from those files, and measures nothing.
  * `--operator` is handed to verification/e2e/scale, which needs Kubernetes.
  */
 

@@ -7,9 +7,9 @@
  * Each scenario has a folder: `faults` is the default, `attack` has `hostile-clients` and
  * `hostile-member`, `contracts` has `hostile-contracts`, and `epochs`, `moves`, `deals` and
  * `slow-links` have those of their names. They share the client in `workload`, the comparison in
- * `checks`, and the control of the testnet in `testnet`. Where a scenario has to reach into a
- * validator, a program of its own patches the process and then starts the unchanged validator, so
- * the product needs no switch for that.
+ * `checks`, and the control of the testnet in `testnet`. Some start the unchanged validator through
+ * a program that first patches the process, so that the product needs no switch for what the patch
+ * does.
  *
  * A run in which the faults had no effect proves nothing. So a scenario can list what is `missing`
  * beside its `violations`, and a clean run with something missing does not count and exits with 3

@@ -1,7 +1,7 @@
 /**
- * Finds the Chromium in which suites open the report, the testnet's page and the dashboards. It is
- * the one that the system has on its path, under one of the usual names, and nothing is downloaded
- * here. `contrast.ts` judges whether the text that a page has drawn is readable.
+ * Finds the Chromium in which suites open pages, such as the report and the dashboards. It is the
+ * one that the system has on its path, under one of the usual names, and nothing is downloaded
+ * here. `contrast.ts` judges whether the text that a page has drawn has enough contrast.
  */
 
 import { capture } from '../cluster/process/capture.ts'

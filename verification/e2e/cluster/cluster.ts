@@ -2,16 +2,16 @@
  * Starts Kubernetes clusters on this machine for the end-to-end suites. An imitated API server
  * would not apply Kubernetes' own validation, permissions and controllers, so a cluster runs
  * Kubernetes itself, in a pinned version (`build`). Its programs are plain processes (`process`),
- * and need neither Docker nor a registry.
+ * and need neither Docker nor an image registry.
  *
  * A cluster has a control plane (`control-plane`), and may have nodes of two kinds. Fake nodes
  * (`fake-nodes`) are cheap, and their pods run nothing. Real nodes (`real-nodes`) run pods, and
- * need root. Tests reach the API server through `api`, or through `api-proxy` to disturb a client.
+ * need root. `api` is the tests' client, and `api-proxy` lets them disturb another client.
  *
  * A cluster keeps its state in a folder that its process has claimed. `stop` ends what it started
  * and removes that folder, and the next start does the same for a run that was killed.
- * `joinCluster` uses a cluster that another process started, `own-cluster.ts` uses a namespace in
- * the user's cluster, and `main.ts` starts one for experiments by hand.
+ * `joinCluster` uses a cluster that another process started, `own-cluster.ts` uses the user's own
+ * cluster, and `main.ts` starts one for experiments by hand.
  */
 
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'

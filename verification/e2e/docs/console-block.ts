@@ -1,8 +1,8 @@
 /**
  * Lets tests run commands of the documentation as they stand in the pages, and so notice when a
  * page drifts from the program. This file reads a `console` block as commands with their answers,
- * and can write new answers into it. Figures and times differ from run to run, so answers are
- * compared without them (`formOf`). `commands.ts` lists the commands of a whole page or of a
+ * and can write new answers into it. Figures and times differ from run to run, so `formOf` lets a
+ * test compare answers without them. `commands.ts` lists the commands of a whole page or of a
  * chart's notes, without answers.
  */
 

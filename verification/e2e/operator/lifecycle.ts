@@ -2,8 +2,8 @@
  * Tests that the operator reaches the same result wherever it is disturbed. A testnet is first
  * created, perhaps changed, and deleted without a fault, which gives the reference: the objects of
  * its namespace (`snapshot.ts`) and the operator's writes (`write-points.ts`). The lifecycle is
- * then repeated with one disturbance (`disturbances.ts`), such as a kill just before or after one
- * of those writes, and must lead to the same objects.
+ * then repeated with a disturbance, such as a kill just before or after one of those writes
+ * (`disturbances.ts`), and its objects are compared with the reference.
  *
  * A pod cannot be killed at an exact moment. So the operator runs as a local process with its
  * service account's permissions (`operator-process.ts`), and reaches the API server through a proxy

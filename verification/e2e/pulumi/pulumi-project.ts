@@ -6,9 +6,9 @@
  *
  * `pulumi-stack.ts` runs `up`, `refresh` and `destroy` and returns their steps, and
  * `recorded-clouds.ts` is the test's side of the stand-in clouds. `infra-fixture.ts` adds clusters
- * with fake nodes, and reports a Testnet's status in place of the operator. For the suites that go
- * further, `cloud-registry.ts` is a real registry with a cloud's login, and `cloud-machines.ts`
- * applies the pools and firewalls that the program asked for.
+ * with fake nodes, and reports a Testnet's status in place of the operator. `cloud-registry.ts` is
+ * a real registry with a cloud's login, and `cloud-machines.ts` applies the program's pools and
+ * firewalls to real nodes.
  */
 
 import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'

@@ -1,7 +1,7 @@
 /**
  * Gives suites the files of a release, built by the programs that the release workflow runs. If
- * `SHARDNET_RELEASE` names a folder, `releaseIn` copies that instead, so that the files which are
- * tested are those which get published. `kubernetes-files.ts` writes the charts and manifests
+ * `SHARDNET_RELEASE` names a folder, `releaseIn` copies that instead, so that the workflow can test
+ * the very files that it publishes. `kubernetes-files.ts` writes the charts and manifests
  * alone, for suites that need no image archive or packages. `documented.ts` installs and upgrades a
  * release by running the commands of the documentation, which it finds by page and heading.
  */

@@ -1,9 +1,9 @@
 /**
- * Prepares one step of a suite for the test runner (tools/suites), which passes a request as JSON.
+ * Prepares a step that has `needs` for the test runner (tools/suites), which passes it as JSON.
  * It checks that the machine has what the step needs (`requirements.ts`), installs the pinned
  * programs, and starts or builds what the step's files share, such as a cluster or a release
  * (`shared-setup.ts`). It sends the runner the environment variables by which the files find that.
- * When the runner answers or exits, it stops what it started.
+ * When the runner tells it to stop, or exits, it stops what it started.
  */
 
 import { once } from 'node:events'

@@ -8,8 +8,8 @@
  * `rpc-node` add those features to worlds. `twins` tests consensus alone, and `mutants` tests the
  * checkers.
  *
- * This file exports what verification/proof needs: simulated logs to compare readers on, and the
- * seeded bugs of the proved rules.
+ * This file exports what verification/proof needs: the means to make logs of simulated validators,
+ * and the seeded bugs of the proved rules.
  */
 
 export { LoneVoter } from './adversary/lone-voter.ts'

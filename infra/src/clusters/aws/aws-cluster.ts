@@ -6,8 +6,8 @@
  * `aws-network.ts` has public subnets, and for the hub of several clusters a private one behind a
  * NAT gateway with a fixed address. `aws-roles.ts` has the roles and administrators, and
  * `aws-registry.ts` the ECR repository. `aws-end.ts` has the timers that scale the node groups to
- * zero when the stack expires. A timer is created before its group, and finds it by name. That name
- * counts the starts of the machines, so an `up` after the expiry replaces the group.
+ * zero when the stack expires. A timer is created before its group, and finds it by name. An `up`
+ * that renews an expired stack raises a number in that name, and so replaces the group.
  */
 
 import * as pulumi from '@pulumi/pulumi'

@@ -1,14 +1,14 @@
 /**
  * A regional GKE cluster with its node pools and an optional budget. A new project has the APIs
- * disabled, so this file enables them first, and leaves them enabled at a deletion. Service
- * accounts and roles belong to the project, which stacks may share, so their names have a hash of
- * the network's name.
+ * disabled, so the stack enables those that it needs, and leaves them enabled at a deletion.
+ * Service accounts and roles belong to the project, which stacks may share, so their names have a
+ * hash of the network's name.
  *
  * `gcp-network.ts` has the network and its firewall, and for the hub of several clusters a NAT with
  * a fixed address. `gcp-registry.ts` has the repository of Artifact Registry. `gcp-end.ts` has the
  * timers that delete the node pools when the stack expires, because an autoscaler would fill a pool
- * that was only emptied. A pool's name counts the starts of the machines, so an `up` after the
- * expiry creates new pools.
+ * that was only emptied. An `up` that renews an expired stack raises a number in the pools' names,
+ * and so creates new pools.
  */
 
 import { createHash } from 'node:crypto'

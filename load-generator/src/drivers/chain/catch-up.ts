@@ -1,6 +1,6 @@
 /**
- * Whether all nodes of a chain reach one block. A block's hash covers the whole chain below it, so
- * comparing one finds a fork of any age, also one from before a load.
+ * Checks whether a chain's endpoints reach the same block. Its hash covers the chain below it, so
+ * comparing it finds an earlier fork, also one from before a load.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Endpoint, RpcError, rpcErrorOf } from './endpoint.ts'

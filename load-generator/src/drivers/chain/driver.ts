@@ -13,11 +13,11 @@
  * the run ends, and a reorganisation before that puts the block's transactions back into the
  * outbox.
  *
- * A transaction counts as sent when it enters `outbox.ts`, because any further delay is caused by
- * the node. The outbox keeps each sender's transactions in the order of their nonces, and sends the
- * oldest one again when several blocks with room have left it out. If the node had lost that one,
- * the later ones follow. `submitter.ts` carries the requests, and moves senders away from an
- * endpoint that is down or behind.
+ * A transaction counts as sent when it enters `outbox.ts`, where it waits for a node to take it.
+ * The outbox keeps each sender's transactions in the order of their nonces, and sends the oldest
+ * one again when blocks with room keep leaving it out. If the node had lost that one, the later
+ * ones follow. `submitter.ts` carries the requests, and can move senders away from an endpoint that
+ * is down or behind.
  *
  * `endpoint.ts` speaks HTTP to one node and keeps the secrets of its URL out of messages. It
  * recognises a provider's limits (`response.ts`), and answers them with pauses and smaller batches

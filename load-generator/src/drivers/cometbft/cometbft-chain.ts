@@ -1,9 +1,9 @@
 /**
  * CometBFT's JSON-RPC as the `Chain` that `../chain/driver.ts` loads; `runs/connect.ts` chooses it
  * for `--chain cometbft`. Transactions leave by `broadcast_tx_sync`, whose answer has the code of
- * CheckTx. A code other than 0 counts as invalid, unless the log tells of a full mempool or the
- * Cosmos SDK uses the code for a temporary state. Headers list no transactions, so outcomes come
- * from `block` and `block_results`, and a transaction is recognised by the SHA-256 of its bytes.
+ * CheckTx. Texts and the codes of the Cosmos SDK help to tell a temporary refusal, such as a full
+ * mempool, from a permanent one. Headers list no transactions, so outcomes come from `block` and
+ * `block_results`, and a transaction is recognised by the SHA-256 of its bytes.
  *
  * This file also makes the transactions of the profile `kvstore`, and counts the evidence of
  * duplicate votes in a chain's blocks.

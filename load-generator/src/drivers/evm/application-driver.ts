@@ -1,14 +1,14 @@
 /**
  * Runs an application (`workload/api/application.ts`) as a load. Its next call may depend on the
- * logs that it has seen, so nothing is signed ahead: this driver draws a call for each arrival that
+ * logs that it has seen, so nothing is signed ahead: this driver draws a call only once its arrival
  * is due, and queues it for the driver of its chain, which sends and confirms it.
  * `application-run.ts` encodes the calls, decodes the logs (`application-abi.ts`), and matches the
- * gateway's logs of a call between chains with those of its delivery, which may be seen first.
+ * log of a call between chains with that of its delivery, which may be seen first.
  *
- * A transaction that calls other chains gets its final status with its last delivery, so the
- * chains' drivers report to this one instead of the tally. The application's set-up and its closing
- * are not measured. The invariant is checked only when no transaction and no call is under way, and
- * is undecided if the run ends before that, or if a reorganisation has undone logs.
+ * A transaction that calls other chains has to wait for those deliveries, so the chains' drivers
+ * report final statuses to this one instead of the tally. The application's set-up and closing are
+ * not measured. Its invariant is checked only when none of its transactions and calls is under way,
+ * and is undecided if the run ends before that, or if a reorganisation has undone logs.
  */
 import { shardOfChain } from '@shardnet/protocol/evm'
 import { must, Random } from '@shardnet/protocol/primitives'

@@ -1,15 +1,15 @@
 /**
  * Ethereum's JSON-RPC as the `Chain` that `../chain/driver.ts` loads. The API has no codes for the
  * reasons of a refusal, so they are recognised by the messages of geth, anvil and Hardhat. Outcomes
- * come from the receipts of a whole block, or from single receipts where a node lacks that method,
- * and a receipt must name the block for which it was read.
+ * come from the receipts of a whole block, with single receipts as a fallback, and a receipt must
+ * name the block for which it was read.
  *
  * The rest of this folder is what a load on an EVM chain needs besides. `funder.ts` pays the
- * senders and gets the money back. `senders.ts` counts their nonces and signs the load's
- * transactions, with the keys of `signing.ts`. `testnet-driver.ts` spreads one load over the
- * Ethereum chains of a testnet, whose RPC node `rpc-node-watch.ts` observes, and
- * `application-driver.ts` runs an application on one chain or several. `runs/chain-load.ts` and
- * `runs/evm-load.ts` put these parts together.
+ * senders and can take the money back. `senders.ts` counts their nonces and signs their
+ * transactions, with the keys of `signing.ts`. `testnet-driver.ts` spreads one load over Ethereum
+ * chains of a testnet, whose RPC node `rpc-node-watch.ts` observes, and `application-driver.ts`
+ * runs an application on one chain or several. `runs/chain-load.ts` and `runs/evm-load.ts` put
+ * these parts together.
  */
 import { z } from 'zod'
 import { ChainInputError } from '../../workload/profiles/chain-spec.ts'

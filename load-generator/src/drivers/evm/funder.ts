@@ -1,22 +1,22 @@
 /**
  * One account's transactions execute in the order of their nonces, so a load needs many senders,
  * and on somebody else's chain their money may be real. The funder pays them before the load and
- * takes back what they have left. Their keys derive from the funder's, so a later command finds the
- * money of a load that was killed, without any file.
+ * can take back what they have left. Their keys derive from the funder's, so a later command can
+ * find the money of a load that was killed, without any file.
  *
- * The steps keep a mistake cheap. `plan.ts` prices every transaction at its gas limit and fee cap,
- * and refuses a load above `spendMax` or the balance before a sender is paid. `findSenders` checks
- * that nothing else uses the key. `prepare` replaces transactions that are stuck in the pool, and
- * `rehearsal.ts` sends a trial transfer from the funder to itself, which shows whether the chain
- * takes the fee and what it charges beside gas. Only then does `fund` pay the senders. `refund` has
- * to follow, also after an error: `refund.ts` sweeps the balances, and raises its offer when a node
- * refuses it (`fees.ts`), within a fee cap that the user gave.
+ * On such a chain, `runs/chain-load.ts` takes steps that keep a mistake cheap. `plan.ts` budgets
+ * the load by gas limit and fee cap, and refuses one above `spendMax` or the balance. `findSenders`
+ * watches for other users of the key. `prepare` replaces transactions that are stuck in the pool,
+ * and `rehearsal.ts` sends a trial transfer from the funder to itself, which shows whether the
+ * chain takes the fee and what it charges beside gas. Only then does `fund` pay the senders.
+ * `refund` has to follow, also after an error: `refund.ts` sweeps the balances, and can adjust a
+ * refused offer (`fees.ts`), within a fee cap that the user gave.
  *
  * These transactions are not measured, and `delivery.ts` sends and repeats them. `accounts.ts`
  * prefers to read state by block number, since one URL may lead to nodes at different heights.
  *
- * `runs/chain-load.ts` takes all these steps. On a testnet's own chains, `runs/evm-load.ts` only
- * plans and funds, and the senders keep the rest for the next load.
+ * On a testnet's own chains, `runs/evm-load.ts` only plans and funds, and the senders keep the rest
+ * for the next load.
  */
 import { must } from '@shardnet/protocol/primitives'
 import * as ContractAddress from 'ox/ContractAddress'

@@ -1,22 +1,22 @@
 /**
  * Chooses the validator for each transaction of `driver.ts`, and decides when it is sent again. A
- * transaction first goes to its payer's entry, one of a few validators of its shard
+ * transaction is first meant for its payer's entry, one of a few validators of its shard
  * (`counting/entries.ts`), because few large batches cost a committee less than many small ones.
- * That validator may be dead or Byzantine, so the same bytes go to the next one if no block orders
- * them, and a spare validator, if there is one, becomes the entry. For the same reason, it takes
- * f + 1 permanent refusals to end a transaction as refused.
+ * That validator may be dead or Byzantine, so the same bytes can go to another if no block orders
+ * them, and a spare validator can take over as the entry. For the same reason, it takes permanent
+ * refusals by f + 1 validators to end a transaction as refused.
  *
- * A fixed timeout would make a slow shard slower still: only one copy takes effect, but validators
- * verify and order each. So a transaction that a connected validator holds is copied only when it
- * has waited for both a fixed pause and three ordering times of its shard. `OrderingTimes` takes
- * the longest recent wait for a block at each validator, and leaves out the f slowest validators.
- * Pending transactions count with their age, so that a stall can show before the next block does.
+ * A fixed timeout would make a slow shard slower still: only one copy takes effect, but each costs
+ * the validators work. So a long wait for a block leads to a copy only after both a fixed pause and
+ * three ordering times of the shard. `OrderingTimes` takes the longest recent wait for a block at
+ * each validator, and leaves out the f slowest validators. The age of a pending transaction can
+ * count too, so that a stall can show before the next block does.
  *
- * A validator gets no more transactions than it has granted, and none for a while after it has
- * answered `busy` (`SendWindow`). The others wait here, oldest first, and go to any validator with
- * room once they are overdue. They count as sent, so their latency includes the wait. A Byzantine
- * validator could grant without end and drop what it gets, so what one may hold is also bounded by
- * what the rest of its committee holds.
+ * A validator is sent no more than its grant allows, and an answer of `busy` pauses the sending to
+ * it (`SendWindow`). Transactions that find no room wait here, and may go to any validator with
+ * room once they are overdue. They count as sent, and their latency includes the wait. A Byzantine
+ * validator could grant without end and drop what it gets, so its room also has a limit that
+ * depends on how much the rest of its committee holds.
  */
 import type { ValidatorAnswer, ConnectionPool, ValidatorLink } from '@shardnet/node/follow'
 import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'

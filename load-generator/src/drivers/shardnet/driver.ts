@@ -4,7 +4,7 @@
  * reported it, which the `ConnectionPool` of `node/src/client/follow` decides. `runs/runs.ts` gives
  * it to the engine.
  *
- * A transaction passes through four parts. `supplier.ts` has it signed before it is due.
+ * A transaction passes through four parts. `supplier.ts` has it signed by worker threads.
  * `flight-table.ts` keeps it while it is in flight, in typed arrays whose rows are reused, and
  * finds it by the tag that commit events carry. `dispatcher.ts` chooses its validator and sends it
  * again. `final-status-tracker.ts` derives exactly one final status from confirmed events, refusals
@@ -12,16 +12,16 @@
  * (`nonces.ts`).
  *
  * A resharding is followed from confirmed commit events alone (`drain-watch.ts`), so f validators
- * can neither fake nor hide one. When a shard stops, the driver pauses the run, and if the attempt
- * is cancelled, it goes on with the same transactions in flight. When the network has drained, what
+ * can neither fake nor hide one. When it stops the network, the driver pauses the run, and if it is
+ * cancelled, the driver goes on with the transactions in flight. When the network has drained, what
  * has had no effect is given up. It is not signed again, because its payer, payee and cell may no
  * longer share shards as they were drawn. A run that goes on then signs for the successor while
  * `successor-search.ts` looks for its validators, and resumes when every new shard has a confirmed
- * block. A change of committees pauses nothing, and is only recorded (`reconfiguration-log.ts`).
+ * block. The run does not pause for a change of committees, which `reconfiguration-log.ts` records.
  *
- * Before a run, `discover-network.ts` identifies a testnet from addresses, `feasibility.ts` checks
- * that a load can be signed and paid for, and `account-nonces.ts` reads the nonces of a testnet
- * that has run before. `delayed-stream.ts` puts the generator into an emulated region.
+ * Before a run, `discover-network.ts` can identify a testnet from addresses, `feasibility.ts` can
+ * check that a load fits testnet and generator, and `account-nonces.ts` can read the nonces of a
+ * used testnet. `delayed-stream.ts` puts the generator into an emulated region.
  */
 import {
   type Target,

@@ -2,17 +2,17 @@
  * Has the transactions of a run signed before they are due, because signing on the main thread
  * would delay the sending. `drafting.ts` gives the times and the workload to draw from, and
  * `planner.ts` adds a nonce and a validity to each draw (`plan-row.ts`). An open loop must not wait
- * for an account whose nonce window is full, so another account of the shard pays then, which is
- * counted as a substitution. Worker threads sign the rows (`signing-pool.ts`, `signer.ts`), and
- * `signed-supply.ts` hands them to `driver.ts` in the order of the plan.
+ * for an account whose nonce window is full, so the planner then looks for a substitute in the same
+ * shard. Worker threads sign the rows (`signing-pool.ts`, `signer.ts`), and `signed-supply.ts`
+ * hands them to `driver.ts` in the order of the plan.
  *
- * `supply-plan.ts` and `signing-plan.ts` decide how far ahead that happens. A schedule that the
- * workers could not keep up with is signed before the clock starts, unless it has deals, since a
- * deal's deadline counts from a recent height.
+ * `supply-plan.ts` and `signing-plan.ts` decide how far ahead that happens, and how much is signed
+ * before the clock starts. A schedule with deals is signed only shortly ahead, since a deal's
+ * deadline counts from a recent height.
  *
- * A signature holds for one network and a range of heights. So the unsent supply is dropped, and
- * planned again from the first unsent arrival, for a successor and after a pause that has used up
- * more than a quarter of the validity.
+ * A signature holds for one network and a range of heights. So the unsent supply is dropped and
+ * planned again when the run turns to the new network of a resharding, or resumes after a pause
+ * that has used up more than a quarter of the validity.
  */
 import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import type { DriverContext } from '../../engine/driver.ts'

@@ -6,15 +6,15 @@
  * `token`.
  *
  * The schedule decides when a call is sent, so `next` has to return one even while the application
- * waits for a block. `kitties`, `poker` and `market` withdraw ether when they have no other call to
- * make. Auctions and hands are timed by the blocks' timestamps, and `close` settles those that are
- * open after the load.
+ * waits for a block. `kitties`, `poker` and `market` fall back on a withdrawal of ether for that.
+ * Auctions and hands are timed by the blocks' timestamps, and `close` settles those that are open
+ * after the load.
  *
- * The applications are loads, and no products. All data on a chain are public, so `poker` has no
+ * The applications are loads, not products. All data on a chain are public, so `poker` has no
  * hidden deck and its bets are blind, and `access` encrypts nothing. The provider in `market` adds
  * its noise off chain, where the contract cannot check it. A proposer can bias the genes of
- * `kitties`, and can choose the winner of `jackpot` by the order of bids and the block's time.
- * Anybody may update any tile of `map`.
+ * `kitties`, and can sway who wins `jackpot` by the order of bids and the block's time. Anybody may
+ * update any tile of `map`.
  */
 import { crossShardField } from '../api/fields.ts'
 

@@ -5,9 +5,9 @@
  * text in a new VM context, in which `Math.random` and `Date` throw. This guards against mistakes,
  * and is no protection from hostile code.
  *
- * The file cannot import code. Its imports of contract artefacts are replaced by their content, so
- * that one text can be hashed for the result and given to pods. Every draw of a profile is checked
- * against the testnet's size, and up to 10,000 are tried before the load starts.
+ * The file cannot import code. An application's imports of contract artefacts are replaced by their
+ * content, so that one text can be hashed for the result and given to pods. Every draw of a profile
+ * is checked against the testnet's size, and up to 10,000 are tried before the load starts.
  */
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import { must, Random } from '@shardnet/protocol/primitives'

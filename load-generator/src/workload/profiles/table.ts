@@ -1,12 +1,11 @@
 /**
- * The profiles that `--profile` and `spec.workload.profile` name. Each that draws a testnet's own
- * transactions is a file with a `profileOf`: a summary, its fields, and a seeded source of drafts.
- * This table lists the basic ones, which `mix.ts` can combine through `simple-sources.ts`.
- * `../workload.ts` adds `mix`, `replay.ts`, `synthetic-ethereum.ts` and a user's file
- * (`module.ts`), and derives the schema from the whole list. All profiles share one flat group of
- * fields, so two that use the same name must use the same field.
+ * The basic profiles of `--profile` and `spec.workload.profile`, which `mix.ts` can combine through
+ * `simple-sources.ts`. Each is a file with a `profileOf`: a summary, its fields, and a seeded
+ * source of drafts, which are unsigned transactions. `../workload.ts` adds `mix`, `replay.ts`,
+ * `synthetic-ethereum.ts` and a user's file (`module.ts`), and builds the schema. Its profiles
+ * share one flat group of fields, so two that use the same name must use the same field.
  *
- * The list also has the profiles of `evm.ts`, which draw no drafts: the EVM driver sends them.
+ * The schema also has the profiles of `evm.ts`, which draw no drafts: the EVM driver sends them.
  * `chain-spec.ts` has the settings and profiles of a load on somebody else's chain.
  */
 import { blob } from './blob.ts'

@@ -8,9 +8,9 @@
  *
  * Exports need not be in the order of the chain. If they have block numbers and indexes but no send
  * times, they are therefore read to their end, and a bounded buffer keeps the earliest transfers.
- * Addresses become account numbers by their first appearance. Without a placement, an account's
- * shard comes from the file or else from a seeded hash. `../planned-load.ts` calls this before a
- * run, and `../profiles/replay.ts` draws from the result.
+ * Addresses become account numbers by their first appearance. Unless `../placement.ts` chooses an
+ * account's shard, it comes from the file or else from a seeded hash. `../planned-load.ts` calls
+ * this before a run, and `../profiles/replay.ts` draws from the result.
  */
 import { hash } from 'node:crypto'
 import type { Replay } from '../api/profile.ts'

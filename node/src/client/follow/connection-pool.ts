@@ -3,15 +3,15 @@
  * validator's commit events cannot be trusted, and taking every event from every validator would
  * multiply the traffic by the size of a committee. So the pool keeps a stream to each validator
  * whose address it knows (`validator-link.ts`), and in each shard one of them sends whole events
- * while the others send digests (`shard-feed.ts`). If a height is held up, the feed requests the
- * missing events, and then lets another validator send the whole ones.
+ * while the others send digests (`shard-feed.ts`). If heights are held up, the feed requests the
+ * missing events, and may let another validator send the whole ones.
  *
- * `confirmation-tracker.ts` confirms an event when f + 1 members of the committee that the event
- * names have reported its digest. The listener gets each shard's events in order and without a gap,
- * so it also knows in which blocks a transaction is not. Where validators move, `seating.ts` learns
- * the committees from configurations that it verifies from the network id. `shard-sight.ts` records
- * when too few validators of a shard could be heard, so that a shard that was not seen is not taken
- * for one that stalled.
+ * `confirmation-tracker.ts` confirms an event only when f + 1 members of the committee that it
+ * names have reported its digest. From the height last given to `followFrom`, the listener gets a
+ * shard's events in order and without a gap, so it also knows in which blocks a transaction is not.
+ * Where validators move, `seating.ts` learns the committees from configurations that it verifies
+ * from the network id. `shard-sight.ts` tracks whether enough validators of a shard can be heard,
+ * so that a shard that was not seen is not taken for one that stalled.
  *
  * The same streams carry a load's transactions, and `linkFor` chooses the validator for each. The
  * owner of a pool has to call `tick` a few times a second, and `flush` to send what it has queued.

@@ -1,4 +1,4 @@
-/** What an observer remembers of one validator. Times are Unix milliseconds by its own clock. */
+/** What an observer remembers of one validator. It times polls by its own clock, in Unix ms. */
 import type { RpcReply } from '@shardnet/client/rpc'
 
 /** A validator's answer to `shardnet_status`. Nothing in it is verified. */

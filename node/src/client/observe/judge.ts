@@ -1,21 +1,21 @@
 /**
  * Decides whether a shard commits, and what is wrong with it. The supervisor, the operator and the
- * RPC node each poll validators (`poll.ts`). This gets their histories, and what only they know of
- * processes, pods or confirmed blocks. It is pure and returns codes, which `sentences.ts` words.
+ * RPC node poll validators (`poll.ts`), and pass in the results with what they know of processes,
+ * pods or confirmed blocks. The judge is pure and returns codes, which `sentences.ts` words.
  *
  * Every validator reports how long ago it executed a block, and its present view timeout. So one
- * poll is enough for a verdict, and no validator's clock is compared with the observer's. For the
- * age of the last block, the timeout and the wait for a processor, the judge takes the value that
- * more than a third of those asked reach. That is the (f + 1)-th of a committee of 3f + 1, so if
- * all answer, f faulty validators cannot move it outside the range of the honest answers.
+ * poll is enough for a verdict, and no validator's clock is compared with the observer's. Answers
+ * are not verified. To limit the say of faulty validators, the age of the last block, the timeout
+ * and the wait for a processor are taken by rank: the (f + 1)-th of 3f + 1 usable answers lies
+ * within the range of the honest ones.
  *
- * A shard has stalled when no block has been seen for 9 s plus f + 1 view timeouts, and at least
- * 13 s. While its validators are short of CPU, the limit is at least 39 s. The histories
- * (`history.ts`) keep the last answer of a validator that misses a poll, and excuse one that is
- * briefly slow, so that a state does not flap.
+ * A shard counts as stalled only when no block has been seen for 9 s plus f + 1 view timeouts, and
+ * at least 13 s. While its validators are short of CPU, the limit is at least 39 s. So that a state
+ * does not flap, `history.ts` keeps the last answer of a validator that misses a poll, and the
+ * judge excuses one that is briefly slow.
  *
- * An injected fault is named as a cause, but does not decide whether a shard commits: a partition
- * shows as a stall, as an unplanned one would.
+ * An injected partition can be named as a cause. Whether it stops a shard is judged from what is
+ * observed, as for an unplanned one.
  */
 import { stallAfterMsOf } from '@shardnet/client/genesis'
 import { quorumOf } from '@shardnet/protocol/wire'

@@ -1,4 +1,4 @@
-/** The words for the judge's codes, the same in `shardnet status`, in kubectl and on the page. */
+/** Puts the codes of `judge.ts` into words, for `shardnet status`, kubectl and the web page. */
 import {
   gravest,
   type JudgedMember,

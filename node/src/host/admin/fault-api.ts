@@ -1,8 +1,8 @@
 /**
- * Injects faults into a running validator from inside, so that they work the same on a laptop and
- * in a pod, without privileges over the network. `admin-server.ts` serves the requests on a port of
- * its own, to the holder of this validator's admin token. The port is closed unless `node.json` has
- * `admin`. The local supervisor and the operator call it with `src/client/admin-client.ts`.
+ * Injects faults into a running validator from inside, which needs no privileges over the network,
+ * on a laptop or in a pod. `admin-server.ts` serves the requests on a port of its own, to the
+ * holder of this validator's admin token. The port is closed unless `node.json` has `admin`. The
+ * local supervisor and the operator call it with `src/client/admin-client.ts`.
  *
  * A link rule partitions, delays, drops or throttles frames, in the shaper of
  * `network/rule-link-shaper.ts`. A pause blocks the thread, or in the dense mode holds the

@@ -1,22 +1,21 @@
 /**
  * Turns a validator's data folder into a replica and a ledger. `ShardHost.open` calls this at a
- * start, and again after a join, a standby or a move, so all of these continue the way a restart
- * after a crash does.
+ * start, and again after the validator has fetched a state or moved to another seat, so that it
+ * continues the way a restart after a crash does.
  *
  * The replica comes from the log, which alone says what this validator has signed. `log-replay.ts`
  * gives the records to the replica's recovery and to the index of positions. The ledger then comes
  * from the best source that fits the log (`state-sources.ts`, `opened-state.ts`): a fetched
  * snapshot that is ahead of it, the checkpoint, a snapshot of an epoch that the log still has, or
- * the first state (`first-state.ts`). Checkpoint and snapshots are caches, and a damaged one is
- * thrown away. Without any source the validator keeps its log and fetches a state from its peers. A
- * damaged log is an error.
+ * the first state (`first-state.ts`). Unlike the log, these can be replaced: without any source the
+ * validator keeps its log and has to fetch a state.
  *
  * While the validator runs, `checkpointer.ts` saves the executed state, but only after the log has
- * synced, since a state ahead of its log is of no use. A restart does not execute the blocks below
- * the checkpoint again, so what is still needed of them is saved with it, by the four files named
- * `*-history.ts`: roots, commit events, results and Ethereum blocks.
+ * synced, since a state ahead of its log is of no use. A start from this checkpoint does not
+ * execute the blocks below it again, so what is still needed of them is saved with it, by the four
+ * files named `*-history.ts`: roots, commit events, results and Ethereum blocks.
  *
- * The other files serve what the chain holds. `chain-reader.ts` reads records from the log, and
+ * Other files serve what the chain holds. `chain-reader.ts` reads records from the log, and
  * `peer-answers.ts` answers the fetches of other members within a share of the thread.
  * `receipt-cache.ts`, `decision-cache.ts` and `certified-headers.ts` give clients results,
  * decisions and proofs. `relay-pusher.ts` builds the bundles for other shards from the ledger.

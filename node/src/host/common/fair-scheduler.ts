@@ -3,9 +3,9 @@
  * as its bytes arrive, so whoever sends most would delay both the votes and all other clients. A
  * limit on requests per second would not prevent that, because requests differ widely in cost.
  *
- * So each piece of work waits for its client's turn, and the client is charged the time that the
- * piece took. `FairQueue` favours the groups of clients that have used little, and likewise within
- * a group. All clients together spend from a credit that grows by a share of the elapsed time.
+ * So work is queued in pieces by client, and a client is charged the time that its pieces take.
+ * `FairQueue` favours the groups of clients that have used little, and likewise within a group. The
+ * clients of a scheduler spend from one credit that grows by a share of the elapsed time.
  * `SpareTime` sets that share, within fixed bounds, to half of the time that the thread's other
  * work leaves. `FairScheduler` runs the pieces, and returns to the event loop after 5 ms. It cannot
  * interrupt a piece, so callers have to keep each one short.
@@ -13,8 +13,8 @@
  * The RPC server has a scheduler each for messages, lookups and notices. Answers to peers, inbound
  * handshakes and the RPC node have their own.
  *
- * The other files of this folder are small helpers and types that several folders of the host need,
- * such as the bounded reading of an HTTP body and the limit on a server's connections.
+ * The other files of this folder are small helpers and types of the host, such as the bounded
+ * reading of an HTTP body and the limit on a server's connections.
  */
 import { AsyncResource } from 'node:async_hooks'
 import { performance, type EventLoopUtilization } from 'node:perf_hooks'

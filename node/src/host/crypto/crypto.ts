@@ -1,13 +1,12 @@
 /**
- * The cryptography that the host gives to the protocol, which has only ports for it. This file
- * builds the replica's `CryptoPort`, whose calls are synchronous. It signs and verifies votes, with
- * BLS or as lists of Ed25519 signatures, and the signatures of peers (`peer-signatures.ts`).
+ * The cryptography that the host gives to the protocol through its ports. This file builds the
+ * replica's `CryptoPort`, whose calls are synchronous. It signs and verifies votes, with BLS or as
+ * lists of Ed25519 signatures, and the signatures of peers (`peer-signatures.ts`).
  *
- * The signatures of transactions are far more numerous. `signature-pool.ts` checks them, large jobs
- * in a worker thread, with the batch verification that `kernel.ts` loads from `native/`.
- * `erasure-coder.ts` has the Reed-Solomon code of batches, `row-hashing.ts` the fastest SHA-256 for
- * the ledger's rows, and `ledger-parameters.ts` gives a ledger its hashing, its verifier and its
- * EVM.
+ * The signatures of transactions are far more numerous. `signature-pool.ts` checks them in bulk,
+ * large jobs in a worker thread, and `kernel.ts` loads Ed25519 batch verification from `native/`.
+ * `erasure-coder.ts` has the Reed-Solomon code of batches, `row-hashing.ts` a fast SHA-256 for the
+ * ledger's rows, and `ledger-parameters.ts` gives a ledger its hashing, its verifier and its EVM.
  *
  * Where a machine has a choice between implementations, all must give the same results, because
  * validators on different machines have to agree.

@@ -1,17 +1,17 @@
 /**
  * Runs many validators in one process, because a process for each soon fills a small machine. They
- * are the same validators: each signs with its own keys, syncs its own log, executes every block
- * and has its own ports for clients. What differs is their `ProcessResources`. Frames travel in
- * memory (`memory-network.ts`), through the same shapers and with the same bounds as over libp2p.
- * The checks of votes, certificates and members' batches are cached under a hash of their
- * arguments, so each validator gets the answer that it would have computed (`shared-checks.ts`).
- * Validators that start together copy their shard's first ledger (`first-ledgers.ts`), and metrics
- * report equal parts of the process (`process-shares.ts`).
+ * are real validators: each signs with its own keys, syncs its own log, executes blocks on its own
+ * ledger and has its own ports for clients. They share work through their `ProcessResources`.
+ * Frames travel in memory (`memory-network.ts`), and still pass link shapers and bounded queues.
+ * `shared-checks.ts` caches signature checks under a hash of their arguments, so a validator gets
+ * the answer that it would have computed. `first-ledgers.ts` lets a shard's validators copy one
+ * ledger of the funded accounts, and `process-shares.ts` divides the process's use of processor and
+ * memory equally among their metrics.
  *
  * The local supervisor sends orders over the IPC channel in place of signals, and `dense-seat.ts`
  * carries them out for one validator. A kill cuts it off and abandons its log, so that it loses the
- * records that wait for the disk and saves no checkpoint, but it never interrupts a write. A pause
- * holds its frames and its clients, while its timers go on.
+ * records that wait for the disk and saves no last checkpoint, but it never interrupts a write. A
+ * pause holds its frames and its clients, while its timers go on.
  *
  * One validator's failure must not end the others. Each runs in an asynchronous context of its own,
  * by which an uncaught error finds its owner. An error without an owner ends the process, as does a

@@ -1,17 +1,17 @@
 /**
  * Takes a validator from one seat to the next. The mover fetches, stores and serves the proofs of
  * configurations and the last links, which certify the end of a committee's final epoch. When
- * `planMove` says so, it has the shard log the move and start again from the log, in the new seat.
+ * `planMove` says so, it has its host log the move and start again from the log, in the new seat.
  *
- * A shard may be unable to commit until its newcomer arrives, and that member leaves only when its
- * former shard has the proof. So a proof must travel without a further block of any shard. A member
- * of shard 0 sends it to the member with its own index in each other shard, and validators of those
- * shards ask shard 0 every two seconds, which repairs lost frames.
+ * A shard may be unable to commit until its newcomer arrives, and the newcomer waits for the end of
+ * its former committee, which needs the proof. So a proof must travel without a further block of
+ * any shard. A member of shard 0 sends it to the member with its own index in each other shard, and
+ * validators of those shards poll shard 0, which repairs lost frames.
  *
- * The new committee ignores a former member that has missed its move. So a validator also asks when
- * it takes a seat, when a peer claims a later configuration, and twice a second while it fetches a
- * state or its shard seems stalled. It answers validators of any shard, and keeps its last link
- * beyond its log, because it may be the only one that has it. It reads such frames at a bounded
+ * A member that has missed its move is left out of consensus. So a validator also asks for proofs
+ * when it takes a seat, when a peer claims a later configuration, and twice a second while it
+ * fetches a state or its shard seems stalled. It answers validators of any shard, and keeps its
+ * last link beyond its log, since it may be the only holder. The mover reads frames at a bounded
  * rate, and ignores a peer's for ten seconds after a proof in one has failed its check.
  *
  * The mover has no timer and no file, so the simulator runs it too. In a process, `membership.ts`

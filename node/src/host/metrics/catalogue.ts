@@ -1,8 +1,8 @@
 /**
  * Defines a validator's Prometheus metrics as data, here and in `chain-catalogue.ts`.
- * `create-metrics.ts` makes a registry and a typed handle for each definition, and the package
- * `dashboards` builds its panels, its rules and the reference page from the same definitions. A
- * write to a misspelt metric or label does not compile.
+ * `create-metrics.ts` turns the definitions into a registry and typed handles, and the package
+ * `dashboards` builds panels, rules and the reference page from the same definitions. A write to a
+ * misspelt metric or label does not compile.
  *
  * A definition lists the values of its labels, so its series exist from the start and their number
  * is known. Gauges with `openLabels` are the exception. In a network of over 1,000 validators, most

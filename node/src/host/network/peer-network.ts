@@ -12,12 +12,12 @@
  * `handshake-limit.ts` bound what a peer or a stranger can cost inside libp2p, and `lean-noise.ts`
  * and `noise-crypto.ts` make its encryption cheaper.
  *
- * `peer-link.ts` connects to one peer, and dials again after a failure. Members of the own
- * committee are dialled from the start, and others at the first frame for them. In a large network,
+ * `peer-link.ts` connects to one peer, and dials again after a failure. Links within the own
+ * committee are kept open, and others are dialled when a frame waits for them. In a large network,
  * `foreign-link-slots.ts` bounds the links to other shards. An address comes from the address book
  * or from a record that its validator has signed (`known-addresses.ts`, `finder-host.ts`).
  *
- * Each frame passes a `LinkShaper` in both directions. Faults are injected there
+ * Outbound and inbound frames pass a `LinkShaper`. Faults are injected there
  * (`rule-link-shaper.ts`, with the pure `link-decision.ts`), and the delays of regions are added
  * (`region-shaper.ts`). `uplink-meter.ts` estimates the uplink's rate from the queues.
  *

@@ -7,19 +7,19 @@
  * Anybody may connect, and the server shares its thread with consensus. So clients take turns at
  * the thread in a `FairScheduler`, even for the parsing of their bytes (`socket-reader.ts`), and
  * connections and buffers are bounded (`rpc-limits.ts`). Refusing newcomers at a bound would let
- * one client lock all others out. Instead, the server makes room by closing connections of the
- * addresses that hold many connections or bytes (`connections.ts`). An error in serving a client
- * ends that call or connection, and not the validator.
+ * one client lock all others out. Instead, the server makes room by closing connections, starting
+ * with addresses that hold many connections or bytes (`connections.ts`). An exception that a
+ * call throws ends that call or its connection, and not the validator.
  *
  * A JSON-RPC call over HTTP goes through `http-routes.ts` and `json-rpc.ts` to `methods.ts`, which
  * checks its parameters against the table in `client/src/rpc` and submits transactions. The methods
  * that read the chain are in `lookups.ts` and the files named `*-lookups.ts`. `committee-calls.ts`
- * signs answers, and forwards calls to other validators. `data-export.ts` serves the log to the
+ * answers or forwards calls that ask for a signed answer. `data-export.ts` serves the log to the
  * audit, which needs a token.
  *
  * `web-sockets.ts` gives each WebSocket a `client-guard.ts`, and a `subscribe-session.ts` or a
  * `stream-session.ts`. Their commit events come from one bounded ring (`commit-ring.ts`) at each
- * client's pace (`event-feed.ts`), and a client whose next event has left the ring is disconnected.
+ * client's pace (`event-feed.ts`), and a subscriber that falls behind the ring is disconnected.
  *
  * The RPC node builds its own port from the parts in `index.ts`.
  */

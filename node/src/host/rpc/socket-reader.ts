@@ -4,9 +4,9 @@
  * the event loop. Here each read waits until the `FairScheduler` gives its client a turn, and the
  * socket is not read meanwhile, so TCP slows the sender down.
  *
- * Turns go to groups of connections, and then to the connections of a group (`FairQueue`). Each IP
- * address has two groups, for small and for large requests. So more connections give a group no
- * more time, and small requests do not queue behind large ones even from a proxy's one address.
+ * Turns go to groups of connections, and then to the connections of a group (`FairQueue`), so more
+ * connections give a group no more time. An IPv4 address or IPv6 /64 network has two groups, for
+ * small and for large requests, so that large ones do not starve small ones behind one proxy.
  */
 import type { Socket } from 'node:net'
 import { BULK } from '../common/fair-scheduler.ts'

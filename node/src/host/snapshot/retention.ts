@@ -5,15 +5,15 @@
  * still writes its snapshot.
  *
  * Two snapshots are kept, so that the older one and the log after it can replace a damaged one.
- * Earlier parts of the log stay while they are few and small. When space is short, those parts go
- * first, and then the older snapshot. A snapshot that exceeds the disk budget is left out, unless a
- * successor or a newcomer waits for it.
+ * Older epochs stay in the log while few and small. When space is short, that history goes first,
+ * and then the older snapshot. An epoch's snapshot may be left out for lack of space. One that a
+ * successor or a newcomer waits for does not count against the disk budget.
  *
  * The decisions are a sequence of small steps, and a crash may follow any of them. This file
  * does no I/O, so the simulator runs it too. `snapshot-manager.ts` carries the steps out on
  * `snapshot-folder.ts`, at the pace of `snapshot-pace.ts`, and reads snapshots for peers.
  *
- * The rest of the folder has the other uses of snapshots:
+ * Among the other files of this folder are these:
  *
  * - `disk-guard.ts` slows a validator down when pruning does not leave enough space.
  * - `join-host.ts` fetches a snapshot from the committee, and keeps its pieces over a restart.

@@ -2,12 +2,12 @@
  * In a resharding, a validator of the new network stands by to fetch the state of the old one. It
  * is not part of the old peer network, so it asks the old validators by RPC, at the addresses of
  * `predecessor-address-book.ts`. It fetches their genesis, checks it against the network id that
- * its own genesis names, and follows their configurations if they have any. Then it runs an
- * `Inheritance`, whose requests the old validators may hold for some seconds while they have no
+ * its own genesis names, and follows their configurations if they have any. An `Inheritance` asks
+ * for the state, and the old validators may hold its requests for some seconds while they have no
  * snapshot to offer (`successor-offers.ts`).
  *
- * Its status says whether enough old validators answer, so that a blocked connection is found
- * before the old network stops. Once the state is complete, `inheritance-files.ts` saves it, so
+ * Its status says whether enough old validators answer, so that a blocked connection can be found
+ * before the old network stops. Once it has fetched the state, `inheritance-files.ts` saves it, so
  * that a restart does not need the old network. `../validator/snapshot-host.ts` runs the standby.
  */
 import { setTimeout as delay } from 'node:timers/promises'

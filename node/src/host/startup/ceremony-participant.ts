@@ -5,14 +5,14 @@
  *
  * The participant makes its own keys, and answers the parameters with a key record. It accepts a
  * registry that has its keys and whose proofs of possession hold. It writes the registry's hash to
- * its disk and accepts no other, because with a draw for each of two registries the coordinator
- * could choose between them. If it is in the root group (`root-group.ts`), it runs as a validator
- * of that network of one shard until the first seats are drawn, and reports the proof.
+ * its disk and accepts no other, because with two registries the coordinator could choose between
+ * two draws of the seats. A member of the root group (`root-group.ts`) runs as a validator of that
+ * network of one shard until the first seats are drawn, and reports the proof.
  *
- * With the genesis, it logs its activation record before it writes its key file. So a key file
- * without a log means a lost log, and is not activated again. What the participant must remember is
- * on its disk before anybody hears of it, so a new process goes on where a killed one was. See
- * docs/explanation/bootstrapping.md.
+ * If the genesis has its keys, it logs its activation record before it writes `config.keyFile`. So
+ * that file without a log means a lost log, and is not activated again. What the participant must
+ * remember is on its disk before anybody hears of it, so a new process goes on where a killed one
+ * was. See docs/explanation/bootstrapping.md.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,9 +1,9 @@
 /**
  * The start of a validator that has a process of its own. With keys from a dealer, it goes straight
  * to `runValidator`. Without a dealer it first takes part in the genesis ceremony unless that is
- * over (`hold-ceremony.ts`). If neither the genesis nor a known configuration has its keys, as
- * after a lost disk, it then shows a claim for new keys and waits until they are registered
- * (`await-registration.ts`). During both waits, `waiting-server.ts` answers on its HTTP port.
+ * over (`hold-ceremony.ts`). If its keys are in neither the genesis nor a known configuration, such
+ * as new ones after a lost disk, it then serves a signed claim to them and waits until they are
+ * registered (`await-registration.ts`). During both waits, `waiting-server.ts` answers over HTTP.
  *
  * `../main.ts` calls `run` directly, or through `run-pod.ts` on Kubernetes. A pod first writes the
  * validator's files (`pod-setup.ts`) from its environment (`pod-config.ts`) and its mounts

@@ -2,21 +2,20 @@
  * The validator's write-ahead log in files (protocol/spec/log-format.md). A validator must not send
  * a vote before it is durable in the log, or after a crash it could contradict it. A sync for
  * each record would be too slow, so the log commits in groups: while one group is written and
- * synced, the next one gathers, and it is written only after that sync. So a crash can tear only
- * the last group, which lets recovery tell a torn tail from damage.
+ * synced, the next one gathers, and it is written only after that sync. So a crash can tear no
+ * group but the last, and recovery relies on that when it looks for damage.
  *
  * A group that fails stops the log for good, because after a failed fsync nobody knows what is
  * on the disk (Rebello et al., "Can Applications Recover from fsync Failures?", 2020).
- * `protocol/src/log` decides the layout of the bytes and what is torn, and this folder does the
- * reading and writing, through `file-port.ts`, for which tests substitute a disk that fails.
+ * `protocol/src/log` decides the layout of the bytes and what is torn, and this folder reads and
+ * writes the log, through `file-port.ts`, for which tests substitute a disk that fails.
  * `recovery.ts` reads the log at a start and repairs its end, `shutdown-mark.ts` records an orderly
- * stop, `record-reader.ts` reads single records later, and `folder-lock.ts` keeps a second process
- * out.
+ * stop, `record-reader.ts` reads single records later, and `folder-lock.ts` locks the log's folder.
  *
  * `chain/opened-chain.ts` opens the log, and the runtime appends to it through its port.
- * `activate.ts` writes the first record, which lets a new validator vote.
+ * `activate.ts` begins a new validator's log with the record that lets it vote.
  *
- * The rest of the data folder is named in `data-folders.ts`. `state-store.ts` keeps a checkpoint of
+ * `data-folders.ts` names other files of the data folder. `state-store.ts` keeps a checkpoint of
  * the executed state in LevelDB, which is a cache and is not synced. `configuration-file.ts` keeps
  * the proofs of configurations.
  */

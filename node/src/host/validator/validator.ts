@@ -4,23 +4,22 @@
  * (`process-resources.ts`).
  *
  * A validator has two parts, because its shard can change while its peers have to stay connected.
- * `Validator` owns what does not depend on a chain: identity, peer network, RPC server, fault
- * injection, signature checks and metrics. `shard-host.ts` owns the log, the ledger and the runtime
- * of one seat, and gives the runtime its ports (`runtime-ports.ts`). It connects the runtime to the
- * relay, the snapshots and the disk guard, through `relay-host.ts`, `snapshot-host.ts` and
- * `disk-host.ts`.
+ * `Validator` owns what does not depend on a chain, such as the identity, peer network, RPC server,
+ * signature checks and metrics. `shard-host.ts` owns the log, the ledger and the runtime of one
+ * seat, and gives the runtime its ports (`runtime-ports.ts`). It connects the runtime to the relay,
+ * the snapshots and the disk guard, through `relay-host.ts`, `snapshot-host.ts` and `disk-host.ts`.
  *
  * No transaction or message passes through this class. Frames of peers reach the shard host through
  * `peer-frames.ts` and `shard-frames.ts`, calls of clients through `local-api.ts`, and scrapes
  * through `validator-metrics.ts`.
  *
  * A fetched state is never swapped into a running runtime. It is written to the disk, and a new
- * shard host continues from there, as after a crash. When it inherits a predecessor's state or
- * moves to a new seat, only the shard host is replaced, and `held-frames.ts` keeps the newest
- * frames that arrive before the state does. After any other join the whole validator is opened
- * again, so that the old ledger is freed before the next is read.
+ * shard host continues from there, as after a crash. For a move to a new seat or a standby
+ * (`snapshot/standby.ts`), only the shard host is replaced, and `held-frames.ts` keeps recent
+ * frames that arrive before the state does. After fetching a state for another reason, the whole
+ * validator is opened again, so that the old ledger is freed before the next is read.
  *
- * `run-validator.ts` saves a halt for safety in a file that prevents a restart (`halt-file.ts`).
+ * `run-validator.ts` records a `HaltError` in a file that prevents a restart (`halt-file.ts`).
  */
 import type { Logger } from 'pino'
 import { stallAfterMsOf } from '@shardnet/client/genesis'

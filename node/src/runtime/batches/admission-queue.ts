@@ -8,13 +8,13 @@
  *
  * `Runtime.submit` calls `submit`, which checks the form at once, and the payer and nonce against
  * the executed state (payer-admission.ts, or envelope-admission.ts for Ethereum transactions).
- * Transactions then wait in a share for each connection (check-queue.ts), until their signatures
+ * Transactions then wait in a queue that connections share (check-queue.ts), until their signatures
  * are checked many at a time (signature-check.ts). Only a valid signature reserves its payer's
- * nonce (pending-nonces.ts), since anybody can name a payer. The requests of the network's owner
- * are checked at once (owner-requests.ts).
+ * nonce (pending-nonces.ts), since anybody can name a payer. A request of the network's owner is
+ * checked at once (owner-requests.ts), and gets a batch of its own.
  *
- * A batch gathers (packed-batch.ts) until it is full, or is old enough and the next block is near.
- * It leaves when the replica's quota has room. A client gets its acknowledgement once the batch is
+ * Other batches gather (packed-batch.ts) until full, or until old enough with the next block near.
+ * A batch leaves when the replica has room. A client gets its acknowledgement once the batch is
  * on our disk, or the parcel is in a final block (under-way.ts). Execution frees the nonce, unless
  * the transaction came too early for its nonce and is packed again.
  *

@@ -1,9 +1,9 @@
 /**
- * Checks the batches and parcels of other members, when the replica asks with `checkBatch` or
+ * Checks the batches and parcels that members send, when the replica asks with `checkBatch` or
  * `checkParcel`. Members that judged one batch differently would split their votes, so the verdict
- * depends only on the bytes and the genesis: a batch's hash, the form of each transaction, and all
- * signatures. One bad signature makes the whole body invalid. If the signature port has no
- * capacity, the answer is `unchecked`, which says nothing about the body.
+ * depends only on the bytes and the genesis: a batch's hash, and the form and signature of each
+ * transaction. One bad signature makes the whole body invalid. If the signature port refuses the
+ * work, the answer is `unchecked`, which says nothing about the body.
  *
  * The hashes of recent valid batch bodies are remembered. At the end of an epoch, waiting batches
  * come again under new headers, and at saturation checking them anew would be seconds of work.

@@ -1,10 +1,10 @@
 /**
  * Executes final blocks, one at a time and in order of height. A block names its batches and
- * bundles by digest, so their bodies have to be gathered first (final-block.ts). Most were logged a
- * moment ago and are still in a bounded cache (body-cache.ts), and the others are read from the
- * log. After a block in which contracts ran, the next one waits for a timer, so that votes are not
- * held up by several such blocks. `Runtime` enqueues each block that the replica commits. At a
- * start, `catchUp` executes what the log has above the ledger's height.
+ * bundles by digest, so their bodies have to be gathered first (final-block.ts). They come from a
+ * bounded cache of newly logged ones (body-cache.ts), or else from the log. After a block in which
+ * contracts ran, the next one waits for a timer, so that votes are not held up by several such
+ * blocks. `Runtime` enqueues each block that the replica commits. At a start, `catchUp` executes
+ * the final blocks that the log has above the ledger's height.
  *
  * chain-index.ts knows where batches, bundles, proposals and commit certificates lie in the log,
  * and which block is final at each height. It is kept in memory (position-table.ts), and rebuilt at

@@ -5,8 +5,8 @@
  *
  * The driver itself appends records to the log and reports them as `persisted`, keeps one timer of
  * each name, and turns `halt` into a `HaltError`. All other effects go to `Runtime`, which owns it.
- * A halt, a failed write or an exception stops the driver for good, because a replica that went on
- * could contradict its log.
+ * A halt, a failed write or an exception in a step stops the driver for good, because a replica
+ * that went on could contradict its log.
  *
  * It also times the steps. After each final block, pace.ts turns what blocks cost on this machine
  * into the pause between blocks, which the replica gets as the input `paced`. arrival.ts tells the

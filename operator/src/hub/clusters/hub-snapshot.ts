@@ -2,23 +2,23 @@
  * What the hub knows of its clusters, and of one testnet in all of them.
  *
  * The hub calls the members' API servers, so a member needs no address or credentials of the hub.
- * `member-clusters.ts` keeps a session for each Cluster that has a kubeconfig, with informers for
- * Shards, Faults and the objects of networks (`network-informers.ts`). `cluster-controller.ts`
- * polls each Cluster's API server and reports whether it is reachable, and `cluster-finalizer.ts`
- * says which testnets hold up the deletion of a Cluster. A cluster that was not asked yet would
- * look as if its Shards were missing, so the controllers of Testnets and Faults wait for
+ * `member-clusters.ts` opens sessions from the kubeconfigs of Clusters, with informers for Shards,
+ * Faults and the objects of networks (`network-informers.ts`). `cluster-controller.ts` polls the
+ * members' API servers and reports whether they are reachable, and `cluster-finalizer.ts` says
+ * which testnets hold up the deletion of a Cluster. A cluster that was not asked yet would look as
+ * if its Shards were missing, so the controllers of Testnets and Faults wait for
  * `areClustersKnown`.
  *
  * `snapshotOf` reads those caches, without a request, into the input of `planHub` for the Testnet
- * controller. A generation exists while its first genesis ConfigMap in the hub or any of its Shards
- * does. The annotations of that ConfigMap hold its plan, its placement, a resharding's attempt, the
- * check of its inherited state and the mark of its removal, so a new leader reads them from there.
- * Owner references do not cross clusters, so a Shard belongs to a Testnet by an annotation with the
- * Testnet's UID, and one with another UID is an orphan.
+ * controller. It finds a generation by its first genesis ConfigMap in the hub or by any of its
+ * Shards. The annotations of that ConfigMap hold the generation's plan and the progress of its
+ * resharding and removal, so a new leader reads them from there. Owner references do not cross
+ * clusters, so a Shard belongs to a Testnet by an annotation with the Testnet's UID. A Shard of an
+ * earlier Testnet of the same name is an orphan.
  *
  * `capacity-tracker.ts` and `idle-watch.ts` keep reserved capacity and idle time in memory.
- * `attempts.ts` collects the failures of independent steps, so that one cluster does not hold up
- * the others. `machine-addresses.ts` lists nodes' addresses for NetworkPolicies, and
+ * `attempts.ts` collects the failures of independent steps, so that a reconcile can go on in the
+ * other clusters. `machine-addresses.ts` lists nodes' addresses for NetworkPolicies, and
  * `validator-marks.ts` annotates pods and volume claims.
  */
 import { crc32 } from 'node:zlib'

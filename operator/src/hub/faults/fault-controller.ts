@@ -4,11 +4,11 @@
  * Fault's status as an order.
  *
  * A reconcile gathers a snapshot for `planHubFault`, and writes the status that this returns.
- * `faulted-testnet.ts` describes the testnet, and asks validators who proposes if the selector
- * needs that. `fault-handover.ts` then keeps a copy of the Fault, with the order, in each other
- * cluster that has targets, and deletes the copy when the fault has ended there or the Fault is
- * gone. Members report in `status.local` (`member/fault-controller.ts`), and the hub adds the
- * reports up. `active-faults.ts` lists the active Faults for a Testnet's conditions.
+ * `faulted-testnet.ts` describes the testnet, and finds the current proposers if the selector needs
+ * them. `fault-handover.ts` then hands a copy of the Fault, with the order, to the other clusters
+ * that have targets, and deletes the copies that are no longer needed. Members report in
+ * `status.local` (`member/fault-controller.ts`), and the hub adds the reports up.
+ * `active-faults.ts` lists the active Faults for a Testnet's conditions.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { servedDocument, servedStatus } from '../../api/cluster-object.ts'

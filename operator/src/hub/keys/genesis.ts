@@ -6,11 +6,11 @@
  * equal inputs give the same genesis, and a deleted ConfigMap can be built again. Thousands of keys
  * take seconds, in which the main thread has to renew the lease. The work therefore runs in a
  * worker thread, which can divide the committees of a large network among more threads
- * (`committee-pool.ts`) and compresses the text as they arrive. The Testnet controller gets a
+ * (`committee-pool.ts`) and compresses the genesis piece by piece. The Testnet controller gets a
  * genesis through `genesis-cache.ts`.
  *
- * Without a dealer, this file builds only the parameters of a ceremony. `key-coordinator.ts` holds
- * the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps a
+ * Without a dealer, this file builds the parameters of a ceremony instead. `key-coordinator.ts`
+ * holds the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps a
  * testnet's coordinators.
  *
  * The root Secret also yields the validators' tokens and the owner's key, with which

@@ -3,15 +3,15 @@
  * the reconciles of the Testnet, and its rounds run in the background.
  *
  * The generation's first genesis ConfigMap begins with the parameters, and the pods start with
- * those. Each round asks the pods for their reports, and publishes what `planCeremony` decides:
- * first the registry of their key records, and then, once a pod proves the draw of seats, the
- * genesis, which makes the ConfigMap immutable. Each write is conditional on the version before it.
- * So there is one registry even with two leaders, and a new leader needs nothing but that
- * ConfigMap. Annotating the pods after a write makes their kubelets update the mount at once.
+ * those. A round of the ceremony asks the pods for their reports, and publishes what `planCeremony`
+ * decides: first the registry of their key records, and then, once a pod proves the draw of seats,
+ * the genesis, which makes the ConfigMap immutable. Each write is conditional on the version that
+ * was read. So one leader cannot overwrite another's registry, and a new leader goes on from that
+ * ConfigMap. The pods are annotated after a write, so that their kubelets update the mount sooner.
  *
- * Afterwards, while a Shard has pods that are not ready, a `Registrar` looks for new keys to
- * register. A key is first written on the pod's volume claim, and no other key is signed for that
- * claim. A registration ends an epoch, so a faulty pod must not get one at will.
+ * Afterwards a `Registrar` looks for new keys in the Shards that have pods that are not ready. A
+ * key is first written on the pod's volume claim, and no other key is signed for that claim. A
+ * registration can end an epoch, so a faulty pod must not get one at will.
  */
 import { type CeremonyReport, fetchCeremonyReport } from '@shardnet/node/client'
 import { ownerSeedOf, parseDraft } from '@shardnet/node/config'

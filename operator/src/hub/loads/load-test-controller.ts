@@ -10,7 +10,7 @@
  * pod carries the times of its last restart and readiness. `successor-notices.ts` sends the
  * generators the addresses of a resharding's new network.
  *
- * The first generator prints the figures of all to its log. `load-test-end.ts` reads them there,
+ * The first generator prints the combined figures to its log. `load-test-end.ts` reads them there,
  * adds the outcome of any safety check (`load-safety.ts`) and makes the result, for a ConfigMap
  * that outlives the LoadTest. `safety-jobs.ts` runs the Job of that check, and also the one that
  * checks the inherited state after a resharding. A load of another chain has no safety check and no

@@ -1,21 +1,21 @@
 /**
  * Reconciles a Testnet in the hub. A pass takes a snapshot from the caches, asks `planHub` for
  * actions, carries them out, and repairs the objects of the testnet's networks. A pass that took
- * actions usually leaves the status to the next one, which sees their effect. An action that fails
- * does not stop those that do not depend on it.
+ * actions usually leaves the status to the next one, which sees their effect. An action that an API
+ * server refuses does not stop those that do not depend on it.
  *
- * `hub-actions.ts` executes the actions: it writes Shards with their key Secrets, gives them drain
- * orders, and removes them. `network-reconciler.ts` keeps what a whole network needs in each
- * cluster, which is its genesis, NetworkPolicy and address books. A generation is recorded in its
- * first genesis ConfigMap before any of its Shards is applied. The record of a resharding's attempt
- * and the mark that begins a removal are annotations of that same object, and both are written
- * conditionally on the version that the plan saw. So if the leader begins a removal while a former
- * leader records an attempt, one of the two writes fails.
+ * `hub-actions.ts` executes the actions, such as writing a Shard with its key Secret.
+ * `network-reconciler.ts` keeps what a whole network needs in each cluster, which is its genesis,
+ * NetworkPolicy and address books. A generation is recorded in its first genesis ConfigMap before
+ * any of its Shards is applied. The record of a resharding's attempt and the mark of a generation's
+ * removal are annotations of that same object, and both are written conditionally on the version
+ * that the plan saw. So if one leader plans the mark and another an attempt from the same version,
+ * only one of the two is written.
  *
  * `cut-checker.ts` runs the Job that checks a successor's inherited state. `rpc-nodes.ts` keeps the
  * RPC node in the hub's cluster. Its pod template names no generation, so that the pod can outlast
  * a resharding; the generations are in a ConfigMap (`rpc-description.ts`). `rpc-node-reports.ts`
- * polls it in the background, for the condition `Ready` and the removal of a predecessor.
+ * polls the node in the background, for the condition `Ready` and the removal of a predecessor.
  *
  * Owner references do not reach other clusters, so a Testnet that uses a named Cluster has a
  * finalizer. One that has used none has no finalizer, and can be deleted without an operator.

@@ -4,11 +4,11 @@
  * API server. The supervisor calls it as it reconciles.
  *
  * The supervisor can be killed between any two steps, and the next one knows only `testnet.json`
- * and the files. So the order of writes matters. The configurations of a shard's validators are
- * written before these are saved, because saved validators get started. A validator is saved as
- * activated before its first start, so that it is never initialised again after it may have voted.
- * An attempt to reshard is saved before its request is signed. The folder of a removed generation
- * stays while another descends from it, because the audit reads them as one history.
+ * and the files. So the order of writes matters. A validator's configuration is written before
+ * `testnet.json` lists it, because listed validators get started. A validator is saved as activated
+ * before its first start, so that it is never initialised again after it may have voted. An attempt
+ * to reshard is saved before its request is signed. Removing a generation leaves its folder while
+ * another descends from it, because the audit reads them as one history.
  *
  * `create-network.ts` writes genesis, keys, configurations and address books. `generation.ts` holds
  * the validators of one generation, reports them to the planner, and drives what takes many steps:

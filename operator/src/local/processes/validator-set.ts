@@ -4,12 +4,12 @@
  * it may start again. `planValidators` decides from that, and `../network/local-backend.ts` starts
  * those that are due. A validator that exits by itself is due again after a delay that doubles from
  * 250 ms to 30 seconds while it keeps exiting early (`back-off.ts`). A kill by a fault adds no such
- * delay. Kills and pauses are remembered by the id of their fault, so that overlapping faults do
- * not undo each other.
+ * delay. The faults that keep a validator down or paused are remembered by id, so that the end of
+ * one does not lift another.
  *
  * A `Runner` hides how a validator runs: as a process of its own (`validator-process.ts`), or with
- * the others of its generation in one process (`dense-runner.ts`). Either process has an IPC
- * channel to the supervisor, on which it reports, and exits when that closes. `supervised-run.ts`
+ * the others of its generation in one process (`dense-runner.ts`). Either process reports on an IPC
+ * channel to the supervisor, and takes its closing as a request to stop. `supervised-run.ts`
  * follows the reports of one start, and `start-gate.ts` lets validators that start together wait
  * briefly for each other. `status-probe.ts` polls a validator for what a resharding has to know.
  *

@@ -1,6 +1,6 @@
 /**
  * This folder has what the supervisor and the commands share: a local testnet's folder, and the
- * ways to reach its processes. This file is `testnet.json`, which holds the wanted document, the
+ * ways to reach its processes. This file stores `testnet.json`: the wanted document, the
  * generations with their ports and processes, and how far a resharding has come. It is written to a
  * temporary file, synced and renamed, so a reader or a crash sees the old state or the new one.
  *
@@ -11,12 +11,12 @@
  * through a Unix socket, with one line of JSON each way (`control.ts`). `testnet-status.ts` and
  * `fault-status.ts` describe its answers.
  *
- * `testnet-folder.ts` has the paths. A user may keep files of their own in that folder, so it is
- * not removed as a whole: `own-files.ts` removes what matches the patterns in `testnet-files.ts`,
- * and a new kind of file needs a pattern there. `root-secret.ts` and `admin-secret.ts` keep the
- * secrets behind keys and tokens. `ports.ts` finds ports for validators, and `rpc-address.ts`
- * reserves that of the RPC node. `mode.ts` says at which sizes validators share a process, and
- * `advice.ts` words the commands that messages suggest.
+ * `testnet-folder.ts` has the main paths. A user may keep files of their own in a testnet's folder,
+ * so `own-files.ts` removes from it only what matches the patterns in `testnet-files.ts`, and a new
+ * kind of file needs a pattern there. `root-secret.ts` and `admin-secret.ts` keep the secrets
+ * behind keys and tokens. `ports.ts` finds ports for validators, and `rpc-address.ts` reserves that
+ * of the RPC node. `mode.ts` says at which sizes validators share a process by default, and
+ * `advice.ts` words commands for messages to suggest.
  */
 
 import { Address } from '@shardnet/node/config'

@@ -11,7 +11,7 @@
  * up into a status, with the words of `fault-words.ts`.
  *
  * `fault-account.ts` compares what the faults of a load did with what was planned, for its result.
- * `random-faults.ts` draws a schedule of faults from a seed for the command.
+ * `random-faults.ts` draws a schedule of faults from a seed for the CLI.
  */
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { LinkRuleOrder } from '@shardnet/node/client'

@@ -2,11 +2,11 @@
  * The decisions of a genesis ceremony's coordinator (docs/explanation/bootstrapping.md), for the
  * hub's `key-coordinator.ts` and the local `ceremony-driver.ts`.
  *
- * The coordinator's whole state is the document that it has published. While that has no
+ * A coordinator need remember only the document that it has published. While that has no
  * committees, `planCeremony` waits for a key record from every validator, verifies their signatures
  * and proofs of possession and that no key occurs twice, and then has their list published, the
  * registry. The genesis follows as soon as any validator shows a valid proof of the random draw of
- * committees. Otherwise it says why it waits.
+ * committees. While there is nothing to publish, `planCeremony` says why.
  *
  * `registration.ts` decides whether the owner signs for the new keys of a validator that lost its
  * disk, and `replacement.ts` whether a testnet allows giving up keys now.

@@ -1,10 +1,10 @@
 /**
  * Kubernetes conditions, as the statuses of all five kinds use them. A planner says what holds now
- * as a {@link ConditionUpdate}. `mergeConditions` adds the generation and moves the transition time
- * only when the status changes, and `changedConditions` and `conditionEvents` pick the changes that
- * merit an Event.
+ * as a {@link ConditionUpdate}. `mergeConditions` adds the object's generation, and keeps the
+ * transition time while a condition's `status` stays the same. `changedConditions` and
+ * `conditionEvents` pick the changes that merit an Event.
  *
- * The folder has the other pure decisions that concern Kubernetes and not a network.
+ * The folder has further pure decisions that concern Kubernetes and not a network.
  * `status-writing.ts` decides whether a changed status is written at once or after a pause.
  * `pod-problem.ts` reads from pods why they do not start, and words the advice. `cluster-image.ts`
  * completes an image that is only a digest, and `kubeconfig-refusal.ts` refuses a kubeconfig from a

@@ -1,6 +1,6 @@
 /**
- * The timeline of a testnet under load, on this machine and in a cluster. Whoever runs a load looks
- * at its testnet now and then, and describes what it sees as an `Observation`. `timelineAfter`
+ * The timeline of a testnet under load, on this machine and in a cluster. The CLI or the hub looks
+ * at the testnet now and then, and describes what it sees as an `Observation`. `timelineAfter`
  * compares that with the timeline so far, and adds events such as an edit of the Testnet, the
  * restart of a validator, or a long gap between two looks. When the load has ended, `eventsOfRun`
  * adds the LoadTest's own faults, and `loadResultOf` takes the events.

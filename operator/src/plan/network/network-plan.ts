@@ -1,9 +1,9 @@
 /**
  * The terms in which a testnet is planned. A testnet is a series of generations, and each
  * generation is a network with a genesis of its own. A {@link NetworkPlan} holds the parameters of
- * that genesis, and never changes. Values that the operator chooses for it, such as `epochBytes`
- * and the chain id, do not count as differences when it is compared with the Testnet later, so
- * larger disks do not start another network.
+ * that genesis, and never changes. An `epochBytes` or a chain id that the operator chose for it
+ * does not count as a difference when it is compared with the Testnet later, so larger disks do not
+ * start another network.
  *
  * `placement.ts` assigns the validators to clusters from the specification alone. The validators of
  * one shard in one cluster are a set (`shard-plan.ts`), which on Kubernetes travels to its member
@@ -14,8 +14,8 @@
  * `planTestnet` takes the state of `observed.ts` and returns the actions of `action.ts`. It learns
  * from `wanted.ts` which generations match the Testnet, and from `generations.ts` which one has the
  * ledger. `change.ts` refuses forbidden edits on one machine, where no API server does.
- * `disk-budget.ts` and `evm-chains.ts` check that disks and memory suffice, `idleness.ts` measures
- * the time for `idleAfter`, and `plan-validators.ts` decides which local processes to start.
+ * `disk-budget.ts` and `evm-chains.ts` check that disks and memory suffice, `idleness.ts` times
+ * `idleAfter` for the hub, and `plan-validators.ts` decides which local processes to start.
  */
 import { durationMs } from '@shardnet/load-generator/schema'
 import {

@@ -3,18 +3,18 @@
  * `planTestnet` calls it for both backends.
  *
  * The successor is created first, and its validators stand by. Only when all of them do and each
- * old shard has a quorum does the plan record an attempt with the successor. Only a later plan,
- * which observes that record, gives the predecessor's sets the request to drain. A signed request
- * never expires, and whoever has seen it can submit it. Unless the whole testnet ends, a successor
- * with a recorded attempt therefore stays until shard 0 proves an outcome; an edit can only ask for
- * a cancel. If the outcome is the handover, the successor has the ledger, and serves once each of
- * its shards has a quorum. After any other outcome the predecessor has resumed, and the successor
- * may be removed or tried again.
+ * old shard has a quorum does the plan begin an attempt, by storing a record with the successor.
+ * The predecessor's sets first get the request to drain from a later plan, which sees that record.
+ * A signed request never expires, and whoever has seen it can submit it. As long as the ledger is
+ * to be kept, a successor with a recorded attempt therefore stays until the old shard 0 proves an
+ * outcome, and taking the edit back asks for a cancel. If the outcome is the handover, the
+ * successor has the ledger, and serves once each of its shards has a quorum. After any other
+ * outcome it may be removed or tried again.
  *
  * A backend must store a record only if neither it nor the generation's removal mark has changed
  * since they were observed. Then, of two operators with different views, only one succeeds. A new
  * successor is created only when at most one other generation is still being removed, so a flapping
- * autoscaler cannot pile up generations.
+ * autoscaler cannot pile up successors.
  *
  * `drain.ts` has the timeout, and reads an attempt's outcome from the proof. `resharding-state.ts`
  * words the phases and problems, and `validator-reports.ts` weighs what validators report. In a

@@ -3,14 +3,14 @@
  * after each step, until it gets one that ends the reconcile.
  *
  * The order of the steps matters. When all validators are first ready, the report of that comes
- * after the steps that apply the disruption budget and close activations, the right to vote from an
- * empty disk. Lost disks are replaced only after that report, since their validators could
- * otherwise vote at once.
+ * after the step that closes activations, the right to vote from an empty disk. The step that
+ * replaces lost disks is taken only after that report, since their validators could otherwise vote
+ * at once.
  *
  * `rollout.ts` chooses the outdated pods to replace, and `recovery.ts` the pods to evict for a
- * deleted volume claim, both within the budget. `readiness-history.ts` decides when pods are
- * inspected. `shard-status.ts` makes the status and its conditions from a `ShardSnapshot`, with the
- * verdict of `shard-health.ts`, the rates of `shard-figures.ts` and the phase of `shard-phase.ts`.
+ * deleted volume claim. `readiness-history.ts` decides when pods are inspected. `shard-status.ts`
+ * makes the status and its conditions from a `ShardSnapshot`, with the verdict of
+ * `shard-health.ts`, the rates of `shard-figures.ts` and the phase of `shard-phase.ts`.
  */
 import type { Shard } from '../../api/shard.ts'
 import type { ShardStatus } from '../../api/testnet-status.ts'

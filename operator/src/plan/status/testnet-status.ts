@@ -4,10 +4,10 @@
  * commits is observed by the members, and the hub only combines their reports.
  *
  * A Shard's status stays as it is when its operator or its cluster is away, so it cannot simply be
- * believed. `testnet-health.ts` treats one observed 90 seconds ago or more, or whose cluster does
- * not answer, as unknown. It also decides `Available`, from the parts of each shard in all
- * clusters, and picks the most specific problem for `Degraded`. `testnet-conditions.ts` makes all
- * conditions, and reads the column `STATUS` from them so that the two agree.
+ * believed. `testnet-health.ts` says whether a status is current, and takes only a current one as
+ * proof that a shard commits. It decides `Available`, from the parts of each shard in all clusters,
+ * and picks the most specific problem for `Degraded`. `testnet-conditions.ts` assembles the
+ * conditions, and builds the column `STATUS` on them so that the two agree.
  *
  * This file adds the counts and figures, and says which changes are written at once.
  * `resharding-status.ts` adds the fields about the current and the last resharding.

@@ -3,20 +3,19 @@
  * actions. It has no memory and its actions are idempotent, so a backend can stop anywhere and plan
  * again. The local supervisor calls it directly, and the hub through `planHub`.
  *
- * A genesis cannot change, so an edit that changes it or moves validators needs another generation.
- * The plan first chooses which generations stay: the one with the ledger, and a successor
- * (`../resharding/resharding.ts`) or, under `reshard: Recreate`, an empty network that takes over
- * once all its validators are ready. It then creates what these lack, updates their sets, and
- * removes the other generations, except a predecessor that is held for the check of the inherited
- * state or for the RPC node. Deletion, `ttl` and `idleAfter` remove all generations, and `paused`
- * allows no action unless the Testnet is deleted. A generation whose removal has begun is not
- * started again and its number is not reused, because a validator whose disk is gone must not vote
- * again with an empty log.
+ * A genesis cannot change, so an edit that changes it or moves validators needs another generation
+ * of the network. That is a successor, which inherits the ledger (`../resharding/resharding.ts`),
+ * or under `reshard: Recreate` an empty network. The plan chooses which generations should run,
+ * creates what these lack, and brings their validators up to date. It removes the others once they
+ * are no longer needed, for example to serve clients or to check the inherited state. Deletion,
+ * `ttl` and `idleAfter` remove all generations, but `paused` allows no action unless the Testnet is
+ * deleted. A generation whose removal has begun is not started again and its number is not reused,
+ * because a validator whose disk is gone must not vote again with an empty log.
  *
  * `hub-plan.ts` holds back the actions that cannot be taken yet, for example because a cluster is
  * unreachable or full (`capacity.ts`), or another part of the same shard is being rolled out.
  * `budget-lending.ts` moves disruption budget between those parts. `failed-step.ts` words a step
- * that failed, and `testnet-events.ts` has the Events that no condition causes.
+ * that failed, and `testnet-events.ts` words Events, such as those of a resharding.
  */
 import type { DiskFactors } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'

@@ -1,15 +1,15 @@
 /**
  * Acknowledgements of batches and bundles, by which a proposer learns what a quorum holds. Unlike
- * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which no vote
- * depends.
+ * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which the validity
+ * of a block does not depend.
  *
- * In a committee of up to six, they go to all at once. In a larger one new ones are collected, and
- * go to the proposer of the first view whose block we have not seen, or to all while votes do
- * (votes.ts). When that view changes, the next proposer gets what still waits. Another shard sends
- * a bundle to only a few members, its first receivers, who offer it to the others or pass it on.
+ * In a committee of up to six, they go to all at once. A larger one saves messages by collecting
+ * them for the proposer of the next block, or for all while votes go to all (votes.ts). When the
+ * turn passes on, the new proposer is told what still waits. This file also spreads a bundle within
+ * the committee, from its first receivers, which are the members that got it from the other shard.
  *
- * Acknowledgements can be lost, and a restart forgets those of others. So what stays unordered is
- * announced again, at intervals that grow up to a limit.
+ * Acknowledgements can be lost, and a restart forgets those of others. So they are repeated for
+ * what a next block could take, at intervals that grow up to a limit.
  */
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'

@@ -5,10 +5,10 @@
  *
  * `answerBehind` sends a peer our highest certificate of each kind, at most once in a network
  * delay. A peer that sends nothing is reached by a timer, the tick, whose pause begins at four
- * network delays and grows by half while the view lasts, up to the full timeout. Each tick retries
+ * network delays and grows by half while the view lasts, up to a view's timeout. Each tick retries
  * overdue fetches and acknowledgements. Once the view is late, it also sends everybody our highest
  * certificates, our proposal, PREPARE and SKIP of this view, and our newest four COMMITs above the
- * committed view. early-repair.ts repeats sooner in committees of up to 16.
+ * committed view. early-repair.ts can repeat sooner in committees of up to 16.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'

@@ -1,6 +1,6 @@
 /**
  * Which batches of an author a member takes before a block names them. This is local policy, apart
- * from the quota, which R2 checks too. See docs/explanation/batches.md.
+ * from the quota of unordered batches, which R2 checks too. See docs/explanation/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import type { BatchAck } from '../../wire/peer-message.ts'

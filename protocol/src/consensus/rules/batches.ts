@@ -4,18 +4,18 @@
  * proposals order their digests, as in Narwhal (Danezis et al., EuroSys 2022). Unlike in Narwhal,
  * acknowledgements are unsigned, and the prepare certificate proves availability.
  *
- * The host packs a body, and `onPacked` gives it the author's next sequence number, signs it and
- * logs it. It is sent only when it is on disk, since a forgotten number would be used twice. It
- * travels whole, or in chunks when that is faster (chunks.ts). A receiver checks the header, the
- * quota (batch-quota.ts) and the author's signature, and has its host check the body. It logs a
- * valid batch and acknowledges it (announce.ts), and a proposer names what a quorum has
- * acknowledged (choose-batches.ts).
+ * `onPacked` gives a body the author's next sequence number, signs it and logs it. It is sent only
+ * when it is on disk, since a forgotten number would be used twice. It travels whole or in chunks
+ * (chunks.ts). A receiver checks the header and the author's signature, and has its host check the
+ * body; batch-quota.ts limits what it takes before a block names it. Acknowledgements (announce.ts)
+ * let a proposer choose batches that a quorum has logged (choose-batches.ts). The direct path
+ * (send-parcel.ts) saves the wait for them.
  *
  * Only checked bytes are logged. A body that does not match its hash counts against the member that
- * sent it, while a matching but invalid one marks its author as faulty. A batch that its author's
- * disk allowance does not cover is logged only with a block that names it. A batch that we know
- * only from acknowledgements is fetched through a queue of its own, so that false claims cannot
- * delay the data that a vote waits for.
+ * sent it, while a matching but invalid one marks its author as faulty. A received batch that its
+ * author's disk allowance does not cover is logged only with a block that names it. Fetches that
+ * rest only on acknowledgements have a queue of their own, so that false claims cannot displace the
+ * requests that a vote waits for.
  */
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'

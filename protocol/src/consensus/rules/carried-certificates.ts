@@ -1,7 +1,7 @@
 /**
  * Part of R2: the certificates that justify a proposal. In Simplex (Chan and Pass, TCC 2023) a
- * proposal carries a notarized chain; here it carries at most the certificates of its parent, of a
- * committed ancestor and of the newest skipped views.
+ * proposal carries a notarized chain. Here it has room instead for the certificates of its parent,
+ * of a committed ancestor and of a limited number of skipped views.
  * Coq (verification/proof/Rules.v): `R2_parent_certified`, `certificate_checked`.
  */
 import type { Hash } from '../../primitives/hash.ts'

@@ -1,6 +1,6 @@
 /**
- * Part of R1: which batches an honest proposer orders. This is the project's own policy and no rule
- * of validity, so voters do not check it. See docs/explanation/batches.md.
+ * Part of R1: which acknowledged batches an honest proposer orders. This is the project's policy
+ * and no rule of validity, so voters do not check it. See docs/explanation/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { BATCHES_PER_BLOCK_MAX, type BatchReference } from '../../wire/block.ts'

@@ -2,13 +2,13 @@
  * Erasure-coded batches, after the IDA gossip of RapidChain (Zamani et al., CCS 2018). An author
  * that sends its batch to everybody is limited by its uplink, while the other uplinks are idle. So
  * it may send one Reed-Solomon chunk to each of up to 256 other members, and these carriers forward
- * their chunks to all. ../chunk-code.ts has the code and the carriers, ../state/uplink-load.ts
- * decides when it is faster, batches.ts sends the chunks, and this file receives them.
+ * their chunks to the rest. ../chunk-code.ts has the code and the carriers, ../state/uplink-load.ts
+ * estimates when it is faster, batches.ts sends the chunks, and this file receives them.
  *
  * The author signs the Merkle root of the chunks, and the first validly signed root for a sequence
- * number stands. From then on, each carrier's chunk is checked at most once. With enough chunks the
- * body is decoded once, and then checked like any batch: chunks are only a transport, and the hash
- * of the body decides what a batch is.
+ * number stands. From then on, each carrier's chunk is checked at most once, and the body is
+ * decoded at most once. It is then checked like any batch: chunks are only a transport, and the
+ * hash of the body decides what a batch is.
  *
  * Lost chunks are not requested. A batch whose chunks stop coming is fetched whole, like any other
  * that is missing.

@@ -1,7 +1,7 @@
 /**
- * R3, the finalize vote of Simplex (Chan and Pass, TCC 2023): vote COMMIT for a prepared block
- * unless we voted SKIP in its view. Unlike in the paper, the vote is not sent until the block and
- * all that it names are on disk.
+ * R3, the finalize vote of Simplex (Chan and Pass, TCC 2023): vote COMMIT only for a prepared
+ * block, and never after our SKIP in its view. Unlike in the paper, the vote is not sent until the
+ * block and all that it names are on disk.
  * Coq (verification/proof/Rules.v): `R3`.
  */
 import { type Certificate, signersOf } from '../../wire/certificate.ts'

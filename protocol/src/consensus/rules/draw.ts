@@ -1,8 +1,8 @@
 /**
  * The members' part in a draw (membership/draw.ts). A proposer contributes in its own block, and a
  * PREPARE vote for that block says that the voter has its share on disk. So f + 1 honest members
- * can reveal each final contribution without its contributor. The draw can hold back a vote but
- * never allows one, so Coq has no rule for it.
+ * can reveal a final contribution, or prove it void, without its contributor. The draw can hold
+ * back a vote but never allows one, so Coq has no rule for it.
  */
 import { type Contribution, type Draw, isFixed } from '../../membership/draw.ts'
 import { split, isShareOf, recover, thresholdOf } from '../../membership/sharing.ts'

@@ -1,10 +1,10 @@
 /**
  * The early part of R7. With f members dead every quorum needs all others, so one lost message can
- * stop a view or an author until the next tick (anti-entropy.ts). Only committees of up to 16, in
- * which everybody then hears every vote and acknowledgement, can tell what is missing.
+ * stop a view or an author until the next tick (anti-entropy.ts). Early repair is for committees of
+ * up to 16, in which votes and acknowledgements go to all while a member misses its turns.
  *
- * A round lasts from our first vote in a view to the view's end. If a vote has no result after
- * three median rounds, and at least a network delay, we send it again and ask the members whose
+ * A round lasts from our first vote in a view to the view's end, and a vote is overdue after three
+ * median rounds, but at least a network delay. We may then send it again, and ask the members whose
  * vote we lack for the view's certificates. A healthy shard has votes to spare, so this happens
  * only after a recent view was skipped or needed the tick, and at most five times in a view. A
  * batch can also be fetched before the tick, when a later one of its author shows that it was lost.

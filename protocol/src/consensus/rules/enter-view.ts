@@ -4,20 +4,19 @@
  * so replicas may disagree on them.
  *
  * The paper's fixed timeout would be too short on slow links, and would cost its whole length in
- * each turn of a dead proposer. Here the full timeout doubles after each n views without a commit,
- * up to `TIMEOUTS_MAX` times `viewTimeoutMs`. But a commit resets the doubling, so on slow links it
- * alone would lose n views for each block. The replica therefore also measures its views, the
- * skipped ones included, because on slow links all are skipped (../state/proposer-stats.ts). The
- * voting time runs from a proposal's arrival, or the end of the idle interval if that is earlier,
- * to the end of its view, and the full timeout allows three of them. A turn is timed from when the
- * replica knows of work. It does not enter the full timeout, since a faulty member can show work to
- * us and hide it from the proposer.
+ * each turn of a dead proposer. Here the full timeout, which a proposer gets unless it is
+ * suspected, doubles after each n views without a commit, up to a limit. But a commit resets the
+ * doubling, so on slow links it alone would lose n views for each block. The replica therefore also
+ * measures how long voting takes, in skipped views too, because on slow links all are skipped
+ * (../state/proposer-stats.ts), and fits the full timeout to that. It also times the proposers'
+ * turns, from when it knows of work to order. That does not enter the full timeout, since a faulty
+ * member can show work to us and hide it from the proposer.
  *
- * While the shard commits, a proposer is suspected if its last turn was skipped or its average turn
- * exceeds four usual ones. Its timeout can then be cut to a few usual turns from when its block is
- * due. Of the members with two or more timeouts in a row, the f with the most are skipped without a
- * wait, except in probation turns, which come down to one in 16. These follow from the number of
- * the turn, so that a member that returns finds a quorum waiting in the same view.
+ * Timeouts are cut only while the shard commits. A proposer is suspected if its last turn was
+ * skipped or its turns are much slower than the others', and may then get only the time of a few
+ * usual turns. Of the members with two or more timeouts in a row, the f with the most get a timeout
+ * of zero, except in probation turns, which become as rare as one in 16. These follow from the
+ * number of the turn, so that a member that returns finds a quorum waiting in the same view.
  * Coq (verification/proof/Rules.v): `R0_current_view`.
  */
 import { STRETCHED_PAUSE_MS_MAX } from '../parameters.ts'

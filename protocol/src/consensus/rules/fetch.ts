@@ -4,13 +4,13 @@
  * rule puts the block, batch or bundle that it misses into a queue (../state/fetch-queue.ts), with
  * the members that should have it, which are asked one at a time.
  *
- * Data that a block needs bypasses the authors' quotas and the queue of bundles, and a proposer can
+ * What we fetch for a block is exempt from limits that apply to other data, and a proposer can
  * name any hash as any kind of data. So a batch or bundle counts as needed only if it agrees with
  * the whole reference, and not just with the digest. For a block in the queue its hash is enough,
  * because a certificate covers that.
  *
- * This file also answers requests for certificates, and limits how often a member gets a block or
- * bundle from memory. What is only in the log, the host serves.
+ * This file also answers requests for certificates, and limits how often a member can fetch a block
+ * or bundle from our memory. Answers from the log are the host's task.
  */
 import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'

@@ -1,7 +1,7 @@
 /**
  * R6, the finalization rule of Simplex (Chan and Pass, TCC 2023): a commit certificate makes its
  * block and all ancestors final, up to the block that ends the epoch. They go to the ledger in
- * order of height, once their bodies are on disk.
+ * order of height, once the data that they name is on disk.
  * Coq (verification/proof/Rules.v): `take` keeps the committed view, and `R6` refuses votes at or
  * below it.
  */

@@ -3,11 +3,11 @@
  * Atomix of OmniLedger (Kokoris-Kogias et al., S&P 2018) has the client carry the proofs;
  * docs/explanation/cross-shard.md has the protocol.
  *
- * A member of another shard can make any number of valid bundles, and each costs the check of a
- * certificate. So a bundle that no block names waits in a queue with a fixed share of the thread
- * (../state/import-queue.ts), which is refunded when a final block orders it. A bundle that we
- * fetch because a block names it bypasses the queue. A valid bundle is announced to our committee
- * (announce.ts), and kept in memory (../state/import-pool.ts). It is logged only with a block that
+ * A member of another shard can make any number of valid bundles, and checking them is costly. So
+ * bundles that no block names go through a bounded queue with a fixed share of the thread
+ * (../state/import-queue.ts), which gets a bundle's cost back when a final block orders it. One
+ * that we fetch because a block names it bypasses the queue. A bundle that we accept is announced
+ * (announce.ts) and waits in memory (../state/import-pool.ts). It is logged only with a block that
  * names it.
  */
 import { type BundleRejection, checkImportBundle } from '../../crossshard/check-import-bundle.ts'

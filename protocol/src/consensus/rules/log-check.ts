@@ -1,9 +1,9 @@
 /**
- * The check of a voter's log when it starts. No folder can show that it is not an old copy, so the
+ * The check of a voter's log when it starts. A log cannot show that it is not an old copy, so the
  * replica asks the members for its own newest signatures, and signs nothing until it has the
- * answers of a quorum, itself included. If one shows a signature beyond the end of the log, it
- * stops signing. The rule is the project's own and outside the Coq model.
- * docs/explanation/epochs.md has the assumption that it rests on.
+ * answers of a quorum, itself included. If it finds in them a signature beyond the end of the log,
+ * it gives up voting (see rejoin.ts). The rule is the project's own and outside the Coq model.
+ * docs/explanation/epochs.md has its assumption.
  */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { batchDigestOf } from '../../wire/batch.ts'

@@ -1,7 +1,7 @@
 /**
  * R2, the vote rule of Simplex (Chan and Pass, TCC 2023): vote PREPARE for the first proposal of
- * the current view if its parent is certified and every view in between was skipped. The checks of
- * time, order, execution roots and availability are additions to the paper.
+ * the current view if its parent is certified and every view in between was skipped. Further
+ * checks, such as those of time, execution roots and availability, are our additions.
  * Coq (verification/proof/Rules.v): `R2`.
  */
 import { must } from '../../primitives/errors.ts'

@@ -3,7 +3,7 @@
  * block, so finalize.ts asks for a range of blocks when the gap exceeds `RANGE_SYNC_GAP`. A range
  * ends in a commit certificate, which is checked first and proves the other blocks through their
  * hashes. The hashes cover neither the proposers' signatures nor the certificates that come with
- * the blocks, so these are verified too, a few in each step, before the blocks are logged.
+ * the blocks, so these are verified too, in bounded steps, before the blocks are logged.
  */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { blockHashOf, bodyRootOf } from '../../wire/block.ts'

@@ -1,6 +1,6 @@
 /**
  * The first half of R2, the vote rule of Simplex (Chan and Pass, TCC 2023): checks a proposal's
- * form, signature and certificates, and admits the first one of each view. prepare.ts votes on it.
+ * form, signature and certificates, and picks at most one in a view for prepare.ts to vote on.
  * Coq (verification/proof/Rules.v): `R2_view_of_block`.
  */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'

@@ -1,6 +1,6 @@
 /**
- * A validator with an empty or old log may vote again only in an epoch that provably began after
- * its process started. The rule is the project's own, and the Coq model lacks it: by Coq's
+ * A validator that lost its log, or found it outdated, may vote again only in an epoch that
+ * provably began after its process started. The rule is the project's own: by Coq's
  * `activation_record` such a member never votes again. See docs/explanation/epochs.md.
  */
 import type { Replica } from '../replica.ts'

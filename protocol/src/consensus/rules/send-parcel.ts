@@ -4,9 +4,9 @@
  * checked transactions to an upcoming proposer as a parcel, and that proposer makes the batch
  * (receive-parcel.ts). This is the project's own policy, on which no vote depends.
  *
- * A proposer may be dead or leave a parcel out. So the sender keeps it, and looks for its bytes in
- * that proposer's batches. If the turn passes without it, it goes to a later proposer. After three
- * proposers, or when its time is up, it returns to the host for a batch of our own. The host gets
+ * A proposer may be dead or leave a parcel out. So the sender keeps the parcel, looks for its bytes
+ * in that proposer's batches, and tries a later turn if they are missing. After three such turns,
+ * or when its time is up, the parcel returns to the host for a batch of our own. The host gets
  * `parcelOrdered` only when a final block has the parcel, because a faulty proposer's batch may
  * never be ordered. A transaction can reach several batches in this way, but takes effect at most
  * once.

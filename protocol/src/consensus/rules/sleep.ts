@@ -1,11 +1,11 @@
 /**
  * A shard in which nobody waits for anything begins its views later, and so makes fewer empty
- * blocks. After two blocks that leave nothing to do, a replica moves the start of its view ahead by
- * `sleepMs`. It wakes when it sees a proposal, or has a reason of its own to need the next block
- * (`isBlockAwaited`), such as a batch or a waiting client.
+ * blocks. After two blocks that leave nothing to do, a replica may put off the start of its view by
+ * `sleepMs`. It wakes early when it sees the view's proposal, or needs the next block
+ * (`isBlockAwaited`), as for a batch or a waiting client.
  *
- * A member that is awake tells the proposer, because its deadline would otherwise pass while the
- * proposer sleeps. Sleep only moves timers, so Coq has no rule for it.
+ * A member that is awake while others may sleep tells the proposer, which could otherwise sleep
+ * through that member's deadline. Sleep affects only timing, so Coq has no rule for it.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import { isStopped } from '../../wire/drain.ts'

@@ -1,11 +1,11 @@
 /**
  * The tree of votes (../vote-tree.ts), upwards. A member sends its PREPARE or COMMIT to the head of
- * its group. The head adds up the votes that match its own, so that no member can choose what it
- * has to verify. It checks this sum, the partial, and sends it to both collectors when the group is
- * complete, or after each wait in which the partial has grown.
+ * its group. The head adds up the votes that match its own. It checks this sum, the partial, and
+ * sends it to both collectors when the group is complete, or after a wait in which the partial has
+ * grown.
  *
  * A collector accepts a partial only if it contains its head and nobody outside that head's group.
- * So partials do not overlap, and a larger one replaces the earlier one of its group. When partials
+ * So partials do not overlap, as a larger one replaces the earlier one of its group. When partials
  * and the single votes outside them reach a quorum, the collector verifies their sum once. If that
  * fails, it finds the bad senders by bisection and charges them for the search.
  *

@@ -82,10 +82,7 @@ function countVote(replica: Replica, from: number, vote: Vote): VoteViolation | 
   return null
 }
 
-/**
- * Two votes that exclude each other are evidence when both are signed; in any case the second one
- * counts for nothing.
- */
+/** Two votes that exclude each other are evidence when both are signed. */
 function accuse(replica: Replica, from: number, first: Vote, second: Vote): VoteViolation {
   // mutant: checked-again
   if (replica.evidence.has(from, first, second)) return 'secondVote'

@@ -1,15 +1,15 @@
 /**
- * Charges logged batches and bundles to their authors and proposers until a final block accounts
- * for them. An epoch closes by the bytes accounted for, and the members' allowances bound the rest.
+ * Bounds the batches and bundles that members can make us log in an epoch without a final block
+ * accounting for them. Each member has an allowance as an author and one as a proposer.
  *
  * A final block accounts for what it orders, and for its `lostBytes`: what earlier blocks of its
  * proposer named in vain, such as a bundle that the relay has since sent under another digest.
- * Voters cannot check that number, because each has logged other skipped blocks. A false one gains
- * nothing: it refunds only what was charged, and counts towards the epoch in full.
+ * Voters cannot recompute that number, because they may have logged different skipped blocks. But
+ * even a false one refunds only what was charged, and counts in full towards the epoch's limit.
  *
- * A proposer pays for all that its block names, also for what was on our disk before. So its own
- * charges include those of every voter: an honest one never exceeds its allowance, and the loss
- * that it states clears its account everywhere.
+ * A proposer pays for all that its block names, also for what was on our disk before. So an item
+ * has the same price at every member, and an honest proposer can tell from its own account what it
+ * may still name, and what loss to state.
  */
 import type { Hash } from '../../primitives/hash.ts'
 import type { BatchReference, BlockBody, BlockHeader, ImportReference } from '../../wire/block.ts'

@@ -6,8 +6,8 @@
  * acknowledgement.
  *
  * An author's batches and a source's messages must follow without a gap, and each reference must
- * advance the state, so none appears twice in a chain. Voters check a block with `applyOrdering`
- * (../rules/block-body.ts), and proposers fill one with the same `BatchOrder` and `ImportOrder`.
+ * advance the state, so no reference appears twice in a chain. Voters check a block with
+ * `applyOrdering` (../rules/block-body.ts). Proposers use the same `BatchOrder` and `ImportOrder`.
  * epoch-progress.ts adds when an epoch ends. The audit has its own copy of these rules, which has
  * to change with them.
  */

@@ -1,17 +1,17 @@
 /**
- * Bounds the time that the members of our committee can make the replica's one thread spend.
+ * Limits the costly work that members of our committee can cause on the replica's one thread.
  * Limiting only invalid messages would not do, since a faulty member can send valid ones that cost
  * a signature check and bring nothing. So each member has a leaky bucket, in units of one Ed25519
  * check, and step.ts charges each message that it examines to its sender, whatever its verdict.
  * signature-checks.ts counts the checks.
  *
- * Charging is the default, so a message's handler that forgets the matter makes nothing free. A
- * rule waives the checks that brought something needed, such as a view's first block or a new
- * certificate, or names the members that caused them. Asking a member for data gives it credit for
- * our reading of the answer. A member over its budget is not heard with the kinds of messages that
- * filled its bucket, or with any kind if undecodable bytes were among them.
+ * Charging is the default, so that no handler can forget it. A rule can waive checks, such as those
+ * that brought a view's first block or a new certificate, or charge them to the members that caused
+ * them. Asking a member for blocks or a bundle gives it credit for our reading of the answer. A
+ * member over its budget is not heard with the kinds of messages that filled its bucket, or with
+ * any kind if undecodable bytes were among them.
  *
- * Pages of certificates and repeated blocks and bundles that we serve have budgets in bytes. The
+ * Pages of certificates, and repeated blocks and bundles from memory, have budgets in bytes. The
  * checks of bundles (import-queue.ts) and the disk (disk-shares.ts) have limits of their own.
  */
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'

@@ -1,6 +1,6 @@
 /**
- * What one chain knows of a transaction and of calls between chains, for `follow.ts`. It needs no
- * index: the gateway's counters only rise, so the block that sent or delivered a call is found by
+ * What one chain knows of a transaction and of calls between chains, for `follow.ts`. Calls need no
+ * index: the gateway's counts of sent and delivered calls only rise, so a call's block is found by
  * bisection of the states. No counter tells of a refund, so that is searched in the logs.
  */
 import { EVM_GATEWAY, EVM_SYSTEM_SENDER, type ReadCell } from '@shardnet/protocol/evm'

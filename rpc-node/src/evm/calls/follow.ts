@@ -1,14 +1,14 @@
 /**
  * Says what became of an Ethereum transaction and of its calls to other chains. Its receipt cannot
  * tell that: a call can fail inside its delivery on another chain, while the receipts on both
- * chains show success. `../../server.ts` calls this for `/api/search`, whose answer (`outcome.ts`)
- * the page, the commands and the load generator read.
+ * chains show success. `../../server.ts` calls this for `/api/search`, where the page, the commands
+ * and the load generator read the outcome (`outcome.ts`).
  *
  * The chains of a call may run in different threads, so this file asks each for its part
  * (`chain-facts.ts`) by JSON-RPC on the client's behalf, and puts the parts together. It keeps no
- * state. A call is `unknown` if its destination does not answer, or has pruned or skipped the block
- * of its delivery. `gateway.ts` decodes the gateway's events, storage and errors, and `replay.ts`
- * finds the reason of a failure.
+ * state. A call can be `unknown`, for example when its destination does not answer. `gateway.ts`
+ * decodes the gateway's events, storage and errors, and `replay.ts` looks for the reason of a
+ * failure.
  */
 import type { ChainRow, EthereumTransaction, ShardRow } from '../../views.ts'
 import type { Deliveries, NamedCall, SentCalls, TransactionFacts } from './chain-facts.ts'

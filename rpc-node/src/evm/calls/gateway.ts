@@ -1,4 +1,4 @@
-/** The formats of contracts/src/gateway.sol, and the errors that can be decoded without an ABI. */
+/** The formats of contracts/src/gateway.sol, and the decoding of revert data into text. */
 import * as AbiItem from 'ox/AbiItem'
 import * as AbiParameters from 'ox/AbiParameters'
 import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }

@@ -1,6 +1,6 @@
 /**
- * Finds out why something failed. Neither a receipt nor the gateway keeps the data of a revert, so
- * the reason is read from the transaction's trace.
+ * Looks for the reason why a transaction, or a call that it delivers from another chain, failed.
+ * Neither a receipt nor the gateway keeps the data of a revert, so this needs a trace.
  */
 import { must } from '@shardnet/protocol/primitives'
 import type { BlockView } from '../eth/block-view.ts'

@@ -4,20 +4,20 @@
  * have geth's words and codes (`answers.ts`).
  *
  * `methods.ts` has the table of methods, and `params.ts` and `call-params.ts` parse their
- * parameters. Methods find blocks, states and transactions through `chain-reader.ts`. If a
- * transaction may be in a block that the history lacks, Ethereum's methods fail instead of
- * answering null, from which a tool would conclude that it never ran. `block-view.ts` and
- * `decoding.ts` turn the stored RLP into JSON.
+ * parameters. `chain-reader.ts` finds blocks, states and transactions. Once the history has pruned
+ * or skipped blocks, Ethereum's methods fail for an unknown hash, since from null a tool would
+ * conclude that the transaction never ran. `block-view.ts` and `decoding.ts` turn the stored RLP
+ * into JSON.
  *
  * The larger methods have files of their own: `simulation.ts` for calls, estimates and access
  * lists, `tracing.ts` for traces, `logs.ts` for searches of logs, `watches.ts` for filters and
  * subscriptions, `sending.ts` for sending and waiting for a receipt, and `txpool.ts` for the lists
  * of the pool.
  *
- * The thread that answers also executes the chain's blocks. So work of many steps, such as a search
- * of logs or an estimate, is a generator, which `session.ts` runs in slices of about 10 ms. Blocks
- * and other clients run between two slices, so such work must look its state up again after a
- * pause.
+ * The thread that answers also executes the chain's blocks. So methods such as `eth_getLogs` and
+ * `eth_estimateGas` do their work in a generator, which `session.ts` pauses at its first `yield`
+ * after 10 ms. Blocks and other clients can run in a pause, so such work must look its state up
+ * again afterwards.
  */
 import type { ChainListener } from '../ports.ts'
 import { errorCode, EthError } from './answers.ts'

@@ -1,6 +1,6 @@
 /**
- * Geth's `debug_trace*` methods with `callTracer`. No trace is stored: a block's transactions run
- * again on the state of its parent, one at a time, so that the work can be cut into slices.
+ * The `debug_trace*` methods, with geth's `callTracer`. No trace is stored: a block's transactions
+ * run again on the state of its parent, one at a time, so that the work can pause between them.
  */
 import { type CallTracer, keccak } from '@shardnet/node/evm'
 import type { ReadCell } from '@shardnet/protocol/evm'

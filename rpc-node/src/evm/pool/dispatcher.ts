@@ -1,12 +1,12 @@
 /**
- * Sends the transactions of a pool (`../pool.ts`, which holds them in `waiting.ts`) to validators
- * until a block has them. Ethereum's nonces have to execute in order, and submissions to different
- * validators overtake each other. So a sender has at most one run under way: up to 32 consecutive
- * transactions to one validator. Its next run leaves after that one has ended.
+ * Sends the transactions of a pool (`../pool.ts`, which holds them in `waiting.ts`) to validators.
+ * Ethereum's nonces have to execute in order, and submissions to different validators overtake each
+ * other. So a sender has at most one run under way: up to 32 consecutive transactions to one
+ * validator. Its next run leaves after that one has ended.
  *
- * Only confirmed blocks give results. A validator is not trusted, so its refusal, a closed stream
- * or a timeout decides nothing: transactions that leave their run for such a reason are sent again,
- * preferably to another validator.
+ * Results come from the confirmed chain. A validator is not trusted, so its refusal, a closed
+ * stream or a timeout decides nothing: what the pool still holds then is sent again, preferably to
+ * another validator.
  *
  * Sending everything at once would waste work, because proposers fill blocks by bytes, and what
  * exceeds a block's gas is ordered and then deferred. `Pace` therefore limits the gas that is under

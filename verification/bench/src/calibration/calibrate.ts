@@ -7,7 +7,7 @@
  *
  * The recording must end before that member's turn to propose, because the real validator would
  * propose another block. This file divides the measured time into the model's groups of costs, and
- * prints for each the factor at which the two would agree. It does not change the model's
+ * estimates the factors at which model and validator would agree. It does not change the model's
  * `FACTORS`.
  */
 

@@ -1,8 +1,8 @@
 /**
- * The bench `light` measures latency, cores, memory and the time to the first block at light load,
- * beside CometBFT or a baseline version of shardnet. A row (`rows.ts`) is one figure of one trial
- * (`trials.ts`), usually with a second trial to compare it with. Rows can share a run of a trial,
- * and every second repetition reverses the order of the runs.
+ * The bench `light` measures latency, cores, memory and the time to the first block at light load.
+ * A trial (`trials.ts`) is a network of shardnet, of a baseline version or of CometBFT. A row
+ * (`rows.ts`) is one figure of a trial, and can compare it with another's. Rows can share a run of
+ * a trial, and every second repetition reverses the order of the runs.
  *
  * `runs.ts` starts a new network for each run and measures it. `shardnet-system.ts` drives a
  * version through its own command line, so that the baseline has its own launcher, defaults and

@@ -3,7 +3,7 @@
  * tunings (`cometbft-settings.ts`). The systems run one after the other on the same machine, under
  * a closed loop of transactions of the same size, and every second round reverses the order. They
  * do different work for a transaction, so the result says what each checks, signs, executes and
- * syncs. A pair has no ratio if a load generator was its limit (`round.ts`).
+ * syncs. Two systems get no ratio if a load generator limited either (`round.ts`).
  *
  * The folder also starts other chains for other benches and for tests. `cometbft-network.ts` runs
  * CometBFT, `cometbft-open-load.ts` is its load in the bench `light`, and `evm-node.ts` and

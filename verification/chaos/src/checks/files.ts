@@ -1,9 +1,9 @@
 /**
  * Compares what the client was told with the files of a stopped testnet. The audit replays the
- * validators' files, and reports each transaction that it executes. `history.ts` then demands that
- * each transaction which the client saw acknowledged or committed took effect exactly once, with
- * the reported result and height. A transaction in a pruned part of the chain is only checked for a
- * second effect. The scenario has waited for its load to finish, so money in flight or in escrow is
+ * validators' files, and reports the transactions that it executes. `history.ts` then demands that
+ * a transaction which the client recorded as durable or effective took effect exactly once, with
+ * the reported result and height. One that was reported at a pruned height is only checked for a
+ * second effect. A scenario first waits for its load to finish, so money in flight or in escrow is
  * a violation too.
  *
  * `cells.ts` needs no files: it checks that the client's history of each cell is linearizable, with

@@ -1,14 +1,14 @@
 /**
  * The scenario `hostile-contracts` tests that expensive contracts cannot stop a shard. The attacker
- * (`attacker.ts`) first fills one Ethereum chain with storage. Then it floods the shard with calls
- * of such contracts, through the RPC node and straight to the validators, and adds forged
+ * (`attacker.ts`) first fills one Ethereum chain with storage. Then it floods the shard with
+ * expensive calls, through the RPC node and straight to the validators, and adds forged
  * envelopes, transactions behind a missing nonce, and looping calls. One validator is down for a
  * part of the attack. `setup.ts` has the chains, accounts and programs.
  *
  * Meanwhile the shard must not count as stalled or without a quorum, and payments must commit in a
  * median of at most 10 s (`contract-result.ts`). The transfers of an honest Ethereum client must
  * land, if only after the attack (`honest-client.ts`). The filled chain must say that it is full,
- * and still execute a transfer that adds no cell. A run does not count unless at least half of the
+ * and still execute a transfer that adds no state. A run does not count unless at least half of the
  * blocks had to defer a transaction, and each kind of attack had an effect.
  */
 

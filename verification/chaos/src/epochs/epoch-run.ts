@@ -1,15 +1,15 @@
 /**
- * The scenario `epochs` tests pruning and joins on two shards of four, with the smallest disks and
- * epochs of three blocks. `epoch-scenario.ts` wipes one validator, keeps another away until its
- * peers have pruned what it missed, and deletes the state and snapshots of a third. Each must join
- * and vote again. It also kills all validators at each step from an epoch end to a pruned log, and
- * none may lose its state by that.
+ * The scenario `epochs` tests pruning and joining from a snapshot, on two shards with the smallest
+ * disks and very short epochs. `epoch-scenario.ts` wipes one validator, keeps another away until
+ * its peers have pruned what it missed, and deletes the state and snapshots of a third. Each must
+ * join and vote again. It also kills all validators at steps between an epoch's end and a pruned
+ * log, and none may lose its state by that.
  *
  * A kill from outside would seldom hit such a step. So `validator.ts` wraps calls of the file
  * system, and freezes the processes at the step that a file names (`crash-point.ts`). It also keeps
- * copies of the pruned segments, so that the files can be checked twice: as they are, and with the
- * whole history restored. `disk-watch.ts` checks that the log and snapshots of one validator stay
- * within a bound.
+ * copies of the pruned segments, so that the files can be checked twice: as they are, and with
+ * those segments restored. `disk-watch.ts` measures one validator's log and snapshots when it has
+ * pruned, and checks them against a bound.
  */
 
 import { fileURLToPath } from 'node:url'

@@ -4,14 +4,14 @@
  * seed decides (`schedule.ts`). The two run side by side, but the step that kills all validators
  * runs alone.
  *
- * A step (`steps.ts`, `kill-steps.ts`) injects one fault, checks how the victim reacts, and waits
- * until it is in sync again. A validator must drop exactly the incomplete bytes at the end of a
- * damaged log, refuse to start on a flipped bit before that (`log-damage.ts`), exit or pause on a
- * full disk (`small-disk.ts`), and exit when fdatasync fails (`validator.ts`).
+ * A step (`steps.ts`, `kill-steps.ts`) tries one fault, and waits until its victims are in sync
+ * again. A validator must drop exactly the incomplete bytes at the end of a damaged log, refuse to
+ * start on a flipped bit in the middle (`log-damage.ts`), exit or pause on a full disk
+ * (`small-disk.ts`), and exit when fdatasync fails (`validator.ts`).
  *
- * A step counts only if its effect was observed. The run goes on for up to 15 minutes beyond its
- * length, until each class of fault has counted often enough and enough transactions were
- * acknowledged.
+ * A step counts only if its effect was observed. A run counts only if each class of fault has
+ * counted often enough and enough transactions were acknowledged. To reach that, it may start
+ * further steps for up to 15 minutes beyond its length.
  */
 
 import { mkdirSync } from 'node:fs'

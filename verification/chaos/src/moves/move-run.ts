@@ -1,9 +1,9 @@
 /**
- * The scenario `moves` tests that a move to another shard survives a crash at each of its steps, on
- * two shards of four that reconfigure every two seconds. It uses the validator program of
- * `../epochs`, which freezes at a named step. When one validator has frozen, all are killed and
- * started again, and all must vote again. At the end the removed segments are put back, so that the
- * check reads the logs of all seats that each validator has had.
+ * The scenario `moves` tests that a validator's move to another shard survives a crash at its
+ * steps, on two shards that reconfigure often. It uses the validator program of `../epochs`, which
+ * freezes at a named step. When one validator has frozen, all are killed and started again, and all
+ * must become ready to vote. At the end the removed segments are put back, so that the check also
+ * reads what the validators logged in their former shards.
  */
 
 import { existsSync, rmSync } from 'node:fs'

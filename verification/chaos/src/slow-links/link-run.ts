@@ -1,9 +1,9 @@
 /**
  * The scenario `slow-links` tests that connections survive links which are nearly full. The
  * validator's own network faults act above encryption and flow control, so they cannot show that.
- * Here the connections of four validators pass through TCP relays, in which each validator has one
- * slow uplink (`relays.ts`). `validator.ts` makes a validator dial the relays, whose addresses it
- * reads from a file (`relay-files.ts`).
+ * Here the connections between four validators pass through TCP relays, in which each validator has
+ * one slow uplink (`relays.ts`). `validator.ts` makes a validator dial the relays, whose addresses
+ * it reads from a file (`relay-files.ts`).
  *
  * Transfers with long payloads fill the uplinks. A stalled stream is a violation, and so is a new
  * connection during the measurement. The run does not count if the uplinks were not nearly full, or

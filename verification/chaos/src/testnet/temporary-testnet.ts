@@ -1,13 +1,12 @@
 /**
- * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder, which
- * `withTemporaryTestnet` keeps after a violation. Its waits throw a `StuckError` when they see no
- * progress for two minutes.
+ * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder. Its `until` throws a
+ * `StuckError` when it sees no progress for two minutes.
  *
- * The other files here act on that testnet and observe it. `inject.ts` puts faults through the
+ * The other files here act on that testnet and observe it. `inject.ts` injects faults through the
  * supervisor, and `probes.ts`, `log-since.ts` and `process-state.ts` read what the validators do.
- * The supervisor restarts a validator that exits, which would hide a crash. So a step announces the
- * exits that it will cause (`expected-exits.ts`), and `exit-watch.ts` reports any other as a
- * violation.
+ * The supervisor restarts a validator that exits, which would hide a crash. So a scenario announces
+ * the exits that it may cause (`expected-exits.ts`), and `exit-watch.ts` reports those that match
+ * no announcement as violations.
  */
 
 import { LocalTestnet } from '@shardnet/cli/testing'

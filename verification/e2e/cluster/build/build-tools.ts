@@ -1,6 +1,6 @@
 /**
- * Provides the pinned programs that suites and benches run, such as Kubernetes, Prometheus and
- * Pulumi. `tool-set.ts` lists the sets, each of which comes from conda-forge (`conda.ts`), from npm
+ * Provides the pinned programs that the tests run, such as Kubernetes, Prometheus and Pulumi.
+ * `tool-set.ts` groups them into sets, each of which comes from conda-forge (`conda.ts`), from npm
  * (`npm.ts`) or from a Go module (`compile.ts`). A set is kept in the user's cache under a hash of
  * its inputs, so a changed pin gets a new folder.
  *

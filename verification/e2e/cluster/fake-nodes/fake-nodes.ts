@@ -1,10 +1,9 @@
 /**
  * Gives a test cluster nodes that exist only as objects, so that one machine can hold thousands of
- * pods. kwok (https://kwok.sigs.k8s.io) plays their kubelets: it keeps the nodes ready and reports
- * their pods as running, although nothing runs. The scheduler and the controllers are real, which
- * is enough to test what the operator writes and how it reacts. What happens to a pod or a volume
- * is decided by kwok's stages, and `pod-delete.yaml` can replace one of them. `startCluster` calls
- * this file.
+ * pods. kwok (https://kwok.sigs.k8s.io) plays their kubelets: it reports the status of the nodes
+ * and of their pods, although nothing runs. The scheduler and the controllers are real, which is
+ * enough to test what the operator writes and how it reacts. kwok follows rules that it calls
+ * stages, and `pod-delete.yaml` can replace one of them. `startCluster` calls this file.
  */
 
 import { readdirSync } from 'node:fs'

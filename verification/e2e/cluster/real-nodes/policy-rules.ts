@@ -2,11 +2,11 @@
  * Translates NetworkPolicies into iptables rules for the pods of one node. The established
  * enforcers need nftables' queue, which kernels for virtual machines often lack, or a compiler.
  *
- * The first packet of each forwarded connection passes two chains: that of its source's egress, and
- * that of its destination's ingress. A pod that no policy selects is open in that direction. The
- * chains are in the table mangle, so they see addresses after a Service's translation, and come
- * before kube-proxy's filter. As the API demands, a node's own traffic to its pods always passes.
- * `except` and `matchExpressions` are not implemented, and throw instead of being ignored.
+ * The node checks the first packet of a forwarded connection against the policies of its own pods:
+ * the source's egress, and the destination's ingress. A pod is open in a direction for which no
+ * policy selects it. The rules see addresses after a Service's translation, and are in the table
+ * mangle to come before kube-proxy's filter. As the API demands, a node's own traffic to its pods
+ * passes. Parts of the API, such as `except` and `matchExpressions`, are not implemented.
  */
 import assert from 'node:assert/strict'
 

@@ -1,4 +1,4 @@
-/** Compares what a user saw of a testnet with its ledger. All times are Unix milliseconds. */
+/** Compares what a user saw of a testnet with its ledger. Timestamps are Unix milliseconds. */
 import type { LoadResult } from '@shardnet/load-generator'
 
 /** A committed block, as the audit replayed it. */

@@ -4,10 +4,10 @@
  * real validator, so that it follows the chain and its messages get past the first checks, and no
  * invariant applies to its machine (`unwatched.ts`).
  *
- * The plan chooses one of three kinds. Twins (`twins.ts`) are two validators with one key, each of
- * which talks to its own audience. A composer (`../composer`) uses validly signed objects in the
- * wrong roles. A forger (`forger.ts`) tampers with what its validator sends, at rates that
- * `forger-behaviour.ts` draws. It changes one field of a message, and finds the fields by
+ * A plan can ask for one of three kinds. Twins (`twins.ts`) are two validators with one key, each
+ * of which talks to its own audience. A composer (`../composer`) uses validly signed objects in the
+ * wrong roles. A forger (`forger.ts`) tampers with what its validator sends, in a mix of ways that
+ * varies (`forger-behaviour.ts`). It changes one field of a message, and finds the fields by
  * reflection, so that new ones are covered (`one-field.ts`). It also withholds, replays and floods,
  * and has attacks that were written for one purpose, such as signatures from another epoch or shard
  * (`cross-context-signer.ts`), wrong chunks (`chunk-forger.ts`) and filled tables

@@ -1,7 +1,7 @@
 /**
- * The checkers test invariants of verification/docs/testing.md while a world runs. The calls of
- * `MachineWatch` tell them what each honest machine boots from, sends, makes durable, commits and
- * executes. A check that used the replica's own code would share its bugs. So they count quorums
+ * The checkers test invariants of verification/docs/testing.md while a world runs. They observe the
+ * honest machines through `MachineWatch`, for example when one boots, writes its log or commits a
+ * block. A check that used the replica's own code would share its bugs. So they count quorums
  * themselves (`committee-facts.ts`), and execute blocks again with the audit's executor
  * (`re-execution.ts`).
  *
@@ -10,8 +10,8 @@
  * and `folders.ts` check the disk, and `client-history.ts` checks what clients were promised.
  * Epochs, deals, drains, draws, moves and Ethereum chains have `epoch-order.ts`,
  * `deal-outcomes.ts`, `drains.ts`, `draws.ts`, `moves.ts` and `chains.ts`. The limits of resources
- * are measured in `../meters`. Progress cannot be seen in a single event, so a liveness run uses
- * `liveness.ts`, `block-gaps.ts`, `budgets.ts` and `full-tables.ts` after its fault phase.
+ * are measured in `../meters`. Progress cannot be seen in a single event, so `liveness.ts`,
+ * `block-gaps.ts`, `budgets.ts` and `full-tables.ts` hold checks for the time after the faults.
  *
  * A violation is reported to the `Verdict`, and is not thrown. It is also a violation if an honest
  * validator fails or stops itself, unless an injected fault of its disk explains that. A new

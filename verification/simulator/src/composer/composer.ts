@@ -5,10 +5,10 @@
  *
  * It runs the real protocol, and beside it has up to four habits that the seed draws (`habits.ts`).
  * A habit says which objects it makes, what it does with them, and who gets them. One habit might
- * sign many batches and push another one to each member, for example. The drawn habits are not
+ * sign many batches and push a different one to each member, for example. The drawn habits are not
  * written for known attacks: the meters say which of them do harm. The messages that a habit adds
- * bypass the network's faults, and the habits stop when the composer has spent its share of the
- * messages and bytes that a world can afford.
+ * bypass the network's faults. To keep a world affordable, a composer makes no more objects once it
+ * has spent its share of messages and bytes.
  *
  * `maker.ts` makes the objects, `references.ts` names and announces them, `snapshots.ts` answers
  * members that join, and the composers of a world share objects in `pool.ts`. `scenarios.ts` has

@@ -1,9 +1,9 @@
 /**
- * The clients of a world's Ethereum chains. Like an RPC node's pool, they send a transaction again
- * until its nonce is used, also across a resharding, and replace one that can never run by a
- * cancellation. They also send runs of nonces that overtake each other, and hand forged envelopes
- * to validators and to Byzantine authors. A liveness run demands that their transactions and
- * messages get into blocks. Some quiet worlds also demand that calls between chains are answered
+ * The clients of a world's Ethereum chains. They send a transaction again until its nonce is used,
+ * also across a resharding. If it cannot run, they replace it by one that only uses up the nonce.
+ * They also send runs of nonces that overtake each other, and hand forged transactions to honest
+ * and Byzantine validators. `open` tells the check of liveness which transactions and messages the
+ * world still owes a block. Some quiet worlds also demand that calls between chains are answered
  * promptly, and that the shards then fall idle.
  *
  * A replay with the validators' engine would share its mistakes. So `chain-model.ts` predicts

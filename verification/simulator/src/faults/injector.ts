@@ -1,8 +1,8 @@
 /**
- * Injects the faults of a world's plan during its fault phase. The plan gives each kind of fault a
- * mean pause, and each kind has a random stream of its own, so that leaving one out while a failure
- * is shrunk disturbs the others little. The world starts and stops the injector, and heals machines
- * and links itself before it demands progress.
+ * Injects the faults of `plan.faults` during a world's fault phase. The plan gives each kind a mean
+ * pause, and each kind has a random stream of its own, so that leaving one out while a failure is
+ * shrunk disturbs the others little. Stopping the injector undoes no fault: healing machines and
+ * links is then up to the world.
  *
  * A new fault is named in `fault-plan.ts` and dispatched here. `network-faults.ts` and
  * `partition.ts` act on links, `machine-faults.ts` on processes, clocks and disks, and

@@ -1,15 +1,14 @@
 /**
  * The meters measure what honest validators spend, and compare it with the documented limits (I12
  * and I25 to I29 in verification/docs/testing.md). A replica whose accounting is wrong would report
- * that all is well, so they count for themselves, from its log records, effects, frames and heap.
+ * that all is well, so the meters look at its log records, effects, frames and heap.
  *
- * The checkers pass their observations to this file, which keeps the meters of each process:
+ * This file takes the observations of the honest machines, and keeps the meters of each process:
  * `disk-meter.ts` for the bytes of an epoch's log, `work-meter.ts` for the checks that faulty
  * members cause, `parcel-meter.ts` for the direct path, and `traffic-meter.ts` for what honest
  * members send each other. `heap-meter.ts` walks through a replica's objects (`heap-walk.ts`), so a
- * new table there counts without a change to the meter. Walks are expensive, so one machine is
- * walked from time to time. `peaks.ts` keeps how near a meter came to its limit, for the summary of
- * a run.
+ * table in a new field counts without a change to the meter. Walks are expensive, so there is a
+ * pause after each. `peaks.ts` keeps how near a meter came to its limit, for a run's summary.
  */
 
 import { must, type Hash } from '@shardnet/protocol/primitives'

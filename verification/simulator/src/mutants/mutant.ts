@@ -5,7 +5,7 @@
  * the modules (`mutate-source.ts`). So `mutant-worker.ts` must import the simulator only after it
  * has installed that hook.
  *
- * The worker tries a limited number of seeds, and stops at a violation. Ordinary seeds seldom reach
+ * The worker tries a limited number of seeds until the bug is caught. Ordinary seeds seldom reach
  * some statements, so the fields below can direct the search to other worlds. A mutant with a
  * `rule` removes a rule of the safety proof, and counts as caught only when the violation names
  * that rule. If no loaded module has the comment that an edit names, the search fails with an

@@ -6,8 +6,8 @@
  * world meanwhile.
  *
  * The scripts are in `move-scenarios.ts` and `key-scenarios.ts`, and tests and the search for
- * seeded bugs run them. `reconfiguring-plans.ts` has no scripts: it draws the worlds of the seeds
- * whose validators move or replace their keys.
+ * seeded bugs run them. `reconfiguring-plans.ts` has no scripts: it draws plans for worlds whose
+ * validators move or replace their keys.
  */
 
 import { drawMoves } from '@shardnet/protocol/membership'

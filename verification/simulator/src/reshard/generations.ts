@@ -1,8 +1,8 @@
 /**
  * Runs the generations of a resharded ledger as one world after the other. A successor needs only
  * the files of its predecessor, so the two do not have to run at the same time. Once a world has
- * decided on its successor, `predecessor-servers.ts` serves its snapshots: honest validators from
- * their folders, and Byzantine ones from any snapshot that ever existed. The clients' memory and
+ * decided on its successor, `predecessor-servers.ts` plays its validators: honest ones serve the
+ * snapshots in their folders, and Byzantine ones may serve outdated ones. The clients' memory and
  * the checkers' replays are handed on too, so that the invariants are checked across generations.
  *
  * Before the successor starts, this file checks that no snapshot of shard 0 gives the ledger to

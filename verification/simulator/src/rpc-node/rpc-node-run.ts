@@ -1,11 +1,11 @@
 /**
- * Runs the worlds of a testnet beside one RPC node, which outlasts them: perhaps a ledger that is
- * discarded, then the plan's world and its successors.
+ * Runs a plan's world and its successors beside one RPC node, which outlasts them. In some plans
+ * the RPC node first follows another ledger, which is then discarded.
  *
- * The plan's validators have their usual faults and checkers. The RPC node is the product's `Core`
- * and `ChainService`s on simulated ports, with faults of its own. Two clients question it, and
- * compare its answers with what the validators executed. After the faults it has to serve every
- * chain, empty its pools, and bring its index up to date.
+ * The plan's validators have their usual fault phase, and the checkers watch them. The RPC node is
+ * the product's `Core` and `ChainService`s on simulated ports, with faults of its own. Two clients
+ * compare its answers with what the validators executed. In the last world its faults end, and it
+ * has to recover (I38 in verification/docs/testing.md).
  */
 import { must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetDescription } from '@shardnet/rpc-node/description'

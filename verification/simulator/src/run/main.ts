@@ -4,13 +4,13 @@
  * world a seed stands for, so that the number alone replays a failure.
  *
  * A range is split into jobs for a pool of worker threads (`run-range.ts`, `job.ts`,
- * `seed-job.ts`). Jobs start in ascending order, and those under way are finished after a failure
- * or a signal, so an interrupted run leaves no gap and `--first` can continue it. A failed seed
- * gives exit code 1. An exception that escapes from a job is a defect of the simulator and gives 3.
+ * `seed-job.ts`). Jobs start in ascending order, and a signal lets those under way finish, so
+ * `--first` can continue an interrupted run without a gap. A failed seed gives exit code 1. An
+ * exception that escapes from a job is a defect of the simulator and gives 3.
  *
- * `run-one.ts` and `run-twin.ts` replay a failure and shrink it. `shrink.ts` tries to do without
- * each fault or part of the world, and keeps it out if the same invariant is violated and the run
- * gets no longer. `totals.ts` and `report.ts` make the summary.
+ * `run-one.ts` and `run-twin.ts` replay a failure, and shrink it where they can. `shrink.ts` tries
+ * to do without one fault or part after another, and keeps it out if the same invariant is violated
+ * and the run gets no longer. `totals.ts` and `report.ts` make the summary.
  */
 
 import { writeFileSync } from 'node:fs'

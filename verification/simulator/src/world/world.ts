@@ -1,27 +1,27 @@
 /**
  * A world is one simulated testnet: machines, network, clients, faults and checkers on one event
  * queue. A test with real processes tries few schedules and cannot repeat the one that failed. Here
- * nothing waits for real time, and random choices come from streams that the seed and a label name,
- * so a run is a function of its plan. Code in a world must therefore not let the real clock or
- * unseeded randomness decide anything. Deliveries are mixed into the hash of a trace, by which two
- * runs are compared (I14).
+ * nothing waits for real time, and random choices come from seeded streams, so a run can be
+ * repeated exactly. Code in a world must therefore not let the real clock or unseeded randomness
+ * decide anything. Deliveries are mixed into the hash of a trace, by which two runs are compared
+ * (I14).
  *
- * `world-plan.ts` draws the plan from a seed. Each seed enables its own subset of the faults, at
+ * `world-plan.ts` draws a plan from the seed. Each seed enables its own subset of the faults, at
  * its own rates (swarm testing). `lasting-plan.ts` gives some worlds links that never heal, and
- * `tight-plan.ts` gives some small budgets, because a world is too short to use up those of the
+ * `tight-plan.ts` gives others small budgets, because a world is too short to use up those of the
  * real size.
  *
  * A run begins with a fault phase, and a safety run ends with it. A liveness run then demands
  * progress (I11). In some of these, up to f machines of each shard first stay faulty, and the
- * others must get on alone. Then the machines are healed: the shards must reach a target height,
- * validators must catch up and vote, and what was acknowledged must be in a block. A world stops at
- * its first violation, unless it is meant to fork.
+ * others must get on alone. Then the world heals what can be healed, and waits for the obligations
+ * of `checkers/liveness.ts`, such as a target height for each shard. A world stops at its first
+ * violation, unless it is meant to fork.
  *
  * `machine.ts` tells how a validator runs in a world. `network.ts` loses, delays and repeats
- * frames, `load.ts` and `deal-load.ts` are the clients, and `genesis.ts` makes the keys and
+ * frames, `load.ts` and `deal-load.ts` send payments and deals, and `genesis.ts` makes the keys and
  * accounts. In a world that reshards, `owner.ts` requests and cancels the drain, and
- * `resharding.ts` takes it to its decision. Most callers get a world from `createWorld` in
- * `adversary/byzantine-world.ts`, which seats the Byzantine validators of the plan.
+ * `resharding.ts` takes it to its decision. `createWorld` in `adversary/byzantine-world.ts` builds
+ * a world with the Byzantine validators of its plan.
  */
 
 import { Trace } from '@shardnet/large-scale/parts'
