@@ -5,7 +5,7 @@
  * this class. It has no clock, file, socket, thread or promise of its own: it reaches its machine
  * through the ports of ports.ts, which answer by callbacks that a simulator can order.
  *
- * The transactions that `submit` admits go to the admission queue (batches/admission-queue.ts),
+ * The transactions that `submit` takes go to the admission queue (batches/admission-queue.ts),
  * which hands the replica batches or parcels. The driver (consensus/replica-driver.ts) steps the
  * replica, writes its records and sets its timers, and passes effects such as commits to `#run`.
  * The batch checker (batches/batch-checker.ts) judges other members' batches. Final blocks go to

@@ -1,7 +1,7 @@
 /**
  * A checkpoint is the ledger as entries of a key-value store, from which a validator starts without
  * executing its whole log again. Writing the whole state each time would take too long, so this
- * file tracks what changed since the last checkpoint: pages of accounts (`account-pages.ts`),
+ * file collects what changed since the last checkpoint: pages of accounts (`account-pages.ts`),
  * cells, escrows and outbox messages. The head entry has the height and the roots.
  *
  * `node/src/host/chain/checkpointer.ts` takes the changes through `Ledger.takeDirty`, and they must

@@ -12,7 +12,7 @@
  *
  * A signature holds for one network and a range of heights. So the unsent supply is dropped and
  * planned again when the run turns to the new network of a resharding, or resumes after a pause
- * that has used up more than a quarter of the validity.
+ * that has used up much of that range.
  */
 import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import type { DriverContext } from '../../engine/driver.ts'

@@ -1,6 +1,6 @@
 /**
- * Makes the genesis of a generation in the hub. The other files of this folder handle the rest of a
- * testnet's keys.
+ * Makes the genesis of a generation in the hub. The other files of this folder keep the root
+ * Secret, coordinate ceremonies and sign the owner's orders.
  *
  * With a dealer, the validators' keys derive from the testnet's root Secret (`root-secret.ts`), so
  * equal inputs give the same genesis, and a deleted ConfigMap can be built again. Thousands of keys

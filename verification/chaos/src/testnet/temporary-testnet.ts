@@ -1,6 +1,6 @@
 /**
  * Gives a chaos scenario its testnet: a `LocalTestnet` in a temporary folder. Its `until` throws a
- * `StuckError` when it sees no progress for two minutes.
+ * `StuckError` after two minutes, which begin anew with any progress that the caller reports.
  *
  * The other files here act on that testnet and observe it. `inject.ts` injects faults through the
  * supervisor, and `probes.ts`, `log-since.ts` and `process-state.ts` read what the validators do.
