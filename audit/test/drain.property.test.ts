@@ -262,3 +262,10 @@ test('audit and protocol accept the same resharding requests and cell keys, whic
     }
   }
 })
+
+test('a shard that inherits no account has the state root zero', () => {
+  const { rules } = new Twins(new FixtureNetwork({ shards: 1, accounts: ACCOUNTS }), 0).replay
+  const nothing = { accounts: [], cells: [], channels: [], escrows: [] }
+  const replay = new Replay(rules, {}, { height: 0, result: ZERO_HASH, ...nothing })
+  assert.equal(replay.roots().state, ZERO_HASH)
+})

@@ -1,5 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
-import { sha256Of, textNodeOf } from '../formats/own-hash.ts'
+import { sha256Of, textNodeOf, ZERO_NODE } from '../formats/own-hash.ts'
 import { treePositionOf, ReplayTree, type TreeEntry } from './tree.ts'
 
 /** An account in the audit's own execution. */
@@ -125,7 +125,8 @@ export class ReplayAccounts {
       dirty = parents
     }
     this.#dirtySlots.clear()
-    return Buffer.from(this.#levels[0]?.get(0) ?? ZERO, 'latin1')
+    const top = this.#levels[0]?.get(0)
+    return top === undefined ? ZERO_NODE : Buffer.from(top, 'latin1')
   }
 
   /** The tree of the account's slot, whose hash is out of date from now on. */
