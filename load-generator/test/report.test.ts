@@ -182,6 +182,7 @@ test('the page has one title, headings in order, landmarks, and links that lead 
   const ids = [...page.matchAll(/\sid="([^"]+)"/g)].map(([, id]) => id)
   assert.equal(new Set(ids).size, ids.length, 'an id is given once')
   const links = [...page.matchAll(/href="#([^"]+)"/g)].map(([, id]) => id)
+  assert.ok(links.includes('main'))
   for (const id of links) assert.ok(ids.includes(id), `#${id}`)
   for (const [, id] of page.matchAll(/aria-(?:labelledby|describedby)="([^"]+)"/g))
     assert.ok(ids.includes(id), `${id} names something`)

@@ -57,6 +57,7 @@ test('a run against four honest validators a shard commits every transaction onc
     ],
     'the blocks of this testnet are dated 1970, so all their times are clamped',
   )
+  // Progress is told by the clock, so a busy machine tells it less often.
   assert.ok(heights.length > 1, 'progress is told more than once')
 })
 

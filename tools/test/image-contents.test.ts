@@ -171,6 +171,7 @@ describe('the image', { skip: process.platform !== 'linux' && 'it is built on Li
     )
     const node = components.find(({ name }) => name === 'node')
     assert.ok(node?.purl.endsWith(`?arch=${platform.architecture}`), node?.purl)
+    // Only dpkg can name the package of a system library.
     const purl =
       spawnSync('dpkg-query', ['--show', 'libc6']).status === 0
         ? /^pkg:deb\/debian\/(?:glibc|gcc-\d+)@[^?]+\?arch=source$/

@@ -6,7 +6,10 @@ import type { Wire } from '../api/schema/wire.ts'
  */
 type Holder = 'hub' | 'member' | 'hubRemote'
 
-/** One RBAC permission of the operator: the resource, the verbs, who needs it and why. */
+/**
+ * One RBAC permission of the operator: the resource, the verbs, who needs it and why. The cluster
+ * suites fail on a missing right, but only a review of `why` finds an unused one.
+ */
 export interface Right {
   readonly holders: readonly Holder[]
   /** Cluster rights are asked for only with `exposeValidators`. */

@@ -23,6 +23,7 @@ test('the default epochBytes fits the disks, from the smallest network to that o
   assert.equal(networkPlanOf(sized('600Mi'), 1).protocol.epochBytes, 80 * MEBIBYTE)
   const smallest = sized('64Mi', { protocol: { epochBlocks: 3_600, outboxWindow: 16_384 } })
   assert.equal(diskProblem(networkPlanOf(smallest, 1, 'local'), '64Mi', 'local'), null)
+  // With one shard the default outbox window is at its largest, and the disk needs room for it.
   assert.equal(diskProblem(networkPlanOf(sized('160Mi'), 1, 'local'), '160Mi', 'local'), null)
   for (const shards of [112, 592]) {
     const large = sized('10Gi', { shards, validatorsPerShard: 41_440 / shards })

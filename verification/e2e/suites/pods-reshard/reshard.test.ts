@@ -134,6 +134,7 @@ describe('a testnet of real pods that is resharded', () => {
           async () => ((await status()).height ?? 0) >= (STAGE_BLOCKS[generation - 1] ?? 0),
         )
       if (isLast) await fixture.typed(STOP_LOAD)
+      // A busy machine can need longer than the how-to's timeouts.
       const patient = command.replace(/--timeout=\S+/, `--timeout=${MAX_MS}ms`)
       typed.push({ command, answer: await fixture.typed(patient) })
       if (command.includes('--replicas=4')) await printStandby()
@@ -237,6 +238,7 @@ describe('a testnet of real pods that is resharded', () => {
 
   test('has told the pause and the check of each resharding', async () => {
     assert.equal((await events()).match(/Resharded .* after a pause/g)?.length, 3)
+    // Starved validators may not report a pause in time, so only one event must give its length.
     assert.match(await events(), /after a pause of \d+\.\ds/)
     assert.equal((await events()).match(/CutChecked/g)?.length, 3)
   })

@@ -15,6 +15,7 @@ import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
 import { writeKubernetesFiles } from '../../release/kubernetes-files.ts'
 
 export const NAMESPACE = 'shardnet'
+/** On a busy machine, a wait on pods can take five minutes. */
 export const MAX_MS = 600_000
 /**
  * Up to twenty validators and a cluster share two cores here: blocks come rarely, and nobody is

@@ -35,12 +35,11 @@ export async function loadOnAllBackends(fixture: PodFixture): Promise<void> {
     const { verdict, safety, counts, configuration } = result
     assert.deepEqual(
       [verdict.kind, safety.kind, counts.committed],
+      // The model has no files for the audit to read.
       ['passed', out === 'model' ? 'notChecked' : 'passed', counts.sent],
     )
     return { sent: counts.sent, arrivals: configuration.arrivals, criteria: configuration.criteria }
   })
   assert.deepEqual(local, inCluster)
-  // The model draws its own 400 arrivals from the seed, with a standard deviation of 20.
-  assert.deepEqual({ ...simulated, sent: local?.sent }, local)
-  assert.ok(Math.abs((simulated?.sent ?? 0) - 400) < 100, JSON.stringify(simulated))
+  assert.deepEqual(simulated, local)
 }

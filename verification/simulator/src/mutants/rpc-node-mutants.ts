@@ -1,5 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
+/** Lost writes, old heads and foreign histories are left to the tests in rpc-node/test. */
 const BUGS: readonly Mutant[] = [
   {
     name: 'an answer from an unconfirmed history',

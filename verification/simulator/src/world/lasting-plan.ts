@@ -44,6 +44,7 @@ export function withLastingLinks(plan: WorldPlan): WorldPlan {
     network: { ...plan.network, ...(random.chance(0.3) && links) },
     load: { ...plan.load, pauseMs: plan.load.pauseMs * Math.sqrt(slowdown) },
     targetHeight: Math.min(plan.targetHeight, TARGET_HEIGHT_MAX),
+    // Forgers have two seconds to fill the tables, which is too short on slow links.
     hasTableFilling: false,
   }
 }

@@ -50,7 +50,6 @@ function tightened(plan: WorldPlan): WorldPlan {
       silentFromMs: null,
     },
     targetHeight: Math.min(plan.targetHeight, 15),
-    hasTableFilling: false,
   }
 }
 
