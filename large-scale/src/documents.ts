@@ -116,7 +116,7 @@ export function planOfDocuments({ testnet, loadTest, input }: SimulatedRun): Lar
     faults,
   })
   const conflicts = [
-    ...conflictsOf(testnet.spec, plan),
+    ...conflictsOf(testnet.spec, plan, loadTest.spec.search !== undefined),
     ...faultProblemsOf(plan),
     ...drawProblemsOf(plan),
   ]
@@ -189,16 +189,23 @@ function choicesOf({ simulation = {} }: Spec) {
 }
 
 /** An error line for each field of a Testnet that does not fit the rest of its plan. */
-function conflictsOf({ placement, simulation = {} }: Spec, plan: LargeScalePlan): string[] {
+function conflictsOf(
+  { placement, simulation = {} }: Spec,
+  plan: LargeScalePlan,
+  isSearch: boolean,
+): string[] {
   const { shards, size, wholeShards, sharedCores, warmUpMs } = plan
   const isSample = wholeShards < shards
   const why = whyNoSample(plan)
+  const isOddWarmUp = warmUpMs >= plan.loadMs || warmUpMs % 1_000 !== 0
   const machines = simulation.places?.reduce((sum, place) => sum + place.machines, 0)
   const rules: readonly (readonly [keyof typeof simulation, isBroken: boolean, string])[] = [
     ['wholeShards', wholeShards > shards, `at most the ${shards} shards`],
     ['wholeShards', isSample && why !== null, `all ${shards} shards with ${why}`],
     ['entries', plan.entries > size, `at most the ${size} validators of a shard`],
-    ['warmUp', warmUpMs >= plan.loadMs || warmUpMs % 1_000 !== 0, 'whole seconds within the load'],
+    ['warmUp', !isSearch && isOddWarmUp, 'whole seconds within the load'],
+    ['warmUp', isSearch, 'none in a search, whose trials have their own'],
+    ['drain', isSearch, 'none in a search, whose trials have their own'],
     ['delayMs', plan.sites !== null, 'none with placement.regions'],
     ['cores', sharedCores !== null, 'none with sharedCores'],
     ['machine', sharedCores !== null, 'none with sharedCores'],

@@ -181,7 +181,8 @@ export function whyNoSample({
     : `the profile ${workload.profile}, whose shards differ`
 }
 
-function entriesOf(size: number, rateOfShard: number): number {
+/** How many validators of a shard clients send to, by default. */
+export function entriesOf(size: number, rateOfShard: number): number {
   if (size <= SMALL_SIZE_MAX) return entrySeatsOf(size).length
   const needed = Math.ceil((rateOfShard * size) / COPIES_PER_ENTRY)
   return Math.min(size, Math.max(ENTRIES_OF_LARGE_MIN, needed))

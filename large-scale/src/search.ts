@@ -23,7 +23,7 @@ import {
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
 import { bottleneckOf, fullRateOf } from './bottleneck.ts'
-import { type LargeScalePlan, scaleOf, warmUpMsOf } from './plan.ts'
+import { entriesOf, type LargeScalePlan, scaleOf, warmUpMsOf } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, runOn } from './run.ts'
 import { Threads } from './threads.ts'
@@ -41,7 +41,11 @@ const DRAIN_MS_MIN = 5_000
 type Tried = Pick<Trial, 'rate' | 'outcome'>
 type RateRange = Pick<SearchOptions, 'rateMin' | 'rateMax' | 'precision'>
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
-type Options = RunOptions & { readonly onTrial?: (trial: Trial) => void }
+type Options = RunOptions & {
+  readonly onTrial?: (trial: Trial) => void
+  /** The entries of every trial. By default each has those that its rate needs. */
+  readonly entries?: number | undefined
+}
 
 /**
  * Searches for the highest rate that meets the objective, starting at the plan's rate. It returns
@@ -54,7 +58,8 @@ export async function searchLargeScale(
   options: Options,
 ): Promise<LargeScaleResult> {
   const threads = new Threads()
-  const runTrial = (rate: number) => runOn(threads, trialPlanOf(plan, search, rate), options)
+  const runTrial = (rate: number) =>
+    runOn(threads, trialPlanOf(plan, search, rate, options.entries), options)
   try {
     return await runTrials(plan.rate, search, runTrial, options)
   } finally {
@@ -97,17 +102,18 @@ async function runTrials(
 }
 
 /** The plan of one trial. A p99 limit shortens its final wait: later commits miss it anyway. */
-function trialPlanOf(
+export function trialPlanOf(
   plan: LargeScalePlan,
   { trialMs, objective }: SearchOptions,
   rate: number,
+  entries = entriesOf(plan.size, rate / plan.shards),
 ): LargeScalePlan {
   const loadMs = 1_000 * Math.ceil(trialMs / 1_000)
   const limitedMs = Math.max(DRAIN_MS_MIN, DRAIN_LIMITS * (objective.p99MaxMs ?? 0))
   const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs: loadMs }] } as const
-  const warmUpMs = loadMs === plan.loadMs ? plan.warmUpMs : warmUpMsOf({ ...plan, arrivals })
-  return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs }
+  const warmUpMs = warmUpMsOf({ ...plan, arrivals })
+  return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs, entries }
 }
 
 function figuresOf(run: LargeScaleResult): TrialFigures {

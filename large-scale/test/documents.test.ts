@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadResult, renderReport, type Trial } from '@shardnet/load-generator'
+import { searchPlanOf } from '@shardnet/load-generator/counting'
 import { searchRequestOf, SearchSpec } from '@shardnet/load-generator/schema'
 import { InputError } from '@shardnet/node/config'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
 import { describePlan, planOfDocuments, simulate } from '../src/index.ts'
+import * as searching from '../src/search.ts'
 
 const THREE_REGIONS = {
   spread: 'Validators',
@@ -131,6 +133,8 @@ test('whatever the model would ignore or cannot follow is refused by name', () =
       { simulation: { places: [{ ...MICROS, region: 'moon' }] } },
       {},
     ],
+    ['simulation.warmUp', { simulation: { warmUp: '1s' } }, { search: {} }],
+    ['simulation.drain', { simulation: { drain: '1s' } }, { search: {} }],
     ['workload.deals', {}, { workload: { deals: '20%' } }],
     ['workload.profile', {}, { workload: { profile: 'market' } }],
     ['workload.profile', {}, { workload: { profile: 'cells' } }],
@@ -167,6 +171,13 @@ test('a search reports its trials as a real one does, and its latency limit stee
   const { search, verdict } = await searchWithin(1)
   assert.deepEqual([search?.limit, search?.knee, verdict.kind], ['floor', null, 'failed'])
   assert.match(search?.endedBecause ?? '', /^Even 200\/s missed the objective: p99/)
+})
+
+test('a trial has the entries that its own rate needs, unless they were chosen', () => {
+  const plan = planOfDocuments(documentsOf({ shards: 2, validatorsPerShard: 100 }, { search: {} }))
+  const { search } = searchPlanOf(searchRequestOf(SearchSpec.parse({})))
+  assert.equal(searching.trialPlanOf(plan, search, 20_000).entries, 10)
+  assert.equal(searching.trialPlanOf(plan, search, 20_000, 5).entries, 5)
 })
 
 test('a search in regions samples shards, has a limit that follows them, and no false miss', async () => {
