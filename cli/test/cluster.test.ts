@@ -176,6 +176,41 @@ test('a command that cannot use the cluster says why and exits with 2', async (c
   assert.match(none.errors, /--kubeconfig: expected a file/)
 })
 
+test('what a Testnet cannot take is refused before anything is written to its cluster', async (context) => {
+  const { state, run } = await startClusters(context)
+  const load = 'load --cluster load.yaml'
+  const sweep = 'sweep --cluster --vary rate=10'
+  const kill = (selector: string) => `--set faults=[{"action":"kill","selector":${selector}}]`
+  const small = { protocol: { payloadBytesMax: 100 } }
+  const lab = { placement: { clusters: [{ name: 'lab' }] } }
+  const cases: readonly (readonly [line: string, spec: object, said: RegExp])[] = [
+    [`${load} --profile blob`, small, /blobBytesMax: expected at most 100/],
+    [`${load} --profile erc20`, {}, /genesis\.evm: expected Ethereum chains/],
+    [`${load} --set workload.deals=50%`, { genesis: { balance: '1' } }, /deals whose fees/],
+    [`${load} ${kill('{"shards":[9]}')}`, {}, /selector\.shards\[0\]: expected below/],
+    [`${load} ${kill('{"clusters":["far"]}')}`, lab, /clusters\[0\]: expected .*\(lab\)/],
+    [`${sweep} ${kill('{"shards":[9]}')}`, {}, /selector\.shards\[0\]: expected below/],
+    [load, { suspend: true }, /spec\.suspend: expected false for a load/],
+    [`${sweep} --set suspend=true`, {}, /spec\.suspend: expected false for a load/],
+    ['scale 3 --cluster --name demo', { suspend: true }, /suspend: expected false for a reshard/],
+  ]
+  const testnet = {
+    apiVersion: 'shardnet.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: 'demo' },
+  }
+  for (const [line, spec, said] of cases) {
+    await context.test(line, async () => {
+      state.answer = (method, path) =>
+        method === 'GET' && path.endsWith('/demo') ? [200, { ...testnet, spec, status: {} }] : [403]
+      const { code, errors } = await run(line)
+      assert.match(errors, said)
+      assert.equal(code, 2)
+    })
+  }
+  assert.deepEqual(state.created, [])
+})
+
 function clusterWith(status: () => object, kind: 'passed' | 'failed' | 'invalid'): Answer {
   const result = exampleResult()
   const text = JSON.stringify({ ...result, verdict: { ...result.verdict, kind } })

@@ -125,7 +125,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.match(late.bottleneck.kind, /^(generator|otherPrograms)$/)
 })
 
-test('accounts without money fail a load and a search, with that cause; a run whose fault never began is invalid', async (context) => {
+test('accounts without money fail a load and a search, with that cause; a run whose fault hit nobody is invalid', async (context) => {
   const testnet = LocalTestnet.forTest(context)
   const poor = TESTNET.replace(
     'shards: 1,',
@@ -151,15 +151,17 @@ test('accounts without money fail a load and a search, with that cause; a run wh
     assert.doesNotMatch(output, /2018-style|no block/)
   }
 
-  const faults = '[{action: pause, selector: {validators: [3]}, at: 10m, for: 1s}]'
-  const spec = `arrivals: {schedule: [{rate: 20, for: 2s}]}, faults: ${faults}`
-  writeFileSync(join(testnet.home, 'late.yaml'), loadTest(spec))
+  // A validator that is down cannot be paused.
+  const last = 'selector: {validators: [3]}'
+  const faults = `[{action: kill, ${last}, for: 5s}, {action: pause, ${last}, at: 2s, for: 1s}]`
+  const spec = `arrivals: {schedule: [{rate: 20, for: 8s}]}, faults: ${faults}`
+  writeFileSync(join(testnet.home, 'missed.yaml'), loadTest(spec))
   const { code, output } = await testnet.run([
     'load',
-    'late.yaml',
+    'missed.yaml',
     '--set',
     'criteria.failedMax=100%',
   ])
   assert.equal(code, 3, output)
-  assert.match(output, /INVALID: faults\[0\] \(pause for 1s\) never began/)
+  assert.match(output, /INVALID: faults\[1\] \(pause for 1s\) hit nobody/)
 })

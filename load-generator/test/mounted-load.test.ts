@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { ArrivalsSpec } from '../src/workload/arrivals/arrivals.ts'
 import { mountedLoad } from '../src/pod/mounted-load.ts'
+import { SearchSpec } from '../src/search/search-spec.ts'
 import { PACKED_LOAD_KEY, packLoad } from '../src/workload/packed-load.ts'
 import { plannedLoadOf } from '../src/workload/planned-load.ts'
 import { WorkloadSpec } from '../src/workload/workload.ts'
@@ -21,7 +22,7 @@ async function folderWith(
   return folder
 }
 
-const SPACE = { shards: 2, accountsPerShard: 10 }
+const SPACE = { shards: 2, accountsPerShard: 10, payloadBytesMax: 100, blockIntervalMs: 50 }
 const podWith = (file: string) => ({
   workload: WorkloadSpec.parse({ profile: 'replay', files: [file] }),
   arrivals: ArrivalsSpec.parse({ schedule: [{ rate: 5, for: '1s' }] }),
@@ -44,6 +45,12 @@ test('a pod refuses a file that is missing, or does not fit the testnet', async 
       (error) => error instanceof ConfigError && message.test(error.message),
     )
   }
+})
+
+test('a pod refuses a payload that the genesis does not allow, also in a search', () => {
+  const pod = { ...podWith('a'), workload: WorkloadSpec.parse({ payloadBytes: 101 }) }
+  for (const search of [undefined, SearchSpec.parse({})])
+    assert.throws(() => mountedLoad({ ...pod, search }, SPACE), /payloadBytes.*at most 100/)
 })
 
 test('a pod runs no placement of a user', async (context) => {

@@ -39,10 +39,16 @@ import {
 } from '@shardnet/operator/api'
 import { changesNetwork, QUIET_MS, randomFaults } from '@shardnet/operator/plan'
 import { must } from '@shardnet/protocol/primitives'
-import { flagProblem, InputError } from '../process/input-error.ts'
+import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { findField, parseSettings, parseValue, type Setting, withSettings } from './fields.ts'
-import { loadInputOf, loadPlaceOfDocument, problemsOfInput, regionProblems } from './load-input.ts'
+import {
+  lateFaultProblems,
+  loadInputOf,
+  loadPlaceOfDocument,
+  problemsOfInput,
+  regionProblems,
+} from './load-input.ts'
 import type { PriceFlags } from './price-flags.ts'
 import { programProblems } from './program-input.ts'
 import { withTestnetName } from './testnet-name.ts'
@@ -127,6 +133,7 @@ export function readRun(
       'spec.chain: expected none for this command, got one: to load another chain, use `shardnet load FILE`',
     )
   if (problems.length > 0 || testnet === null || loadTest === null) throw new InputError(problems)
+  refuse(lateFaultProblems(loadTest, hasLocalFiles(loadTest, flags)))
   return {
     testnet,
     loadTest: { ...loadTest, spec: { ...loadTest.spec, testnet: testnet.metadata.name } },

@@ -1,16 +1,19 @@
 import {
+  arrivalsOf,
+  durationMs,
   packLoad,
   type PlannedLoad,
   plannedLoadOf,
   type PlanOptions,
-  problemsOfWorkload,
-  problemsOfLoad,
+  problemsOfRun,
+  scheduleMs,
+  searchRequestOf,
   WorkloadError,
 } from '@shardnet/load-generator/schema'
 import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
-import { problemsOfSelector } from '@shardnet/operator/plan'
+import { placementOf, problemsOfSelector } from '@shardnet/operator/plan'
 import { availableParallelism } from 'node:os'
-import { flagProblem, InputError, refuse } from '../process/input-error.ts'
+import { flagProblem, InputError } from '../process/input-error.ts'
 import { fieldProblem } from './fields.ts'
 import { typedChunks } from './typed-file.ts'
 
@@ -96,35 +99,42 @@ export function problemsOfInput(
     const input = loadInputOf(loadTest, place?.shards, flags)
     if (rate !== undefined && input.arrivals.process === 'recorded' && !loadTest.spec.search)
       return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
-    // A cluster's load generators check their own cores.
-    return place === null ? [] : impossibleIn(input, place, cluster ? Infinity : undefined)
+    // The cores of a cluster's load generators are not known here.
+    return place === null ? [] : impossibleIn(loadTest, place, cluster ? Infinity : undefined)
   } catch (error) {
     if (error instanceof InputError) return error.lines
     throw error
   }
 }
 
-/** Everything that makes a load impossible in a place, one line each. */
+/**
+ * Everything that makes a load or a search impossible in a place, one line each.
+ * @throws {InputError} when its files are invalid.
+ */
 export function impossibleIn(
-  input: PlannedLoad,
+  loadTest: LoadTest,
   place: LoadPlace,
   cores = availableParallelism(),
 ): readonly string[] {
-  const surroundings = { ...place, cores }
-  return problemsOfLoad(input.workload, input.arrivals, surroundings).map((problem) =>
-    fieldProblem(problem),
-  )
+  const input = loadInputOf(loadTest, place.shards)
+  const search = loadTest.spec.search ? searchRequestOf(loadTest.spec.search) : null
+  return problemsOfRun(input, search, { ...place, cores }).map((problem) => fieldProblem(problem))
 }
 
 /**
- * Reads a LoadTest's workload for a search, which ignores the LoadTest's arrivals.
- * @throws {InputError} when its files are invalid, or do not fit the testnet.
+ * An error line for each fault that would begin at or after the end of the load. A replay with
+ * recorded times may end before its schedule, which is known only if its files are on this machine.
  */
-export function searchWorkloadOf(loadTest: LoadTest, place: LoadPlace): PlannedLoad['workload'] {
-  const { workload } = loadInputOf(loadTest, place.shards)
-  const problems = problemsOfWorkload(workload, place)
-  refuse(problems.map((problem) => fieldProblem(problem)))
-  return workload
+export function lateFaultProblems(loadTest: LoadTest, hasFiles: boolean): readonly string[] {
+  const { faults, arrivals } = loadTest.spec
+  if (faults.length === 0) return []
+  const loadMs = scheduleMs(hasFiles ? loadInputOf(loadTest).arrivals : arrivalsOf(arrivals))
+  const expected = `a time before the load ends at ${loadMs / 1_000}s`
+  return faults.flatMap(({ at }, index) =>
+    at !== undefined && durationMs(at) >= loadMs
+      ? flagProblem(`spec.faults[${index}].at`, expected, at)
+      : [],
+  )
 }
 
 /** An error line if a LoadTest's `region` is not among the testnet's regions, `names`. */
@@ -141,12 +151,20 @@ export function regionProblems(
   return [fieldProblem({ path: 'spec.region', expected, got, suggested: names[0] ?? '' })]
 }
 
-/** The error lines for faults that select what a local testnet of this size does not have. */
+/**
+ * The error lines for faults that select what a testnet of this size does not have.
+ * @param placement that of a testnet in clusters; none for a local one.
+ */
 export function faultProblems(
   faults: readonly FaultPlan[],
   { shards, validatorsPerShard: size }: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard'>,
+  placement?: Testnet['spec']['placement'],
 ): readonly string[] {
-  const committees = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+  const placed = placement && placementOf({ spec: { shards, validatorsPerShard: size, placement } })
+  const parts = Map.groupBy(placed ?? [], ({ shard }) => shard)
+  const committees = Array.from({ length: shards }, (_, shard) => {
+    return { shard, size, proposer: null, parts: parts.get(shard) ?? [] }
+  })
   return faults.flatMap((fault, index) =>
     problemsOfSelector(fault, committees).map(({ path, expected, got }) =>
       flagProblem(`spec.faults[${index}].${path}`, expected, got),

@@ -34,6 +34,12 @@ export function programProblems(program: Program, documents: RunDocuments): read
     const isDefault = isDeepStrictEqual(value, Reflect.get(defaultTestnet().spec, name))
     expect(USED.has(name) || isDefault, name, ignored, 'one')
   }
+  const clusters = spec.placement.clusters.map(({ name }) => name)
+  const emulated = 'none with program, or cloud regions of equal weight, which are emulated'
+  expect(clusters.length === 0, 'placement.clusters', emulated, clusters)
+  const { profile } = program.chain
+  const sending = 'one that sends something in a search'
+  expect(search === undefined || profile !== 'none', 'program.chain.profile', sending, profile)
   const isOwn = hasOwnWorkload(documents.loadTest)
   expect(!isOwn, 'workload', 'only a seed with program: set program.chain.profile', 'more')
   for (const [index, { action, selector }] of faults.entries()) {
@@ -58,7 +64,7 @@ export function programProblems(program: Program, documents: RunDocuments): read
   const clash = portProblem(program, size)
   expect(clash === null, 'program.ports', `ports that differ, up to ${PORT_MAX}`, clash)
   // These stand for what the run supplies.
-  const isSigned = program.chain.profile === 'signed'
+  const isSigned = profile === 'signed'
   const inputs = {
     endpoints: Array.from(
       { length: Math.min(ENDPOINTS_MAX, Math.max(1, honest)) },

@@ -30,7 +30,13 @@ import {
 import { setTimeout as delay } from 'node:timers/promises'
 import { clusterChoiceOf, clusterWords, type ClusterFlags } from '../arguments/cluster-flags.ts'
 import { faultDocument } from '../arguments/fault-flags.ts'
-import { packedInputOf } from '../arguments/load-input.ts'
+import {
+  faultProblems,
+  impossibleIn,
+  loadInputOf,
+  loadPlaceOfDocument,
+  packedInputOf,
+} from '../arguments/load-input.ts'
 import { writeJson } from '../arguments/output.ts'
 import { testnetName } from '../arguments/testnet-name.ts'
 import { NoResultError } from '../process/error-report.ts'
@@ -73,6 +79,8 @@ export class ClusterBackend implements LastingBackend {
 
   check({ testnet, load }: Run): void {
     this.#mustBeHere(testnet)
+    refuse(suspensionProblems(testnet, 'a load'))
+    refuse(faultProblems(load.loadTest.spec.faults, testnet.spec, testnet.spec.placement))
     packedInputOf(load.loadTest, testnet.spec.shards)
   }
 
@@ -92,7 +100,8 @@ export class ClusterBackend implements LastingBackend {
   async load({ loadTest }: Load, context: RunContext): Promise<LoadResult> {
     const cluster = this.#cluster
     this.#mustBeHere(loadTest)
-    const { workload, testnet } = loadTest.spec
+    const { workload, testnet, chain } = loadTest.spec
+    if (chain === undefined && !this.#ofOneLoad.has(testnet)) await this.#mustFit(loadTest)
     const target = workload.accountPlacement ? await readTestnet(cluster, testnet) : null
     const packed = packedInputOf(loadTest, target?.document.spec.shards)
     const name = await (packed === null
@@ -178,7 +187,10 @@ export class ClusterBackend implements LastingBackend {
   async change(testnet: Testnet, { json, signal, ...change }: Change) {
     const { name } = testnet.metadata
     const say = (text: string) => change.say(sentencesText(text))
-    await editTestnet(this.#cluster, (await readTestnet(this.#cluster, name)).document, testnet)
+    const before = await readTestnet(this.#cluster, name)
+    if (before.document.spec.suspend && layoutText(before.network) !== layoutText(testnet.spec))
+      refuse(suspensionProblems(testnet, 'a resharding'))
+    await editTestnet(this.#cluster, before.document, testnet)
     say(`Testnet ${name} now asks for ${layoutText(testnet.spec)}. Waiting for the operator.`)
     for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
       const { status, network, isSeen } = await readTestnet(this.#cluster, name)
@@ -272,11 +284,43 @@ export class ClusterBackend implements LastingBackend {
     )
   }
 
+  /**
+   * Refuses a load that a Testnet of the cluster cannot take. What is not known here, the
+   * generators and the operator find out.
+   */
+  async #mustFit(loadTest: LoadTest): Promise<void> {
+    // The LoadTest waits for a Testnet that no operator has seen yet, or says why it cannot.
+    const found = await findTestnet(this.#cluster, loadTest.spec.testnet).catch(
+      (error: unknown) => {
+        if (error instanceof ClusterError) return null
+        throw error
+      },
+    )
+    if (found === null) return
+    const { document, network } = found
+    refuse(suspensionProblems(document, 'a load'))
+    // During a resharding, either network may get the load.
+    if (layoutText(network) !== layoutText(document.spec)) return
+    refuse(faultProblems(loadTest.spec.faults, document.spec, document.spec.placement))
+    if (loadTest.spec.workloadConfigMap !== undefined) return
+    const place = loadPlaceOfDocument(document)
+    if (network.generation === 1) return refuse(impossibleIn(loadTest, place, Infinity))
+    // A successor may have inherited other accounts than its document describes.
+    const { replay, module } = loadInputOf(loadTest).workload
+    if (replay === undefined && module === undefined)
+      refuse(impossibleIn(loadTest, { ...place, balance: Infinity }, Infinity))
+  }
+
   #mustBeHere({ metadata: { namespace } }: Testnet | LoadTest): void {
     const here = this.#cluster.namespace
     if (namespace !== undefined && namespace !== here)
       refuse([flagProblem('--namespace', `${namespace}, the namespace in the file`, here)])
   }
+}
+
+function suspensionProblems({ spec }: Testnet, work: string): readonly string[] {
+  const expected = `false for ${work}, since a suspended testnet has no validators`
+  return spec.suspend === true ? [flagProblem('spec.suspend', expected, 'true')] : []
 }
 
 /** The states of a Fault that has begun. */

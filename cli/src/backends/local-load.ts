@@ -29,12 +29,7 @@ import { LocalError, pingRegions, type TestnetStatus } from '@shardnet/operator/
 import { firstFaultMsOf } from '@shardnet/operator/plan'
 import { join } from 'node:path'
 import { withChainProblems } from '../arguments/chain-input.ts'
-import {
-  impossibleIn,
-  loadInputOf,
-  regionProblems,
-  searchWorkloadOf,
-} from '../arguments/load-input.ts'
+import { impossibleIn, loadInputOf, regionProblems } from '../arguments/load-input.ts'
 import { refuse } from '../process/input-error.ts'
 import { localPlace } from '../process/place.ts'
 import { successorFinder } from '../testnet/load-network.ts'
@@ -171,8 +166,8 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
     asked && searchOnTestnet(searchRequestOf(asked), access.network.shards, status?.regions)
   const place = loadPlaceOf(access)
   const input = loadInputOf(loadTest, place.shards)
-  if (search === undefined) refuse(impossibleIn(input, place))
-  const workload = search ? searchWorkloadOf(loadTest, place) : input.workload
+  refuse(impossibleIn(loadTest, place))
+  const { workload } = input
   const evm = evmOptionsOf(access, workload, (text) => context.steps.say(text))
   const regions = await prepareRegions(status, loadTest)
   using watch = status === null ? null : new RunWatch(status, loadTest.spec.faults)

@@ -9,6 +9,7 @@ import {
 } from '@shardnet/operator/api'
 import { typedChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
 import {
+  hasOwnWorkload,
   mustBeReadable,
   readChain,
   withChainProblems,
@@ -30,7 +31,12 @@ import {
   readLoad,
   withRandomFaults,
 } from '../arguments/flags.ts'
-import { loadInputOf, problemsOfInput, regionProblems } from '../arguments/load-input.ts'
+import {
+  lateFaultProblems,
+  loadInputOf,
+  problemsOfInput,
+  regionProblems,
+} from '../arguments/load-input.ts'
 import { placeProblemsOf, writeJson } from '../arguments/output.ts'
 import { parsePrices } from '../arguments/price-flags.ts'
 import { fileOrTestnet, testnetName } from '../arguments/testnet-name.ts'
@@ -90,6 +96,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     prices: parsePrices(flags),
   }
   const { loadTest, chain } = asked
+  refuse(lateFaultProblems(loadTest, hasLocalFiles(loadTest, flags)))
   const backend = announced(await openBackend(flags, loadTest.metadata.namespace), flags)
   const { interruptibly, reportOn } = await import('../backends/run.ts')
   const isEvm = hasLocalFiles(loadTest, flags) && isEvmWorkload(loadInputOf(loadTest).workload)
@@ -141,10 +148,13 @@ function readAsked(file: string | undefined, flags: LoadFlags): Load {
   if (!flags.cluster && (isChain || base.spec.chain !== undefined)) {
     // These flags describe the chain's transactions, and not a testnet's workload.
     const { profile: _, contract: _to, data: _data, gas: _gas, file: _file, ...others } = flags
-    const loadTest = readLoad(base, others, [...placeProblemsOf(flags), ...regionProblems(base)])
+    const loadTest = readLoad(base, others, placeProblemsOf(flags))
+    refuse(regionProblems(loadTest))
     return { loadTest, chain: readChain(flags, loadTest), hasFirstRate: flags.rate !== undefined }
   }
   const loadTest = readLoad(base, flags, placeProblemsOf(flags))
+  if (loadTest.spec.chain !== undefined && hasOwnWorkload(loadTest))
+    refuse([flagProblem('spec.workload', 'only a seed with spec.chain', 'more')])
   refuse([...fileProblems(loadTest, flags), ...targetProblems(loadTest, flags)])
   return { loadTest, targets: flags.target }
 }

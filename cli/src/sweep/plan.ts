@@ -3,13 +3,11 @@
 import {
   arrivalsOf,
   contentHashOf,
-  durationMs,
   isPlacementFile,
-  scheduleMs,
   type SearchRequest,
   searchRequestOf,
 } from '@shardnet/load-generator/schema'
-import { type FaultPlan, nearestNames, type RunDocuments } from '@shardnet/operator/api'
+import { nearestNames, type RunDocuments } from '@shardnet/operator/api'
 import { type Mode, modeOfNew } from '@shardnet/operator/local'
 import { hash } from 'node:crypto'
 import { statSync } from 'node:fs'
@@ -305,21 +303,10 @@ function readPoint(
   if (isLocal) refusePipes(spec.workload)
   const input = isLocal ? loadInputOf(loadTest, testnet.spec.shards) : null
   const arrivals = input?.arrivals ?? arrivalsOf(spec.arrivals)
-  refuse(problemsOfLateFaults(spec.faults, scheduleMs(arrivals)))
   const hasRecordedTimes = arrivals.process === 'recorded'
   const content = input && contentHashOf(input.workload)
   const [hasDrawnFaults, manifestFolder] = [flags.randomFaults !== undefined, folderOfTyped(file)]
   return { documents, search, typedMode, hasRecordedTimes, hasDrawnFaults, manifestFolder, content }
-}
-
-/** An error line for each fault that would begin at or after the end of a load of `loadMs`. */
-function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: number): readonly string[] {
-  const expected = `a time before the load ends at ${loadMs / 1_000}s`
-  return faults.flatMap(({ at }, index) =>
-    at !== undefined && durationMs(at) >= loadMs
-      ? flagProblem(`spec.faults[${index}].at`, expected, at)
-      : [],
-  )
 }
 
 function planRun(point: Point, repeat: number, backend: Backend, isDense: boolean): PlannedRun {

@@ -19,6 +19,13 @@ const REFUSED: readonly (readonly [DocumentFlags | string, RegExp])[] = [
   ['protocol.batchAgeMs=77', /spec\.protocol: expected none with program/],
   ['faults=[{action: loss, share: 5%, for: 1s}]', /faults\[0\]\.action: expected delay/],
   ['faults=[{action: kill, selector: {role: Proposer}}]', /selector\.role: expected validators/],
+  ['placement.clusters=[{name: lab}]', /spec\.placement\.clusters: expected none with program/],
+  ['suspend=true', /spec\.suspend: expected none with program/],
+  [{ duration: '20s' }, /faults\[0\]\.at: expected a time before the load ends at 20s/],
+  [
+    { search: true, set: ['faults=[]', 'program.chain.profile=none'] },
+    /program\.chain\.profile: expected one that sends something/,
+  ],
   ['program.ports.step=1', /26657 for validators 0 and 1/],
   ['program.ports.rpc=65530', /65540 for validator 1/],
   ['program.twins=4', /twins: expected indexes below 4/],

@@ -169,7 +169,11 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
   const genesis = parseGenesis(await mountedGenesis(GENESIS_FOLDER, pod.genesisParts))
   const { seed, shards, validatorsPerShard, accounts, evm } = genesis
   const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
-  const accountsPerShard = Math.floor((accounts.shards * accounts.perShard) / shards)
+  // A load works on a successor whose shards have fewer than two accounts each.
+  const spread = Math.floor((accounts.shards * accounts.perShard) / shards)
+  const accountsPerShard = Math.max(spread, Math.min(2, accounts.perShard))
+  const { payloadBytesMax, blockIntervalMs } = genesis.protocol
+  const place = { shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
   const kernel = SignatureKernel.load()
   const table = await ensureAccountTable(join(tmpdir(), 'accounts'), plan, (seeds) =>
     kernel.derivePublicKeys(seeds),
@@ -187,7 +191,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
     },
     targets: await targetsOf(pod, genesis),
     evm: evm && { rpcNodeUrl: pod.rpcNodeUrl, chains: evm.chains, say },
-    ...mountedLoad(pod, { shards, accountsPerShard, hasEvm: evm !== undefined }),
+    ...mountedLoad(pod, { ...place, hasEvm: evm !== undefined }),
     criteria: criteriaOf(pod.criteria),
     accounts: 'used',
     command: 'LoadTest',

@@ -1,33 +1,31 @@
 import { ConfigError } from '@shardnet/node/config'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { type LoadEnvironment, problemsOfRun } from '../drivers/shardnet/feasibility.ts'
+import { searchRequestOf, type SearchSpec } from '../search/search-spec.ts'
 import { isPlacementFile } from '../workload/api/fields.ts'
 import { PACKED_LOAD_KEY, unpackLoad } from '../workload/packed-load.ts'
-import {
-  type LoadSpec,
-  type PlannedLoad,
-  plannedLoadOf,
-  problemsOfWorkload,
-  type WorkloadPlace,
-} from '../workload/planned-load.ts'
+import { type LoadSpec, type PlannedLoad, plannedLoadOf } from '../workload/planned-load.ts'
 import { WorkloadError } from '../common/workload-error.ts'
 import { WORKLOAD_FOLDER } from './load-pod.ts'
 
 /**
  * Reads a generator pod's workload and arrivals. The workload's files, or their packed form, come
  * from the mounted ConfigMap.
- * @throws {ConfigError} when a file is missing or invalid, or does not fit the testnet.
+ * @throws {ConfigError} when a file is missing or invalid, or the load does not fit the testnet.
  */
 export function mountedLoad(
-  pod: LoadSpec,
-  space: WorkloadPlace,
+  pod: LoadSpec & { readonly search?: SearchSpec | null | undefined },
+  space: Omit<LoadEnvironment, 'cores'>,
   folder = WORKLOAD_FOLDER,
 ): PlannedLoad {
   try {
     const load = existsSync(join(folder, PACKED_LOAD_KEY))
       ? unpackLoad(pod, readKey(folder, PACKED_LOAD_KEY))
       : plannedLoadOf(withoutCode(pod), (file) => [readKey(folder, file)], space)
-    const problems = problemsOfWorkload(load.workload, space)
+    const search = pod.search ? searchRequestOf(pod.search) : null
+    // The rate is shared among generators, so this pod's cores do not bound it.
+    const problems = problemsOfRun(load, search, { ...space, cores: Infinity })
     if (problems.length > 0) throw new WorkloadError(problems)
     return load
   } catch (error) {

@@ -39,7 +39,7 @@ export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { verdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../common/network.ts'
-export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
+export { problemsOfRun } from '../drivers/shardnet/feasibility.ts'
 export { columnsText, skippedText, workloadRows } from '../result/workload-text.ts'
 export { WorkloadError } from '../common/workload-error.ts'
 export {

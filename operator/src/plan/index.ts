@@ -42,7 +42,7 @@ export {
   type ObservedShard,
   type ObservedTestnet,
 } from './network/observed.ts'
-export { faultyMax, survivesOneCluster } from './network/placement.ts'
+export { faultyMax, placementOf, survivesOneCluster } from './network/placement.ts'
 export { type Plan, planTestnet } from './testnet/plan-testnet.ts'
 export {
   type ObservedValidator,

@@ -8,7 +8,11 @@ import {
   scheduleMs,
   type Arrivals,
 } from '../../workload/arrivals/arrivals.ts'
-import { problemsOfWorkload, type WorkloadPlace } from '../../workload/planned-load.ts'
+import {
+  type PlannedLoad,
+  problemsOfWorkload,
+  type WorkloadPlace,
+} from '../../workload/planned-load.ts'
 import {
   SIGNATURES_PER_WORKER,
   SIGNED_BYTES_MAX,
@@ -64,6 +68,21 @@ export function problemsOfLoad(
   problems.push(...problemsOfWorkload(workload, environment))
   const more = dealShareOf(workload) > 0 ? inTimeProblems : rateProblems
   return [...problems, ...more(workload, arrivals, environment)]
+}
+
+/**
+ * Like {@link problemsOfLoad}, for a load that may be a search. A search has no use for the
+ * schedule, so its first trial is checked. It finds out for itself what the cores can sign.
+ */
+export function problemsOfRun(
+  { workload, arrivals }: PlannedLoad,
+  search: { readonly rateMin: number; readonly trialMs: number } | null,
+  environment: LoadEnvironment,
+): readonly LoadProblem[] {
+  if (search === null) return problemsOfLoad(workload, arrivals, environment)
+  const schedule = [{ rate: search.rateMin, forMs: search.trialMs }]
+  const unlimited = { ...environment, cores: Infinity }
+  return problemsOfLoad(workload, { process: 'poisson', schedule }, unlimited)
 }
 
 /**

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, test } from 'node:test'
+import { readRun } from '../../src/arguments/flags.ts'
+import { impossibleIn, loadPlaceOfDocument } from '../../src/arguments/load-input.ts'
+import { PROJECT_ROOT } from '../../src/process/place.ts'
+import { runHere } from '../run-here.ts'
+
+const home = mkdtempSync(join(tmpdir(), 'shardnet-refusals-'))
+after(() => rmSync(home, { recursive: true }))
+process.env['SHARDNET_HOME'] = home
+process.env['INIT_CWD'] = PROJECT_ROOT
+
+const killAt = (at: string) => `faults=[{"action":"kill","at":"${at}","selector":{"all":true}}]`
+
+const REFUSED: readonly (readonly [line: string, said: RegExp])[] = [
+  ['start --set suspend=true', /spec\.suspend: expected false on this machine/],
+  ['start --simulate --set suspend=true', /spec\.suspend: expected none in a simulation/],
+  ['start --simulate --evm', /spec\.genesis\.evm: expected none in a simulation/],
+  ['up examples/cometbft.yaml', /spec\.program: expected none/],
+  [`load --target 127.0.0.1:1 --set ${killAt('1s')}`, /expected no faults with --target/],
+  [
+    'start --set search.rateMax=5000 --random-faults 10s',
+    /--random-faults: expected none in a search/,
+  ],
+  [`load --name a --duration 5s --set ${killAt('5s')}`, /at: expected a time before the load ends/],
+  ['load --chain cometbft --target 127.0.0.1:1 --set region=far', /spec\.region: expected none/],
+  ['load --cluster examples/anvil-load.yaml --cross-shard 7%', /spec\.workload: expected only/],
+]
+
+for (const [line, said] of REFUSED) {
+  test(`${line} is refused before anything starts`, async (context) => {
+    const { code, errors } = await runHere(context, line.split(' '))
+    assert.match(errors, said)
+    assert.equal(code, 2)
+  })
+}
+
+test('a fault must begin before the last recorded time of a replay', () => {
+  const file = join(home, 'day.csv')
+  writeFileSync(file, 'timeMs,from,to\n0,a,b\n3000,b,a\n')
+  readRun(undefined, { replay: [file], set: [killAt('2s')] })
+  assert.throws(() => readRun(undefined, { replay: [file], set: [killAt('4s')] }), /ends at 3s/)
+})
+
+test('a search is held against the payload limit of a testnet that runs', () => {
+  const { testnet, loadTest } = readRun(undefined, { search: true, profile: 'blob' })
+  const place = loadPlaceOfDocument(testnet)
+  assert.deepEqual(impossibleIn(loadTest, place), [])
+  assert.match(impossibleIn(loadTest, { ...place, payloadBytesMax: 100 }).join(), /at most 100/)
+})
