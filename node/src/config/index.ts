@@ -61,6 +61,7 @@ export {
   registryHashOf,
   unprovenIdsOf,
 } from './ceremony.ts'
+export { LogLevel } from './log-level.ts'
 export { Secret } from './secret.ts'
 export {
   ACCOUNT_ROW_BYTES,

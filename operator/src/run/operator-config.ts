@@ -1,3 +1,4 @@
+import { LogLevel } from '@shardnet/node/config'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -60,6 +61,7 @@ export const OperatorConfig = z.strictObject({
     .describe('NodePorts of the member clusters: where validators may reach those of others.'),
   otherChains: toggle.describe('Whether LoadTests may have spec.chain.'),
   ownProfiles: toggle.describe('Whether LoadTests may have the profile module.'),
+  logLevel: LogLevel.describe('How much the operator logs.'),
   cacheFolder: z
     .string()
     .min(1)

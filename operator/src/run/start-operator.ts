@@ -16,9 +16,8 @@ export async function startOperator(
 ): Promise<void> {
   const { access, namespace } = contextAccess({ ...choice, namespace: given.namespace })
   const config = { ...given, namespace }
-  const level = process.env['SHARDNET_LOG_LEVEL'] ?? 'info'
   const logger = pino({
-    level,
+    level: config.logLevel,
     base: null,
     timestamp: stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },

@@ -8,7 +8,7 @@ import { readText } from '../../config/files.ts'
 import { parseDraft, parseGenesis } from '../../config/genesis.ts'
 import { loadNodeConfig, type NodeConfig } from '../../config/node-config.ts'
 import { ConfigError } from '../../config/problems.ts'
-import type { ValidatorProgram } from '../validator/run-validator.ts'
+import { validatorContextOf, type ValidatorProgram } from '../validator/run-validator.ts'
 import { serveWhileWaiting } from './waiting-server.ts'
 import { ceremonyFilesOf, Participant } from './ceremony-participant.ts'
 
@@ -19,6 +19,7 @@ const POLL_MS = 50
  * the key file exists if the genesis has the keys of this disk.
  * @returns false if the validator was asked to stop meanwhile.
  * @throws ConfigError when a published file is malformed, or the genesis is refused.
+ * @throws HaltError if an earlier run has halted in the root group.
  */
 export async function holdCeremony(
   configFile: string,
@@ -42,9 +43,7 @@ async function takePart(config: NodeConfig, draftFile: string, program: Validato
     read: () => participant?.report ?? null,
   })
   const logger = program.createLogger(config)
-  const onFatal = (error: unknown): void => program.die(error)
-
-  participant = await Participant.open(config, { logger, onFatal, resources: program.resources })
+  participant = await Participant.open(config, validatorContextOf(config, logger, program))
   using _waits = logWaits(logger, () => participant.waitsFor())
   const stop = new AbortController()
   void program.stopped.then(() => stop.abort())

@@ -2,8 +2,10 @@ import { type FSWatcher, watch } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type { Logger, LoggerOptions } from 'pino'
 import { logWaits } from '../../client/waits.ts'
+import { LogLevel } from '../../config/log-level.ts'
 import { type AddressBook, loadAddressBook, type NodeConfig } from '../../config/node-config.ts'
-import { loadNodeSetup, type NodeSetup } from '../../config/node-setup.ts'
+import { loadNodeSetup } from '../../config/node-setup.ts'
+import { parseWith } from '../../config/problems.ts'
 import { FaultApi } from '../admin/fault-api.ts'
 import { HaltError } from '../../runtime/consensus/halt-error.ts'
 import { refuseIfHalted, saveHalt } from './halt-file.ts'
@@ -31,16 +33,20 @@ export interface ValidatorProgram {
   onCreated?(validator: Validator): void
 }
 
-/** The level, and the fields that each line of a validator's log has. */
+/**
+ * The level, and the fields that each line of a validator's log has.
+ * @throws ConfigError if the environment names an unknown level.
+ */
 export function loggerOptionsOf({ shard, validator }: NodeConfig): LoggerOptions {
-  return { level: process.env['SHARDNET_LOG_LEVEL'] ?? 'info', base: { shard, validator } }
+  const level = parseWith('SHARDNET_LOG_LEVEL', LogLevel, process.env['SHARDNET_LOG_LEVEL'])
+  return { level, base: { shard, validator } }
 }
 
 /** Runs one validator until `program.stopped` resolves. */
 export async function runValidator(configFile: string, program: ValidatorProgram): Promise<void> {
   const setup = await loadNodeSetup(configFile)
   const logger = program.createLogger(setup.config)
-  const context = validatorContextOf(setup, logger, program)
+  const context = validatorContextOf(setup.config, logger, program)
   const { name: kernel, passedOver } = liveKernel()
   logger.info({ kernel, passedOver }, 'signature kernel chosen')
   let book: AddressBook = { peers: setup.peers, entryPoints: setup.entryPoints }
@@ -84,13 +90,16 @@ export async function runValidator(configFile: string, program: ValidatorProgram
   }
 }
 
-/** @throws HaltError if an earlier run has halted. */
-function validatorContextOf(
-  setup: NodeSetup,
+/**
+ * The context of a validator that records a halt in its data folder before it exits.
+ * @throws HaltError if an earlier run has halted.
+ */
+export function validatorContextOf(
+  config: NodeConfig,
   logger: Logger,
   program: ValidatorProgram,
 ): ValidatorContext {
-  const { halted } = dataFoldersOf(setup.config.dataDirectory)
+  const { halted } = dataFoldersOf(config.dataDirectory)
   refuseIfHalted(halted)
   const onFatal = (error: unknown): void => {
     try {
