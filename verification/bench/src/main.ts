@@ -10,7 +10,7 @@
  * unreliable, and the warning is recorded with them.
  *
  * `record.ts` saves a table in `results/` with its command and commit, and refuses uncommitted
- * changes to tracked code. `page.ts` makes the page from those files, and measures nothing.
+ * changes to the code. `page.ts` makes the page from those files, and measures nothing.
  * `--operator` is handed to verification/e2e/scale, which needs Kubernetes.
  */
 

@@ -1,4 +1,4 @@
-import { InputError } from '@shardnet/cli'
+import { InputError, PROJECT_ROOT } from '@shardnet/cli'
 import { writeFileSync } from 'node:fs'
 import { must } from '@shardnet/protocol/primitives'
 import type { BenchResult } from './bench-result.ts'
@@ -13,12 +13,15 @@ import { titleOf } from './tables.ts'
 
 /**
  * The short hash of HEAD.
- * @throws {InputError} when tracked files differ from it, other than pages and recorded results.
+ * @throws {InputError} when files differ from it or are untracked, other than pages and recorded
+ * results.
  */
-export function committedHead(): string {
+export function committedHead(root = PROJECT_ROOT): string {
   const ignored = [':!*.md', ':!docs/pictures', ':!verification/bench/results']
-  const [changed = ''] = git('diff', '--name-only', 'HEAD', '--', '.', ...ignored).split('\n')
-  if (changed === '') return git('rev-parse', '--short=7', 'HEAD')
+  const list = (...words: string[]): string => git('-C', root, ...words, '--', '.', ...ignored)
+  const files = list('diff', '--name-only', 'HEAD') || list('ls-files', '-o', '--exclude-standard')
+  const [changed = ''] = files.split('\n')
+  if (changed === '') return git('-C', root, 'rev-parse', '--short=7', 'HEAD')
   throw new InputError([`--record: expected committed sources, got a change of ${changed}`])
 }
 

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { BENCH_FORMAT, type BenchResult, summarise } from '../src/bench-result.ts'
 import { benchNames } from '../src/benches.ts'
+import { git } from '../src/git.ts'
 import { manifestSections } from '../src/manifest-sections.ts'
 import { benchmarksPage } from '../src/page.ts'
-import { recordingOf } from '../src/record.ts'
+import { committedHead, recordingOf } from '../src/record.ts'
 import { loadRecording, Recording } from '../src/recording.ts'
 import { benchSections } from '../src/sections.ts'
 import { emptyTables } from '../src/tables.ts'
@@ -64,4 +67,22 @@ test('every file of results/ has a section, and every bench a section with a tab
   const recordable = benchSections.filter(({ shown }) => shown !== undefined)
   assert.deepEqual(new Set(recordable.map(({ name, bench }) => bench ?? name)), new Set(benchNames))
   for (const { name, shown } of benchSections) assert.ok(shown ?? loadRecording(name), name)
+})
+
+test('a source that git does not track keeps a result from being recorded', (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-record-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  const write = (file: string, text = '') => writeFileSync(join(folder, file), text)
+  const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com']
+  git('init', '--quiet', folder)
+  write('.gitignore', '*.log\n')
+  git('-C', folder, 'add', '.')
+  git('-C', folder, ...author, 'commit', '--quiet', '--no-gpg-sign', '--message', 'first')
+  write('run.log')
+  write('notes.md')
+  assert.match(committedHead(folder), /^[0-9a-f]{7}$/)
+  write('new.ts')
+  assert.throws(() => committedHead(folder), { name: 'InputError', message: /new\.ts$/ })
+  git('-C', folder, 'add', 'new.ts')
+  assert.throws(() => committedHead(folder), { name: 'InputError', message: /new\.ts$/ })
 })
