@@ -22,10 +22,6 @@ const MAIN = programFile('cli/src/main.ts')
 const NAME = 'readme-demo'
 const WIDTH = 1200
 const HEIGHT = 800
-const SCHEMES = [
-  { name: 'report', colorScheme: 'light' },
-  { name: 'report-dark', colorScheme: 'dark' },
-] as const
 /** The page's time axis is a minute long, and the validator dies in its last third. */
 const KILL = { load: ['--rate', '200', '--duration', '70s'], afterMs: 45_000, shownMs: 18_000 }
 /** The load is long enough for a steady state before and after, on a slow machine too. */
@@ -49,10 +45,9 @@ export async function generate(): Promise<readonly Picture[]> {
   try {
     const pages = await picturesOfPage(browser, join(folder, 'kill'))
     removeTestnet()
-    await run('start', '--out', join(folder, 'run'))
-    const reports = await picturesOfReport(browser, folder)
+    const report = await pictureOfReport(browser, join(folder, 'run'))
     removeTestnet()
-    return [...pages, ...reports, await pictureOfResharding(browser, join(folder, 'resharding'))]
+    return [...pages, report, await pictureOfResharding(browser, join(folder, 'resharding'))]
   } finally {
     await browser.close()
     removeTestnet()
@@ -103,16 +98,13 @@ async function picturesOfPage(browser: Browser, out: string): Promise<readonly P
   return pictures
 }
 
-async function picturesOfReport(browser: Browser, folder: string): Promise<readonly Picture[]> {
-  const report = pathToFileURL(join(folder, 'run', 'report.html')).href
-  const pictures: Picture[] = []
-  for (const { name, colorScheme } of SCHEMES) {
-    const page = await browser.newPage({ colorScheme, viewport: { width: WIDTH, height: HEIGHT } })
-    await page.goto(report)
-    pictures.push(pictureOf(name, await page.screenshot()))
-    await page.close()
-  }
-  return pictures
+async function pictureOfReport(browser: Browser, out: string): Promise<Picture> {
+  await run('start', '--out', out)
+  const page = await browser.newPage({ viewport: { width: WIDTH, height: HEIGHT } })
+  await page.goto(pathToFileURL(join(out, 'report.html')).href)
+  const content = await page.screenshot()
+  await page.close()
+  return pictureOf('report', content)
 }
 
 async function pictureOfResharding(browser: Browser, out: string): Promise<Picture> {
