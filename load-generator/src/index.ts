@@ -40,7 +40,13 @@ export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
 export { renderReport } from './report/render-report.ts'
 export { bucketsBetween, quantileOf, scrape } from './resources/scrape.ts'
-export { LoadFigures, LoadResult, resultJsonSchema, type SafetyCheck } from './result/result.ts'
+export {
+  LoadFigures,
+  LoadResult,
+  resultJsonSchema,
+  SAFETY_TURNED_OFF,
+  type SafetyCheck,
+} from './result/result.ts'
 export type { TestnetEvent } from './result/event-shape.ts'
 export type { ResultFact } from './result/shapes.ts'
 export type { Verdict } from './result/verdict-shape.ts'

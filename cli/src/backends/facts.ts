@@ -25,11 +25,12 @@ export function factsOf(parameters: object): readonly ResultFact[] {
 export function versionFacts(): readonly ResultFact[] {
   return [
     { name: 'shardnet', value: softwareVersion() },
-    { name: 'commit', value: commit() },
+    { name: 'commit', value: softwareCommit() },
   ]
 }
 
-function commit(): string {
+/** The Git commit of this software, with `-dirty` if a clone has changes; `unknown` without Git. */
+export function softwareCommit(): string {
   // A package may lie in the user's own repository.
   if (isInstalled) return packagedCommit?.slice(0, 8) ?? 'unknown'
   try {

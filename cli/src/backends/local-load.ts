@@ -13,6 +13,7 @@ import {
   loadResultOf,
   runLoad,
   runSearch,
+  SAFETY_TURNED_OFF,
   type SafetyCheck,
   scheduleMs,
   searchCriteria,
@@ -55,12 +56,6 @@ interface LoadTarget {
 /** Maximum wait for Prometheus, which scrapes every five seconds, to collect the final metrics. */
 const END_SHOWN_WITHIN_MS = 12_000
 
-const TURNED_OFF: SafetyCheck = {
-  kind: 'notChecked',
-  findings: [],
-  facts: [{ name: 'turned off', value: 'by spec.safetyCheck of the LoadTest' }],
-}
-
 /**
  * Runs a LoadTest on a testnet to its end, or to the interruption.
  * @throws LoadError when the testnet cannot be reached; {InputError} when the load cannot be made
@@ -72,7 +67,7 @@ export function loadTestnet(load: Load, target: LoadTarget, context: RunContext)
   return loadAlone(status, () =>
     showingVerdict(status, async () => {
       const { figures, events } = await measure(load, target, context)
-      return loadResultOf(figures, events, safetyCheck ? await target.check() : TURNED_OFF)
+      return loadResultOf(figures, events, safetyCheck ? await target.check() : SAFETY_TURNED_OFF)
     }),
   )
 }

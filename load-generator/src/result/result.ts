@@ -214,6 +214,13 @@ export type LoadFigures = z.infer<typeof LoadFigures>
 /** The outcome of the audit, which reads the validators' files after they have stopped. */
 export type SafetyCheck = LoadResult['safety']
 
+/** The outcome for a LoadTest whose `spec.safetyCheck` is false. */
+export const SAFETY_TURNED_OFF: SafetyCheck = {
+  kind: 'notChecked',
+  findings: [],
+  facts: [{ name: 'turned off', value: 'by spec.safetyCheck of the LoadTest' }],
+}
+
 /** The JSON Schema of `result.json`, for `docs/reference/result.schema.json`. */
 export function resultJsonSchema(): object {
   return {

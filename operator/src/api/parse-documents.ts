@@ -9,6 +9,7 @@ import {
   type Document as YamlDocument,
 } from 'yaml'
 import { errorMessage } from '../common/error-message.ts'
+import { isObject } from '../common/is-object.ts'
 import { checkDocument, type Document, hasProblems, isKind } from './document.ts'
 import { kubectlTags, lateMergesOf } from './schema/kubectl-yaml.ts'
 import { valueAt } from './schema/problem.ts'
@@ -154,10 +155,6 @@ function withoutServersPart(object: Readonly<Record<string, unknown>>): unknown 
   const { generateName } = metadata
   const prefix = typeof generateName === 'string' ? { name: generateName.replace(/-+$/, '') } : {}
   return { ...Object.fromEntries(own), metadata: { ...prefix, ...Object.fromEntries(ours) } }
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 type Parsed = Sourced | { readonly problems: readonly DocumentProblem[] }

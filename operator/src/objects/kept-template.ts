@@ -4,13 +4,14 @@ import { z } from 'zod'
 import type { ValidatorPod } from '../api/testnet.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
+import { isObject } from '../common/is-object.ts'
 
 /** Annotation of a StatefulSet: its pod template, and a hash of the settings that it is made of. */
 export const TEMPLATE_ANNOTATION = 'shardnet.dev/pod-template'
 
 const Kept = z.object({
   settings: z.string(),
-  template: z.custom<Wire<V1PodTemplateSpec>>((value) => isRecord(value) && 'spec' in value),
+  template: z.custom<Wire<V1PodTemplateSpec>>((value) => isObject(value) && 'spec' in value),
 })
 
 /**
@@ -46,10 +47,6 @@ function keptIn(set: KubernetesObject | undefined): z.infer<typeof Kept> | undef
 
 /** A JSON replacer that sorts keys, so that their order does not affect the hash. */
 function sortKeys(_key: string, value: unknown): unknown {
-  if (!isRecord(value)) return value
+  if (!isObject(value)) return value
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
-}
-
-function isRecord(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -11,6 +11,7 @@ import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { isApiError } from '../client/api-error.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
+import { isObject } from '../common/is-object.ts'
 import { COMPONENT, LABEL } from '../objects/labels.ts'
 import { isStale, statusAsOf } from '../plan/status/testnet-health.ts'
 import { explainRefusal, noSuchTestnet, testnetNames } from './cluster-load.ts'
@@ -106,16 +107,12 @@ export async function editTestnet(cluster: UserCluster, before: Testnet, after: 
 
 /** The JSON merge patch (RFC 7386) from one value to another. */
 function mergePatchOf(before: unknown, after: unknown): unknown {
-  if (!isGroup(before) || !isGroup(after)) return after ?? null
+  if (!isObject(before) || !isObject(after)) return after ?? null
   return Object.fromEntries(
     Object.keys({ ...before, ...after })
       .filter((key) => !isDeepStrictEqual(before[key], after[key]))
       .map((key) => [key, mergePatchOf(before[key], after[key])]),
   )
-}
-
-function isGroup(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { LoadFigures, SafetyCheck } from '@shardnet/load-generator'
+import { type LoadFigures, SAFETY_TURNED_OFF } from '@shardnet/load-generator'
 import { servedDocument } from '../../api/cluster-object.ts'
 import { LABEL } from '../../objects/labels.ts'
 import { safetyJobName } from '../../objects/safety-job.ts'
@@ -8,16 +8,10 @@ import { jobOf } from './load-pods.ts'
 import type { LoadTestHost, RunningTest } from './load-test-run.ts'
 import { runSafetyJob } from './safety-jobs.ts'
 
-const TURNED_OFF: SafetyCheck = {
-  kind: 'notChecked',
-  findings: [],
-  facts: [{ name: 'turned off', value: 'by spec.safetyCheck of the LoadTest' }],
-}
-
 /** Runs a load's safety check as a Job. Returns its outcome, or what it waits for. */
 export async function checkSafety(host: LoadTestHost, test: RunningTest, figures: LoadFigures) {
   const { object, loadTest, loaded, job } = test
-  if (!loadTest.spec.safetyCheck) return TURNED_OFF
+  if (!loadTest.spec.safetyCheck) return SAFETY_TURNED_OFF
   const outcome = await runSafetyJob(host, {
     name: safetyJobName(object.metadata.name),
     owner: object,

@@ -15,6 +15,7 @@
  * budget. At the end, `own-secrets.ts` tries that member's secrets on the routes of its peers.
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { type ChildProcess, fork } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -33,7 +34,6 @@ import { StuckError } from '@shardnet/node/until'
 import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
 import type { CheckedFigures } from '../result.ts'
-import { commitOfClone } from '../commit.ts'
 import { diskUseOf } from '../epochs/disk-watch.ts'
 import { ExitWatch } from '../testnet/exit-watch.ts'
 import { Workload } from '../workload/workload.ts'
@@ -95,7 +95,7 @@ export class AttackRun {
       const result = checkAttack({
         attack: this.#attack,
         seed: this.#options.seed,
-        commit: commitOfClone(),
+        commit: softwareCommit(),
         ...seen,
         disk:
           this.#attack === 'hostile-member'

@@ -12,6 +12,7 @@
  * blocks had to defer a transaction, and each kind of attack had an effect.
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalTestnet } from '@shardnet/cli/testing'
 import { programFile } from '@shardnet/node/config'
@@ -19,7 +20,6 @@ import { Testnet } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import type { Overview } from '@shardnet/rpc-node/views'
-import { commitOfClone } from '../commit.ts'
 import type { ChaosOptions } from '../options.ts'
 import { scenarioVerdict } from '../result.ts'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
@@ -63,7 +63,12 @@ export async function runHostileContracts(
     underLoad({ testnet, options, say, signal }),
   )
   const { facts, checked, violations, missing } = seen
-  const run = { format: 1, scenario: options.scenario, seed: options.seed, commit: commitOfClone() }
+  const run = {
+    format: 1,
+    scenario: options.scenario,
+    seed: options.seed,
+    commit: softwareCommit(),
+  }
   const lines = facts === null ? [] : contractLines(facts, checked)
   const text = [...lines, ...scenarioVerdict(violations, folder, missing)].join('\n')
   return { result: { ...run, ...seen }, text }

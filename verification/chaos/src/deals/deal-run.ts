@@ -6,12 +6,12 @@
  * its payees or none.
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import { StuckError } from '@shardnet/node/until'
 import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
-import { commitOfClone } from '../commit.ts'
 import { scenarioVerdict } from '../result.ts'
 import type { ExitWatch } from '../testnet/exit-watch.ts'
 import { DEADLINE_HEIGHTS } from '../workload/deal-load.ts'
@@ -44,7 +44,7 @@ export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSig
   )
   const { violations, ...checked } = seen
   const missing = checked.deals?.timedOut ? [] : ['no deal timed out while a shard stood still']
-  const run = { format: 1, scenario: 'deals', seed: options.seed, commit: commitOfClone() }
+  const run = { format: 1, scenario: 'deals', seed: options.seed, commit: softwareCommit() }
   const text = [
     `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
     `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid, ${checked.deals?.timedOut} of willing payers timed out.`,

@@ -14,6 +14,7 @@
  * further steps for up to 15 minutes beyond its length.
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -24,7 +25,6 @@ import { StuckError } from '@shardnet/node/until'
 import type { LocalTestnet } from '@shardnet/cli/testing'
 import type { ChaosOptions } from '../options.ts'
 import { type ChaosResult, type CheckedFigures, resultOf, type CompletedStep } from '../result.ts'
-import { commitOfClone } from '../commit.ts'
 import { ExitWatch } from '../testnet/exit-watch.ts'
 import { ReadWriteLock } from './read-write-lock.ts'
 import type { RecordingClient } from '../workload/client.ts'
@@ -97,7 +97,7 @@ export class ChaosRun {
       lengthMs: this.#options.lengthMs,
       ranForMs: performance.now() - this.#startedMs,
       requirements: requirementsOf(this.#options.lengthMs),
-      commit: commitOfClone(),
+      commit: softwareCommit(),
       fired: this.#fired,
       steps: this.#steps,
       checked,

@@ -6,6 +6,7 @@
  * reads what the validators logged in their former shards.
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -13,7 +14,6 @@ import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
 import type { LocalTestnet } from '@shardnet/cli/testing'
-import { commitOfClone } from '../commit.ts'
 import {
   crashFileOf,
   MOVE_STEPS,
@@ -59,7 +59,7 @@ export async function runMoves(options: ChaosOptions, say: Say, signal: AbortSig
     underLoad(testnet, options, say),
   )
   const { violations, ...checked } = seen
-  const run = { format: 1, scenario: 'moves', seed: options.seed, commit: commitOfClone() }
+  const run = { format: 1, scenario: 'moves', seed: options.seed, commit: softwareCommit() }
   const text = [
     `Transactions: ${checked.sent} sent, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
     ...scenarioVerdict(violations, folder),

@@ -10,11 +10,11 @@
  * if committed payloads explain less than half of their rate (`link-result.ts`).
  */
 
+import { softwareCommit } from '@shardnet/cli'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
 import type { LocalTestnet } from '@shardnet/cli/testing'
-import { commitOfClone } from '../commit.ts'
 import type { ChaosOptions } from '../options.ts'
 import { prunedLines, scenarioVerdict } from '../result.ts'
 import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
@@ -69,7 +69,7 @@ export async function runSlowLinks(options: ChaosOptions, say: Run['say'], signa
     ...prunedLines(checked),
     ...scenarioVerdict(violations, folder, missing),
   ].join('\n')
-  const run = { format: 1, scenario: 'slow-links', seed: options.seed, commit: commitOfClone() }
+  const run = { format: 1, scenario: 'slow-links', seed: options.seed, commit: softwareCommit() }
   return { result: { ...run, ...seen }, text }
 }
 
