@@ -226,6 +226,26 @@ test('a load that cannot look the successor up and a search end as aborted', asy
   await Promise.all(cases.map(each))
 })
 
+test('a profile that draws a shard which the successor lacks ends as aborted', async (t) => {
+  // The second fails only after the load has resumed.
+  const each = async (draws: number): Promise<void> => {
+    const net = await Generations.start(t, { validatorsPerShard: 1 })
+    const options = net.optionsOf(600_000, { profile: 'module' })
+    const text = `let drawn = 0
+export default () => () =>
+  ({ kind: 'transfer', from: [0, ++drawn % 20], to: [Number(drawn > ${draws}), 30], amount: 1 })`
+    const { arrivals } = options
+    const module = { file: 'mine.js', text, isApplication: false, sha256: '', arrivals }
+    const run = runLoad({ ...options, workload: { ...options.workload, module } })
+    await net.afterOrdered(30)
+    const [figures] = await Promise.all([run, net.reshard(1)])
+    const { verdict } = loadResultOf(figures)
+    assert.equal(verdict.kind, 'aborted', verdict.reasons.join('; '))
+    assert.match(verdict.reasons[0] ?? '', /mine\.js: draw \d+ .*from 0 to 0, got 1/)
+  }
+  await Promise.all([0, 1_200].map(each))
+})
+
 test('two generators with deals keep their accounts across a resharding, and give one result', async (t) => {
   const net = await Generations.start(t, { shards: 1, validatorsPerShard: 1 })
   const ready = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]

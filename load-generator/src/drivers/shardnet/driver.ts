@@ -49,6 +49,7 @@ import {
   LoadError,
   type LoadNetwork,
 } from '../../common/network.ts'
+import { WorkloadError } from '../../common/workload-error.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { readNonces } from './account-nonces.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
@@ -163,6 +164,19 @@ class ShardnetDriver implements Driver {
   }
 
   send(due: DueArrivals): boolean {
+    try {
+      return this.#send(due)
+    } catch (error) {
+      // A user's profile was checked only against the size of the first network.
+      const isForSuccessor = this.#phase === 'drained' || this.#logs.length > 1
+      if (!(error instanceof WorkloadError) || !isForSuccessor) throw error
+      const problems = error.message.replaceAll('\n', '; ')
+      this.#context.changes.onAbort(`The profile failed after a resharding: ${problems}`)
+      return true
+    }
+  }
+
+  #send(due: DueArrivals): boolean {
     this.#follow(true)
     if (this.#phase !== 'sending') return true
     const [flight, { supply }, { tally, clock }] = [this.#flight, this.#supplier, this.#context]
