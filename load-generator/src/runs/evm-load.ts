@@ -2,7 +2,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import type { OpenDriver } from '../engine/driver.ts'
-import type { Source } from '../drivers/chain/chain.ts'
+import type { Signed, Source } from '../drivers/chain/chain.ts'
 import { Endpoint } from '../drivers/chain/endpoint.ts'
 import { identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
@@ -82,16 +82,20 @@ export function runEvmPart(
   team: Team,
 ): Promise<LoadFigures | null> {
   const { arrivals } = options
-  return withChains(options, { arrivals, runs: 1 }, team, ({ openDriver, network }) =>
-    runSchedule(openDriver(), { ...options, network }, team),
+  return withChains(
+    options,
+    { arrivals, runs: 1, first: arrivals },
+    team,
+    ({ openDriver, network }) => runSchedule(openDriver(), { ...options, network }, team),
   )
 }
 
 /** Searches for the highest rate of all Ethereum chains together. @throws as `runEvmPart`. */
 export function runEvmSearch(options: Options & KneeSearchOptions): Promise<LoadFigures> {
-  const { rateMax: rate, trialMs: forMs, trialsMax: runs } = options.search
-  const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
-  return withChains(options, { arrivals, runs }, ALONE, ({ openDriver, network }) =>
+  const { rateMin, rateMax, trialMs: forMs, trialsMax: runs } = options.search
+  const trialAt = (rate: number): Arrivals => ({ process: 'poisson', schedule: [{ rate, forMs }] })
+  const size = { arrivals: trialAt(rateMax), runs, first: trialAt(rateMin) }
+  return withChains(options, size, ALONE, ({ openDriver, network }) =>
     findChainKnee(openDriver, { ...options, network }),
   )
 }
@@ -104,7 +108,7 @@ interface Size {
 
 async function withChains<Result>(
   options: Options,
-  size: Size,
+  size: Size & { readonly first: Arrivals },
   team: Team,
   work: (prepared: Prepared) => Promise<Result>,
 ): Promise<Result> {
@@ -118,13 +122,15 @@ async function withChains<Result>(
     (_, index) => new Endpoint(new URL(`${rpcNodeUrl}/evm/${index}`), evmChain.callsMax, { say }),
   )
   try {
+    const signed = spec.profile === 'signed' ? parseSigned(workload.signed ?? '', evmChain) : null
+    if (signed !== null) mustCover(signed.length, size.first, workload.seed)
     const [indexes, sessions] = await interruptibly({ endpoints }, signal, async () => {
       const all = await Promise.all(
         endpoints.map((each) => connect(each, spec, endpoints.length, say)),
       )
       const loaded = await chainsToLoad(all, spec)
-      const ready = await (spec.profile === 'signed'
-        ? signedSessions(loaded, workload, size, team)
+      const ready = await (signed !== null
+        ? signedSessions(loaded, signed, team)
         : fundedSessions(loaded, { spec, say, signal, isApplication }, size, team))
       return [loaded.map((each) => all.indexOf(each)), ready] as const
     })
@@ -212,12 +218,9 @@ async function chainsToLoad(all: readonly Network[], { contract }: ChainSpec) {
 
 async function signedSessions(
   networks: readonly Network[],
-  { signed = '', seed }: Workload,
-  { arrivals, runs }: Size,
+  transactions: readonly Signed[],
   { rendezvous }: Team,
 ): Promise<Session[]> {
-  const transactions = parseSigned(signed, evmChain)
-  if (runs === 1) mustCover(transactions.length, arrivals, seed)
   await rendezvous.present()
   return networks.map((network) => ({ network, source: fileSource(transactions), senders: null }))
 }

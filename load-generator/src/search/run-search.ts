@@ -3,9 +3,10 @@ import { DRAIN_MS_MAX } from '../engine/measure.ts'
 import { type EngineOptions, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../common/network.ts'
 import { failuresOf, isBeyond } from '../verdict/failures.ts'
-import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
+import type { EarlyEnd } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
+import { reseeded } from '../workload/workload.ts'
 import { DEFAULT_OVERLOAD, overloadOf, stretchedFor, type OverloadPlan } from './overload.ts'
 import {
   afterTrial,
@@ -83,7 +84,7 @@ export async function findKnee(
         fromMs,
         blockIntervalMs: state.blockIntervalMs,
       })
-      if (run !== null && run.resharding !== null) return abortedBy(run, run.resharding, state)
+      if (run !== null && wasPaused(run)) return abortedBy(run, state)
       const spoilt = run && spoiltBy(run, state, ending.knee)
       if (spoilt !== null) return spoilt
       return {
@@ -100,10 +101,10 @@ export async function findKnee(
     last = await runOpenLoop(openDriver, {
       drainMsMax: drainMsOf(forMs),
       ...options,
-      workload: { ...options.workload, seed: options.workload.seed + state.trials.length },
+      workload: reseeded(options.workload, state.trials.length),
       arrivals: { process: options.process ?? 'poisson', schedule: [{ rate, forMs }] },
     })
-    if (last.resharding !== null) return abortedBy(last, last.resharding, state)
+    if (wasPaused(last)) return abortedBy(last, state)
     if (last.interrupted) continue
     const spoilt = spoiltBy(last, state, null)
     if (spoilt !== null) return spoilt
@@ -116,14 +117,20 @@ export async function findKnee(
 
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
+/** A load on Ethereum chains has no stages, so only its events show a resharding. */
+function wasPaused({ events }: LoadFigures): boolean {
+  return events.some(({ kind }) => kind === 'pause')
+}
+
 /** The figures of a search that a resharding aborted: its trials would measure two networks. */
-function abortedBy(run: LoadFigures, resharding: Resharding, state: SearchState): LoadFigures {
+function abortedBy(run: LoadFigures, state: SearchState): LoadFigures {
+  const { resharding } = run
   const reason = 'A resharding paused the testnet, and a search measures one network'
   const ending: Ending = { limit: 'interrupted', knee: null, endedBecause: `${reason}.` }
   const earlyEnd: EarlyEnd =
-    resharding.earlyEnd?.kind === 'stuck' ? resharding.earlyEnd : { kind: 'aborted', reason }
+    resharding?.earlyEnd?.kind === 'stuck' ? resharding.earlyEnd : { kind: 'aborted', reason }
   const search = searchResult(state, ending, null)
-  return { ...run, resharding: { ...resharding, earlyEnd }, search }
+  return { ...run, resharding: resharding && { ...resharding, earlyEnd }, search }
 }
 
 /**

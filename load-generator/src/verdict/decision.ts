@@ -224,8 +224,11 @@ function shortnessOf({ criteria, steadyState, search }: Evidence): readonly stri
   ]
 }
 
-function abortReasonsOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): readonly string[] {
+function abortReasonsOf(evidence: Evidence): readonly string[] {
+  const { budgetEndedTheRun, interrupted, pauses, search, events } = evidence
   if (pauses?.earlyEnd?.kind === 'aborted') return [pauses.earlyEnd.reason]
+  if (search !== null && events.some(({ kind }) => kind === 'pause'))
+    return [search.endedBecause.replace(/\.$/, '')]
   if (budgetEndedTheRun) return ['The budget was used up before the schedule ended']
   return interrupted ? ['The run was interrupted'] : []
 }

@@ -166,6 +166,8 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly fee: number
   readonly validityHeights: number
   readonly seed: number
+  /** The seed that the load began with; set only by `reseeded`. */
+  readonly firstSeed?: number
   /** The transfers of the files; set only for the profile `replay`. */
   readonly replay?: Replay
   /** The answers of `accountPlacement`, once it has run. */
@@ -185,6 +187,12 @@ export function workloadOf(spec: WorkloadSpec): Workload {
     return [name, field === undefined ? value : field.resolve(value)] as const
   })
   return { profile, fee, validityHeights, seed, ...Object.fromEntries(settings) }
+}
+
+/** A workload that draws other transactions, and keeps its hot accounts and their shards. */
+export function reseeded(workload: Workload, step: number): Workload {
+  const { seed, firstSeed = seed } = workload
+  return { ...workload, seed: seed + step, firstSeed }
 }
 
 /** The settings that the profile of a workload reads, by name. */

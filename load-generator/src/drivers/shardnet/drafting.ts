@@ -1,7 +1,7 @@
 import type { AccountLayout } from '../../workload/account-layout.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import type { Share } from '../../workload/share.ts'
-import { sourceOf, type Workload } from '../../workload/workload.ts'
+import { reseeded, sourceOf, type Workload } from '../../workload/workload.ts'
 import type { PlannerOptions } from './planner.ts'
 
 /** The most draws, per generator, in search of a transaction that is ours. */
@@ -72,7 +72,7 @@ export class Drafting {
 
   /** The workload for a new planner: it has a new seed, and a replay resumes where it stopped. */
   #continued(): Workload {
-    const workload = { ...this.#workload, seed: this.#workload.seed + this.#planners }
+    const workload = reseeded(this.#workload, this.#planners)
     const { replay } = workload
     if (replay === undefined) return workload
     return { ...workload, replay: { ...replay, first: this.sent * (this.#share?.of ?? 1) } }

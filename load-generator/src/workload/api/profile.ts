@@ -150,6 +150,8 @@ export interface ProfileModule {
 /** What a source is made from, beside the settings of its profile. */
 export interface SourceContext {
   readonly seed: number
+  /** Chooses what must stay the same in all trials and stages of a load; `seed` by default. */
+  readonly firstSeed?: number | undefined
   readonly space: AccountSpace
   /** The recorded transfers; set only for the profile `replay`. */
   readonly replay?: Replay | undefined

@@ -45,9 +45,9 @@ class BidSource implements DraftSource {
   #bids = 0
 
   constructor(settings: BidSettings, context: SourceContext) {
-    const { seed, space } = context
+    const { seed, firstSeed = seed, space } = context
     this.#hotShare = settings.hotShare
-    this.#hotShard = seed % space.shards
+    this.#hotShard = firstSeed % space.shards
     this.#accountsPerShard = space.accountsPerShard
     this.#random = new Random(seed, 'bids')
     this.#others = new PaymentSource({ ...settings, payloadBytes: 0 }, context, 'hot-account')

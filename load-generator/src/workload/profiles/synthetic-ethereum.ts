@@ -31,13 +31,14 @@ const fields = {
 export const syntheticEthereum = profileOf({
   summary: 'random transfers with a hot payer, a hot payee and communities; not recorded data',
   fields,
-  source: (settings, { seed, space: { shards, accountsPerShard }, placement }) => {
-    const draw = syntheticPairs(settings, seed, 'sent')
+  source: (settings, { seed, firstSeed = seed, space, placement }) => {
+    const { shards, accountsPerShard } = space
+    const draw = syntheticPairs(settings, seed, 'sent', firstSeed)
     const salts = new Random(seed, 'synthetic-ethereum')
     const known = new Int16Array(SYNTHETIC_ADDRESSES).fill(-1)
     const shardOf = (account: number): number => {
       if (known[account] === -1) {
-        const home = homeOf(syntheticAddress(account), seed)
+        const home = homeOf(syntheticAddress(account), firstSeed)
         known[account] = shardOfAccount(account, home, shards, placement)
       }
       return known[account] ?? 0
@@ -55,17 +56,18 @@ export const syntheticEthereum = profileOf({
 })
 
 /**
- * Returns a function that draws the numbers of a transfer's payer and payee. The streams of a seed
- * have the same hot addresses, and are otherwise independent.
+ * Returns a function that draws the numbers of a transfer's payer and payee. The streams of one
+ * `firstSeed` have the same hot addresses, and are otherwise independent.
  */
 export function syntheticPairs(
   { hottestPayer, hottestPayee, communityShare }: Settings<typeof fields>,
   seed: number,
   stream: 'earlier' | 'sent',
+  firstSeed = seed,
 ): () => readonly [payer: number, payee: number] {
   const count = SYNTHETIC_ADDRESSES
   const random = new Random(seed, `synthetic-ethereum ${stream}`)
-  const hot = new Random(seed, 'hot addresses')
+  const hot = new Random(firstSeed, 'hot addresses')
   const hotPayer = hot.below(count)
   const hotPayee = (hotPayer + 1 + hot.below(count - 1)) % count
   return () => {

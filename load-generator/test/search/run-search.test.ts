@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { OpenDriver } from '../../src/engine/driver.ts'
+import type { ChainObservation } from '../../src/result/chain-shape.ts'
+import { runEvmSearch } from '../../src/runs/evm-load.ts'
+import { findKnee } from '../../src/search/run-search.ts'
+import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
+import { loadResultOf } from '../../src/verdict/verdict.ts'
+import { sourceOf, type Workload, workloadOf, WorkloadSpec } from '../../src/workload/workload.ts'
+import { idealChain, idealOptions, useSimulatedTime } from '../analysis/ideal-chain.ts'
+
+const OPTIONS = {
+  ...idealOptions(1),
+  ...searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMin: 20, rateMax: 40, overload: false }))),
+}
+
+const OBSERVED: ChainObservation = {
+  setting: {
+    ...{ kind: 'evm', chainId: '1', endpoints: [], quorum: 1, finality: 'latest', isFinal: true },
+    ...{ isIdle: false, pollMs: 25, profile: 'transfer', call: null, senders: null },
+  },
+  ...{ blocks: [], events: [], findings: [], compared: 0, openFork: null, reorganisations: 0 },
+  ...{ dropped: 0, limits: [], lostByCause: {}, answerP90Ms: 1 },
+  testnet: { shards: 1, chains: [0], behindShare: 0 },
+}
+
+/** The shard and index of the account that a workload pays most often. */
+function hottestPayeeOf(workload: Workload): string | undefined {
+  const source = sourceOf(workload, { shards: 8, accountsPerShard: 10_000 })
+  const drafts = Array.from({ length: 300 }, () => source.next(0))
+  const groups = Map.groupBy(drafts, (each) => `${each.payeeShard}/${each.payeeIndex}`)
+  return [...groups].sort(([, a], [, b]) => b.length - a.length)[0]?.[0]
+}
+
+test('the trials of a search draw other transactions for the same hot account', async (t) => {
+  useSimulatedTime(t)
+  for (const profile of ['synthetic-ethereum', 'hot-account']) {
+    const [chain, trials] = [idealChain({ blockMs: 100, seed: 1 }), [] as Workload[]]
+    const workload = workloadOf(WorkloadSpec.parse({ profile }))
+    await findKnee((context) => (trials.push(context.workload), chain(context)), {
+      ...OPTIONS,
+      workload,
+    })
+    assert.ok(new Set(trials.map(({ seed }) => seed)).size > 1)
+    assert.deepEqual(new Set(trials.map(hottestPayeeOf)), new Set([hottestPayeeOf(workload)]))
+  }
+})
+
+test('a search is aborted by a resharding that only an event of its chain shows', async (t) => {
+  useSimulatedTime(t)
+  const chain = idealChain({ blockMs: 100, seed: 1 })
+  const paused: OpenDriver = (context) => {
+    const driver = chain(context)
+    const events = [{ kind: 'pause', atMs: 1_000, untilMs: 1_200, text: 'Resharding' } as const]
+    return { ...driver, end: (ms) => ({ ...driver.end(ms), chain: { ...OBSERVED, events } }) }
+  }
+  const { verdict, search } = loadResultOf(await findKnee(paused, OPTIONS))
+  assert.equal(verdict.kind, 'aborted')
+  assert.match(verdict.reasons[0] ?? '', /a search measures one network$/)
+  assert.equal(search?.knee, null)
+})
+
+test('a signed file that the first trial would use up is refused before any request', async () => {
+  const workload = { ...OPTIONS.workload, profile: 'signed', signed: '{"raw":"0x01"}' } as const
+  const evm = { rpcNodeUrl: 'http://127.0.0.1:1', chains: 1, say: () => undefined }
+  await assert.rejects(
+    runEvmSearch({ ...OPTIONS, workload, evm }),
+    /spec\.workload\.file: expected enough transactions/,
+  )
+})
