@@ -50,6 +50,20 @@ export default function ({ shards, options }) {
   assert.deepEqual(drawn(workload, 5), drawn(workload, 5))
 })
 
+test('a profile that draws a cell is refused on a testnet with Ethereum chains', () => {
+  const problemsWith = (late: string, hasEvm: boolean) => {
+    const text = `export default () => (ms) =>
+      ms < 1250 ? { kind: 'transfer', from: [0, 1], to: [1, 1], amount: 1 } : ${late}`
+    return problemsOfWorkload(workloadWith(text), { ...SPACE, hasEvm })
+  }
+  const get = "{ kind: 'get', from: [0, 1], cell: 1 }"
+  const deal = "{ kind: 'deal', from: [0, 1], to: [1, 1], amount: 1, amountBack: 1 }"
+  assert.partialDeepStrictEqual(problemsWith(get, true), [
+    { path: 'mine.js: draw 13 at 1300 ms: kind', got: "'get'" },
+  ])
+  assert.deepEqual([...problemsWith(get, false), ...problemsWith(deal, true)], [])
+})
+
 test('an option that the file does not use is refused, so a misspelt one changes no figure', () => {
   const unusedIn = (amount: string) => {
     const text = `export default ({ options }) => (at) =>

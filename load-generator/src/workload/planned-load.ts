@@ -57,7 +57,8 @@ const SYNTHETIC_TRAINING = 150_000
 /**
  * Converts the workload and arrivals of a LoadTest, reads the files that the workload names, and
  * runs its placement. A replay with recorded send times is cut off at the end of the schedule.
- * @throws {WorkloadError} when the content of a file is invalid, and whatever `open` throws.
+ * @throws {WorkloadError} when the content of a file is invalid or a search has a mix of several
+ * phases, and whatever `open` throws.
  */
 export function plannedLoadOf(
   spec: LoadSpec,
@@ -67,6 +68,7 @@ export function plannedLoadOf(
   const open: OpenFile = (file) => unpacked(file, openRaw)
   const workload = workloadOf(spec.workload)
   const arrivals = arrivalsOf(spec.arrivals)
+  if (spec.search) refusePhases(workload)
   if (workload.profile === 'module') {
     const module = { ...readModule(workload.file ?? '', open), arrivals }
     return { workload: { ...workload, module }, arrivals }
@@ -88,6 +90,12 @@ export function plannedLoadOf(
   const transfers = transfersOf(pairs, (account) => addresses[account])
   const placement = placeAccounts(code, { ...task, transfers, trainedOn: 'earlier' })
   return { workload: { ...workload, placement }, arrivals }
+}
+
+function refusePhases({ phases = [] }: Workload): void {
+  if (phases.length <= 1) return
+  const expected = 'one phase in a search, since every trial would begin with the first'
+  throw new WorkloadError([{ path: 'spec.workload.phases', expected, got: String(phases.length) }])
 }
 
 /** `hash` takes any options, so that it can be the baseline of a placement that has some. */
@@ -181,6 +189,6 @@ export function problemsOfWorkload(
     const expected = `a placement for the ${space.shards} shards that take load`
     return [{ path: placement.facts.name, expected, got: `one for ${placement.shards}` }]
   }
-  if (module !== undefined) return problemsOfModule(options, { ...workload, space })
+  if (module !== undefined) return problemsOfModule(options, { ...workload, space }, space.hasEvm)
   return replay === undefined ? [] : problemsOfReplay(replay, space, placement)
 }

@@ -101,7 +101,11 @@ const CHECKED_DRAWS = 10_000
 const CHECK_MS_MAX = 20_000
 
 /** Checks a user's profile by generating its first transactions, and returns the problems found. */
-export function problemsOfModule(given: Options, context: SourceContext): readonly LoadProblem[] {
+export function problemsOfModule(
+  given: Options,
+  context: SourceContext,
+  hasEvm = false,
+): readonly LoadProblem[] {
   const module = must(context.module, 'the file of a profile was read')
   const { file: path, text, arrivals } = module
   // An option counts as used if the file names it, since only later draws may read it.
@@ -121,7 +125,7 @@ export function problemsOfModule(given: Options, context: SourceContext): readon
   const check = (): void => {
     // An application draws only once its contracts are deployed.
     if (module.isApplication) return void guarded(module, 'at its start', () => evaluate(module))
-    const source = moduleSource(watched, context)
+    const source = moduleSource(watched, context, hasEvm)
     const clock = new ArrivalClock(arrivals, context.seed)
     for (let draw = 0; draw < CHECKED_DRAWS && Number.isFinite(clock.nextMs); draw++)
       source.next(clock.take())
@@ -138,7 +142,11 @@ export function problemsOfModule(given: Options, context: SourceContext): readon
   }
 }
 
-function moduleSource(given: Options, { seed, space, module }: SourceContext): DraftSource {
+function moduleSource(
+  given: Options,
+  { seed, space, module }: SourceContext,
+  hasEvm = false,
+): DraftSource {
   const loaded = must(module, 'the file of a profile was read')
   const { shards, accountsPerShard } = space
   const random = new Random(seed, 'module')
@@ -156,6 +164,11 @@ function moduleSource(given: Options, { seed, space, module }: SourceContext): D
     const { data, error } = guarded(loaded, when, () =>
       schema.safeParse(atOnce(draw(timeMs)), { reportInput: true }),
     )
+    if (hasEvm && data !== undefined && 'cell' in data) {
+      const path = `${loaded.file}: ${when}: kind`
+      const expected = 'transfer or deal: a testnet with Ethereum chains refuses the others'
+      throw new WorkloadError([{ path, expected, got: inspect(data.kind) }])
+    }
     if (data !== undefined) return draftOf(data, salts.uint32())
     throw new WorkloadError(
       error.issues.map((issue) => problemOf(`${loaded.file}: ${when}`, issue)),
