@@ -1,6 +1,7 @@
 import {
   arrivalsOf,
   durationMs,
+  isEvmWorkload,
   packLoad,
   type PlannedLoad,
   plannedLoadOf,
@@ -99,6 +100,11 @@ export function problemsOfInput(
     const input = loadInputOf(loadTest, place?.shards, flags)
     if (rate !== undefined && input.arrivals.process === 'recorded' && !loadTest.spec.search)
       return [flagProblem('--rate', 'none with a replay that has the column timeMs', rate)]
+    const { region } = loadTest.spec
+    if (region !== undefined && isEvmWorkload(input.workload)) {
+      const expected = 'none with Ethereum transactions, which reach the RPC node without delay'
+      return [fieldProblem({ path: 'spec.region', expected, got: region, suggested: '' })]
+    }
     // The cores of a cluster's load generators are not known here.
     return place === null ? [] : impossibleIn(loadTest, place, cluster ? Infinity : undefined)
   } catch (error) {

@@ -22,7 +22,7 @@ import {
   searchRequestOf,
   type Trial,
 } from '@shardnet/load-generator'
-import { searchDefaultsOf, warmUpOf } from '@shardnet/load-generator/schema'
+import { isEvmWorkload, searchDefaultsOf, warmUpOf } from '@shardnet/load-generator/schema'
 import { openWebSocketStream } from '@shardnet/node/follow'
 import { type LoadTest, oneWayMs, regionOf, resultRegionsOf } from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
@@ -164,7 +164,7 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
   refuse(impossibleIn(loadTest, place))
   const { workload } = input
   const evm = evmOptionsOf(access, workload, (text) => context.steps.say(text))
-  const regions = await prepareRegions(status, loadTest)
+  const regions = await prepareRegions(status, loadTest, isEvmWorkload(workload))
   using watch = status === null ? null : new RunWatch(status, loadTest.spec.faults)
   await using meter = search ? null : await monitoredMeter(status)
   const common = optionsOf(load, context, search?.trialMs ?? scheduleMs(input.arrivals))
@@ -229,9 +229,10 @@ async function monitoredMeter(status: TestnetStatus | null) {
 /**
  * Sets up the delays between the load generator's region and each validator, and measures the round
  * trips between the validators. The options and the result's fields are empty without regions.
+ * Ethereum transactions go to the RPC node, and so past these delays.
  * @throws {InputError} when the testnet lacks the LoadTest's region.
  */
-async function prepareRegions(status: TestnetStatus | null, loadTest: LoadTest) {
+async function prepareRegions(status: TestnetStatus | null, loadTest: LoadTest, isEvm: boolean) {
   refuse(regionProblems(loadTest, status?.regions?.names))
   if (status?.regions === undefined) return { options: {}, result: {} }
   const { regions, validators } = status
@@ -243,6 +244,6 @@ async function prepareRegions(status: TestnetStatus | null, loadTest: LoadTest) 
   const pairs = [...(await pingRegions(localPlace(), status, regions))]
   return {
     options: { openStream },
-    result: { regions: { ...planned, pairs } },
+    result: { regions: { ...planned, pairs, ...(isEvm && { generator: null }) } },
   }
 }

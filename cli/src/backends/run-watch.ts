@@ -152,14 +152,21 @@ export function observationOf(
   }
   const current = !isHeirOf(first.networkId, status.networkId, status)
     ? [deviation('ledger', 'The testnet was replaced during the load by one with an empty ledger')]
-    : isDeepStrictEqual(first.supervisor, status.supervisor)
-      ? []
-      : [
+    : !isDeepStrictEqual(first.supervisor, status.supervisor)
+      ? [
           deviation(
             SUPERVISOR,
             'The testnet was taken down, or its supervisor exited, during the load',
           ),
         ]
+      : !isDeepStrictEqual(first.regions, status.regions)
+        ? [
+            deviation(
+              'regions',
+              'The regions were changed during the load, which keeps the delays that it began with',
+            ),
+          ]
+        : []
   const validators = [...status.validators, ...status.otherValidators].map(
     ({ name, upAtMs, exitedAtMs, lastEnd }) => {
       if (exitedAtMs === undefined) return { name, isReady: true, changedMs: null, exits: [] }

@@ -123,6 +123,22 @@ test('a setting that cannot take effect is refused once', () => {
   assert.throws(() => read(['region=mars'], { regions: 'aws-us-east-1' }), /--set region=aws-us/)
 })
 
+test('an Ethereum load has no region, and a search no mix of several phases', () => {
+  const regions = 'aws-us-east-1'
+  const evm = { regions, evm: true, profile: 'erc20' }
+  assert.throws(() => read([`region=${regions}`], evm), /spec.region: expected none with Ethereum/)
+  assert.doesNotThrow(() => read([], evm))
+  const phase = '{for: 20s, weights: {payments: 1}}'
+  const mixOf = (phases: string, search: boolean) => () =>
+    read([`workload.phases=[${phases}]`], { profile: 'mix', search })
+  assert.throws(
+    mixOf(`${phase}, ${phase}`, true),
+    /workload.phases: expected one phase in a search/,
+  )
+  assert.doesNotThrow(mixOf(`${phase}, ${phase}`, false))
+  assert.doesNotThrow(mixOf(phase, true))
+})
+
 test('the cores of this machine limit no rate in a cluster', () => {
   const flags = { rate: '5000000', duration: '1m' }
   assert.throws(() => read([], flags), /cores can sign/)

@@ -82,6 +82,7 @@ test('a testnet that is replaced, edited or taken down under load makes the run 
     [{ document: changed({ shards: 5 }), networkId: 'b' }, /replaced/],
     [{ document: changed({ corsOrigins: ['*'] }) }, /spec\.corsOrigins was changed/],
     [{ supervisor: null }, /taken down/],
+    [{ regions: { names: ['far'] }, networkId: 'b', generations: [heir] }, /regions were changed/],
   ] as const
   for (const [change, words] of cases) assert.match(resultWith(change).deviations.join(), words)
 })

@@ -5,7 +5,12 @@ import { count, ms } from './shapes.ts'
 export const ResultRegions = z
   .strictObject({
     source: z.string().describe('Where the table of round trips comes from.'),
-    generator: z.string().describe('The region of the load generator.'),
+    generator: z
+      .string()
+      .nullable()
+      .describe(
+        'The region of the load generator; null for Ethereum transactions, which reach the RPC node without delay.',
+      ),
     members: z.array(z.strictObject({ name: z.string(), validators: count })),
     pairs: z.array(
       z.strictObject({
@@ -28,5 +33,6 @@ export function regionsText({ members, generator }: ResultRegions): string {
   const shares = members.map(
     ({ name, validators }, index) => `${validators}${index === 0 ? ' validators' : ''} in ${name}`,
   )
-  return `${shares.join(', ')}; the load in ${generator}`
+  const where = generator === null ? 'without delay' : `in ${generator}`
+  return `${shares.join(', ')}; the load ${where}`
 }
