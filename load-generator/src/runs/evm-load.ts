@@ -2,7 +2,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import type { OpenDriver } from '../engine/driver.ts'
-import type { Signed, Source } from '../drivers/chain/chain.ts'
+import type { Source } from '../drivers/chain/chain.ts'
 import { Endpoint } from '../drivers/chain/endpoint.ts'
 import { identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
@@ -32,7 +32,6 @@ import { applicationOfModule } from '../workload/profiles/module.ts'
 import { WorkloadError } from '../common/workload-error.ts'
 import type { Workload } from '../workload/workload.ts'
 import { driverOf, findChainKnee, runSchedule, type Session } from './session.ts'
-import { mustCover } from './sizing.ts'
 import { ChainInputError, type ChainSpec } from '../workload/profiles/chain-spec.ts'
 import { ALONE, sharePlans, type Team } from './team.ts'
 
@@ -82,20 +81,16 @@ export function runEvmPart(
   team: Team,
 ): Promise<LoadFigures | null> {
   const { arrivals } = options
-  return withChains(
-    options,
-    { arrivals, runs: 1, first: arrivals },
-    team,
-    ({ openDriver, network }) => runSchedule(openDriver(), { ...options, network }, team),
+  return withChains(options, { arrivals, runs: 1 }, team, ({ openDriver, network }) =>
+    runSchedule(openDriver(), { ...options, network }, team),
   )
 }
 
 /** Searches for the highest rate of all Ethereum chains together. @throws as `runEvmPart`. */
 export function runEvmSearch(options: Options & KneeSearchOptions): Promise<LoadFigures> {
-  const { rateMin, rateMax, trialMs: forMs, trialsMax: runs } = options.search
-  const trialAt = (rate: number): Arrivals => ({ process: 'poisson', schedule: [{ rate, forMs }] })
-  const size = { arrivals: trialAt(rateMax), runs, first: trialAt(rateMin) }
-  return withChains(options, size, ALONE, ({ openDriver, network }) =>
+  const { rateMax: rate, trialMs: forMs, trialsMax: runs } = options.search
+  const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
+  return withChains(options, { arrivals, runs }, ALONE, ({ openDriver, network }) =>
     findChainKnee(openDriver, { ...options, network }),
   )
 }
@@ -108,7 +103,7 @@ interface Size {
 
 async function withChains<Result>(
   options: Options,
-  size: Size & { readonly first: Arrivals },
+  size: Size,
   team: Team,
   work: (prepared: Prepared) => Promise<Result>,
 ): Promise<Result> {
@@ -122,15 +117,13 @@ async function withChains<Result>(
     (_, index) => new Endpoint(new URL(`${rpcNodeUrl}/evm/${index}`), evmChain.callsMax, { say }),
   )
   try {
-    const signed = spec.profile === 'signed' ? parseSigned(workload.signed ?? '', evmChain) : null
-    if (signed !== null) mustCover(signed.length, size.first, workload.seed)
     const [indexes, sessions] = await interruptibly({ endpoints }, signal, async () => {
       const all = await Promise.all(
         endpoints.map((each) => connect(each, spec, endpoints.length, say)),
       )
       const loaded = await chainsToLoad(all, spec)
-      const ready = await (signed !== null
-        ? signedSessions(loaded, signed, team)
+      const ready = await (spec.profile === 'signed'
+        ? signedSessions(loaded, workload, team)
         : fundedSessions(loaded, { spec, say, signal, isApplication }, size, team))
       return [loaded.map((each) => all.indexOf(each)), ready] as const
     })
@@ -218,9 +211,10 @@ async function chainsToLoad(all: readonly Network[], { contract }: ChainSpec) {
 
 async function signedSessions(
   networks: readonly Network[],
-  transactions: readonly Signed[],
+  { signed = '' }: Workload,
   { rendezvous }: Team,
 ): Promise<Session[]> {
+  const transactions = parseSigned(signed, evmChain)
   await rendezvous.present()
   return networks.map((network) => ({ network, source: fileSource(transactions), senders: null }))
 }

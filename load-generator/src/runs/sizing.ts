@@ -1,11 +1,11 @@
 import { advisedRunMs } from '../analysis/steady-state.ts'
 import type { BlockTiming } from '../drivers/chain/network.ts'
 import type { Volume } from '../drivers/evm/plan.ts'
+import { shortageOf } from '../drivers/shardnet/feasibility.ts'
 import { durationText } from '../common/duration.ts'
 import { timeText } from '../result/number-text.ts'
 import type { Criteria } from '../analysis/criteria.ts'
 import { searchPlanOf, type SearchRequest } from '../search/search-spec.ts'
-import { ArrivalClock } from '../workload/arrivals/arrival-clock.ts'
 import { type Arrivals, countMaxOf, peakRate, scheduleMs } from '../workload/arrivals/arrivals.ts'
 import { ChainInputError } from '../workload/profiles/chain-spec.ts'
 
@@ -78,15 +78,8 @@ export function mustSpanBlocks(arrivals: Arrivals, criteria: Criteria, timing: B
 
 /** @throws {ChainInputError} when the schedule has more arrivals than the file has transactions. */
 export function mustCover(transactions: number, arrivals: Arrivals, seed: number): void {
-  const clock = new ArrivalClock(arrivals, seed)
-  for (let taken = 0; taken < transactions; taken++) clock.take()
-  if (clock.nextMs === Number.POSITIVE_INFINITY) return
-  const expected = `enough transactions for this schedule (${countMaxOf(arrivals)} suffice, or lower the rate or duration)`
-  throw ChainInputError.of(
-    'file',
-    expected,
-    `${transactions}, which run out at ${timeText(clock.nextMs)}`,
-  )
+  const shortage = shortageOf(transactions, arrivals, seed)
+  if (shortage !== null) throw ChainInputError.of('file', shortage.expected, shortage.got)
 }
 
 function shortestRunMs({ blockMs, lagBlocks, isIdle }: BlockTiming): number {

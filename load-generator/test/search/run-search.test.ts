@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { problemsOfRun } from '../../src/drivers/shardnet/feasibility.ts'
 import type { OpenDriver } from '../../src/engine/driver.ts'
 import type { ChainObservation } from '../../src/result/chain-shape.ts'
-import { runEvmSearch } from '../../src/runs/evm-load.ts'
 import { findKnee } from '../../src/search/run-search.ts'
 import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
 import { loadResultOf } from '../../src/verdict/verdict.ts'
@@ -60,11 +60,14 @@ test('a search is aborted by a resharding that only an event of its chain shows'
   assert.equal(search?.knee, null)
 })
 
-test('a signed file that the first trial would use up is refused before any request', async () => {
-  const workload = { ...OPTIONS.workload, profile: 'signed', signed: '{"raw":"0x01"}' } as const
-  const evm = { rpcNodeUrl: 'http://127.0.0.1:1', chains: 1, say: () => undefined }
-  await assert.rejects(
-    runEvmSearch({ ...OPTIONS, workload, evm }),
-    /spec\.workload\.file: expected enough transactions/,
-  )
+test('a signed file that the first trial would use up is refused before the start', () => {
+  const place = { shards: 1, accountsPerShard: 2, payloadBytesMax: 0, blockIntervalMs: 1, cores: 1 }
+  const pathsWith = (lines: number) => {
+    const signed = '{"raw":"0x01"}\n\n'.repeat(lines)
+    const workload = { ...OPTIONS.workload, profile: 'signed', signed } as const
+    const load = { workload, arrivals: { process: 'constant', schedule: [] } } as const
+    return problemsOfRun(load, OPTIONS.search, { ...place, hasEvm: true }).map(({ path }) => path)
+  }
+  assert.deepEqual(pathsWith(200), ['spec.workload.file'])
+  assert.deepEqual(pathsWith(400), [])
 })

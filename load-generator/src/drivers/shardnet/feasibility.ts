@@ -2,7 +2,10 @@ import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
 import { durationText } from '../../common/duration.ts'
 import type { LoadProblem } from '../../common/network.ts'
+import { timeText } from '../../result/number-text.ts'
+import { ArrivalClock } from '../../workload/arrivals/arrival-clock.ts'
 import {
+  countMaxOf,
   expectedCount,
   peakRate,
   scheduleMs,
@@ -47,7 +50,8 @@ export function problemsOfLoad(
   arrivals: Arrivals,
   environment: LoadEnvironment,
 ): readonly LoadProblem[] {
-  if (isEvmWorkload(workload)) return problemsOfWorkload(workload, environment)
+  if (isEvmWorkload(workload))
+    return [...problemsOfWorkload(workload, environment), ...signedProblems(workload, arrivals)]
   const problems: LoadProblem[] = []
   const payload = payloadBytesMaxOf(workload)
   if (payload > environment.payloadBytesMax) {
@@ -83,6 +87,26 @@ export function problemsOfRun(
   const schedule = [{ rate: search.rateMin, forMs: search.trialMs }]
   const unlimited = { ...environment, cores: Infinity }
   return problemsOfLoad(workload, { process: 'poisson', schedule }, unlimited)
+}
+
+function signedProblems({ signed, seed }: Workload, arrivals: Arrivals): LoadProblem[] {
+  if (signed === undefined) return []
+  const { length } = signed.split('\n').filter((line) => line.trim() !== '')
+  const shortage = shortageOf(length, arrivals, seed)
+  return shortage === null ? [] : [{ path: 'spec.workload.file', ...shortage }]
+}
+
+/** Says when a file of so many transactions runs out; null if it covers the schedule. */
+export function shortageOf(
+  transactions: number,
+  arrivals: Arrivals,
+  seed: number,
+): Pick<LoadProblem, 'expected' | 'got'> | null {
+  const clock = new ArrivalClock(arrivals, seed)
+  for (let taken = 0; taken < transactions; taken++) clock.take()
+  if (clock.nextMs === Number.POSITIVE_INFINITY) return null
+  const expected = `enough transactions for this schedule (${countMaxOf(arrivals)} suffice, or lower the rate or duration)`
+  return { expected, got: `${transactions}, which run out at ${timeText(clock.nextMs)}` }
 }
 
 /**
