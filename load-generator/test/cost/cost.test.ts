@@ -61,7 +61,7 @@ test('egress: free inside a region, dearer the further, dearest to another cloud
 test('a known price of a machine wins over the table, also where the table has nothing', () => {
   const own = group({ cloud: 'other', region: 'cellar', machineType: 'old', pricePerHour: 0.5 })
   assert.equal(pricedBill({ machines: [own] }).figures.perHour, 5)
-  const traffic = [{ from: 'a', to: 'b', bytes: 1e9 }]
+  const traffic = [{ from: 'a', to: 'b', bytes: 1e9, isMeasured: true }]
   assert.match(pricedBill({ machines: [own], traffic }).notes.join(), /cellar .* as free/)
 })
 
