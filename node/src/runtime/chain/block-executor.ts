@@ -87,6 +87,8 @@ export class BlockExecutor {
   /** Keeps a logged batch or bundle in memory, which saves reading it for its execution. */
   keepBody(record: LogRecord): void {
     const { bodies, bundles } = this.#sources
+    // No block will name the batches that an epoch left unordered, and the log has the bundles.
+    if (record.kind === 'epochStart') for (const cache of [bodies, bundles]) cache.clear()
     if (record.kind === 'batch')
       bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
     if (record.kind !== 'import') return

@@ -33,6 +33,11 @@ export class BodyCache<T> {
     return this.#entries.get(digest)?.value
   }
 
+  clear(): void {
+    this.#entries.clear()
+    this.#bytes = 0
+  }
+
   drop(digest: Hash): void {
     const entry = this.#entries.get(digest)
     if (entry === undefined) return

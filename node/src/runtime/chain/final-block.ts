@@ -98,7 +98,8 @@ export function executeFinal(
   const executed = ledger.executeBlock(block)
   const writer = new ByteWriter(1024)
   writeCommitEvent(writer, executed.event)
-  const event = writer.finish()
+  // A copy, because thousands of events are kept, and each would hold a whole slab.
+  const event = writer.finish().slice()
   const digest = hash('sha256', event, 'hex') as Hash
   return { executed, notice: { height: block.height, blockHash: block.hash, event, digest } }
 }
