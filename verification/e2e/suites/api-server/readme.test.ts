@@ -63,6 +63,8 @@ describe('a user who has the README and the folder of a release', () => {
       if (command.includes('install.yaml'))
         await must('kubectl wait --for=condition=Established crd --all')
     }
+    // The README ends with four shards, and the quota of the tests below is for two.
+    await must('kubectl scale testnet demo --replicas=2')
     await must('kubectl create -f loadtest.yaml -f fault.yaml')
     const places = 'kubectl get tn,loadtests,faults -A -o jsonpath={..metadata.namespace}'
     assert.match(await sh(places), /^0 (?:shardnet ?){4}$/)
