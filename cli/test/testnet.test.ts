@@ -256,7 +256,7 @@ async function mustMoveSnapshot(
   await expect(['import', 'state', join(home, 'data')], /^0 .*Imported into/s)
 }
 
-/** What docs/how-to/runbooks.md copies: disks by the names of their claims. */
+/** Copies the validators' disks to folders named as their claims, as the runbooks do. */
 function copyAsFromCluster(testnet: LocalTestnet, generation: string): readonly string[] {
   const evidence = join(testnet.home, 'evidence')
   const genesisFile = join(generation, 'genesis.json')

@@ -106,7 +106,7 @@ export class EpochRecords {
   readonly links = new Map<Hash, EpochLink>()
   /** Takes findings, and adds the id of the validator that had the seat in this epoch. */
   readonly findings: FindingSink
-  /** Digest by author and sequence: a second one for a place is equivocation. */
+  /** Each batch's digest, by author and sequence number. A second digest is equivocation. */
   readonly #batchOfPlace = new Map<string, Hash>()
 
   constructor(rules: ShardRules, findings: FindingSink) {

@@ -29,7 +29,7 @@ export const REVEAL_BLOCKS_MAX = 3_600
 export interface Contribution {
   readonly contributor: number
   readonly root: Hash
-  /** Null until it is revealed; zero for a void contribution. */
+  /** The contributor's secret seed: null until it is revealed, and zero if it is void. */
   readonly seed: Hash | null
 }
 

@@ -93,7 +93,7 @@ export function readDrawStep(reader: ByteReader): DrawStep {
   return { context, kind: 'void', contributor, shares }
 }
 
-/** The most that a step takes in a log, with the share that a member keeps of a contribution. */
+/** The most bytes that a draw's step takes in a log, including a member's share of a seed. */
 export function drawBytesOf(step: DrawStep | undefined): number {
   if (step === undefined) return 0
   return 512 * (step.kind === 'void' ? step.shares.length : 1)

@@ -14,7 +14,7 @@ export interface GcpNetwork {
   /** It ends in random letters, so no other stack has it. */
   readonly name: pulumi.Output<string>
   readonly subnet: Subnetwork
-  /** How machines without addresses leave: only a hub has any. */
+  /** The NAT of a hub's private machines, and its public address; null in a member cluster. */
   readonly hub: { readonly nat: RouterNat; readonly exit: pulumi.Output<string> } | null
 }
 

@@ -96,7 +96,7 @@ function signedProblems({ signed, seed }: Workload, arrivals: Arrivals): LoadPro
   return shortage === null ? [] : [{ path: 'spec.workload.file', ...shortage }]
 }
 
-/** Says when a file of so many transactions runs out; null if it covers the schedule. */
+/** The problem of a file of signed transactions that is too short for a schedule; else null. */
 export function shortageOf(
   transactions: number,
   arrivals: Arrivals,

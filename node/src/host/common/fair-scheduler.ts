@@ -320,7 +320,7 @@ export class FairQueue<Work> {
     return taken.flat()
   }
 
-  /** Takes the next piece of work out; null when nobody waits. */
+  /** Removes and returns the work of the client whose turn it is; null if no client waits. */
   next(nowMs: number): NextTurn<Work> | null {
     if (this.#waiting.size === 0) return null
     const { burstMs } = this.#rules
