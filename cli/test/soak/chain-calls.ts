@@ -2,15 +2,38 @@ import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AbiFunction, Hex } from 'ox'
 import { until } from '@shardnet/node/until'
+import { TEST_ACCOUNT } from '@shardnet/operator/api'
 import { EVM_GATEWAY } from '@shardnet/protocol/evm'
 import { Chain, PAYEE } from '../evm-chain.ts'
 
-/** The `spec.genesis.evm` that {@link callBetweenChains} expects. */
-export const TWO_CHAINS = { chains: 2, chainId: 7_000 }
-
 const SEND_MESSAGE = AbiFunction.from('function sendMessage(bytes,bytes,bytes[])')
-/** One batch of padded calls. At this pace, they fill the RPC node's histories in 50 min. */
-const ROUND = { calls: 12, everyMs: 4_000, paddingBytes: 60_000 }
+/**
+ * One batch of padded calls, each of which also logs zeros. Logs count towards the budget of the
+ * RPC node's histories, and validators neither send nor store them. So the histories are full
+ * within 50 minutes even on a slow machine, where a chain takes only 1.2 calls a second.
+ */
+const ROUND = { calls: 12, everyMs: 4_000, paddingBytes: 60_000, logBytes: 100_000 }
+
+/** A contract that passes its input and value on to the gateway, and then writes the log. */
+const FORWARDER = `0x${'cd'.repeat(20)}` as const
+const FORWARDER_CODE = Hex.concat(
+  // CALLDATACOPY(0, 0, CALLDATASIZE)
+  '0x365f5f37',
+  // CALL(GAS, gateway, CALLVALUE, 0, CALLDATASIZE, 0, 0)
+  `0x5f5f365f3473${EVM_GATEWAY.slice(2)}5af1`,
+  // LOG0(CALLDATASIZE, logBytes)
+  `0x62${Hex.fromNumber(ROUND.logBytes, { size: 3 }).slice(2)}36a0`,
+)
+
+/** The `spec.genesis.evm` that {@link callBetweenChains} expects. */
+export const TWO_CHAINS = {
+  chains: 2,
+  chainId: 7_000,
+  alloc: {
+    [TEST_ACCOUNT.address]: { balance: `${10n ** 27n}` },
+    [FORWARDER]: { code: FORWARDER_CODE },
+  },
+}
 
 /**
  * Sends 1 wei after another through the gateways of both chains until the signal aborts, and
@@ -29,7 +52,7 @@ async function callFrom(index: number, url: string, signal: AbortSignal): Promis
   const fields = () => {
     // Solidity ignores what follows the arguments, and LevelDB cannot compress random bytes.
     const data = Hex.concat(call, Hex.random(ROUND.paddingBytes))
-    return { to: EVM_GATEWAY, data, gas: 2_500_000n }
+    return { to: FORWARDER, data, gas: 2_500_000n }
   }
   const untilArrived = (count: number) =>
     until(`${count} calls from chain ${index}`, () => destination.paid(), {
