@@ -47,13 +47,20 @@ test('the own contract of the how-to runs from an artefact of forge and of Hardh
 
 test('the mistakes of an own application are named', async () => {
   const counter = { abi, bytecode: COUNTER }
+  const withInput = (name: string) => ({
+    abi: abi.map((item) => (item.name === name ? { ...item, inputs: [{ type: 'uint8' }] } : item)),
+    bytecode: COUNTER,
+  })
   for (const [text, artefact, error] of [
     [EXAMPLE, { abi }, /Counter.json: expected an artefact of forge or Hardhat/],
     [EXAMPLE, { abi, bytecode: '0x60__$a$__' }, /in its set-up: .*libraries must be linked/],
     [EXAMPLE.replace("'increment'", "'add'"), counter, /draw at 0 ms: .*"add"/],
+    [EXAMPLE, withInput('increment'), /draw at 0 ms: .*increment takes 1 argument, not 0/],
     [EXAMPLE.replace('sender:', 'from:'), counter, /draw at 0 ms: .*an index of senders/],
   ] as const)
     await assert.rejects(runOwn(text, artefact), error)
   const { scenario } = await runOwn(EXAMPLE.replace('held: 1, broken: []', ''), counter)
   assert.match(`${scenario?.outcome}: ${scenario?.example}`, /^undecided: .*check must return/)
+  const viewed = await runOwn(EXAMPLE, withInput('number'))
+  assert.match(String(viewed.scenario?.example), /number takes 1 argument, not 0/)
 })

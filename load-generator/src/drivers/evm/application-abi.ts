@@ -2,7 +2,7 @@ import gateway from '@shardnet/contracts/gateway.json' with { type: 'json' }
 import type { Abi } from 'ox/Abi'
 import * as AbiConstructor from 'ox/AbiConstructor'
 import * as AbiEvent from 'ox/AbiEvent'
-import type * as AbiFunction from 'ox/AbiFunction'
+import * as AbiFunction from 'ox/AbiFunction'
 import * as AbiItem from 'ox/AbiItem'
 import type { Artefact, Hex, Log } from '../../workload/api/application.ts'
 import type { RawLog } from '../chain/chain.ts'
@@ -28,14 +28,25 @@ export function functionOf(abi: readonly unknown[], name: string): AbiFunction.A
   return item
 }
 
+/** Returns the data of a call. @throws if the arguments do not fit the function. */
+export function callDataOf(item: AbiFunction.AbiFunction, args: readonly unknown[]): Hex {
+  // ox checks the number of arguments only if there are any.
+  if (args.length === 0) mustTake(item.name, item.inputs.length, args)
+  return AbiFunction.encodeData(item, args)
+}
+
+function mustTake(name: string, count: number, { length }: readonly unknown[]): void {
+  if (length === count) return
+  throw new TypeError(`${name} takes ${count} argument${count === 1 ? '' : 's'}, not ${length}`)
+}
+
 /** Returns the data of a deployment. @throws if the artefact has no code that can be deployed. */
 export function creationOf({ abi, bytecode }: Artefact, args: readonly unknown[]): Hex {
   const code = typeof bytecode === 'string' ? bytecode : bytecode?.object
   if (!Array.isArray(abi) || !/^0x[\da-f]+$/i.test(code))
     throw new TypeError('an artefact needs abi and bytecode, and its libraries must be linked')
   const constructor = (abi as Abi).find((item) => item.type === 'constructor')
-  const { length = 0 } = constructor?.inputs ?? {}
-  if (args.length !== length) throw new TypeError(`the constructor takes ${length} arguments`)
+  mustTake('the constructor', constructor?.inputs.length ?? 0, args)
   // The form of the code was checked.
   const creation = { bytecode: code as Hex, args }
   return constructor === undefined

@@ -15,7 +15,7 @@ import type {
 } from '../../workload/api/application.ts'
 import { errorInProfile } from '../../workload/profiles/module.ts'
 import type { Outcome } from '../chain/chain.ts'
-import { creationOf, eventOf, functionOf, GATEWAY_ABI } from './application-abi.ts'
+import { callDataOf, creationOf, eventOf, functionOf, GATEWAY_ABI } from './application-abi.ts'
 import { APPLICATION_GAS } from './plan.ts'
 
 /** With more logs than this, which take about 150 MB, none are kept and the check is undecided. */
@@ -102,7 +102,7 @@ export class ApplicationRun {
         send: (calls) => this.#send(calls),
         view: async ({ chain, address, abi }, name, args = []) => {
           const view = functionOf(abi, name)
-          const output = await chains.call(chain, address, AbiFunction.encodeData(view, args))
+          const output = await chains.call(chain, address, callDataOf(view, args))
           return AbiFunction.decodeResult(view, output, { checksumAddress: false })
         },
       })
@@ -232,7 +232,7 @@ export class ApplicationRun {
       throw new TypeError(
         `sender must be an index of senders, below ${senders.length}, not ${sender}`,
       )
-    const data = AbiFunction.encodeData(functionOf(to.abi, name), args)
+    const data = callDataOf(functionOf(to.abi, name), args)
     const draft = { to: to.address, data, value }
     const onEnd = (outcome: Outcome | null) => call.onEnd?.(outcome?.failure === null)
     return { chain: to.chain, sender, draft, gas: BigInt(gas), call, onEnd }
