@@ -2,11 +2,12 @@
 import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import type { OpenDriver } from '../engine/driver.ts'
-import type { Source } from '../drivers/chain/chain.ts'
-import { Endpoint } from '../drivers/chain/endpoint.ts'
-import { identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
+import type { Signed, Source } from '../drivers/chain/chain.ts'
+import { Endpoint, RpcError, rpcErrorOf } from '../drivers/chain/endpoint.ts'
+import { ask, identify, interruptibly, type Network, networkOf } from '../drivers/chain/network.ts'
 import { fileSource, parseSigned } from '../drivers/chain/signed-file.ts'
 import { balancesOf, hasCode } from '../drivers/evm/accounts.ts'
+import { Receipt } from '../drivers/evm/evm-chain.ts'
 import {
   ApplicationDriver,
   budgetOf,
@@ -215,8 +216,21 @@ async function signedSessions(
   { rendezvous }: Team,
 ): Promise<Session[]> {
   const transactions = parseSigned(signed, evmChain)
+  await Promise.all(networks.map((network) => mustBeUnused(network, transactions)))
   await rendezvous.present()
   return networks.map((network) => ({ network, source: fileSource(transactions), senders: null }))
+}
+
+/** The RPC node accepts a transaction that is in a block already, which would count as lost. */
+async function mustBeUnused(network: Network, [first]: readonly Signed[]): Promise<void> {
+  if (first === undefined) return
+  const receipt = await ask(network, (each) =>
+    each.read(Receipt.nullable(), 'eth_getTransactionReceipt', [first.id]).catch(rpcErrorOf),
+  )
+  if (receipt === null || receipt instanceof RpcError) return
+  const expected = 'transactions that were not sent before (sign them with the next nonces)'
+  const got = `a file whose first transaction is in block ${receipt.blockNumber}`
+  throw ChainInputError.of('file', expected, got)
 }
 
 /** Funds the senders of each chain. They keep what is left, which the next load tops up. */

@@ -22,6 +22,8 @@ export interface Charges {
   /** A fee for each transaction that no receipt shows. */
   readonly dataFee?: bigint
   readonly isLegacyOnly?: boolean
+  /** Whether every estimate fails. */
+  readonly reverts?: boolean
   /** Methods that the node lacks. */
   readonly lacks?: readonly string[]
 }
@@ -45,6 +47,7 @@ export class FeeNode {
 
   async listen(context: TestContext) {
     const server = createServer((request, response) => {
+      if (request.method !== 'POST') return void response.writeHead(404).end()
       void json(request).then((body) => {
         const calls = [body].flat() as { id: number; method: string; params: Hex[] }[]
         const { status, retryAfter } = this.rejects(calls[0]?.method ?? '') ?? {}
@@ -79,7 +82,7 @@ export class FeeNode {
   }
 
   #answer(method: string, [first = '0x', tag]: readonly string[]): unknown {
-    const { gas = 21_000n, lacks = [] } = this.#charges
+    const { gas = 21_000n, lacks = [], reverts = false } = this.#charges
     const number = quantityOf(this.#receipts.size)
     const waiting = tag === 'pending' ? this.pool.filter(({ from }) => from === first).length : 0
     const block = { number, hash: HASH, parentHash: HASH, gasUsed: '0x0', gasLimit: '0xffffff' }
@@ -93,7 +96,8 @@ export class FeeNode {
       }),
       eth_maxPriorityFeePerGas: () => quantityOf(GWEI),
       eth_gasPrice: () => quantityOf(this.baseFee + 2n * GWEI),
-      eth_estimateGas: () => quantityOf(gas),
+      eth_getCode: () => '0x00',
+      eth_estimateGas: () => (reverts ? new Error('execution reverted') : quantityOf(gas)),
       eth_getBalance: () => quantityOf(this.balanceOf(first)),
       eth_getTransactionCount: () => quantityOf((this.#nonces.get(first) ?? 0) + waiting),
       eth_getTransactionReceipt: () => this.#receipts.get(first) ?? null,

@@ -211,7 +211,7 @@ async function callOf(network: Network, from: Hex, spec: ChainSpec, gasLimit: bi
     if (needed === null)
       throw ChainInputError.of('gas', 'a gas limit, since the node makes no estimates', 'none')
     const expected = 'a call that succeeds for any account (or give its gas, to send it anyway)'
-    throw ChainInputError.of('data', expected, needed)
+    throw ChainInputError.of('data', expected, `${needed}, on the chain with id ${network.chainId}`)
   }
   const gas = BigInt(spec.gas)
   return { ...call, gas, gasUsed: typeof needed === 'bigint' ? leastOf(needed, gas) : TRANSFER_GAS }
