@@ -60,6 +60,16 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'passed',
     /Meanwhile, at 9\.00 s: Late/,
   ],
+  'a resharding after many stalls': [
+    {
+      events: [
+        ...[1, 3, 5, 7].map((second) => gapEvent(second * 1_000, second * 1_000 + 900)),
+        { kind: 'pause', atMs: 9_000, untilMs: 9_500, text: 'Resharding' },
+      ],
+    },
+    'passed',
+    /Meanwhile, at 9\.00 s: Resharding/,
+  ],
   'expiry before a fault': [{ ends: [EXPIRED], events: [fault(30, 35)] }, 'failed', /^1 expired/],
   'no money in a fault': [
     { ends: [failed('INSUFFICIENT')], events: [fault(15, 25)] },

@@ -129,6 +129,8 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
   return [...texts, `The outcome of ${count} is unknown: ${why}`]
 }
 
+/** The kinds of events that explain others: faults and reshardings. */
+const CAUSES: ReadonlySet<Evidence['events'][number]['kind']> = new Set(['fault', 'pause'])
 const NO_RECOVERY = 'Figures of recovery need a second of load before it, and three after'
 
 /** What happened to the testnet while the load ran. A fault stands for the outages it caused. */
@@ -136,8 +138,8 @@ function eventsOf({ events, isUnloaded }: Evidence): readonly string[] {
   const hasFault = events.some(({ kind }) => kind === 'fault')
   const texts = events
     .filter(({ deviation, fault }) => !deviation && !(hasFault && fault !== undefined))
-    // Only the first are told, and what a fault causes must not push out the next fault.
-    .sort((a, b) => Number(b.kind === 'fault') - Number(a.kind === 'fault'))
+    // Only the first are told, and effects must not push out a later cause.
+    .sort((a, b) => Number(CAUSES.has(b.kind)) - Number(CAUSES.has(a.kind)))
     .map(({ kind, atMs, text, effect }) => {
       const event = `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`
       if (effect === undefined) return kind === 'fault' ? `${event}. ${NO_RECOVERY}` : event
