@@ -97,15 +97,28 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
     margins.push({ margin: sign * Math.max(0.01, sign * (0.5 - raisingShare)), missed: text })
   }
   if (lost > 0) margins.push({ margin: -MARGIN_FULL, missed: `${lost} transactions were lost` })
-  margins.push(...latencyMargins('p50', objective.p50MaxMs, figures))
-  margins.push(...latencyMargins('p99', objective.p99MaxMs, figures))
+  margins.push(...allLatencyMargins(objective, figures))
   return margins
+}
+
+type Latencies = Pick<TrialFigures, 'latencyByKind'>
+
+/** Whether a trial is within the objective's limits on latency. */
+export function meetsLatency(objective: Objective, figures: Latencies): boolean {
+  return allLatencyMargins(objective, figures).every(({ margin }) => margin >= 0)
+}
+
+function allLatencyMargins(objective: Objective, figures: Latencies): readonly Margin[] {
+  return [
+    ...latencyMargins('p50', objective.p50MaxMs, figures),
+    ...latencyMargins('p99', objective.p99MaxMs, figures),
+  ]
 }
 
 function latencyMargins(
   name: 'p50' | 'p99',
   maxMs: number | null,
-  figures: TrialFigures,
+  figures: Latencies,
 ): readonly Margin[] {
   if (maxMs === null) return []
   const slowest = slowestOf(figures.latencyByKind, `${name}Ms`)

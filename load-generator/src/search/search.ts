@@ -19,7 +19,13 @@ import { CONFIDENCE } from '../analysis/distributions.ts'
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
 import { durationText } from '../common/duration.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
-import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'
+import {
+  checkTrial,
+  meetsLatency,
+  type Objective,
+  type TrialFigures,
+  type TrialOutcome,
+} from './objective.ts'
 
 /** The options of a search. */
 export interface SearchOptions {
@@ -59,6 +65,8 @@ const RAMP_FACTOR = 2
 const BEYOND = 1.3
 /** The quantile of the knee's posterior at which the confirming trial runs. */
 const CONFIRM_PROBABILITY = 0.1
+/** A trial of fewer transactions misses the objective if ten of them are still under way. */
+const TRIAL_COUNT_MIN = 500
 
 /** The state of a search before its first trial. */
 export function startSearch(options: SearchOptions): SearchState {
@@ -88,7 +96,7 @@ export function nextStep(state: SearchState): SearchStep {
     return end(
       state,
       'floor',
-      `Even ${rateMin}/s missed the objective twice: ${last.reason}.${whyFloor(state)}`,
+      `Even ${rateMin}/s missed the objective twice: ${last.reason}.${whyFloor(state) || chanceOf(last, options)}`,
     )
   if (met.filter(({ rate }) => rate >= rateMax).length >= 2)
     return end(
@@ -162,6 +170,14 @@ function whyFloor({ options: { objective }, blockIntervalMs }: SearchState): str
     (p99MaxMs === null || p99MaxMs > blockIntervalMs)
   const apart = durationText(blockIntervalMs)
   return canBeMet ? '' : ` Blocks are ${apart} apart: the search needs a longer latency objective.`
+}
+
+/** In a small trial, the few transactions under way at its end can exceed the objective's share. */
+function chanceOf({ rate, forMs, latencyByKind }: Trial, { objective }: SearchOptions): string {
+  const count = Math.round((rate * forMs) / 1_000)
+  return count < TRIAL_COUNT_MIN && meetsLatency(objective, { latencyByKind })
+    ? ` A trial of about ${count} transactions can miss by chance: raise the first rate, or search.trial.`
+    : ''
 }
 
 /** The search as the result reports it. */
