@@ -21,7 +21,12 @@ import {
   type Testnet,
 } from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
-import { LOCAL_HOST, LocalError, removeScriptsFolder } from '@shardnet/operator/local'
+import {
+  LOCAL_HOST,
+  LocalError,
+  programFolder,
+  removeScriptsFolder,
+} from '@shardnet/operator/local'
 import { faultyMax, plannedFaultEvents } from '@shardnet/operator/plan'
 import { isFree } from '@shardnet/operator/ports'
 import { type Exit, namespaceRemedy, startProgramHost } from '@shardnet/operator/program'
@@ -64,8 +69,7 @@ export class ProgramRun {
     this.#testnet = testnet
     this.#program = must(testnet.spec.program, 'the testnet has a program')
     this.#scriptsFolder = manifestFolder ?? resolveTyped('.')
-    // Beside testnets, a name that none of them can have.
-    this.#folder = join(home, '.programs', name)
+    this.#folder = programFolder(home, name)
     const holder = claimFolder(this.#folder)
     if (holder !== null) {
       const text = `Testnet ${name} is already running (process ${holder.pid}). Choose another --name.`
@@ -234,7 +238,10 @@ export class ProgramRun {
 
   /** Ends the faults, and returns the events of the load. */
   async #endLoad({ loadTest }: Load, figures: LoadFigures): Promise<readonly TestnetEvent[]> {
-    const { faults, idlePartitions, upgrades, busyShare } = await this.#host.call('endLoad')
+    const startedAtMs = Date.parse(figures.startedAt)
+    const measured = { fromMs: startedAtMs, untilMs: startedAtMs + figures.window.toMs }
+    const ended = await this.#host.call('endLoad', measured)
+    const { faults, idlePartitions, upgrades, busyShare } = ended
     const { exits } = await this.#host.call('state')
     const deviation = (text: string) =>
       ({
@@ -258,7 +265,7 @@ export class ProgramRun {
       }),
       ...exits.flatMap((exit): readonly TestnetEvent[] => {
         if (this.#honest.includes(exit.validator)) return []
-        const [text, from] = [exitText(exit, Date.parse(figures.startedAt)), moment(exit.atMs)]
+        const [text, from] = [exitText(exit, startedAtMs), moment(exit.atMs)]
         // A twin that was gone before the load has tested nothing.
         return [
           from < figures.startedAt ? deviation(text) : { kind: 'note', from, until: from, text },

@@ -43,5 +43,5 @@ export {
   type TakenDown,
 } from './take-down.ts'
 export { TARGET_FILES } from './state/testnet-files.ts'
-export { type TestnetFolder, testnetFolder } from './state/testnet-folder.ts'
+export { programFolder, type TestnetFolder, testnetFolder } from './state/testnet-folder.ts'
 export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'

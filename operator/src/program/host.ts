@@ -31,6 +31,7 @@ import { FaultScheduler } from '../local/fault-scheduler.ts'
 import { LOCAL_HOST } from '../local/state/ports.ts'
 import { type FaultStep, type LinkRuleShape, targetName } from '../plan/faults/fault-plan.ts'
 import type { AgentMethods, Notice } from './agent.ts'
+import { type BusySample, busyShareIn, type Span } from './busy-share.ts'
 import { type Caller, callerOf, serve } from './calls.ts'
 import { isolated, signalScript } from './namespaces.ts'
 import { type Condition, Link } from './relay.ts'
@@ -64,6 +65,7 @@ export interface Exit {
   readonly log: string
 }
 
+const BUSY_SAMPLE_MS = 1_000
 const NO_EFFECT = { isPartitioned: false, latencyMs: 0, jitterMs: 0, loss: 0, reorders: false }
 
 const agents: Agent[] = []
@@ -74,8 +76,12 @@ const upgrading: Promise<unknown>[] = []
 /** The partitions that cut a link which had carried bytes. */
 const effective = new Set<string>()
 const loadEnded = new AbortController()
+const busy: BusySample[] = []
 let plan: ProgramPlan
-let loopAtStart = performance.eventLoopUtilization()
+
+function sampleBusy(): void {
+  busy.push({ atMs: Date.now(), activeMs: performance.eventLoopUtilization().active })
+}
 
 class Agent {
   readonly call: Caller<AgentMethods>
@@ -289,7 +295,8 @@ const methods = {
 
   /** Schedules the faults, whose times count from now, and the upgrades. */
   async beginLoad(load: { readonly faults: readonly FaultPlan[]; readonly elapsedMs: number }) {
-    loopAtStart = performance.eventLoopUtilization()
+    sampleBusy()
+    setInterval(sampleBusy, BUSY_SAMPLE_MS).unref()
     for (const [index, { validators, at, env }] of (plan.program.upgrades ?? []).entries()) {
       const upgrade = async (): Promise<void> => {
         const course = { index, fromMs: Date.now(), untilMs: null as number | null }
@@ -303,9 +310,13 @@ const methods = {
     await scheduler.add(load.faults)
   },
 
-  /** Ends what is left of the faults, and returns what happened during the load. */
-  async endLoad() {
-    const busyShare = performance.eventLoopUtilization(loopAtStart).utilization
+  /**
+   * Ends what is left of the faults, and returns what happened during the load.
+   * @param measured the time that the load's figures describe, which in a search is one trial.
+   */
+  async endLoad(measured: Span) {
+    sampleBusy()
+    const busyShare = busyShareIn(busy, measured)
     const faults = scheduler.list()
     loadEnded.abort()
     await Promise.all([scheduler.clear(null), ...upgrading])

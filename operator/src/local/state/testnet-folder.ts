@@ -65,6 +65,11 @@ export function testnetNames(home: string): readonly string[] {
     .toSorted()
 }
 
+/** Folder of the run of a `spec.program`. It lies below a name that no testnet can have. */
+export function programFolder(home: string, name: string): string {
+  return join(home, '.programs', name)
+}
+
 /** Folder of one generation of the network: its genesis, address book and validators. */
 export function generationFolder(
   folder: TestnetFolder,
