@@ -163,7 +163,10 @@ function readAsked(file: string | undefined, flags: LoadFlags): Load {
 function baseOf(file: string | undefined, name: string | undefined): LoadTest {
   if (file === undefined) return defaultLoadTest(testnetName(localPlace(), name))
   const text = readTyped(file)
-  const kinds = new Set(parseDocuments(text, file).map(({ document }) => document.kind))
+  const documents = parseDocuments(text, file).map(({ document }) => document)
+  if (name === undefined && documents.some((each) => each.kind === 'Testnet' && each.spec.program))
+    refuse([flagProblem('spec.program', 'none', 'one. A program runs only with start and sweep')])
+  const kinds = new Set(documents.map(({ kind }) => kind))
   const isManifest = kinds.has('Testnet') && !kinds.has('LoadTest')
   const base = isManifest ? parseRunDocuments(text, file).loadTest : parseLoadTest(text, file)
   return name === undefined ? base : { ...base, spec: { ...base.spec, testnet: name } }

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { claimFolder } from '@shardnet/operator/claim'
 import { readRun } from '../../src/arguments/flags.ts'
 import { impossibleIn, loadPlaceOfDocument } from '../../src/arguments/load-input.ts'
 import { PROJECT_ROOT } from '../../src/process/place.ts'
@@ -20,6 +21,7 @@ const REFUSED: readonly (readonly [line: string, said: RegExp])[] = [
   ['start --simulate --set suspend=true', /spec\.suspend: expected none in a simulation/],
   ['start --simulate --evm', /spec\.genesis\.evm: expected none in a simulation/],
   ['up examples/cometbft.yaml', /spec\.program: expected none/],
+  ['load examples/cometbft.yaml', /spec\.program: expected none.* only with start and sweep/],
   [`load --target 127.0.0.1:1 --set ${killAt('1s')}`, /expected no faults with --target/],
   [
     'start --set search.rateMax=5000 --random-faults 10s',
@@ -50,4 +52,13 @@ test('a search is held against the payload limit of a testnet that runs', () => 
   const place = loadPlaceOfDocument(testnet)
   assert.deepEqual(impossibleIn(loadTest, place), [])
   assert.match(impossibleIn(loadTest, { ...place, payloadBytesMax: 100 }).join(), /at most 100/)
+})
+
+test('a command for a testnet does not deny that a program of that name runs', async (context) => {
+  assert.equal(claimFolder(join(home, '.programs', 'ours')), null)
+  for (const command of ['down', 'status']) {
+    const { code, errors } = await runHere(context, [command, 'ours'])
+    assert.match(errors, new RegExp(`runs a program.* process ${process.pid}.*ours/logs`, 's'))
+    assert.equal(code, 2)
+  }
 })

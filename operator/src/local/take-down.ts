@@ -1,5 +1,6 @@
 import { printWaits } from '@shardnet/node/waits'
 import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { commandsFor } from './state/advice.ts'
 import { claimFolder, holderOf, releaseClaim } from './state/claim.ts'
 import { askSupervisor } from './state/control.ts'
@@ -9,7 +10,12 @@ import type { LocalPlace } from './state/local-place.ts'
 import { removeOwn } from './state/own-files.ts'
 import { endProcesses, isRunning, signal, waitForEnd } from './state/process-identity.ts'
 import { TESTNET_FILES } from './state/testnet-files.ts'
-import { type TestnetFolder, testnetFolder, testnetNames } from './state/testnet-folder.ts'
+import {
+  programFolder,
+  type TestnetFolder,
+  testnetFolder,
+  testnetNames,
+} from './state/testnet-folder.ts'
 import { loadState, processesIn } from './state/testnet-state.ts'
 import type { TestnetStatus } from './state/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
@@ -137,6 +143,12 @@ export function knownFolder(place: LocalPlace, name: string): TestnetFolder {
 }
 
 function unknownTestnet(place: LocalPlace, name: string): LocalError {
+  const ofProgram = programFolder(place.home, name)
+  const holder = holderOf(ofProgram)
+  if (holder !== null) {
+    const text = `Testnet ${name} runs a program, which other commands do not reach. To stop it, end process ${holder.pid}. Its logs are in ${join(ofProgram, 'logs')}`
+    return new LocalError('unknownTestnet', text)
+  }
   const names = testnetNames(place.home)
   const known =
     names.length === 0
