@@ -1,5 +1,5 @@
 import type { LoadResult, Trial } from '@shardnet/load-generator'
-import { areKindsNamed, trialLatenciesOf } from '@shardnet/load-generator/schema'
+import { areKindsNamed, isKneeHigher, trialLatenciesOf } from '@shardnet/load-generator/schema'
 import { countText, latencyText, tableText } from './format.ts'
 import { wrappedTable } from './wrap.ts'
 
@@ -40,7 +40,9 @@ export function searchText(search: Search): string {
   const kneeText =
     knee === null
       ? 'none found'
-      : `${countText(knee.value)}/s (${countText(knee.low)} to ${countText(knee.high)})`
+      : isKneeHigher(search.limit)
+        ? `at least ${countText(knee.value)}/s`
+        : `${countText(knee.value)}/s (${countText(knee.low)} to ${countText(knee.high)})`
   const table =
     rows.length === 0 ? [] : [tableText([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']
   // The padding aligns these rows with those of the summary.

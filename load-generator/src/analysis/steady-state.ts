@@ -44,7 +44,7 @@ const BACKLOG_SHARE_MAX = 0.02
 /** The smallest change of the rate over the window that matters, as a fraction of the rate. */
 const RATE_CHANGE_MAX = 0.05
 /** Standard deviations that a change exceeds by chance with the probability `P_VALUE_MAX`. */
-const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
+export const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
 /** When an interval is wider than this part of its figure to each side, the run was too short. */
 const HALF_WIDTH_MAX = 0.1
 
@@ -307,7 +307,7 @@ function stepFindingsOf(medians: readonly number[]): readonly Finding[] {
 }
 
 function fewBlocks(blockMs: number): Finding {
-  const reason = `too short: blocks are ${durationText(blockMs)} apart, so a run needs ${durationText(advisedRunMs(blockMs))}`
+  const reason = `too short: blocks are ${timeText(blockMs)} apart, so a run needs ${durationText(advisedRunMs(blockMs))}`
   return { cause: 'tooShort', reason }
 }
 

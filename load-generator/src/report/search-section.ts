@@ -1,6 +1,6 @@
 import { areKindsNamed, slowestOf } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
-import { trialLatenciesOf } from '../result/search-shape.ts'
+import { isKneeHigher, trialLatenciesOf } from '../result/search-shape.ts'
 import { countText, intervalText, percentText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { chartFigure } from './chart.ts'
@@ -44,7 +44,7 @@ export function searchSection({ search, simulated }: LoadResult): Markup {
 }
 
 /** Latency against the offered rate. Each trial has a dot in the colour of its outcome. */
-function kneeChart({ knee, trials: measured }: Search): Markup {
+function kneeChart({ knee, limit, trials: measured }: Search): Markup {
   const trials = measured.toSorted((a, b) => a.rate - b.rate)
   const dots = trials.flatMap(({ rate, outcome, latencyByKind }) => {
     const slowest = slowestOf(latencyByKind, 'p99Ms')
@@ -52,13 +52,14 @@ function kneeChart({ knee, trials: measured }: Search): Markup {
     return slowest === null ? [] : { x: rate, y: slowest.ms, color }
   })
   const name = `Knee ${rateText(knee?.value ?? 0)}/s`
+  const band = knee && (isKneeHigher(limit) ? { ...knee, low: knee.value, high: knee.value } : knee)
   return chartFigure({
     id: 'knee',
     title: 'Latency by rate',
     x: { label: 'Offered/s', unit: 'count', values: trials.map(({ rate }) => rate) },
     unit: 'ms',
     lines: latencyLinesOf(trialLatenciesOf(trials)),
-    rules: knee === null ? [] : [{ from: knee.low, to: knee.high, color: 'good', name }],
+    rules: band === null ? [] : [{ from: band.low, to: band.high, color: 'good', name }],
     dots,
   })
 }
@@ -68,7 +69,7 @@ function outcomeClass(outcome: Search['trials'][number]['outcome']) {
 }
 
 function kneeSentence(
-  { knee, objective, trials, trialsMax }: Search,
+  { knee, limit, objective, trials, trialsMax }: Search,
   isSimulated: boolean,
 ): string {
   const each = areKindsNamed(trialLatenciesOf(trials)) ? ' for each kind' : ''
@@ -79,8 +80,10 @@ function kneeSentence(
   ].join(', ')
   const used = `${countText(trials.length)} of at most ${countText(trialsMax)} trials`
   if (knee === null) return `No rate met the objective (${limits}) in ${used}.`
-  const interval = isSimulated ? '' : `, ${intervalText(knee, rateText)}`
-  return `${rateText(knee.value)} per second${interval}, with ${limits}, after ${used}.`
+  const [least, interval] = isKneeHigher(limit)
+    ? ['At least ', '']
+    : ['', isSimulated ? '' : `, ${intervalText(knee, rateText)}`]
+  return `${least}${rateText(knee.value)} per second${interval}, with ${limits}, after ${used}.`
 }
 
 function overloadPart({ overload, knee }: Search): Markup {

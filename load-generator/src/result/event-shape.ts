@@ -9,7 +9,9 @@ const Effect = z
     lowestPerSecond: z
       .number()
       .min(0)
-      .describe('The lowest committed rate of an interval, until the backlog was gone.'),
+      .describe(
+        'The lowest committed rate of an interval, or of as many as span two blocks, until the backlog was gone.',
+      ),
     blockGapMs: ms
       .nullable()
       .describe(

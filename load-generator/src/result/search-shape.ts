@@ -108,3 +108,8 @@ export const Search = z
       'in a simulation, those of the highest rate that met, with the bottleneck of the lowest that missed.',
   )
 export type Search = z.infer<typeof Search>
+
+/** Whether a search could try no higher rate, which makes its knee a lower bound. */
+export function isKneeHigher(limit: Search['limit']): boolean {
+  return limit === 'ceiling' || limit === 'generator'
+}

@@ -33,7 +33,7 @@ export { caveatsOf, copiesText, figureMarksOf, verdictMarksOf } from '../verdict
 export { SAFETY_NOTE } from '../verdict/decision.ts'
 export { failuresOf, failureText } from '../verdict/failures.ts'
 export { areKindsNamed, latencyKinds, legNames, withKindWords } from '../result/latency-shape.ts'
-export { trialLatenciesOf } from '../result/search-shape.ts'
+export { isKneeHigher, trialLatenciesOf } from '../result/search-shape.ts'
 export { modeSentences } from '../analysis/mode.ts'
 export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'

@@ -29,6 +29,8 @@ export interface TrialFigures {
   readonly overflowed?: number
   /** Part of what was sent that could not commit at any rate, such as the losers of races. */
   readonly futileShare?: number
+  /** Part of what was offered by which random arrivals alone may have raised the backlog. */
+  readonly chanceShare?: number
   /** Of a chain with a base fee: whether it rose, and the share of the blocks that raised it. */
   readonly fee?: { readonly rises: boolean; readonly raisingShare: number; readonly text: string }
 }
@@ -75,17 +77,18 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
   const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost, overflowed } = figures
   const share = committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
   const growth = backlogPerSecond / offeredPerSecond
+  const { chanceShare = 0 } = figures
+  const growthMax = Math.max(BACKLOG_SHARE_MAX, chanceShare)
+  const shareMin = Math.min(objective.committedShareMin, 1 - chanceShare)
   const rate = `${backlogPerSecond.toLocaleString('en-US', { maximumFractionDigits: backlogPerSecond < 10 ? 1 : 0 })}/s`
   const margins: [Margin, ...Margin[]] = [
     {
-      margin: MARGIN_FULL * clamp((BACKLOG_SHARE_MAX - growth) / BACKLOG_SHARE_MAX),
+      margin: MARGIN_FULL * clamp((growthMax - growth) / growthMax),
       missed: `the backlog grows by ${rate}`,
     },
     overflowed === undefined
       ? {
-          margin:
-            MARGIN_FULL *
-            clamp((share - objective.committedShareMin) / (1 - objective.committedShareMin)),
+          margin: MARGIN_FULL * clamp((share - shareMin) / (1 - shareMin)),
           missed: `${(100 * share).toFixed(1)} % of the offered transactions commit`,
         }
       : { margin: overflowed > 0 ? -MARGIN_FULL : MARGIN_FULL, missed: 'an outbox was full' },
@@ -97,28 +100,15 @@ function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margi
     margins.push({ margin: sign * Math.max(0.01, sign * (0.5 - raisingShare)), missed: text })
   }
   if (lost > 0) margins.push({ margin: -MARGIN_FULL, missed: `${lost} transactions were lost` })
-  margins.push(...allLatencyMargins(objective, figures))
+  margins.push(...latencyMargins('p50', objective.p50MaxMs, figures))
+  margins.push(...latencyMargins('p99', objective.p99MaxMs, figures))
   return margins
-}
-
-type Latencies = Pick<TrialFigures, 'latencyByKind'>
-
-/** Whether a trial is within the objective's limits on latency. */
-export function meetsLatency(objective: Objective, figures: Latencies): boolean {
-  return allLatencyMargins(objective, figures).every(({ margin }) => margin >= 0)
-}
-
-function allLatencyMargins(objective: Objective, figures: Latencies): readonly Margin[] {
-  return [
-    ...latencyMargins('p50', objective.p50MaxMs, figures),
-    ...latencyMargins('p99', objective.p99MaxMs, figures),
-  ]
 }
 
 function latencyMargins(
   name: 'p50' | 'p99',
   maxMs: number | null,
-  figures: Latencies,
+  figures: TrialFigures,
 ): readonly Margin[] {
   if (maxMs === null) return []
   const slowest = slowestOf(figures.latencyByKind, `${name}Ms`)

@@ -18,7 +18,7 @@ import {
   type SearchOptions,
   type SearchState,
 } from './search.ts'
-import { trialFiguresOf } from './trial-figures.ts'
+import { chanceShareOf, trialFiguresOf } from './trial-figures.ts'
 
 /** A saturation search on a testnet. */
 export interface KneeSearchOptions extends EngineOptions {
@@ -108,7 +108,8 @@ export async function findKnee(
     if (last.interrupted) continue
     const spoilt = spoiltBy(last, state, null)
     if (spoilt !== null) return spoilt
-    state = afterTrial(state, { rate, purpose, fromMs }, trialFiguresOf(last))
+    const figures = { ...trialFiguresOf(last), chanceShare: chanceShareOf(last) }
+    state = afterTrial(state, { rate, purpose, fromMs }, figures)
     const trial = state.trials.at(-1)
     if (trial?.outcome === 'met') best = last
     if (trial !== undefined) options.onTrial?.(trial, last)

@@ -17,15 +17,9 @@
  */
 import { CONFIDENCE } from '../analysis/distributions.ts'
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
-import { durationText } from '../common/duration.ts'
-import type { Search, Trial } from '../result/search-shape.ts'
-import {
-  checkTrial,
-  meetsLatency,
-  type Objective,
-  type TrialFigures,
-  type TrialOutcome,
-} from './objective.ts'
+import { timeText } from '../result/number-text.ts'
+import { isKneeHigher, type Search, type Trial } from '../result/search-shape.ts'
+import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'
 
 /** The options of a search. */
 export interface SearchOptions {
@@ -65,8 +59,6 @@ const RAMP_FACTOR = 2
 const BEYOND = 1.3
 /** The quantile of the knee's posterior at which the confirming trial runs. */
 const CONFIRM_PROBABILITY = 0.1
-/** A trial of fewer transactions misses the objective if ten of them are still under way. */
-const TRIAL_COUNT_MIN = 500
 
 /** The state of a search before its first trial. */
 export function startSearch(options: SearchOptions): SearchState {
@@ -96,7 +88,7 @@ export function nextStep(state: SearchState): SearchStep {
     return end(
       state,
       'floor',
-      `Even ${rateMin}/s missed the objective twice: ${last.reason}.${whyFloor(state) || chanceOf(last, options)}`,
+      `Even ${rateMin}/s missed the objective twice: ${last.reason}.${whyFloor(state)}`,
     )
   if (met.filter(({ rate }) => rate >= rateMax).length >= 2)
     return end(
@@ -157,7 +149,7 @@ export function afterTrial(
 
 function tooShort(trialMs: number, blockIntervalMs: number): TrialOutcome | null {
   if (trialMs >= BLOCKS_MIN * Math.min(blockIntervalMs, BLOCK_INTERVAL_MS_MAX)) return null
-  const reason = `too short for blocks that are ${durationText(blockIntervalMs)} apart`
+  const reason = `too short for blocks that are ${timeText(blockIntervalMs)} apart`
   return { outcome: 'unclear', reason, trust: 0.5 }
 }
 
@@ -168,16 +160,8 @@ function whyFloor({ options: { objective }, blockIntervalMs }: SearchState): str
   const canBeMet =
     (p50MaxMs === null || p50MaxMs > blockIntervalMs / 2) &&
     (p99MaxMs === null || p99MaxMs > blockIntervalMs)
-  const apart = durationText(blockIntervalMs)
+  const apart = timeText(blockIntervalMs)
   return canBeMet ? '' : ` Blocks are ${apart} apart: the search needs a longer latency objective.`
-}
-
-/** In a small trial, the few transactions under way at its end can exceed the objective's share. */
-function chanceOf({ rate, forMs, latencyByKind }: Trial, { objective }: SearchOptions): string {
-  const count = Math.round((rate * forMs) / 1_000)
-  return count < TRIAL_COUNT_MIN && meetsLatency(objective, { latencyByKind })
-    ? ` A trial of about ${count} transactions can miss by chance: raise the first rate, or search.trial.`
-    : ''
 }
 
 /** The search as the result reports it. */
@@ -206,13 +190,15 @@ function knownInterval({ posterior }: SearchState): {
 
 function end(state: SearchState, limit: Search['limit'], because: string): SearchStep {
   const { low, high } = knownInterval(state)
-  const hasMet = state.trials.some(({ outcome }) => outcome === 'met')
+  const met = state.trials.filter(({ outcome }) => outcome === 'met').map(({ rate }) => rate)
   // Trials have whole rates, and the next one above the median may have been missed.
   const median = Math.max(1, Math.floor(quantileRate(state.posterior, 0.5)))
-  const value = Math.min(median, state.options.rateMax)
-  const knee = hasMet
-    ? { value, low: Math.min(low, value), high: Math.max(high, value), confidence: CONFIDENCE }
-    : null
+  // Above the rates that were tried, the posterior only repeats the prior.
+  const value = Math.min(median, isKneeHigher(limit) ? Math.max(...met) : state.options.rateMax)
+  const knee =
+    met.length > 0
+      ? { value, low: Math.min(low, value), high: Math.max(high, value), confidence: CONFIDENCE }
+      : null
   return { kind: 'end', limit, knee, because }
 }
 

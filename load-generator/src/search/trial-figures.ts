@@ -1,4 +1,5 @@
 import { baseFeeText } from '../analysis/chain-limit.ts'
+import { CHANCE_SIGMAS } from '../analysis/steady-state.ts'
 import { percentilesOf } from '../result/latency-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
@@ -18,6 +19,20 @@ export function trialFiguresOf(result: LoadFigures): TrialFigures {
     futileShare: futile / Math.max(1, sent),
     ...feeTrendOf(result),
   }
+}
+
+/**
+ * The part of what a trial offered by which its backlog may grow by chance. By Little's law the
+ * backlog is the rate times the latency. With random arrivals that is also its variance, at each
+ * end of the window.
+ */
+export function chanceShareOf(result: LoadFigures): number {
+  const { offeredPerSecond, latency, steadyState, window } = result
+  // Commits are averaged over a block interval, which delays them by half of it.
+  const delayMs = (latency.summary?.p50Ms ?? 0) + (steadyState.blockIntervalMs ?? 0) / 2
+  const backlog = (offeredPerSecond * delayMs) / 1_000
+  const offered = (offeredPerSecond * (window.toMs - window.fromMs)) / 1_000
+  return (CHANCE_SIGMAS * Math.sqrt(2 * backlog)) / Math.max(1, offered)
 }
 
 function feeTrendOf({ chain }: LoadFigures): Pick<TrialFigures, 'fee'> {

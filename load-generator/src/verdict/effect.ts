@@ -1,3 +1,4 @@
+import { meanOf } from '../analysis/moments.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import { rateText, timeText } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
@@ -22,11 +23,16 @@ export function effectOf(
   const { timeMs, intervalMs, sent, committed, backlog, blockGapMs: gapsMs } = figures.series
   // After the schedule, the rate falls and the backlog drains whatever the fault does.
   const loadEndMs = (figures.resharding?.stages.at(-1) ?? figures).window.toMs
+  // Between slow blocks an interval has no commit, so a rate is a mean over at least two blocks.
+  const width = Math.max(
+    1,
+    Math.ceil((2 * (figures.steadyState.blockIntervalMs ?? 0)) / intervalMs),
+  )
   const rows = timeMs
     .map((ms, i) => ({
       i,
       endMs: ms + intervalMs,
-      count: committed[i] ?? 0,
+      count: meanOf(committed.slice(Math.max(0, i + 1 - width), i + 1)),
       open: backlog[i] ?? 0,
     }))
     .filter(({ endMs }) => endMs <= loadEndMs)

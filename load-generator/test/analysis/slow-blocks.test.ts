@@ -91,7 +91,7 @@ test('a run of a few blocks is too short, and is told how long it has to be', as
     run({ blockMs: 5_000, seed }, 100, 30_000),
   )) {
     assert.equal(verdict.kind, 'undecided')
-    assert.match(steadyState.reasons.join(), /blocks are [45].* apart, so a run needs/)
+    assert.match(steadyState.reasons.join(), /blocks are [45]\.\d\d s apart, so a run needs/)
   }
   const over = await run({ blockMs: 5_000, seed: 1 }, 2 * CAPACITY, 30_000)
   assert.equal(over.steadyState.kind, 'notSteady', 'a clear overload shows all the same')
@@ -153,4 +153,28 @@ test('a search that is interrupted in its overload keeps its knee and does not f
   assert.equal(verdict.kind, 'aborted')
   assert.ok(found?.knee)
   assert.equal(found.overload, null)
+})
+
+test('a trial at a low rate does not miss because its arrivals are random', async (t) => {
+  useSimulatedTime(t)
+  const spec = { rateMin: 2, rateMax: 8, trial: '8s', overload: false }
+  const results = await ofSeeds(20, (seed) => search({ blockMs: 700, seed }, spec))
+  const trials = results.flatMap((result) => result.search?.trials ?? [])
+  const missed = trials.filter(({ outcome }) => outcome === 'missed')
+  assert.ok(missed.length <= 0.02 * trials.length, `${missed.length} of ${trials.length} missed`)
+})
+
+test('the seconds between two slow blocks are not the lowest rate under a fault', async (t) => {
+  useSimulatedTime(t)
+  const lowestWith = async (stallMs: readonly [number, number]) => {
+    const arrivals = { process: 'constant', schedule: [{ rate: 50, forMs: 40_000 }] } as const
+    const chain = idealChain({ blockMs: 1_400, seed: 1, stallMs })
+    const figures = await runOpenLoop(chain, { ...idealOptions(1), arrivals })
+    const at = (ms: number) => new Date(Date.parse(figures.startedAt) + ms).toISOString()
+    const fault = { kind: 'fault', from: at(10_000), until: at(18_000), text: 'pause' } as const
+    const { events } = loadResultOf(figures, [fault])
+    return events.find(({ kind }) => kind === 'fault')?.effect?.lowestPerSecond ?? NaN
+  }
+  assert.ok((await lowestWith([0, 0])) > 40)
+  assert.equal(await lowestWith([10_000, 18_000]), 0)
 })

@@ -26,23 +26,3 @@ test('a sharp knee between two whole rates is found in few trials, below every m
       assert.ok(outcome === 'met' || shown < rate, `a knee of ${shown}, and ${rate} was missed`)
   }
 })
-
-test('a search whose small trials miss without being slow says that this may be chance', () => {
-  const endOf = (rateMin: number, p99Ms: number) => {
-    const { search } = searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMin })))
-    const trial = { rate: rateMin, purpose: 'ramp', fromMs: 0 } as const
-    const figures = {
-      ...{ offeredPerSecond: rateMin, committedPerSecond: rateMin, backlogPerSecond: rateMin / 20 },
-      latencyByKind: [{ kind: 'inside' as const, p50Ms: 500, p99Ms }],
-      ...{ generatorReasons: [], lost: 0 },
-    }
-    const step = nextStep(
-      afterTrial(afterTrial(startSearch(search), trial, figures), trial, figures),
-    )
-    assert.ok(step.kind === 'end' && step.limit === 'floor')
-    return step.because
-  }
-  assert.match(endOf(8, 1_000), /about 120 transactions can miss by chance: raise/)
-  assert.doesNotMatch(endOf(8, 9_000), /chance/)
-  assert.doesNotMatch(endOf(100, 1_000), /chance/)
-})

@@ -129,6 +129,8 @@ test('a generator that cannot offer more ends the search and is named', () => {
     if (step.kind === 'end') {
       assert.equal(step.limit, 'generator', step.because)
       assert.ok((step.knee?.low ?? 0) > 3_500, `${step.knee?.low}`)
+      const met = state.trials.filter(({ outcome }) => outcome === 'met')
+      assert.equal(step.knee?.value, Math.max(...met.map(({ rate }) => rate)))
       break
     }
     state = afterTrial(
