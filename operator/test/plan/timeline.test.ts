@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type LoadFigures, LoadResult, loadResultOf } from '@shardnet/load-generator'
-import { exampleFigures } from '@shardnet/load-generator/testing'
+import { exampleFigures, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { Fault } from '../../src/api/fault.ts'
 import { Observations } from '../../src/api/observations.ts'
 import { type Testnet, ValidatorPod } from '../../src/api/testnet.ts'
@@ -257,4 +257,14 @@ test('a lack of CPU is an event of the run, even if a Shard reports it only afte
   assert.equal(verdict.reasons.length, 1)
   assert.match(verdict.reasons.join(), /^Meanwhile, at 10\.0 s: .* short of CPU.*requests\.cpu/)
   assert.deepEqual(resultAfter([-5], [31], [70, reportedAt(65)]).events, [])
+})
+
+test('a search is not unobserved after its end, although it shows a late trial', () => {
+  const search = { ...FIGURES, search: exampleSearchResult().search, elapsedMs: 300_000 }
+  const gapsAfter = (seconds: number) => {
+    const since = observationsAfter(undefined, sightAt(-270))
+    const seen = { ...since, seenUntil: exactMoment(at(seconds)) }
+    return eventsOfRun(seen, { planned: [], seen: [] }, search).map(({ kind }) => kind)
+  }
+  assert.deepEqual([gapsAfter(31), gapsAfter(-60)], [[], ['gap']])
 })

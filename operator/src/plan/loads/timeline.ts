@@ -141,7 +141,9 @@ export function eventsOfRun(
 }
 
 function gapsOf(timeline: Timeline | undefined, load: LoadFigures): readonly TestnetEvent[] {
-  const { startedAt, elapsedMs } = load
+  const { startedAt, search, series } = load
+  // A search has the start of the trial that it shows, but the length of all its trials.
+  const elapsedMs = search ? series.timeMs.length * series.intervalMs : load.elapsedMs
   const gap = { kind: 'gap', from: startedAt, text: NOT_OBSERVED } as const
   if (timeline === undefined) return [gap]
   const { since, seenUntil, fullSince } = timeline
