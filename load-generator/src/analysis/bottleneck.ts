@@ -113,14 +113,16 @@ export function withOutbox(bottleneck: Bottleneck, overdue: readonly OverdueGrou
 
 /**
  * Returns the fraction of the machine's CPU capacity that programs other than the validators and
- * the generator used. Returns null unless all of them share a machine and `resources` covers as
- * many validators as the testnet has.
+ * the generator used. A validator that was not read, such as a killed one, counts as much as the
+ * busiest. Returns null unless all share a machine and two thirds of the validators were read.
  */
 export function otherCpuShareOf(resources: Resources | null, validators: number): number | null {
-  if (resources === null || resources.validators < validators) return null
+  if (resources === null || 3 * resources.validators < 2 * validators) return null
   const { machineCpuSeconds, generatorCpuSeconds, cpuSeconds, cores, fromMs, toMs } = resources
   if (machineCpuSeconds === null || generatorCpuSeconds === null || cores === null) return null
-  const otherSeconds = Math.max(0, machineCpuSeconds - cpuSeconds - generatorCpuSeconds)
+  const unreadSeconds = Math.max(0, validators - resources.validators) * resources.cpuSecondsMax
+  const ownSeconds = cpuSeconds + unreadSeconds + generatorCpuSeconds
+  const otherSeconds = Math.max(0, machineCpuSeconds - ownSeconds)
   return toMs > fromMs ? Math.min(1, (1_000 * otherSeconds) / (cores * (toMs - fromMs))) : null
 }
 

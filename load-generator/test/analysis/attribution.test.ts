@@ -43,6 +43,18 @@ const table: readonly (readonly [string, Partial<Resources>, Partial<typeof HELD
     'otherPrograms',
   ],
   [
+    'other programs fill the processor while a validator is killed',
+    { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 7, cpuSecondsMax: 1, validators: 7 },
+    {},
+    'otherPrograms',
+  ],
+  [
+    'killed validators may have worked as much as the busiest',
+    { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 27, cpuSecondsMax: 5, validators: 6 },
+    {},
+    'cpu',
+  ],
+  [
     'validators that were not read are no other programs',
     { machineCpuSeconds: 1.95 * seconds, cpuSeconds: 0.5 * seconds },
     { validators: 32 },
