@@ -11,6 +11,7 @@ import type { Criteria } from '../src/analysis/criteria.ts'
 import { progressOf } from '../src/verdict/progress.ts'
 import { comparisonNotes } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
+import { workloadRows } from '../src/result/workload-text.ts'
 import { loadResultOf } from '../src/verdict/verdict.ts'
 import { END, REQUEST } from './example-result.ts'
 import { chartsOf } from './page-world.ts'
@@ -185,4 +186,24 @@ test('a report says when its stages compare no capacity', () => {
     offeredPerSecond: index === 0 ? 200 : stage.offeredPerSecond,
   }))
   assert.deepEqual(comparisonNotes({ stages }), [])
+})
+
+test('the first sentence of a report names the stage of a rate if another has none', () => {
+  const result = reshardedResult()
+  assert.match(renderReport(result), /Passed:<\/strong> 100, then 200 committed a second,/)
+  const last = must(result.resharding?.stages[1], 'a second stage')
+  last.window = { ...last.window, toMs: last.window.fromMs }
+  assert.match(renderReport(result), /Passed:<\/strong> 100 committed a second in stage 1,/)
+})
+
+test('a summary says that a placement was not made for the shards of a later stage', () => {
+  const result = reshardedResult()
+  const facts = { name: 'clpa', sha256: '', transfers: 9, placedShare: 1 }
+  result.configuration.workload.placement = { ...facts, trainedOn: 'earlier' }
+  result.configuration.workload.profile = 'synthetic-ethereum'
+  assert.match(
+    workloadRows(result).join('\n'),
+    /100 % of the addresses; it did not run again when the number of shards changed$/,
+  )
+  assert.match(workloadRows({ ...result, resharding: null }).join('\n'), /of the addresses$/)
 })

@@ -151,7 +151,7 @@ export function configurationSection(result: LoadResult): Markup {
     ['Accounts per shard', countText(configuration.accountsPerShard)],
     ['Workload', workload.profile],
     ...Object.entries(workload.settings).map(([name, value]): Row => [name, settingText(value)]),
-    ...fileRows(configuration, result.counts.scheduled),
+    ...fileRows(result),
     ['Fee', countText(workload.fee)],
     ['Valid for', `${countText(workload.validityHeights)} heights`],
     ['Seed', String(workload.seed)],

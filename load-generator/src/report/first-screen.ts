@@ -73,14 +73,16 @@ function mainReasonOf(result: LoadResult): string {
 
 function passedText(result: LoadResult): string {
   const { search, resharding } = result
-  const stages = resharding?.stages ?? [result]
-  const rates = stages.map((stage) =>
-    isMeasured(stage) ? rateText(stage.committedPerSecond) : '–',
-  )
+  const stages: readonly (Stage | LoadResult)[] = resharding?.stages ?? [result]
+  const measured = stages.filter(isMeasured)
+  const rates = measured.map((stage) => rateText(stage.committedPerSecond)).join(', then ') || '–'
+  const numbers = stages.flatMap((stage, index) => (isMeasured(stage) ? [index + 1] : []))
+  const isPartial = measured.length > 0 && measured.length < stages.length
+  const where = isPartial ? ` in stage ${numbers.join(', then ')}` : ''
   const marks = new Set(stages.flatMap((stage) => figureMarksOf(result, stage)))
   const rate = search?.knee
     ? `${rateText(search.knee.value)} a second met the objective`
-    : `${rates.join(', then ')} committed a second, ${[...marks].join(', ') || 'steady'}`
+    : `${rates} committed a second${where}, ${[...marks].join(', ') || 'steady'}`
   const caveats = verdictMarksOf(result).join(', ')
   return `${rate}, ${caveats || `${isOtherChain(result) ? 'agreement' : 'safety'} checked`}`
 }

@@ -5,23 +5,29 @@ import type { LoadResult } from './result.ts'
 type Row = readonly [title: string, text: string]
 
 /** The summary rows on a workload's files, and on payers that the generator had to substitute. */
-export function workloadRows({ configuration, counts, generator }: LoadResult): readonly Row[] {
+export function workloadRows(result: LoadResult): readonly Row[] {
+  const { counts, generator } = result
   const { substitutions } = generator
   const substituted: Row = [
     'Substituted',
     `${countText(substitutions)} payers (${((100 * substitutions) / Math.max(1, substitutions, counts.scheduled)).toFixed(1)} %) had no free nonce, so another account of the same shard paid`,
   ]
-  return [...fileRows(configuration, counts.scheduled), ...(substitutions > 0 ? [substituted] : [])]
+  return [...fileRows(result), ...(substitutions > 0 ? [substituted] : [])]
 }
 
 /** The summary rows on what a replay took and skipped, on a placement, or on a profile's hash. */
-export function fileRows(
-  { workload, arrivals }: LoadResult['configuration'],
-  scheduled: number,
-): readonly Row[] {
+export function fileRows({
+  configuration,
+  counts: { scheduled },
+  resharding,
+}: LoadResult): readonly Row[] {
+  const { workload, arrivals } = configuration
   const { profile, replay, placement, sha256 } = workload
   if (sha256 !== undefined) return [['Profile', `SHA-256 ${sha256}`]]
-  const placed: readonly Row[] = placement ? [['Placement', placementText(placement)]] : []
+  const shardCounts = new Set(resharding?.stages.map(({ shards }) => shards.length))
+  const placed: readonly Row[] = placement
+    ? [['Placement', placementText(placement, shardCounts.size > 1)]]
+    : []
   if (profile === 'synthetic-ethereum')
     return [['Trace', 'synthetic, with planted communities; not recorded data'], ...placed]
   if (replay === undefined) return []
@@ -55,11 +61,18 @@ export function skippedText({ skipped, rowsRead }: ReplayFacts): string {
   return `${reasons.join(', ') || 'none'} of ${countText(rowsRead)} rows read`
 }
 
-function placementText({ name, trainedOn, transfers, placedShare }: PlacementFacts): string {
+function placementText(
+  { name, trainedOn, transfers, placedShare }: PlacementFacts,
+  wasScaled: boolean,
+): string {
   const source = trainedOn === 'sent' ? 'that were then sent' : 'that were not sent'
   if (name === 'hash')
     return `hash, as the baseline for ${countText(transfers)} transfers ${source}`
-  return `${name} learned from ${countText(transfers)} transfers ${source}, and placed ${percentText(placedShare)} of the addresses; the others go by hash`
+  return [
+    `${name} learned from ${countText(transfers)} transfers ${source}, and placed ${percentText(placedShare)} of the addresses`,
+    ...(placedShare < 1 ? ['the others go by hash'] : []),
+    ...(wasScaled ? ['it did not run again when the number of shards changed'] : []),
+  ].join('; ')
 }
 
 /** Names the columns that a replay read, and what follows from those that its files lack. */
