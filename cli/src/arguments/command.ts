@@ -82,11 +82,14 @@ export function withListenFlag(command: Command): Command {
   })
 }
 
+/** A sweep's load without a FILE. Shorter runs are often judged unsteady by chance. */
+export const SWEEP_DURATION = '60s'
+
 /** Declares the flags that change the documents of a load test. */
-export function withLoadFlags(command: Command): Command {
+export function withLoadFlags(command: Command, duration = '30s'): Command {
   command
     .option('--rate <N>', 'transactions per second, in all (default: 500)')
-    .option('--duration <TIME>', 'how long the load lasts, such as 5m (default: 30s)')
+    .option('--duration <TIME>', `how long the load lasts, such as 5m (default: ${duration})`)
   return withFlags(command, 'workload', {
     '--cross-shard <SHARE>': 'share of transactions that touch two shards (default: 30%)',
     '--profile <NAME>': `a .js file of your own, or one of ${profileNames.join(', ')}`,

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { withClusterFlags } from '../arguments/cluster-flags.ts'
 import {
   collect,
+  SWEEP_DURATION,
   withLoadFlags,
   withModeFlag,
   withSearchFlags,
@@ -52,7 +53,7 @@ export function addSweep(program: Command, end: (code: ExitCode) => void): void 
       '--out <DIR>',
       'folder for CSV, plots and reports; a sweep resumes from what is in it (default: one named after its points)',
     )
-  withSetFlag(withSearchFlags(withLoadFlags(withTestnetFlags(command))))
+  withSetFlag(withSearchFlags(withLoadFlags(withTestnetFlags(command), SWEEP_DURATION)))
   withClusterFlags(withModeFlag(command)).action(
     async (file: string | undefined, flags: SweepFlags) => end(await sweep(file, flags)),
   )

@@ -13,6 +13,7 @@ import { hash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { describeError } from '../process/error-report.ts'
 import { exitCode } from '../process/exit-code.ts'
+import { SWEEP_DURATION } from '../arguments/command.ts'
 import { type DocumentFlags, hasLocalFiles, readRun } from '../arguments/flags.ts'
 import { flagProblem, InputError, refuse } from '../process/input-error.ts'
 import { forgetInputs, loadInputOf } from '../arguments/load-input.ts'
@@ -83,8 +84,6 @@ const WITHOUT_EFFECT: readonly (readonly [
 ]
 /** The flags, fields and groups of fields that a sweep refuses to vary where runs ignore them. */
 export const IGNORED_NAMES = [...ONLY_IN_CLUSTER, ...WITHOUT_EFFECT.flatMap(([names]) => names)]
-/** The load's duration without a FILE. Shorter runs are often judged unsteady by chance. */
-const DEFAULT_DURATION = '60s'
 const POINTS_MAX = 1_000
 
 /** The parsed command line of a sweep, as input for `planSweep`. */
@@ -293,7 +292,7 @@ function readPoint(
   const typedMode = parseMode(flags.mode, problems)
   // It comes first, so that `--set` and `--vary` can change the schedule.
   if (file === undefined && flags.duration === undefined)
-    flags.set.unshift(`arrivals.schedule[0].for=${DEFAULT_DURATION}`)
+    flags.set.unshift(`arrivals.schedule[0].for=${SWEEP_DURATION}`)
   const documents = readRun(file, flags, problems)
   const { spec } = documents.loadTest
   const search = spec.search ? searchRequestOf(spec.search) : null

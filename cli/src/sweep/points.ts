@@ -152,7 +152,8 @@ export function workloadNotes(points: readonly Point[]): readonly string[] {
     ]
   })
   const passes = spreadOf({ results }, runMetric('tracePasses').of)?.max ?? 0
-  const repeated = passes > 1 ? [`A run sent the trace up to ${passes.toFixed(1)} times over.`] : []
+  const atMost = (Math.ceil(10 * passes) / 10).toFixed(1)
+  const repeated = passes > 1 ? [`A run sent the trace up to ${atMost} times over.`] : []
   return [...new Set(notes), ...repeated, ...programNotes(results)]
 }
 

@@ -100,3 +100,8 @@ test('the defaults in the help are those of a run without flags', () => {
   )
   assert.partialDeepStrictEqual(loadTest.spec.workload, { crossShard: defaultOf('--cross-shard') })
 })
+
+test('the help of sweep has its own default duration', async (context) => {
+  const { output } = await runHere(context, ['sweep', '--help'])
+  assert.match(output, /--duration <TIME> .*\(default: 60s\)/)
+})

@@ -4,6 +4,7 @@ import type { LoadResult } from '@shardnet/load-generator'
 import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/testing'
 import { logger, Warn } from 'vega'
 import { compile } from 'vega-lite'
+import { pointsOf, workloadNotes } from '../../src/sweep/points.ts'
 import { isSweepFile, renderSweep, SWEEP_FILES } from '../../src/sweep/render.ts'
 import type { Sweep, SweepRun } from '../../src/sweep/sweep.ts'
 import { runText, sweepText } from '../../src/sweep/text.ts'
@@ -305,4 +306,14 @@ test('a recovery that the load did not see is not averaged away, and a fault is 
     [null, true],
   ])
   assert.match(file('sweep.csv'), /,Inf,/)
+})
+
+test('a trace that was barely begun again is not said to be sent once', () => {
+  const transfers = EXAMPLE.counts.scheduled - 1
+  const skipped = { noAddress: 0, contractCall: 0, noValue: 0, toItself: 0 }
+  const columns = { from: 'from', to: 'to' }
+  const replay = { transfers, rowsRead: transfers, accounts: 2, hasMore: false, skipped, columns }
+  const workload = { ...EXAMPLE.configuration.workload, replay }
+  const run = runAt('1', { configuration: { ...EXAMPLE.configuration, workload } })
+  assert.match(workloadNotes(pointsOf(sweepOf([run]))).join(), /up to 1\.1 times over/)
 })
