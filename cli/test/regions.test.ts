@@ -38,7 +38,7 @@ test('regions hold through faults, a resharding, and a restart in the other mode
   await mustTake(local, 120)
 })
 
-test('a load is in its region, and its report has the table and the pings', async (context) => {
+test('a load is in its region, its report has the table and the pings, and a search passes', async (context) => {
   const local = LocalTestnet.forTest(context)
   // The only shard is in the first region, so the load alone is far away.
   const placement = { regions: ['near', 'far'], roundTrips: 'a,b,roundTripMs\nnear,far,800' }
@@ -61,4 +61,14 @@ test('a load is in its region, and its report has the table and the pings', asyn
   assert.ok((inside?.measuredMs ?? 0) >= 2, JSON.stringify(inside))
   assert.deepEqual(across, { a: 'near', b: 'far', roundTripMs: 800, measuredMs: null })
   assert.match(readFileSync(join(local.home, 'out', 'report.html'), 'utf8'), /near and far/)
+
+  const limits = '--set search.rateMax=20 --set search.trial=8s --set search.overload=false'
+  await local.expect(
+    `load --search --rate 19 ${limits} --out search`,
+    /^0 .*Knee +(?:at least )?\d+\/s/s,
+  )
+  const { search, safety } = local.resultIn('search')
+  assert.equal(safety.kind, 'passed')
+  // A small trial can miss by chance, so the search need not reach its highest rate.
+  assert.ok((search?.knee?.value ?? 0) >= 14, JSON.stringify(search))
 })
