@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { LoadResult } from '@shardnet/load-generator'
 import { networkIdOf, parseGenesis } from '@shardnet/node/config'
-import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
+import { isSupervised, statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
 import { until } from '@shardnet/node/until'
 import { LocalTestnet, runMeasured, textOf } from './local-testnet.ts'
@@ -270,3 +270,12 @@ function copyAsFromCluster(testnet: LocalTestnet, generation: string): readonly 
     return join(evidence, claim)
   })
 }
+
+test('up --detach that is interrupted while it starts leaves no testnet, and exits with 130', async (context) => {
+  const testnet = LocalTestnet.forTest(context)
+  const up = testnet.start(`up --name ${testnet.name} --shards 1 --mode dense --detach`)
+  await up.says(/Starting testnet/)
+  up.child.kill('SIGTERM')
+  await testnet.expect(up, /^130 /)
+  assert.equal(isSupervised(testnet.place, testnet.name), false)
+})

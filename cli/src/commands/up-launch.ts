@@ -50,7 +50,8 @@ export async function launchAndKeep(launch: Launch, flags: KeepFlags, origin?: s
       if (!isDetached) await backend.stop(launched.name)
     }
   })
-  return code ?? exitCode.passed
+  // An interrupt is the ordinary end of a testnet, unless that was to be left running.
+  return code ?? (flags.detach === true ? exitCode.interrupted : exitCode.passed)
 }
 
 /** Waits for the validators, and a resharding that is asked for or was begun. */
@@ -84,6 +85,8 @@ async function keep(
     const seen = await (isDone ? launched.waitUntilCommitting(signal) : observeStatus(served))
     if (prometheus !== null)
       monitor = await (await importMonitor()).startMonitor(prometheus, seen, signal)
+    // The waits notice an interrupt only between their polls.
+    signal.throwIfAborted()
     const launch = { isDetached: flags.detach === true, prometheus: monitor?.address }
     say(launchText(status, seen, { ...launch, elapsedMs: performance.now() }))
     if (flags.json !== undefined) writeJson(flags.json, await statusJson(seen))
