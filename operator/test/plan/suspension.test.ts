@@ -54,3 +54,15 @@ test('while a testnet is suspended its ttl runs, and its idleAfter does not', ()
   assert.equal(endingOf({ idleAfter: '1h', suspend: true }), null)
   assert.match(endingOf({ ttl: '1h', suspend: true }) ?? '', /ttl/)
 })
+
+test('the removal of a suspended testnet goes on although its ttl is raised', () => {
+  const suspended = testnetWith({ shards: 2, suspend: true, ttl: '9h' })
+  const stopped = reconciled(suspended, running(testnetWith({ shards: 2 })))
+  const actionsWith = (sets: number) => {
+    const generations = stopped.generations.map((each) => {
+      return { ...each, isEnding: true, shards: each.shards.slice(0, sets) }
+    })
+    return planTestnet(suspended, { ...stopped, generations }).actions.map(({ kind }) => kind)
+  }
+  assert.deepEqual([actionsWith(1), actionsWith(0)], [['removeShard'], ['removeNetwork']])
+})

@@ -130,7 +130,9 @@ export function planTestnet(
     endsInMs: timeLimitInMs(desired, observed),
   }
   if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
-  if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
+  // A suspended testnet has no new generation that would displace one whose removal has begun.
+  const isRemoved = ending !== null || (isSuspended && !observed.generations.every(isLiving))
+  if (isRemoved) return { ...plan, actions: removals(desired, observed.generations) }
   const held = new Set([cutCheck?.held?.from, rpcNodeWait?.predecessor])
   const going = observed.generations.filter(
     (each) => !staying.has(each.network.generation) && !held.has(each),
