@@ -94,6 +94,10 @@ describe('every command, installed into a project on Node 24', () => {
     const [, networkId, address] =
       /Network id +(\w+).*address (\w+)/s.exec(status) ?? assert.fail(status)
     const genesis = `--genesis ${networkId}`
+    await assert.rejects(
+      user.must(line('up local.yaml --monitor')),
+      /--monitor: expected a testnet that does not run yet/,
+    )
     assert.match(
       await textAt(`${found(/Prometheus +(\S+)\/query/)}/api/v1/rules`),
       /ShardnetOperatorDown/,
