@@ -122,7 +122,10 @@ test('an error of the gateway has its name, and a malformed one its selector', (
 })
 
 /** The outcome of a transaction of chain 0 that has sent call 2 to chain 1. */
-async function outcomeWith(there: Deliveries | undefined, changes: Partial<ChainAccess> = {}) {
+async function outcomeWith(
+  there: Deliveries | Error | undefined,
+  changes: Partial<ChainAccess> = {},
+) {
   const call = {
     id: HASH,
     number: 2,
@@ -179,4 +182,13 @@ test('a dropped transaction has its reason, and a hash is absent only from whole
   assert.match((await find([null])).coverage, /^It may be.*chain 1 does not answer/)
   const pruned = CHAINS.map((chain) => ({ ...chain, oldest: 5 }))
   assert.match((await find([null, null], pruned)).coverage, /^It may be.*before 5 are missing/)
+})
+
+test('the error with which a chain answers is told, and is not taken for silence', async () => {
+  const error = new Error('too busy')
+  const access = { chains: CHAINS, shardStates: () => [], ask: async () => error }
+  const { found, coverage } = await findTransaction(HASH, access)
+  assert.deepEqual(found, [])
+  assert.match(coverage, /chain 1 answers with an error \(too busy\)/)
+  assert.match(await outcomeWith(error), /^unknown: The answer of chain 1 is an error \(too busy/)
 })

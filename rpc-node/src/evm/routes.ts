@@ -83,13 +83,14 @@ export class EvmRoutes {
     return serveRpcRoute({ answer, limits: LIMITS, corsOrigins: ['*'] }, request, response)
   }
 
-  /** Calls a method of a chain in a client's name. The result is undefined if there is none. */
+  /** Calls a method of a chain in a client's name. See `ChainAccess.ask` for the result. */
   async ask(chain: number, client: HttpClient, method: string, params: unknown): Promise<unknown> {
     if (!client.isOpen) return undefined
     const body = Buffer.from(JSON.stringify({ jsonrpc: '2.0', id: 0, method, params }))
     const reply = await this.#request(chain, this.#connectionOf(client), body, client.group)
     if (reply?.kind !== 'answer' || reply.body === null) return undefined
-    return JSON.parse(new TextDecoder().decode(reply.body)).result
+    const { result, error } = JSON.parse(new TextDecoder().decode(reply.body))
+    return error === undefined ? result : new Error(error.message)
   }
 
   /** Takes a connection over as a WebSocket, or refuses it. */

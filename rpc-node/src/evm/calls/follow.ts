@@ -33,7 +33,7 @@ export interface ChainAccess {
   readonly chains: readonly Pick<ChainRow, 'index' | 'shard' | 'head' | 'confirmed' | 'oldest'>[]
   /** The state of each shard. It is asked for only if a call waits. */
   shardStates(): readonly ShardRow['state'][]
-  /** The result of a method of a chain; undefined if there is none. */
+  /** The result of a chain’s method, or the `Error` that it answers; else undefined. */
   ask(chain: number, method: string, params: readonly unknown[]): Promise<unknown>
 }
 
@@ -45,15 +45,17 @@ export async function findTransaction(hash: `0x${string}`, access: ChainAccess) 
   const asking = access.chains.map(({ index }) =>
     access.ask(index, 'shardnet_getTransactionFacts', [hash]),
   )
-  const answers = (await Promise.all(asking)) as (TransactionFacts | null | undefined)[]
+  const answers = (await Promise.all(asking)) as (TransactionFacts | null | Error | undefined)[]
   const found: EthereumTransaction[] = []
   for (const [chain, facts] of answers.entries()) {
-    if (!facts) continue
+    if (!facts || facts instanceof Error) continue
     const calls = await followCalls(facts.calls, access)
     found.push({ outcome: outcomeOf({ hash, chain }, facts, calls), details: facts.details })
   }
   const gaps = access.chains.flatMap(({ index, oldest }) => {
-    if (answers[index] === undefined) return [`chain ${index} does not answer`]
+    const answer = answers[index]
+    if (answer === undefined) return [`chain ${index} does not answer`]
+    if (answer instanceof Error) return [`chain ${index} answers with an error (${answer.message})`]
     return oldest > 1 ? [`the blocks of chain ${index} before ${oldest} are missing`] : []
   })
   const coverage =
@@ -73,30 +75,34 @@ async function followCalls(calls: readonly NamedCall[], access: ChainAccess) {
     const { source = 0, destination = 0 } = route[0] ?? {}
     const numbers = route.map(({ number }) => number)
     const asked = await access.ask(destination, 'shardnet_getDeliveries', [source, numbers])
-    const there = asked as Deliveries | undefined
+    const there = resultOf<Deliveries>(asked)
     const due = route
       .filter(({ value }, at) => value !== '0' && there?.calls[at]?.failure)
       .map(({ number }) => number)
     const here = await access.ask(source, 'shardnet_getSentCalls', [destination, numbers, due])
     for (const [at, call] of route.entries()) {
       const refund = due.includes(call.number) ? 'unknown' : null
-      const sent = (here as SentCalls | undefined)?.[at] ?? { sent: null, to: null, refund }
+      const sent = resultOf<SentCalls>(here)?.[at] ?? { sent: null, to: null, refund }
       const steps = there?.calls[at] ?? NO_ATTEMPT
-      const state = stateOf(call, steps, there?.taken, around)
+      const state = stateOf(call, steps, asked instanceof Error ? asked : there?.taken, around)
       outcomes.set(call, { ...call, ...state, ...steps, ...sent, to: call.to ?? sent.to })
     }
   }
   return calls.flatMap((call) => outcomes.get(call) ?? [])
 }
 
+function resultOf<Result>(answer: unknown): Result | undefined {
+  return answer instanceof Error ? undefined : (answer as Result | undefined)
+}
+
 const NO_ATTEMPT = { delivery: null, failure: null, retry: null, retryRequest: null }
 type CallState = Pick<CallOutcome, 'status' | 'sentence'>
 
-/** @param taken the number of calls that have had their turn; undefined without an answer. */
+/** @param taken the number of calls that have had their turn, or the error that was answered. */
 function stateOf(
   call: NamedCall,
   { delivery, failure, retry, retryRequest }: NonNullable<Deliveries['calls'][number]>,
-  taken: number | undefined,
+  taken: number | Error | undefined,
   access: ChainAccess,
 ): CallState {
   const chain = `chain ${call.destination}`
@@ -110,6 +116,8 @@ function stateOf(
   }
   if (taken === undefined)
     return { status: 'unknown', sentence: `There is no answer from ${chain}.` }
+  if (taken instanceof Error)
+    return { status: 'unknown', sentence: `The answer of ${chain} is an error (${taken.message}).` }
   if (taken > call.number) {
     const sentence = `It has had its turn, but the history of ${chain} lacks its delivery.`
     return { status: 'unknown', sentence }

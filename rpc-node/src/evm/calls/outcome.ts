@@ -44,7 +44,7 @@ export interface CallOutcome {
   readonly to: `0x${string}` | null
   /** In wei, as decimal digits. */
   readonly value: string
-  /** `delivered` also after a retry; `unknown` if a chain does not answer, or lacks the blocks. */
+  /** `delivered` also after a retry; `unknown` if a chain gives no result, or lacks the blocks. */
   readonly status: 'waiting' | 'delivered' | 'unknown' | Failure['status']
   /** The status in a sentence or two: what it waits for, or why it failed. */
   readonly sentence: string
