@@ -30,9 +30,9 @@ interface Peer {
 interface Rule {
   readonly from?: readonly Peer[]
   readonly to?: readonly Peer[]
-  readonly ports: readonly {
+  readonly ports?: readonly {
     readonly protocol: string
-    readonly port: number
+    readonly port?: number
     readonly endPort?: number
   }[]
 }
@@ -82,16 +82,22 @@ export function policyRules(node: string, found: Policed): string {
           .flatMap(({ spec }) => spec[rules] ?? [])
           .flatMap((rule) =>
             rangesOf(rule[peers], namespace, { ...found, pods }).flatMap((range) =>
-              rule.ports.map(
-                ({ protocol, port, endPort = port }) =>
-                  `${ofPod} ${other} ${range} -p ${protocol.toLowerCase()} --dport ${port}:${endPort} -j RETURN`,
-              ),
+              portMatchesOf(rule).map((match) => `${ofPod} ${other} ${range}${match} -j RETURN`),
             ),
           )
         return policies.length === 0 ? [] : [...new Set(allowed), `${ofPod} -j DROP`]
       }),
   ])
   return ['*mangle', '-F FORWARD', ...lines, 'COMMIT', ''].join('\n')
+}
+
+/** A rule without ports matches all traffic, and an entry without a port all of its protocol. */
+function portMatchesOf({ ports = [] }: Rule): string[] {
+  if (ports.length === 0) return ['']
+  return ports.map(({ protocol, port, endPort = port }) => {
+    const range = port === undefined ? '' : ` --dport ${port}:${endPort}`
+    return ` -p ${protocol.toLowerCase()}${range}`
+  })
 }
 
 function rangesOf(peers: readonly Peer[] = [], home: string | undefined, found: Policed): string[] {
