@@ -87,16 +87,20 @@ export class ProgramRun {
     const chain = await this.#start(load, context)
     const { faults } = load.loadTest.spec
     let begun: Promise<void> | undefined
+    let firstTrialMs: number | undefined
     const measured = await chainFigures({ ...load, chain }, context, (elapsedMs) => {
+      firstTrialMs ??= Date.now() - elapsedMs
       begun ??= this.#host.call('beginLoad', { faults: faultsFrom(faults, elapsedMs), elapsedMs })
       begun.catch(() => undefined) // It is awaited after the load.
     }).catch(refuseChain)
     await begun
     const figures = { ...measured, ...this.#regionsOf(load) }
-    const events = await this.#endLoad(load, figures)
+    // A search has the start of the trial that it shows.
+    const beganMs = (figures.search && firstTrialMs) ?? Date.parse(figures.startedAt)
+    const events = await this.#endLoad(load, figures, beganMs)
     if (figures.interrupted) return loadResultOf(figures, events)
     context.steps.phase('Waiting for all validators to have the same new block')
-    return loadResultOf(await this.#withRecovery(figures, chain, context.signal), events)
+    return loadResultOf(await this.#withRecovery(figures, chain, beganMs, context.signal), events)
   }
 
   async stop(): Promise<TestnetData> {
@@ -237,7 +241,11 @@ export class ProgramRun {
   }
 
   /** Ends the faults, and returns the events of the load. */
-  async #endLoad({ loadTest }: Load, figures: LoadFigures): Promise<readonly TestnetEvent[]> {
+  async #endLoad(
+    { loadTest }: Load,
+    figures: LoadFigures,
+    beganMs: number,
+  ): Promise<readonly TestnetEvent[]> {
     const startedAtMs = Date.parse(figures.startedAt)
     const measured = { fromMs: startedAtMs, untilMs: startedAtMs + figures.window.toMs }
     const ended = await this.#host.call('endLoad', measured)
@@ -263,14 +271,9 @@ export class ProgramRun {
         const span = { from: moment(fromMs), until: moment(untilMs ?? fromMs) }
         return { kind: 'fault', ...span, text, hitByShard: [validators.length] }
       }),
-      ...exits.flatMap((exit): readonly TestnetEvent[] => {
-        if (this.#honest.includes(exit.validator)) return []
-        const [text, from] = [exitText(exit, startedAtMs), moment(exit.atMs)]
-        // A twin that was gone before the load has tested nothing.
-        return [
-          from < figures.startedAt ? deviation(text) : { kind: 'note', from, until: from, text },
-        ]
-      }),
+      ...exits
+        .filter(({ validator }) => !this.#honest.includes(validator))
+        .map((exit) => twinExitEvent(exit, beganMs, figures.startedAt)),
       ...idlePartitions.map((index) =>
         deviation(
           `faults[${index}] cut no link that had carried bytes: check spec.program.ports.peers`,
@@ -283,6 +286,7 @@ export class ProgramRun {
   async #withRecovery(
     figures: LoadFigures,
     target: NonNullable<Load['chain']>,
+    beganMs: number,
     signal: AbortSignal,
   ): Promise<LoadFigures> {
     const [chain, honest] = [must(figures.chain, 'the load was on a chain'), this.#honest]
@@ -299,7 +303,7 @@ export class ProgramRun {
     const { height, lacking, fork, exits } = found
     const stuck = fork === null ? lacking.filter(({ endpoint }) => !hasExited(endpoint, exits)) : []
     const failures = [
-      ...exits.map((exit) => exitText(exit, Date.parse(figures.startedAt))),
+      ...exits.map((exit) => exitText(exit, beganMs)),
       ...stuck.map((each) => this.#lackText(each, height)),
     ]
     const { findings } = chain.agreement
@@ -356,6 +360,17 @@ function lastLinesOf(file: string, count: number): readonly string[] {
 function logText(file: string): string {
   const lines = lastLinesOf(file, LOG_LINES.error)
   return lines.length === 0 ? ', and no output' : [`. ${file} ends with:`, ...lines].join('\n    ')
+}
+
+/**
+ * The note on the exit of a twin. One that was gone before the load has tested nothing.
+ * @param beganMs the start of the load, or of a search's first trial, in Unix milliseconds.
+ * @param startedAt the start of the figures, before which a result has no events.
+ */
+export function twinExitEvent(exit: Exit, beganMs: number, startedAt: string): TestnetEvent {
+  const from = moment(Math.max(exit.atMs, Date.parse(startedAt)))
+  const note = { kind: 'note', from, until: from, text: exitText(exit, beganMs) } as const
+  return exit.atMs < beganMs ? { ...note, deviation: true } : note
 }
 
 function exitText({ name, end, atMs, upgradedAtMs, log }: Exit, startedAtMs: number): string {
