@@ -6,6 +6,7 @@ import {
   reconfigurationsText,
   reconfiguredText,
 } from '../src/result/reconfiguration-text.ts'
+import { exampleSearchResult } from './example-result.ts'
 
 const NONE = new Uint8Array(0)
 const BATCH = { author: 0, sequence: 1, count: 1, tags: NONE, results: NONE, reads: NONE }
@@ -46,6 +47,13 @@ test('a run says when configurations that were due did not come', () => {
     /^2 times: .*; none seen for 50.*s after configuration 2/,
   )
   assert.match(textOf(5_000, 3_000, 55_000), /for 52.*s after configuration 1/)
+})
+
+test('the other trials of a search are no time without a reconfiguration', () => {
+  const configuration = { facts: [{ name: 'reconfigureEveryMs', value: '20000' }] }
+  const { search } = exampleSearchResult()
+  const run = { configuration, elapsedMs: 300_000, resharding: null, search }
+  assert.equal(reconfiguredText(run), null)
 })
 
 test('two faulty validators of eight share a committee of four with probability 3/7', () => {

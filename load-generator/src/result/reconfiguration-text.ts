@@ -11,6 +11,7 @@ import type { ResultFact } from './shapes.ts'
 const LATE_MS_MAX = 20_000
 
 type Run = Pick<LoadResult, 'reconfigurations' | 'elapsedMs' | 'resharding'> & {
+  readonly search?: LoadResult['search']
   readonly configuration: { readonly facts: readonly ResultFact[] }
 }
 
@@ -47,7 +48,8 @@ function gapText({ reconfigurations: all = [], ...run }: Run): string | undefine
   const everyMs = periodMsOf(run.configuration.facts)
   if (everyMs === 0 || run.resharding !== null) return undefined
   const ends = all.map(({ atMs }) => atMs)
-  if (all.length < RECONFIGURATIONS_MAX) ends.push(run.elapsedMs)
+  // A search has the reconfigurations of one trial, but the length of all.
+  if (all.length < RECONFIGURATIONS_MAX && !run.search) ends.push(run.elapsedMs)
   const gapsMs = ends.map((endMs, at) => endMs - (ends[at - 1] ?? 0))
   const gapMs = Math.max(...gapsMs)
   if (gapMs <= everyMs + LATE_MS_MAX) return undefined
