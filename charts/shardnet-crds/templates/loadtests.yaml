@@ -2025,7 +2025,8 @@ spec:
                   format: int32
                 knee:
                   type: integer
-                  description: Highest sustainable rate that a search found, in transactions per second.
+                  description: Highest sustainable rate that a search found, in transactions per second. It is a lower bound if the search
+                    ended at rateMax or at the limit of the generator.
                   minimum: 0
                   maximum: 1000000000
                   format: int32

@@ -6,7 +6,12 @@ import {
   runMetric,
   VERDICT_WORDS,
 } from '@shardnet/load-generator/report'
-import { columnsText, latencyKinds, skippedText } from '@shardnet/load-generator/schema'
+import {
+  columnsText,
+  isKneeHigher,
+  latencyKinds,
+  skippedText,
+} from '@shardnet/load-generator/schema'
 import type { Sweep, SweepRun } from './sweep.ts'
 
 /** A kind of transaction with its own latency figures: inside a shard, across shards, or deal. */
@@ -235,11 +240,12 @@ export function caveatsOf({ outcome }: SweepRun, mode: Sweep['mode']): readonly 
 /**
  * Describes each resource shared by all validators that was saturated: the processor, or the
  * threads of dense mode. Returns false if none was. A search reports a trial below its limit, so
- * the utilisation is scaled up to the top of the limit's interval.
+ * the utilisation is scaled up to the top of the limit's interval, if that was measured.
  */
 function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   const { bottleneck, configuration, search, offeredPerSecond } = result
-  const scale = Math.max(1, (search?.knee?.high ?? 0) / Math.max(1, offeredPerSecond))
+  const top = search?.knee?.[isKneeHigher(search.limit) ? 'value' : 'high'] ?? 0
+  const scale = Math.max(1, top / Math.max(1, offeredPerSecond))
   const shared = configuration.mode === 'dense' ? ['cpu', 'eventLoop', 'signatures'] : ['cpu']
   const full = bottleneck.loads.filter(
     ({ kind, load, limit }) => shared.includes(kind) && (load ?? 0) * scale >= limit,

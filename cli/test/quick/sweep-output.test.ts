@@ -231,6 +231,16 @@ test('a search that found no limit is in doubt, and one that found no rate has n
   ])
 })
 
+test('the upper end of a knee that was not found makes no processor look saturated', () => {
+  const { search, ...found } = carrying(400, 0.5)
+  const pointWith = (high: number) => {
+    const knee = { value: 400, low: 400, high, confidence: 0.95 }
+    const run = runAt('1', { ...found, search: search && { ...search, knee, limit: 'ceiling' } })
+    return sweepText(sweepOf([run], { isSearch: true }))
+  }
+  assert.equal(pointWith(4_000), pointWith(400))
+})
+
 test('the legs of a point add up to its mean latency across shards', async () => {
   const legs = (await rendered(sweepOf([runAt('2', {})]))).data('legs', 'legMs').flat()
   assert.equal(legs.length, 4)

@@ -3,6 +3,7 @@ import { CONFIDENCE, studentQuantile95 } from '../analysis/distributions.ts'
 import { meanOf, varianceOf } from '../analysis/moments.ts'
 import { figureMarksOf } from '../verdict/caveats.ts'
 import type { LoadResult } from '../result/result.ts'
+import { isKneeHigher } from '../result/search-shape.ts'
 import type { Estimate } from '../result/shapes.ts'
 import { expectedCount, scheduleMs } from '../workload/arrivals/arrivals.ts'
 import { RUN_METRICS, type RunMetric } from './run-metrics.ts'
@@ -158,6 +159,10 @@ function hasLoss({ result }: NamedResult): boolean {
   return result.counts.lost > result.configuration.criteria.lostMax
 }
 
+function hasHigherKnee({ result: { search } }: NamedResult): boolean {
+  return search !== null && isKneeHigher(search.limit)
+}
+
 /** The load ended before the testnet had recovered from a fault. */
 function hasNotRecovered({ result }: NamedResult): boolean {
   return RUN_METRICS.some(({ of }) => of(result) === Infinity)
@@ -214,11 +219,17 @@ function comparedMetric(
   // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
   const isLatency = metric.unit === 'ms'
   const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
-  const judged = isBound ? 'cannotTell' : outcomeOf(effect, metric.better === 'higher', tolerance)
+  const found = outcomeOf(effect, metric.better === 'higher', tolerance)
+  // A search that did not find the limit shows only that its side is the higher one.
+  const isOpen = (runs: readonly NamedResult[]) =>
+    metric.name === 'carriedPerSecond' && runs.some(hasHigherKnee)
+  const mayDiffer = (isOpen(before) && found !== 'worse') || (isOpen(after) && found !== 'better')
+  const judged = isBound || mayDiffer ? 'cannotTell' : found
   const outcome = !metric.better && (judged === 'better' || judged === 'worse') ? 'differs' : judged
-  const range = Number.isFinite(up)
+  const interval = Number.isFinite(up)
     ? `${signedPercentText(effect.low)} to ${signedPercentText(effect.high)}`
     : 'no interval from one run'
+  const range = isOpen([...before, ...after]) ? 'a search did not find the limit' : interval
   return [
     {
       name: metric.name,
@@ -260,7 +271,7 @@ function sideOf(metric: RunMetric, results: readonly NamedResult[]): Side | null
     }
   }
   // Searches try the same rates, so they can agree more closely than any of them knows its result.
-  const steps = results.flatMap(({ result }) => result.search?.knee ?? [])
+  const steps = results.flatMap(({ result }) => metric.intervalOf?.(result) ?? [])
   const isStepped = metric.name === 'carriedPerSecond'
   const step = isStepped ? meanOf(steps.map(({ low, high }) => high - low)) : 0
   return {

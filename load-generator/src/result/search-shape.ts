@@ -86,7 +86,8 @@ export const Search = z
     trialsMax: count,
     knee: Estimate.nullable().describe(
       'Highest rate that met the objective, per second. In a simulation the interval reaches from ' +
-        'it to the lowest rate that missed, and leaves out what another seed would change.',
+        'it to the lowest rate that missed, and leaves out what another seed would change. ' +
+        'If limit is ceiling or generator, the value is a lower bound, and high is not measured.',
     ),
     limit: z
       .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'spoilt', 'interrupted'])

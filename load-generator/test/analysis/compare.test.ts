@@ -267,3 +267,24 @@ test('recovery is compared, also from none, and the only side that did not recov
   assert.equal(compare(side(9_000), side(null)).outcome, 'worse')
   assert.equal(compare(side(null), side(null)).outcome, 'cannotTell')
 })
+
+test('a search that did not find the limit is only a lower bound in a comparison', () => {
+  const searches = (value: number, limit: 'testnet' | 'ceiling') =>
+    [0, 1, 2].map((run) => {
+      const result = exampleSearchResult()
+      const knee = { value, low: 0.99 * value, high: 1.01 * value, confidence: 0.95 }
+      const search = result.search && { ...result.search, knee, limit }
+      const startedAt = new Date(1_000 * value + run).toISOString()
+      return { name: `${limit} ${value} ${run}`, result: { ...result, startedAt, search } }
+    })
+  const [found, low, high] = [
+    searches(2_000, 'testnet'),
+    searches(1_000, 'ceiling'),
+    searches(4_000, 'ceiling'),
+  ]
+  assert.equal(compare(found, high).outcome, 'better')
+  assert.equal(compare(high, found).outcome, 'worse')
+  assert.equal(compare(found, low).outcome, 'cannotTell')
+  assert.equal(compare(low, found).outcome, 'cannotTell')
+  assert.equal(compare(low, searches(1_001, 'ceiling')).outcome, 'cannotTell')
+})

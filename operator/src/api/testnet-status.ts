@@ -271,7 +271,9 @@ export const LoadTestStatus = z.strictObject({
     ),
   knee: wholeNumber(0, RATE_MAX)
     .optional()
-    .describe('Highest sustainable rate that a search found, in transactions per second.'),
+    .describe(
+      'Highest sustainable rate that a search found, in transactions per second. It is a lower bound if the search ended at rateMax or at the limit of the generator.',
+    ),
   latency: z
     .strictObject({
       inside: percentiles('Transactions inside one shard, and all those of another chain.'),
