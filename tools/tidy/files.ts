@@ -69,7 +69,7 @@ export function commitHashProblems(files: readonly SourceFile[]): readonly strin
   return files
     .filter(({ path }) => path.endsWith('.md') && path !== 'docs/reference/benchmarks.md')
     .flatMap(({ path, text }) =>
-      (text.match(/\b(?!ed25519)[0-9a-f]{7}\b/g) ?? []).map(
+      (text.match(/(?<!gas: )\b(?!ed25519)[0-9a-f]{7}\b/g) ?? []).map(
         (hash) => `${path}: ${hash} looks like a commit; only the benchmarks page names commits`,
       ),
     )
