@@ -55,6 +55,8 @@ test('a search is held against the payload limit of a testnet that runs', () => 
 })
 
 test('a command for a testnet does not deny that a program of that name runs', async (context) => {
+  // The files of this folder share a process, and others set the variable too.
+  context.mock.property(process, 'env', { ...process.env, SHARDNET_HOME: home })
   assert.equal(claimFolder(join(home, '.programs', 'ours')), null)
   for (const command of ['down', 'status']) {
     const { code, errors } = await runHere(context, [command, 'ours'])
