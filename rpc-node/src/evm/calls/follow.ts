@@ -75,14 +75,15 @@ async function followCalls(calls: readonly NamedCall[], access: ChainAccess) {
     const { source = 0, destination = 0 } = route[0] ?? {}
     const numbers = route.map(({ number }) => number)
     const asked = await access.ask(destination, 'shardnet_getDeliveries', [source, numbers])
-    const there = resultOf<Deliveries>(asked)
+    const there = resultOf(asked) as Deliveries | undefined
     const due = route
       .filter(({ value }, at) => value !== '0' && there?.calls[at]?.failure)
       .map(({ number }) => number)
-    const here = await access.ask(source, 'shardnet_getSentCalls', [destination, numbers, due])
+    const answer = await access.ask(source, 'shardnet_getSentCalls', [destination, numbers, due])
+    const here = resultOf(answer) as SentCalls | undefined
     for (const [at, call] of route.entries()) {
       const refund = due.includes(call.number) ? 'unknown' : null
-      const sent = resultOf<SentCalls>(here)?.[at] ?? { sent: null, to: null, refund }
+      const sent = here?.[at] ?? { sent: null, to: null, refund }
       const steps = there?.calls[at] ?? NO_ATTEMPT
       const state = stateOf(call, steps, asked instanceof Error ? asked : there?.taken, around)
       outcomes.set(call, { ...call, ...state, ...steps, ...sent, to: call.to ?? sent.to })
@@ -91,8 +92,8 @@ async function followCalls(calls: readonly NamedCall[], access: ChainAccess) {
   return calls.flatMap((call) => outcomes.get(call) ?? [])
 }
 
-function resultOf<Result>(answer: unknown): Result | undefined {
-  return answer instanceof Error ? undefined : (answer as Result | undefined)
+function resultOf(answer: unknown): unknown {
+  return answer instanceof Error ? undefined : answer
 }
 
 const NO_ATTEMPT = { delivery: null, failure: null, retry: null, retryRequest: null }
