@@ -61,9 +61,13 @@ export class ShardRecovery {
     return this.#phases.values().some(({ reason }) => reason === 'VolumeLost')
   }
 
-  /** The phase of the first validator that does not vote again yet. */
+  /**
+   * The phase of the first validator that does not vote again yet. A deleted claim comes before the
+   * others, because its data lasts only as long as its pod.
+   */
   get phase(): RecoveryPhase | null {
-    return this.#phases.values().next().value ?? null
+    const phases = [...this.#phases.values()]
+    return phases.find(({ reason }) => reason === 'VolumeLost') ?? phases[0] ?? null
   }
 
   /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, POLICY, startHub, TESTNET } from './hub-fixture.ts'
+import { OWN, POLICY, setStatus, startHub, TESTNET, trueConditions } from './hub-fixture.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 const FORBIDDEN = { kind: 'Status', code: 403, reason: 'Forbidden', message: 'nodes is forbidden' }
@@ -73,4 +73,20 @@ test('a load that comes with the resumption waits for the validators', async (co
   })
   await until('its status', () => hub.get(path)?.['status'] !== undefined)
   assert.doesNotMatch(JSON.stringify(hub.get(path)?.['status']), /Aborted/)
+})
+
+test('a suspension begins only when no Shard reports a deleted claim', async (context) => {
+  const { hub } = await startHub(context, { only: 'hub', spec: { placement: { clusters: [] } } })
+  const shard = `${OWN}/shards/demo-g1-shard-0`
+  const said = () => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
+  await until('the Shard', () => hub.get(shard) !== undefined)
+  const conditions = trueConditions('Degraded').map((each) => ({ ...each, reason: 'VolumeLost' }))
+  setStatus(hub, shard, { conditions })
+  await until('the deleted claim', () => said().includes('VolumeLost'))
+  edit(hub, { suspend: true })
+  await until('an answer', () => /suspen/i.test(said()))
+  assert.match(said(), /The suspension waits/)
+  assert.doesNotMatch(specOf(hub, shard), /suspend/)
+  setStatus(hub, shard, { conditions: [] })
+  await until('the suspension', () => specOf(hub, shard).includes('"suspend":true'))
 })

@@ -99,7 +99,7 @@ async function startRecovery(
       unready,
     )
   }
-  return { server, evicted: populate(server), reports, notes, advance }
+  return { server, evicted: populate(server), reports, notes, advance, recovery }
 }
 
 test('of two deleted claims the second keeps its data until the first validator votes again', async (context) => {
@@ -123,6 +123,15 @@ test('of two deleted claims the second keeps its data until the first validator 
     ['VolumeLost', 'ValidatorJoining', 'ValidatorObserving', 'ValidatorVoting'],
   )
   assert.match(ofFirst[2]?.note ?? '', /votes only from epoch 8/)
+})
+
+test('a claim that is deleted while another validator recovers is what the Shard reports', async (context) => {
+  const { server, reports, advance, recovery } = await startRecovery(context)
+  reports[1] = OBSERVING
+  await advance(`${NAME}-1`)
+  putClaim(server, 2, DELETED)
+  await advance()
+  assert.equal(recovery.phase?.reason, 'VolumeLost')
 })
 
 test('a validator that is down loses its disk only if enough others of its shard are ready', async (context) => {

@@ -47,6 +47,11 @@ test('a suspension waits while there are two generations or a fault, and while t
   assert.equal(planTestnet(paused, before).isSuspended, false)
 })
 
+test('a suspension waits while only its pod keeps the data of a deleted claim', () => {
+  const observed = { ...running(testnetWith({})), hasDeletedClaims: true }
+  assert.equal(planTestnet(testnetWith({ suspend: true }), observed).isSuspended, false)
+})
+
 test('while a testnet is suspended its ttl runs, and its idleAfter does not', () => {
   const observed = { ...running(testnetWith({})), ageMs: 7_200_000, idleMs: 7_200_000 }
   const endingOf = (spec: object) => planTestnet(testnetWith(spec), observed).ending

@@ -144,6 +144,9 @@ export function snapshotOf(
     discarded: Number(object.metadata.annotations?.[DISCARD_ANNOTATION] ?? 0),
     isDeleted,
     hasFaults: sources.informers.faults.all().some((fault) => isOpenIn(uid, fault)),
+    hasDeletedClaims: shards.some(({ status }) =>
+      status.conditions?.some(({ reason }) => reason === 'VolumeLost'),
+    ),
   }
   return {
     object,

@@ -88,6 +88,8 @@ export interface ObservedTestnet {
   readonly isDeleted?: boolean
   /** Whether a fault has yet to be undone. */
   readonly hasFaults?: boolean
+  /** Whether a Shard reports a deleted volume claim that its validator has yet to give up. */
+  readonly hasDeletedClaims?: boolean
   /** Milliseconds for which it has committed no transaction; 0 where nobody measures that. */
   readonly idleMs: number
   /** The recorded reason for its takedown, once some sets are gone and cannot show it again. */

@@ -20,7 +20,7 @@ import { availableCondition, obstacleOf, rpcNodeCause, whyUnseen } from './testn
 
 const STEADY_AFTER_MS = 60_000
 const SUSPENSION_WAITS =
-  'The suspension waits until one generation and no fault is left, and while spec.paused is set'
+  'The suspension waits until one generation, no fault and no deleted volume claim is left, and while spec.paused is set'
 
 /** Reasons that waiting does not cure; they set the condition `Stalled`. */
 const STALLED_REASONS: ReadonlySet<string> = new Set([

@@ -144,12 +144,15 @@ export function planTestnet(
 /**
  * Whether `spec.suspend` is in effect. It waits until one generation is left, because a resharding
  * needs the validators of both. It also waits for faults, which only a validator that runs can
- * undo: a kill is on its disk. Edits that need another generation wait for the resumption.
+ * undo: a kill is on its disk. And it waits for deleted claims, whose data would go with their
+ * pods. Edits that need another generation wait for the resumption.
  */
-function isSuspendedNow({ spec }: Testnet, { generations, hasFaults }: ObservedTestnet): boolean {
+function isSuspendedNow({ spec }: Testnet, observed: ObservedTestnet): boolean {
+  const { generations, hasFaults, hasDeletedClaims } = observed
   const hasBegun = generations.some(({ shards }) => hasSuspended(shards))
   if (spec.paused) return hasBegun
-  return spec.suspend === true && generations.length <= 1 && (hasBegun || hasFaults !== true)
+  const needsPods = hasFaults === true || hasDeletedClaims === true
+  return spec.suspend === true && generations.length <= 1 && (hasBegun || !needsPods)
 }
 
 /** Whether a successor has yet to take over from its predecessor. */
