@@ -193,6 +193,8 @@ test('what a Testnet cannot take is refused before anything is written to its cl
     [load, { suspend: true }, /spec\.suspend: expected false for a load/],
     [`${sweep} --set suspend=true`, {}, /spec\.suspend: expected false for a load/],
     ['scale 3 --cluster --name demo', { suspend: true }, /suspend: expected false for a reshard/],
+    ['fault kill 0/1 --cluster --name demo', { suspend: true }, /expected false for a fault/],
+    ['open demo --cluster', { suspend: true }, /expected false for a port forward/],
   ]
   const testnet = {
     apiVersion: 'shardnet.dev/v1alpha1',

@@ -170,7 +170,9 @@ export class ClusterBackend implements LastingBackend {
 
   /** What serves a testnet's RPC here, as kubectl names it. Only the hub has the RPC node. */
   async rpcObjectOf(name: string): Promise<string> {
-    if ((await findTestnet(this.#cluster, name))?.status.endpoints) return `service/${name}`
+    const found = await findTestnet(this.#cluster, name)
+    if (found !== null) refuse(suspensionProblems(found.document, 'a port forward'))
+    if (found?.status.endpoints) return `service/${name}`
     const pods = await validatorPods(this.#cluster, name)
     return `pod/${(pods.find(({ isReady }) => isReady) ?? pods[0])?.name}`
   }
@@ -209,7 +211,8 @@ export class ClusterBackend implements LastingBackend {
   }
 
   async inject(testnet: string, faults: readonly FaultPlan[]) {
-    await readTestnet(this.#cluster, testnet)
+    const { document } = await readTestnet(this.#cluster, testnet)
+    refuse(suspensionProblems(document, 'a fault'))
     const names = new Set<string>()
     for (const plan of faults)
       names.add(await createGenerated(this.#cluster, faultDocument({ testnet, ...plan })))
