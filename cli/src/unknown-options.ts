@@ -26,9 +26,11 @@ export function unknownOptions(program: Command, words: readonly string[]): void
   const expected = (name: string) =>
     (known.has('--set') ? settingLike(name) : null) ??
     `a flag such as ${nearestNames(name, longs).join(', ')}`
-  throw new InputError(
-    unknown.map((name) => `${name}: expected ${expected(name)}; got an unknown flag`),
-  )
+  const problem = (name: string) =>
+    name === '--cluster'
+      ? `${flagProblem(name, 'a command that takes it', command.name())}. The kubectl plugin always adds this flag`
+      : `${name}: expected ${expected(name)}; got an unknown flag`
+  throw new InputError(unknown.map(problem))
 }
 
 /** The command line that prints the help of the innermost command that the words name. */

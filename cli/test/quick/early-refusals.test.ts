@@ -30,6 +30,7 @@ const REFUSED: readonly (readonly [line: string, said: RegExp])[] = [
   [`load --name a --duration 5s --set ${killAt('5s')}`, /at: expected a time before the load ends/],
   ['load --chain cometbft --target 127.0.0.1:1 --set region=far', /spec\.region: expected none/],
   ['load --cluster examples/anvil-load.yaml --cross-shard 7%', /spec\.workload: expected only/],
+  ['down demo --cluster', /--cluster: expected a command that takes it, got down.*kubectl plugin/],
 ]
 
 for (const [line, said] of REFUSED) {
