@@ -33,7 +33,10 @@ export interface CheckedFigures {
   readonly validatorsRead: number
   readonly cellOperations: number
   readonly cellsChecked: number
-  /** Absent without deals. `timedOut` counts the unpaid ones that no payer missed or refused. */
+  /**
+   * Counts of the run's deals, absent if it had none. `timedOut` counts the unpaid ones that no
+   * payer missed or refused.
+   */
   readonly deals?: { readonly sent: number; readonly paid: number; readonly timedOut: number }
   /** Where the replay began, and the client's transactions below that; absent from the genesis. */
   readonly pruned?: { readonly replayedFrom: string; readonly transactions: number }

@@ -99,7 +99,11 @@ function resultOf(answer: unknown): unknown {
 const NO_ATTEMPT = { delivery: null, failure: null, retry: null, retryRequest: null }
 type CallState = Pick<CallOutcome, 'status' | 'sentence'>
 
-/** @param taken the number of calls that have had their turn, or the error that was answered. */
+/**
+ * Returns the status of a call between chains, and the sentence that explains it.
+ *
+ * @param taken the number of calls that have had their turn, or the error that was answered.
+ */
 function stateOf(
   call: NamedCall,
   { delivery, failure, retry, retryRequest }: NonNullable<Deliveries['calls'][number]>,

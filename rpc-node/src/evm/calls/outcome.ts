@@ -44,7 +44,10 @@ export interface CallOutcome {
   readonly to: `0x${string}` | null
   /** In wei, as decimal digits. */
   readonly value: string
-  /** `delivered` also after a retry; `unknown` if a chain gives no result, or lacks the blocks. */
+  /**
+   * What has become of the call. It is `delivered` also after a retry, and `unknown` if a chain
+   * gives no result or lacks the blocks.
+   */
   readonly status: 'waiting' | 'delivered' | 'unknown' | Failure['status']
   /** The status in a sentence or two: what it waits for, or why it failed. */
   readonly sentence: string

@@ -6,7 +6,7 @@
  * the source's egress, and the destination's ingress. A pod is open in a direction for which no
  * policy selects it. The rules see addresses after a Service's translation, and are in the table
  * mangle to come before kube-proxy's filter. As the API demands, a node's own traffic to its pods
- * passes. Parts of the API, such as `except` and `matchExpressions`, are not implemented.
+ * passes. A policy with `except` or `matchExpressions` fails an assertion.
  */
 import assert from 'node:assert/strict'
 
