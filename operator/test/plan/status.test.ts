@@ -45,6 +45,19 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
   return { shard, set, ...known, defaultImage: 'new', ...changes }
 }
 
+test("a pod's problem does not hide a deleted claim, for which a suspension waits", () => {
+  const degradedWith = (reason: 'VolumeLost' | 'ValidatorJoining') => {
+    const podProblem = { reason: 'Unschedulable', message: 'No node fits.' } as const
+    const updates = shardConditions(
+      snapshotWith({ podProblem, recovery: { reason, note: 'Lost.' } }),
+    )
+    const degraded = updates.find(({ type }) => type === 'Degraded')
+    return `${degraded?.reason}: ${degraded?.message}`
+  }
+  assert.equal(degradedWith('VolumeLost'), 'VolumeLost: Lost. No node fits.')
+  assert.equal(degradedWith('ValidatorJoining'), 'Unschedulable: No node fits.')
+})
+
 test('an operator of another version replaces no validator that has worked', () => {
   const set = { ready: 4, updated: 4, isCurrent: true, image: 'old' }
   const imageAfter = (before: ShardStatus, changes: Partial<ShardSnapshot> = {}) =>
