@@ -12,7 +12,7 @@ import {
   WorkloadError,
 } from '@shardnet/load-generator/schema'
 import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
-import { placementOf, problemsOfSelector } from '@shardnet/operator/plan'
+import { placementOf, problemsOfFaults } from '@shardnet/operator/plan'
 import { availableParallelism } from 'node:os'
 import { flagProblem, InputError } from '../process/input-error.ts'
 import { fieldProblem } from './fields.ts'
@@ -171,10 +171,8 @@ export function faultProblems(
   const committees = Array.from({ length: shards }, (_, shard) => {
     return { shard, size, proposer: null, parts: parts.get(shard) ?? [] }
   })
-  return faults.flatMap((fault, index) =>
-    problemsOfSelector(fault, committees).map(({ path, expected, got }) =>
-      flagProblem(`spec.faults[${index}].${path}`, expected, got),
-    ),
+  return problemsOfFaults(faults, committees).map(({ path, expected, got }) =>
+    flagProblem(path, expected, got),
   )
 }
 

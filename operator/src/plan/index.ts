@@ -24,6 +24,7 @@ export {
   type LinkRuleShape,
   type ObservedCommittee,
   planFault,
+  problemsOfFaults,
   problemsOfSelector,
   targetName,
   windowOf,

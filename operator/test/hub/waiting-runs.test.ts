@@ -59,3 +59,19 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   assert.match(book, /192\.0\.2\.7:31002/)
   assert.doesNotMatch(book, /31000/, 'the port of validators')
 })
+
+test('a LoadTest whose fault names a shard that its testnet lacks ends before any Job', async (context) => {
+  const { hub } = await startHub(context, { only: 'hub', spec: { placement: { clusters: [] } } })
+  const conditions = trueConditions('Ready')
+  const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions }
+  for (const shard of [0, 1].map((index) => `${OWN}/shards/demo-g1-shard-${index}`)) {
+    await until('the Shard', () => hub.get(shard) !== undefined)
+    setStatus(hub, shard, status)
+  }
+  const faults = [1, 2].map((shard) => ({ action: 'kill', selector: { shards: [shard] } }))
+  hub.put(LOAD, madeAMinuteAgo('LoadTest', 'load', { testnet: 'demo', faults }))
+  await until('its verdict', () => saidOf(hub, LOAD)?.status === 'False')
+  assert.equal(saidOf(hub, LOAD)?.reason, 'Invalid')
+  assert.match(saidOf(hub, LOAD)?.message ?? '', /^spec\.faults\[1\]\.selector\.shards\[0\]: .* 2 /)
+  assert.equal(hub.get('/apis/batch/v1/namespaces/default/jobs/load-load'), undefined)
+})

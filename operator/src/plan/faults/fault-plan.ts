@@ -102,6 +102,18 @@ export function problemsOfSelector(
   ]
 }
 
+/** The problems of the selectors of a LoadTest's faults, with their paths in that document. */
+export function problemsOfFaults(
+  faults: readonly Pick<FaultPlan, 'selector'>[],
+  committees: readonly ObservedCommittee[],
+): readonly Problem[] {
+  return faults.flatMap((fault, index) =>
+    problemsOfSelector(fault, committees).map((problem) => {
+      return { ...problem, path: `spec.faults[${index}].${problem.path}` }
+    }),
+  )
+}
+
 function problemsOfClusters(
   clusters: readonly string[],
   committees: readonly ObservedCommittee[],
