@@ -99,7 +99,8 @@ export function compare(
   // A figure without an interval confirms nothing, and is in the way only if it looks worse.
   const judged = compared.filter(({ metric: { better, name }, each: { effect } }) => {
     const worsening = better === 'higher' ? -effect.value : effect.value
-    return better && isJudged(name) && (effect.high < EFFECT_MAX || worsening > SINGLE_RUN_SHARE)
+    const hasInterval = effect.high < EFFECT_MAX || name === 'carriedPerSecond'
+    return better && isJudged(name) && (hasInterval || worsening > SINGLE_RUN_SHARE)
   })
   const byLoss = isSameRate
     ? (outcomeBy(hasLoss, before, after) ?? outcomeBy(hasNotRecovered, before, after))
@@ -205,8 +206,15 @@ function comparedMetric(
   if (a === null || b === null) return []
   // The interval of a percentile is skewed, so each end of the change has its own width.
   const unknown = Math.min(a.runs, b.runs) === 1 ? SINGLE_RUN_SHARE * Math.min(a.value, b.value) : 0
-  const down = unknown + differenceOf(towards('high', a), towards('low', b))
-  const up = unknown + differenceOf(towards('low', a), towards('high', b))
+  // A search that did not find the limit has no upper bound.
+  const isOpen = (runs: readonly NamedResult[]) =>
+    metric.name === 'carriedPerSecond' && runs.some(hasHigherKnee)
+  const down = isOpen(before)
+    ? Infinity
+    : unknown + differenceOf(towards('high', a), towards('low', b))
+  const up = isOpen(after)
+    ? Infinity
+    : unknown + differenceOf(towards('low', a), towards('high', b))
   // A change from 0 is measured against where it leads.
   const scale = a.value || b.value || 1
   const effect = {
@@ -219,12 +227,7 @@ function comparedMetric(
   // Latency leaves out the lost transactions, which waited longest: it is only a lower bound.
   const isLatency = metric.unit === 'ms'
   const isBound = isLatency && (b.value < a.value ? after : before).some(hasLoss)
-  const found = outcomeOf(effect, metric.better === 'higher', tolerance)
-  // A search that did not find the limit shows only that its side is the higher one.
-  const isOpen = (runs: readonly NamedResult[]) =>
-    metric.name === 'carriedPerSecond' && runs.some(hasHigherKnee)
-  const mayDiffer = (isOpen(before) && found !== 'worse') || (isOpen(after) && found !== 'better')
-  const judged = isBound || mayDiffer ? 'cannotTell' : found
+  const judged = isBound ? 'cannotTell' : outcomeOf(effect, metric.better === 'higher', tolerance)
   const outcome = !metric.better && (judged === 'better' || judged === 'worse') ? 'differs' : judged
   const interval = Number.isFinite(up)
     ? `${signedPercentText(effect.low)} to ${signedPercentText(effect.high)}`

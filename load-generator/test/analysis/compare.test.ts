@@ -287,4 +287,9 @@ test('a search that did not find the limit is only a lower bound in a comparison
   assert.equal(compare(found, low).outcome, 'cannotTell')
   assert.equal(compare(low, found).outcome, 'cannotTell')
   assert.equal(compare(low, searches(1_001, 'ceiling')).outcome, 'cannotTell')
+  assert.equal(compare(found, searches(2_000, 'ceiling')).outcome, 'cannotTell')
+  const effectOf = (before: typeof found, after: typeof found) =>
+    compare(before, after).metrics.find(({ name }) => name === 'carriedPerSecond')?.effect
+  assert.equal(effectOf(found, high)?.high, 1e6)
+  assert.equal(effectOf(high, found)?.low, -1)
 })
