@@ -46,6 +46,7 @@ export {
   resultJsonSchema,
   SAFETY_TURNED_OFF,
   type SafetyCheck,
+  shownMsOf,
 } from './result/result.ts'
 export type { TestnetEvent } from './result/event-shape.ts'
 export type { ResultFact } from './result/shapes.ts'

@@ -10,6 +10,8 @@ import { failuresOf, MET_FAULT } from '../src/verdict/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
 import type { RunEvent } from '../src/result/event-shape.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
+import { progressOf } from '../src/verdict/progress.ts'
+import { exampleSearchResult } from './example-result.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
 const failed = (code: string): FinalStatus => ({ kind: 'failed', code })
@@ -260,4 +262,13 @@ test('a full processor is the bottleneck only of a run that it limited, and a fu
   const refused = { kind: 'failed', code: 'REFUSED', foundNoRoom: true } as const
   assert.equal(resultOf({ ends: [refused] }).bottleneck.kind, 'outbox')
   assert.match(resultOf({ ends: [failed('BUSY')] }).bottleneck.text, /^Full: an outbox; 1 /)
+})
+
+test("a stall in the trial that a search shows is held against that trial's length", () => {
+  const { search } = exampleSearchResult()
+  const searched = { ...resultOf(STANDS), search, elapsedMs: 600_000 }
+  assert.deepEqual(
+    progressOf(searched).map(({ outcome }) => outcome),
+    ['missed'],
+  )
 })

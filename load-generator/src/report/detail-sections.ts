@@ -2,7 +2,7 @@ import { LATENESS_LIMIT_MS_MIN } from '../analysis/generator-limit.ts'
 import { durationText } from '../common/duration.ts'
 import { failuresOf, failureText } from '../verdict/failures.ts'
 import { modeSentences } from '../analysis/mode.ts'
-import type { LoadResult } from '../result/result.ts'
+import { type LoadResult, shownMsOf } from '../result/result.ts'
 import { fileRows } from '../result/workload-text.ts'
 import { countText, percentText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
@@ -75,10 +75,8 @@ export function transactionsFold(counts: LoadResult['counts'], ...content: Marku
 
 /** Shards side by side; bars compare what each committed. */
 export function shardsSection(result: LoadResult): Markup {
-  const { shards, resharding, search, series } = result
-  // The heights of a search are those of one trial.
-  const elapsedMs = search ? series.timeMs.length * series.intervalMs : result.elapsedMs
-  const { fromMs = 0, toMs = elapsedMs } = resharding?.stages[resharding.mainStage] ?? {}
+  const { shards, resharding } = result
+  const { fromMs = 0, toMs = shownMsOf(result) } = resharding?.stages[resharding.mainStage] ?? {}
   const most = Math.max(1, ...shards.map(({ committed }) => committed))
   const rows = shards.map((shard) => {
     const blocks = shard.heightLast - shard.heightFirst

@@ -229,3 +229,11 @@ export function resultJsonSchema(): object {
     title: 'shardnet result.json',
   }
 }
+
+/**
+ * The length of the run whose series and heights the figures have, in milliseconds. A search shows
+ * one trial, while its `elapsedMs` covers all of them.
+ */
+export function shownMsOf({ search, series, elapsedMs }: LoadFigures): number {
+  return search === null ? elapsedMs : series.timeMs.length * series.intervalMs
+}

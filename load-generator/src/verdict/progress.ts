@@ -3,7 +3,7 @@ import { timeText } from '../result/number-text.ts'
 import { RECOVERY_MS } from './failures.ts'
 import { isUnloaded } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
-import type { LoadFigures } from '../result/result.ts'
+import { type LoadFigures, shownMsOf } from '../result/result.ts'
 import { termsOf } from '../result/terms.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
 
@@ -47,7 +47,8 @@ interface Row {
  * would pass without a resharding also passes with one.
  */
 export function progressOf(result: LoadFigures): readonly ShardProgress[] {
-  const { shards, elapsedMs, configuration, resharding } = result
+  const { shards, configuration, resharding } = result
+  const elapsedMs = shownMsOf(result)
   const { validatorsPerShard } = configuration
   const terms = termsOf(result)
   const whole = { shards, validatorsPerShard, fromMs: 0, toMs: elapsedMs }

@@ -8,7 +8,7 @@
  * A timeline is bounded and is plain JSON. The hub keeps it in the LoadTest's status, so the next
  * operator goes on from it.
  */
-import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
+import { type LoadFigures, shownMsOf, type TestnetEvent } from '@shardnet/load-generator'
 import { createHash } from 'node:crypto'
 import type { FaultPlan } from '../../api/fault.ts'
 import { faultText } from '../../api/fault-text.ts'
@@ -141,9 +141,8 @@ export function eventsOfRun(
 }
 
 function gapsOf(timeline: Timeline | undefined, load: LoadFigures): readonly TestnetEvent[] {
-  const { startedAt, search, series } = load
-  // A search has the start of the trial that it shows, but the length of all its trials.
-  const elapsedMs = search ? series.timeMs.length * series.intervalMs : load.elapsedMs
+  const { startedAt } = load
+  const elapsedMs = shownMsOf(load)
   const gap = { kind: 'gap', from: startedAt, text: NOT_OBSERVED } as const
   if (timeline === undefined) return [gap]
   const { since, seenUntil, fullSince } = timeline
