@@ -160,6 +160,9 @@ export class ProgramRun {
         flagProblem('spec.program.setup', 'exit code 0', got + logText(join(logs, 'setup.log'))),
       ])
     }
+    const file = isSigned
+      ? readTypedTransactions(join(net, 'signed.ndjson'), 'spec.program.setup')
+      : undefined
     steps.phase('Waiting for a first block at every validator')
     this.#ports = await this.#host.call('start')
     view.say(
@@ -169,9 +172,7 @@ export class ProgramRun {
       ...this.#endpointsOf(honest),
       isOneNetwork: true,
       funder: funder?.secret,
-      file: isSigned
-        ? readTypedTransactions(join(net, 'signed.ndjson'), 'spec.program.setup')
-        : undefined,
+      file,
     }
     const chain = { spec: program.chain, inputs }
     await this.#awaitFirstBlock(chain, isIsolated, signal)

@@ -211,6 +211,10 @@ test('two twins of four fork the chain, and the run names the block', async (con
 test('a script that fails or leaves, and a fault without namespaces, are bad input', async (context) => {
   const cases: readonly (readonly [Scenario, RegExp])[] = [
     [{ flags: '--set program.env.PROGRAM=nothing' }, /setup: .*exit code 127.*nothing: not found/s],
+    [
+      { example: 'geth', flags: '--set program.chain.profile=signed --set program.start=false' },
+      /setup: .*signed\.ndjson/,
+    ],
     [{ flags: '--set program.start=true' }, /start: .*stays in the foreground, got exit code 0/],
     [
       { flags: '--set program.ports.peers=30000 --set program.catchUp=5s' },
