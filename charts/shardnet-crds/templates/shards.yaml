@@ -1484,6 +1484,9 @@ spec:
                   description: "Image used while spec.image is unset: that of the predecessor, or the operator’s default when a validator
                     first became ready."
                   maxLength: 512
+                deletedClaim:
+                  type: boolean
+                  description: Whether a validator’s volume claim is deleted and not yet replaced.
                 draining:
                   type: boolean
                   description: Whether the Shard needs to borrow disruption budget, for a cordoned node or a deleted volume claim.

@@ -1571,7 +1571,7 @@ spec:
                 suspend:
                   type: boolean
                   description: While true, the testnet has no pods and keeps its volumes, its URL and its chain ids. A running resharding
-                    ends first.
+                    ends first, and a deleted volume claim is replaced first.
                 paused:
                   type: boolean
                   description: While true, the operator starts, stops and changes nothing. Deletion still works.
@@ -1865,14 +1865,15 @@ spec:
                       format: int32
                     warmUp:
                       type: string
-                      description: Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault.
+                      description: Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault. Not
+                        in a search.
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                           message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
                     drain:
                       type: string
-                      description: Longest wait for open transfers after the load; 60s by default.
+                      description: Longest wait for open transfers after the load; 60s by default. Not in a search.
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")

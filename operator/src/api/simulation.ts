@@ -43,11 +43,11 @@ export const Simulation = z.strictObject({
   warmUp: duration()
     .optional()
     .describe(
-      'Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault.',
+      'Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault. Not in a search.',
     ),
   drain: duration()
     .optional()
-    .describe('Longest wait for open transfers after the load; 60s by default.'),
+    .describe('Longest wait for open transfers after the load; 60s by default. Not in a search.'),
   places: z
     .array(Place)
     .max(64, { error: 'at most 64 places' })

@@ -192,6 +192,10 @@ export const ShardStatus = z.strictObject({
     .describe(
       'Image used while spec.image is unset: that of the predecessor, or the operator’s default when a validator first became ready.',
     ),
+  deletedClaim: z
+    .boolean()
+    .optional()
+    .describe('Whether a validator’s volume claim is deleted and not yet replaced.'),
   draining: z
     .boolean()
     .optional()

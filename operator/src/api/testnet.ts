@@ -233,7 +233,7 @@ const TestnetSpec = z.strictObject({
     .boolean({ error: 'true or false' })
     .optional()
     .describe(
-      'While true, the testnet has no pods and keeps its volumes, its URL and its chain ids. A running resharding ends first.',
+      'While true, the testnet has no pods and keeps its volumes, its URL and its chain ids. A running resharding ends first, and a deleted volume claim is replaced first.',
     ),
   paused: z
     .boolean({ error: 'true or false' })

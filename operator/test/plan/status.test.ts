@@ -46,16 +46,14 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
 }
 
 test("a pod's problem does not hide a deleted claim, for which a suspension waits", () => {
-  const degradedWith = (reason: 'VolumeLost' | 'ValidatorJoining') => {
-    const podProblem = { reason: 'Unschedulable', message: 'No node fits.' } as const
-    const updates = shardConditions(
-      snapshotWith({ podProblem, recovery: { reason, note: 'Lost.' } }),
-    )
-    const degraded = updates.find(({ type }) => type === 'Degraded')
-    return `${degraded?.reason}: ${degraded?.message}`
+  const podProblem = { reason: 'ValidatorFails', message: 'It exits.' } as const
+  const reportWith = (reason: 'VolumeLost' | 'ValidatorJoining') => {
+    const snapshot = snapshotWith({ podProblem, recovery: { reason, note: 'Lost.' } })
+    const degraded = shardConditions(snapshot).find(({ type }) => type === 'Degraded')
+    return [degraded?.reason, shardStatus(snapshot).deletedClaim]
   }
-  assert.equal(degradedWith('VolumeLost'), 'VolumeLost: Lost. No node fits.')
-  assert.equal(degradedWith('ValidatorJoining'), 'Unschedulable: No node fits.')
+  assert.deepEqual(reportWith('VolumeLost'), ['ValidatorFails', true])
+  assert.deepEqual(reportWith('ValidatorJoining'), ['ValidatorFails', undefined])
 })
 
 test('an operator of another version replaces no validator that has worked', () => {

@@ -144,9 +144,7 @@ export function snapshotOf(
     discarded: Number(object.metadata.annotations?.[DISCARD_ANNOTATION] ?? 0),
     isDeleted,
     hasFaults: sources.informers.faults.all().some((fault) => isOpenIn(uid, fault)),
-    hasDeletedClaims: shards.some(({ status }) =>
-      status.conditions?.some(({ reason }) => reason === 'VolumeLost'),
-    ),
+    hasDeletedClaims: shards.some(({ status }) => status.deletedClaim === true),
   }
   return {
     object,

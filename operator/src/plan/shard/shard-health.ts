@@ -54,15 +54,8 @@ export function shardHealth(snapshot: ShardSnapshot, isRollOut: boolean) {
   const message = shardText(status === 'True' ? { ...verdict, problem: null } : verdict)
   const available: ConditionUpdate = { type: 'Available', status, reason, message }
   const judged = problem === null ? null : { reason: problem, message: shardText(verdict) }
-  return { available, problem: causeOf(snapshot, available) ?? judged, starvation }
-}
-
-/** A deleted claim is the reason even beside a pod's problem, because a suspension waits for it. */
-function causeOf(snapshot: ShardSnapshot, available: ConditionUpdate): Cause | null {
-  const { podProblem } = snapshot
-  const recovery = recoveryProblem(snapshot, available)
-  if (podProblem === null || recovery?.reason !== 'VolumeLost') return podProblem ?? recovery
-  return { reason: recovery.reason, message: `${recovery.message} ${podProblem.message}` }
+  const cause = snapshot.podProblem ?? recoveryProblem(snapshot, available)
+  return { available, problem: cause ?? judged, starvation }
 }
 
 /** Whether the committee may by now be other pods than those of the set, which then say nothing. */

@@ -59,6 +59,7 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     activated: before.activated === true || isActivated(snapshot),
     ...(before.suspended === true && !isActivated(snapshot) && { suspended: true }),
     ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
+    ...(snapshot.recovery?.reason === 'VolumeLost' && { deletedClaim: true }),
     ...(snapshot.isDraining ? { draining: true } : {}),
     ...(figures.height === null ? lastHeight : validStatusField('height', figures.height)),
     ...(figures.lag === null ? {} : validStatusField('lag', figures.lag)),
@@ -160,7 +161,13 @@ export function suspendedReport(
   { generation, nowMs }: { readonly generation: number; readonly nowMs: number },
 ): ShardStatus {
   const { observedTime: _, committedPerSecond: _rate, p99: _p99, ...lasting } = before
-  const { lag: _lag, cpuWaitPercent: _wait, draining: _draining, ...kept } = lasting
+  const {
+    lag: _lag,
+    cpuWaitPercent: _wait,
+    draining: _draining,
+    deletedClaim: _claim,
+    ...kept
+  } = lasting
   const isDone = set !== null && set.isCurrent && set.pods === 0
   const cause = isDone ? SUSPENDED : SUSPENDING
   const updates: readonly ConditionUpdate[] = [
@@ -257,6 +264,7 @@ export function significantShardFields(status: ShardStatus): unknown {
   const set = [
     activated,
     status.suspended,
+    status.deletedClaim,
     defaultImage,
     activated === true ? revision : null,
     lacksQuorum(conditions) ? status.readyValidators : null,
