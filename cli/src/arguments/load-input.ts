@@ -1,6 +1,5 @@
 import {
   arrivalsOf,
-  durationMs,
   isEvmWorkload,
   packLoad,
   type PlannedLoad,
@@ -12,7 +11,7 @@ import {
   WorkloadError,
 } from '@shardnet/load-generator/schema'
 import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
-import { placementOf, problemsOfFaults } from '@shardnet/operator/plan'
+import { placementOf, problemsOfFaults, problemsOfLateFaults } from '@shardnet/operator/plan'
 import { availableParallelism } from 'node:os'
 import { flagProblem, InputError } from '../process/input-error.ts'
 import { fieldProblem } from './fields.ts'
@@ -135,11 +134,8 @@ export function lateFaultProblems(loadTest: LoadTest, hasFiles: boolean): readon
   const { faults, arrivals } = loadTest.spec
   if (faults.length === 0) return []
   const loadMs = scheduleMs(hasFiles ? loadInputOf(loadTest).arrivals : arrivalsOf(arrivals))
-  const expected = `a time before the load ends at ${loadMs / 1_000}s`
-  return faults.flatMap(({ at }, index) =>
-    at !== undefined && durationMs(at) >= loadMs
-      ? flagProblem(`spec.faults[${index}].at`, expected, at)
-      : [],
+  return problemsOfLateFaults(faults, loadMs).map(({ path, expected, got }) =>
+    flagProblem(path, expected, got),
   )
 }
 

@@ -25,6 +25,7 @@ export {
   type ObservedCommittee,
   planFault,
   problemsOfFaults,
+  problemsOfLateFaults,
   problemsOfSelector,
   targetName,
   windowOf,

@@ -60,7 +60,7 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   assert.doesNotMatch(book, /31000/, 'the port of validators')
 })
 
-test('a LoadTest whose fault names a shard that its testnet lacks ends before any Job', async (context) => {
+test('a LoadTest whose fault names a missing shard, or comes too late, ends before any Job', async (context) => {
   const { hub } = await startHub(context, { only: 'hub', spec: { placement: { clusters: [] } } })
   const conditions = trueConditions('Ready')
   const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions }
@@ -74,4 +74,8 @@ test('a LoadTest whose fault names a shard that its testnet lacks ends before an
   assert.equal(saidOf(hub, LOAD)?.reason, 'Invalid')
   assert.match(saidOf(hub, LOAD)?.message ?? '', /^spec\.faults\[1\]\.selector\.shards\[0\]: .* 2 /)
   assert.equal(hub.get('/apis/batch/v1/namespaces/default/jobs/load-load'), undefined)
+  const late = { testnet: 'demo', faults: [{ ...faults[0], at: '1h' }] }
+  hub.put(`${LOAD}-late`, madeAMinuteAgo('LoadTest', 'load-late', late))
+  await until('its verdict', () => saidOf(hub, `${LOAD}-late`)?.status === 'False')
+  assert.match(saidOf(hub, `${LOAD}-late`)?.message ?? '', /^spec\.faults\[0\]\.at: .*got 1h/)
 })

@@ -1,9 +1,9 @@
-import { arrivalsOf, peakRate } from '@shardnet/load-generator'
+import { arrivalsOf, peakRate, scheduleMs } from '@shardnet/load-generator'
 import { servedDocument } from '../../api/cluster-object.ts'
 import { loadFaults } from '../../objects/load-faults.ts'
 import { loadObjects } from '../../objects/load-job.ts'
 import { committeesOf } from '../../plan/faults/fault-order.ts'
-import { problemsOfFaults } from '../../plan/faults/fault-plan.ts'
+import { problemsOfFaults, problemsOfLateFaults } from '../../plan/faults/fault-plan.ts'
 import { imageInCluster } from '../../plan/kubernetes/cluster-image.ts'
 import { momentText } from '../../plan/kubernetes/conditions.ts'
 import { RUNNING, STARTING } from '../../plan/loads/load-test-plan.ts'
@@ -17,8 +17,8 @@ import {
 import { reportProgress, reportVerdict } from './load-test-status.ts'
 
 /**
- * Creates the Job of the load generators and what it mounts. A LoadTest with a fault that selects
- * what its testnet does not have gets the verdict Error instead.
+ * Creates the Job of the load generators and what it mounts. A LoadTest with a fault that comes too
+ * late, or selects what its testnet does not have, gets the verdict Error instead.
  */
 export async function createJob(host: LoadTestHost, test: RunningTest): Promise<number | null> {
   const { object, loadTest, testnet, loaded } = test
@@ -26,15 +26,18 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
   const serving = loaded?.serving ?? null
   const spec = desired?.kind === 'Testnet' ? desired.spec : null
   if (loadTest.spec.chain === undefined && (serving === null || spec === null)) return POLL_MS
+  const { generators, search, arrivals, workload, faults } = loadTest.spec
   const committees = serving && spec && committeesOf(serving.network, spec)
-  const [problem] = committees ? problemsOfFaults(loadTest.spec.faults, committees) : []
+  const [problem] = [
+    ...(committees ? problemsOfFaults(faults, committees) : []),
+    ...problemsOfLateFaults(faults, scheduleMs(arrivalsOf(arrivals))),
+  ]
   if (problem !== undefined) {
     const message = `${problem.path}: expected ${problem.expected}, got ${problem.got}.`
     await reportVerdict(host, test, { verdict: 'Error', message }, 'Invalid')
     return null
   }
   const image = imageInCluster(loaded?.image ?? host.defaultImage, host.defaultImage)
-  const { generators, search, arrivals, workload } = loadTest.spec
   // Whoever names a private image has named the Secrets for its registry.
   const imagePullSecrets = spec?.imagePullSecrets
   const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }

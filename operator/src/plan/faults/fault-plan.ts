@@ -114,6 +114,16 @@ export function problemsOfFaults(
   )
 }
 
+/** One problem for each of a LoadTest's faults that would not begin before its load ends. */
+export function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: number): Problem[] {
+  const expected = `a time before the load ends at ${loadMs / 1_000}s`
+  return faults.flatMap((fault, index) =>
+    windowOf(fault).atMs < loadMs
+      ? []
+      : { path: `spec.faults[${index}].at`, expected, got: fault.at ?? '' },
+  )
+}
+
 function problemsOfClusters(
   clusters: readonly string[],
   committees: readonly ObservedCommittee[],
