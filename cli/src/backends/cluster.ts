@@ -190,7 +190,7 @@ export class ClusterBackend implements LastingBackend {
     const { name } = testnet.metadata
     const say = (text: string) => change.say(sentencesText(text))
     const before = await readTestnet(this.#cluster, name)
-    if (before.document.spec.suspend && layoutText(before.network) !== layoutText(testnet.spec))
+    if (layoutText(before.network) !== layoutText(testnet.spec))
       refuse(suspensionProblems(testnet, 'a resharding'))
     await editTestnet(this.#cluster, before.document, testnet)
     say(`Testnet ${name} now asks for ${layoutText(testnet.spec)}. Waiting for the operator.`)
@@ -322,7 +322,7 @@ export class ClusterBackend implements LastingBackend {
 }
 
 function suspensionProblems({ spec }: Testnet, work: string): readonly string[] {
-  const expected = `false for ${work}, since a suspended testnet has no validators`
+  const expected = `false for ${work}, since a suspension removes the validators`
   return spec.suspend === true ? [flagProblem('spec.suspend', expected, 'true')] : []
 }
 
