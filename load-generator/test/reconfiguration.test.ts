@@ -6,8 +6,9 @@ import {
   reconfigurationsText,
   reconfiguredText,
 } from '../src/result/reconfiguration-text.ts'
-import { exampleSearchResult } from './example-result.ts'
+import { exampleResult, exampleSearchResult } from './example-result.ts'
 
+const EXAMPLE = exampleResult()
 const NONE = new Uint8Array(0)
 const BATCH = { author: 0, sequence: 1, count: 1, tags: NONE, results: NONE, reads: NONE }
 
@@ -36,7 +37,7 @@ test('a run says when configurations that were due did not come', () => {
       pausesMs: [],
     }))
     const configuration = { facts: [{ name: 'reconfigureEveryMs', value: String(everyMs) }] }
-    const run = { configuration, elapsedMs: 58_000, resharding: null }
+    const run = { ...EXAMPLE, configuration, elapsedMs: 58_000 }
     return reconfiguredText({ ...run, ...(all.length > 0 && { reconfigurations: all }) }) ?? ''
   }
   assert.deepEqual([textOf(0), textOf(60_000)], ['', ''])
@@ -51,9 +52,13 @@ test('a run says when configurations that were due did not come', () => {
 
 test('the other trials of a search are no time without a reconfiguration', () => {
   const configuration = { facts: [{ name: 'reconfigureEveryMs', value: '20000' }] }
-  const { search } = exampleSearchResult()
-  const run = { configuration, elapsedMs: 300_000, resharding: null, search }
-  assert.equal(reconfiguredText(run), null)
+  const run = { ...exampleSearchResult(), configuration, elapsedMs: 300_000 }
+  const textAfter = (seconds: number) => {
+    const timeMs = Array.from({ length: seconds }, (_, at) => 1_000 * at)
+    return reconfiguredText({ ...run, series: { ...run.series, timeMs, intervalMs: 1_000 } })
+  }
+  assert.equal(textAfter(15), null)
+  assert.match(textAfter(60) ?? '', /^none seen for 60/)
 })
 
 test('two faulty validators of eight share a committee of four with probability 3/7', () => {

@@ -3,15 +3,17 @@ import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { durationText } from '../common/duration.ts'
 import { countText, timeText } from './number-text.ts'
 import { type Reconfiguration, RECONFIGURATIONS_MAX } from './reconfiguration-shape.ts'
-import type { LoadResult } from './result.ts'
+import { type LoadResult, shownMsOf } from './result.ts'
 import type { RunEvent } from './event-shape.ts'
 import type { ResultFact } from './shapes.ts'
 
 /** How long a reconfiguration may be overdue before it is reported as missing. */
 const LATE_MS_MAX = 20_000
 
-type Run = Pick<LoadResult, 'reconfigurations' | 'elapsedMs' | 'resharding'> & {
-  readonly search?: LoadResult['search']
+type Run = Pick<
+  LoadResult,
+  'reconfigurations' | 'elapsedMs' | 'resharding' | 'search' | 'series'
+> & {
   readonly configuration: { readonly facts: readonly ResultFact[] }
 }
 
@@ -48,8 +50,7 @@ function gapText({ reconfigurations: all = [], ...run }: Run): string | undefine
   const everyMs = periodMsOf(run.configuration.facts)
   if (everyMs === 0 || run.resharding !== null) return undefined
   const ends = all.map(({ atMs }) => atMs)
-  // A search has the reconfigurations of one trial, but the length of all.
-  if (all.length < RECONFIGURATIONS_MAX && !run.search) ends.push(run.elapsedMs)
+  if (all.length < RECONFIGURATIONS_MAX) ends.push(shownMsOf(run))
   const gapsMs = ends.map((endMs, at) => endMs - (ends[at - 1] ?? 0))
   const gapMs = Math.max(...gapsMs)
   if (gapMs <= everyMs + LATE_MS_MAX) return undefined

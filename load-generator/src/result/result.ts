@@ -234,6 +234,7 @@ export function resultJsonSchema(): object {
  * The length of the run whose series and heights the figures have, in milliseconds. A search shows
  * one trial, while its `elapsedMs` covers all of them.
  */
-export function shownMsOf({ search, series, elapsedMs }: LoadFigures): number {
+export function shownMsOf(run: Pick<LoadFigures, 'search' | 'series' | 'elapsedMs'>): number {
+  const { search, series, elapsedMs } = run
   return search === null ? elapsedMs : series.timeMs.length * series.intervalMs
 }
