@@ -5,7 +5,9 @@
  */
 
 import type { LoadResult } from '@shardnet/load-generator'
+import { isKneeHigher } from '@shardnet/load-generator/schema'
 import { must } from '@shardnet/protocol/primitives'
+import { BenchError } from './bench-error.ts'
 import { spreadOf } from './bench-result.ts'
 import { type Cell, cellText } from './cell-text.ts'
 import type { Summary } from './recording.ts'
@@ -56,7 +58,12 @@ const BY_KIND: Readers = {
   'p50 ms across shards': p50Of('across'),
 }
 const P99: Readers = { 'p99 ms': ({ latency }) => latency.summary?.p99Ms }
-const HIGHEST: Readers = { 'highest rate/s': ({ search }) => search?.knee?.value }
+const HIGHEST: Readers = {
+  'highest rate/s': ({ search }) =>
+    search?.knee && isKneeHigher(search.limit)
+      ? `at least ${cellText(search.knee.value)}`
+      : search?.knee?.value,
+}
 const THREAD: Readers = {
   'busiest main thread, %': ({ simulated }) => simulated && 100 * simulated.usage.threadShareMax,
 }
@@ -85,10 +92,9 @@ function reshardingTable(results: readonly LoadResult[]): Summary {
     'pause s': ({ fromMs, untilMs }) => (untilMs - fromMs) / 1_000,
     'drain s': ({ fromMs, drainedMs }) => drainedMs && (drainedMs - fromMs) / 1_000,
   }
-  return tableOf(
-    readers,
-    pauses.filter(({ outcome }) => outcome === 'resharded'),
-  )
+  const whole = pauses.filter(({ outcome }) => outcome === 'resharded')
+  if (whole.length !== 2) throw new BenchError(`the load saw ${whole.length} of 2 reshardings`)
+  return tableOf(readers, whole)
 }
 
 function samplingTable([sample, whole]: readonly LoadResult[]): Summary {
