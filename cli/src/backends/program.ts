@@ -139,7 +139,8 @@ export class ProgramRun {
     const { validatorsPerShard: validators } = this.#testnet.spec
     const [logs, net] = [join(this.#folder, 'logs'), join(this.#folder, 'net')]
     const isSigned = program.chain.profile === 'signed'
-    const funder = needsFunder(program.chain) ? await newFunder() : undefined
+    // One setup serves every profile, so it gets an address also when the load spends nothing.
+    const funder = program.chain.kind === 'evm' ? await newFunder() : undefined
     const regions = this.#regions
     const isIsolated = namespaceRemedy() === null
     if (!isIsolated) await refuseUsedPorts(program, validators)
@@ -171,7 +172,7 @@ export class ProgramRun {
     const inputs = {
       ...this.#endpointsOf(honest),
       isOneNetwork: true,
-      funder: funder?.secret,
+      funder: needsFunder(program.chain) ? funder?.secret : undefined,
       file,
     }
     const chain = { spec: program.chain, inputs }
