@@ -120,7 +120,7 @@ export function problemsOfLateFaults(faults: readonly FaultPlan[], loadMs: numbe
   return faults.flatMap((fault, index) =>
     windowOf(fault).atMs < loadMs
       ? []
-      : { path: `spec.faults[${index}].at`, expected, got: fault.at ?? '' },
+      : { path: `spec.faults[${index}].at`, expected, got: fault.at ?? '0s' },
   )
 }
 
