@@ -26,6 +26,7 @@
  * `ReplicaDriver` of node/src/runtime steps the replica of a validator, in a process and in the
  * simulator. `MemoryReplica` and the large-scale simulation call `step` without it.
  */
+import { batchDigestOf } from '../wire/batch.ts'
 import type { ImportReference } from '../wire/block.ts'
 import { type PeerMessage, epochOf } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
@@ -41,7 +42,13 @@ import { tryCommitVotes } from './rules/commit.ts'
 import { followDraw, isDrawNear, onShares, sendProposal } from './rules/draw.ts'
 import { onRoundOverdue } from './rules/early-repair.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
-import { askForMissing, onCertificates, serveCertificates, serveHeld } from './rules/fetch.ts'
+import {
+  askForMissing,
+  excludeHolder,
+  onCertificates,
+  serveCertificates,
+  serveHeld,
+} from './rules/fetch.ts'
 import { connectCommitted, deliverCommitted } from './rules/finalize.ts'
 import {
   onForeignImport,
@@ -299,15 +306,18 @@ function onAcks(
   return code
 }
 
-/** Handles a message of another epoch: it only shows whether we or the sender are behind. */
+/** Handles a message of another epoch, which shows whether we or the sender are behind. */
 function onOtherEpoch(
   replica: Replica,
   from: number,
-  { kind }: PeerMessage,
+  message: PeerMessage,
   epoch: number,
 ): NothingNew {
+  // A member can announce such a batch in our epoch, and then it is a wrong answer.
+  if (message.kind === 'batch')
+    excludeHolder(replica, batchDigestOf(message.signed.header), from, 'wrongContext')
   if (epoch > replica.parameters.epoch) askForLink(replica, from)
-  else if (kind === 'fetchLink')
+  else if (message.kind === 'fetchLink')
     replica.emit({ kind: 'serve', to: from, request: { kind: 'link', epoch } })
   return NOTHING_NEW
 }

@@ -5,7 +5,7 @@ import { Recovery } from '../../src/consensus/recovery.ts'
 import { step } from '../../src/consensus/step.ts'
 import { domainHash, type Hash } from '../../src/primitives/hash.ts'
 import { batchDigestOf } from '../../src/wire/batch.ts'
-import type { BatchReference, BlockBody } from '../../src/wire/block.ts'
+import { type BatchReference, type BlockBody, blockHashOf } from '../../src/wire/block.ts'
 import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import type { Proposal } from '../../src/wire/proposal.ts'
 import { Cluster } from './cluster.ts'
@@ -86,6 +86,39 @@ test('a member that answers with a wrong body is asked for it twice at most', ()
   cluster.run(5_000)
   const [own, others] = [victim, 1].map((index) => cluster.machine(index).committed.length)
   assert((own ?? 0) + 2 >= (others ?? 0), `${own} of ${others}`)
+})
+
+test('a member that answers with a batch of another epoch is not asked for it again', () => {
+  const cluster = new Cluster(4, 44)
+  const own = new Forge(cluster).batch(BYZANTINE, 1, 'of another epoch')
+  const answer = { ...own, signed: { ...own.signed, header: { ...own.signed.header, epoch: 1 } } }
+  const tell = (message: PeerMessage) =>
+    cluster.feed(0, { kind: 'message', from: BYZANTINE, message })
+  let asked = 0
+  cluster.tamper = (_from, _to, message) => {
+    if (message.kind !== 'fetchBatch') return [message]
+    asked++
+    cluster.at(1, () => tell(answer))
+    return []
+  }
+  cluster.run(1_000)
+  const digest = batchDigestOf(answer.signed.header)
+  tell({ kind: 'batchAck', author: BYZANTINE, sequence: 1, digest })
+  cluster.run(30_000)
+  assert.equal(asked, 1)
+})
+
+test('a member that answers with a wrong body of a block is not asked for it again', () => {
+  const cluster = new Cluster(4, 45)
+  const forge = new Forge(cluster)
+  const { replica, feed } = voter(cluster, 0)
+  const proposal = forge.proposal(1)
+  const hash = blockHashOf(proposal.header)
+  feed({ kind: 'certificate', certificate: forge.certificate([1, 2, 3], 'prepare', 1, hash) }, 1)
+  const batches = [{ author: BYZANTINE, sequence: 1, length: 80, digest: falseDigest(1, 1) }]
+  feed({ kind: 'proposal', proposal: { ...proposal, body: { imports: [], batches } } }, BYZANTINE)
+  const asked = [1, 2, 3].flatMap((turn) => replica.fetches.due(CLOCK.monotonicMs + turn * 1e5, 1))
+  assert.deepEqual(new Set(asked.map(({ member }) => member)), new Set([1, 2]))
 })
 
 test('a block that orders more than the quota of an author gets no vote, and its batches no disk', () => {

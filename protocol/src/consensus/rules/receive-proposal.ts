@@ -38,9 +38,9 @@ export function onProposal(
   if (header.proposer !== proposerOf(header.view, size)) return 'wrongProposer'
   if (header.parentView >= header.view || header.lastCommitted.view > header.parentView)
     return 'badViews'
-  if (!isStepAllowed(replica, proposal.body.draw)) return 'wrongBody'
-  if (bodyRootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
   const hash = blockHashOf(header)
+  if (!isStepAllowed(replica, proposal.body.draw) || bodyRootOf(proposal.body) !== header.bodyRoot)
+    return excludeHolder(replica, hash, from, 'wrongBody')
   const isWanted = replica.fetches.isWanted({ kind: 'proposal', digest: hash })
   if (!isWanted && header.view <= replica.committedView) {
     answerBehind(replica, from)
