@@ -1,4 +1,5 @@
 export { CODED_SIZE_MIN, chunkCodeOf, chunkIndexOf, encodeChunks } from './chunk-code.ts'
+export { ownBatchSpace } from './rules/batch-quota.ts'
 export { ownBatchCapacity } from './rules/batches.ts'
 export { fittedTimeoutOf, TIMEOUTS_MAX } from './rules/enter-view.ts'
 export { parcelCapacity } from './rules/send-parcel.ts'
