@@ -1,5 +1,6 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest, type RequestOptions } from 'node:https'
+import { setTimeout as delay } from 'node:timers/promises'
 import { errorMessage } from '../common/error-message.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { ApiError, errorOfResponse, isApiError } from './api-error.ts'
@@ -26,6 +27,8 @@ export type OnCall = (verb: Verb, status: number, milliseconds: number) => void
 export interface ApiClientOptions {
   readonly onCall?: OnCall
   readonly userAgent?: string
+  /** How often a request is repeated that gets a 429 with `Retry-After`; 10, as in client-go. */
+  readonly busyRetriesMax?: number
 }
 
 const METHOD_OF = {
@@ -97,6 +100,19 @@ export class ApiClient {
 
   /** Sends a request and returns the response's body. @throws {ApiError} as `request`. */
   async text(request: ApiRequest): Promise<string> {
+    for (let left = this.#options.busyRetriesMax ?? 10; ; left--) {
+      try {
+        return await this.#textOnce(request)
+      } catch (error) {
+        // An API server answers so while the cache of a newly installed kind is being filled.
+        const waitMs = isApiError(error, 429) ? error.retryAfterMs : null
+        if (left === 0 || waitMs === null || waitMs > ANSWER_MS) throw error
+        await delay(waitMs, null, { signal: request.signal }).catch(() => Promise.reject(error))
+      }
+    }
+  }
+
+  async #textOnce(request: ApiRequest): Promise<string> {
     const startedAt = performance.now()
     let status = 0
     try {

@@ -53,6 +53,8 @@ export class ClusterSession {
     const { metrics } = options
     this.client = new ApiClient(options.access, {
       onCall: (verb, status) => metrics.countCall(verb, status),
+      // The controllers' queues do the waiting.
+      busyRetriesMax: 0,
     })
   }
 
