@@ -104,7 +104,9 @@ type Step = Pick<TagMention, 'shard' | 'block'>
 function beforeExecution(shard: number, fromMs: number, context: WaitContext): Way {
   const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
   if (taggedAtHeight === null && refusal !== null) {
-    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !context.hasGap(shard, fromMs)
+    // A predecessor can be removed before its last blocks were seen, which leaves no gap on record.
+    const mayLackBlocks = context.isResharded || context.hasGap(shard, fromMs)
+    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !mayLackBlocks
     const absence = isFailed ? 'No block has it' : 'The index has no block with it'
     const sentence = `${absence}, and the last validator refused it with ${refusal}.`
     return { state: isFailed ? 'failed' : 'unknown', sentence, legs: [] }
