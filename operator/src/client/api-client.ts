@@ -100,7 +100,9 @@ export class ApiClient {
 
   /** Sends a request and returns the response's body. @throws {ApiError} as `request`. */
   async text(request: ApiRequest): Promise<string> {
-    for (let left = this.#options.busyRetriesMax ?? 10; ; left--) {
+    // The reason for a deletion may not outlast the wait, and a deletion cannot be taken back.
+    const retriesMax = request.verb === 'delete' ? 0 : (this.#options.busyRetriesMax ?? 10)
+    for (let left = retriesMax; ; left--) {
       try {
         return await this.#textOnce(request)
       } catch (error) {

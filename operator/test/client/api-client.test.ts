@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
-import { ApiClient } from '../../src/client/api-client.ts'
+import { ApiClient, type Verb } from '../../src/client/api-client.ts'
 
 // Kubernetes answers a list so in the first seconds after a CRD is installed.
 test('a request to a busy API server is repeated as often as the client allows', async (context) => {
@@ -17,11 +17,12 @@ test('a request to a busy API server is repeated as often as the client allows',
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const access = { server: `http://127.0.0.1:${port}`, requestOptions: async () => ({}) }
-  const ask = (refusals: number, options = {}) => {
+  const ask = (refusals: number, options = {}, verb: Verb = 'list') => {
     busy = refusals
-    return new ApiClient(access, options).request({ verb: 'list', path: '/' })
+    return new ApiClient(access, options).request({ verb, path: '/' })
   }
   assert.deepEqual(await ask(10), {})
   await assert.rejects(ask(11), { status: 429 })
   await assert.rejects(ask(1, { busyRetriesMax: 0 }), { status: 429 })
+  await assert.rejects(ask(1, {}, 'delete'), { status: 429 })
 })
