@@ -7,6 +7,7 @@ import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { type CommitEvent, TAG_BYTES } from '@shardnet/protocol/wire'
 import type { Network } from '../src/follow/network.ts'
 import { Indexer } from '../src/index/indexer.ts'
+import { Search } from '../src/index/search.ts'
 import { Segments } from '../src/index/segments.ts'
 import { Submissions } from '../src/index/submissions.ts'
 import { machineFor } from './machine.ts'
@@ -38,6 +39,29 @@ test('under heavy load, one sender cannot crowd the transactions of others out',
   assert.equal(indexer.missed, missed)
   assert.equal(flood.filter(({ isLeftOut }) => isLeftOut).length * BATCH_COUNT, missed)
   assert.ok(missed > 0)
+})
+
+test('a transaction neither waits nor has failed where its block may have gone unseen', async (context) => {
+  const statesOf = async (isFollowed: boolean, end?: object) => {
+    const archive = { get: () => ({ genesis: { shards: 1 }, end }), trustOf: () => undefined }
+    const ports = { ...machineFor(context), archive: archive as never, log: assert.fail }
+    const [segments, submissions] = [await Segments.open(ports), new Submissions(ports.clock)]
+    const search = new Search(segments, {
+      ...{ archive, submissions, indexer: { hasGap: () => false }, problemOf: () => null },
+      networks: { all: [{ ...NETWORK, isFollowed }], ledger: [NETWORK.id] },
+    } as never)
+    const bytes = new Uint8Array(168).fill(1, 1, 2).fill(1, 60, 62)
+    const sent = submissions.add(NETWORK.id, bytes, 'user') ?? assert.fail('it is malformed')
+    const stateAfter = async (refusal: string | null) => {
+      sent.refusal = refusal
+      const found = await search.find(sent.id, (work) => work())
+      return found.kind === 'transaction' && found.transaction.state
+    }
+    return [await stateAfter(null), await stateAfter('NONCE_AHEAD')]
+  }
+  assert.deepEqual(await statesOf(true), ['waiting', 'failed'])
+  assert.deepEqual(await statesOf(false), ['unknown', 'unknown'], 'too large to follow')
+  assert.deepEqual(await statesOf(true, {}), ['unknown', 'unknown'], 'resharded')
 })
 
 test('a batch is asked for until n − f validators have pruned it, however long they starve', async (context) => {

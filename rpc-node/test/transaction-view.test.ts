@@ -77,15 +77,6 @@ test('a transaction that may have run in a block which the index lacks has not f
     assert.match(describe({ execution: null }, { ...refused(refusal), hasGap: () => true }), /^unk/)
 })
 
-test('a refused transaction may have run in the last blocks of a resharded network', () => {
-  const submission = { refusal: 'NONCE_AHEAD', taggedAtHeight: null }
-  assert.match(describe({ execution: null }, { submission }), /^failed .* No block has it/)
-  assert.match(
-    describe({ execution: null }, { submission, isResharded: true }),
-    /^unknown .* The index has no block with it, .* NONCE_AHEAD/,
-  )
-})
-
 test('a lock waits for the decision of its deal, and then for the credits', () => {
   const fields = { ...TRANSFER.fields, kind: 'lock', deal: { id: ANN, isFirst: true } }
   const lock = { fields, execution: { result: 'LOCKED', block: blockAt(100), isDecisive: true } }

@@ -141,11 +141,26 @@ export class Search {
     return transactionViewOf(facts, {
       mentions: first === undefined ? [] : await this.#mentionsOf(networkId, first),
       submission,
-      isResharded:
-        archived.end !== undefined || !networks.all.some((each) => each.id === networkId),
-      hasGap: (shard, sinceMs) => indexer.hasGap(networkId, shard, sinceMs),
+      isResharded: this.#isResharded(networkId),
+      hasGap: (shard, sinceMs) =>
+        !this.#isFollowed(networkId) || indexer.hasGap(networkId, shard, sinceMs),
       problemOf: (shard) => problemOf(networkId, shard),
     })
+  }
+
+  #isResharded(networkId: string): boolean {
+    const { archive, networks } = this.#parts
+    const isKnown = networks.all.some(({ id }) => id === networkId)
+    return !isKnown || archive.get(networkId)?.end !== undefined
+  }
+
+  /**
+   * Whether every missed block of a network leaves a gap on record. A network may be too large to
+   * follow, and a predecessor can be removed before its last blocks were seen.
+   */
+  #isFollowed(networkId: string): boolean {
+    const network = this.#parts.networks.all.find(({ id }) => id === networkId)
+    return network?.isFollowed === true && !this.#isResharded(networkId)
   }
 
   /** The copy of a transaction that had an effect, whose key sorts last, or else any. */
@@ -214,7 +229,8 @@ export class Search {
     const fields = archived && bytes && transactionFieldsOf(networkId, bytes)
     if (!archived || !batch || !block || !fields || code === undefined) return null
     const isDecisive =
-      !isWithoutTrace(code) || indexer.isCompleteUpTo(networkId, place.shard, place.height)
+      !isWithoutTrace(code) ||
+      (this.#isFollowed(networkId) && indexer.isCompleteUpTo(networkId, place.shard, place.height))
     return {
       ...{ fields, networkId, receipt: batch.receipt },
       network: { generation: archived.generation, shards: archived.genesis.shards },

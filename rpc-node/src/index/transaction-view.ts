@@ -39,7 +39,7 @@ export interface WaitContext {
     | undefined
   /** Whether its network has handed the ledger on. */
   readonly isResharded: boolean
-  /** Whether the index has left out something of this shard since that time. */
+  /** Whether the index may lack something of this shard since that time; so after a resharding. */
   hasGap(shard: number, sinceMs: number): boolean
   /** Why a shard does not commit, as a sentence; null if it does, or if that is unknown. */
   problemOf(shard: number): string | null
@@ -104,9 +104,7 @@ type Step = Pick<TagMention, 'shard' | 'block'>
 function beforeExecution(shard: number, fromMs: number, context: WaitContext): Way {
   const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
   if (taggedAtHeight === null && refusal !== null) {
-    // A predecessor can be removed before its last blocks were seen, which leaves no gap on record.
-    const mayLackBlocks = context.isResharded || context.hasGap(shard, fromMs)
-    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !mayLackBlocks
+    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !context.hasGap(shard, fromMs)
     const absence = isFailed ? 'No block has it' : 'The index has no block with it'
     const sentence = `${absence}, and the last validator refused it with ${refusal}.`
     return { state: isFailed ? 'failed' : 'unknown', sentence, legs: [] }

@@ -63,8 +63,8 @@ export class PaymentClient {
         if (found?.kind === 'waiting' && due.some(({ height }) => height > forwardedAt))
           return `${id} was executed, and is said to wait`
         if (effect === undefined) continue
-        if (view?.state === 'failed' && view.result === null)
-          return `${id} is said to be in no block`
+        if (view?.state === 'failed' && view.height !== effect.height)
+          return `${id} is said to have failed: ${view.sentence}`
         if (view?.state === 'waiting' && view.kind === 'transfer' && view.result !== null)
           return `${id} is said to wait: ${view.sentence}`
         const isOffered = isLast && effect.height >= (generation.prunedBelow[effect.shard] ?? 0)
