@@ -90,7 +90,10 @@ async function longestCalls(t: TestContext, target: Target, kind: FloodKind) {
 
 test(`${CONNECTIONS} connections keep no honest call waiting for a second`, async (t) => {
   const local = LocalTestnet.forTest(t)
-  const spec = { shards: 1, validatorsPerShard: 4, genesis: { accountsPerShard: 10, evm: {} } }
+  // With the default interval an idle shard sleeps, and for longer than a flood lasts.
+  const protocol = { idleBlockIntervalMs: 500 }
+  const genesis = { accountsPerShard: 10, evm: {} }
+  const spec = { shards: 1, validatorsPerShard: 4, protocol, genesis }
   const document = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', spec }
   await local.launch(Testnet.parse({ ...document, metadata: { name: local.name } }), t.signal)
   const status = await local.status()
