@@ -32,6 +32,19 @@ test('the work of closed connections does not wait for a turn, and so holds no m
   await first
 })
 
+test('connections that close before their turn do not use up the time of the others', async (t) => {
+  t.mock.method(performance, 'now', () => 0)
+  t.mock.method(process, 'threadCpuUsage', () => ({ user: 0, system: 0 }))
+  const turns = new FairScheduler({ share: { least: 0.3, most: 0.3 }, burstMs: 50 })
+  turns.setPaused(true)
+  let isServed = false
+  void turns.run({ group: 'honest' }, () => (isServed = true))
+  for (let count = 0; count < 1_000; count++) void turns.run({ isOpen: false }, () => undefined)
+  await nextTurn()
+  turns.setPaused(false)
+  assert(isServed)
+})
+
 const SLOW_POLL_MS = 100
 for (const [group, waitMs] of [
   ['small', 5],

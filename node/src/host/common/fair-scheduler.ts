@@ -47,7 +47,7 @@ let isInTurn = false
  * stretch, and within a bounded share of the thread's time.
  */
 export class FairScheduler {
-  readonly #queue: FairQueue<() => void>
+  readonly #queue: FairQueue<(isSwept?: true) => void>
   readonly #spare: SpareTime
   readonly #atOnceMax: number
   /** A socket's events have none, and in the dense mode the context says whose work it is. */
@@ -80,9 +80,10 @@ export class FairScheduler {
    */
   run<T>(client: object, work: () => T | Promise<T>, unseenMs = UNSEEN_MS): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    this.#queue.add(client, () => {
+    this.#queue.add(client, (isSwept) => {
       try {
-        const begun = this.timed(client, work, unseenMs)
+        // Nothing limits how fast connections close, so their costs could take all of the credit.
+        const begun = this.timed(client, work, isSwept ? 0 : unseenMs)
         if (begun instanceof Promise) this.#hold(begun)
         resolve(begun)
       } catch (error) {
@@ -144,7 +145,7 @@ export class FairScheduler {
   #sweep(): void {
     this.#added = 0
     const isClosed = (client: object) => 'isOpen' in client && client.isOpen === false
-    for (const work of this.#queue.takeAll(isClosed)) work()
+    for (const work of this.#queue.takeAll(isClosed)) work(true)
   }
 
   #addToStretch(ms: number): void {
