@@ -160,9 +160,11 @@ export class Informer {
         if (this.#stop.signal.aborted) return
         // Too old, or not even answered: only a list tells what is there.
         if (isApiError(error)) version = null
-        const wait = this.#backOffMs(error)
+        this.#failures += 1
+        // The versions of a healthy server expire too, so the first list after that comes at once.
+        if (isApiError(error, 410) && this.#failures === 1) continue
         this.#options.onError(asApiError(error))
-        await this.#pause(wait)
+        await this.#pause(this.#backOffMs(error))
       }
     }
   }
@@ -173,12 +175,9 @@ export class Informer {
   }
 
   #backOffMs(error: unknown): number {
-    this.#failures += 1
     const { backOffMs, backOffMsMax } = this.#timing
     const grown = Math.min(backOffMsMax, backOffMs * 2 ** Math.min(this.#failures - 1, 20))
     const wanted = error instanceof ApiError ? (error.retryAfterMs ?? 0) : 0
-    // A version that is too old is nobody's fault: the first list after it comes at once.
-    if (isApiError(error, 410) && this.#failures === 1) return 0
     return Math.max(wanted, grown * (0.5 + Math.random() / 2))
   }
 

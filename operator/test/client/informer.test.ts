@@ -81,7 +81,7 @@ test('a watch that is cut loses nothing: what was missed comes out of the next l
   assert.equal(changes.filter((key) => key === 'default/gone').length, 2, 'it came, and it went')
 })
 
-test('a version that is too old is followed by a list at once', async (context) => {
+test('a version that is too old is followed by a list, and is an error only if that repeats', async (context) => {
   const { server, informer, errors } = await follow(context)
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
@@ -90,10 +90,12 @@ test('a version that is too old is followed by a list at once', async (context) 
   server.forgottenBelow = 3
   server.endWatches()
   await until('what was told while nobody watched', () => informer.get('default/two') !== undefined)
-  assert.deepEqual(
-    errors.map(({ status }) => status),
-    [410],
-  )
+  assert.equal(errors.length, 0)
+  await until('the next watch', () => server.watches === 1)
+  server.forgottenBelow = Infinity
+  server.endWatches()
+  await until('an error', () => errors.length > 0)
+  assert.equal(errors[0]?.status, 410)
 })
 
 test('a watch without events or bookmarks is restarted without an error', async (context) => {
