@@ -4,6 +4,7 @@ kind: Testnet
 metadata: { name: calls }
 spec:
   shards: 2
+  ttl: 15m
   genesis: { evm: { chains: 2 } }
 ---
 apiVersion: shardnet.dev/v1alpha1
@@ -12,4 +13,5 @@ metadata: { name: calls }
 spec:
   testnet: calls
   workload: { profile: token, crossShard: 50% }
-  arrivals: { schedule: [{ rate: 40, for: 60s }] }
+  arrivals: { schedule: [{ rate: 20, for: 60s }] }
+  criteria: { steady: true }

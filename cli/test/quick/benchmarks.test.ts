@@ -60,15 +60,18 @@ function summaryOf({ testnet: { spec }, loadTest }: RunDocuments): string {
 }
 
 test('the commands of the real benchmarks are accepted, and make the runs that the page describes', async () => {
+  // `up` reads the manifest's load too.
   const expected = {
-    Latency: [100, 500, 1_000, 2_000].map((rate) => `1x4 ${rate} payments 0%`),
+    Latency: [100, 1_000, 100, 500, 1_000, 2_000].map((rate) => `1x4 ${rate} payments 0%`),
     'Testnet size': ['1x4', '2x4', '4x4', '1x7', '1x10'].map(
       (size) => `${size} search payments 0%`,
     ),
     Overload: ['1x4 search payments 0%'],
     Resharding: ['1x4 50 payments 30%', '1x4 50 payments 30%'],
     Reconfiguration: [50, 1_000].map((rate) => `2x4 ${rate} payments 30% 10s`),
-    'Calls and payments': ['2x4 40 token 50%', '2x4 40 payments 50%'],
+    'Calls and payments': ['20 token', '40 token', '20 token', '20 payments'].map(
+      (load) => `2x4 ${load} 50%`,
+    ),
     'Recovery beside CometBFT': [4, 4, 7, 7, 10, 10].map((size) => `1x${size} 50 payments 30%`),
   }
   for (const [heading, runs] of Object.entries(expected))

@@ -106,13 +106,32 @@ function samplingTable([sample, whole]: readonly LoadResult[]): Summary {
   return { columns, rows: rows.map((row) => row.map((cell) => cellText(cell ?? null))) }
 }
 
+/** A script of loads on one testnet, after a warm-up. `loads` has the flags of each by its name. */
+function warmedLoads(name: string, warmUp: string, loads: Readonly<Record<string, string>>) {
+  const file = `benchmarks/${name}.yaml`
+  return [
+    `shardnet up ${file} --detach`,
+    `shardnet load ${file} ${warmUp} --duration 90s --out warm-up; rm -r warm-up`,
+    ...Object.entries(loads).map(
+      ([out, flags]) => `shardnet load ${file} ${flags} --out ${name}-${out}`,
+    ),
+    `shardnet down ${name} --remove-data`,
+  ]
+}
+
 export const manifestSections: readonly ManifestSection[] = [
   {
     name: 'latency',
     heading: 'Latency',
     text: `One shard of four validators gets Poisson arrivals at rising rates. Latency runs from the
-      scheduled sending until f + 1 validators confirm.`,
-    script: ['shardnet sweep benchmarks/latency.yaml --vary rate=100,500,1000,2000 --out latency'],
+      scheduled sending until f + 1 validators confirm. The first load is discarded, because latency
+      falls for about a minute while Node compiles the validators' code.`,
+    script: warmedLoads('latency', '--rate 1000', {
+      100: '--rate 100',
+      500: '--rate 500',
+      1000: '--rate 1000',
+      2000: '--rate 2000',
+    }),
     table: rowPerRun({
       ...OFFERED,
       'p50 ms': p50Of('inside'),
@@ -180,12 +199,13 @@ export const manifestSections: readonly ManifestSection[] = [
   {
     name: 'calls',
     heading: 'Calls and payments',
-    text: `Two shards with an Ethereum chain each get 40 transactions a second, of which half cross
+    text: `Two shards with an Ethereum chain each get 20 transactions a second, of which half cross
       shards. Those of the profile \`token\` go through the RPC node, and end when it shows their
       receipt or delivery. A payment goes straight to a validator.`,
-    script: [
-      'shardnet sweep benchmarks/calls.yaml --vary profile=token,payments --cross-shard 50% --out calls',
-    ],
+    script: warmedLoads('calls', '--rate 40', {
+      token: '--profile token',
+      payments: '--profile payments',
+    }),
     table: rowPerRun({
       profile: ({ configuration }) => configuration.workload.profile,
       ...BY_KIND,
