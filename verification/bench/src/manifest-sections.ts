@@ -144,10 +144,13 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'size',
     heading: 'Testnet size',
     text: `A [search](../explanation/measurement.md#saturation-search) finds the highest steady rate
-      of testnets of several sizes on one machine. Validators are per shard.`,
+      of testnets of several sizes on one machine. Validators are per shard. The audit is off, as it
+      would take about as long as the search.`,
     script: [
-      'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards',
-      'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators',
+      'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards \\',
+      '  --set safetyCheck=false --set search.trial=10s',
+      'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators \\',
+      '  --set safetyCheck=false --set search.trial=10s',
     ],
     table: rowPerRun({
       shards: ({ configuration }) => configuration.shards,
