@@ -369,3 +369,23 @@ test('the trials of a search continue with the nonces that the one before left',
   assert.ok(counts.sent > 0)
   assert.equal(counts.committed, counts.sent)
 })
+
+test('an overload goes on to its end when the nonce windows cannot hold it in advance', async (t) => {
+  const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
+  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
+  const { search } = await runSearch({
+    network,
+    targets,
+    workload: { profile: 'payments', fee: 1, validityHeights: 100_000, seed: 7 },
+    criteria: criteriaOf(CriteriaSpec.parse({})),
+    signal: new AbortController().signal,
+    process: 'constant',
+    search: { objective, rateMin: 50, rateMax: 100, trialMs: 1_000, trialsMax: 2, precision: 0.05 },
+    overload: { beforeMs: 0, factor: 20, forMs: 1_000, ordinaryShare: 1, afterMs: 3_000 },
+    drainMsMax: 10_000,
+  })
+  const { knee, overload } = search ?? assert.fail()
+  const offered = (overload?.afterOfferedPerSecond ?? 0) / (knee?.value ?? 0)
+  assert.ok(offered > 0.75 && offered < 1.25, `${offered} of the knee is offered afterwards`)
+  assert.ok((overload?.goodputAfterPerSecond ?? 0) > 0)
+})

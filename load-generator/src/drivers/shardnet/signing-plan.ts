@@ -14,7 +14,7 @@ export const SIGNED_BYTES_MAX = 1_024 * 1_024 * 1_024
 
 /** How many transactions are signed in advance, and by how many workers. */
 export interface SigningPlan {
-  /** Everything is signed before the clock starts. */
+  /** As much as the nonce windows hold is signed before the clock starts. */
   readonly isBefore: boolean
   /** Signed and unsent transactions to hold, and to have before the clock starts. */
   readonly aheadCount: number

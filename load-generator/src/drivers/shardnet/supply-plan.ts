@@ -3,7 +3,7 @@ import type { Clock, Demand, DriverContext } from '../../engine/driver.ts'
 import { LoadError, type LoadNetwork } from '../../common/network.ts'
 import type { AccountLayout } from '../../workload/account-layout.ts'
 import { ArrivalClock } from '../../workload/arrivals/arrival-clock.ts'
-import { scheduleMs, type Arrivals } from '../../workload/arrivals/arrivals.ts'
+import { countMaxOf, scheduleMs, type Arrivals } from '../../workload/arrivals/arrivals.ts'
 import { SchedulePart } from '../../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../../workload/share.ts'
 import { dealShareOf, type Workload } from '../../workload/workload.ts'
@@ -69,8 +69,9 @@ function scheduledSupply(
     },
   )
   const isWhole = share.of === 1
-  // A part ends by itself, and is as large as its accounts are popular.
-  const totalCount = isBefore && isWhole ? aheadCount : Number.POSITIVE_INFINITY
+  // A part ends by itself, and is as large as its accounts are popular. What the nonce windows do
+  // not hold before the start is signed during the run.
+  const totalCount = isBefore && isWhole ? countMaxOf(arrivals) : Number.POSITIVE_INFINITY
   const schedule = isWhole
     ? plannedTimes(arrivals, workload)
     : new SchedulePart(workload, arrivals, layout, share)
