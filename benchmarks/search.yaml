@@ -11,4 +11,6 @@ metadata: { name: search }
 spec:
   testnet: search
   workload: { crossShard: 0% }
-  search: { rateMin: 250 }
+  search: { rateMin: 250, trial: 10s }
+  # The audit of millions of transfers takes as long as the search.
+  safetyCheck: false

@@ -144,13 +144,10 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'size',
     heading: 'Testnet size',
     text: `A [search](../explanation/measurement.md#saturation-search) finds the highest steady rate
-      of testnets of several sizes on one machine. Validators are per shard. The audit is off, as it
-      would take about as long as the search.`,
+      of testnets of several sizes on one machine. Validators are per shard.`,
     script: [
-      'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards \\',
-      '  --set safetyCheck=false --set search.trial=10s',
-      'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators \\',
-      '  --set safetyCheck=false --set search.trial=10s',
+      'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards',
+      'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators',
     ],
     table: rowPerRun({
       shards: ({ configuration }) => configuration.shards,
@@ -206,8 +203,8 @@ export const manifestSections: readonly ManifestSection[] = [
       shards. Those of the profile \`token\` go through the RPC node, and end when it shows their
       receipt or delivery. A payment goes straight to a validator.`,
     script: warmedLoads('calls', '--rate 40', {
-      token: '--profile token',
-      payments: '--profile payments',
+      token: '--profile token --cross-shard 50%',
+      payments: '--profile payments --cross-shard 50%',
     }),
     table: rowPerRun({
       profile: ({ configuration }) => configuration.workload.profile,

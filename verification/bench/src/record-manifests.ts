@@ -104,7 +104,8 @@ export function recordingOfRuns(
 }
 
 function doubtsOf(result: LoadResult): readonly string[] {
-  const others = runMetric('otherCpuShare').of(result) ?? 0
+  // Under an Ethereum load that share is mostly the RPC node's, which a result does not tell apart.
+  const others = result.chain === undefined ? (runMetric('otherCpuShare').of(result) ?? 0) : 0
   const busy = `other processes took ${Math.round(100 * others)} % of the CPU`
   const { kind, reasons } = result.verdict
   return [...(kind === 'passed' ? [] : reasons), ...(others > OTHERS_SHARE_MAX ? [busy] : [])]
