@@ -78,7 +78,7 @@ export function trialMsOf({ options, blockIntervalMs }: SearchState): number {
 /** What to do next. Pure; the same state gives the same step. */
 export function nextStep(state: SearchState): SearchStep {
   const { options, trials } = state
-  const generatorLimit = generatorLimitOf(trials)
+  const generatorLimit = generatorLimitOf(state)
   const { rateMin, rateMax, trialsMax, precision } = options
   const last = trials.at(-1)
   if (last === undefined) return { kind: 'trial', rate: rateMin, purpose: 'ramp' }
@@ -188,15 +188,19 @@ function knownInterval({ posterior }: SearchState): {
   return { low: quantileRate(posterior, outside), high: quantileRate(posterior, 1 - outside) }
 }
 
+function ratesOf({ trials }: SearchState, outcomes: readonly Trial['outcome'][]): number[] {
+  return trials.filter(({ outcome }) => outcomes.includes(outcome)).map(({ rate }) => rate)
+}
+
 function end(state: SearchState, limit: Search['limit'], because: string): SearchStep {
   const { low, high } = knownInterval(state)
-  const met = state.trials.filter(({ outcome }) => outcome === 'met').map(({ rate }) => rate)
   // Trials have whole rates, and the next one above the median may have been missed.
   const median = Math.max(1, Math.floor(quantileRate(state.posterior, 0.5)))
   // Above the rates that were tried, the posterior only repeats the prior.
-  const value = Math.min(median, isKneeHigher(limit) ? Math.max(...met) : state.options.rateMax)
+  const tried = ratesOf(state, isKneeHigher(limit) ? ['met'] : ['met', 'missed'])
+  const value = Math.min(median, Math.max(...tried))
   const knee =
-    met.length > 0
+    ratesOf(state, ['met']).length > 0
       ? { value, low: Math.min(low, value), high: Math.max(high, value), confidence: CONFIDENCE }
       : null
   return { kind: 'end', limit, knee, because }
@@ -206,18 +210,26 @@ function end(state: SearchState, limit: Search['limit'], because: string): Searc
  * The rate that the generator cannot reach: the second lowest at which it fell behind, since one
  * such trial may be chance. Null before there are two.
  */
-function generatorLimitOf(trials: readonly Trial[]): number | null {
-  const rates = trials.filter(({ outcome }) => outcome === 'generatorLimited')
-  return rates.map(({ rate }) => rate).toSorted((a, b) => a - b)[1] ?? null
+function generatorLimitOf(state: SearchState): number | null {
+  return ratesOf(state, ['generatorLimited']).toSorted((a, b) => a - b)[1] ?? null
 }
 
 function trialStepAt(state: SearchState, wanted: number, purpose: Trial['purpose']): SearchStep {
   const { rateMin, rateMax } = state.options
-  const generatorLimit = generatorLimitOf(state.trials)
-  // Rates that the generator cannot make are not tried again.
-  const ceiling = generatorLimit === null ? rateMax : generatorLimit * 0.95
+  const generatorLimit = generatorLimitOf(state)
+  const ceiling = generatorLimit === null ? rateMax : ceilingBelow(generatorLimit, state)
   const rate = Math.round(Math.max(rateMin, Math.min(rateMax, ceiling, wanted)))
   return { kind: 'trial', rate, purpose }
+}
+
+/**
+ * The highest rate to try below one that the generator cannot make. Such trials leave the posterior
+ * as it is, so this bisects between that rate and the highest that the generator has made.
+ */
+function ceilingBelow(generatorLimit: number, state: SearchState): number {
+  const made = ratesOf(state, ['met', 'missed']).filter((rate) => rate < generatorLimit)
+  const highest = Math.max(state.options.rateMin, ...made)
+  return Math.min(0.95 * generatorLimit, Math.sqrt(highest * generatorLimit))
 }
 
 /**

@@ -115,31 +115,38 @@ test('a search ends with floor if the lowest rate misses, and with ceiling if th
   assert.equal(strong.step.knee?.value, 3_000, 'no higher rate was tried')
 })
 
-test('a generator that cannot offer more ends the search and is named', () => {
-  let state = startSearch(OPTIONS)
-  const carried = (rate: number): TrialFigures => ({
-    offeredPerSecond: rate,
-    committedPerSecond: rate,
-    latencyByKind: inside(200),
-    backlogPerSecond: 0,
-    generatorReasons: rate > 5_000 ? ['late'] : [],
-    lost: 0,
-  })
+/** A search on a testnet that carries any rate, by a generator that is late above `offersMax`. */
+function searchedBy(offersMax: number, options = OPTIONS) {
+  let state = startSearch(options)
   for (let step = nextStep(state); ; step = nextStep(state)) {
-    if (step.kind === 'end') {
-      assert.equal(step.limit, 'generator', step.because)
-      assert.ok((step.knee?.low ?? 0) > 3_500, `${step.knee?.low}`)
-      const met = state.trials.filter(({ outcome }) => outcome === 'met')
-      assert.equal(step.knee?.value, Math.max(...met.map(({ rate }) => rate)))
-      break
+    if (step.kind === 'end') return { state, step }
+    assert.ok(state.trials.length < options.trialsMax, 'trials are bounded')
+    const { rate, purpose } = step
+    const figures: TrialFigures = {
+      offeredPerSecond: rate,
+      committedPerSecond: rate,
+      latencyByKind: inside(200),
+      backlogPerSecond: 0,
+      generatorReasons: rate > offersMax ? ['late'] : [],
+      lost: 0,
     }
-    state = afterTrial(
-      state,
-      { rate: step.rate, purpose: step.purpose, fromMs: 0 },
-      carried(step.rate),
-    )
-    assert.ok(state.trials.length <= OPTIONS.trialsMax)
+    state = afterTrial(state, { rate, purpose, fromMs: 0 }, figures)
   }
+}
+
+test('a generator that cannot offer more ends the search and is named, wherever its limit lies', () => {
+  for (let offersMax = 3_200; offersMax < 6_400; offersMax += 100) {
+    const { state, step } = searchedBy(offersMax)
+    assert.equal(step.limit, 'generator', `${offersMax}: ${step.because}`)
+    assert.ok((step.knee?.low ?? 0) > 0.85 * offersMax, `${step.knee?.low} of ${offersMax}`)
+    const met = state.trials.filter(({ outcome }) => outcome === 'met')
+    assert.equal(step.knee?.value, Math.max(...met.map(({ rate }) => rate)))
+  }
+})
+
+test('a search that runs out of trials has no knee above the rates that were offered', () => {
+  const { step } = searchedBy(3_300, { ...OPTIONS, trialsMax: 8 })
+  assert.deepEqual([step.limit, step.knee?.value], ['trials', 3_200])
 })
 
 test('a trial in which the generator was late once is repeated at the same rate', () => {
