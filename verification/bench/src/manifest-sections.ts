@@ -59,10 +59,12 @@ const BY_KIND: Readers = {
 }
 const P99: Readers = { 'p99 ms': ({ latency }) => latency.summary?.p99Ms }
 const HIGHEST: Readers = {
-  'highest rate/s': ({ search }) =>
-    search?.knee && isKneeHigher(search.limit)
-      ? `at least ${cellText(search.knee.value)}`
-      : search?.knee?.value,
+  'highest rate/s': ({ search }) => {
+    if (!search?.knee) return null
+    const { value, low, high } = search.knee
+    if (isKneeHigher(search.limit)) return `at least ${cellText(value)}`
+    return `${cellText(value)} (${cellText(low)}–${cellText(high)})`
+  },
 }
 const THREAD: Readers = {
   'busiest main thread, %': ({ simulated }) => simulated && 100 * simulated.usage.threadShareMax,
@@ -144,7 +146,7 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'size',
     heading: 'Testnet size',
     text: `A [search](../explanation/measurement.md#saturation-search) finds the highest steady rate
-      of testnets of several sizes on one machine. Validators are per shard.`,
+      of testnets of several sizes on one machine, with its 95 % interval. Validators are per shard.`,
     script: [
       'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards',
       'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators',
