@@ -146,7 +146,8 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'size',
     heading: 'Testnet size',
     text: `A [search](../explanation/measurement.md#saturation-search) finds the highest steady rate
-      of testnets of several sizes on one machine, with its 95 % interval. Validators are per shard.`,
+      of testnets of several sizes on one machine. Validators are per shard. The 95 % intervals do not
+      cover a drift of the machine's speed from one search to the next.`,
     script: [
       'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards',
       'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators',
