@@ -18,7 +18,6 @@ const ENTRIES = [
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
   'operator/src/hub/keys/genesis-worker.ts',
-  'operator/src/hub/keys/committee-worker.ts',
 ] as const
 
 /** Programs as files, and whose packages are in them. */

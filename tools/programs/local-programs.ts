@@ -35,7 +35,6 @@ export const PROGRAMS = [
   'rpc-node/src/main.ts',
   'rpc-node/src/evm/chain-worker.ts',
   'operator/src/hub/keys/genesis-worker.ts',
-  'operator/src/hub/keys/committee-worker.ts',
   VALIDATOR,
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',

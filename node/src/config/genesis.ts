@@ -153,7 +153,7 @@ export function createGenesis(options: GenesisOptions): GenesisWithKeys {
 
 /**
  * A checked genesis with defaults filled in and no committees yet, for callers that derive the keys
- * in parallel.
+ * in steps.
  * @throws ConfigError with all problems at once.
  */
 export function draftGenesis(options: GenesisOptions): Genesis {

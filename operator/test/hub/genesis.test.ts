@@ -16,27 +16,24 @@ import { buildGenesis } from '../../src/hub/keys/genesis.ts'
 
 const SECRET = '07'.repeat(32)
 
-for (const validatorsPerShard of [4, 251]) {
-  const validators = 3 * validatorsPerShard
-  test(`a worker pool builds the genesis of ${validators} validators that one thread would, and its proofs hold`, async (context) => {
-    const cacheFolder = await mkdtemp(join(tmpdir(), 'shardnet-genesis-'))
-    context.after(() => rm(cacheFolder, { recursive: true }))
-    const instance = '00'.repeat(16)
-    const plan = {
-      seed: 'demo',
-      shards: 3,
-      validatorsPerShard,
-      protocol: DEFAULT_PROTOCOL,
-      accounts: { perShard: 10, balance: '1' },
-    }
-    const network = { ...plan, testnet: 'demo', generation: 1 }
-    const built = await buildGenesis({ network, rootSecret: SECRET, instance, cacheFolder })
-    const genesis = parseGenesis(gunzipSync(built.genesis).toString())
+test('the hub builds the genesis that a local testnet would have, and its proofs hold', async (context) => {
+  const cacheFolder = await mkdtemp(join(tmpdir(), 'shardnet-genesis-'))
+  context.after(() => rm(cacheFolder, { recursive: true }))
+  const instance = '00'.repeat(16)
+  const plan = {
+    seed: 'demo',
+    shards: 3,
+    validatorsPerShard: 4,
+    protocol: DEFAULT_PROTOCOL,
+    accounts: { perShard: 10, balance: '1' },
+  }
+  const network = { ...plan, testnet: 'demo', generation: 1 }
+  const built = await buildGenesis({ network, rootSecret: SECRET, instance, cacheFolder })
+  const genesis = parseGenesis(gunzipSync(built.genesis).toString())
 
-    const rootSecret = new Secret(new Uint8Array(Buffer.from(SECRET, 'hex')))
-    const accounts = { ...plan.accounts, tableHash: genesis.accounts.tableHash as Hash }
-    const alone = createGenesis({ ...plan, instance, accounts, rootSecret })
-    assert.deepEqual(genesis, alone.genesis)
-    assert.equal(built.networkId, networkIdOf(alone.genesis))
-  })
-}
+  const rootSecret = new Secret(new Uint8Array(Buffer.from(SECRET, 'hex')))
+  const accounts = { ...plan.accounts, tableHash: genesis.accounts.tableHash as Hash }
+  const alone = createGenesis({ ...plan, instance, accounts, rootSecret })
+  assert.deepEqual(genesis, alone.genesis)
+  assert.equal(built.networkId, networkIdOf(alone.genesis))
+})

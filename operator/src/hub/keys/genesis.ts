@@ -5,9 +5,9 @@
  * With a dealer, the validators' keys derive from the testnet's root Secret (`root-secret.ts`), so
  * equal inputs give the same genesis, and a deleted ConfigMap can be built again. Thousands of keys
  * take seconds, in which the main thread has to renew the lease. The work therefore runs in a
- * worker thread, which can divide the committees of a large network among more threads
- * (`committee-pool.ts`) and compresses the genesis piece by piece. The Testnet controller gets a
- * genesis through `genesis-cache.ts`.
+ * worker thread, which compresses the genesis piece by piece. It is one thread, because each takes
+ * 35 MiB of the operator's memory. The Testnet controller gets a genesis through
+ * `genesis-cache.ts`.
  *
  * Without a dealer, this file builds the parameters of a ceremony instead. `key-coordinator.ts`
  * holds the ceremony and later registers the keys of new disks, and `key-coordinators.ts` keeps a
@@ -17,22 +17,31 @@
  * `drain-orders.ts` signs the request and the cancel of a resharding.
  */
 import {
+  committeeKeysOf,
   dataSecretOf,
   draftGenesis,
   type Genesis,
+  networkIdOf,
+  provenCommittee,
   Secret,
   type TokenSecrets,
+  unprovenCommittee,
+  type ValidatorKeys,
 } from '@shardnet/node/config'
+import type { Hash } from '@shardnet/protocol/primitives'
 import { createHmac } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { setImmediate } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { createGzip } from 'node:zlib'
 import type { Alloc } from '../../api/evm.ts'
 import { loadGenesisInputs } from '../../keys/genesis-inputs.ts'
-import { type Committee, buildCommittees, THREAD_MEMORY } from './committee-pool.ts'
 import { ceremonyDocument, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+
+/** The heap limit of the worker, without which key derivation leaves 50 MB of garbage in it. */
+const THREAD_MEMORY = { maxYoungGenerationSizeMb: 4 }
 
 /** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
 export interface GenesisJob {
@@ -73,16 +82,18 @@ export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
 export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
   const { network, alloc, rootSecret, instance, cacheFolder } = job
   const { stated } = await loadGenesisInputs(network, alloc, cacheFolder)
-  const draft = draftGenesis({
-    ...stated,
-    instance,
-    rootSecret: new Secret(Buffer.from(rootSecret, 'hex')),
-  })
+  const secret = new Secret(new Uint8Array(Buffer.from(rootSecret, 'hex')))
+  const draft = draftGenesis({ ...stated, instance, rootSecret: secret })
   if (network.keys !== undefined) return ceremonyDocument(network, draft)
-  return buildCommittees(draft, rootSecret, async (networkId, proven) => {
-    const genesis = await pipeline(genesisText(draft, proven), createGzip(), buffer)
-    return { network, networkId, ownerKey: draft.ownerKey, genesis }
-  })
+  // A committee is a step: the native memory of its keys is freed only between steps.
+  const keys: ValidatorKeys[][] = []
+  for (let shard = 0; shard < draft.shards; shard++) {
+    keys.push(committeeKeysOf(secret, shard, draft.validatorsPerShard))
+    await setImmediate()
+  }
+  const networkId = networkIdOf({ ...draft, committees: keys.map(unprovenCommittee) })
+  const genesis = await pipeline(genesisText(draft, keys, networkId), createGzip(), buffer)
+  return { network, networkId, ownerKey: draft.ownerKey, genesis }
 }
 
 /**
@@ -91,13 +102,13 @@ export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
  */
 async function* genesisText(
   { committees: _none, ...draft }: Genesis,
-  proven: AsyncIterable<Committee>,
+  keys: readonly (readonly ValidatorKeys[])[],
+  networkId: Hash,
 ): AsyncGenerator<string> {
   yield `${JSON.stringify(draft).slice(0, -1)},"committees":[`
-  let separator = ''
-  for await (const committee of proven) {
-    yield separator + JSON.stringify(committee)
-    separator = ','
+  for (const [shard, seats] of keys.entries()) {
+    yield (shard === 0 ? '' : ',') + JSON.stringify(provenCommittee(seats, shard, networkId))
+    await setImmediate()
   }
   yield ']}\n'
 }
