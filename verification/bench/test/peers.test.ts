@@ -31,6 +31,7 @@ test('a full mempool accepts less, and any other refusal ends the measurement', 
 
 test('a status is read, and an error or another form is never taken for a height', () => {
   assert.ok(parseStatus(recorded['status']).height >= 3)
+  assert.equal(parseStatus(recorded['status']).isCatchingUp, false)
   assert.throws(() => parseStatus(recorded['ahead']), /refused a call: min height 100/)
   assert.throws(() => parseStatus(recorded['block']), { name: 'BenchError' })
 })

@@ -7,7 +7,7 @@ const Count = z.string().regex(/^\d+$/).transform(Number)
 const Failure = z.object({ error: z.object({ message: z.string(), data: z.string().optional() }) })
 
 const Status = z.object({
-  sync_info: z.object({ latest_block_height: Count }),
+  sync_info: z.object({ latest_block_height: Count, catching_up: z.boolean() }),
 })
 
 const BlockEvent = z.object({
@@ -19,9 +19,9 @@ const Block = z.object({ block: z.object({ data: z.object({ txs: z.array(z.strin
 const Submitted = z.union([z.object({ result: z.object({ hash: z.string() }) }), Failure])
 
 /** Reads an answer to `status`. @throws {BenchError} for an error or another form, as all here. */
-export function parseStatus(answer: unknown): { height: number } {
-  const status = resultOf(Status, answer)
-  return { height: status.sync_info.latest_block_height }
+export function parseStatus(answer: unknown): { height: number; isCatchingUp: boolean } {
+  const { sync_info: sync } = resultOf(Status, answer)
+  return { height: sync.latest_block_height, isCatchingUp: sync.catching_up }
 }
 
 /**

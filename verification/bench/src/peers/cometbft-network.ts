@@ -151,9 +151,13 @@ function failureOf(what: string, log: string): BenchError {
   return new BenchError(`${what} of CometBFT ended. The end of its log:\n${end}`)
 }
 
-/** Waits until a node has a block; resolves with when it was seen to answer. */
+/**
+ * Waits until a node has a block and takes transactions, which it refuses during its block sync.
+ * Resolves with when it was first seen to answer, and to have a block.
+ */
 async function firstBlockAt(address: string, signal: AbortSignal) {
   let answeredMs: number | null = null
+  let blockMs: number | null = null
   const poll = async () => {
     // It does not listen at first.
     const answer = await post(address, callOf('status'), signal).catch(() => null)
@@ -161,7 +165,8 @@ async function firstBlockAt(address: string, signal: AbortSignal) {
     if (status !== null) {
       const nowMs = performance.now()
       answeredMs ??= nowMs
-      if (status.height > 0) return { answeredMs, blockMs: nowMs }
+      if (status.height > 0) blockMs ??= nowMs
+      if (blockMs !== null && !status.isCatchingUp) return { answeredMs, blockMs }
     }
     return null
   }
