@@ -33,7 +33,7 @@ export interface OpenLoopOptions extends EngineOptions {
   readonly arrivals: Arrivals
   /** The warm-up, which the figures leave out. By default the steady-state test detects it. */
   readonly warmUpMs?: number
-  /** `before` signs everything before the clock starts, `ahead` (the default) only if it must. */
+  /** `before` signs all it can before the clock starts, `ahead` (the default) only if it must. */
   readonly signs?: 'ahead' | 'before'
 }
 
