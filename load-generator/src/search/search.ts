@@ -18,7 +18,7 @@
 import { CONFIDENCE } from '../analysis/distributions.ts'
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
 import { timeText } from '../result/number-text.ts'
-import { isKneeHigher, type Search, type Trial } from '../result/search-shape.ts'
+import type { Search, Trial } from '../result/search-shape.ts'
 import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'
 
 /** The options of a search. */
@@ -98,7 +98,8 @@ export function nextStep(state: SearchState): SearchStep {
     )
   const known = knownInterval(state)
   const isNarrow = known.high / known.low - 1 <= 2 * precision
-  if (generatorLimit !== null && known.low >= generatorLimit * 0.9)
+  const isBounded = missed.some(({ rate }) => met.every((each) => each.rate < rate))
+  if (generatorLimit !== null && !isBounded && known.low >= generatorLimit * 0.9)
     return end(
       state,
       'generator',
@@ -197,7 +198,7 @@ function end(state: SearchState, limit: Search['limit'], because: string): Searc
   // Trials have whole rates, and the next one above the median may have been missed.
   const median = Math.max(1, Math.floor(quantileRate(state.posterior, 0.5)))
   // Above the rates that were tried, the posterior only repeats the prior.
-  const tried = ratesOf(state, isKneeHigher(limit) ? ['met'] : ['met', 'missed'])
+  const tried = ratesOf(state, limit === 'testnet' ? ['met', 'missed'] : ['met'])
   const value = Math.min(median, Math.max(...tried))
   const knee =
     ratesOf(state, ['met']).length > 0
@@ -207,11 +208,16 @@ function end(state: SearchState, limit: Search['limit'], because: string): Searc
 }
 
 /**
- * The rate that the generator cannot reach: the second lowest at which it fell behind, since one
- * such trial may be chance. Null before there are two.
+ * The rate that the generator cannot reach: of those above all that it has made, the second lowest
+ * at which it fell behind, since one such trial may be chance. Null before there are two.
  */
 function generatorLimitOf(state: SearchState): number | null {
-  return ratesOf(state, ['generatorLimited']).toSorted((a, b) => a - b)[1] ?? null
+  const late = ratesOf(state, ['generatorLimited']).filter((rate) => rate > highestMade(state))
+  return late.toSorted((a, b) => a - b)[1] ?? null
+}
+
+function highestMade(state: SearchState): number {
+  return Math.max(0, ...ratesOf(state, ['met', 'missed']))
 }
 
 function trialStepAt(state: SearchState, wanted: number, purpose: Trial['purpose']): SearchStep {
@@ -227,8 +233,7 @@ function trialStepAt(state: SearchState, wanted: number, purpose: Trial['purpose
  * as it is, so this bisects between that rate and the highest that the generator has made.
  */
 function ceilingBelow(generatorLimit: number, state: SearchState): number {
-  const made = ratesOf(state, ['met', 'missed']).filter((rate) => rate < generatorLimit)
-  const highest = Math.max(state.options.rateMin, ...made)
+  const highest = Math.max(state.options.rateMin, highestMade(state))
   return Math.min(0.95 * generatorLimit, Math.sqrt(highest * generatorLimit))
 }
 

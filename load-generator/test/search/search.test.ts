@@ -115,8 +115,12 @@ test('a search ends with floor if the lowest rate misses, and with ceiling if th
   assert.equal(strong.step.knee?.value, 3_000, 'no higher rate was tried')
 })
 
-/** A search on a testnet that carries any rate, by a generator that is late above `offersMax`. */
-function searchedBy(offersMax: number, options = OPTIONS) {
+/** A search without noise, by a generator that is late in the trials for which `isLate` holds. */
+function searchedBy(
+  isLate: (rate: number, trial: number) => boolean,
+  capacity = Number.POSITIVE_INFINITY,
+  options = OPTIONS,
+) {
   let state = startSearch(options)
   for (let step = nextStep(state); ; step = nextStep(state)) {
     if (step.kind === 'end') return { state, step }
@@ -124,10 +128,10 @@ function searchedBy(offersMax: number, options = OPTIONS) {
     const { rate, purpose } = step
     const figures: TrialFigures = {
       offeredPerSecond: rate,
-      committedPerSecond: rate,
-      latencyByKind: inside(200),
-      backlogPerSecond: 0,
-      generatorReasons: rate > offersMax ? ['late'] : [],
+      committedPerSecond: Math.min(rate, capacity),
+      latencyByKind: inside(rate > capacity ? 9_000 : 200),
+      backlogPerSecond: Math.max(0, rate - capacity),
+      generatorReasons: isLate(rate, state.trials.length) ? ['late'] : [],
       lost: 0,
     }
     state = afterTrial(state, { rate, purpose, fromMs: 0 }, figures)
@@ -136,7 +140,7 @@ function searchedBy(offersMax: number, options = OPTIONS) {
 
 test('a generator that cannot offer more ends the search and is named, wherever its limit lies', () => {
   for (let offersMax = 3_200; offersMax < 6_400; offersMax += 100) {
-    const { state, step } = searchedBy(offersMax)
+    const { state, step } = searchedBy((rate) => rate > offersMax)
     assert.equal(step.limit, 'generator', `${offersMax}: ${step.because}`)
     assert.ok((step.knee?.low ?? 0) > 0.85 * offersMax, `${step.knee?.low} of ${offersMax}`)
     const met = state.trials.filter(({ outcome }) => outcome === 'met')
@@ -144,9 +148,29 @@ test('a generator that cannot offer more ends the search and is named, wherever 
   }
 })
 
-test('a search that runs out of trials has no knee above the rates that were offered', () => {
-  const { step } = searchedBy(3_300, { ...OPTIONS, trialsMax: 8 })
-  assert.deepEqual([step.limit, step.knee?.value], ['trials', 3_200])
+test('a search that runs out of trials has no knee above the rates that met', () => {
+  const late = searchedBy((rate) => rate > 3_300, 1e6, { ...OPTIONS, trialsMax: 8 }).step
+  assert.deepEqual([late.limit, late.knee?.value], ['trials', 3_200])
+  const missed = searchedBy(() => false, 2_000, { ...OPTIONS, trialsMax: 5 }).step
+  assert.deepEqual([missed.limit, missed.knee?.value], ['trials', 1_600])
+})
+
+test('a late trial does not count against the generator once it has made that rate', () => {
+  for (let first = 0; first < 5; first++) {
+    for (let second = first + 2; second < 8; second++) {
+      const { step } = searchedBy((_, trial) => trial === first || trial === second, 5_000)
+      assert.equal(step.limit, 'testnet', `${first} and ${second}: ${step.because}`)
+      assert.ok(Math.abs((step.knee?.value ?? 0) / 5_000 - 1) < 0.05, `${step.knee?.value}`)
+    }
+  }
+})
+
+test('the knee is not said to lie higher than a rate that the testnet missed', () => {
+  for (let capacity = 400; capacity < 480; capacity += 8) {
+    const { state, step } = searchedBy((rate) => rate > 480, capacity)
+    const hasMissed = state.trials.some(({ outcome }) => outcome === 'missed')
+    assert.ok(!hasMissed || step.limit !== 'generator', `${capacity}: ${step.because}`)
+  }
 })
 
 test('a trial in which the generator was late once is repeated at the same rate', () => {
