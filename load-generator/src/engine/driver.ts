@@ -95,7 +95,7 @@ export type Demand =
       readonly arrivals: Arrivals
       /** The part of the arrivals that this generator sends. */
       readonly share: Share
-      /** As much as possible is to be signed before the clock starts, even at a low rate. */
+      /** Whether to sign as many transactions as fit before the run, even at a low rate. */
       readonly signsBefore: boolean
     }
   | {

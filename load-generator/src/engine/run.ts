@@ -33,7 +33,10 @@ export interface OpenLoopOptions extends EngineOptions {
   readonly arrivals: Arrivals
   /** The warm-up, which the figures leave out. By default the steady-state test detects it. */
   readonly warmUpMs?: number
-  /** `before` signs all it can before the clock starts, `ahead` (the default) only if it must. */
+  /**
+   * When transactions are signed. `before` signs as many as fit before the run. `ahead`, the
+   * default, signs during the run unless the rate is too high for that.
+   */
   readonly signs?: 'ahead' | 'before'
 }
 

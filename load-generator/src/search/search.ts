@@ -216,6 +216,7 @@ function generatorLimitOf(state: SearchState): number | null {
   return late.toSorted((a, b) => a - b)[1] ?? null
 }
 
+/** The highest rate that the generator has offered on schedule; 0 if there is none. */
 function highestMade(state: SearchState): number {
   return Math.max(0, ...ratesOf(state, ['met', 'missed']))
 }

@@ -40,7 +40,7 @@ import { loadGenesisInputs } from '../../keys/genesis-inputs.ts'
 import { ceremonyDocument, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 
-/** The heap limit of the worker, without which key derivation leaves 50 MB of garbage in it. */
+/** Limits the genesis worker's young generation, where keys would leave 50 MB of garbage. */
 const THREAD_MEMORY = { maxYoungGenerationSizeMb: 4 }
 
 /** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
