@@ -94,7 +94,7 @@ export function eventsOfHits(
         const from = new Date(zeroMs + atMs).toISOString()
         const until = new Date(zeroMs + atMs + forMs + RESTART_MS).toISOString()
         const text = `${targetName(target)} was killed, under Fault ${fault}`
-        return { kind: 'outage', from, until, fault, text }
+        return { kind: 'outage', from, until, fault, text, stopped: [targetName(target)] }
       }),
   )
   return [...plannedFaultEvents(faults, courses, figures), ...outages]

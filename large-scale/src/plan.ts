@@ -2,13 +2,12 @@ import { entrySeatsOf, expectedCount, type RunRequest } from '@shardnet/load-gen
 import {
   type PlannedLoad,
   scheduleMs,
-  warmUpOf,
+  planWarmUpEndMs,
   workloadOf,
   WorkloadSpec,
 } from '@shardnet/load-generator/schema'
 import { certificateSchemeOf, DEFAULT_PROTOCOL, outboxWindowOf } from '@shardnet/node/config'
 import { defaultTestnet, type FaultPlan } from '@shardnet/operator/api'
-import { firstFaultMsOf } from '@shardnet/operator/plan'
 import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
 import type { CertificateScheme, Seat } from '@shardnet/protocol/wire'
@@ -100,6 +99,7 @@ const DELAY_MS = 50
 const CRITERIA = {
   committedPerSecondMin: null,
   p99MaxMs: null,
+  blockGapMaxMs: null,
   lostMax: 0,
   failedShareMax: 0,
   steady: true,
@@ -137,7 +137,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     loadMs,
     accountsPerShard: choices.accountsPerShard ?? defaultTestnet().spec.genesis.accountsPerShard,
     faults,
-    warmUpMs: choices.warmUpMs ?? warmUpMsOf({ arrivals, faults }),
+    warmUpMs: choices.warmUpMs ?? warmUpMsOf(arrivals),
     drainMs: choices.drainMs ?? 60_000,
     entries: choices.entries ?? entriesOf(size, rate / shards),
     batchAgeMs:
@@ -188,17 +188,9 @@ export function entriesOf(size: number, rateOfShard: number): number {
   return Math.min(size, Math.max(ENTRIES_OF_LARGE_MIN, needed))
 }
 
-/**
- * The default warm-up of a load in whole seconds: a third of it, or its ramp if it begins with one.
- * It ends before the first fault.
- */
-export function warmUpMsOf({
-  arrivals,
-  faults,
-}: Pick<LargeScalePlan, 'arrivals' | 'faults'>): number {
-  const wantedMs = warmUpOf(arrivals.schedule)?.forMs ?? scheduleMs(arrivals) / 3
-  const ms = Math.min(wantedMs, firstFaultMsOf(faults) ?? Infinity)
-  return 1_000 * Math.floor(ms / 1_000)
+/** The warm-up of a real load, in the whole seconds in which the model reads its meters. */
+export function warmUpMsOf(arrivals: LargeScalePlan['arrivals']): number {
+  return 1_000 * Math.floor(planWarmUpEndMs(arrivals) / 1_000)
 }
 
 /** Deadlines keep their proportions: with a short interval they are the defaults of a genesis. */

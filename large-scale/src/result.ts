@@ -163,7 +163,7 @@ function tallyOf(
   const { intervalMs, timeMs, backlog } = tally.series.columns()
   const heights = shards.map(() => 0)
   const sample = (atMs: number) =>
-    tally.onSample(atMs, backlog[Math.floor(atMs / intervalMs)] ?? 0, heights)
+    tally.onSample(atMs, Math.ceil(backlog[Math.floor(atMs / intervalMs)] ?? 0), heights)
   const rowEnds = timeMs.map((ms) => ({
     atMs: Math.min(elapsedMs, ms + intervalMs - 1),
     block: null,
@@ -184,7 +184,7 @@ function tallyOf(
 }
 
 function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
-  const { wholeShards: shards, size, workload, arrivals, warmUpMs } = plan
+  const { wholeShards: shards, size, workload, arrivals } = plan
   const sample = shards < plan.shards ? `sample of ${shards} shards of ` : ''
   return {
     network: {
@@ -200,7 +200,6 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
     criteria: plan.criteria,
     mode: 'open',
     entries: plan.entries,
-    warmUpMs,
     facts: [],
     command: null,
   }

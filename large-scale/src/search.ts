@@ -10,7 +10,9 @@
  */
 import {
   afterTrial,
-  CONFIDENCE,
+  findBounds,
+  findCarriedRate,
+  findRateBeyondBurst,
   type Search,
   type SearchOptions,
   searchResult,
@@ -61,14 +63,14 @@ export async function searchLargeScale(
   const runTrial = (rate: number) =>
     runOn(threads, trialPlanOf(plan, search, rate, options.entries), options)
   try {
-    return await runTrials(plan.rate, search, runTrial, options)
+    return await runTrials(plan, search, runTrial, options)
   } finally {
     await threads.end()
   }
 }
 
 async function runTrials(
-  firstRate: number,
+  plan: LargeScalePlan,
   search: SearchOptions,
   runTrial: (rate: number) => Promise<LargeScaleResult>,
   { onTrial }: Options,
@@ -81,7 +83,7 @@ async function runTrials(
     const figures = { ...run.figures, bottleneck, elapsedMs, search: found }
     return { ...run, figures, load: loadResultOf(figures, [], run.load.safety) }
   }
-  for (let rate: number | null = firstRate; rate !== null;) {
+  for (let rate: number | null = plan.rate; rate !== null;) {
     const run = await runTrial(rate)
     if (run.load.safety.kind === 'failed')
       return ended(run, { limit: 'spoilt', knee: null, endedBecause: 'An invariant was violated.' })
@@ -90,7 +92,9 @@ async function runTrials(
     elapsedMs += run.load.elapsedMs
     onTrial?.(must(state.trials.at(-1), 'a trial was added'))
     runs.set(rate, run)
-    rate = nextRateOf(state.trials, search, fullRateOf(run))
+    // Only a trace has bursts, and a trial at twice the rate is costly.
+    const beyondBurst = plan.workload.replay && findRateBeyondBurst(state.trials, search.rateMax)
+    rate = beyondBurst ?? nextRateOf(state.trials, search, fullRateOf(run))
   }
   const { carried, missed } = boundsOf(state.trials)
   const shown = must(runs.get(carried ?? missed), 'a search has a trial')
@@ -112,7 +116,7 @@ export function trialPlanOf(
   const limitedMs = Math.max(DRAIN_MS_MIN, DRAIN_LIMITS * (objective.p99MaxMs ?? 0))
   const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs: loadMs }] } as const
-  const warmUpMs = warmUpMsOf({ ...plan, arrivals })
+  const warmUpMs = warmUpMsOf(arrivals)
   return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs, entries }
 }
 
@@ -147,18 +151,15 @@ function backlogGrowthOf({ plan, load }: LargeScaleResult): number {
 
 /** The highest rate that was carried and the lowest that was missed; null if there is none. */
 function boundsOf(trials: readonly Tried[]): Record<'carried' | 'missed', number | null> {
-  // Each trial's rate lies between the earlier bounds, so the latest trials are the tightest.
-  return {
-    carried: trials.findLast(({ outcome }) => outcome === 'met')?.rate ?? null,
-    missed: trials.findLast(({ outcome }) => outcome !== 'met')?.rate ?? null,
-  }
+  const { carried, above } = findBounds(trials)
+  return { carried: carried?.rate ?? null, missed: above[0]?.rate ?? null }
 }
 
-function endingOf(trials: readonly Tried[], whyMissed: string): Ending {
+function endingOf(trials: readonly Trial[], whyMissed: string): Ending {
   const { carried, missed } = boundsOf(trials)
   const missedText = `${missed?.toLocaleString('en')}/s missed the objective: ${whyMissed}`
   if (carried === null) return { limit: 'floor', knee: null, endedBecause: `Even ${missedText}` }
-  const knee = { value: carried, low: carried, high: missed ?? carried, confidence: CONFIDENCE }
+  const knee = findCarriedRate(trials)
   if (missed !== null) return { limit: 'testnet', knee, endedBecause: missedText }
   const endedBecause = `The highest rate asked for, ${carried.toLocaleString('en')}/s, met the objective.`
   return { limit: 'ceiling', knee, endedBecause }

@@ -166,7 +166,7 @@ test('a search reports its trials as a real one does, and its latency limit stee
   const heard: Trial[] = []
   const met = LoadResult.parse(await searchWithin(2_000, (trial) => void heard.push(trial)))
   assert.deepEqual(met.search?.trials, heard)
-  assert.deepEqual([met.search?.limit, met.search?.knee?.value], ['ceiling', 400])
+  assert.deepEqual([met.search?.limit, met.search?.knee?.carried], ['ceiling', 400])
   assert.deepEqual([met.verdict.kind, met.search?.overload], ['passed', null])
   const { search, verdict } = await searchWithin(1)
   assert.deepEqual([search?.limit, search?.knee, verdict.kind], ['floor', null, 'failed'])
@@ -185,7 +185,7 @@ test('a search in regions samples shards, has a limit that follows them, and no 
   const search = searchRequestOf(SearchSpec.parse({ rateMin: 100, rateMax: 101, trial: '9s' }))
   const result = LoadResult.parse(await simulate(documents, { command: '', search }))
   assert.partialDeepStrictEqual(result.simulated, { shards: 4, sampledShards: 2 })
-  assert.deepEqual([result.search?.objective.p99MaxMs, result.search?.knee?.value], [4_300, 101])
+  assert.deepEqual([result.search?.objective.p99MaxMs, result.search?.knee?.carried], [4_300, 101])
   assert.ok(Math.abs(result.offeredPerSecond - 101) < 20, `${result.offeredPerSecond}/s`)
   const { members, pairs = [] } = result.regions ?? {}
   assert.deepEqual(
@@ -226,7 +226,7 @@ test('at light load, medians and the time to execute are within 15 % of real one
     const text = JSON.stringify({ simulated, real })
     t.diagnostic(text)
     for (const name of ['inside', 'across', 'executed'] as const)
-      assert.ok(Math.abs(simulated[name] / real[name] - 1) <= 0.15, text)
+      assert.ok(Math.abs(Number(simulated[name]) / real[name] - 1) <= 0.15, text)
     assert.ok(Math.abs(legs.reduce((sum, ms) => sum + ms) / across.summary.meanMs - 1) < 0.01)
   }
 })

@@ -8,7 +8,7 @@ import {
   curveOf,
   expectedCount,
   peakRate,
-  warmUpOf,
+  planWarmUpEndMs,
   scheduleMs,
   type Arrivals,
   type Phase,
@@ -265,18 +265,16 @@ test('an arrivals document with every kind of mistake names each of them', () =>
   assert.deepEqual(right, { process: 'poisson', schedule: [{ rate: 2_000, forMs: 300_000 }] })
 })
 
-test('a warm-up is a first phase that ramps up to the second, within half of the schedule', () => {
-  const [ramp, level] = [
-    { rate: 50, toRate: 500, forMs: 6_000 },
-    { rate: 500, forMs: 24_000 },
-  ]
-  assert.equal(warmUpOf([ramp, level]), ramp)
-  const others = [
-    [],
-    [ramp],
-    [level, level],
-    [{ ...ramp, rate: 900 }, level],
-    [ramp, { ...level, forMs: 5_000 }],
-  ]
-  for (const schedule of others) assert.equal(warmUpOf(schedule), null)
+test('a warm-up is a ramp up to a constant rate, or else a fifth of the run and at most 30 s', () => {
+  const ramp = { rate: 50, toRate: 500, forMs: 20_000 }
+  const level = { rate: 500, forMs: 10_000 }
+  const plan = (schedule: readonly (typeof level)[], ...stage: number[]) =>
+    planWarmUpEndMs({ process: 'poisson', schedule }, ...stage)
+  assert.equal(plan([ramp, level]), 20_000)
+  assert.equal(plan([ramp]), 4_000)
+  assert.equal(plan([level, level]), 4_000)
+  assert.equal(plan([{ ...ramp, rate: 900 }, level]), 6_000)
+  assert.equal(plan([ramp, { ...ramp, rate: 500 }]), 8_000)
+  assert.equal(plan([{ ...level, forMs: 600_000 }]), 30_000)
+  assert.equal(plan([{ ...level, forMs: 600_000 }], 100_000, 150_000), 110_000, 'a stage')
 })

@@ -62,12 +62,12 @@ export const REQUEST: RunRequest = {
   criteria: {
     committedPerSecondMin: 400,
     p99MaxMs: 3_000,
+    blockGapMaxMs: null,
     lostMax: 0,
     failedShareMax: 0.01,
     steady: true,
   },
   mode: 'open',
-  warmUpMs: 5_000,
   facts: [
     { name: 'Machine', value: '2 cores' },
     { name: 'Node', value: 'v24.21.0' },
@@ -90,7 +90,7 @@ export const END: LoadRunEnd = {
 
 const EVENTS: LoadResult['events'] = [
   { atMs: 16_000, untilMs: 18_000, kind: 'fault', text: 'partition of shard-1-2' },
-  { atMs: 1_200, kind: 'restart', text: 'demo-g1-shard-1-2 ended and is started again' },
+  { atMs: 1_200, kind: 'eviction', text: 'demo-g1-shard-1-2 lost its pod and got a new one' },
   { atMs: 24_000, kind: 'epoch', text: 'epoch 2' },
 ]
 

@@ -13,7 +13,7 @@ export const steadySection: Section<'steadyState'> = {
   method:
     'MSER-5 for the warm-up, Mann–Kendall and Theil–Sen for trends, batch means for intervals',
   warmUpMs: 5_000,
-  warmUpChosenBy: 'test',
+  latencyRiseMs: 0,
   stepMs: 100,
   blockIntervalMs: 100,
   observations: 250,
@@ -233,9 +233,9 @@ export const searchSection: Section<'search'> = {
     trial(8, 6_250, { purpose: 'confirm' }),
   ],
   trialsMax: 16,
-  knee: { value: 6_250, low: 6_000, high: 6_500, confidence: 0.95 },
+  knee: { value: 6_250, carried: 6_300, missed: 6_500 },
   limit: 'testnet',
-  endedBecause: 'The interval is within 5 % of the knee.',
+  endedBecause: 'At 6,500/s: p99 2400 ms.',
   overload: {
     factor: 10,
     offeredPerSecond: 61_800,
@@ -247,6 +247,7 @@ export const searchSection: Section<'search'> = {
     goodputAfterPerSecond: 4_990,
     goodputAfterShare: 0.998,
     recoveredAfterMs: 6_400,
+    backlogAfter: 1_200,
     waited: 540_000,
     busy: 512_000,
     resent: 508_000,

@@ -21,10 +21,21 @@ test('a percentile is within a thousandth of the exact one', () => {
         .map((value) => Math.round(value * 1_000) / 1_000)
         .toSorted((a, b) => a - b)
       const exact = sorted[Math.max(0, Math.ceil((percentile / 100) * sorted.length) - 1)] ?? 0
-      const measured = histogram.percentileMs(percentile) ?? Number.NaN
+      const measured = histogram.sampleAtMs(percentile) ?? Number.NaN
       assert.ok(Math.abs(measured - exact) <= exact / 1_000 + 0.002, `${measured} for ${exact}`)
     }),
   )
+})
+
+test('a percentile is given only from the number of samples that it needs', () => {
+  const histogram = new LatencyHistogram()
+  const firstCounts: Record<string, number> = {}
+  while (histogram.count < 3_000) {
+    histogram.recordMs(1)
+    for (const percentile of [50, 90, 99, 99.9])
+      if (histogram.percentileMs(percentile) !== null) firstCounts[percentile] ??= histogram.count
+  }
+  assert.deepEqual(firstCounts, { 50: 5, 90: 29, 99: 299, 99.9: 2_995 })
 })
 
 test('merging two histograms is recording all values in one, also through the result file’s text', () => {
@@ -44,7 +55,7 @@ test('merging two histograms is recording all values in one, also through the re
         a.bins().reduce((sum, bin) => sum + bin.count, 0),
         first.length + second.length,
       )
-      const p90 = a.percentileMs(90) ?? 0
+      const p90 = a.sampleAtMs(90) ?? 0
       assert.ok(Math.abs(encodedPercentileMs(a.encoded(), 90) - p90) <= p90 / 1_000 + 0.001)
     }),
     { numRuns: 30 },

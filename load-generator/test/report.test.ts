@@ -128,14 +128,22 @@ test('copies stand beside the rate, and gaps of the safety check beside the verd
   const partly = resultOf({ safety: { kind: 'passed', findings: [], facts: [], leftOut } })
   assert.match(firstScreenOf(partly), /Passed: .*, safety partly checked\./)
   assert.deepEqual(partly.verdict.notes, ['The safety check of generation 1 left out 6 blocks'])
-  assert.match(firstScreenOf(resultOf({ withoutBlocks: [5, 20] })), /Passed: .*, with a stall\./)
+  assert.match(
+    firstScreenOf(resultOf({ withoutBlocks: [5, 20] })),
+    /Passed: .*, with a stall of 16\.0 s\./,
+  )
 })
 
 test('only what is unusual is open', () => {
   assert.deepEqual(openFoldsOf(resultOf({})), [])
   const stalled = resultOf({ withoutBlocks: [20, 60], ends: [{ kind: 'lost' }] })
-  assert.deepEqual(openFoldsOf(stalled), ['criteria', 'transactions', 'heights-section'])
-  assert.match(firstScreenOf(stalled), /Failed: Shard 1 made no block from 20.0 s on/)
+  assert.deepEqual(openFoldsOf(stalled), [
+    'criteria',
+    'transactions',
+    'heights-section',
+    'steady-state',
+  ])
+  assert.match(firstScreenOf(stalled), /Failed: Shard 1 confirmed no block from 19.0 s on/)
   const unsafe = resultOf({ safety: { kind: 'failed', findings: ['a fork'], facts: [] } })
   assert.deepEqual(openFoldsOf(unsafe), ['criteria', 'safety'])
   assert.match(firstScreenOf(unsafe), /Failed: [^.]*a fork/)

@@ -112,7 +112,7 @@ test('a stall of the testnet shows in the latency of what was scheduled meanwhil
   // the actual sending after the stall, or by a client that waits for answers, p90 would be that of
   // a block.
   assert.ok(summary.maxMs > 600, `${summary.maxMs}`)
-  assert.ok(summary.p90Ms > 400, `${summary.p90Ms}`)
+  assert.ok(Number(summary.p90Ms) > 400, `${summary.p90Ms}`)
 })
 
 test('a generator that is late says so, and its lateness is part of the latency', async (t) => {
@@ -124,6 +124,7 @@ test('a generator that is late says so, and its lateness is part of the latency'
   const criteria = {
     committedPerSecondMin: 1,
     p99MaxMs: null,
+    blockGapMaxMs: null,
     lostMax: 0,
     failedShareMax: 0,
     steady: true,
@@ -198,6 +199,7 @@ test('too few accounts for the rate: the generator says that it was the limit', 
     criteria: {
       committedPerSecondMin: 10,
       p99MaxMs: null,
+      blockGapMaxMs: null,
       lostMax: 0,
       failedShareMax: 0,
       steady: true,
@@ -347,7 +349,7 @@ function everyNonceOnceAndInItsWindow(testnet: FakeTestnet): void {
 
 test('the trials of a search continue with the nonces that the one before left', async (t) => {
   const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
-  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
+  const objective = { p50MaxMs: null, p99MaxMs: null, blockGapMaxMs: null, committedShareMin: 0.1 }
   const { search, counts } = await runSearch({
     network,
     targets,
@@ -372,7 +374,7 @@ test('the trials of a search continue with the nonces that the one before left',
 
 test('an overload goes on to its end when the nonce windows cannot hold it in advance', async (t) => {
   const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
-  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
+  const objective = { p50MaxMs: null, p99MaxMs: null, blockGapMaxMs: null, committedShareMin: 0.1 }
   const { search } = await runSearch({
     network,
     targets,

@@ -45,12 +45,16 @@ export function resultOf(script: RunScript): LoadResult {
     const stands = (shard: number) => shard === 1 && second >= from && second < until
     if (second % blockSeconds === 0)
       heights = heights.map((height, shard) => (stands(shard) ? height : height + 1))
-    tally.series.gauge(scheduledMs, 1, heights)
+    tally.onSample(scheduledMs, 1, heights)
   }
-  const unasked = { committedPerSecondMin: null, p99MaxMs: null, steady: false }
+  const unasked = {
+    committedPerSecondMin: null,
+    p99MaxMs: null,
+    blockGapMaxMs: null,
+    steady: false,
+  }
   const request = {
     ...REQUEST,
-    warmUpMs: 0,
     workload: { ...REQUEST.workload, profile: script.profile ?? 'payments' },
     criteria: { ...unasked, lostMax: 0, failedShareMax: 0, ...script.criteria },
   }

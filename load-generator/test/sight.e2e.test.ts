@@ -20,7 +20,7 @@ async function withExposed(t: TestContext, given: number, fake: Partial<FakeOpti
     workload: { profile: 'payments', crossShard: 0.4, fee: 1, validityHeights: 9_000, seed: 7 },
     arrivals: { process: 'constant', schedule: [{ rate: 50, forMs: 1_500 }] },
     criteria: {
-      ...{ committedPerSecondMin: null, p99MaxMs: null, steady: false },
+      ...{ committedPerSecondMin: null, p99MaxMs: null, blockGapMaxMs: null, steady: false },
       ...{ lostMax: 0, failedShareMax: 0 },
     },
     pauses: { unansweredMs: 500, acknowledgedMs: 1_000, lostMs: 50, refusedMs: 100 },

@@ -8,7 +8,7 @@ import { renderReport } from '../src/report/render-report.ts'
 import { readingOf, type Reading } from '../src/resources/reading.ts'
 import { assembleFigures } from '../src/analysis/assemble.ts'
 import type { Criteria } from '../src/analysis/criteria.ts'
-import { progressOf } from '../src/verdict/progress.ts'
+import { judgeProgress } from '../src/verdict/progress.ts'
 import { comparisonNotes } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { workloadRows } from '../src/result/workload-text.ts'
@@ -56,6 +56,7 @@ function reshardedResult(
   const asked = {
     committedPerSecondMin: 90,
     p99MaxMs: 500,
+    blockGapMaxMs: null,
     lostMax: 0,
     failedShareMax: 0,
     steady: true,
@@ -63,7 +64,7 @@ function reshardedResult(
   }
   return loadResultOf(
     assembleFigures(
-      { ...REQUEST, warmUpMs: null, standbyStartsMs, criteria: asked },
+      { ...REQUEST, standbyStartsMs, criteria: asked },
       tally,
       { ...END, heightsLast: [9, 9, 9, 9] },
       { readings, cores: 8, substitutions: 0 },
@@ -89,7 +90,7 @@ test('each stage has figures of its own, without the pause, and the result has t
   const times = { fromMs: 12_000, drainedMs: 13_000, untilMs: 16_000, latencyMaxMs: 4_000 }
   assert.partialDeepStrictEqual(pauses, [{ outcome: 'resharded', waited: 780, ...times }])
   assert.deepEqual([mainStage, result.committedPerSecond, result.configuration.shards], [1, 200, 4])
-  assert.ok(result.window.fromMs >= 16_000 && result.steadyState.warmUpMs === result.window.fromMs)
+  assert.ok(result.window.fromMs >= result.steadyState.warmUpMs)
   assert.equal(result.counting.perValidatorPerSecond, 200 / 28)
   assert.equal(result.generator.wasLimit, false, 'waiting for the testnet is no lateness')
 })
@@ -105,10 +106,14 @@ test('a stage labels the generator’s lateness as that of the whole run', () =>
   assert.match(textOf(resultOf({})), /^1 % of the transactions/)
 })
 
-test('no window begins before the pause has ended in every shard', () => {
-  const { window, resharding } = reshardedResult({}, 20_000)
-  const untilMs = resharding?.pauses[0]?.untilMs ?? 0
-  assert.ok(untilMs > 20_000 && window.fromMs >= untilMs, `${window.fromMs} and ${untilMs}`)
+test('the warm-up of a stage is a fifth of it, however late its first commits are', () => {
+  for (const lastShardMs of [0, 20_000]) {
+    const stages = must(reshardedResult({}, lastShardMs).resharding, 'stages').stages
+    assert.deepEqual(
+      stages.map(({ steadyState }) => steadyState.warmUpMs),
+      [12_000 / 5, 15_900 + 14_100 / 5],
+    )
+  }
 })
 
 test('every stage has to meet the criteria, and the verdict tells of the pause', () => {
@@ -154,28 +159,24 @@ test('a window ends where a successor starts, unless too little is left', () => 
   assert.equal(whole, 12_000)
 })
 
-test('stalls in short stages fail a run only if together they cover most of it, in a window or not', () => {
-  const whole = resultOf({})
-  const { stages, ...resharding } = must(reshardedResult().resharding, 'stages')
-  /** Shard 1 makes no block in some seconds of a stage of 20 s and of one of 40 s. */
-  const outcomesOf = (...standstills: (readonly [from: number, until: number])[]) => {
-    const stands = (second: number) => standstills.some(([a, b]) => second >= a && second < b)
-    let height = 1
-    const heights = whole.series.timeMs.map((_, i) => [i + 2, stands(i) ? height : ++height])
+test('the stalls of all stages add up, and only a pause and the 30 s after it excuse them', () => {
+  const result = reshardedResult()
+  const { stages, ...resharding } = must(result.resharding, 'stages')
+  /** Shard 1 stands for 11 s of the first stage, and in some seconds of a second until 90 s. */
+  const judge = (from: number, until: number) => {
+    const gaps = [
+      { shard: 1, fromMs: 500, untilMs: 11_500 },
+      { shard: 1, fromMs: 1_000 * from, untilMs: 1_000 * until },
+    ]
     const parts = stages.map((stage, index) => {
-      const times = index === 0 ? { fromMs: 0, toMs: 20_000 } : { fromMs: 20_000, toMs: 60_000 }
-      // The rest of the stage is the successor's standby.
-      const window = { fromMs: times.fromMs, toMs: times.fromMs + 2_000 }
-      return { ...stage, ...times, window, shards: whole.shards }
+      const window = index === 0 ? stage.window : { ...stage.window, toMs: 90_000 }
+      return { ...stage, window, blockGaps: gaps.slice(index, index + 1) }
     })
-    const series = { ...whole.series, heights }
-    const result = { ...whole, series, resharding: { ...resharding, stages: parts } }
-    return progressOf(result).map(({ outcome }) => outcome)
+    return judgeProgress({ ...result, resharding: { ...resharding, stages: parts } })[0]?.outcome
   }
-  assert.deepEqual(outcomesOf([3, 18]), ['met'])
-  assert.deepEqual(outcomesOf([3, 18], [25, 43]), ['missed', 'met'])
-  assert.deepEqual(outcomesOf([23, 55]), ['missed'])
-  assert.deepEqual(outcomesOf([48, 60]), ['missed'], 'until the end')
+  assert.equal(judge(16, 45), 'met')
+  assert.equal(judge(50, 65), 'met')
+  assert.equal(judge(50, 70), 'missed')
 })
 
 test('a report says when its stages compare no capacity', () => {

@@ -10,20 +10,24 @@ import { failuresOf, MET_FAULT } from '../src/verdict/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
 import type { RunEvent } from '../src/result/event-shape.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
-import { progressOf } from '../src/verdict/progress.ts'
+import { judgeProgress } from '../src/verdict/progress.ts'
 import { exampleSearchResult } from './example-result.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
 const failed = (code: string): FinalStatus => ({ kind: 'failed', code })
+/** Every second transaction is of shard 1, which the faults hit. */
+const OK = { kind: 'committed' } as const
 const EXPIRED = { kind: 'expired' } as const
 const fault = (from: number, until: number, more: Partial<RunEvent> = {}): RunEvent => {
   const times = { atMs: from * 1_000, untilMs: until * 1_000 }
-  return { ...times, kind: 'fault', text: 'pause', hitByShard: [0, 2], ...more }
+  return { ...times, kind: 'fault', text: 'pause', stopped: ['1/0', '1/1'], ...more }
 }
 const unseen = (from: number, until: number | null, answered = 1) => {
   const times = { fromMs: from * 1_000, untilMs: until === null ? null : until * 1_000 }
   return [{ shard: 1, ...times, given: 3, answered, needed: 2 }]
 }
+/** Somebody else's fault stops nobody on behalf of the run. */
+const FOREIGN = { unplanned: true, stopped: [] } satisfies Partial<RunEvent>
 const STANDS = { withoutBlocks: [5, 45] } as const
 
 /** By what happens: the verdict, and words of its message. */
@@ -55,7 +59,12 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'failed',
     /^1 failed: REFUSED \(an outbox was full/,
   ],
-  'expiry in a fault': [{ ends: [EXPIRED], events: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
+  'expiry in a fault': [
+    { ends: [OK, EXPIRED], events: [fault(15, 25)] },
+    'passed',
+    /Meanwhile, at 15/,
+  ],
+  'expiry beside a fault': [{ ends: [EXPIRED], events: [fault(15, 25)] }, 'failed', /^1 expired/],
   'a chain without blocks': [{ events: [gapEvent(9_000, 14_000)] }, 'passed', /No block was seen/],
   'a chain with late blocks': [
     { events: [{ kind: 'lateBlocks', atMs: 9_000, text: 'Late' }] },
@@ -72,14 +81,18 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'passed',
     /Meanwhile, at 9\.00 s: Resharding/,
   ],
-  'expiry before a fault': [{ ends: [EXPIRED], events: [fault(30, 35)] }, 'failed', /^1 expired/],
+  'expiry before a fault': [
+    { ends: [OK, EXPIRED], events: [fault(30, 35)] },
+    'failed',
+    /^1 expired/,
+  ],
   'no money in a fault': [
-    { ends: [failed('INSUFFICIENT')], events: [fault(15, 25)] },
+    { ends: [OK, failed('INSUFFICIENT')], events: [fault(15, 25)] },
     'failed',
     /INSUFFICIENT/,
   ],
   'expiry out of sight': [
-    { ends: [EXPIRED], unseen: unseen(15, 25) },
+    { ends: [OK, EXPIRED], unseen: unseen(15, 25) },
     'undecided',
     /1 expired \(they were in flight while a shard was not observed/,
   ],
@@ -99,38 +112,50 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'passed',
     /Meanwhile/,
   ],
-  'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stalled for 40\.0 s/],
-  'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stalled/],
+  'a shard stands for most of the window': [
+    STANDS,
+    'failed',
+    /^Shard 1 confirmed no block for 41\.0 s/,
+  ],
+  'a shard stands for a while': [
+    { withoutBlocks: [5, 20] },
+    'passed',
+    /Note: Shard 1 confirmed no block for 16/,
+  ],
   'a shard stands for 96 s of a long run': [
     { seconds: 480, withoutBlocks: [100, 196] },
     'failed',
-    /^Shard 1 stalled for 96\.0 s/,
+    /^Shard 1 confirmed no block for 97\.0 s/,
   ],
-  'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 40\.0 s on/],
+  'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 39\.0 s on/],
   'a shard stands for a while, and is then out of sight': [
     { ends: [{ kind: 'unobserved' }], withoutBlocks: [30, 60], unseen: unseen(45, null) },
     'undecided',
     /^Shard 1 was not observed from 45/,
   ],
   'a shard stands after its first block': [{ withoutBlocks: [1, 60] }, 'failed', /from 1\.00 s on/],
-  'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /stalled for 57\.0 s/],
+  'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /no block for 57\.0 s/],
   'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block\./],
-  'a fault stops it': [{ ...STANDS, events: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
+  'a fault stops it': [
+    { ...STANDS, events: [fault(5, 45)] },
+    'passed',
+    /41\.0 s .* than it tolerates/,
+  ],
   'it does not recover from a fault': [
     { withoutBlocks: [5, 60], events: [fault(5, 10)] },
     'failed',
-    /no block from 5\.00 s on/,
+    /no block from 4\.00 s on/,
   ],
   'a fault that it should tolerate stops it': [
-    { ...STANDS, events: [fault(5, 45, { hitByShard: [4, 1] })] },
+    { ...STANDS, events: [fault(5, 45, { stopped: ['0/0', '0/1', '1/0'] })] },
     'failed',
-    /stalled/,
+    /no block for 41/,
   ],
   'a fault that the LoadTest does not have stops it': [
-    { ...STANDS, events: [fault(5, 45, { unplanned: true })] },
+    { ...STANDS, events: [fault(5, 45, FOREIGN)] },
     'failed',
-    /stalled for 40\.0 s of 60\.0 s\. Meanwhile/,
+    /no block for 41\.0 s .* Meanwhile/,
   ],
   'blocks are 15 s apart': [{ blockSeconds: 15 }, 'passed', /is met\. Note: Safety/],
   'the generator is late, and no figure is asked for': [
@@ -215,9 +240,12 @@ test('every verdict reports each problem of its run once, and no other', () => {
     const [from = Infinity] = script.withoutBlocks ?? []
     const isSeenStanding =
       from < (script.unseen?.find((each) => !each.untilMs)?.fromMs ?? 1e9) / 1e3
-    if (!isLoss && ended === 0 && !isSlow && !isSeenStanding) assert.notEqual(kind, 'failed')
+    const hasCrash = result.events.some((event) => event.kind === 'restart')
+    if (hasCrash) assert.equal(kind, 'failed')
+    if (!isLoss && !hasCrash && ended === 0 && !isSlow && !isSeenStanding)
+      assert.notEqual(kind, 'failed')
     if (failures.some(({ why }) => why === MET_FAULT))
-      assert.match(notes.join(), /in flight during a fault/)
+      assert.match(notes.join(), /more validators than it tolerates/)
     if (counts.unobserved > 0) assert.ok(kind !== 'passed' && named('lost') !== 'met')
     if (script.deviations) assert.ok(kind === 'failed' || kind === 'invalid')
     if (script.interrupted === true) assert.notEqual(kind, 'passed')
@@ -237,7 +265,7 @@ test('every verdict reports each problem of its run once, and no other', () => {
 })
 
 test('a late generator is not the bottleneck of a run that a fault brought to a standstill', () => {
-  const script = { isLate: true, events: [fault(5, 45, { unplanned: true })] }
+  const script = { isLate: true, events: [fault(5, 45, FOREIGN)] }
   assert.equal(resultOf(script).bottleneck.kind, 'generator')
   const { bottleneck } = resultOf({ ...script, ...STANDS })
   assert.equal(bottleneck.kind, 'unknown')
@@ -256,7 +284,7 @@ test('a full processor is the bottleneck only of a run that it limited, and a fu
     return loadResultOf({ ...figures, bottleneck, ...changes }).bottleneck.kind
   }
   assert.equal(kindOf({}), 'none')
-  assert.equal(kindOf({ criteria: { p99MaxMs: 100 } }), 'cpu')
+  assert.equal(kindOf({ seconds: 300, criteria: { p99MaxMs: 100 } }), 'cpu')
   const steadyState = { ...resultOf({}).steadyState, kind: 'unknown' } as const
   assert.equal(kindOf({}, { steadyState, committedPerSecond: 0.91 }), 'cpu')
   const refused = { kind: 'failed', code: 'REFUSED', foundNoRoom: true } as const
@@ -268,7 +296,7 @@ test("a stall in the trial that a search shows is held against that trial's leng
   const { search } = exampleSearchResult()
   const searched = { ...resultOf(STANDS), search, elapsedMs: 600_000 }
   assert.deepEqual(
-    progressOf(searched).map(({ outcome }) => outcome),
+    judgeProgress(searched).map(({ outcome }) => outcome),
     ['missed'],
   )
 })

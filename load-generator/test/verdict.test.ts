@@ -29,13 +29,17 @@ const GOOD: Evidence = {
   criteria: {
     committedPerSecondMin: 400,
     p99MaxMs: 2_000,
+    blockGapMaxMs: null,
     lostMax: 0,
     failedShareMax: 0,
     steady: true,
   },
   safety: SAFE,
   committedPerSecond: 500,
-  committedShare: 1,
+  carried: { share: 1, isOverloaded: false },
+  latency: { count: 100, maxMs: 1_000 },
+  worsening: [],
+  warmUpPeakMs: null,
   p99: p99Of(900),
   scenario: null,
   sent: 100,
@@ -46,12 +50,12 @@ const GOOD: Evidence = {
   unseen: [],
   isWindowUnseen: false,
   progress: [],
+  progressLimit: '',
   contradictions: 0,
   deviations: [],
   events: [],
   generatorReasons: [],
   clockJumps: [],
-  hasRestarts: false,
   steadyState: { kind: 'steady', causes: [], reasons: [], isDisturbed: false },
   search: null,
   budgetEndedTheRun: false,
@@ -72,7 +76,7 @@ const short: Evidence['steadyState'] = {
 const disturbed = { ...drifting, isDisturbed: true }
 const found = {
   limit: 'testnet',
-  knee: { value: 9, low: 8, high: 10, confidence: 0.95 },
+  knee: { value: 9, carried: 9, missed: 10 },
   endedBecause: '',
   overload: null,
 } as const
@@ -81,11 +85,14 @@ const jump = [{ atMs: 5_000, byMs: 60_000 }]
 const noRate = {
   committedPerSecondMin: null,
   p99MaxMs: null,
+  blockGapMaxMs: null,
   lostMax: 0,
   failedShareMax: 0,
   steady: false,
 }
 const late = ['late']
+const limits = { ...GOOD.criteria, steady: false }
+const half = { share: 0.5, isOverloaded: true }
 const stuck = [{ outcome: 'missed', text: 'Shard 0 made no block' }] as const
 
 const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] = [
@@ -121,7 +128,17 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
     'undecided',
   ],
   ['the generator was the limit', { generatorReasons: late }, 'generatorLimited'],
-  ['validators ended', { generatorReasons: late, hasRestarts: true }, 'notSteady'],
+  ['a crash', { events: [{ kind: 'restart', atMs: 0, text: 'exited' }] }, 'failed'],
+  ['overloaded, without criteria', { carried: half, criteria: noRate }, 'overloaded'],
+  ['overloaded, and too slow', { carried: half, p99: p99Of(9_000) }, 'overloaded'],
+  ['overloaded, and one is lost', { carried: half, lost: 1 }, 'failed'],
+  [
+    'half was committed, because the generator was late',
+    { carried: half, criteria: noRate, generatorReasons: late },
+    'generatorLimited',
+  ],
+  ['a drift under limits alone', { steadyState: drifting, criteria: limits }, 'passed'],
+  ['limits that would not hold', { worsening: ['it grows'], criteria: limits }, 'notSteady'],
   [
     'the generator was the limit and the rate is missed',
     { generatorReasons: late, committedPerSecond: 1 },
@@ -142,7 +159,7 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['interrupted, and the rate is missed', { interrupted: true, committedPerSecond: 1 }, 'aborted'],
   ['out of budget', { budgetEndedTheRun: true, interrupted: true }, 'aborted'],
   ['not steady', { steadyState: drifting }, 'notSteady'],
-  ['not steady and too slow', { steadyState: drifting, p99: p99Of(9_000) }, 'notSteady'],
+  ['not steady and too slow', { steadyState: drifting, p99: p99Of(9_000) }, 'failed'],
   ['not steady, nothing depends on rate', { steadyState: drifting, criteria: noRate }, 'passed'],
   ['not steady, and one is lost', { steadyState: drifting, lost: 1 }, 'failed'],
   [
@@ -188,7 +205,7 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['nothing was measured for p99', { p99: null }, 'undecided'],
   [
     'nothing was sent',
-    { sent: 0, committedPerSecond: 0, p99: null, criteria: noRate },
+    { sent: 0, committedPerSecond: 0, p99: null, latency: null, criteria: noRate },
     'undecided',
   ],
   ['nothing committed in the window', { committedPerSecond: 0, criteria: noRate }, 'undecided'],
@@ -215,12 +232,10 @@ for (const [name, change, expected] of table) {
   })
 }
 
-test('a limit on latency holds for each kind, however rare, and a miss names the kind', () => {
+test('a limit on latency holds for each kind, and a miss names the kind', () => {
   const { configuration, latency } = exampleResult()
   const byKind = latency.byKind.map((each) =>
-    each.kind === 'across'
-      ? { ...each, summary: { ...each.summary, count: 1, p99Ms: 9_000 } }
-      : each,
+    each.kind === 'across' ? { ...each, summary: { ...each.summary, p99Ms: 9_000 } } : each,
   )
   const criteria = { ...configuration.criteria, p99MaxMs: 5_000 }
   const figures = exampleFigures({
@@ -235,7 +250,7 @@ test('a limit on latency holds for each kind, however rare, and a miss names the
 
 test('exit codes follow the verdict', () => {
   const codes = verdictKinds.map((kind) => exitCodeOf({ kind }))
-  assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3, 3])
+  assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3, 3, 3])
 })
 
 test('a safety finding turns a passed verdict into a failed one', () => {
@@ -270,14 +285,14 @@ test('the JSON Schema describes every field of the result', () => {
   )
 })
 
-test('a fault inside the window excuses an unsteady run; a fault outside it or an epoch does not', () => {
+test('only a fault beyond the tolerance excuses an unsteady run', () => {
   const drifting = exampleFigures({ steadyState: notSteadySection })
-  const marked = (kind: 'fault' | 'epoch', atMs: number) =>
-    loadResultOf({ ...drifting, events: [{ kind, atMs, untilMs: atMs + 1_000, text: '' }] })
-  assert.equal(marked('fault', 10_000).verdict.kind, 'passed')
-  assert.equal(marked('fault', 1_000).verdict.kind, 'notSteady')
-  assert.equal(marked('epoch', 10_000).verdict.kind, 'notSteady')
-  assert.equal(marked('fault', 4_500).steadyState.isDisturbed, true, 'it reaches into the window')
+  const judgeWith = (...stopped: string[]) => {
+    const fault = { kind: 'fault', atMs: 10_000, untilMs: 11_000, text: '', stopped } as const
+    return loadResultOf({ ...drifting, events: [fault] }).verdict.kind
+  }
+  assert.equal(judgeWith('0/1', '0/2'), 'passed')
+  assert.equal(judgeWith('0/1', '1/2'), 'notSteady')
 })
 
 test('a validator restart inside the window makes the bottleneck unknown', () => {
@@ -291,7 +306,12 @@ test('a validator restart inside the window makes the bottleneck unknown', () =>
 })
 
 test('commits that all missed the window are not called nothing, and the advice is a longer load', () => {
-  const late = { ...GOOD, criteria: noRate, committedPerSecond: 0, p99: p99Of(18_272) }
+  const late = {
+    ...GOOD,
+    criteria: noRate,
+    committedPerSecond: 0,
+    latency: { count: 9, maxMs: 18_272 },
+  }
   assert.match(verdictOf(late).reasons.join(), /^No rate was measured: .*latency.*18\.3 s/)
-  assert.match(verdictOf({ ...late, p99: null }).reasons.join(), /^Nothing was measured/)
+  assert.match(verdictOf({ ...late, latency: null }).reasons.join(), /^Nothing was measured/)
 })

@@ -735,7 +735,19 @@ spec:
                       format: int64
                     p99Max:
                       type: string
-                      description: Maximum 99th percentile of the latency, for each kind of transaction.
+                      description: Maximum 99th percentile of the latency, for each kind of transaction. It needs 299 of them in the measured
+                        window.
+                      minLength: 1
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
+                          message: a duration such as 30s, 5m or 1h30m
+                        - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                          message: a duration above zero and up to 30 days, such as 30s
+                    blockGapMax:
+                      type: string
+                      description: Maximum time without a block in a shard while transactions wait; by default 30s or ten usual block
+                        intervals, whichever is more.
                       minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
@@ -752,14 +764,14 @@ spec:
                     failedMax:
                       type: string
                       description: Maximum share of transactions that fail, are refused or expire although neither the workload nor a fault
-                        plans it; 0% if left out.
+                        beyond a shard’s tolerance explains it; 0% if left out.
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
                     steady:
                       type: boolean
-                      description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.
+                      description: Whether any drift of rate, backlog or latency keeps the run from passing; false if left out.
                 safetyCheck:
                   type: boolean
                   description: After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run, and
@@ -2037,9 +2049,6 @@ spec:
                     inside:
                       type: object
                       description: Transactions inside one shard, and all those of another chain.
-                      required:
-                        - p50
-                        - p99
                       properties:
                         p50:
                           type: string
@@ -2047,14 +2056,11 @@ spec:
                           maxLength: 16
                         p99:
                           type: string
-                          description: 99th percentile of the latency.
+                          description: 99th percentile; absent with too few transactions.
                           maxLength: 16
                     across:
                       type: object
                       description: Transfers across shards.
-                      required:
-                        - p50
-                        - p99
                       properties:
                         p50:
                           type: string
@@ -2062,14 +2068,11 @@ spec:
                           maxLength: 16
                         p99:
                           type: string
-                          description: 99th percentile of the latency.
+                          description: 99th percentile; absent with too few transactions.
                           maxLength: 16
                     deal:
                       type: object
                       description: Deals.
-                      required:
-                        - p50
-                        - p99
                       properties:
                         p50:
                           type: string
@@ -2077,11 +2080,11 @@ spec:
                           maxLength: 16
                         p99:
                           type: string
-                          description: 99th percentile of the latency.
+                          description: 99th percentile; absent with too few transactions.
                           maxLength: 16
                 verdict:
                   type: string
-                  description: Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.
+                  description: Passed, Failed, Invalid, Undecided, Overloaded, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.
                   maxLength: 32
                 caveats:
                   type: string
@@ -2236,6 +2239,7 @@ spec:
                             enum:
                               - fault
                               - restart
+                              - eviction
                               - outage
                               - edit
                               - gap

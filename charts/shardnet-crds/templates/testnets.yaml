@@ -1865,8 +1865,7 @@ spec:
                       format: int32
                     warmUp:
                       type: string
-                      description: Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault. Not
-                        in a search.
+                      description: Unmeasured beginning of the load, in whole seconds; by default as in a real load. Not in a search.
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")

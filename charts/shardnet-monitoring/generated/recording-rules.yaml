@@ -11,7 +11,7 @@ groups:
       - record: testnet:shardnet_age:seconds
         expr: time() - label_replace(max by (namespace, testnet, job) (shardnet_testnet_created_timestamp_seconds), "job", "shardnet-validator", "", "")
       - record: testnet:shardnet_verdict:code
-        expr: label_replace(max by (namespace, testnet, job) (0 * shardnet_testnet_verdict{verdict="Passed"} or 1 * shardnet_testnet_verdict{verdict="Failed"} or 2 * shardnet_testnet_verdict{verdict="Invalid"} or 3 * shardnet_testnet_verdict{verdict="NotSteady"} or 4 * shardnet_testnet_verdict{verdict="GeneratorLimited"} or 5 * shardnet_testnet_verdict{verdict="ClockJumped"} or 6 * shardnet_testnet_verdict{verdict="Aborted"} or 7 * shardnet_testnet_verdict{verdict="Undecided"} or 8 * shardnet_testnet_verdict{verdict="Error"}), "job", "shardnet-validator", "", "")
+        expr: label_replace(max by (namespace, testnet, job) (0 * shardnet_testnet_verdict{verdict="Passed"} or 1 * shardnet_testnet_verdict{verdict="Failed"} or 2 * shardnet_testnet_verdict{verdict="Invalid"} or 3 * shardnet_testnet_verdict{verdict="NotSteady"} or 4 * shardnet_testnet_verdict{verdict="GeneratorLimited"} or 5 * shardnet_testnet_verdict{verdict="ClockJumped"} or 6 * shardnet_testnet_verdict{verdict="Aborted"} or 7 * shardnet_testnet_verdict{verdict="Undecided"} or 8 * shardnet_testnet_verdict{verdict="Overloaded"} or 9 * shardnet_testnet_verdict{verdict="Error"}), "job", "shardnet-validator", "", "")
       - record: cluster:shardnet_operator_leaders:sum
         expr: sum by (cluster, job) (shardnet_operator_is_leader) or group by (cluster, job) (shardnet_testnets) or 0 * group by (cluster, job) (last_over_time(up{job="shardnet-operator"}[1d]))
       - record: namespace:shardnet_price:per_hour

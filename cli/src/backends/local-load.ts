@@ -22,12 +22,11 @@ import {
   searchRequestOf,
   type Trial,
 } from '@shardnet/load-generator'
-import { isEvmWorkload, searchDefaultsOf, warmUpOf } from '@shardnet/load-generator/schema'
+import { findWarmUpRamp, isEvmWorkload, searchDefaultsOf } from '@shardnet/load-generator/schema'
 import { openWebSocketStream } from '@shardnet/node/follow'
 import { type LoadTest, oneWayMs, regionOf, resultRegionsOf } from '@shardnet/operator/api'
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { LocalError, pingRegions, type TestnetStatus } from '@shardnet/operator/local'
-import { firstFaultMsOf } from '@shardnet/operator/plan'
 import { join } from 'node:path'
 import { withChainProblems } from '../arguments/chain-input.ts'
 import { impossibleIn, loadInputOf, regionProblems } from '../arguments/load-input.ts'
@@ -93,7 +92,7 @@ export async function chainFigures(
   onElapsed?: (elapsedMs: number) => void,
 ) {
   const { runChainLoad } = await import('@shardnet/load-generator/chain')
-  const { arrivals, workload, search, faults } = load.loadTest.spec
+  const { arrivals, workload, search } = load.loadTest.spec
   const schedule = arrivalsOf(arrivals)
   const defaults = (search ? searchDefaultsOf(search) : []).filter(
     (name) => name !== 'rateMin' || !load.hasFirstRate,
@@ -106,7 +105,6 @@ export async function chainFigures(
     seed: workload.seed,
     search: search ? { ...searchRequestOf(search), defaults } : null,
     facts: factsOf({}),
-    firstFaultMs: firstFaultMsOf(faults),
     say: (text) => context.view.say(text),
     onProgress: (progress) => {
       onElapsed?.(progress.elapsedMs)
@@ -191,7 +189,6 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
         ...options,
         arrivals: input.arrivals,
         ...(status && { findSuccessor: successorFinder(localPlace(), status.name) }),
-        firstFaultMs: firstFaultMsOf(loadTest.spec.faults),
         standbyStartsMs: () => watch?.standbyStartsMs() ?? [],
         onProgress: (progress) => {
           watch?.at(progress.elapsedMs)
@@ -204,8 +201,8 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
   return { figures: { ...figures, ...regions.result }, events }
 }
 
-function sayWarmUp(schedule: Parameters<typeof warmUpOf>[0], { steps }: RunContext): void {
-  const ramp = warmUpOf(schedule)
+function sayWarmUp(schedule: Parameters<typeof findWarmUpRamp>[0], { steps }: RunContext): void {
+  const ramp = findWarmUpRamp(schedule)
   if (ramp === null) return
   const [from, to] = [ramp.rate, ramp.toRate ?? ramp.rate].map(countText)
   steps.say(`Warm-up: the rate rises from ${from} to ${to} a second for ${clockText(ramp.forMs)}.`)

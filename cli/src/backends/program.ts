@@ -268,10 +268,10 @@ export class ProgramRun {
       ...plannedFaultEvents(planned, courses, figures),
       ...upgrades.map(({ index, fromMs, untilMs }): TestnetEvent => {
         const { validators, env } = must(this.#program.upgrades?.[index], 'it was planned')
-        const whom = validators.map((each) => `0/${each}`).join(', ')
-        const text = `upgrade of ${whom} with another ${Object.keys(env).join(', ')}`
+        const stopped = validators.map((each) => `0/${each}`)
+        const text = `upgrade of ${stopped.join(', ')} with another ${Object.keys(env).join(', ')}`
         const span = { from: moment(fromMs), until: moment(untilMs ?? fromMs) }
-        return { kind: 'fault', ...span, text, hitByShard: [validators.length] }
+        return { kind: 'fault', ...span, text, stopped }
       }),
       ...exits
         .filter(({ validator }) => !this.#honest.includes(validator))

@@ -170,7 +170,7 @@ export function observationOf(
   const validators = [...status.validators, ...status.otherValidators].map(
     ({ name, upAtMs, exitedAtMs, lastEnd }) => {
       if (exitedAtMs === undefined) return { name, isReady: true, changedMs: null, exits: [] }
-      const exits = [{ atMs: exitedAtMs, text: `exited (${lastEnd})` }]
+      const exits = [{ kind: 'restart', atMs: exitedAtMs, text: `exited (${lastEnd})` } as const]
       return { name, isReady: upAtMs !== null, changedMs: upAtMs ?? exitedAtMs, exits }
     },
   )

@@ -1,5 +1,5 @@
 import { compare, type Comparison } from '@shardnet/load-generator'
-import { metricText, runMetric } from '@shardnet/load-generator/report'
+import { metricText, runMetric, VERDICT_WORDS } from '@shardnet/load-generator/report'
 import { figureMarksOf } from '@shardnet/load-generator/schema'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { refuse } from '../process/input-error.ts'
@@ -32,7 +32,11 @@ export async function diff(
   const comparison = compare(before, after, Number(share) / 100)
   if (flags.json !== undefined) writeJson(flags.json, comparison)
   textStream(flags.json).write(`${comparisonText(comparison, sideOf(before), sideOf(after))}\n`)
-  return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
+  const { outcome, verdicts } = comparison
+  if (outcome === 'worse' || verdicts.after.includes('failed')) return exitCode.failed
+  return verdicts.after.every((kind) => kind === 'passed')
+    ? exitCode.passed
+    : exitCode.platformFailed
 }
 
 /** Refuses to compare dense runs with other real ones, since the mode distorts the figures. */
@@ -91,14 +95,19 @@ function comparisonText(comparison: Comparison, a: Side, b: Side): string {
     `    A: ${before.join(' | ')}`,
     `    B: ${after.join(' | ')}`,
   ])
-  const { outcome } = comparison
+  const { outcome, verdicts } = comparison
+  const listWords = (kinds: typeof verdicts.before): string =>
+    kinds.map((kind) => VERDICT_WORDS[kind].toLowerCase()).join(' and ')
+  // The range of a single run leaves out how much runs differ.
+  const change = isSingle ? 'CHANGE (RANGE)' : 'CHANGE (95 % CI)'
   const conclusion =
     outcome === 'cannotTell' ? 'Cannot tell which is better' : `B is ${OUTCOME_WORDS[outcome]}`
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
   const notes = [...comparison.warnings, ...(isSingle ? [SINGLE_RUN] : [])]
   return [
+    `Verdicts: A ${listWords(verdicts.before)}, B ${listWords(verdicts.after)}.`,
     ...(a.kind === b.kind ? [] : [`A is ${a.kind}, and B is ${b.kind}.`]),
-    ...(rows.length === 0 ? [] : [tableText([['', 'A', 'B', 'CHANGE (95 % CI)', ''], ...rows])]),
+    ...(rows.length === 0 ? [] : [tableText([['', 'A', 'B', change, ''], ...rows])]),
     ...(folded.length === 0 ? [] : [sentencesText(`Hardly changed: ${folded.join(', ')}.`)]),
     ...(a.sign + b.sign === '' ? [] : ['* in doubt: see the notes']),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),

@@ -57,7 +57,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .addOption(jsonOption('also write the comparison to FILE'))
     .option('--tolerance <SHARE>', 'largest change to ignore, such as 2%', '2%')
     .description(
-      'compare two sets of runs; exits with 1 if B is worse than A, and with 2 for bad input',
+      'compare two sets of runs; exits with 1 if B failed or is worse, and else with 3 unless it passed',
     )
     .action(async (a: string, b: string, flags: { json?: string; tolerance: string }) => {
       const { diff } = await import('./report-diff.ts')

@@ -15,7 +15,7 @@
  */
 
 import type { Command } from 'commander'
-import { durationMs, isEvmWorkload } from '@shardnet/load-generator/schema'
+import { isEvmWorkload } from '@shardnet/load-generator/schema'
 import { folderBytes } from '@shardnet/node/folder-size'
 import type { LoadTest } from '@shardnet/operator/api'
 import { commandsFor, modeOfNew } from '@shardnet/operator/local'
@@ -43,7 +43,8 @@ import { folderOfTyped, softwareVersion } from '../process/place.ts'
 import { checkListen, refuseUnavailableListen } from '../arguments/typed-listen.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 
-const WARM_UP_SECONDS = 6
+/** The default load: a ramp while the validators' code is cold, and then the measured rate. */
+const DEFAULT_PHASES = { ramp: '20s', level: '24s' }
 
 interface StartFlags extends DocumentFlags {
   readonly simulate?: true
@@ -122,13 +123,12 @@ function hasDefaultSchedule(file: string | undefined, flags: StartFlags): boolea
   return !isSet && [file, rate, duration, replay, simulate].every((each) => each === undefined)
 }
 
-/** Lets the rate rise in the first part of a schedule, while the validators' code is still cold. */
 function withWarmUp(loadTest: LoadTest): LoadTest {
   const { arrivals } = loadTest.spec
-  const { rate, for: length } = must(arrivals.schedule[0], 'the default schedule has a phase')
+  const { rate } = must(arrivals.schedule[0], 'the default schedule has a phase')
   const schedule = [
-    { rate: Math.ceil(rate / 10), to: rate, for: `${WARM_UP_SECONDS}s` },
-    { rate, for: `${durationMs(length) / 1_000 - WARM_UP_SECONDS}s` },
+    { rate: Math.ceil(rate / 10), to: rate, for: DEFAULT_PHASES.ramp },
+    { rate, for: DEFAULT_PHASES.level },
   ]
   return { ...loadTest, spec: { ...loadTest.spec, arrivals: { ...arrivals, schedule } } }
 }

@@ -6,12 +6,7 @@ import {
   runMetric,
   VERDICT_WORDS,
 } from '@shardnet/load-generator/report'
-import {
-  columnsText,
-  isKneeHigher,
-  latencyKinds,
-  skippedText,
-} from '@shardnet/load-generator/schema'
+import { columnsText, latencyKinds, skippedText } from '@shardnet/load-generator/schema'
 import type { Sweep, SweepRun } from './sweep.ts'
 
 /** A kind of transaction with its own latency figures: inside a shard, across shards, or deal. */
@@ -20,6 +15,7 @@ export type Kind = (typeof latencyKinds)[number]
 /** The caveats that a sweep's point can have, each with its sign in plots and its footnote. */
 export const MARKS = {
   failed: { sign: '†', words: 'a run failed or has no valid result' },
+  overloaded: { sign: '↑', words: 'a run was overloaded: less than 80 % of its load committed' },
   unsteady: { sign: '*', words: 'a run was not steady, or too short to tell' },
   sharedProcessor: {
     sign: '‡',
@@ -183,7 +179,7 @@ const NO_NONCES =
 /** Why the lowest trial above a search's highest sustained rate failed; null if none failed. */
 export function missedReasonOf({ search }: LoadResult): string | null {
   const above = (search?.trials ?? [])
-    .filter(({ outcome, rate }) => outcome !== 'met' && rate > (search?.knee?.value ?? 0))
+    .filter(({ outcome, rate }) => outcome !== 'met' && rate > (search?.knee?.carried ?? 0))
     .toSorted((a, b) => a.rate - b.rate)
   return above[0]?.reason ?? null
 }
@@ -217,14 +213,17 @@ export function caveatsOf({ outcome }: SweepRun, mode: Sweep['mode']): readonly 
   const hasFault = outcome.result.events.some(
     ({ kind, unplanned }) => kind === 'fault' && !unplanned,
   )
-  const isSteady = (hasFault || accepted.includes(steadyState.kind)) && !generator.wasLimit
+  const isExpected = hasFault && !steadyState.causes.includes('backlogGrows')
+  const isSteady = (isExpected || accepted.includes(steadyState.kind)) && !generator.wasLimit
   // In an unsteady run these verdicts get no `failed` mark, since `unsteady` says the same.
   const isOnlyUnsteady =
     !isSteady && ['notSteady', 'generatorLimited', 'undecided'].includes(verdict.kind)
+  const isOverloaded = verdict.kind === 'overloaded'
   const isSample = simulated !== undefined && simulated.sampledShards < simulated.shards
   const reasons: Record<Mark, readonly string[] | false> = {
-    failed: verdict.kind !== 'passed' && !isOnlyUnsteady && verdict.reasons,
-    unsteady: !isSteady && [...steadyState.reasons, ...generator.reasons],
+    failed: verdict.kind !== 'passed' && !isOverloaded && !isOnlyUnsteady && verdict.reasons,
+    overloaded: isOverloaded && verdict.reasons,
+    unsteady: !isSteady && !isOverloaded && [...steadyState.reasons, ...generator.reasons],
     sharedProcessor: mode === 'local' && fullProcessorTexts(outcome.result),
     searchOpen: isOpen && [search.endedBecause],
     sampled: isSample && [
@@ -240,11 +239,11 @@ export function caveatsOf({ outcome }: SweepRun, mode: Sweep['mode']): readonly 
 /**
  * Describes each resource shared by all validators that was saturated: the processor, or the
  * threads of dense mode. Returns false if none was. A search reports a trial below its limit, so
- * the utilisation is scaled up to the top of the limit's interval, if that was measured.
+ * the utilisation is scaled up to the lowest rate that missed, if there is one.
  */
 function fullProcessorTexts(result: LoadResult): readonly string[] | false {
   const { bottleneck, configuration, search, offeredPerSecond } = result
-  const top = search?.knee?.[isKneeHigher(search.limit) ? 'value' : 'high'] ?? 0
+  const top = search?.knee?.missed ?? search?.knee?.carried ?? 0
   const scale = Math.max(1, top / Math.max(1, offeredPerSecond))
   const shared = configuration.mode === 'dense' ? ['cpu', 'eventLoop', 'signatures'] : ['cpu']
   const full = bottleneck.loads.filter(

@@ -82,7 +82,10 @@ export function runText(run: SweepRun, isSearch: boolean): string {
   const medians = latency.byKind.map(({ kind, summary }) => `${timeText(summary.p50Ms)} ${kind}`)
   const gapMs = runMetric('blockGapMs').of(outcome.result)
   const reasons = verdict.kind === 'passed' ? [] : verdict.reasons.slice(0, 1)
-  const marks = rate === null || verdict.kind === 'notSteady' ? [] : figureMarksOf(outcome.result)
+  const marks =
+    rate === null || ['notSteady', 'overloaded'].includes(verdict.kind)
+      ? []
+      : figureMarksOf(outcome.result)
   const marked = marks.length === 0 ? '' : ` (${marks.join(', ')})`
   return [
     `${rate === null ? 'no rate' : metricText(metric, rate)} ${metric.title}${marked}`,

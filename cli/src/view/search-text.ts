@@ -1,5 +1,11 @@
 import type { LoadResult, Trial } from '@shardnet/load-generator'
-import { areKindsNamed, isKneeHigher, trialLatenciesOf } from '@shardnet/load-generator/schema'
+import {
+  areKindsNamed,
+  describeKnee,
+  describeRecovery,
+  isKneeHigher,
+  trialLatenciesOf,
+} from '@shardnet/load-generator/schema'
 import { countText, latencyText, tableText } from './format.ts'
 import { wrappedTable } from './wrap.ts'
 
@@ -37,12 +43,11 @@ export function searchText(search: Search): string {
     outcomeText(trial),
   ])
   const { knee, overload } = search
+  const least = isKneeHigher(search.limit) ? 'at least ' : ''
   const kneeText =
     knee === null
       ? 'none found'
-      : isKneeHigher(search.limit)
-        ? `at least ${countText(knee.value)}/s`
-        : `${countText(knee.value)}/s (${countText(knee.low)} to ${countText(knee.high)})`
+      : `${least}${countText(knee.value)}/s committed: ${describeKnee(knee)}`
   const table =
     rows.length === 0 ? [] : [tableText([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']
   // The padding aligns these rows with those of the summary.
@@ -50,13 +55,9 @@ export function searchText(search: Search): string {
   if (overload !== null) {
     const during = (100 * overload.goodputDuringShare).toFixed(0)
     const after = (100 * overload.goodputAfterShare).toFixed(0)
-    const back =
-      overload.recoveredAfterMs === null
-        ? 'the rate did not recover'
-        : `the rate recovered after ${(overload.recoveredAfterMs / 1_000).toFixed(0)} s`
     results.push([
       'Overload',
-      `${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${back}`,
+      `${countText(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${describeRecovery(overload)}`,
     ])
   }
   return [...table, wrappedTable(results)].join('\n')

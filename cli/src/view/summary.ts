@@ -35,6 +35,7 @@ const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   clockJumped: 'CLOCK JUMPED',
   aborted: 'ABORTED',
   undecided: 'UNDECIDED',
+  overloaded: 'OVERLOADED',
 }
 
 /** A result in a few lines: the verdict, rate, latencies and counts, and then what is unusual. */
@@ -73,7 +74,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
 /** The committed rate, with half the width of its confidence interval, and the latencies. */
 function figureRows(result: LoadResult): readonly (readonly string[])[] {
   const { committedPerSecond, offeredPerSecond, steadyState, window, latency } = result
-  const estimate = steadyState.committedPerSecond
+  const estimate = steadyState.kind === 'steady' ? steadyState.committedPerSecond : null
   const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
   const offered = `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`
   const marks = figureMarksOf(result)

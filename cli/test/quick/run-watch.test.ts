@@ -42,8 +42,14 @@ test('an exit is a restart, unless a fault killed the validator', () => {
     /^.* kill for 5s on 1\/0, 1\/3\. Lowest rate: \S+\/s; longest gap between blocks: .+; caught up: .+$/,
   )
   assert.partialDeepStrictEqual(events, [
-    { kind: 'fault', text: 'kill for 5s on 1/0, 1/3', untilMs: 10_000, hitByShard: [0, 2] },
-    { kind: 'outage', atMs: 5_000, untilMs: 11_000, text: `${text}, under Fault f1` },
+    { kind: 'fault', text: 'kill for 5s on 1/0, 1/3', untilMs: 10_000, stopped: ['1/0', '1/3'] },
+    {
+      kind: 'outage',
+      atMs: 5_000,
+      untilMs: 11_000,
+      text: `${text}, under Fault f1`,
+      stopped: ['1/3'],
+    },
   ])
 })
 
@@ -63,6 +69,20 @@ test('a validator that came back from a kill and exits soon after the fault has 
       ['restart', undefined],
     ],
   )
+})
+
+test('a validator that crashes before it is back from a kill fails the run', () => {
+  const look = (before: Timeline, seconds: number, exitedAt: number) => {
+    const down = { name: VICTIM, lastEnd: 'exit code 1', exitedAtMs: at(exitedAt), upAtMs: null }
+    const status = { ...FIRST, validators: [down] } as unknown as TestnetStatus
+    return timelineAfter(before, observationOf(FIRST, status, seen, at(seconds)))
+  }
+  const seen = [seenFaultOf(KILL, ['f1'])]
+  const judge = (timeline: Timeline) =>
+    loadResultOf(FIGURES, eventsOfRun(timeline, { planned: [KILL.fault], seen }, FIGURES)).verdict
+  const killed = look(timelineAfter(undefined, observationOf(FIRST, FIRST, [], at(-1))), 6, 5)
+  assert.equal(judge(killed).kind, 'passed')
+  assert.match(judge(look(killed, 16, 15)).reasons[0] ?? '', /^A validator ended unasked at 15/)
 })
 
 test('a fault from outside the LoadTest is unplanned, and an event only if it overlapped the run', () => {

@@ -34,7 +34,7 @@ function runAt(point: string, ended: string | Partial<LoadResult>, repeat = 1): 
 
 /** A search whose last trial ran at 90 % of the rate that it found. */
 function carrying(value: number, load = 0.1): LoadResult {
-  const knee = { value, low: value, high: value, confidence: 0.95 }
+  const knee = { value, carried: value, missed: value }
   const search = SEARCH.search && { ...SEARCH.search, knee, limit: 'testnet' as const }
   return { ...SEARCH, ...cpuAt(load), offeredPerSecond: 0.9 * value, search }
 }
@@ -229,16 +229,6 @@ test('a search that found no limit is in doubt, and one that found no rate has n
     [400, '§', false],
     [null, '†', true],
   ])
-})
-
-test('the upper end of a knee that was not found makes no processor look saturated', () => {
-  const { search, ...found } = carrying(400, 0.5)
-  const pointWith = (high: number) => {
-    const knee = { value: 400, low: 400, high, confidence: 0.95 }
-    const run = runAt('1', { ...found, search: search && { ...search, knee, limit: 'ceiling' } })
-    return sweepText(sweepOf([run], { isSearch: true }))
-  }
-  assert.equal(pointWith(4_000), pointWith(400))
 })
 
 test('the legs of a point add up to its mean latency across shards', async () => {

@@ -10,7 +10,10 @@ test('in latency and the busiest thread, a sample is within 5 % of the whole run
   const run = (wholeShards: number) =>
     runLargeScale(planLargeScale({ ...choices, blockIntervalMs: 500, wholeShards }))
   const [sample, all] = [await run(2), await run(9)]
-  const figures: readonly (readonly [(run: LargeScaleResult) => number | undefined, number])[] = [
+  const figures: readonly (readonly [
+    (run: LargeScaleResult) => number | null | undefined,
+    number,
+  ])[] = [
     [({ load }) => load.latency.summary?.p50Ms, 0.05],
     [({ load }) => load.latency.byKind[0]?.summary.p50Ms, 0.05],
     [({ load }) => load.latency.byKind[1]?.summary.p50Ms, 0.05],

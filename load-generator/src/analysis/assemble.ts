@@ -10,7 +10,7 @@
  * and `series` cover the whole run. A stage's window may end as early as the start of its
  * successor's validators, since they may compete for the same cores.
  *
- * Within a stage, `steady-state.ts` finds the warm-up and tests for trends, `kind-latency.ts` gives
+ * Within a stage, `steady-state.ts` tests for trends after the warm-up, `kind-latency.ts` gives
  * the percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into
  * the usage from which `bottleneck.ts` names the full resource. `generator-limit.ts` tells whether
  * the generator kept its schedule. For EVM and CometBFT chains, `chain.ts` adds what the driver
@@ -52,10 +52,6 @@ export interface RunRequest {
   readonly arrivals: Arrivals
   readonly criteria: Criteria
   readonly mode: 'open' | 'saturation'
-  /** The length of the warm-up; null to detect it from the measurements. */
-  readonly warmUpMs: number | null
-  /** When the first planned fault begins. A detected warm-up ends no later. */
-  readonly firstFaultMs?: number | undefined
   /** When the validators of each successor network were started, in ms since the run began. */
   readonly standbyStartsMs?: readonly number[]
   /** The number of entry validators in a shard; by default that of `entrySeatsOf`. */
@@ -85,8 +81,8 @@ const NO_SCHEDULE: ScheduleAdherence = {
 }
 
 /**
- * Analyses the counts of a run: finds the window of each stage, tests for a steady state and names
- * the bottleneck. `search` and `cost` are null.
+ * Analyses the counts of a run: tests each stage for a steady state and names the
+ * bottleneck. `search` and `cost` are null.
  */
 export function assembleFigures(
   request: RunRequest,
@@ -141,6 +137,7 @@ export function assembleFigures(
     admission: answersOf(tally, end),
     generator: generatorOf(kept, tally, end, substitutions),
     shards: stage.shards,
+    blockGaps: stage.blockGaps,
     series,
     events: epochEventsOfStages(stages, readings, series),
     configuration: { ...configurationOf(request, stage), ...modeOf(readings) },

@@ -1,9 +1,15 @@
-import { type Arrivals, curveOf, peakRate, scheduleMs } from '../workload/arrivals/arrivals.ts'
+import {
+  type Arrivals,
+  curveOf,
+  peakRate,
+  planWarmUpEndMs,
+  scheduleMs,
+} from '../workload/arrivals/arrivals.ts'
 import { STEADY_RUN_MS_MIN } from '../counting/slices.ts'
 import type { CriteriaSpec } from './criteria.ts'
 import type { LoadProblem } from '../common/network.ts'
 
-/** The largest relative change of the planned rate in a run's second half that is still steady. */
+/** The largest relative change of the planned rate after the warm-up that is still steady. */
 const PLANNED_DRIFT_MAX = 0.05
 
 /**
@@ -36,12 +42,14 @@ function unsteadyByPlan(arrivals: Arrivals): readonly LoadProblem[] {
     const expected = `false, or a schedule of at least ${STEADY_RUN_MS_MIN / 1_000}s: a shorter run cannot show a steady state`
     return [{ path, expected, got: `true with a schedule of ${totalMs / 1_000}s` }]
   }
-  // Not the warm-up, which is cut off within the first half.
   const curve = curveOf(arrivals.schedule)
-  const rateIn = (from: number, to: number): number =>
-    (4_000 * (curve.countAt(to * totalMs) - curve.countAt(from * totalMs))) / totalMs
-  const [third, last] = [rateIn(0.5, 0.75), rateIn(0.75, 1)]
-  if (Math.abs(last - third) <= PLANNED_DRIFT_MAX * third) return []
-  const expected = 'false, or one rate in the second half of spec.arrivals.schedule'
-  return [{ path, expected, got: `true with ${Math.round(third)}/s, then ${Math.round(last)}/s` }]
+  const warmUpMs = planWarmUpEndMs(arrivals)
+  const halfMs = (totalMs - warmUpMs) / 2
+  const rateFrom = (fromMs: number): number =>
+    (1_000 * (curve.countAt(fromMs + halfMs) - curve.countAt(fromMs))) / halfMs
+  const first = rateFrom(warmUpMs)
+  const last = rateFrom(warmUpMs + halfMs)
+  if (Math.abs(last - first) <= PLANNED_DRIFT_MAX * first) return []
+  const expected = 'false, or one rate after the warm-up of spec.arrivals.schedule'
+  return [{ path, expected, got: `true with ${Math.round(first)}/s, then ${Math.round(last)}/s` }]
 }

@@ -3,8 +3,8 @@ import { checkedDurationMs, Duration } from '../common/duration.ts'
 import { Percent, shareOf } from '../workload/api/fields.ts'
 
 /**
- * Schema of `spec.criteria` of a `LoadTest`: what a run must show to pass. Safety and progress are
- * required of every run, and have no field.
+ * Schema of `spec.criteria` of a `LoadTest`: what a run must show to pass. Safety, no crash and a
+ * carried load are required of every run, and have no field.
  */
 export const CriteriaSpec = z.strictObject({
   committedPerSecondMin: z
@@ -13,7 +13,10 @@ export const CriteriaSpec = z.strictObject({
     .optional()
     .describe('Minimum committed transactions per second in the measured window.'),
   p99Max: Duration.optional().describe(
-    'Maximum 99th percentile of the latency, for each kind of transaction.',
+    'Maximum 99th percentile of the latency, for each kind of transaction. It needs 299 of them in the measured window.',
+  ),
+  blockGapMax: Duration.optional().describe(
+    'Maximum time without a block in a shard while transactions wait; by default 30s or ten usual block intervals, whichever is more.',
   ),
   lostMax: z
     .int()
@@ -21,13 +24,13 @@ export const CriteriaSpec = z.strictObject({
     .default(0)
     .describe('Maximum number of transactions that get no outcome before their timeout.'),
   failedMax: Percent.optional().describe(
-    'Maximum share of transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0% if left out.',
+    'Maximum share of transactions that fail, are refused or expire although neither the workload nor a fault beyond a shard’s tolerance explains it; 0% if left out.',
   ),
   steady: z
     .boolean()
     .optional()
     .describe(
-      'Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.',
+      'Whether any drift of rate, backlog or latency keeps the run from passing; false if left out.',
     ),
 })
 export type CriteriaSpec = z.infer<typeof CriteriaSpec>
@@ -36,20 +39,22 @@ export type CriteriaSpec = z.infer<typeof CriteriaSpec>
 export interface Criteria {
   readonly committedPerSecondMin: number | null
   readonly p99MaxMs: number | null
+  /** Null for the default, which depends on the chain's block interval. */
+  readonly blockGapMaxMs: number | null
   readonly lostMax: number
   /** The largest fraction of sent transactions that may fail, from 0 to 1. */
   readonly failedShareMax: number
   readonly steady: boolean
 }
 
-/** Converts validated `spec.criteria`. Asking for a rate or a latency implies `steady`. */
+/** Converts validated `spec.criteria`. */
 export function criteriaOf(spec: CriteriaSpec): Criteria {
-  const asksForFigures = spec.committedPerSecondMin !== undefined || spec.p99Max !== undefined
   return {
     committedPerSecondMin: spec.committedPerSecondMin ?? null,
     p99MaxMs: spec.p99Max === undefined ? null : checkedDurationMs(spec.p99Max),
+    blockGapMaxMs: spec.blockGapMax === undefined ? null : checkedDurationMs(spec.blockGapMax),
     lostMax: spec.lostMax,
     failedShareMax: shareOf(spec.failedMax ?? '0%'),
-    steady: spec.steady ?? asksForFigures,
+    steady: spec.steady ?? false,
   }
 }

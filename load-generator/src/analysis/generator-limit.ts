@@ -8,9 +8,15 @@ export const LATENESS_LIMIT_MS_MIN = 100
 const LATENCY_SHARE_MIN = 0.25
 
 /** Returns the p99 lateness in milliseconds above which the generator counts as the bottleneck. */
-function latenessLimitMsOf({ latency }: Tally): number {
-  const medianMs = latency.together().percentileMs(50) ?? 0
+function latenessLimitMsOf({ latency, warmUpLatency }: Tally): number {
+  const medianMs =
+    latency.together().percentileMs(50) ?? warmUpLatency.together().percentileMs(50) ?? 0
   return Math.max(LATENESS_LIMIT_MS_MIN, Math.round(LATENCY_SHARE_MIN * medianMs))
+}
+
+/** The p99 of the lateness. With too few samples for it, a lower percentile is a lower bound. */
+function boundLatenessMs({ lateness }: Tally): number | null {
+  return lateness.percentileMs(99) ?? lateness.percentileMs(90) ?? lateness.percentileMs(50)
 }
 
 /** The fraction of scheduled transactions that were never sent, apart from those of a pause. */
@@ -28,7 +34,7 @@ export function generatorReasons(tally: Tally): string[] {
     const unsent = tally.scheduled - tally.sent - tally.unsentInPause
     reasons.push(`${unsent} of ${tally.scheduled} scheduled transactions could not be sent in time`)
   }
-  const lateness = tally.lateness.percentileMs(99)
+  const lateness = boundLatenessMs(tally)
   const limitMs = latenessLimitMsOf(tally)
   if (lateness !== null && lateness > limitMs) {
     reasons.push(
@@ -54,7 +60,7 @@ export function adherenceOf(tally: Tally): ScheduleAdherence {
   return {
     reasons,
     isHeldBack: reasons.length > 0 && tally.heldBackSweeps > 0,
-    latenessP99Ms: tally.lateness.percentileMs(99),
+    latenessP99Ms: boundLatenessMs(tally),
     latenessLimitMs: latenessLimitMsOf(tally),
     unsentShare: unsentShareOf(tally),
   }

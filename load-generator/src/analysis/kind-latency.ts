@@ -32,9 +32,7 @@ export function latencyByKindOf(
     ) ?? []
   return window.each.map(({ kind, histogram }) => {
     const summary = must(histogram.summary(), 'a kind that has occurred has a value')
-    const ofKind = parts.flatMap(
-      ({ each }) => each.find((one) => one.kind === kind)?.histogram ?? [],
-    )
+    const ofKind = parts.flatMap((part) => part.histogram(kind) ?? [])
     return {
       kind,
       summary,
@@ -53,15 +51,18 @@ export function latencyByKindOf(
  * (R. S. Woodruff, "Confidence intervals for medians and other position measures", JASA 47, 1952).
  *
  * The interval is open if it reaches beyond the slowest transaction, as it does when the tail
- * consists of a few transactions or blocks. Null if it has no lower end either.
+ * consists of a few transactions or blocks. Null if it has no lower end either, or if the
+ * window has too few samples for the quantile.
  */
 export function quantileEstimate(
   window: LatencyHistogram,
   batches: readonly LatencyHistogram[],
   quantile: number,
 ): KindLatency['p99Ms'] {
-  const at = (share: number) => must(window.percentileMs(100 * share), 'the window has a value')
-  const [value, tail] = [at(quantile), 1 - quantile]
+  const at = (share: number) => must(window.sampleAtMs(100 * share), 'the window has a value')
+  const value = window.percentileMs(100 * quantile)
+  if (value === null) return null
+  const tail = 1 - quantile
   const excess = estimateOf(
     batches.map((batch) => batch.countAbove(value) - tail * batch.count),
     0,

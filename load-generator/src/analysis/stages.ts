@@ -1,11 +1,13 @@
 import { must } from '@shardnet/protocol/primitives'
 import { areBlocksSlow, averagedOverBlock } from './block-average.ts'
 import { bottleneckOf } from './bottleneck.ts'
+import type { Criteria } from './criteria.ts'
 import { epochEventsOf } from './epoch-events.ts'
 import { type ScheduleAdherence, UNSENT_SHARE_MAX } from './generator-limit.ts'
 import { latencyByKindOf, mergedLatency } from './kind-latency.ts'
 import { resourcesOf } from './resource-use.ts'
 import { steadyStateOf } from './steady-state.ts'
+import { unusualGapMs } from '../counting/block-intervals.ts'
 import type { KindLatencies } from '../counting/kind-latencies.ts'
 import type { PauseRecord } from '../counting/pause-log.ts'
 import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
@@ -23,7 +25,7 @@ import type { LoadResult } from '../result/result.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import type { SeriesColumns } from '../result/series-shape.ts'
 import type { SteadyState } from '../result/steady-state-shape.ts'
-import { type Arrivals, warmUpOf } from '../workload/arrivals/arrivals.ts'
+import { type Arrivals, planWarmUpEndMs } from '../workload/arrivals/arrivals.ts'
 
 /** What a finished run knows beside its tally. */
 export interface LoadRunEnd {
@@ -51,9 +53,7 @@ export interface LoadRunEnd {
 export interface CountedRun {
   readonly network: NetworkFacts
   readonly arrivals: Arrivals
-  /** The warm-up of the first stage; null to detect it, as is done for every later stage. */
-  readonly warmUpMs: number | null
-  readonly firstFaultMs?: number | undefined
+  readonly criteria: Criteria
   readonly standbyStartsMs?: readonly number[]
   readonly tally: Tally
   readonly end: LoadRunEnd
@@ -73,13 +73,13 @@ export interface AnalysedStage {
 /** The part of a stage that figures are taken from, with the figures. */
 interface Measured {
   readonly window: Stage['window']
-  readonly committed: number
-  readonly scheduled: number
+  readonly committedPerSecond: number
+  readonly offeredPerSecond: number
   readonly latency: KindLatencies
   readonly firstSlice: number
 }
 
-/** Finds the window of one stage, tests it for a steady state and names its bottleneck. Pure. */
+/** Measures the window of one stage, tests it for a steady state and names its bottleneck. Pure. */
 export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const { tally, end, adherence } = run
   const counted = must(tally.stages[index], 'a stage of the run')
@@ -90,30 +90,18 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const isSlow = blockIntervalMs !== null && areBlocksSlow(blockIntervalMs)
   const observed = counted.slices.columns(Math.max(0, untilMs - fromMs))
   const columns = isSlow ? averagedOverBlock(observed, blockIntervalMs) : observed
-  const warmUpMs = index === 0 ? run.warmUpMs : null
-  // The pause before it lasts until the first commits, which come after the first sends.
-  const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
-  const rampMs = warmUpOf(run.arrivals.schedule)?.forMs ?? 0
-  const warmUpMsMin = Math.max(0, Math.max(rampMs, before?.untilMs ?? 0) - fromMs)
+  // A stage that is not the whole schedule has the warm-up of a run of its own length.
+  const isWhole = index === 0 && last === undefined && !end.interrupted
+  const warmUpEndMs = isWhole ? tally.window.fromMs : planWarmUpEndMs(run.arrivals, fromMs, untilMs)
+  const warmUpMs = warmUpEndMs - fromMs
   const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
-  const steadyState = steadyStateOf({
-    columns,
-    warmUpMs,
-    warmUpMsMin,
-    warmUpMsMax: index === 0 ? run.firstFaultMs : undefined,
-    blockIntervalMs,
-    generatorReasons,
-  })
-  const measured =
-    warmUpMs === null || last !== undefined || isSlow
-      ? slicedWindow(columns, steadyState, fromMs)
-      : askedWindow(tally, columns)
+  const steadyState = steadyStateOf({ columns, warmUpMs, blockIntervalMs, generatorReasons })
+  const sliced = slicedWindow(columns, warmUpMs, fromMs)
+  const measured = isWhole ? exactWindow(tally, sliced, isSlow) : sliced
   const { window, firstSlice } = measured
   const byKind = latencyByKindOf(measured.latency, columns, steadyState)
   const all = measured.latency.together()
   const latency = { byKind, summary: all.summary(), bins: all.bins(), encoded: all.encoded() }
-  const seconds = (window.toMs - window.fromMs) / 1_000
-  const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
   const resources = resourcesOf(readingsOfStage(run.readings, index), window, run.cores)
   const { networkId, validatorsPerShard } = counted.successor ?? run.network
   const stage: Stage = {
@@ -123,9 +111,11 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     fromMs,
     toMs: last?.drainedMs ?? end.elapsedMs,
     window,
-    offeredPerSecond: perSecond(measured.scheduled),
-    committedPerSecond: perSecond(measured.committed),
+    offeredPerSecond: measured.offeredPerSecond,
+    committedPerSecond: measured.committedPerSecond,
     latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
+    latencySummary: latency.summary,
+    blockGaps: listNotableGaps(counted, run.criteria),
     steadyState: shifted(steadyState, fromMs),
     resources,
     bottleneck: bottleneckOf({
@@ -194,31 +184,45 @@ function isCancelled({ drainedMs, resumedMs }: PauseRecord): boolean {
   return drainedMs === null && resumedMs !== null
 }
 
+function listNotableGaps({ gaps, blockIntervalMs }: StageTally, { blockGapMaxMs }: Criteria) {
+  const shortestMs = Math.min(unusualGapMs(blockIntervalMs ?? 0), blockGapMaxMs ?? Infinity)
+  return gaps.list().filter(({ fromMs, untilMs }) => untilMs - fromMs >= shortestMs)
+}
+
 /** The whole slices after the warm-up. */
-function slicedWindow(columns: SliceColumns, { warmUpMs }: SteadyState, fromMs: number): Measured {
+function slicedWindow(columns: SliceColumns, warmUpMs: number, fromMs: number): Measured {
   const { sliceMs, latency } = columns
   const firstSlice = Math.min(latency.length, Math.ceil(warmUpMs / sliceMs))
+  const window = { fromMs: fromMs + firstSlice * sliceMs, toMs: fromMs + latency.length * sliceMs }
   const after = (counts: readonly number[]): number =>
     counts.slice(firstSlice * STEPS_PER_SLICE).reduce((sum, count) => sum + count, 0)
   return {
-    window: { fromMs: fromMs + firstSlice * sliceMs, toMs: fromMs + latency.length * sliceMs },
-    committed: after(columns.committed),
-    scheduled: after(columns.offered),
+    window,
+    committedPerSecond: perSecond(after(columns.committed), window),
+    offeredPerSecond: perSecond(after(columns.offered), window),
     latency: mergedLatency(columns, firstSlice),
     firstSlice,
   }
 }
 
-/** The window that was asked for, to the millisecond. */
-function askedWindow(tally: Tally, columns: SliceColumns): Measured {
-  const { window } = tally
+/**
+ * The planned window, to the millisecond. With slow blocks its rates are those of the slices, whose
+ * average does not gain or lose a whole block at the window's ends.
+ */
+function exactWindow(tally: Tally, sliced: Measured, hasSlowBlocks: boolean): Measured {
+  const { window, latency } = tally
+  if (hasSlowBlocks) return { ...sliced, window, latency }
   return {
     window,
-    committed: tally.committedInWindow,
-    scheduled: tally.scheduledInWindow,
-    latency: tally.latency,
-    firstSlice: Math.min(columns.latency.length, Math.ceil(window.fromMs / columns.sliceMs)),
+    committedPerSecond: perSecond(tally.committedInWindow, window),
+    offeredPerSecond: perSecond(tally.scheduledInWindow, window),
+    latency,
+    firstSlice: sliced.firstSlice,
   }
+}
+
+function perSecond(count: number, { fromMs, toMs }: Stage['window']): number {
+  return toMs > fromMs ? (1_000 * count) / (toMs - fromMs) : 0
 }
 
 /** Shifts the times of a steady state from a stage's clock to the run's. */

@@ -1,15 +1,13 @@
 /**
- * A mean over a whole run includes its start, and says nothing if a queue grows all the time. This
- * file decides where the warm-up of a stage ends, whether the stage is steady after it, and how
- * well its rate is known. `stages.ts` calls it with the slices of `counting/slices.ts`.
+ * A mean says nothing if a queue grows all the time. This file decides whether a stage is steady
+ * after its warm-up, and how well its rate is known. `stages.ts` calls it with the slices of
+ * `counting/slices.ts`.
  *
- * Unless its length is given, MSER-5 finds the warm-up in the committed rate and the backlog
- * (`truncation.ts`), within bounds such as the end of an initial ramp and the first planned fault.
- * Rate, backlog and median latency are then tested for a trend (`trend-test.ts`). A long run makes
- * tiny trends significant, so a trend must also be large enough to matter. If rate or backlog has
- * not settled by the middle of the run, the test may begin earlier, because the second half alone
- * could hide a steady climb. Neighbouring slices are correlated, so the rate's interval comes from
- * batch means (`batch-means.ts`).
+ * Rate, backlog and median latency are tested for a trend (`trend-test.ts`). A long run makes tiny
+ * trends significant, so a trend must also be large enough to matter. `growth.ts` tells whether
+ * backlog and latency were rising at the end, which is what a limit on the figures depends on.
+ * Neighbouring slices are correlated, so the rate's interval comes from batch means
+ * (`batch-means.ts`).
  *
  * Commits come in bursts, one for each block. When blocks are 200 ms or more apart, rate and
  * backlog arrive here averaged over one block interval (`block-average.ts`), and a trend of the
@@ -24,23 +22,24 @@ import { durationText } from '../common/duration.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
 import { areBlocksSlow } from './block-average.ts'
 import { normalQuantile } from './distributions.ts'
+import {
+  BACKLOG_SHARE_MAX,
+  LATENCY_CHANGE_MAX,
+  measureBacklogGrowth,
+  measureLatencyRiseMs,
+} from './growth.ts'
 import { groupMeans, meanOf, medianOf } from './moments.ts'
 import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { latencyKinds } from '../result/latency-shape.ts'
 import { timeText } from '../result/number-text.ts'
 import { trendOrDriftOf } from './trend-test.ts'
-import { truncationOf } from './truncation.ts'
 
 /** A trend is significant if its p-value is below this. */
 const P_VALUE_MAX = 0.01
 /** From this Kendall's τ on, three pairs of values in four agree, which leaves a doubt. */
 const TAU_MIN = 0.5
-/** The smallest change of the median latency over the window that matters, as a fraction of it. */
-const LATENCY_CHANGE_MAX = 0.25
 /** The median absolute deviations by which both sides of a step in the latency are apart. */
 const STEP_DEVIATIONS = 2
-/** The smallest trend of the backlog that matters, as a fraction of the offered rate. */
-const BACKLOG_SHARE_MAX = 0.02
 /** The smallest change of the rate over the window that matters, as a fraction of the rate. */
 const RATE_CHANGE_MAX = 0.05
 /** Standard deviations that a change exceeds by chance with the probability `P_VALUE_MAX`. */
@@ -58,21 +57,13 @@ export function advisedRunMs(blockIntervalMs: number): number {
   return Math.ceil((BLOCKS_ADVISED * blockIntervalMs) / 1_000) * 1_000
 }
 
-/** The fraction of a run that is left out of the trend test when no warm-up end is found. */
-const SURE_WARM_UP_SHARE = 0.2
-
 const METHOD =
   'Mann–Kendall with Hamed–Rao correction, and a t-test of the steps, test rate, backlog and median latency for trends; intervals by batch means'
 
 /** The input of the tests. */
 export interface SteadyStateRequest {
   readonly columns: SliceColumns
-  /** The requested length of the warm-up; null to detect it from the measurements. */
-  readonly warmUpMs: number | null
-  /** The earliest time at which a detected warm-up may end. */
-  readonly warmUpMsMin?: number
-  /** The latest, so that the window has a fault and what follows from it. */
-  readonly warmUpMsMax?: number | undefined
+  readonly warmUpMs: number
   /** Mean time between blocks; where they are slow, `columns` are averaged over it. */
   readonly blockIntervalMs?: number | null
   /** Why the generator was the limit; empty when it was not. */
@@ -91,51 +82,25 @@ interface Settled {
   readonly latencies: readonly (readonly number[])[]
 }
 
-/**
- * Where the warm-up of a run ends, whether it is steady after that, and intervals of its figures.
- * Pure.
- */
-export function steadyStateOf(request: SteadyStateRequest): SteadyState {
-  const { columns, warmUpMs, warmUpMsMin = 0, warmUpMsMax = Infinity } = request
-  const rates = groupMeans(columns.committed, STEPS_PER_SLICE).map(
-    (perStep) => (perStep * STEPS_PER_SLICE * 1_000) / columns.sliceMs,
-  )
-  const offered = groupMeans(columns.offered, STEPS_PER_SLICE).map(
-    (perStep) => (perStep * STEPS_PER_SLICE * 1_000) / columns.sliceMs,
-  )
-  const backlog = groupMeans(columns.backlog, STEPS_PER_SLICE)
-  const latencies = mediansOf(columns)
-  // Latency peaks where a stall begins, so it would have the stall cut off as a warm-up.
-  const found = [rates, backlog].map(truncationOf)
-  // The first block is not full, and an average has it for one more interval.
-  const filledMs = Math.min(2 * slowBlockMsOf(request), (rates.length * columns.sliceMs) / 2)
-  const earliestMs = Math.max(warmUpMsMin, filledMs)
-  const earliest = Math.min(rates.length, Math.ceil(earliestMs / columns.sliceMs))
-  const latest = Math.floor(warmUpMsMax / columns.sliceMs)
-  const tested = Math.min(latest, Math.max(earliest, ...found.map(({ batches }) => batches)))
-  const firstSlice =
-    warmUpMs === null ? tested : Math.min(rates.length, Math.ceil(warmUpMs / columns.sliceMs))
-  const after = (first: number): Settled => ({
-    firstSlice: first,
-    seconds: ((rates.length - first) * columns.sliceMs) / 1_000,
-    rates: rates.slice(first),
-    offered: offered.slice(first),
-    backlog: backlog.slice(first),
-    latencies: latencies.map((medians) => medians.slice(first)),
-  })
-  // What has not settled by the middle may be on its way all along: then the middle is too late to
-  // look for a trend.
-  const isAtLimit = warmUpMs === null && tested < latest && found.some((each) => each.isAtLimit)
-  const examined = isAtLimit
-    ? after(Math.max(earliest, Math.floor(rates.length * SURE_WARM_UP_SHARE)))
-    : after(firstSlice)
-  return settledState(request, { settled: after(firstSlice), examined, isAtLimit })
+function dropWarmUp({ columns, warmUpMs }: SteadyStateRequest): Settled {
+  const { sliceMs, latency } = columns
+  const firstSlice = Math.min(latency.length, Math.ceil(warmUpMs / sliceMs))
+  const bySlice = (steps: readonly number[]) => groupMeans(steps, STEPS_PER_SLICE).slice(firstSlice)
+  const perSecond = (perStep: number): number => (perStep * STEPS_PER_SLICE * 1_000) / sliceMs
+  return {
+    firstSlice,
+    seconds: ((latency.length - firstSlice) * sliceMs) / 1_000,
+    rates: bySlice(columns.committed).map(perSecond),
+    offered: bySlice(columns.offered).map(perSecond),
+    backlog: bySlice(columns.backlog),
+    latencies: mediansOf(columns).map((medians) => medians.slice(firstSlice)),
+  }
 }
 
 /** The medians of the kinds that most slices have. A slice without one repeats the one before. */
 function mediansOf({ latency }: SliceColumns): readonly (readonly number[])[] {
   return latencyKinds.flatMap((kind) => {
-    const medians = latency.map((slice) => slice.percentileMs(kind, 50))
+    const medians = latency.map((slice) => slice.histogram(kind)?.sampleAtMs(50) ?? null)
     const known = medians.filter((ms) => ms !== null)
     let [last = 0] = known
     return 2 * known.length > medians.length ? [medians.map((ms) => (last = ms ?? last))] : []
@@ -147,30 +112,24 @@ function slowBlockMsOf({ blockIntervalMs = null }: SteadyStateRequest): number {
   return blockIntervalMs !== null && areBlocksSlow(blockIntervalMs) ? blockIntervalMs : 0
 }
 
-interface Stretches {
-  /** The stretch that the figures are taken from. */
-  readonly settled: Settled
-  /** The stretch that is tested for trends. */
-  readonly examined: Settled
-  readonly isAtLimit: boolean
-}
-
-function settledState(
-  request: SteadyStateRequest,
-  { settled, examined, isAtLimit }: Stretches,
-): SteadyState {
+/** Tests whether a run is steady after its warm-up, and gives the interval of its rate. Pure. */
+export function steadyStateOf(request: SteadyStateRequest): SteadyState {
+  const settled = dropWarmUp(request)
   const { columns, warmUpMs, generatorReasons, blockIntervalMs = null } = request
   const blockMs = slowBlockMsOf(request)
   const hasFewBlocks = columns.latency.length * columns.sliceMs < BLOCKS_MIN * blockMs
   const isShort = settled.rates.length < SLICES_MIN
-  const rateTrend = isShort || hasFewBlocks ? null : rateTrendOf(examined, blockMs)
-  const backlogTrend = isShort ? null : backlogTrendOf(examined, hasFewBlocks ? blockMs : 0)
-  const latencyTrend = isShort || hasFewBlocks ? null : latencyTrendOf(examined)
+  const rateTrend = isShort || hasFewBlocks ? null : rateTrendOf(settled, blockMs)
+  const slackMs = hasFewBlocks ? blockMs : 0
+  const backlogTrend = isShort ? null : backlogTrendOf(settled, slackMs)
+  const latencyTrend = isShort || hasFewBlocks ? null : latencyTrendOf(settled)
   const trends = { rateTrend, backlogTrend, latencyTrend }
   const batching = batchingOf(settled.rates)
   const batches = batching === null ? null : batchesOf(columns, settled, batching)
   const committedPerSecond = batches === null ? null : estimateOf(batches.committedPerSecond)
-  const findings = findingsOf({ settled: examined, ...trends, isAtLimit, generatorReasons })
+  const isRising = backlogTrend?.isSignificant === true && backlogTrend.perSecond > 0
+  const growthPerSecond = measureBacklogGrowth(columns, settled.firstSlice, slackMs, isRising)
+  const findings = findingsOf({ settled, ...trends, growthPerSecond, generatorReasons })
   const doubts = hasFewBlocks
     ? [fewBlocks(blockMs)]
     : [
@@ -184,13 +143,13 @@ function settledState(
     causes: all.map(({ cause }) => cause),
     reasons: all.map(({ reason }) => reason),
     isDisturbed: false,
-    method: `${warmUpMs === null ? 'MSER-5 ends the warm-up' : 'The warm-up is fixed'}; ${METHOD}`,
-    warmUpMs: warmUpMs ?? settled.firstSlice * columns.sliceMs,
-    warmUpChosenBy: warmUpMs === null ? 'test' : 'request',
+    method: METHOD,
+    warmUpMs,
     stepMs: columns.sliceMs / STEPS_PER_SLICE,
     blockIntervalMs,
     observations: settled.rates.length * STEPS_PER_SLICE,
     ...trends,
+    latencyRiseMs: measureLatencyRiseMs(columns, settled.firstSlice),
     batches,
     committedPerSecond,
   }
@@ -205,24 +164,23 @@ type Trends = Pick<SteadyState, 'rateTrend' | 'backlogTrend' | 'latencyTrend'>
 
 interface Tested extends Trends {
   readonly settled: Settled
-  readonly isAtLimit: boolean
+  readonly growthPerSecond: number
   readonly generatorReasons: readonly string[]
 }
 
 /** Why the run was not steady. */
 function findingsOf(tested: Tested): readonly Finding[] {
-  const { settled, rateTrend, backlogTrend, latencyTrend, isAtLimit, generatorReasons } = tested
+  const { settled, rateTrend, backlogTrend, latencyTrend, growthPerSecond, generatorReasons } =
+    tested
   const findings: Finding[] = []
-  if (backlogTrend?.isSignificant && backlogTrend.matters) {
-    const grows = backlogTrend.perSecond > 0
-    const share = (100 * Math.abs(backlogTrend.perSecond)) / meanOf(settled.offered)
-    // Both are estimates, so their ratio can exceed what is possible.
-    const part = grows && share > 100 ? 'about all' : `${share.toFixed(0)} %`
-    const ofOffered = Number.isFinite(share) ? `, ${part} of what is offered` : ''
-    findings.push({
-      cause: grows ? 'backlogGrows' : 'backlogShrinks',
-      reason: `the backlog ${grows ? 'grows' : 'shrinks'} by ${roundedText(Math.abs(backlogTrend.perSecond))} transactions/s${ofOffered}`,
-    })
+  if (growthPerSecond > 0) {
+    const reason = `the backlog grows by ${describeBacklogChange(growthPerSecond, settled)}`
+    findings.push({ cause: 'backlogGrows', reason })
+  } else if (backlogTrend?.isSignificant && backlogTrend.matters) {
+    const { perSecond } = backlogTrend
+    const change = describeBacklogChange(Math.abs(perSecond), settled)
+    const reason = `the backlog drifts ${perSecond > 0 ? 'up' : 'down'} by ${change}`
+    findings.push({ cause: 'backlogDrifts', reason })
   }
   if (rateTrend?.isSignificant && rateTrend.matters) {
     const change = (100 * rateTrend.perSecond * settled.seconds) / meanOf(settled.rates)
@@ -239,18 +197,20 @@ function findingsOf(tested: Tested): readonly Finding[] {
       reason: `the median latency ${change > 0 ? 'rises' : 'falls'} by ${Math.abs(change).toFixed(0)} % of its usual value within ${settled.seconds.toFixed(0)} s`,
     })
   }
-  if (findings.length > 0 && isAtLimit) {
-    findings.push({
-      cause: 'warmUpNeverEnds',
-      reason: 'the warm-up had not ended by the middle of the run',
-    })
-  }
   if (findings.length > 0 && generatorReasons.length > 0)
     findings.push({
       cause: 'generatorLimit',
       reason: 'the generator could not keep up with the schedule',
     })
   return findings
+}
+
+function describeBacklogChange(perSecond: number, { offered }: Settled): string {
+  const percent = (100 * perSecond) / meanOf(offered)
+  // Both are estimates, so their ratio can exceed what is possible.
+  const part = percent > 100 ? 'about all' : `${percent.toFixed(0)} %`
+  const ofOffered = Number.isFinite(percent) ? `, ${part} of what is offered` : ''
+  return `${roundedText(perSecond)} transactions/s${ofOffered}`
 }
 
 /** An interval that needs a still longer run comes from outliers, so its width predicts nothing. */

@@ -1,13 +1,32 @@
+/**
+ * A gap is unusual from this length on, if it also spans `UNUSUAL_GAP_INTERVALS` usual intervals.
+ */
+const UNUSUAL_GAP_MS = 2_000
+const UNUSUAL_GAP_INTERVALS = 4
+const BINS_PER_OCTAVE = 8
+
+/** The shortest gap between blocks that is unusual on a chain with this block interval, in ms. */
+export function unusualGapMs(blockIntervalMs: number): number {
+  return Math.max(UNUSUAL_GAP_MS, UNUSUAL_GAP_INTERVALS * blockIntervalMs)
+}
+
+/** A number of blocks that came at about the same interval, and their total time. */
+interface Bin {
+  blocks: number
+  ms: number
+}
+
 interface Growth {
-  readonly firstMs: number
+  /** The wait for the first block, a lower bound of its interval. */
+  readonly firstWaitMs: number
   readonly firstHeight: number
   lastMs: number
   lastHeight: number
-  /** The longest time between two observed rises, and the number of blocks in the second one. */
-  longestGap: { readonly ms: number; readonly blocks: number }
+  /** A histogram of the intervals, by their logarithm. */
+  readonly bins: Map<number, Bin>
 }
 
-/** Measures the time between blocks, from the heights of the shards as they are seen. */
+/** Measures the usual time between blocks, from the heights of the shards as they are seen. */
 export class BlockIntervals {
   readonly #endMs: number
   #start: { readonly atMs: number; readonly heights: readonly number[] } | null = null
@@ -24,31 +43,58 @@ export class BlockIntervals {
       const growth = this.#shards.get(shard)
       if (height <= (growth?.lastHeight ?? start.heights[shard] ?? 0)) continue
       if (growth === undefined) {
-        const first = { firstMs: nowMs, firstHeight: height, longestGap: { ms: 0, blocks: 0 } }
-        this.#shards.set(shard, { ...first, lastMs: nowMs, lastHeight: height })
+        this.#shards.set(shard, {
+          firstWaitMs: nowMs - start.atMs,
+          firstHeight: height,
+          lastMs: nowMs,
+          lastHeight: height,
+          bins: new Map(),
+        })
       } else if (nowMs <= this.#endMs || growth.lastHeight - growth.firstHeight < 2) {
-        const gap = { ms: nowMs - growth.lastMs, blocks: height - growth.lastHeight }
-        if (gap.ms > growth.longestGap.ms) growth.longestGap = gap
-        growth.lastMs = nowMs
-        growth.lastHeight = height
+        addRise(growth, nowMs, height)
       }
     }
   }
 
   /**
-   * The mean time between blocks in milliseconds, or null if no block was seen. A stall is not the
-   * chain's pace: this is the quickest shard's, without its longest gap. With a single block it is
-   * the wait for that block, a lower bound.
+   * The mean time between the blocks of the quickest shard in milliseconds, or null if no block was
+   * seen. Gaps that are unusual beside the median are left out, so stalls do not pass for slow
+   * blocks. With a single block it is the wait for that block.
    */
   meanMs(): number | null {
-    const means = [...this.#shards.values()].map((growth) => {
-      const gaps = growth.lastHeight - growth.firstHeight
-      const spanMs = growth.lastMs - growth.firstMs
-      if (gaps === 0) return growth.firstMs - (this.#start?.atMs ?? 0)
-      // A generator that had no CPU sees several blocks at the end of one long gap.
-      const { ms, blocks } = growth.longestGap
-      return gaps === blocks ? spanMs / gaps : (spanMs - ms) / (gaps - blocks)
-    })
+    const means = [...this.#shards.values()].map(averageUsualIntervals)
     return means.length === 0 ? null : Math.min(...means)
   }
+}
+
+/** A generator that had no CPU sees several blocks after one wait, so they share that time. */
+function addRise(growth: Growth, nowMs: number, height: number): void {
+  const blocks = height - growth.lastHeight
+  const ms = nowMs - growth.lastMs
+  const index = Math.floor(BINS_PER_OCTAVE * Math.log2(Math.max(1, ms / blocks)))
+  const bin = growth.bins.get(index) ?? { blocks: 0, ms: 0 }
+  growth.bins.set(index, { blocks: bin.blocks + blocks, ms: bin.ms + ms })
+  growth.lastMs = nowMs
+  growth.lastHeight = height
+}
+
+function averageUsualIntervals({ bins, firstWaitMs }: Growth): number {
+  const measured = [...bins.values()]
+  const limitMs = unusualGapMs(findMedianMs([...measured, { blocks: 1, ms: firstWaitMs }]))
+  const usual = measured.filter(({ blocks, ms }) => ms / blocks < limitMs)
+  if (usual.length === 0) return firstWaitMs
+  return sumBins(usual, 'ms') / sumBins(usual, 'blocks')
+}
+
+function findMedianMs(bins: readonly Bin[]): number {
+  let left = sumBins(bins, 'blocks') / 2
+  for (const { blocks, ms } of bins.toSorted((a, b) => a.ms / a.blocks - b.ms / b.blocks)) {
+    left -= blocks
+    if (left <= 0) return ms / blocks
+  }
+  return 0
+}
+
+function sumBins(bins: readonly Bin[], field: keyof Bin): number {
+  return bins.reduce((sum, bin) => sum + bin[field], 0)
 }

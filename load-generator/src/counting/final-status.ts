@@ -1,3 +1,5 @@
+import type { LegEnds } from './kind-latencies.ts'
+
 /**
  * How a transaction ended; every transaction that was sent gets exactly one.
  *
@@ -17,3 +19,17 @@ export type FinalStatus =
   | { readonly kind: 'expired' }
   | { readonly kind: 'lost' }
   | { readonly kind: 'unobserved' }
+
+/** A transaction at the moment, `nowMs`, at which its final status became known. */
+export interface Completion {
+  readonly status: FinalStatus
+  readonly payerShard: number
+  readonly crossShard: boolean
+  /** The shard that credits a transfer across shards, if the driver knows it. */
+  readonly payeeShard?: number | undefined
+  readonly isDeal?: boolean
+  readonly scheduledMs: number
+  readonly nowMs: number
+  /** The times at which its legs ended; absent if the driver does not know block times. */
+  readonly legEnds?: LegEnds
+}

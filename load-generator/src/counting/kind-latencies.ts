@@ -74,9 +74,9 @@ export class KindLatencies {
     return all
   }
 
-  /** The given percentile (0 to 100) of one kind in milliseconds; null if it has not occurred. */
-  percentileMs(kind: LatencyKind, percentile: number): number | null {
-    return this.#counted.get(kind)?.histogram.percentileMs(percentile) ?? null
+  /** The histogram of one kind; undefined if it has not occurred. */
+  histogram(kind: LatencyKind): LatencyHistogram | undefined {
+    return this.#counted.get(kind)?.histogram
   }
 
   /** The mean duration of each leg for one kind of transaction; null without block times. */

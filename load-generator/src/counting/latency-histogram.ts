@@ -1,5 +1,5 @@
 import { deflateSync, inflateSync } from 'node:zlib'
-import { must, mustHold } from '@shardnet/protocol/primitives'
+import { mustHold } from '@shardnet/protocol/primitives'
 import {
   build,
   decodeFromCompressedBase64,
@@ -12,14 +12,23 @@ import {
 const BINS_PER_OCTAVE = 8
 const BINS = 40 * BINS_PER_OCTAVE
 
-/** The count, mean and percentiles of a distribution of times, in milliseconds. */
+/**
+ * The fewest samples from which a percentile (0 to below 100) is given: 5 for the median, 29 for
+ * the p90, 299 for the p99. With fewer, in more than one case of twenty even the longest of them
+ * lies below the true percentile (S. S. Wilks, Ann. Math. Statist. 12(1), 1941).
+ */
+export function samplesNeededFor(percentile: number): number {
+  return Math.ceil(Math.log(0.05) / Math.log(percentile / 100))
+}
+
+/** A distribution of times, in milliseconds. A percentile is null if it has too few samples. */
 export interface LatencySummary {
   readonly count: number
   readonly meanMs: number
-  readonly p50Ms: number
-  readonly p90Ms: number
-  readonly p99Ms: number
-  readonly p999Ms: number
+  readonly p50Ms: number | null
+  readonly p90Ms: number | null
+  readonly p99Ms: number | null
+  readonly p999Ms: number | null
   readonly maxMs: number
 }
 
@@ -83,8 +92,16 @@ export class LatencyHistogram {
       this.#bins[bin] = (this.#bins[bin] ?? 0) + (other.#bins[bin] ?? 0)
   }
 
-  /** The given percentile (0 to 100) in milliseconds; null when nothing was recorded. */
+  /** The given percentile (0 to below 100) in milliseconds; null with too few samples for it. */
   percentileMs(percentile: number): number | null {
+    return this.count < samplesNeededFor(percentile) ? null : this.sampleAtMs(percentile)
+  }
+
+  /**
+   * The sample at a rank from 0 to 100, however few there are; null if there is none. It is an
+   * input for a statistical test, and no figure to show or to judge.
+   */
+  sampleAtMs(percentile: number): number | null {
     if (this.count === 0) return null
     return Math.min(this.#histogram.getValueAtPercentile(percentile), this.#maxMicroseconds) / 1_000
   }
@@ -103,15 +120,13 @@ export class LatencyHistogram {
   /** Returns the count, mean, percentiles and maximum; null when nothing was recorded. */
   summary(): LatencySummary | null {
     if (this.count === 0) return null
-    const at = (percentile: number): number =>
-      must(this.percentileMs(percentile), 'a value was recorded')
     return {
       count: this.count,
       meanMs: this.#histogram.mean / 1_000,
-      p50Ms: at(50),
-      p90Ms: at(90),
-      p99Ms: at(99),
-      p999Ms: at(99.9),
+      p50Ms: this.percentileMs(50),
+      p90Ms: this.percentileMs(90),
+      p99Ms: this.percentileMs(99),
+      p999Ms: this.percentileMs(99.9),
       maxMs: this.#maxMicroseconds / 1_000,
     }
   }

@@ -1,12 +1,14 @@
-import { OVERDUE_STRETCHES, overdueResults } from '../result/shapes.ts'
-import type { FinalStatus } from './final-status.ts'
+import { OVERDUE_GROUPS_MAX, OVERDUE_STRETCHES, overdueResults } from '../result/shapes.ts'
+import type { Completion } from './final-status.ts'
 
 type OverdueResult = (typeof overdueResults)[number]
 
-/** Transactions that were scheduled at about the same time and ended with one such result. */
+/** Transactions between the same shards, scheduled at about the same time, with one such result. */
 export interface OverdueGroup {
   readonly result: OverdueResult
   readonly count: number
+  /** The shards of payer and payee, with null for an unknown one. Empty for a mixed group. */
+  readonly shards: (number | null)[]
   /** The latest scheduled time in the group. */
   readonly scheduledMs: number
   /** The earliest time at which a transaction of the group ended. */
@@ -14,8 +16,12 @@ export interface OverdueGroup {
 }
 
 const STRETCH_MS_MIN = 2_000
+/**
+ * From this many groups on, new ones are mixed, of which there is one for each result and stretch.
+ */
+const SEPARATE_GROUPS_MAX = OVERDUE_GROUPS_MAX - (OVERDUE_STRETCHES + 1) * overdueResults.length
 
-/** Keeps when transactions were overdue, so that a fault or a pause can explain them later. */
+/** Keeps when and where transactions were overdue, so that a fault or a pause can excuse them. */
 export class OverdueLog {
   readonly #stretchMs: number
   readonly #groups = new Map<string, OverdueGroup>()
@@ -25,25 +31,34 @@ export class OverdueLog {
   }
 
   get groups(): OverdueGroup[] {
-    return [...this.#groups.values()].sort(
-      (a, b) => a.scheduledMs - b.scheduledMs || a.result.localeCompare(b.result),
-    )
+    return [...this.#groups]
+      .sort(([keyA, a], [keyB, b]) => a.scheduledMs - b.scheduledMs || keyA.localeCompare(keyB))
+      .map(([, group]) => group)
   }
 
-  onFinalStatus(status: FinalStatus, scheduledMs: number, endedMs: number): void {
+  onFinalStatus(completion: Completion): void {
+    const { status, payerShard, payeeShard, crossShard, scheduledMs, nowMs } = completion
     const name = status.kind === 'failed' ? status.code : status.kind
     if (status.kind === 'failed' && name === 'REFUSED' && status.foundNoRoom !== true) return
     const result = overdueResults.find((each) => each === name)
-    if (result !== undefined) this.add({ result, count: 1, scheduledMs, endedMs })
+    if (result === undefined) return
+    const shards = crossShard ? [payerShard, payeeShard ?? null] : [payerShard]
+    // AHEAD follows from an earlier transaction of the payer, whose payee may be in any shard.
+    if (result === 'AHEAD') shards[1] = null
+    this.add({ result, count: 1, shards, scheduledMs, endedMs: nowMs })
   }
 
   add(group: OverdueGroup): void {
+    const { result } = group
     const stretch = Math.min(OVERDUE_STRETCHES, Math.floor(group.scheduledMs / this.#stretchMs))
-    const key = `${group.result} ${stretch}`
+    const separateKey = `${result} ${stretch} ${group.shards.join()}`
+    const hasRoom = this.#groups.has(separateKey) || this.#groups.size < SEPARATE_GROUPS_MAX
+    const key = hasRoom ? separateKey : `${result} ${stretch} `
     const known = this.#groups.get(key) ?? { ...group, count: 0 }
     this.#groups.set(key, {
-      result: group.result,
+      result,
       count: known.count + group.count,
+      shards: hasRoom ? group.shards : [],
       scheduledMs: Math.max(known.scheduledMs, group.scheduledMs),
       endedMs: Math.min(known.endedMs, group.endedMs),
     })

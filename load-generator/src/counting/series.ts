@@ -2,6 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { latencyKinds, type LatencyKind } from '../result/latency-shape.ts'
 import type { SeriesColumns } from '../result/series-shape.ts'
 import { KindLatencies, type KindLatenciesRecord } from './kind-latencies.ts'
+import { LatencyHistogram, samplesNeededFor } from './latency-histogram.ts'
 
 /** Rows kept before neighbours are merged: an hour at one a second. */
 const ROWS_MAX = 3_600
@@ -17,6 +18,7 @@ export interface SeriesRecord {
     readonly sent: number
     readonly committed: number
     readonly failed: number
+    readonly momentMs: number
     readonly inFlight: number
     readonly gapMs: number
     readonly heights: readonly number[]
@@ -29,6 +31,8 @@ interface Row {
   sent: number
   committed: number
   failed: number
+  /** The sum of the times of its arrivals, less those of its final statuses. */
+  momentMs: number
   inFlight: number
   gapMs: number
   heights: readonly number[]
@@ -49,7 +53,9 @@ export class Series {
   }
 
   count(counter: SeriesCounter, timeMs: number, by = 1): void {
-    this.#rowAt(timeMs)[counter] += by
+    const row = this.#rowAt(timeMs)
+    row[counter] += by
+    if (counter !== 'sent') row.momentMs += (counter === 'offered' ? by : -by) * timeMs
   }
 
   /** Latency of a committed transaction, filed under the interval that it was scheduled in. */
@@ -102,13 +108,13 @@ export class Series {
       committed: rows.map((row) => row.committed),
       failed: rows.map((row) => row.failed),
       inFlight: rows.map((row) => row.inFlight),
-      backlog: backlogOf(rows),
+      backlog: averageBacklog(rows, this.#intervalMs),
       blockGapMs: rows.map((row) => Math.round(row.gapMs)),
       latencyByKind: latencyKinds
         .map((kind) => ({
           kind,
-          p50Ms: rows.map((row) => row.latency.percentileMs(kind, 50)),
-          p99Ms: rows.map((row) => row.latency.percentileMs(kind, 99)),
+          p50Ms: computePercentiles(rows, kind, 50),
+          p99Ms: computePercentiles(rows, kind, 99),
         }))
         .filter(({ p50Ms }) => p50Ms.some((ms) => ms !== null)),
       heights: rows.map((row) => [...row.heights]),
@@ -129,6 +135,7 @@ export class Series {
       sent: 0,
       committed: 0,
       failed: 0,
+      momentMs: 0,
       inFlight: last?.inFlight ?? 0,
       gapMs: 0,
       heights: last?.heights ?? [],
@@ -150,15 +157,43 @@ export class Series {
 }
 
 /**
- * What was scheduled up to the end of each row and had no final status then; arrivals that never
- * left the generator count.
+ * The mean number of transactions without a final status over the time of each row, including
+ * arrivals that never left the generator. A single sample would depend on its place between blocks.
  */
-function backlogOf(rows: readonly Row[]): number[] {
-  let backlog = 0
-  return rows.map((row) => {
-    backlog += row.offered - row.committed - row.failed
-    return Math.max(0, backlog)
+function averageBacklog(rows: readonly Row[], intervalMs: number): number[] {
+  let atEnd = 0
+  return rows.map((row, i) => {
+    const change = row.offered - row.committed - row.failed
+    atEnd += change
+    const mean = atEnd - (row.momentMs - change * i * intervalMs) / intervalMs
+    return Math.max(0, Math.round(100 * mean) / 100)
   })
+}
+
+/** A percentile for each row. A row with too few samples shares it with the rows that follow. */
+function computePercentiles(
+  rows: readonly Row[],
+  kind: LatencyKind,
+  percentile: number,
+): (number | null)[] {
+  const column: (number | null)[] = rows.map(() => null)
+  const needed = samplesNeededFor(percentile)
+  const group = new Map<number, LatencyHistogram>()
+  let count = 0
+  for (const [i, row] of rows.entries()) {
+    const histogram = row.latency.histogram(kind)
+    if (histogram === undefined) continue
+    group.set(i, histogram)
+    count += histogram.count
+    if (count < needed) continue
+    const pooled = group.size === 1 ? histogram : new LatencyHistogram(2)
+    if (pooled !== histogram) for (const each of group.values()) pooled.add(each)
+    const ms = pooled.percentileMs(percentile)
+    for (const index of group.keys()) column[index] = ms
+    group.clear()
+    count = 0
+  }
+  return column
 }
 
 function mergeLaterRow(row: Row, later: Row): void {
@@ -172,6 +207,7 @@ function addCounts(row: Row, other: Row): void {
   row.sent += other.sent
   row.committed += other.committed
   row.failed += other.failed
+  row.momentMs += other.momentMs
   row.gapMs = Math.max(row.gapMs, other.gapMs)
   row.latency.add(other.latency)
 }

@@ -2,7 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import type { LatencyKind } from '../result/latency-shape.ts'
 import { KindLatencies, type KindLatenciesRecord, type LegEnds } from './kind-latencies.ts'
 
-/** The observations in each slice: five, as MSER-5 requires. */
+/** The observations in each slice. */
 export const STEPS_PER_SLICE = 5
 /** Slices kept before neighbours are merged. */
 const SLICES_MAX = 128
@@ -57,8 +57,8 @@ export interface SliceColumns {
 
 /**
  * The data of the analysis: a run in at most 128 slices of five steps each, wider ones as the run
- * grows, so that a long run needs no more memory than a short one. The end of the warm-up is
- * determined after the run, so every slice keeps its own latencies.
+ * grows, so that a long run needs no more memory than a short one. Every slice keeps its own
+ * latencies, for trends and intervals, and because a stage may end at any time.
  */
 export class Slices {
   readonly #shards: number

@@ -1,4 +1,6 @@
+import type { BlockGap } from '../result/shapes.ts'
 import { BlockIntervals } from './block-intervals.ts'
+import { GapLog } from './gap-log.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 
 export const shardCounters = ['sentByShard', 'committedByShard', 'creditedByShard'] as const
@@ -16,6 +18,7 @@ export interface StageRecord {
   readonly fromMs: number
   readonly heightsLast: readonly number[] | null
   readonly blockIntervalMs: number | null
+  readonly gaps: readonly BlockGap[]
   readonly byShard: Readonly<Record<(typeof shardCounters)[number], readonly number[]>>
   readonly slices: SlicesRecord
 }
@@ -34,6 +37,7 @@ export class StageTally {
   readonly committedByShard: number[]
   readonly creditedByShard: number[]
   readonly blockIntervals: BlockIntervals
+  readonly gaps = new GapLog()
   #addedBlockIntervalMs: number | null = null
 
   constructor(network: number | Successor, fromMs: number, endMs: number) {
@@ -64,6 +68,7 @@ export class StageTally {
       fromMs,
       heightsLast,
       blockIntervalMs,
+      gaps: this.gaps.list(),
       byShard,
       slices: this.slices.record(),
     }
@@ -74,6 +79,7 @@ export class StageTally {
     this.fromMs = Math.max(this.fromMs, record.fromMs)
     this.heightsLast ??= record.heightsLast
     this.#addedBlockIntervalMs ??= record.blockIntervalMs
+    this.gaps.adopt(record.gaps)
     for (const name of shardCounters)
       for (const [shard, count] of record.byShard[name].entries())
         this[name][shard] = (this[name][shard] ?? 0) + count

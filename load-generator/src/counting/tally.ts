@@ -12,34 +12,21 @@
  * (`latency-histogram.ts`, `kind-latencies.ts`). `series.ts` keeps the rows of the report's charts,
  * and `slices.ts` the observations of the steady-state test; both merge neighbours when they are
  * full. `stage-tally.ts` has what is counted for each network of a resharded run, and
- * `pause-log.ts` the pauses. `overdue-log.ts` keeps when transactions expired or timed out, so that
- * the verdict can put them down to a fault of which it learns later.
+ * `pause-log.ts` the pauses. `overdue-log.ts` keeps when transactions expired or timed out, and
+ * `gap-log.ts` when blocks stayed away, so that the verdict can put that down to a fault of which
+ * it learns later.
  *
  * `record` and `add` carry a tally to another process and merge it there. They cover a counter that
  * is listed in `counters`. New kinds of data need code in both, and in `runs/tally-shape.ts`.
  */
 import { must } from '@shardnet/protocol/primitives'
-import type { FinalStatus } from './final-status.ts'
+import type { Completion } from './final-status.ts'
 import { KindLatencies, type KindLatenciesRecord, type LegEnds } from './kind-latencies.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 import { type OverdueGroup, OverdueLog } from './overdue-log.ts'
 import { PauseLog, type PauseRecord } from './pause-log.ts'
 import { Series, type SeriesRecord } from './series.ts'
 import { StageTally, type StageRecord, type Successor } from './stage-tally.ts'
-
-/** A transaction at the moment, `nowMs`, at which its final status became known. */
-export interface Completion {
-  readonly status: FinalStatus
-  readonly payerShard: number
-  readonly crossShard: boolean
-  /** The shard that credits a transfer across shards, if the driver knows it. */
-  readonly payeeShard?: number | undefined
-  readonly isDeal?: boolean
-  readonly scheduledMs: number
-  readonly nowMs: number
-  /** The times at which its legs ended; absent if the driver does not know block times. */
-  readonly legEnds?: LegEnds
-}
 
 /** The part of a run that figures are taken from, in milliseconds after its start. */
 export interface MeasuredWindow {
@@ -98,7 +85,10 @@ export class Tally {
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
   readonly overdue: OverdueLog
+  /** The latencies of the transactions that were scheduled in the window. */
   readonly latency = new KindLatencies()
+  /** Those of the warm-up, for a live view that has no others yet. */
+  readonly warmUpLatency = new KindLatencies()
   readonly lateness = new LatencyHistogram()
   scheduled = 0
   scheduledInWindow = 0
@@ -219,16 +209,21 @@ export class Tally {
 
   /** Takes a sample of the transactions in flight and of the confirmed heights. */
   onSample(nowMs: number, inFlight: number, heights: readonly number[]): void {
-    const { sentByShard, creditedByShard } = this.stage
+    const { sentByShard, creditedByShard, gaps, blockIntervals } = this.stage
+    // A shard without load may sleep.
+    const isLoaded = (shard: number): boolean =>
+      this.isOnlyWatching || (sentByShard[shard] ?? 0) + (creditedByShard[shard] ?? 0) > 0
     let gapMs = 0
     this.#tips = heights.map((height, shard) => {
       const tip = this.#tips[shard]
-      // A shard without load may sleep.
-      const isLoaded = sentByShard[shard] || creditedByShard[shard] || this.isOnlyWatching
-      if (tip === undefined || !isLoaded) return { height, sinceMs: nowMs }
+      if (tip === undefined || !isLoaded(shard)) return { height, sinceMs: nowMs }
       gapMs = Math.max(gapMs, nowMs - tip.sinceMs)
       return tip.height === height ? tip : { height, sinceMs: nowMs }
     })
+    const isPaused = this.pauses.open !== null
+    const isAnyWaiting = !isPaused && (inFlight > 0 || this.isOnlyWatching)
+    gaps.observe(nowMs, heights, (shard) => isAnyWaiting && isLoaded(shard))
+    if (!isPaused) blockIntervals.observe(nowMs, heights)
     this.series.gauge(nowMs, inFlight, heights, gapMs)
   }
 
@@ -247,7 +242,7 @@ export class Tally {
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       this.pauses.onUnsuccessful(status)
-      this.overdue.onFinalStatus(status, completion.scheduledMs, completion.nowMs)
+      this.overdue.onFinalStatus(completion)
     }
     switch (status.kind) {
       case 'committed':
@@ -290,6 +285,7 @@ export class Tally {
     if (isDeal === true) this.committedDeals += 1
     if (this.#holds(nowMs)) this.committedInWindow += 1
     if (this.#holds(scheduledMs)) this.latency.onCommitted(kind, scheduledMs, nowMs, legEnds)
+    else this.warmUpLatency.onCommitted(kind, scheduledMs, nowMs)
     slices.committed(kind, scheduledMs - fromMs, nowMs - fromMs, legEnds && since(fromMs, legEnds))
     this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)

@@ -52,8 +52,7 @@ export interface MeasureOptions {
 export interface RunPlan {
   readonly demand: Demand
   readonly pace: Pace
-  /** Null lets the steady-state test find the end of the warm-up. */
-  readonly warmUpMs: number | null
+  readonly warmUpMs: number
   readonly endMs: number
   readonly onPrepared?: () => void
 }
@@ -81,7 +80,7 @@ export async function measure(
     drainMsMax = DRAIN_MS_MAX,
     pauseMsMax = PAUSE_MS_MAX,
   } = options
-  const tally = new Tally(network.shards, { fromMs: warmUpMs ?? 0, toMs: endMs })
+  const tally = new Tally(network.shards, { fromMs: warmUpMs, toMs: endMs })
   const clock = new RunClock()
   const metrics = new MetricsWatch(targets, () => clock.nowMs())
   const pace = new PauseWatch({ clock, tally, metrics, pace: planned, pauseMsMax })

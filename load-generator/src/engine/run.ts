@@ -6,7 +6,7 @@ import type { Criteria } from '../analysis/criteria.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { ResultFact } from '../result/shapes.ts'
 import { AccountLayout } from '../workload/account-layout.ts'
-import { scheduleMs, type Arrivals } from '../workload/arrivals/arrivals.ts'
+import { planWarmUpEndMs, scheduleMs, type Arrivals } from '../workload/arrivals/arrivals.ts'
 import { SchedulePart } from '../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../workload/share.ts'
 import { measure, type MeasureOptions, type RunPlan } from './measure.ts'
@@ -24,14 +24,12 @@ export interface EngineOptions extends MeasureOptions {
    * window ends there, because their start may take from the cores of the loaded network.
    */
   readonly standbyStartsMs?: () => readonly number[]
-  /** When the first planned fault begins, on the run's clock. A detected warm-up ends no later. */
-  readonly firstFaultMs?: number | undefined
 }
 
 /** A run that follows a schedule. */
 export interface OpenLoopOptions extends EngineOptions {
   readonly arrivals: Arrivals
-  /** The warm-up, which the figures leave out. By default the steady-state test detects it. */
+  /** The warm-up, which the figures leave out. By default that of `planWarmUpEndMs`. */
   readonly warmUpMs?: number
   /**
    * When transactions are signed. `before` signs as many as fit before the run. `ahead`, the
@@ -90,7 +88,7 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
             arrivals,
             new SchedulePart(workload, arrivals, new AccountLayout(network), share),
           ),
-    warmUpMs: options.warmUpMs === undefined ? null : Math.min(endMs, options.warmUpMs),
+    warmUpMs: Math.min(endMs, options.warmUpMs ?? planWarmUpEndMs(arrivals)),
     endMs,
   }
 }
@@ -98,14 +96,11 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
 /** The configuration of a run, as its result reports it. */
 export function requestOf(options: EngineOptions, plan: RunPlan): RunRequest {
   const { network, workload, criteria, facts = [], command = null } = options
-  const { demand, warmUpMs } = plan
+  const { demand } = plan
   const arrivals = arrivalsIn(plan)
-  const times = {
-    warmUpMs,
-    firstFaultMs: options.firstFaultMs,
-    standbyStartsMs: options.standbyStartsMs?.() ?? [],
-  }
-  return { network, workload, arrivals, criteria, mode: demand.mode, ...times, facts, command }
+  const standbyStartsMs = options.standbyStartsMs?.() ?? []
+  const { mode } = demand
+  return { network, workload, arrivals, criteria, mode, standbyStartsMs, facts, command }
 }
 
 function arrivalsIn({ demand }: RunPlan): Arrivals {

@@ -70,7 +70,7 @@ export interface LoadProgress {
   readonly acknowledgedInFlight: number
   /** Transactions that are debited in the payer's shard and not yet credited in another. */
   readonly receiptsInFlight: number
-  /** The latency of each kind of transaction that has committed in the window so far. */
+  /** The latency of each kind of transaction in the window so far, or else in the warm-up. */
   readonly latencies: readonly {
     readonly kind: LatencyKind
     readonly p50Ms: number | null
@@ -206,7 +206,6 @@ export class SendLoop {
     // By Little's law, the time in flight is the count divided by the rate of sending.
     if (inFlight.isFull && inFlight.count * now >= SLOW_FLIGHT_MS * tally.sent)
       tally.heldBackSweeps += 1
-    if (!pace.isPaused) tally.stage.blockIntervals.observe(now, heights)
     if (now - this.#progressMs < PROGRESS_MS) return inFlight
     this.#progressMs = now
     onProgress(this.#progress(now, inFlight, heights))
@@ -215,7 +214,8 @@ export class SendLoop {
 
   #progress(now: number, inFlight: InFlight, heights: readonly number[]): LoadProgress {
     const { driver, tally, pace } = this.#parts
-    const { committed, latency } = driver.provisional ?? tally
+    const { committed, latency: measured } = driver.provisional ?? tally
+    const latency = measured.each.length > 0 ? measured : tally.warmUpLatency
     this.#recent.push({ atMs: now, committed })
     const oldestOf = () => must(this.#recent[0], 'the newest count is kept')
     while (now - oldestOf().atMs > 2_000) this.#recent.shift()

@@ -8,10 +8,17 @@
 export { assembleFigures, type RunRequest } from '../analysis/assemble.ts'
 export type { LoadFigures, LoadResult } from '../result/result.ts'
 export { Tally, type TallyRecord, totalOf } from '../counting/tally.ts'
-export { CONFIDENCE } from '../analysis/distributions.ts'
 export { trendOf } from '../analysis/trend-test.ts'
 export type { Search, Trial } from '../result/search-shape.ts'
-export { afterTrial, type SearchOptions, searchResult, startSearch } from '../search/search.ts'
+export {
+  afterTrial,
+  findBounds,
+  findCarriedRate,
+  findRateBeyondBurst,
+  type SearchOptions,
+  searchResult,
+  startSearch,
+} from '../search/search.ts'
 export type { TrialFigures } from '../search/objective.ts'
 export { searchCriteria, searchOnTestnet, searchPlanOf } from '../search/search-spec.ts'
 export { trialFiguresOf } from '../search/trial-figures.ts'

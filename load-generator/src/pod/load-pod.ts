@@ -57,7 +57,6 @@ export const LoadPod = z
     arrivals: ArrivalsSpec,
     criteria: CriteriaSpec,
     search: SearchSpec.optional(),
-    firstFaultMs: z.number().min(0).optional().describe('When the first fault of the load begins.'),
   })
   .readonly()
 export type LoadPod = z.infer<typeof LoadPod>

@@ -130,7 +130,7 @@ async function runOnTestnet(
   // On Ethereum chains they meet later, when the first has funded the senders.
   const { profile } = pod.workload
   if (!isEvmProfile(profile) && profile !== 'module') await rendezvous.present()
-  const options: LoadOptions = { ...(await loadOf(pod)), ...host, firstFaultMs: pod.firstFaultMs }
+  const options: LoadOptions = { ...(await loadOf(pod)), ...host }
   // Only its file tells what a user's profile sends.
   if (profile === 'module' && !isEvmWorkload(options.workload)) await rendezvous.present()
   if (pod.search !== undefined) return runSearch(searchOf(options, pod.search))

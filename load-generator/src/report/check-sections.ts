@@ -9,6 +9,8 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   failed: 'Unplanned failures',
   lost: 'Lost transactions',
   progress: 'Progress',
+  crashes: 'Validators that ended unasked',
+  carried: 'Committed share of the load',
   invariant: 'Invariant of the application',
   committedPerSecond: 'Committed per second',
   p99: 'Latency, 99th percentile',

@@ -5,11 +5,12 @@ import { figureMarksOf } from '../verdict/caveats.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isKneeHigher } from '../result/search-shape.ts'
 import type { Estimate } from '../result/shapes.ts'
+import { Verdict } from '../result/verdict-shape.ts'
 import { expectedCount, scheduleMs } from '../workload/arrivals/arrivals.ts'
 import { RUN_METRICS, type RunMetric } from './run-metrics.ts'
 
 /** Version of what `report diff --json` writes. */
-const COMPARISON_FORMAT = 3
+const COMPARISON_FORMAT = 4
 
 const side = z.strictObject({
   value: z.number(),
@@ -20,6 +21,8 @@ const side = z.strictObject({
     .nullable()
     .describe('Standard error of the value; null if it cannot be estimated.'),
 })
+
+const verdicts = z.array(Verdict.shape.kind)
 
 const Metric = z.strictObject({
   name: z.string().describe('The name of its column in the CSV of a sweep.'),
@@ -53,6 +56,9 @@ export const Comparison = z.strictObject({
       'Facts, such as image or machines, that are not the same in all runs: the values of each side.',
     ),
   warnings: z.array(z.string()).describe('Why the sides may not be comparable.'),
+  verdicts: z
+    .strictObject({ before: verdicts, after: verdicts })
+    .describe('The distinct verdicts of each side, which decide before any metric.'),
   outcome: z.enum(['better', 'worse', 'same', 'cannotTell']),
 })
 export type Comparison = z.infer<typeof Comparison>
@@ -76,9 +82,10 @@ const METHOD =
  * the tolerance, better or worse when it excludes zero and reaches beyond the tolerance, and cannot
  * be told otherwise.
  *
- * The sides are as bad as their worst metric. A side that committed nothing is worse without any
- * metric, and so is the only side that lost transactions, or that did not recover from a fault. Of
- * searches, and of sides that were offered different rates, only the highest rate is judged.
+ * The verdicts come first (`compareVerdicts`). If they do not decide, the sides are as bad as their
+ * worst metric. A side that committed nothing is worse without any metric, and so is the only side
+ * that lost transactions, or that did not recover from a fault. Of searches, and of sides that were
+ * offered different rates, only the highest rate is judged.
  *
  * B. L. Welch, "The generalization of Student's problem when several different population variances
  * are involved", Biometrika 34, 1947; S. Kounev, K.-D. Lange, J. von Kistowski, "Systems
@@ -122,8 +129,35 @@ export function compare(
       ...warningsOf(before, after),
       ...copies.map(({ name }) => `${name}: it repeats another run of its side, and is left out`),
     ],
-    outcome: silenceOutcome(before, after) ?? byLoss ?? byMetrics,
+    verdicts: { before: listVerdicts(before), after: listVerdicts(after) },
+    outcome: compareVerdicts(before, after, silenceOutcome(before, after) ?? byLoss ?? byMetrics),
   }
+}
+
+function listVerdicts(side: readonly NamedResult[]): Verdict['kind'][] {
+  return [...new Set(side.map(({ result }) => result.verdict.kind))]
+}
+
+/** The verdicts that judge a testnet, from the worst to the best. */
+const RANKED_VERDICTS: readonly Verdict['kind'][] = ['failed', 'overloaded', 'passed']
+
+/** The outcome by the worst verdict of each side. Only sides that are level go by their figures. */
+function compareVerdicts(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+  byFigures: Comparison['outcome'],
+): Comparison['outcome'] {
+  const rank = (side: readonly NamedResult[]): number => {
+    const kinds = listVerdicts(side)
+    const worst = RANKED_VERDICTS.findIndex((kind) => kinds.includes(kind))
+    // A side with a run that judges nothing has not passed.
+    return RANKED_VERDICTS[worst] === 'passed' && kinds.length > 1 ? -1 : worst
+  }
+  const rankBefore = rank(before)
+  const rankAfter = rank(after)
+  if (rankBefore === rankAfter) return byFigures
+  if (rankBefore < 0 || rankAfter < 0) return byFigures === 'worse' ? 'worse' : 'cannotTell'
+  return rankAfter < rankBefore ? 'worse' : 'better'
 }
 
 /** A run that is named twice, or simulated twice from one seed, would feign certainty. */
@@ -274,9 +308,10 @@ function sideOf(metric: RunMetric, results: readonly NamedResult[]): Side | null
     }
   }
   // Searches try the same rates, so they can agree more closely than any of them knows its result.
-  const steps = results.flatMap(({ result }) => metric.intervalOf?.(result) ?? [])
-  const isStepped = metric.name === 'carriedPerSecond'
-  const step = isStepped ? meanOf(steps.map(({ low, high }) => high - low)) : 0
+  const steps = results.flatMap(({ result: { search } }) =>
+    search?.knee ? (search.knee.missed ?? search.knee.carried) - search.knee.carried : [],
+  )
+  const step = metric.name === 'carriedPerSecond' ? meanOf(steps) : 0
   return {
     value: meanOf(values),
     variance: varianceOf(values) / values.length + step ** 2 / 12,

@@ -1,9 +1,9 @@
-import { warmUpOf } from '../workload/arrivals/arrivals.ts'
+import { findWarmUpRamp } from '../workload/arrivals/arrivals.ts'
 import { copiesText, figureMarksOf, verdictMarksOf } from '../verdict/caveats.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { areKindsNamed, withKindWords } from '../result/latency-shape.ts'
 import { modeSentences } from '../analysis/mode.ts'
-import { progressOf } from '../verdict/progress.ts'
+import { judgeProgress } from '../verdict/progress.ts'
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
 import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -37,7 +37,7 @@ export function titleOf(result: LoadResult): string {
   const isOwn = workload.profile === 'module' && typeof file === 'string'
   const profile = isOwn ? `profile ${file.replace(/.*[/\\]/, '')}` : workload.profile
   if (search !== null) return `Highest rate of ${profile} on ${place}`
-  const measured = arrivals.schedule.slice(warmUpOf(arrivals.schedule) === null ? 0 : 1)
+  const measured = arrivals.schedule.slice(findWarmUpRamp(arrivals.schedule) === null ? 0 : 1)
   const rates = measured.flatMap(({ rate, toRate = rate }) => [rate, toRate])
   const range = new Set([Math.min(...rates), Math.max(...rates)].map(rateText))
   const pace = rates.length === 0 ? '' : ` at ${[...range].join(' to ')}/s`
@@ -67,7 +67,8 @@ export function headerOf(result: LoadResult): Markup {
 /** The first reason, except that a stalled shard comes before the losses that it causes. */
 function mainReasonOf(result: LoadResult): string {
   const { reasons } = result.verdict
-  const stalls = result.safety.kind === 'failed' ? [] : progressOf(result).map(({ text }) => text)
+  const stalls =
+    result.safety.kind === 'failed' ? [] : judgeProgress(result).map(({ text }) => text)
   return reasons.find((reason) => stalls.includes(reason)) ?? reasons[0] ?? ''
 }
 
@@ -148,11 +149,12 @@ function latencyFigures(result: LoadResult): readonly Markup[] {
   if (byKind.length > 1)
     return byKind.slice(0, 2).map(({ kind, summary: { p50Ms, p99Ms } }) => {
       const name = withKindWords('Median latency', kind, byKind)
-      return keyFigure(name, timeText(p50Ms), `99 % within ${timeText(p99Ms)}`, doubt)
+      const tail = p99Ms === null ? 'too few for a p99' : `99 % within ${timeText(p99Ms)}`
+      return keyFigure(name, timeText(p50Ms), tail, doubt)
     })
   const { p50Ms = null, p99Ms = null, maxMs = null } = only?.summary ?? {}
   const scope = only ? withKindWords('until committed', only.kind, byKind) : 'not measured'
-  const longest = only ? `longest ${timeText(maxMs)}` : scope
+  const longest = only ? `${p99Ms === null ? 'too few; ' : ''}longest ${timeText(maxMs)}` : scope
   return [
     keyFigure('Latency, median', timeText(p50Ms), scope, doubt),
     keyFigure('Latency, 99th percentile', timeText(p99Ms), longest, doubt),

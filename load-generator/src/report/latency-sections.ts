@@ -35,7 +35,8 @@ export function kindsSection({ latency: { bins, byKind } }: LoadResult): Markup 
     color: KIND_COLORS[kind],
     values: bins.map(({ fromMs }) => own.find((bin) => bin.fromMs === fromMs)?.count ?? 0),
   }))
-  const rules = byKind.map(({ kind, summary: { p50Ms } }) => {
+  const rules = byKind.flatMap(({ kind, summary: { p50Ms } }) => {
+    if (p50Ms === null) return []
     return { from: p50Ms, color: KIND_COLORS[kind], name: `median ${timeText(p50Ms)}` }
   })
   const rows = byKind.map(({ kind, summary: { count, p50Ms, p99Ms, p999Ms, maxMs } }) => [

@@ -11,7 +11,6 @@ import type { RunEvent } from '../result/event-shape.ts'
 import { latencyKinds, type LatencyKind, legNames } from '../result/latency-shape.ts'
 import { countText, percentText, rateText, timeText } from '../result/number-text.ts'
 import type { LoadResult } from '../result/result.ts'
-import { isKneeHigher } from '../result/search-shape.ts'
 import type { Estimate } from '../result/shapes.ts'
 
 /** One figure of a run. */
@@ -103,10 +102,6 @@ export const RUN_METRICS: readonly RunMetric[] = [
     unit: 'rate',
     better: 'higher',
     of: ({ search }) => search?.knee?.value ?? null,
-    intervalOf: ({ search }) =>
-      search?.knee && isKneeHigher(search.limit)
-        ? { ...search.knee, high: search.knee.value }
-        : (search?.knee ?? null),
   },
   {
     name: 'committedPerSecond',

@@ -1,7 +1,12 @@
-import { areKindsNamed, slowestOf } from '../result/latency-shape.ts'
+import { areKindsNamed, findSlowest } from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
-import { isKneeHigher, trialLatenciesOf } from '../result/search-shape.ts'
-import { countText, intervalText, percentText, rateText, timeText } from '../result/number-text.ts'
+import {
+  describeKnee,
+  describeRecovery,
+  isKneeHigher,
+  trialLatenciesOf,
+} from '../result/search-shape.ts'
+import { countText, percentText, rateText, timeText } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import { chartFigure } from './chart.ts'
 import { latencyLinesOf } from './latency-sections.ts'
@@ -20,7 +25,7 @@ const OUTCOME_WORDS = {
  * The knee: how it was found, and what became of the testnet beyond it. Nothing for a run that
  * follows a schedule.
  */
-export function searchSection({ search, simulated }: LoadResult): Markup {
+export function searchSection({ search }: LoadResult): Markup {
   if (search === null) return markup``
   const figures = ['Rate', 'Committed/s', 'Median', '99th percentile', 'Backlog/s']
   const heads = ['Trial', ...figures, { words: 'Outcome' }, { words: 'Why' }]
@@ -36,7 +41,7 @@ export function searchSection({ search, simulated }: LoadResult): Markup {
   return section(
     'knee-section',
     'Highest steady rate',
-    markup`<p>${kneeSentence(search, simulated !== undefined)} ${search.endedBecause}</p>`,
+    markup`<p>${kneeSentence(search)} ${search.endedBecause}</p>`,
     kneeChart(search),
     figureTable('Trials of the search', heads, rows),
     overloadPart(search),
@@ -44,22 +49,25 @@ export function searchSection({ search, simulated }: LoadResult): Markup {
 }
 
 /** Latency against the offered rate. Each trial has a dot in the colour of its outcome. */
-function kneeChart({ knee, limit, trials: measured }: Search): Markup {
+function kneeChart({ knee, trials: measured }: Search): Markup {
   const trials = measured.toSorted((a, b) => a.rate - b.rate)
   const dots = trials.flatMap(({ rate, outcome, latencyByKind }) => {
-    const slowest = slowestOf(latencyByKind, 'p99Ms')
+    const slowest =
+      findSlowest(latencyByKind, null, 'p99Ms') ?? findSlowest(latencyByKind, null, 'p50Ms')
     const color = ({ met: 'good', missed: 'bad', unknown: 'open' } as const)[outcomeClass(outcome)]
     return slowest === null ? [] : { x: rate, y: slowest.ms, color }
   })
   const name = `Knee ${rateText(knee?.value ?? 0)}/s`
-  const band = knee && (isKneeHigher(limit) ? { ...knee, low: knee.value, high: knee.value } : knee)
   return chartFigure({
     id: 'knee',
     title: 'Latency by rate',
     x: { label: 'Offered/s', unit: 'count', values: trials.map(({ rate }) => rate) },
     unit: 'ms',
     lines: latencyLinesOf(trialLatenciesOf(trials)),
-    rules: band === null ? [] : [{ from: band.low, to: band.high, color: 'good', name }],
+    rules:
+      knee === null
+        ? []
+        : [{ from: knee.carried, to: knee.missed ?? knee.carried, color: 'good', name }],
     dots,
   })
 }
@@ -68,10 +76,7 @@ function outcomeClass(outcome: Search['trials'][number]['outcome']) {
   return outcome === 'met' || outcome === 'missed' ? outcome : 'unknown'
 }
 
-function kneeSentence(
-  { knee, limit, objective, trials, trialsMax }: Search,
-  isSimulated: boolean,
-): string {
+function kneeSentence({ knee, limit, objective, trials, trialsMax }: Search): string {
   const each = areKindsNamed(trialLatenciesOf(trials)) ? ' for each kind' : ''
   const limits = [
     ...(objective.p50MaxMs === null ? [] : [`median up to ${timeText(objective.p50MaxMs)}${each}`]),
@@ -80,18 +85,12 @@ function kneeSentence(
   ].join(', ')
   const used = `${countText(trials.length)} of at most ${countText(trialsMax)} trials`
   if (knee === null) return `No rate met the objective (${limits}) in ${used}.`
-  const [least, interval] = isKneeHigher(limit)
-    ? ['At least ', '']
-    : ['', isSimulated ? '' : `, ${intervalText(knee, rateText)}`]
-  return `${least}${rateText(knee.value)} per second${interval}, with ${limits}, after ${used}.`
+  const least = isKneeHigher(limit) ? 'At least ' : ''
+  return `${least}${rateText(knee.value)} committed per second, with ${limits}. In ${used}, ${describeKnee(knee)}.`
 }
 
 function overloadPart({ overload, knee }: Search): Markup {
   if (overload === null || knee === null) return markup``
-  const recovered =
-    overload.recoveredAfterMs === null
-      ? 'not before the run ended'
-      : `after ${timeText(overload.recoveredAfterMs)}`
   const rows: readonly Row[] = [
     [
       `Offered, ${(overload.offeredPerSecond / knee.value).toFixed(1)} times the knee`,
@@ -105,7 +104,7 @@ function overloadPart({ overload, knee }: Search): Markup {
       'Committed afterwards',
       `${rateText(overload.goodputAfterPerSecond)}/s, ${percentText(overload.goodputAfterShare)} of ${rateText(overload.afterOfferedPerSecond)}/s offered`,
     ],
-    ['Time to recover to 95 % of the offered rate', recovered],
+    ['Recovery', describeRecovery(overload)],
     ['Waited in the generator for admission', countText(overload.waited)],
     ['Refused by full admission queues', countText(overload.busy)],
     ['Sent again', countText(overload.resent)],

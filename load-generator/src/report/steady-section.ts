@@ -35,12 +35,8 @@ export function steadySection({ steadyState, latency }: LoadResult): Markup {
 }
 
 function testRows(steady: SteadyState): readonly Row[] {
-  const found = steady.causes.includes('warmUpNeverEnds')
-    ? 'the latest possible'
-    : 'found by the test'
-  const by = { test: found, request: 'as requested' }
   return [
-    ['Warm-up', `until ${timeText(steady.warmUpMs)}, ${by[steady.warmUpChosenBy]}`],
+    ['Warm-up', `until ${timeText(steady.warmUpMs)}`],
     [
       'Observations after the warm-up',
       `${countText(steady.observations)} of ${timeText(steady.stepMs)} each`,
@@ -50,7 +46,7 @@ function testRows(steady: SteadyState): readonly Row[] {
     ['Trend of the backlog', trendText(steady.backlogTrend)],
     ['Trend of the median latency, in %', trendText(steady.latencyTrend, 100)],
     ...(steady.isDisturbed
-      ? [['Disturbed', 'a fault, a restart or a pause lies in the window'] satisfies Row]
+      ? [['Disturbed', 'a shard was beyond its tolerance in the window'] satisfies Row]
       : []),
   ]
 }
@@ -73,14 +69,18 @@ function trendText(trend: SteadyState['rateTrend'], scale = 1): string {
 }
 
 function intervalRows(
-  { committedPerSecond }: SteadyState,
+  { kind: steadiness, committedPerSecond }: SteadyState,
   { byKind }: LoadResult['latency'],
 ): readonly Row[] {
   const row = (
     name: string,
     estimate: SteadyState['committedPerSecond'],
     text: (value: number) => string,
-  ): Row => [name, estimate === null ? 'no interval' : intervalText(estimate, text)]
+  ): Row => {
+    // Batch means cover the truth as often as they claim only in a steady run.
+    const hasInterval = estimate !== null && steadiness === 'steady'
+    return [name, hasInterval ? intervalText(estimate, text) : 'no interval']
+  }
   return [
     row('Committed per second, mean of batches', committedPerSecond, rateText),
     ...byKind.flatMap(({ kind, p50Ms, p99Ms }) => [

@@ -1,4 +1,4 @@
-import { progressOf } from '../verdict/progress.ts'
+import { judgeProgress } from '../verdict/progress.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isOtherChain, termsOf } from '../result/terms.ts'
 import { sampleText } from '../result/simulated-shape.ts'
@@ -96,7 +96,7 @@ export function heightsSection(result: LoadResult): Markup {
     color: SHARD_COLORS[shard % SHARD_COLORS.length] ?? 'grey',
     values: series.heights.map((heights) => heights[shard] ?? null),
   }))
-  const unusual = progressOf(result)
+  const unusual = judgeProgress(result)
   const title = 'Heights'
   const gist = unusual.find(({ text }) => text !== null)?.text ?? 'Confirmed blocks over time'
   return fold(

@@ -10,6 +10,7 @@ export const VERDICT_WORDS: Readonly<Record<Verdict['kind'], string>> = {
   clockJumped: 'Clock jumped',
   aborted: 'Aborted',
   undecided: 'Undecided',
+  overloaded: 'Overloaded',
 }
 
 /** The CSS class that colours a verdict. */

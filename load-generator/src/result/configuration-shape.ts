@@ -62,6 +62,7 @@ export const Configuration = z.strictObject({
   criteria: z.strictObject({
     committedPerSecondMin: z.number().nullable(),
     p99MaxMs: z.number().nullable(),
+    blockGapMaxMs: z.number().nullable().describe('Null for the default.'),
     lostMax: count,
     failedShareMax: z.number().min(0).max(1).describe('failedMax, from 0 to 1.'),
     steady: z.boolean().describe('The run must be steady, and the generator fast enough.'),

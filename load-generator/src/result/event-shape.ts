@@ -1,8 +1,16 @@
 import { z } from 'zod'
-import { count, ms } from './shapes.ts'
+import { ms } from './shapes.ts'
 
 /** The kinds of event that a backend reports of its testnet. */
-export const testnetEventKinds = ['fault', 'restart', 'outage', 'edit', 'gap', 'note'] as const
+export const testnetEventKinds = [
+  'fault',
+  'restart',
+  'eviction',
+  'outage',
+  'edit',
+  'gap',
+  'note',
+] as const
 
 const Effect = z
   .strictObject({
@@ -20,11 +28,11 @@ const Effect = z
     catchUpMs: ms
       .nullable()
       .describe(
-        'Time from the start until the backlog was at most about twice its level before. 0 if it never was higher, and null if it still was when the load ended.',
+        'Time from the start until the backlog, averaged over a block interval, was at most about twice its level before. 0 if it never was higher, and null if it still was when the load ended.',
       ),
   })
   .describe(
-    'For a fault or restart: what the load saw of it. Events that overlap share their effect. Absent unless the load ran both before and after its start.',
+    'For a fault, restart or eviction: what the load saw of it. Events that overlap share their effect. Absent unless the load ran both before and after its start.',
   )
 
 export const RunEvent = z
@@ -40,7 +48,7 @@ export const RunEvent = z
         'lateBlocks',
       ])
       .describe(
-        'restart: a validator exited, and no fault killed it. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard. stall, lateBlocks: an Ethereum or other chain showed no block, or showed them late.',
+        'restart: a validator ended unasked. eviction: a validator lost its pod or its machine. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard. stall, lateBlocks: an Ethereum or other chain showed no block, or showed them late.',
       ),
     atMs: ms,
     untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),
@@ -51,12 +59,11 @@ export const RunEvent = z
       .describe('Set if the event makes the run differ from its specification.'),
     unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
     fault: z.string().optional().describe('For an outage: the Fault that caused it.'),
-    hitByShard: z
-      .array(count)
+    stopped: z
+      .array(z.string())
       .optional()
       .describe(
-        'For a fault: the number of validators that it hit, by the shard of their ids; absent ' +
-          'if not known.',
+        'The validators, as shard/validator, that the run’s own fault or upgrade, or an eviction, stopped or cut off during the event.',
       ),
     effect: Effect.optional(),
   })
@@ -65,7 +72,7 @@ export const RunEvent = z
 export type RunEvent = z.infer<typeof RunEvent>
 
 /** An event as every backend reports it: on the wall clock, and whether or not a load ran then. */
-export interface TestnetEvent extends Pick<RunEvent, 'text' | 'hitByShard'> {
+export interface TestnetEvent extends Pick<RunEvent, 'text' | 'stopped'> {
   readonly kind: (typeof testnetEventKinds)[number]
   /** When it began, in ISO 8601. */
   readonly from: string

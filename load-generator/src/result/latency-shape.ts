@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { count, Estimate, ms, Summary } from './shapes.ts'
+import { count, Estimate, ms, percentileMs, Summary } from './shapes.ts'
 
 /** The kinds of transaction whose latencies are measured separately, in display order. */
 export const latencyKinds = ['inside', 'across', 'deal'] as const
@@ -46,8 +46,8 @@ export type KindSummary = z.infer<typeof KindSummary>
 /** The median and the 99th percentile of the latency of one kind of transaction. */
 export const KindPercentiles = z.strictObject({
   kind: KindSummary.shape.kind,
-  p50Ms: ms,
-  p99Ms: ms,
+  p50Ms: percentileMs,
+  p99Ms: percentileMs,
 })
 export type KindPercentiles = z.infer<typeof KindPercentiles>
 
@@ -60,7 +60,7 @@ const QuantileEstimate = Estimate.extend({
 
 const KindLatency = KindSummary.extend({
   p50Ms: QuantileEstimate.nullable().describe(
-    'The median with its interval; null with too few batches.',
+    'The median with its interval; null with too few samples or batches.',
   ),
   p99Ms: QuantileEstimate.nullable(),
   legs: Legs.nullable().describe('Null for deals, and where the times of blocks are not known.'),
@@ -75,7 +75,7 @@ export const Latency = z
   .strictObject({
     byKind: z.array(KindLatency).describe('One entry for each kind of which any committed.'),
     summary: Summary.nullable().describe(
-      'All kinds together. It depends on their shares, and no criterion uses it.',
+      'All kinds together. It depends on their shares, so criteria use it only for a kind that is too rare.',
     ),
     bins,
     encoded,
@@ -105,15 +105,28 @@ export function percentilesOf(kinds: readonly KindSummary[]): KindPercentiles[] 
   return kinds.map(({ kind, summary: { p50Ms, p99Ms } }) => ({ kind, p50Ms, p99Ms }))
 }
 
+/** The latency to which a limit applies, and the label of its kind, such as ` across shards`. */
+export interface JudgedLatency {
+  readonly ms: number
+  readonly kindWords: string
+}
+
 /**
- * The highest p50 or p99 among the kinds of transaction, with the label of that kind; null if none
- * committed. Latency limits apply to this value.
+ * Finds the highest p50 or p99 among the kinds of transaction. A kind with too few samples for that
+ * percentile is judged together with the others.
+ * @param together the percentiles of all kinds together.
+ * @returns null if all kinds together have too few samples.
  */
-export function slowestOf(
+export function findSlowest(
   kinds: readonly KindPercentiles[],
+  together: Omit<KindPercentiles, 'kind'> | null,
   name: 'p50Ms' | 'p99Ms',
-): { readonly ms: number; readonly kindWords: string } | null {
-  const [slowest] = kinds.toSorted((a, b) => b[name] - a[name])
-  if (slowest === undefined) return null
-  return { ms: slowest[name], kindWords: withKindWords('', slowest.kind, kinds) }
+): JudgedLatency | null {
+  const candidates = kinds.flatMap((each): JudgedLatency[] => {
+    const own = each[name]
+    if (own !== null) return [{ ms: own, kindWords: withKindWords('', each.kind, kinds) }]
+    const pooled = together?.[name] ?? null
+    return pooled === null ? [] : [{ ms: pooled, kindWords: '' }]
+  })
+  return candidates.toSorted((a, b) => b.ms - a.ms)[0] ?? null
 }

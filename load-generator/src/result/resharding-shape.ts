@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { KindSummary } from './latency-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
-import { count, ms, ShardResult, Window } from './shapes.ts'
+import { BlockGaps, count, ms, ShardResult, Summary, Window } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
 
 const Stage = z
@@ -17,6 +17,8 @@ const Stage = z
     latencyByKind: z
       .array(KindSummary)
       .describe('Latency of the transactions scheduled in the window.'),
+    latencySummary: Summary.nullable().describe('The latency of all kinds together.'),
+    blockGaps: BlockGaps,
     steadyState: SteadyState,
     resources: Resources.nullable(),
     bottleneck: Bottleneck,
@@ -69,7 +71,7 @@ export const Resharding = z.strictObject({
   mainStage: count.describe(
     [
       'Index of the last stage in whose window anything committed. The window, rates, latency, steady state,',
-      'counting, resources, bottleneck, shards and configuration of the result are those of this stage alone.',
+      'counting, resources, bottleneck, shards, block gaps and configuration of the result are those of this stage alone.',
     ].join(' '),
   ),
   earlyEnd: EarlyEnd.nullable().describe('Null unless the resharding ended the run.'),

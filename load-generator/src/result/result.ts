@@ -24,10 +24,11 @@ import { Search } from './search-shape.ts'
 import { RunEvent } from './event-shape.ts'
 import { Series } from './series-shape.ts'
 import {
+  BlockGaps,
   count,
   Fact,
   ms,
-  OVERDUE_STRETCHES,
+  OVERDUE_GROUPS_MAX,
   overdueResults,
   ShardResult,
   Summary,
@@ -40,7 +41,7 @@ import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 7
+export const RESULT_FORMAT = 8
 
 const Safety = z.strictObject({
   advice: z.string().optional().describe('Why the run had no check, or how to make one.'),
@@ -72,13 +73,17 @@ export const Overdue = z
         .enum(overdueResults)
         .describe('Either expired, or the result code of failed transactions.'),
       count,
+      shards: z
+        .array(count.nullable())
+        .max(2)
+        .describe('The shards of payer and payee, with null for an unknown one; empty if mixed.'),
       scheduledMs: ms.describe('The latest scheduled time in the group.'),
       endedMs: ms.describe('The earliest time at which a transaction of the group ended.'),
     }),
   )
-  .max((OVERDUE_STRETCHES + 1) * overdueResults.length)
+  .max(OVERDUE_GROUPS_MAX)
   .describe(
-    'Transactions that expired or failed for lack of time or room, grouped by scheduled time.',
+    'Transactions that expired or failed for lack of time or room, grouped by shards and scheduled time.',
   )
 
 const Counts = z.strictObject({
@@ -201,6 +206,7 @@ export const LoadResult = z.strictObject({
   admission: Answers,
   generator: Generator,
   shards: z.array(ShardResult),
+  blockGaps: BlockGaps,
   series: Series,
   events: z.array(RunEvent).describe('The timeline of the run, in the order of the starts.'),
   configuration: Configuration,

@@ -1,7 +1,8 @@
 import { z } from 'zod'
 import { KindPercentiles, latencyKinds } from './latency-shape.ts'
+import { countText, timeText } from './number-text.ts'
 import type { SeriesColumns } from './series-shape.ts'
-import { count, Estimate, ms } from './shapes.ts'
+import { count, ms } from './shapes.ts'
 
 const perSecond = z.number().min(0)
 
@@ -12,7 +13,7 @@ export const Trial = z.strictObject({
     .enum(['ramp', 'narrow', 'confirm'])
     .describe(
       'ramp raises the rate until a trial misses, narrow bisects the interval, and confirm ' +
-        'repeats the rate that was found.',
+        'repeats one of its ends.',
     ),
   rate: perSecond.describe('Rate that was asked for.'),
   fromMs: ms.describe('Start of the trial, from the start of the search.'),
@@ -64,7 +65,10 @@ export const Overload = z.strictObject({
   ),
   recoveredAfterMs: ms
     .nullable()
-    .describe('Time from the end of the overload until 95 % of the offered rate committed again.'),
+    .describe(
+      'Time from the end of the overload until the backlog was at most about twice its level before; null if the load ended first.',
+    ),
+  backlogAfter: count.describe('The backlog when the load ended.'),
   waited: count.describe('Transactions that waited in the generator until a validator had room.'),
   busy: count.describe('Times that a full admission queue refused a transaction.'),
   resent: count.describe('Times that the generator sent the same bytes again.'),
@@ -84,18 +88,23 @@ export const Search = z
     }),
     trials: z.array(Trial).describe('The latency/throughput curve, in the order of measuring.'),
     trialsMax: count,
-    knee: Estimate.nullable().describe(
-      'Highest rate that met the objective, per second. In a simulation the interval reaches from ' +
-        'it to the lowest rate that missed, and leaves out what another seed would change. ' +
-        'If limit is ceiling or generator, the value is a lower bound, and high is not measured.',
-    ),
+    knee: z
+      .strictObject({
+        value: perSecond.describe('The lowest rate that a trial at the carried rate committed.'),
+        carried: perSecond.describe('The highest scheduled rate that met the objective.'),
+        missed: perSecond
+          .nullable()
+          .describe('The lowest scheduled rate above it that missed; null if none did.'),
+      })
+      .nullable()
+      .describe('The highest rate, per second. Another search may end elsewhere.'),
     limit: z
       .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'spoilt', 'interrupted'])
       .describe(
         [
           'What ended the search. testnet: the knee was found.',
           'generator: it could not offer more. floor: even the lowest rate missed. ceiling: the highest rate asked for met.',
-          'trials: the trials were used up first; the interval is wide.',
+          'trials: the trials were used up first.',
           'spoilt: transactions failed for another cause than overload, or were not observed; the figures are of that run.',
         ].join(' '),
       ),
@@ -105,12 +114,27 @@ export const Search = z
     ),
   })
   .describe(
-    'Saturation search. The other figures of the result are those of the confirming trial; ' +
-      'in a simulation, those of the highest rate that met, with the bottleneck of the lowest that missed.',
+    'Saturation search. The other figures of the result are those of the highest rate that met; ' +
+      'in a simulation with the bottleneck of the lowest that missed.',
   )
 export type Search = z.infer<typeof Search>
 
 /** Whether a search could try no higher rate, which makes its knee a lower bound. */
 export function isKneeHigher(limit: Search['limit']): boolean {
   return limit === 'ceiling' || limit === 'generator'
+}
+
+/** Describes the rates around a knee, such as `6,000/s were carried, and 6,300/s missed`. */
+export function describeKnee({ carried, missed }: NonNullable<Search['knee']>): string {
+  const above = missed === null ? 'no higher rate' : `${countText(missed)}/s`
+  return `${countText(carried)}/s were carried, and ${above} missed`
+}
+
+/** Describes the backlog after an overload, such as `the backlog was gone after 12.0 s`. */
+export function describeRecovery(overload: Overload): string {
+  const { recoveredAfterMs, backlogAfter, goodputAfterPerSecond, afterOfferedPerSecond } = overload
+  if (recoveredAfterMs !== null) return `the backlog was gone after ${timeText(recoveredAfterMs)}`
+  const shrinking = goodputAfterPerSecond - afterOfferedPerSecond
+  const trend = `${shrinking > 0 ? 'shrinking' : 'growing'} by ${countText(Math.abs(shrinking))}/s`
+  return `not recovered: a backlog of ${countText(backlogAfter)} was left, ${trend}`
 }

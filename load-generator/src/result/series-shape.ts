@@ -15,9 +15,9 @@ export const Series = z
       .array(count)
       .describe('Transactions sent and without a final status, at the end of each interval.'),
     backlog: z
-      .array(count)
+      .array(z.number().min(0))
       .describe(
-        'Transactions scheduled and without a final status, sent or not, at the end of each ' +
+        'Transactions scheduled and without a final status, sent or not, on average over each ' +
           'interval.',
       ),
     blockGapMs: z
@@ -35,7 +35,7 @@ export const Series = z
       )
       .describe(
         'Latency of the transactions scheduled in each interval, for each kind of which any ' +
-          'committed.',
+          'committed. Intervals with too few for a percentile share it with their neighbours.',
       ),
     heights: z
       .array(z.array(count))

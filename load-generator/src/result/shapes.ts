@@ -25,10 +25,43 @@ export const Fact = z.strictObject({ name: z.string(), value: z.string() })
 /** A name and a value for the report, such as the processor of the machine. */
 export type ResultFact = z.infer<typeof Fact>
 
+/** A percentile in milliseconds, or null if too few samples stand behind it. */
+export const percentileMs = ms.nullable()
+
 /** Distribution of times. */
 export const Summary = z
-  .strictObject({ count, meanMs: ms, p50Ms: ms, p90Ms: ms, p99Ms: ms, p999Ms: ms, maxMs: ms })
-  .describe('Distribution of times in milliseconds.')
+  .strictObject({
+    count,
+    meanMs: ms,
+    p50Ms: percentileMs,
+    p90Ms: percentileMs,
+    p99Ms: percentileMs,
+    p999Ms: percentileMs,
+    maxMs: ms,
+  })
+  .describe(
+    'Distribution of times in milliseconds. A percentile is null with fewer than 5, 29, 299 or 2,995 samples.',
+  )
+
+/** The most gaps between blocks that a stage keeps. */
+export const BLOCK_GAPS_MAX = 4_096
+
+/** The times in which transactions waited and a shard confirmed no block. */
+export const BlockGaps = z
+  .array(
+    z.strictObject({
+      shard: count,
+      fromMs: ms,
+      untilMs: ms,
+      isOpen: z.literal(true).optional().describe('Set if the run ended before the next block.'),
+    }),
+  )
+  .max(BLOCK_GAPS_MAX)
+  .describe(
+    'Times in which transactions waited and a shard confirmed no block: from 2 s and four usual block intervals on, and any above criteria.blockGapMax.',
+  )
+/** One such time, on the run's clock. */
+export type BlockGap = z.infer<typeof BlockGaps>[number]
 
 /** The measured part of a run, or of one of its stages. */
 export const Window = z
@@ -62,3 +95,5 @@ export const overdueResults = [
 
 /** Stretches that a schedule is cut into; what is sent after its end has one more. */
 export const OVERDUE_STRETCHES = 64
+/** The most groups of overdue transactions that a run keeps. */
+export const OVERDUE_GROUPS_MAX = 8_192

@@ -24,12 +24,12 @@ export const SteadyState = z
       .array(
         z.enum([
           'backlogGrows',
-          'backlogShrinks',
+          'backlogDrifts',
           'rateDrifts',
           'latencyRises',
           'latencyFalls',
           'baseFeeRises',
-          'warmUpNeverEnds',
+          'blockGap',
           'generatorLimit',
           'tooShort',
         ]),
@@ -39,24 +39,24 @@ export const SteadyState = z
     isDisturbed: z
       .boolean()
       .describe(
-        'A fault, a restart or a cancelled resharding fell into the window: the criteria apply, steady or not.',
+        'A shard was beyond its tolerance in the window, so the run is not expected to be steady.',
       ),
     method: z.string().describe('Tests that decided, in one sentence.'),
     warmUpMs: ms.describe('Where the warm-up ended: start of the window.'),
-    warmUpChosenBy: z
-      .enum(['test', 'request'])
-      .describe('Whether the statistical test or the user chose the length of the warm-up.'),
     stepMs: ms.describe('Width of one observation of the series that was tested.'),
     blockIntervalMs: ms
       .nullable()
       .describe(
-        'Mean time between blocks of the quickest shard; null if none was seen. From 200 ms on, committed rate and backlog are moving averages over it.',
+        'Mean time between blocks of the quickest shard, without unusual gaps; null if none was seen. From 200 ms on, committed rate and backlog are moving averages over it.',
       ),
     observations: count.describe('Observations after the warm-up.'),
     rateTrend: Trend.nullable().describe('Trend of the committed rate over the window.'),
     backlogTrend: Trend.nullable().describe('Trend of the backlog over the window.'),
     latencyTrend: Trend.nullable().describe(
       'Trend of the median latency over the window, as a fraction of that median; of the kind of transaction with the clearest trend.',
+    ),
+    latencyRiseMs: ms.describe(
+      'How far the p90 latency of the window’s last fifth lies above that of the quickest fifth; 0 if by less than a quarter.',
     ),
     batches: z
       .strictObject({

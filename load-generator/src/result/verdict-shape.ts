@@ -8,6 +8,8 @@ export const Criterion = z.strictObject({
     'failed',
     'lost',
     'progress',
+    'crashes',
+    'carried',
     'invariant',
     'committedPerSecond',
     'p99',
@@ -38,6 +40,7 @@ export const verdictKinds = [
   'clockJumped',
   'aborted',
   'undecided',
+  'overloaded',
 ] as const
 
 /** What each kind of verdict means, for the schema and the docs. */
@@ -45,15 +48,15 @@ export const VERDICT_MEANINGS: Readonly<Record<(typeof verdictKinds)[number], st
   passed:
     'every criterion that was checked is met; only safety may be unchecked, wholly or in part.',
   failed:
-    'one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stalls fail every run.',
+    'one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions, a crash or a long gap between blocks fail every run.',
   invalid: 'the run did not take place as specified; see deviations.',
-  notSteady:
-    'the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
+  notSteady: 'a limit would not hold for long, or the figures drift although steady: true is set.',
   generatorLimited: 'the load generator could not keep up with the schedule.',
   clockJumped: 'the machine slept or its clock was set during the run.',
   aborted: 'it was interrupted, its budget was used up, or it could not follow a resharding.',
   undecided:
     'what a criterion asks for was not observed or not measured, or the run was too short.',
+  overloaded: 'less than 80 % of what was offered committed.',
 }
 
 /** Whether a run passed, the reasons if it did not, and the outcome of each criterion. */

@@ -163,7 +163,7 @@ export async function findChainKnee(
   const { search } = result
   // The trial that a result shows was met, so the limit is that of the first rate above it.
   const [above] = missed
-    .filter(({ rate, limit }) => rate >= (search?.knee?.low ?? 0) && limit.kind !== 'none')
+    .filter(({ rate, limit }) => rate >= (search?.knee?.carried ?? 0) && limit.kind !== 'none')
     .sort((a, b) => a.rate - b.rate)
   const limited =
     above === undefined

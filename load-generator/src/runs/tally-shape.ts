@@ -4,6 +4,7 @@ import { shardCounters } from '../counting/stage-tally.ts'
 import { CODE_LENGTH_MAX, codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
 import { latencyKinds, legNames } from '../result/latency-shape.ts'
 import { Overdue } from '../result/result.ts'
+import { BlockGaps } from '../result/shapes.ts'
 
 const SHARDS_MAX = 4_096
 const ROWS_MAX = 3_600
@@ -46,6 +47,7 @@ const Stage = z.strictObject({
   fromMs: count,
   heightsLast: z.array(count).max(SHARDS_MAX).nullable(),
   blockIntervalMs: z.number().min(0).nullable(),
+  gaps: BlockGaps,
   byShard: z.record(z.enum(shardCounters), z.array(count).max(SHARDS_MAX)),
   slices: z.strictObject({
     sliceMs: z.number().min(1),
@@ -89,6 +91,7 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
           sent: count,
           committed: count,
           failed: count,
+          momentMs: z.number(),
           inFlight: count,
           gapMs: count,
           heights: z.array(count).max(SHARDS_MAX),

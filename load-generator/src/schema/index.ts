@@ -6,7 +6,13 @@
  * load the send loop, the signing pool or the report's renderer.
  */
 
-export { ArrivalsSpec, arrivalsOf, scheduleMs, warmUpOf } from '../workload/arrivals/arrivals.ts'
+export {
+  ArrivalsSpec,
+  arrivalsOf,
+  findWarmUpRamp,
+  planWarmUpEndMs,
+  scheduleMs,
+} from '../workload/arrivals/arrivals.ts'
 export {
   ChainInputError,
   type ChainInputs,
@@ -33,7 +39,12 @@ export { caveatsOf, copiesText, figureMarksOf, verdictMarksOf } from '../verdict
 export { SAFETY_NOTE } from '../verdict/decision.ts'
 export { failuresOf, failureText } from '../verdict/failures.ts'
 export { areKindsNamed, latencyKinds, legNames, withKindWords } from '../result/latency-shape.ts'
-export { isKneeHigher, trialLatenciesOf } from '../result/search-shape.ts'
+export {
+  describeKnee,
+  describeRecovery,
+  isKneeHigher,
+  trialLatenciesOf,
+} from '../result/search-shape.ts'
 export { modeSentences } from '../analysis/mode.ts'
 export { sampleText } from '../result/simulated-shape.ts'
 export { scenarioText } from '../result/scenario-shape.ts'

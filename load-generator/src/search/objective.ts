@@ -1,4 +1,7 @@
-import { type KindPercentiles, slowestOf } from '../result/latency-shape.ts'
+import { BACKLOG_SHARE_MAX } from '../analysis/growth.ts'
+import type { LatencySummary } from '../counting/latency-histogram.ts'
+import { findSlowest, type KindPercentiles } from '../result/latency-shape.ts'
+import { rateText } from '../result/number-text.ts'
 
 /**
  * The latency and commit share that a trial must meet for its rate to count as sustained. A limit
@@ -16,6 +19,8 @@ export interface TrialFigures {
   readonly offeredPerSecond: number
   readonly committedPerSecond: number
   readonly latencyByKind: readonly KindPercentiles[]
+  /** The latency of all kinds together; null if nothing committed. */
+  readonly latency: Pick<LatencySummary, 'p50Ms' | 'p99Ms' | 'maxMs'> | null
   /** Growth of the backlog after the warm-up, in transactions per second. */
   readonly backlogPerSecond: number
   /** Mean time between blocks; absent if none was seen. */
@@ -31,97 +36,56 @@ export interface TrialFigures {
   readonly futileShare?: number
   /** Part of what was offered by which random arrivals alone may have raised the backlog. */
   readonly chanceShare?: number
-  /** Of a chain with a base fee: whether it rose, and the share of the blocks that raised it. */
-  readonly fee?: { readonly rises: boolean; readonly raisingShare: number; readonly text: string }
+  /** Of a chain with a base fee: how it rose; absent if it did not. */
+  readonly feeRise?: string
 }
 
-/** The answer of a trial, and how likely it would come out the same again. */
+/** The answer of a trial. */
 export interface TrialOutcome {
   readonly outcome: 'met' | 'missed' | 'generatorLimited' | 'unclear'
   readonly reason: string
-  readonly trust: number
+  /** Set if the load was carried, and only its latency missed. */
+  readonly isOnlySlow?: true
 }
 
-/** The probability that a trial's outcome is right: at the objective's limit, and far from it. */
-const TRUST_MIN = 0.65
-const TRUST_MAX = 0.97
-/** Distance from an edge, relative to it, at which nearly full trust is reached. */
-const MARGIN_FULL = 0.25
-/** Growth of the backlog that counts, as a part of what is offered. */
-const BACKLOG_SHARE_MAX = 0.02
-
-interface Margin {
-  /** The relative distance from the limit; positive if the objective was met. */
-  readonly margin: number
-  readonly missed: string
-}
-
-/**
- * Checks a trial against the objective. Its trust follows the narrowest margin: under an objective
- * of 2 s, a p99 of 1.9 s is weak evidence and one of 0.3 s strong. A trial in which the generator
- * fell behind is no evidence.
- */
+/** Checks a trial against the objective. One in which the generator fell behind is no evidence. */
 export function checkTrial(objective: Objective, figures: TrialFigures): TrialOutcome {
   if (figures.generatorReasons.length > 0)
-    return { outcome: 'generatorLimited', reason: figures.generatorReasons.join('; '), trust: 0.5 }
-  if (figures.offeredPerSecond <= 0)
-    return { outcome: 'unclear', reason: 'nothing was offered', trust: 0.5 }
-  const margins = marginsOf(objective, figures)
-  const narrowest = margins.reduce((least, each) => (each.margin < least.margin ? each : least))
-  const trust = trustOf(narrowest.margin)
-  if (narrowest.margin < 0) return { outcome: 'missed', reason: narrowest.missed, trust }
-  return { outcome: 'met', reason: 'carried', trust }
+    return { outcome: 'generatorLimited', reason: figures.generatorReasons.join('; ') }
+  if (figures.offeredPerSecond <= 0) return { outcome: 'unclear', reason: 'nothing was offered' }
+  const overload = describeOverload(objective, figures)
+  if (overload !== null) return { outcome: 'missed', reason: overload }
+  const slowness =
+    describeSlowness('p99', objective.p99MaxMs, figures) ??
+    describeSlowness('p50', objective.p50MaxMs, figures)
+  if (slowness !== null) return { outcome: 'missed', reason: slowness, isOnlySlow: true }
+  return { outcome: 'met', reason: 'carried' }
 }
 
-function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margin, ...Margin[]] {
-  const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost, overflowed } = figures
-  const share = committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
-  const growth = backlogPerSecond / offeredPerSecond
-  const { chanceShare = 0 } = figures
-  const growthMax = Math.max(BACKLOG_SHARE_MAX, chanceShare)
-  const shareMin = Math.min(objective.committedShareMin, 1 - chanceShare)
-  const rate = `${backlogPerSecond.toLocaleString('en-US', { maximumFractionDigits: backlogPerSecond < 10 ? 1 : 0 })}/s`
-  const margins: [Margin, ...Margin[]] = [
-    {
-      margin: MARGIN_FULL * clamp((growthMax - growth) / growthMax),
-      missed: `the backlog grows by ${rate}`,
-    },
-    overflowed === undefined
-      ? {
-          margin: MARGIN_FULL * clamp((share - shareMin) / (1 - shareMin)),
-          missed: `${(100 * share).toFixed(1)} % of the offered transactions commit`,
-        }
-      : { margin: overflowed > 0 ? -MARGIN_FULL : MARGIN_FULL, missed: 'an outbox was full' },
-  ]
-  if (figures.fee !== undefined) {
-    // At the highest rate with a level fee, every second block raises it.
-    const { rises, raisingShare, text } = figures.fee
-    const sign = rises ? -1 : 1
-    margins.push({ margin: sign * Math.max(0.01, sign * (0.5 - raisingShare)), missed: text })
-  }
-  if (lost > 0) margins.push({ margin: -MARGIN_FULL, missed: `${lost} transactions were lost` })
-  margins.push(...latencyMargins('p50', objective.p50MaxMs, figures))
-  margins.push(...latencyMargins('p99', objective.p99MaxMs, figures))
-  return margins
+/** Why a trial's load was not carried; null if it was. */
+function describeOverload(objective: Objective, figures: TrialFigures): string | null {
+  const { offeredPerSecond, backlogPerSecond, lost, overflowed, chanceShare = 0 } = figures
+  if (backlogPerSecond / offeredPerSecond > Math.max(BACKLOG_SHARE_MAX, chanceShare))
+    return `the backlog grows by ${rateText(backlogPerSecond)}/s`
+  const share = figures.committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
+  if (overflowed === undefined && share < Math.min(objective.committedShareMin, 1 - chanceShare))
+    return `${(100 * share).toFixed(1)} % of the offered transactions commit`
+  if ((overflowed ?? 0) > 0) return 'an outbox was full'
+  if (lost > 0) return `${lost} transactions were lost`
+  return figures.feeRise ?? null
 }
 
-function latencyMargins(
+/** How a trial missed a limit on latency; null if it met it. */
+function describeSlowness(
   name: 'p50' | 'p99',
   maxMs: number | null,
-  figures: TrialFigures,
-): readonly Margin[] {
-  if (maxMs === null) return []
-  const slowest = slowestOf(figures.latencyByKind, `${name}Ms`)
-  if (slowest === null) return [{ margin: -MARGIN_FULL, missed: 'nothing committed' }]
-  const { ms, kindWords } = slowest
-  return [{ margin: (maxMs - ms) / maxMs, missed: `${name} ${Math.round(ms)} ms${kindWords}` }]
-}
-
-function trustOf(margin: number): number {
-  const share = Math.min(1, Math.abs(margin) / MARGIN_FULL)
-  return TRUST_MIN + (TRUST_MAX - TRUST_MIN) * share
-}
-
-function clamp(value: number): number {
-  return Math.max(-1, Math.min(1, value))
+  { latencyByKind, latency }: TrialFigures,
+): string | null {
+  if (maxMs === null) return null
+  if (latency === null) return 'nothing committed'
+  const slowest = findSlowest(latencyByKind, latency, `${name}Ms`)
+  // A trial with too few transactions for the percentile has to keep all of them within the limit.
+  if (slowest === null)
+    return latency.maxMs > maxMs ? `longest latency ${Math.round(latency.maxMs)} ms` : null
+  return slowest.ms > maxMs ? `${name} ${Math.round(slowest.ms)} ms${slowest.kindWords}` : null
 }

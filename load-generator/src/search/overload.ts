@@ -1,4 +1,5 @@
 import { movingAverage } from '../analysis/block-average.ts'
+import { findRecoveryMs } from '../analysis/recovery.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
@@ -35,10 +36,6 @@ export function stretchedFor(plan: OverloadPlan, blockIntervalMs: number): Overl
   return { ...plan, beforeMs: by * beforeMs, forMs: by * forMs, afterMs: by * afterMs }
 }
 
-/** The testnet has recovered when this part of what is offered commits … */
-const RECOVERED_SHARE = 0.95
-/** How long that rate must hold for a recovery. */
-const RECOVERED_MS = 3_000
 /** The minimum length of the final period over which the goodput after an overload is measured. */
 const LAST_MS = 10_000
 
@@ -72,6 +69,8 @@ export function overloadOf(
   const lastMs = Math.min(Math.max(LAST_MS, plan.afterMs / 3), plan.afterMs)
   const afterOffered = between(series.offered, endMs - lastMs, endMs)
   const after = between(series.committed, endMs - lastMs, endMs)
+  const recoveredMs = findRecoveryMs(result, { atMs: plan.beforeMs, untilMs: overMs })
+  const lastRow = Math.floor(result.window.toMs / series.intervalMs) - 1
   return {
     factor: plan.factor,
     offeredPerSecond: between(series.sent, plan.beforeMs, overMs),
@@ -82,27 +81,11 @@ export function overloadOf(
     afterOfferedPerSecond: afterOffered,
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
-    recoveredAfterMs: recoveredAfter(series, plan, knee),
+    recoveredAfterMs: recoveredMs === null ? null : Math.max(0, recoveredMs - overMs),
+    backlogAfter: Math.round(series.backlog[lastRow] ?? 0),
     waited: result.admission.waited,
     busy: result.admission.busy,
     resent: result.admission.resent,
     lost: counts.lost,
   }
-}
-
-function recoveredAfter(
-  series: LoadFigures['series'],
-  plan: OverloadPlan,
-  knee: number,
-): number | null {
-  const wanted = RECOVERED_SHARE * plan.ordinaryShare * knee * (series.intervalMs / 1_000)
-  const overMs = plan.beforeMs + plan.forMs
-  const length = Math.max(1, Math.round(RECOVERED_MS / series.intervalMs))
-  for (const [i, timeMs] of series.timeMs.entries()) {
-    if (timeMs < overMs) continue
-    const stretch = series.committed.slice(i, i + length)
-    const mean = stretch.reduce((sum, count) => sum + count, 0) / length
-    if (stretch.length === length && mean >= wanted) return timeMs - overMs
-  }
-  return null
 }

@@ -11,6 +11,7 @@ import { DEFAULT_OVERLOAD, overloadOf, stretchedFor, type OverloadPlan } from '.
 import {
   afterTrial,
   BLOCK_INTERVAL_MS_MAX,
+  findCarriedRate,
   nextStep,
   searchResult,
   startSearch,
@@ -68,7 +69,8 @@ export async function findKnee(
 ): Promise<LoadFigures> {
   const startMs = performance.now()
   let state = startSearch(options.search)
-  let best: LoadFigures | null = null
+  /** The last trial that met the objective at each rate. */
+  const met = new Map<number | undefined, LoadFigures>()
   let last: LoadFigures | null = null
   for (let step = nextStep(state); ; step = nextStep(state)) {
     if (step.kind === 'end' || last?.interrupted === true) {
@@ -76,7 +78,7 @@ export async function findKnee(
         step.kind === 'end' && last?.interrupted !== true
           ? { limit: step.limit, knee: step.knee, endedBecause: step.because }
           : { limit: 'interrupted', knee: null, endedBecause: 'The search was interrupted.' }
-      const result = best ?? last
+      const result = met.get(findCarriedRate(state.trials)?.carried) ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
       const fromMs = performance.now() - startMs
       const { run, overload } = await overloadAfter(openDriver, options, {
@@ -101,6 +103,8 @@ export async function findKnee(
     last = await runOpenLoop(openDriver, {
       drainMsMax: drainMsOf(forMs),
       ...options,
+      // Signing during a trial would take the cores that it measures.
+      signs: 'before',
       workload: reseeded(options.workload, state.trials.length),
       arrivals: { process: options.process ?? 'poisson', schedule: [{ rate, forMs }] },
     })
@@ -111,7 +115,7 @@ export async function findKnee(
     const figures = { ...trialFiguresOf(last), chanceShare: chanceShareOf(last) }
     state = afterTrial(state, { rate, purpose, fromMs }, figures)
     const trial = state.trials.at(-1)
-    if (trial?.outcome === 'met') best = last
+    if (trial?.outcome === 'met') met.set(rate, last)
     if (trial !== undefined) options.onTrial?.(trial, last)
   }
 }

@@ -2,21 +2,21 @@ import { baseFeeText } from '../analysis/chain-limit.ts'
 import { CHANCE_SIGMAS } from '../analysis/steady-state.ts'
 import { percentilesOf } from '../result/latency-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
+import { countFutile } from '../verdict/failures.ts'
 import type { TrialFigures } from './objective.ts'
 
 /** The figures of a trial, from the result of its run. */
 export function trialFiguresOf(result: LoadFigures): TrialFigures {
-  const { sent, failed, refused, expired, overdue } = result.counts
-  const futile = overdue.reduce((left, { count }) => left - count, failed + refused + expired)
   return {
     offeredPerSecond: result.offeredPerSecond,
     committedPerSecond: result.committedPerSecond,
     latencyByKind: percentilesOf(result.latency.byKind),
+    latency: result.latency.summary,
     backlogPerSecond: result.steadyState.backlogTrend?.perSecond ?? 0,
     blockIntervalMs: result.steadyState.blockIntervalMs,
     generatorReasons: result.generator.wasHeldBack ? [] : result.generator.reasons,
     lost: result.counts.lost,
-    futileShare: futile / Math.max(1, sent),
+    futileShare: countFutile(result) / Math.max(1, result.counts.sent),
     ...feeTrendOf(result),
   }
 }
@@ -35,8 +35,7 @@ export function chanceShareOf(result: LoadFigures): number {
   return (CHANCE_SIGMAS * Math.sqrt(2 * backlog)) / Math.max(1, offered)
 }
 
-function feeTrendOf({ chain }: LoadFigures): Pick<TrialFigures, 'fee'> {
-  if (!chain?.gas?.baseFee) return {}
-  const { trend, raisingShare } = chain.gas.baseFee
-  return { fee: { rises: trend !== 'level', raisingShare, text: baseFeeText(chain.gas) } }
+function feeTrendOf({ chain }: LoadFigures): Pick<TrialFigures, 'feeRise'> {
+  if (!chain?.gas?.baseFee || chain.gas.baseFee.trend === 'level') return {}
+  return { feeRise: baseFeeText(chain.gas) }
 }

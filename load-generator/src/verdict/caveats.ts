@@ -1,5 +1,5 @@
 import { percentText } from '../result/number-text.ts'
-import { progressOf } from './progress.ts'
+import { describeLongestGap } from './progress.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isOtherChain } from '../result/terms.ts'
@@ -29,19 +29,19 @@ export function figureMarksOf(
 }
 
 /**
- * Returns the caveats of a verdict: checks that were skipped or partial, and unexplained stalls.
+ * Returns the caveats of a verdict: checks that were skipped or partial, and a gap between blocks.
  */
 export function verdictMarksOf(result: LoadResult): readonly string[] {
   const { verdict, safety } = result
   const check = isOtherChain(result) ? 'agreement' : 'safety'
   const outcome = verdict.criteria.find(({ name }) => name === check)?.outcome ?? 'unknown'
-  const hasStalled = progressOf(result).some(({ stoodMs = 0 }) => stoodMs > 0)
+  const gap = describeLongestGap(result)
   return [
     ...(outcome === 'unknown'
       ? [result.simulated ? 'agreement not modelled' : `${check} not checked`]
       : []),
     ...(safety.leftOut === undefined ? [] : ['safety partly checked']),
-    ...(hasStalled ? ['with a stall'] : []),
+    ...(gap === null ? [] : [gap]),
   ]
 }
 

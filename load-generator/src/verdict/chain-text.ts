@@ -1,6 +1,6 @@
 import { baseFeeText, limitText } from '../analysis/chain-limit.ts'
 import { amountText } from '../common/amount.ts'
-import { countText, percentText, rateText, timeText } from '../result/number-text.ts'
+import { countText, rateText, timeText } from '../result/number-text.ts'
 import type { ChainResult, Money } from '../result/chain-shape.ts'
 import { SAFETY_NOTE, verdictOf } from './decision.ts'
 import type { Evidence } from './evidence.ts'
@@ -9,9 +9,6 @@ import type { Verdict } from '../result/verdict-shape.ts'
 
 /** The cause of transactions that were lost without having reached a node's pool. */
 export const NEVER_ACCEPTED = 'no node accepted them'
-
-/** A saturated or unsteady chain is overloaded if it commits less than this share of the offer. */
-const COMMITTED_SHARE_MIN = { saturated: 0.8, unsteady: 0.5 }
 
 /**
  * The verdict of a run on EVM or CometBFT chains. Unless they are a testnet's, agreement takes the
@@ -25,7 +22,7 @@ export function chainVerdictOf(
   const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
   const safety = isOwn ? evidence.safety : checkOf(chain)
   const seen = { ...withLimit(evidence, chain, result.bottleneck), safety }
-  const { kind, reasons, notes, criteria } = withOverload(seen, result)
+  const { kind, reasons, notes, criteria } = verdictOf(seen)
   const { money, lostByCause, isIdle, firstFailure } = chain
   const lost = Object.entries(lostByCause).map(([why, count]) => `${countText(count)} lost: ${why}`)
   const failures = chain.recovery?.failures ?? []
@@ -64,26 +61,6 @@ function withLimit(
   const deviation = `The figures are not the chain’s. ${text} Lower the rate, or use an endpoint without this limit`
   const lost = evidence.lost - (chain.lostByCause[NEVER_ACCEPTED] ?? 0)
   return { ...evidence, lost, deviations: [...evidence.deviations, deviation] }
-}
-
-/** The latency of an overloaded chain only tells how long the run was, so the run does not pass. */
-function withOverload(evidence: Evidence, { bottleneck: { kind }, events }: LoadFigures): Verdict {
-  const { committedShare, steadyState, search } = evidence
-  const verdict = verdictOf(evidence)
-  // Faults and reshardings are meant to cost throughput, and the verdict names them.
-  const isDisturbed = events.some((each) => each.kind === 'fault' || each.kind === 'pause')
-  // A share can also be low because of a stall, or because a short run ends between two blocks.
-  const { saturated, unsteady } = COMMITTED_SHARE_MIN
-  const isUnsteady = !isDisturbed && kind !== 'none' && steadyState.kind === 'notSteady'
-  // A provider may enforce its limit by delaying requests. A node that stalls answers late too.
-  const isQueueing = kind === 'rpc' && isUnsteady && events.length === 0
-  const isSaturated = isQueueing || ['gasLimit', 'pool'].includes(kind)
-  const shareMin = isSaturated ? saturated : isUnsteady ? unsteady : 0
-  if (verdict.kind !== 'passed' || search !== null || committedShare >= shareMin) return verdict
-  const reason = `The chain took only ${percentText(committedShare)} of the offered rate, so latency grows with the length of the run. Lower the rate, or use a search`
-  // The reason replaces the note on the committed share.
-  const { notes } = verdictOf({ ...evidence, committedShare: 1 })
-  return { ...verdict, kind: 'notSteady', reasons: [reason, ...verdict.reasons], notes }
 }
 
 function checkOf({ agreement: { findings, compared, openFork } }: ChainResult): SafetyCheck {

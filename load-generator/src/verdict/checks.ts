@@ -1,5 +1,7 @@
 import { durationText } from '../common/duration.ts'
 import { countText, percentText, timeText } from '../result/number-text.ts'
+import { samplesNeededFor } from '../counting/latency-histogram.ts'
+import { CARRIED_SHARE_MIN } from './carried.ts'
 import type { Evidence } from './evidence.ts'
 import { countOf, failureText, isBeyond } from './failures.ts'
 import { scenarioText } from '../result/scenario-shape.ts'
@@ -40,10 +42,46 @@ export function safetyCheck({ safety, terms }: Evidence): Check {
   }
 }
 
-/** The checks that apply to every run apart from safety: failures, losses, progress, invariant. */
+/** The checks that fail any run, apart from safety: crashes, failures, losses, gaps, invariant. */
 export function basicChecks(evidence: Evidence): readonly Check[] {
   const checks = [failedCheck(evidence), lostCheck(evidence), progressCheck(evidence)]
-  return [...checks, ...invariantChecks(evidence)]
+  return [...checkCrashes(evidence), ...checks, ...invariantChecks(evidence)]
+}
+
+/** Not every backend sees the validators' processes, so a run without a crash claims nothing. */
+function checkCrashes({ events }: Evidence): readonly Check[] {
+  const crashes = events.filter(({ kind }) => kind === 'restart')
+  if (crashes.length === 0) return []
+  const texts = crashes.map(({ atMs, text }) => {
+    const when = atMs === 0 ? 'before the measured load' : `at ${timeText(atMs)}`
+    return `A validator ended unasked ${when}: ${text}`
+  })
+  return [
+    {
+      name: 'crashes',
+      expected: 'none',
+      measured: countText(crashes.length),
+      outcome: 'missed',
+      reasons: firstOf(texts, 'such ends'),
+    },
+  ]
+}
+
+/** The check that a run committed most of its load; none for a run to which that does not apply. */
+export function checkCarried({ carried, terms }: Evidence): readonly Check[] {
+  if (carried === null) return []
+  const share = percentText(carried.share)
+  return [
+    {
+      name: 'carried',
+      expected: `at least ${percentText(CARRIED_SHARE_MIN)} of what is offered`,
+      measured: share,
+      outcome: carried.isOverloaded ? 'missed' : 'met',
+      reasons: [
+        `The ${terms.network} committed only ${share} of what was offered after the warm-up, so latency grows with the length of the run. Lower the rate, or use a search`,
+      ],
+    },
+  ]
 }
 
 function failedCheck({ failures, sent, unobserved, criteria }: Evidence): Check {
@@ -90,9 +128,9 @@ function lostCheck({
   return { ...check, outcome: sent > 0 && unobserved === 0 ? 'met' : 'unknown', reasons: [] }
 }
 
-function progressCheck({ progress, pauses, unseen, unobserved, terms }: Evidence): Check {
-  const expected = 'no stall for most of the run, or until its end'
-  const check = { name: 'progress', expected } as const
+function progressCheck(evidence: Evidence): Check {
+  const { progress, progressLimit, pauses, unseen, unobserved, terms } = evidence
+  const check = { name: 'progress', expected: progressLimit } as const
   const isBlind = unseen.some(({ untilMs }) => untilMs === null)
   if (pauses?.earlyEnd?.kind === 'stuck') {
     const { reason } = pauses.earlyEnd
@@ -121,7 +159,7 @@ function invariantChecks({ scenario }: Evidence): readonly Check[] {
 
 /** The checks of rate and latency that the criteria or a search ask for. */
 export function performanceChecks(evidence: Evidence): readonly Check[] {
-  const { criteria, committedPerSecond, p99, search } = evidence
+  const { criteria, committedPerSecond, p99, latency, search } = evidence
   const { committedPerSecondMin: rateMin, p99MaxMs } = criteria
   const checks = search === null ? [] : searchChecks(search)
   if (rateMin !== null) {
@@ -129,20 +167,26 @@ export function performanceChecks(evidence: Evidence): readonly Check[] {
     const isMet = committedPerSecond >= rateMin
     checks.push(figureCheck('committedPerSecond', 'The committed rate', figures, isMet))
   }
-  if (p99MaxMs === null) return checks
+  // A search has judged a trial with few transactions by the longest latency.
+  if (p99MaxMs === null || (p99 === null && search !== null)) return checks
   const expected = `at most ${durationText(p99MaxMs)}`
-  const measured = p99 === null ? 'not measured' : `${timeText(p99.ms)}${p99.kindWords}`
-  const isMet = p99 === null ? null : p99.ms <= p99MaxMs
-  return [...checks, figureCheck('p99', 'The p99 latency', [measured, expected], isMet)]
+  if (p99 !== null) {
+    const measured = `${timeText(p99.ms)}${p99.kindWords}`
+    const isMet = p99.ms <= p99MaxMs
+    return [...checks, figureCheck('p99', 'The p99 latency', [measured, expected], isMet)]
+  }
+  const reason = `A p99 needs ${samplesNeededFor(99)} transactions after the warm-up, and ${countText(latency?.count ?? 0)} committed. Raise the rate or the duration`
+  const measured = 'too few transactions'
+  return [...checks, { name: 'p99', expected, measured, outcome: 'unknown', reasons: [reason] }]
 }
 
 function figureCheck(
   name: Check['name'],
   subject: string,
   [measured, expected]: readonly [string, string],
-  isMet: boolean | null,
+  isMet: boolean,
 ): Check {
-  const outcome = isMet === null ? 'unknown' : isMet ? 'met' : 'missed'
+  const outcome = isMet ? 'met' : 'missed'
   const reasons = [`${subject} was ${measured}, and has to be ${expected}`]
   return { name, expected, measured, outcome, reasons }
 }
@@ -179,7 +223,7 @@ function searchChecks(search: NonNullable<Evidence['search']>): Check[] {
 
 /** The rows of the criteria table on whether the generator kept up and the run was steady. */
 export function conditionOutcomes(evidence: Evidence): readonly CriterionOutcome[] {
-  const { generatorReasons, steadyState, search } = evidence
+  const { criteria, generatorReasons, steadyState, search } = evidence
   const held = generatorReasons.length === 0
   const generator = {
     name: 'generator',
@@ -187,9 +231,9 @@ export function conditionOutcomes(evidence: Evidence): readonly CriterionOutcome
     measured: held ? 'held it' : generatorReasons.join('; '),
     outcome: held ? 'met' : 'missed',
   } as const
-  // Trials have their own test, and no run is expected to be steady through a fault.
-  if (search !== null || (steadyState.kind === 'notSteady' && steadyState.isDisturbed))
-    return [generator]
+  // Trials have their own test, and no shard is expected to be steady beyond its tolerance.
+  const isExcused = steadyState.kind !== 'steady' && steadyState.isDisturbed
+  if (!criteria.steady || search !== null || isExcused) return [generator]
   const outcomes = { steady: 'met', notSteady: 'missed', unknown: 'unknown' } as const
   const measured = steadyState.kind === 'steady' ? 'steady' : steadyState.reasons.join('; ')
   const expected = 'rate and backlog are steady'

@@ -1,7 +1,8 @@
-import { countText, percentText, timeText } from '../result/number-text.ts'
+import { countText, timeText } from '../result/number-text.ts'
 import {
   basicChecks,
   type Check,
+  checkCarried,
   conditionOutcomes,
   firstOf,
   performanceChecks,
@@ -16,58 +17,61 @@ import type { Verdict } from '../result/verdict-shape.ts'
 /** The note that is added to the verdict of a run without a safety check. */
 export const SAFETY_NOTE = 'Safety was not checked'
 
-/** A short run that commits less of the offered rate gets a note. */
-const COMMITTED_SHARE_MIN = 0.8
-
 type Decision = readonly [kind: Verdict['kind'], reasons: readonly string[]]
 
 /** A reason why the measured rate and latency may not describe the testnet. */
 interface Doubt {
-  /** Null: worth telling, and no reason to withhold a verdict. */
-  readonly kind: 'clockJumped' | 'generatorLimited' | 'notSteady' | 'undecided' | null
+  readonly kind: 'clockJumped' | 'generatorLimited' | 'notSteady' | 'undecided'
   readonly text: string
 }
 
 /**
  * Decides the verdict of a run. What was seen to go wrong always fails it: a safety finding, a
- * broken invariant, unplanned failures, lost transactions, a shard that stands still. What was not
- * seen leaves it undecided. Rate and latency are judged only if they describe the testnet.
+ * broken invariant, a crash, unplanned failures, lost transactions, a shard that stands still. What
+ * was not seen leaves it undecided. Limits on rate and latency are judged only if the figures
+ * describe the testnet at a load that it carries, and are met only if they would hold for longer.
  */
 export function verdictOf(evidence: Evidence): Verdict {
   const { criteria, deviations } = evidence
-  const doubts = doubtsOf(evidence)
   const safety = safetyCheck(evidence)
   const basic = basicChecks(evidence)
+  const carried = checkCarried(evidence)
+  const overload = reasonsOf(carried, 'missed')
   const figures = performanceChecks(evidence)
   const needsFigures = figures.length > 0 || criteria.steady
-  const doubt = needsFigures ? doubts.find(({ kind }) => kind !== null) : undefined
-  const [end, gap] = [abortReasonsOf(evidence), gapOf(evidence)]
-  const isJudged = doubt === undefined && end.length + gap.length + deviations.length === 0
-  const checks = [...basic, ...(isJudged ? figures : figures.map(unjudged))]
-  const missed = reasonsOf([safety, ...checks], 'missed')
-  const open = [...reasonsOf(basic, 'unknown'), ...gap]
+  const doubts = doubtsOf(evidence)
+  const doubt = needsFigures || overload.length > 0 ? doubts[0] : undefined
+  const end = abortReasonsOf(evidence)
+  const gap = gapOf(evidence)
+  const isJudged = doubt === undefined && [end, gap, deviations, overload].flat().length === 0
+  const worsening = needsFigures ? describeWorsening(evidence) : []
+  const limits = figures.map((check) =>
+    isJudged && (check.outcome !== 'met' || worsening.length === 0) ? check : unjudged(check),
+  )
+  const missed = reasonsOf([safety, ...basic, ...limits], 'missed')
+  const open = [...unobservedNotesOf(evidence), ...reasonsOf(basic, 'unknown'), ...gap]
   const unanswered = safety.outcome === 'unknown' ? safety.reasons : []
-  const shortness = evidence.steadyState.isDisturbed ? [] : shortnessOf(evidence)
+  const { isDisturbed } = evidence.steadyState
+  const isSteadyAsked = criteria.steady && !isDisturbed
+  const shortness = isSteadyAsked ? shortnessOf(evidence) : []
   const decisions: readonly Decision[] = [
     ['failed', missed.length > 0 ? [...missed, ...deviations] : []],
     ['invalid', deviations],
     ['aborted', end],
-    ['undecided', isOpen(basic) || gap.length > 0 ? [...unobservedNotesOf(evidence), ...open] : []],
+    ['undecided', isOpen(basic) || gap.length > 0 ? open : []],
+    // A generator is held back by an overload, while its own lateness only looks like one.
+    ['overloaded', doubt === undefined || doubt.kind === 'notSteady' ? overload : []],
     [doubt?.kind ?? 'undecided', doubt === undefined ? [] : [doubt.text]],
-    ['undecided', [...reasonsOf(checks, 'unknown'), ...shortness, ...unanswered]],
+    ['notSteady', isSteadyAsked ? describeDrift(evidence) : []],
+    ['notSteady', worsening],
+    ['undecided', [...reasonsOf(limits, 'unknown'), ...shortness, ...unanswered]],
   ]
   const [kind, why] = decisions.find(([, reasons]) => reasons.length > 0) ?? ['passed', []]
   const reasons = [...new Set([...why, ...eventsOf(evidence)])]
-  const aside = needsFigures ? '' : '. No criterion asks for rate or latency'
   const notes = [
     ...end,
-    ...leftOutNotesOf(evidence),
-    ...unobservedNotesOf(evidence),
-    ...reasonsOf(basic, 'met'),
-    ...toleratedOf(evidence),
-    ...doubts.map(({ text }, i) => (kind === 'passed' && i === 0 ? `${text}${aside}` : text)),
-    ...shortnessOf(evidence),
-    ...(evidence.pauses?.notes ?? []),
+    ...(kind === 'failed' ? overload : []),
+    ...listNotes(evidence, basic, needsFigures || kind !== 'passed'),
     ...(safety.outcome === 'unknown' && unanswered.length === 0 ? [SAFETY_NOTE] : unanswered),
   ]
   return {
@@ -75,15 +79,30 @@ export function verdictOf(evidence: Evidence): Verdict {
     reasons,
     notes: [...new Set(notes)].filter((note) => !reasons.includes(note)),
     criteria: [
-      ...[safety, ...checks].map(({ name, expected, measured, outcome }) => ({
-        name,
-        expected,
-        measured,
-        outcome,
-      })),
-      ...(criteria.steady ? conditionOutcomes(evidence) : []),
+      ...[safety, ...basic, ...carried, ...limits].map(({ name, expected, measured, outcome }) => {
+        return { name, expected, measured, outcome }
+      }),
+      ...(needsFigures ? conditionOutcomes(evidence) : []),
     ],
   }
+}
+
+/** @param areFiguresJudged false adds that a doubt about rate and latency decided nothing. */
+function listNotes(evidence: Evidence, basic: readonly Check[], areFiguresJudged: boolean) {
+  const { criteria, warmUpPeakMs } = evidence
+  const doubts = [...doubtsOf(evidence).map(({ text }) => text), ...describeDrift(evidence)]
+  const aside = areFiguresJudged ? '' : '. No criterion asks for rate or latency'
+  const warmUp = `The figures leave out the warm-up, in which the median latency reached ${timeText(warmUpPeakMs)}`
+  return [
+    ...leftOutNotesOf(evidence),
+    ...unobservedNotesOf(evidence),
+    ...reasonsOf(basic, 'met'),
+    ...toleratedOf(evidence),
+    ...doubts.map((text, i) => (i === 0 ? `${text}${aside}` : text)),
+    ...(criteria.steady ? shortnessOf(evidence) : []),
+    ...(warmUpPeakMs === null ? [] : [warmUp]),
+    ...(evidence.pauses?.notes ?? []),
+  ]
 }
 
 function leftOutNotesOf({ safety: { leftOut = [] } }: Evidence): readonly string[] {
@@ -129,8 +148,12 @@ function unobservedNotesOf({ unseen, unobserved, sent, terms }: Evidence): reado
   return [...texts, `The outcome of ${count} is unknown: ${why}`]
 }
 
-/** The kinds of events that explain others: faults and reshardings. */
-const CAUSES: ReadonlySet<Evidence['events'][number]['kind']> = new Set(['fault', 'pause'])
+/** The kinds of events that explain others: faults, evictions and reshardings. */
+const CAUSES: ReadonlySet<Evidence['events'][number]['kind']> = new Set([
+  'fault',
+  'eviction',
+  'pause',
+])
 const NO_RECOVERY = 'Figures of recovery need a second of load before it, and three after'
 
 /** What happened to the testnet while the load ran. A fault stands for the outages it caused. */
@@ -138,6 +161,8 @@ function eventsOf({ events, isUnloaded }: Evidence): readonly string[] {
   const hasFault = events.some(({ kind }) => kind === 'fault')
   const texts = events
     .filter(({ deviation, fault }) => !deviation && !(hasFault && fault !== undefined))
+    // A crash is a reason of its own.
+    .filter(({ kind }) => kind !== 'restart')
     // Only the first are told, and effects must not push out a later cause.
     .sort((a, b) => Number(CAUSES.has(b.kind)) - Number(CAUSES.has(a.kind)))
     .map(({ kind, atMs, text, effect }) => {
@@ -173,7 +198,7 @@ function toleratedOf(evidence: Evidence): readonly string[] {
 
 /** The doubts about a run's rate and latency, the gravest first. */
 function doubtsOf(evidence: Evidence): readonly Doubt[] {
-  const { clockJumps, generatorReasons, hasRestarts, steadyState, search, terms } = evidence
+  const { clockJumps, generatorReasons, search, terms } = evidence
   const doubts: Doubt[] = []
   const [jump] = clockJumps
   if (jump !== undefined) {
@@ -188,18 +213,26 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
     const text = `The ${terms.network} left so many transactions open that later ones had to wait in the generator: ${generatorReasons.join('; ')}`
     doubts.push({ kind: 'notSteady', text })
   } else if (generatorReasons.length > 0) {
-    const when = hasRestarts ? ' while validators exited' : ''
-    const text = `The load generator fell behind its schedule${when}, so the ${terms.network} may be faster than these figures: ${generatorReasons.join('; ')}`
-    doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', text })
+    const text = `The load generator fell behind its schedule, so the ${terms.network} may be faster than these figures: ${generatorReasons.join('; ')}`
+    doubts.push({ kind: 'generatorLimited', text })
   }
   if (search?.limit === 'generator')
     doubts.push({ kind: 'generatorLimited', text: search.endedBecause })
-  if (steadyState.kind === 'notSteady' && search === null) {
-    const cause = steadyState.isDisturbed ? ', as is expected of a disturbed testnet' : ''
-    const text = `Rate and latency did not reach a steady state${cause}, and describe this run only: ${[...steadyState.reasons, ...remedyOf(steadyState)].join('; ')}`
-    doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', text })
-  }
-  return [...doubts, ...shortfallOf(evidence)]
+  return doubts
+}
+
+function describeDrift({ steadyState, search }: Evidence): readonly string[] {
+  if (steadyState.kind !== 'notSteady' || search !== null) return []
+  const cause = steadyState.isDisturbed ? ', as is expected of a disturbed testnet' : ''
+  const reasons = [...steadyState.reasons, ...remedyOf(steadyState)].join('; ')
+  return [
+    `Rate and latency did not reach a steady state${cause}, and describe this run only: ${reasons}`,
+  ]
+}
+
+function describeWorsening({ worsening, search }: Evidence): readonly string[] {
+  if (worsening.length === 0 || search !== null) return []
+  return [`Rate and latency would not stay as they are: ${worsening.join('; ')}; try a lower rate`]
 }
 
 /** What to change in a run that was not steady, unless a fault made it so. */
@@ -210,16 +243,8 @@ function remedyOf({ causes, isDisturbed }: Evidence['steadyState']): readonly st
   return [isOverloaded ? 'try a lower rate' : 'try a longer run at one rate']
 }
 
-/** A run that is too short for the test of its backlog must not hide an overload. */
-function shortfallOf({ steadyState, committedShare, search, terms }: Evidence): readonly Doubt[] {
-  const isShortfall = committedShare > 0 && committedShare < COMMITTED_SHARE_MIN
-  if (!isShortfall || steadyState.kind !== 'unknown' || search !== null) return []
-  const text = `Only ${percentText(committedShare)} of the offered rate committed in the measured window, which is too short to test whether the ${terms.network} keeps up`
-  return [{ kind: null, text }]
-}
-
-function shortnessOf({ criteria, steadyState, search }: Evidence): readonly string[] {
-  if (!criteria.steady || steadyState.kind !== 'unknown' || search !== null) return []
+function shortnessOf({ steadyState, search }: Evidence): readonly string[] {
+  if (steadyState.kind !== 'unknown' || search !== null) return []
   return [
     'It is not known whether rate and latency reached a steady ' +
       `state: ${steadyState.reasons.join('; ')}`,
@@ -237,15 +262,15 @@ function abortReasonsOf(evidence: Evidence): readonly string[] {
 
 /** Why there are no figures; nothing when something was measured. */
 function gapOf(evidence: Evidence): readonly string[] {
-  const { sent, committedPerSecond, p99, pauses } = evidence
+  const { sent, committedPerSecond, latency, pauses } = evidence
   if (evidence.isUnloaded) return []
   if (sent === 0) return ['Nothing was measured: the load sent no transaction']
   if (committedPerSecond > 0) return []
   // After a resharding, the latency may be that of another stage than the one without a rate.
-  if (p99 === null || pauses !== undefined)
+  if (latency === null || pauses !== undefined)
     return ['Nothing was measured: no transaction was seen to commit in the window']
   return [
     'No rate was measured: all commits came before or after the window. Let the load last ' +
-      `several times as long as the latency, which reached ${timeText(p99.ms)}`,
+      `several times as long as the latency, which reached ${timeText(latency.maxMs)}`,
   ]
 }

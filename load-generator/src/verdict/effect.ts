@@ -1,15 +1,11 @@
 import { meanOf } from '../analysis/moments.ts'
+import { EFFECT_DELAY_MS, findLoadEndMs, findRecoveryMs } from '../analysis/recovery.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import { rateText, timeText } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 
-/** How long after its end a fault may begin to show. */
-const EFFECT_DELAY_MS = 5_000
 /** Fewer intervals of load after an event cannot show that blocks have stopped. */
 const EFFECT_INTERVALS_MIN = 3
-
-const medianOf = (values: readonly number[]) =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]
 
 /**
  * What the load saw of an event; undefined without an interval of load before it, and three after.
@@ -20,9 +16,8 @@ export function effectOf(
   figures: LoadFigures,
   events: readonly RunEvent[] = [],
 ): RunEvent['effect'] {
-  const { timeMs, intervalMs, sent, committed, backlog, blockGapMs: gapsMs } = figures.series
-  // After the schedule, the rate falls and the backlog drains whatever the fault does.
-  const loadEndMs = (figures.resharding?.stages.at(-1) ?? figures).window.toMs
+  const { timeMs, intervalMs, committed, blockGapMs: gapsMs } = figures.series
+  const loadEndMs = findLoadEndMs(figures)
   // Between slow blocks an interval has no commit, so a rate is a mean over at least two blocks.
   const width = Math.max(
     1,
@@ -30,32 +25,22 @@ export function effectOf(
   )
   const rows = timeMs
     .map((ms, i) => ({
-      i,
       endMs: ms + intervalMs,
       count: meanOf(committed.slice(Math.max(0, i + 1 - width), i + 1)),
-      open: backlog[i] ?? 0,
     }))
     .filter(({ endMs }) => endMs <= loadEndMs)
-  const before = rows.filter(({ endMs }) => endMs <= atMs).map(({ open }) => open)
-  const median = medianOf(before.slice(-10))
+  const before = rows.filter(({ endMs }) => endMs <= atMs)
   const after = rows.slice(before.length)
-  if (median === undefined || after.length < EFFECT_INTERVALS_MIN) return undefined
-  // The usual backlog grows with a schedule's rate.
-  const rateBefore = Math.max(1, medianOf(sent.slice(0, before.length).slice(-10)) ?? 1)
-  const growthAt = (i: number) =>
-    Math.max(1, (medianOf(sent.slice(i, Math.min(i + 5, rows.length))) ?? 0) / rateBefore)
-  // The constant keeps random arrivals at a low rate from counting as an effect.
-  const isHigh = ({ i, open }: (typeof rows)[number]) => open > 2 * median * growthAt(i) + 5
+  if (before.length === 0 || after.length < EFFECT_INTERVALS_MIN) return undefined
   const later = events.filter((each) => each.kind === 'fault' && each.atMs > untilMs)
   const nextMs = Math.min(...later.map((each) => each.atMs))
   const during = after.filter(
     ({ endMs }, i) =>
       i === 0 || (endMs - intervalMs <= untilMs + EFFECT_DELAY_MS && endMs <= nextMs),
   )
-  const lastHigh = during.findLastIndex(isHigh)
-  const recovery = after.findIndex((row, i) => i > lastHigh && !isHigh(row))
-  const affected = lastHigh < 0 ? during : after.slice(0, recovery < 0 ? undefined : recovery)
-  const caughtUpMs = lastHigh < 0 ? atMs : after[recovery]?.endMs
+  const caughtUpMs = findRecoveryMs(figures, { atMs, untilMs, nextCauseMs: nextMs })
+  const affected =
+    caughtUpMs === atMs ? during : after.filter(({ endMs }) => endMs <= (caughtUpMs ?? Infinity))
   // A gap that is open at the end of these intervals counts to its own end.
   const isOpenAfter = (row: number) =>
     (gapsMs[row + 1] ?? Infinity) > Math.max(intervalMs, gapsMs[row] ?? 0)
@@ -69,7 +54,7 @@ export function effectOf(
   return {
     lowestPerSecond: (Math.min(...affected.map(({ count }) => count)) * 1_000) / intervalMs,
     blockGapMs: hasStopped ? null : Math.max(...gapsMs.slice(before.length, last + 1)),
-    catchUpMs: hasStopped || caughtUpMs === undefined ? null : caughtUpMs - atMs,
+    catchUpMs: hasStopped || caughtUpMs === null ? null : caughtUpMs - atMs,
   }
 }
 

@@ -1,8 +1,12 @@
 import { isUnloaded } from '../result/chain-shape.ts'
 import type { Criteria } from '../analysis/criteria.ts'
 import { type Failure, failuresOf } from './failures.ts'
-import { percentilesOf, slowestOf } from '../result/latency-shape.ts'
-import { progressOf, type ShardProgress } from './progress.ts'
+import { findSlowest, type JudgedLatency, percentilesOf } from '../result/latency-shape.ts'
+import { describeProgressLimit, judgeProgress, type ShardProgress } from './progress.ts'
+import { type Carried, measureCarried } from './carried.ts'
+import { overlaps } from './spans.ts'
+import { type Excuse, findExcuses } from './tolerance.ts'
+import { timeText } from '../result/number-text.ts'
 import type { EarlyEnd, Resharding, Stage } from '../result/resharding-shape.ts'
 import { layoutText, pauseText } from '../result/resharding-text.ts'
 import type { LoadFigures, SafetyCheck } from '../result/result.ts'
@@ -17,10 +21,15 @@ export interface Evidence {
   readonly safety: SafetyCheck
   readonly scenario: ScenarioResult | null
   readonly committedPerSecond: number
-  /** The committed rate as a part of the offered one, in the main stage. */
-  readonly committedShare: number
-  /** The 99th percentile of the slowest kind of transaction; null if none committed. */
-  readonly p99: ReturnType<typeof slowestOf>
+  readonly carried: Carried | null
+  /** The 99th percentile of the slowest kind of transaction; null with too few samples. */
+  readonly p99: JudgedLatency | null
+  /** The number of latencies in the window, and the longest; null if nothing committed. */
+  readonly latency: { readonly count: number; readonly maxMs: number } | null
+  /** Why a limit on the figures would not hold for long; empty if it would. */
+  readonly worsening: readonly string[]
+  /** The highest median of an interval of the warm-up, if it is far above the window's latency. */
+  readonly warmUpPeakMs: number | null
   readonly sent: number
   /** Whether it sent nothing on purpose. */
   readonly isUnloaded?: boolean
@@ -33,6 +42,8 @@ export interface Evidence {
   /** A shard was not observed in the window, and no fault or restart says why. */
   readonly isWindowUnseen: boolean
   readonly progress: readonly ShardProgress[]
+  /** The limits on gaps between blocks, in words. */
+  readonly progressLimit: string
   readonly contradictions: number
   readonly deviations: readonly string[]
   /** What happened to the testnet, in order. */
@@ -41,8 +52,6 @@ export interface Evidence {
   /** Whether the testnet, and not the generator, is the cause of `generatorReasons`. */
   readonly wasHeldBack?: boolean | undefined
   readonly clockJumps: LoadFigures['generator']['clockJumps']
-  /** Whether validators exited and were restarted in the window, without a planned fault. */
-  readonly hasRestarts: boolean
   readonly steadyState: Pick<
     LoadFigures['steadyState'],
     'kind' | 'causes' | 'reasons' | 'isDisturbed'
@@ -64,16 +73,17 @@ const EVENTS: ReadonlySet<RunEvent['kind']> = new Set([...testnetEventKinds, 'st
 
 /** Extracts the inputs of a verdict from the figures of a run, which have all its events. */
 export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
-  const { events, resharding, counts, unseen, offeredPerSecond, committedPerSecond } = result
+  const { events, resharding, counts, unseen } = result
   const stages = resharding?.stages ?? [result]
+  const excuses = findExcuses(result)
+  const deviations = events.filter(({ deviation }) => deviation).map(({ text }) => text)
   return {
     terms: termsOf(result),
     criteria: result.configuration.criteria,
     safety,
     scenario: result.scenario,
-    committedPerSecond,
-    committedShare: offeredPerSecond > 0 ? committedPerSecond / offeredPerSecond : 1,
-    p99: slowestOf(percentilesOf(result.latency.byKind), 'p99Ms'),
+    carried: measureCarried(result, excuses),
+    warmUpPeakMs: findWarmUpPeakMs(result),
     sent: counts.sent,
     isUnloaded: isUnloaded(result),
     failures: failuresOf(result),
@@ -82,9 +92,10 @@ export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
     unobserved: counts.unobserved,
     unseen,
     isWindowUnseen: stages.some(({ window }) => isUnseenIn(window, result)),
-    progress: progressOf(result),
+    progress: judgeProgress(result),
+    progressLimit: describeProgressLimit(result),
     contradictions: result.admission.contradictions,
-    deviations: [...new Set(events.filter(({ deviation }) => deviation).map(({ text }) => text))],
+    deviations: [...new Set([...deviations, ...describeEvictions(excuses)])],
     // A load on Ethereum chains has no stages, so only its events show a resharding's pause.
     events: events.filter(
       ({ kind }) => EVENTS.has(kind) || (kind === 'pause' && resharding === null),
@@ -92,13 +103,31 @@ export function evidenceOf(result: LoadFigures, safety: SafetyCheck): Evidence {
     generatorReasons: result.generator.reasons,
     wasHeldBack: result.generator.wasHeldBack,
     clockJumps: result.generator.clockJumps,
-    hasRestarts: stages.some(({ window }) => hasEvent({ events, window }, 'restart')),
-    steadyState: result.steadyState,
     search: result.search,
     budgetEndedTheRun: result.cost?.budget?.endedTheRun ?? false,
     interrupted: result.interrupted,
-    ...(resharding === null ? {} : stageEvidenceOf(resharding)),
+    ...findWorstFigures(result, excuses),
+    ...(resharding !== null && { pauses: describePauses(resharding) }),
   }
+}
+
+function describeEvictions(excuses: readonly Excuse[]): readonly string[] {
+  const first = excuses.find(({ cause }) => cause === 'eviction')
+  if (first === undefined) return []
+  return [
+    `At ${timeText(first.fromMs)}, evictions or lost machines left a shard without more validators than it tolerates`,
+  ]
+}
+
+/** A warm-up's latency is told from this time on, if it is also twice the window's longest. */
+const NOTABLE_WARM_UP_MS = 2_000
+
+function findWarmUpPeakMs({ series, latency, window, resharding }: LoadFigures): number | null {
+  if (resharding !== null || latency.summary === null) return null
+  const rows = Math.ceil(window.fromMs / series.intervalMs)
+  const mediansMs = series.latencyByKind.flatMap(({ p50Ms }) => p50Ms.slice(0, rows))
+  const peakMs = Math.max(0, ...mediansMs.filter((ms) => ms !== null))
+  return peakMs > Math.max(NOTABLE_WARM_UP_MS, 2 * latency.summary.maxMs) ? peakMs : null
 }
 
 /** A backend reports a restart up to this long before or after it. */
@@ -108,7 +137,8 @@ function isUnseenIn({ fromMs, toMs }: Stage['window'], { unseen, events }: LoadF
   return unseen.some((each) => {
     if (each.fromMs >= toMs || (each.untilMs ?? toMs) <= fromMs) return false
     const window = { fromMs: each.fromMs - MARKED_WITHIN_MS, toMs: each.fromMs + MARKED_WITHIN_MS }
-    return !hasEvent({ events, window }, 'fault') && !hasEvent({ events, window }, 'restart')
+    const causes = ['fault', 'restart', 'eviction'] as const
+    return !causes.some((kind) => hasEvent({ events, window }, kind))
   })
 }
 
@@ -126,49 +156,111 @@ export function hasEvent(
 /** The shortest window in which a stage without any commit counts against the run. */
 const JUDGED_WINDOW_MS_MIN = 10_000
 
+/** The figures of a stage that criteria apply to, with the words that introduce a remark on it. */
+type JudgedStage = Pick<
+  Stage,
+  | 'window'
+  | 'offeredPerSecond'
+  | 'committedPerSecond'
+  | 'latencyByKind'
+  | 'latencySummary'
+  | 'steadyState'
+> & { readonly prefix: string }
+
+function listStages(result: LoadFigures): readonly JudgedStage[] {
+  const stages = result.resharding?.stages ?? []
+  if (stages.length > 1)
+    return stages.map((stage) => ({ ...stage, prefix: `${nameOf(stage, stages)}: ` }))
+  const { byKind, summary } = result.latency
+  return [{ ...result, latencyByKind: byKind, latencySummary: summary, prefix: '' }]
+}
+
 /**
- * What a verdict takes from a run that met a resharding. Every stage in which something committed,
- * or had the time to, has to meet the criteria, so the figures are those of the worst.
+ * The figures that criteria apply to. Every stage in which something committed, or had the time to,
+ * has to meet them, so they are those of the worst.
  */
-function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
-  const { stages, pauses, earlyEnd } = resharding
-  const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
-  const unmeasured = measured.length === 0 ? [] : stages.filter((each) => !measured.includes(each))
-  const notes = [
-    ...pauses.map((pause) => pauseText(pause, resharding)),
-    ...unmeasured.map((stage) => `Nothing was measured in ${nameOf(stage, stages)}`),
-  ]
-  const always = { pauses: { notes, earlyEnd } }
-  if (stages.length === 1 || measured.length === 0) return always
-  const isAnyFruitless = unmeasured.some(
-    ({ offeredPerSecond, window }) =>
-      offeredPerSecond > 0 && window.toMs - window.fromMs >= JUDGED_WINDOW_MS_MIN,
+function findWorstFigures(result: LoadFigures, excuses: readonly Excuse[]) {
+  const stages = listStages(result)
+  const fruitful = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
+  const measured = fruitful.length > 0 ? fruitful : stages
+  const isAnyFruitless = stages.some(
+    ({ offeredPerSecond, committedPerSecond, window }) =>
+      offeredPerSecond > 0 &&
+      committedPerSecond === 0 &&
+      window.toMs - window.fromMs >= JUDGED_WINDOW_MS_MIN,
   )
+  const { p99MaxMs } = result.configuration.criteria
+  const p99s = measured.map(findP99)
+  // A stage with too few samples for a p99 is in the way only if one of them exceeds the limit.
+  const doubtful = measured.find(
+    ({ latencySummary }, i) =>
+      p99s[i] === null && (latencySummary?.maxMs ?? 0) > (p99MaxMs ?? Infinity),
+  )
+  const [slowest = null] = p99s.filter((p99) => p99 !== null).sort((a, b) => b.ms - a.ms)
+  const isMissed = (slowest?.ms ?? 0) > (p99MaxMs ?? Infinity)
   return {
-    ...always,
     committedPerSecond: isAnyFruitless
       ? 0
       : Math.min(...measured.map((stage) => stage.committedPerSecond)),
-    p99: slowestOf(percentilesOf(measured.flatMap((stage) => stage.latencyByKind)), 'p99Ms'),
-    steadyState: worstSteadyState(measured, stages),
+    p99: doubtful === undefined || isMissed ? slowest : null,
+    latency: (doubtful ?? measured.at(-1))?.latencySummary ?? null,
+    worsening: measured.flatMap((stage) => describeWorsening(stage, excuses, p99MaxMs)),
+    steadyState: findWorstSteadyState(measured),
   }
 }
 
-function worstSteadyState(
-  measured: readonly Stage[],
-  stages: readonly Stage[],
-): Evidence['steadyState'] {
-  const kinds = new Set(measured.map(({ steadyState }) => steadyState.kind))
+function findP99({ latencyByKind, latencySummary }: JudgedStage): JudgedLatency | null {
+  return findSlowest(percentilesOf(latencyByKind), latencySummary, 'p99Ms')
+}
+
+const GROWING: ReadonlySet<string> = new Set(['backlogGrows', 'baseFeeRises'])
+
+/** Why the figures of a stage would not last: its backlog grows, or its p99 nears the limit. */
+function describeWorsening(
+  stage: JudgedStage,
+  excuses: readonly Excuse[],
+  p99MaxMs: number | null,
+): readonly string[] {
+  const { window, steadyState, prefix } = stage
+  const lastFifth = { fromMs: 0.2 * window.fromMs + 0.8 * window.toMs, untilMs: window.toMs }
+  if (excuses.some((excuse) => excuse.fromMs < window.toMs && overlaps(excuse, lastFifth)))
+    return []
+  const { causes, reasons, latencyRiseMs } = steadyState
+  const growing = reasons.filter((_, i) => GROWING.has(causes[i] ?? ''))
+  const nextP99Ms = (findP99(stage)?.ms ?? 0) + latencyRiseMs
+  const rising = `the latency has risen by ${timeText(latencyRiseMs)}, and as much again would cross the limit`
+  const wouldCross = latencyRiseMs > 0 && nextP99Ms > (p99MaxMs ?? Infinity)
+  return [...growing, ...(wouldCross ? [rising] : [])].map((text) => `${prefix}${text}`)
+}
+
+function findWorstSteadyState(stages: readonly JudgedStage[]): Evidence['steadyState'] {
+  // A stage that is excused must not stand for one that is not.
+  const undisturbed = stages.filter(({ steadyState }) => !steadyState.isDisturbed)
+  const judged = undisturbed.some(({ steadyState }) => steadyState.kind !== 'steady')
+    ? undisturbed
+    : stages
+  const kinds = new Set(judged.map(({ steadyState }) => steadyState.kind))
   const kind = (['notSteady', 'unknown'] as const).find((each) => kinds.has(each)) ?? 'steady'
-  const worst = measured.filter(({ steadyState }) => steadyState.kind === kind)
+  const worst = judged.filter(({ steadyState }) => steadyState.kind === kind)
   return {
     kind,
     causes: worst.flatMap(({ steadyState }) => steadyState.causes),
-    reasons: worst.flatMap((stage) =>
-      stage.steadyState.reasons.map((reason) => `${nameOf(stage, stages)}: ${reason}`),
+    reasons: worst.flatMap(({ steadyState, prefix }) =>
+      steadyState.reasons.map((reason) => `${prefix}${reason}`),
     ),
     isDisturbed: worst.every(({ steadyState }) => steadyState.isDisturbed),
   }
+}
+
+function describePauses(resharding: Resharding): NonNullable<Evidence['pauses']> {
+  const { stages, pauses, earlyEnd } = resharding
+  const unmeasured = stages.filter(({ committedPerSecond }) => committedPerSecond === 0)
+  const told = unmeasured.length === stages.length ? [] : unmeasured
+  const notes = [
+    ...pauses.map((pause) => pauseText(pause, resharding)),
+    ...told.map((stage) => `Nothing was measured in ${nameOf(stage, stages)}`),
+  ]
+  return { notes, earlyEnd }
 }
 
 function nameOf(stage: Stage, stages: readonly Stage[]): string {

@@ -1,8 +1,6 @@
 import { countText } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
-
-/** After a fault or a pause, a testnet gets this long to catch up. */
-export const RECOVERY_MS = 30_000
+import { type Excuse, excusesFor, findExcuses, RECOVERY_MS } from './tolerance.ts'
 
 /** Transactions that ended with one result and without effect. */
 export interface Failure {
@@ -11,7 +9,7 @@ export interface Failure {
   readonly code: string | null
   readonly count: number
   /**
-   * `planned`: the workload, a fault or a resharding brings it about. `unclear`: the generator's
+   * `planned`: the workload brings it about, or a shard has an excuse. `unclear`: the generator's
    * own lack of sight may have. Only `unplanned` ones count against `failedMax`.
    */
   readonly kind: 'planned' | 'unclear' | 'unplanned'
@@ -19,8 +17,9 @@ export interface Failure {
   readonly why: string
 }
 
-/** The cause of what expired or timed out under a fault. */
-export const MET_FAULT = 'they were in flight during a fault'
+/** The cause of what expired or timed out under a fault beyond a shard's tolerance. */
+export const MET_FAULT =
+  'they were in flight while a shard had lost more validators than it tolerates'
 
 /** The code of a call that failed in a race which its application has announced. */
 export const LOST_RACE = 'lost race'
@@ -98,6 +97,13 @@ export function isBeyond(failures: readonly Failure[], sent: number, shareMax: n
   return countOf(failures, 'unplanned') > shareMax * sent + 1e-6
 }
 
+/** Counts the transactions that could not have committed at any rate, such as losers of races. */
+export function countFutile({
+  counts: { failed, refused, expired, overdue },
+}: LoadFigures): number {
+  return failed + refused + expired - totalCountOf(overdue)
+}
+
 type Explanation = Pick<Failure, 'count' | 'kind' | 'why'>
 
 function explanationsOf(result: LoadFigures, name: string, count: number): readonly Explanation[] {
@@ -117,25 +123,41 @@ function totalCountOf(groups: readonly { readonly count: number }[]): number {
 
 /** Each transaction is put down to the first of these that it met. */
 function overdueExplanationsOf(result: LoadFigures, name: string): readonly Explanation[] {
-  const { events, unseen, elapsedMs, search, configuration } = result
+  const { unseen, elapsedMs, search, configuration } = result
   const overloads = search !== null || configuration.arrivals.process === 'saturation'
-  const always = overloads ? [{ atMs: 0, untilMs: Infinity }] : []
-  const ofKind = (wanted: string) => events.filter(({ kind }) => kind === wanted)
-  const blind = unseen.map((each) => ({ atMs: each.fromMs, untilMs: each.untilMs ?? elapsedMs }))
+  const always = overloads ? [{ shard: null, fromMs: 0, untilMs: Infinity }] : []
+  const excuses = findExcuses(result)
+  const pauses = excuses.filter(({ cause }) => cause === 'pause')
+  const blind = unseen.map(({ shard, fromMs, untilMs }) => {
+    return { shard, fromMs, untilMs: (untilMs ?? elapsedMs) + RECOVERY_MS }
+  })
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
-    ['planned', 'they were in flight during the pause of a resharding', ofKind('pause')],
-    ['planned', MET_FAULT, ofKind('fault')],
+    ['planned', 'they were in flight during the pause of a resharding', pauses],
+    ['planned', MET_FAULT, excuses],
     ['unclear', 'they were in flight while a shard was not observed', blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)
   return causes.map(([kind, why, times]) => {
-    const met = left.filter(({ scheduledMs, endedMs }) =>
-      times.some(
-        ({ atMs, untilMs = atMs }) => atMs <= endedMs && scheduledMs <= untilMs + RECOVERY_MS,
-      ),
+    const { met = [], rest = [] } = Object.groupBy(left, (group) =>
+      hasMet(group, times) ? 'met' : 'rest',
     )
-    left = left.filter((group) => !met.includes(group))
+    left = rest
     return { kind, why, count: totalCountOf(met) }
   })
+}
+
+/**
+ * Whether a group was in flight at one of these times, in its payer's or payee's shard. One that
+ * had waited for long by then has another cause.
+ */
+function hasMet(
+  { shards, scheduledMs, endedMs }: LoadFigures['counts']['overdue'][number],
+  times: readonly Omit<Excuse, 'cause'>[],
+): boolean {
+  const own = shards.flatMap((shard) => excusesFor(times, shard))
+  return [...own, ...times.filter(({ shard }) => shard === null)].some(
+    ({ fromMs, untilMs }) =>
+      fromMs <= Math.min(endedMs, scheduledMs + RECOVERY_MS) && scheduledMs <= untilMs,
+  )
 }

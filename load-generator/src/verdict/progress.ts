@@ -1,206 +1,190 @@
-import { faultyMaxOf } from '@shardnet/protocol/wire'
+/**
+ * Judges the gaps between blocks, wherever in a run they fall. The parts of a gap for which a shard
+ * has an excuse (`tolerance.ts`) do not count. A run misses the criterion by one gap above the
+ * limit, by a stall that lasts until its end, or by stalls that add up to a third of it. If that
+ * follows only from times in which the generator could not see a shard, the outcome is unknown.
+ */
+import { findLoadEndMs } from '../analysis/recovery.ts'
+import { unusualGapMs } from '../counting/block-intervals.ts'
+import { durationText } from '../common/duration.ts'
 import { timeText } from '../result/number-text.ts'
-import { RECOVERY_MS } from './failures.ts'
-import { isUnloaded } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import { type LoadFigures, shownMsOf } from '../result/result.ts'
 import { termsOf } from '../result/terms.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
+import { coveredMs, lengthMs, type Span, subtractSpans } from './spans.ts'
+import { type Excuse, excusesFor, findExcuses } from './tolerance.ts'
 
-/** The shortest time without a block that counts as a stall; a view change takes less. */
-const STANDSTILL_MS_MIN = 10_000
-/** With slow blocks, the shortest stall as a multiple of the usual gap between blocks. */
-const STANDSTILL_GAPS_MIN = 4
-/** A stall of at least this length fails a run of any duration. */
-const FAILING_STALL_MS_MIN = 60_000
+/** An unusual gap is a stall above this length; a view change takes less. */
+const STALL_MS = 10_000
+/** Stalls fail a run from this part of its length on. */
+const STALLED_SHARE_MAX = 1 / 3
+/** The default limit of a gap: this time or this many usual intervals, whichever is more. */
+const GAP_MAX = { ms: 30_000, intervals: 10 }
 
-/** What is worth telling of one shard. Only `missed` and `unknown` keep a run from passing. */
+/** A finding on a run's progress. Only `missed` and `unknown` keep the run from passing. */
 export interface ShardProgress {
   readonly outcome: CriterionOutcome['outcome']
   /** A sentence; null where `unseen` of the result has said it. */
   readonly text: string | null
-  /** How long the shard stalled without a fault as the cause; absent if that is never tolerated. */
-  readonly stoodMs?: number
+  /** The longest gap without an excuse; absent if the finding is of another kind. */
+  readonly gap?: Span
 }
 
-type Part = Pick<Stage, 'shards' | 'validatorsPerShard' | 'fromMs' | 'toMs'>
-
-/** An interval of the series, for one shard. */
-interface Row {
-  readonly atMs: number
-  readonly hasBlock: boolean
-  readonly isUnseen: boolean
-  /** Whether a resharding paused the testnet. */
-  readonly isPaused: boolean
-  /** Transactions were in flight, and no pause kept them from being ordered. */
-  readonly isAwaited: boolean
-  /**
-   * Whether the LoadTest's faults hit, or recently hit, more validators than the shard tolerates.
-   */
-  readonly isExplained: boolean
+/** One shard of one stage, with its unusual gaps. */
+interface Watched {
+  readonly name: string
+  readonly shard: Stage['shards'][number]
+  readonly hasBlocks: boolean
+  readonly blockIntervalMs: number
+  readonly gapMaxMs: number
+  readonly gaps: readonly Span[]
+  /** The end of the run, if the shard's last gap lasted until then. */
+  readonly openUntilMs: number | null
+  readonly excuses: readonly Excuse[]
+  readonly unseen: readonly Span[]
 }
 
-/**
- * Judges every shard of every stage by its confirmed heights, over the whole run except the pauses
- * of reshardings. A shard misses the criterion if it stalled for a minute, for most of that time or
- * until the end, and no fault explains the stall. Stages count together, so that a stall which
- * would pass without a resharding also passes with one.
- */
-export function progressOf(result: LoadFigures): readonly ShardProgress[] {
-  const { shards, configuration, resharding } = result
-  const elapsedMs = shownMsOf(result)
-  const { validatorsPerShard } = configuration
-  const terms = termsOf(result)
-  const whole = { shards, validatorsPerShard, fromMs: 0, toMs: elapsedMs }
-  const parts: readonly Part[] = resharding?.stages ?? [whole]
-  const stages = parts.map((part, index) => {
-    const stage = parts.length > 1 ? ` of stage ${index + 1}` : ''
+/** Judges every shard of every stage. A run without an unusual gap has no finding. Pure. */
+export function judgeProgress(figures: LoadFigures): readonly ShardProgress[] {
+  const shards = listShards(figures)
+  const loadMs = findLoadEndMs(figures)
+  const findings = shards.flatMap((shard) => [
+    ...(shard.hasBlocks ? judgeGaps(shard) : judgeSilence(shard, figures)),
+    ...judgeSight(shard, shownMsOf(figures)),
+  ])
+  if (findings.some(({ outcome }) => outcome === 'missed')) return findings
+  const stalledMs = (listGaps: (shard: Watched) => readonly Span[]): number =>
+    coveredMs(shards.flatMap((shard) => listGaps(shard).filter((gap) => isStall(gap, shard))))
+  const totalMs = stalledMs(listUnexcusedGaps)
+  if (totalMs === 0 || totalMs < STALLED_SHARE_MAX * loadMs) return findings
+  const outcome = stalledMs(listSeenGaps) < STALLED_SHARE_MAX * loadMs ? 'unknown' : 'missed'
+  const text = `Stalls add up to ${timeText(totalMs)} in a load of ${timeText(loadMs)}, and have to stay below a third of it`
+  return [{ outcome, text }, ...findings]
+}
+
+/** Describes what the criterion asks of a run. */
+export function describeProgressLimit(figures: LoadFigures): string {
+  const limit = durationText(Math.round(chooseGapMaxMs(figures, figures)))
+  return `no gap between blocks above ${limit}, and stalls for less than a third of the run`
+}
+
+/** Names the longest gap that has no excuse, such as `with a gap of 4.10 s`; null without one. */
+export function describeLongestGap(figures: LoadFigures): string | null {
+  const longestMs = Math.max(
+    0,
+    ...judgeProgress(figures).map(({ gap }) => (gap ? lengthMs(gap) : 0)),
+  )
+  if (longestMs === 0) return null
+  return `with a ${longestMs > STALL_MS ? 'stall' : 'gap'} of ${timeText(longestMs)}`
+}
+
+function chooseGapMaxMs({ steadyState }: Pick<Stage, 'steadyState'>, figures: LoadFigures): number {
+  const intervalsMs = GAP_MAX.intervals * (steadyState.blockIntervalMs ?? 0)
+  return figures.configuration.criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, intervalsMs)
+}
+
+function listShards(figures: LoadFigures): readonly Watched[] {
+  const { resharding } = figures
+  const excuses = findExcuses(figures)
+  const stages = resharding?.stages ?? [figures]
+  return stages.flatMap((stage, index) => {
+    const suffix = stages.length > 1 ? ` of stage ${index + 1}` : ''
     const hasDrained = resharding?.pauses.some(
       (pause) => pause.stage === index && pause.drainedMs !== null,
     )
-    const blocksMax = Math.max(...part.shards.map((each) => each.heightLast - each.heightFirst))
-    return part.shards.flatMap((shard): readonly ShardProgress[] => {
-      const name = `${terms.shard(shard.shard)}${stage}`
-      const rows = rowsOf(result, part, shard)
-      const hasBlocks = hasDrained === true || shard.heightLast > shard.heightFirst
-      const usualGap = usualGapOf(
-        rows,
-        isUnloaded(result) ? blocksMax : Math.min(blocksMax, shard.sent),
-      )
-      const told = hasBlocks
-        ? standstillOf(name, rows, {
-            intervalMs: result.series.intervalMs,
-            usualGap,
-            isLoaded: shard.sent > 0 || isUnloaded(result),
-          })
-        : withoutBlock(name, shard, result)
-      return [...told, ...unobservedProgressOf(rows)]
+    const gapsByShard = Map.groupBy(stage.blockGaps, ({ shard }) => shard)
+    return stage.shards.map((shard): Watched => {
+      const gaps = gapsByShard.get(shard.shard) ?? []
+      return {
+        name: `${termsOf(figures).shard(shard.shard)}${suffix}`,
+        shard,
+        hasBlocks: hasDrained === true || shard.heightLast > shard.heightFirst,
+        blockIntervalMs: stage.steadyState.blockIntervalMs ?? 0,
+        gapMaxMs: chooseGapMaxMs(stage, figures),
+        gaps,
+        openUntilMs: gaps.find(({ isOpen }) => isOpen)?.untilMs ?? null,
+        excuses: excusesFor(excuses, shard.shard),
+        unseen: figures.unseen
+          .filter((each) => each.shard === shard.shard)
+          .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? shownMsOf(figures) })),
+      }
     })
   })
-  const pausedMs = (resharding?.pauses ?? []).reduce(
-    (sum, { fromMs, untilMs }) => sum + untilMs - fromMs,
-    0,
-  )
-  const longestMs = stages.map((shards) => Math.max(0, ...shards.map((each) => each.stoodMs ?? 0)))
-  const isTolerated = longestMs.reduce((sum, ms) => sum + ms, 0) <= (elapsedMs - pausedMs) / 2
-  return stages
-    .flat()
-    .map((each) => (isTolerated && each.stoodMs !== undefined ? { ...each, outcome: 'met' } : each))
 }
 
-function withoutBlock(
-  name: string,
-  { shard, sent }: Part['shards'][number],
-  { unseen, counts }: LoadFigures,
-): readonly ShardProgress[] {
-  if (unseen.some((each) => each.shard === shard && each.untilMs === null))
+function listUnexcusedGaps({ gaps, excuses, blockIntervalMs, gapMaxMs }: Watched): readonly Span[] {
+  const shortestMs = Math.min(unusualGapMs(blockIntervalMs), gapMaxMs)
+  return subtractSpans(gaps, excuses).filter((gap) => lengthMs(gap) >= shortestMs)
+}
+
+function listSeenGaps(shard: Watched): readonly Span[] {
+  return subtractSpans(listUnexcusedGaps(shard), shard.unseen)
+}
+
+function isStall(gap: Span, { blockIntervalMs }: Watched): boolean {
+  return lengthMs(gap) > Math.max(STALL_MS, unusualGapMs(blockIntervalMs))
+}
+
+function findLongest(gaps: readonly Span[]): Span | undefined {
+  return gaps.toSorted((a, b) => lengthMs(b) - lengthMs(a))[0]
+}
+
+function judgeGaps(shard: Watched): readonly ShardProgress[] {
+  const gaps = listUnexcusedGaps(shard)
+  const gap = findLongest(gaps)
+  if (gap === undefined) return describeExcusedGap(shard)
+  const seenMiss = describeMiss(listSeenGaps(shard), shard)
+  if (seenMiss !== null) return [{ outcome: 'missed', text: seenMiss, gap }]
+  const miss = describeMiss(gaps, shard)
+  if (miss !== null)
+    return [{ outcome: 'unknown', text: `${miss}, but was not always observed`, gap }]
+  const others = gaps.length > 1 ? `, the longest of ${gaps.length} such gaps` : ''
+  return [{ outcome: 'met', text: `${describeGap(gap, shard)}${others}`, gap }]
+}
+
+/** Why these gaps fail a run; null if they do not. */
+function describeMiss(gaps: readonly Span[], shard: Watched): string | null {
+  const open = gaps.find(({ untilMs }) => untilMs === shard.openUntilMs)
+  if (open !== undefined && isStall(open, shard)) {
+    const fromMs = shard.gaps.at(-1)?.fromMs ?? open.fromMs
+    return `${shard.name} confirmed no block from ${timeText(fromMs)} on`
+  }
+  const longest = findLongest(gaps)
+  if (longest === undefined || lengthMs(longest) <= shard.gapMaxMs) return null
+  const limit = durationText(Math.round(shard.gapMaxMs))
+  return `${describeGap(longest, shard)}, and criteria.blockGapMax allows ${limit}`
+}
+
+function describeGap(gap: Span, { name }: Watched): string {
+  const from = gap.fromMs < 1_000 ? 'the start' : timeText(gap.fromMs)
+  return `${name} confirmed no block for ${timeText(lengthMs(gap))} from ${from}`
+}
+
+/** The note on a gap that a fault excuses. The pause of a resharding has a note of its own. */
+function describeExcusedGap(shard: Watched): readonly ShardProgress[] {
+  const pauses = shard.excuses.filter(({ cause }) => cause === 'pause')
+  const gap = findLongest(subtractSpans(shard.gaps, pauses))
+  if (gap === undefined || lengthMs(gap) < unusualGapMs(shard.blockIntervalMs)) return []
+  const text = `${describeGap(gap, shard)}, when more validators were away than it tolerates`
+  return [{ outcome: 'met', text }]
+}
+
+/** Judges a shard that made no block at all. */
+function judgeSilence({ name, shard }: Watched, figures: LoadFigures): readonly ShardProgress[] {
+  const { unseen, counts } = figures
+  if (unseen.some((each) => each.shard === shard.shard && each.untilMs === null))
     return [{ outcome: 'unknown', text: null }]
   // An idle shard may wait longer for its next block than a run lasts.
-  if (sent === 0) return [{ outcome: 'unknown', text: `${name} got no load and made no block` }]
+  if (shard.sent === 0)
+    return [{ outcome: 'unknown', text: `${name} got no load and made no block` }]
   if (counts.unobserved > 0 && counts.lost === 0)
     return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
   return [{ outcome: 'missed', text: `${name} made no block` }]
 }
 
-function unobservedProgressOf(rows: readonly Row[]): readonly ShardProgress[] {
-  const judged = rows.filter(({ isPaused }) => !isPaused)
-  const unseen = judged.filter(({ isUnseen, isExplained }) => isUnseen && !isExplained)
-  return unseen.length > judged.length / 2 ? [{ outcome: 'unknown', text: null }] : []
-}
-
-function standstillOf(
-  name: string,
-  rows: readonly Row[],
-  run: {
-    readonly intervalMs: number
-    readonly usualGap: number
-    readonly isLoaded: boolean
-  },
-): readonly ShardProgress[] {
-  const { intervalMs } = run
-  const rowsMin = Math.max(STANDSTILL_MS_MIN / intervalMs, STANDSTILL_GAPS_MIN * run.usualGap)
-  const isStanding = (row: Row): boolean => !row.hasBlock && !row.isUnseen && row.isAwaited
-  const standstills = runsOf(rows, isStanding).filter(({ length }) => length >= rowsMin)
-  if (standstills.length === 0 || !run.isLoaded) return []
-  const lengthOf = (some: readonly Row[]): string => timeText(some.length * intervalMs)
-  const all = standstills.flat()
-  const unexplained = all.filter(({ isExplained }) => !isExplained)
-  const unexplainedRuns = runsOf(rows, (row) => isStanding(row) && !row.isExplained)
-  const last = unexplainedRuns.at(-1) ?? []
-  const isForGood = !rows.some(
-    (row) => (row.hasBlock || row.isUnseen) && row.atMs > (last[0]?.atMs ?? 0),
-  )
-  if (last.length >= rowsMin && isForGood) {
-    const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
-    return [{ outcome: 'missed', text: `${name} made no block from ${from} on` }]
-  }
-  const failingRowsMin = Math.max(rowsMin, FAILING_STALL_MS_MIN / intervalMs)
-  const long = unexplainedRuns.find(({ length }) => length >= failingRowsMin)
-  if (long !== undefined)
-    return [{ outcome: 'missed', text: `${name} stalled for ${lengthOf(long)}` }]
-  const judged = rows.filter(({ isPaused }) => !isPaused)
-  const stoodMs = unexplained.length * intervalMs
-  if (unexplained.length > judged.length / 2) {
-    const text = `${name} stalled for ${lengthOf(unexplained)} of ${lengthOf(judged)}`
-    return [{ outcome: 'missed', text, stoodMs }]
-  }
-  const cause = unexplained.length === 0 ? ' under a fault' : ''
-  return [{ outcome: 'met', text: `${name} stalled for ${lengthOf(all)}${cause}`, stoodMs }]
-}
-
-function rowsOf(result: LoadFigures, part: Part, { shard, heightFirst }: Part['shards'][number]) {
-  const { timeMs, heights, inFlight, intervalMs } = result.series
-  const unseen = result.unseen.filter((each) => each.shard === shard)
-  const pauses = result.events.filter(({ kind }) => kind === 'pause')
-  const faults = result.events.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
-  // Where seats are drawn or chains move, all that a fault hit may have sat in this shard.
-  const isMixed =
-    result.chain !== undefined ||
-    result.configuration.facts.some(
-      ({ name, value }) =>
-        (name === 'reconfigureEveryMs' && value !== '0') ||
-        (name === 'keys' && value === 'Distributed'),
-    )
-  const hitHere = (counts: readonly number[]) =>
-    isMixed ? counts.reduce((sum, count) => sum + count, 0) : (counts[shard] ?? 0)
-  return timeMs.flatMap((atMs, i): Row[] => {
-    if (atMs < part.fromMs || atMs >= part.toMs) return []
-    const touches = (fromMs: number, untilMs: number) =>
-      fromMs < atMs + intervalMs && untilMs >= atMs
-    const hit = faults
-      .filter((event) => touches(event.atMs, (event.untilMs ?? event.atMs) + RECOVERY_MS))
-      .reduce((sum, { hitByShard }) => sum + (hitByShard ? hitHere(hitByShard) : Infinity), 0)
-    const isPaused = pauses.some((event) => touches(event.atMs, event.untilMs ?? event.atMs))
-    const row = {
-      atMs,
-      hasBlock: (heights[i]?.[shard] ?? 0) !== (heights[i - 1]?.[shard] ?? heightFirst),
-      isUnseen: unseen.some(({ fromMs, untilMs }) => touches(fromMs, untilMs ?? Infinity)),
-      isPaused,
-      isAwaited: ((inFlight[i] ?? 0) > 0 || isUnloaded(result)) && !isPaused,
-      isExplained: hit > faultyMaxOf(part.validatorsPerShard),
-    }
-    return [row]
-  })
-}
-
-/**
- * The median of the rows from one block to the next. Of fewer than three gaps that would be the
- * standstill itself, so the pace is then that of the blocks that were due.
- * @param blocksDue as many as the quickest shard made, and no more than this one got transactions.
- */
-function usualGapOf(rows: readonly Row[], blocksDue: number): number {
-  const places = rows.flatMap(({ hasBlock }, i) => (hasBlock ? [i] : []))
-  const gaps = places.slice(1).map((place, i) => place - (places[i] ?? 0))
-  const median = gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? Infinity
-  return gaps.length < 3 ? Math.min(median, rows.length / Math.max(1, blocksDue)) : median
-}
-
-/** The longest runs of neighbours that all have a property. */
-function runsOf(rows: readonly Row[], holds: (row: Row) => boolean): readonly (readonly Row[])[] {
-  const runs: Row[][] = [[]]
-  for (const row of rows) {
-    if (holds(row)) runs.at(-1)?.push(row)
-    else if (runs.at(-1)?.length !== 0) runs.push([])
-  }
-  return runs.filter(({ length }) => length > 0)
+/** Nothing is known of a shard that was out of sight for most of the run. */
+function judgeSight({ unseen, excuses }: Watched, runMs: number): readonly ShardProgress[] {
+  const isMostlyUnseen = coveredMs(subtractSpans(unseen, excuses)) > runMs / 2
+  return isMostlyUnseen ? [{ outcome: 'unknown', text: null }] : []
 }

@@ -7,8 +7,9 @@
  * the `Evidence` (`evidence.ts`) from which `decision.ts` decides.
  *
  * A failed safety check fails a run, while rate and latency may be left unjudged, as when the
- * generator fell behind. `checks.ts` has the single criteria. `failures.ts` tells planned failures
- * from unplanned ones, and `progress.ts` finds stalls that no fault explains. `chain-text.ts`
+ * generator fell behind. `checks.ts` has the single criteria. `tolerance.ts` says when a shard has
+ * an excuse. Outside those times, `failures.ts` counts failed transactions against a run,
+ * `progress.ts` gaps between blocks, and `carried.ts` a load that did not commit. `chain-text.ts`
  * adapts the verdict to EVM and CometBFT chains. A run can pass with figures that should not be
  * quoted, and `caveats.ts` gives the marks that say so.
  */
@@ -18,7 +19,11 @@ import { chainVerdictOf } from './chain-text.ts'
 import { verdictOf } from './decision.ts'
 import type { RunEvent, TestnetEvent } from '../result/event-shape.ts'
 import { evidenceOf, hasEvent } from './evidence.ts'
-import { progressOf } from './progress.ts'
+import { judgeProgress } from './progress.ts'
+import { lengthMs, overlaps, subtractSpans } from './spans.ts'
+import { excusesFor, findExcuses } from './tolerance.ts'
+import { unusualGapMs } from '../counting/block-intervals.ts'
+import { timeText } from '../result/number-text.ts'
 import type { LoadFigures, LoadResult, SafetyCheck } from '../result/result.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { Verdict } from '../result/verdict-shape.ts'
@@ -37,7 +42,8 @@ export function loadResultOf(
   const events = [...figures.events, ...reported.flatMap((each) => onRunClock(each, figures))]
     .sort((a, b) => a.atMs - b.atMs)
     .map((event, _, all) => {
-      const effect = ['fault', 'restart'].includes(event.kind) && effectOf(event, figures, all)
+      const effect =
+        ['fault', 'restart', 'eviction'].includes(event.kind) && effectOf(event, figures, all)
       return effect ? { ...event, effect } : event
     })
   const whole: LoadFigures = { ...figures, events }
@@ -55,22 +61,21 @@ export function loadResultOf(
 
 /** The part of an event that lies within a run, if any. */
 function onRunClock(event: TestnetEvent, { startedAt, elapsedMs }: LoadFigures): RunEvent[] {
-  const { kind, text, from, until, deviation, unplanned, fault, hitByShard } = event
+  const { kind, text, from, until, deviation, unplanned, fault, stopped } = event
   const sinceStart = (time: string): number => Date.parse(time) - Date.parse(startedAt)
   const [fromMs, endMs] = [sinceStart(from), until === undefined ? elapsedMs : sinceStart(until)]
   // Validators are replaced after an edit, so a deviation just before the load counts as well.
-  if (fromMs > elapsedMs || (endMs < 0 && !deviation)) return []
+  // So does a crash, which in a search may lie in an earlier trial.
+  if (fromMs > elapsedMs || (endMs < 0 && !deviation && kind !== 'restart')) return []
   const [atMs, untilMs] = [Math.max(0, fromMs), Math.min(elapsedMs, endMs)]
   const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }
   const span = { atMs, ...(untilMs > atMs && { untilMs }) }
-  return [
-    { kind, ...span, text, ...flags, ...(fault && { fault }), ...(hitByShard && { hitByShard }) },
-  ]
+  return [{ kind, ...span, text, ...flags, ...(fault && { fault }), ...(stopped && { stopped }) }]
 }
 
 type StageFigures = Pick<
   Stage,
-  'window' | 'steadyState' | 'bottleneck' | 'offeredPerSecond' | 'committedPerSecond'
+  'window' | 'blockGaps' | 'steadyState' | 'bottleneck' | 'offeredPerSecond' | 'committedPerSecond'
 >
 
 /** The figures of a stage, with what the events in its window mean for them. */
@@ -90,17 +95,39 @@ function disturbed<Figures extends StageFigures>(
       untilMs >= window.fromMs,
   )
   const hasFault = hasEvent({ events, window }, 'fault')
-  const hasStood = hasFault && progressOf(result).some(({ outcome }) => outcome === 'missed')
+  const hasStood = hasFault && judgeProgress(result).some(({ outcome }) => outcome === 'missed')
   // A load on Ethereum chains has no stages, so a resharding lies within its window.
   const isResharded = result.chain !== undefined && hasEvent({ events, window }, 'pause')
-  const isDisturbed = hasRestarts || hasPause || isResharded || hasFault
+  const measured = { fromMs: window.fromMs, untilMs: window.toMs }
+  const isBeyondTolerance = findExcuses(result).some(
+    (excuse) => excuse.cause !== 'pause' && overlaps(excuse, measured),
+  )
+  const isDisturbed = isBeyondTolerance || hasPause || isResharded
   return {
     ...figures,
-    steadyState: { ...figures.steadyState, isDisturbed },
+    steadyState: { ...withGap(figures, result), isDisturbed },
     ...(isUnlimited(figures, result) && { bottleneck: { ...figures.bottleneck, ...UNLIMITED } }),
     ...(hasStood ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_PROGRESS } } : {}),
     ...(hasRestarts ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
   }
+}
+
+/** A window with an unusual gap between blocks is not steady, although that makes no trend. */
+function withGap({ window, blockGaps, steadyState }: StageFigures, result: LoadFigures) {
+  if (steadyState.kind === 'notSteady') return steadyState
+  const excuses = findExcuses(result)
+  const outside = [
+    { fromMs: -Infinity, untilMs: window.fromMs },
+    { fromMs: window.toMs, untilMs: Infinity },
+  ]
+  const gap = blockGaps
+    .filter((each) => lengthMs(each) >= unusualGapMs(steadyState.blockIntervalMs ?? 0))
+    .find(
+      (each) => subtractSpans([each], [...outside, ...excusesFor(excuses, each.shard)]).length > 0,
+    )
+  if (gap === undefined) return steadyState
+  const reason = `no block was confirmed for ${timeText(lengthMs(gap))}`
+  return { ...steadyState, kind: 'notSteady', causes: ['blockGap'], reasons: [reason] } as const
 }
 
 /**
@@ -151,6 +178,7 @@ export function exitCodeOf(verdict: Pick<Verdict, 'kind'>): 0 | 1 | 3 {
     case 'clockJumped':
     case 'aborted':
     case 'undecided':
+    case 'overloaded':
       return 3
   }
 }

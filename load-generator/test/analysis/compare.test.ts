@@ -104,7 +104,7 @@ test('figures at different offered rates are not judged, but the knees of search
   const offered = (rate: number, { search } = BASE, forMs = 30_000): NamedResult[] =>
     runs(3, 1, rate, { noise: 0.001 }).map(({ name, result }) => {
       const arrivals = { process: 'poisson' as const, schedule: [{ rate, forMs }] }
-      const knee = { value: rate, low: rate, high: rate, confidence: 0.95 }
+      const knee = { value: rate, carried: rate, missed: rate }
       const configuration = { ...result.configuration, arrivals }
       return { name, result: { ...result, configuration, search: search && { ...search, knee } } }
     })
@@ -272,7 +272,7 @@ test('a search that did not find the limit is only a lower bound in a comparison
   const searches = (value: number, limit: 'testnet' | 'ceiling') =>
     [0, 1, 2].map((run) => {
       const result = exampleSearchResult()
-      const knee = { value, low: 0.99 * value, high: 1.01 * value, confidence: 0.95 }
+      const knee = { value, carried: value, missed: 1.02 * value }
       const search = result.search && { ...result.search, knee, limit }
       const startedAt = new Date(1_000 * value + run).toISOString()
       return { name: `${limit} ${value} ${run}`, result: { ...result, startedAt, search } }

@@ -37,10 +37,10 @@ test('a fault has its lowest rate, the longest gap between blocks and the time t
   // The last backlog drains only after the schedule has ended.
   assert.deepEqual(effects, [
     { lowestPerSecond: 100, blockGapMs: 51, catchUpMs: 0 },
-    { lowestPerSecond: 50, blockGapMs: 8_051, catchUpMs: 12_000 },
+    { lowestPerSecond: 50, blockGapMs: 8_051, catchUpMs: 11_000 },
     { lowestPerSecond: 50, blockGapMs: null, catchUpMs: null },
   ])
-  assert.match(renderReport(resultWithStall(8)), /50[.0]*\/s.*8\.05 s.*after 12\.0 s/s)
+  assert.match(renderReport(resultWithStall(8)), /50[.0]*\/s.*8\.05 s.*after 11\.0 s/s)
 })
 
 test('a fault at the start or the end of the load has no effect, and the verdict says why', () => {
@@ -54,5 +54,5 @@ test('a fault at the start or the end of the load has no effect, and the verdict
 test('a fault is not blamed for the stall of the next', () => {
   const [harmless, kill] = resultWithStall(8, 7, 10).events
   assert.partialDeepStrictEqual(harmless?.effect, { blockGapMs: 50, catchUpMs: 0 })
-  assert.equal(kill?.effect?.catchUpMs, 12_000)
+  assert.equal(kill?.effect?.catchUpMs, 11_000)
 })

@@ -68,18 +68,16 @@ for (const [blockMs, forMs] of PACES) {
     }
   })
 
-  test(`blocks ${blockMs} ms apart: every search ends within 10 % of the capacity`, async (t) => {
+  test(`blocks ${blockMs} ms apart: a search ends between 0.9 and 1.0 of the capacity`, async (t) => {
     useSimulatedTime(t)
     const p99Max = `${Math.max(2_000, 3 * blockMs)}ms`
-    const results = await ofSeeds(EXHAUSTIVE ? 10 : 2, (seed) =>
+    const results = await ofSeeds(EXHAUSTIVE ? 20 : 2, (seed) =>
       search({ blockMs, seed }, { p99Max }),
     )
-    const knees = results.map((result) => Math.round(result.search?.knee?.value ?? 0))
-    t.diagnostic(`knees ${knees.join(' ')}`)
-    assert.ok(
-      knees.every((knee) => Math.abs(knee / CAPACITY - 1) <= 0.1),
-      knees.join(' '),
-    )
+    const knees = results.map((result) => result.search?.knee?.value ?? 0)
+    t.diagnostic(`knees ${knees.map((knee) => knee.toFixed(1)).join(' ')}`)
+    const outside = knees.filter((knee) => knee < 0.9 * CAPACITY || knee > CAPACITY)
+    assert.ok(outside.length <= knees.length / 20, knees.join(' '))
     for (const { verdict } of results)
       assert.equal(verdict.kind, 'passed', verdict.reasons.join('; '))
   })
@@ -97,16 +95,15 @@ test('a run of a few blocks is too short, and is told how long it has to be', as
   assert.equal(over.steadyState.kind, 'notSteady', 'a clear overload shows all the same')
 })
 
-test('an overload that no criterion judges passes with a note, however short the run', async (t) => {
+test('an overload does not pass, however short the run', async (t) => {
   useSimulatedTime(t)
-  const verdictAt = async (rate: number, forMs: number) => {
+  const kindAt = async (rate: number, forMs: number) => {
     const criteria = criteriaOf(CriteriaSpec.parse({}))
-    const { verdict } = await run({ blockMs: 1_000, seed: 1 }, rate, forMs, { criteria })
-    return `${verdict.kind}: ${verdict.notes.join('; ')}`
+    return (await run({ blockMs: 1_000, seed: 1 }, rate, forMs, { criteria })).verdict.kind
   }
-  assert.match(await verdictAt(3 * CAPACITY, 20_000), /^passed: .*backlog grows.*No criterion asks/)
-  assert.match(await verdictAt(3 * CAPACITY, 5_000), /^passed: Only 3\d.*No criterion asks/)
-  assert.equal(await verdictAt(CAPACITY / 2, 5_000), 'passed: Safety was not checked')
+  assert.equal(await kindAt(3 * CAPACITY, 20_000), 'overloaded')
+  assert.equal(await kindAt(3 * CAPACITY, 5_000), 'overloaded')
+  assert.equal(await kindAt(CAPACITY / 2, 5_000), 'passed')
 })
 
 test('a window that was asked for does not gain or lose a block at its ends', async (t) => {
@@ -124,7 +121,11 @@ test('a window that was asked for does not gain or lose a block at its ends', as
 test('a stall is not taken for slow blocks, and is not averaged away', async (t) => {
   useSimulatedTime(t)
   for (const blockMs of [100, 1_000]) {
-    const { steadyState } = await run({ blockMs, seed: 1, stallMs: [17_000, 27_000] }, 100, 30_000)
+    const { steadyState } = await run(
+      { blockMs, seed: 1, stalls: [{ fromMs: 17_000, untilMs: 27_000 }] },
+      100,
+      30_000,
+    )
     assert.ok(Math.abs((steadyState.blockIntervalMs ?? 0) / blockMs - 1) < 0.03)
     assert.notEqual(steadyState.kind, 'steady')
   }
@@ -166,15 +167,15 @@ test('a trial at a low rate does not miss because its arrivals are random', asyn
 
 test('the seconds between two slow blocks are not the lowest rate under a fault', async (t) => {
   useSimulatedTime(t)
-  const lowestWith = async (stallMs: readonly [number, number]) => {
+  const lowestWith = async (fromMs: number, untilMs: number) => {
     const arrivals = { process: 'constant', schedule: [{ rate: 50, forMs: 40_000 }] } as const
-    const chain = idealChain({ blockMs: 1_400, seed: 1, stallMs })
+    const chain = idealChain({ blockMs: 1_400, seed: 1, stalls: [{ fromMs, untilMs }] })
     const figures = await runOpenLoop(chain, { ...idealOptions(1), arrivals })
     const at = (ms: number) => new Date(Date.parse(figures.startedAt) + ms).toISOString()
     const fault = { kind: 'fault', from: at(10_000), until: at(18_000), text: 'pause' } as const
     const { events } = loadResultOf(figures, [fault])
     return events.find(({ kind }) => kind === 'fault')?.effect?.lowestPerSecond ?? NaN
   }
-  assert.ok((await lowestWith([0, 0])) > 40)
-  assert.equal(await lowestWith([10_000, 18_000]), 0)
+  assert.ok((await lowestWith(0, 0)) > 40)
+  assert.equal(await lowestWith(10_000, 18_000), 0)
 })

@@ -10,9 +10,8 @@ import {
 import { quantileEstimate } from '../../src/analysis/kind-latency.ts'
 import { meanOf } from '../../src/analysis/moments.ts'
 import { trendOf } from '../../src/analysis/trend-test.ts'
-import { truncationOf } from '../../src/analysis/truncation.ts'
 import { LatencyHistogram } from '../../src/counting/latency-histogram.ts'
-import { autoregression, normals } from './synthetic-run.ts'
+import { autoregression } from './synthetic-run.ts'
 
 const SEEDS = Array.from({ length: 200 }, (_, i) => i + 1)
 const near = (value: number, expected: number, error: number): void =>
@@ -32,45 +31,6 @@ test('quantiles and tails are those of the tables', () => {
     [1_000, 1.9623],
   ] as const)
     near(studentQuantile95(degrees), expected, 0.002)
-})
-
-test('MSER finds the same point as trying every one', () => {
-  const series = fc.array(fc.double({ min: -1_000, max: 1_000, noNaN: true }), {
-    minLength: 2,
-    maxLength: 60,
-  })
-  fc.assert(
-    fc.property(series, (values) => {
-      const errors = values.slice(0, Math.floor(values.length / 2) + 1).map((_, first) => {
-        const rest = values.slice(first)
-        const mean = meanOf(rest)
-        return rest.reduce((sum, value) => sum + (value - mean) ** 2, 0) / rest.length ** 2
-      })
-      const { batches } = truncationOf(values)
-      const best = Math.min(...errors)
-      assert.ok(
-        (errors[batches] ?? Infinity) <= best + 1e-6 * (1 + best),
-        `${batches} of ${errors.join()}`,
-      )
-    }),
-  )
-})
-
-test('the warm-up of a series ends after its steep beginning and before its middle', () => {
-  for (const seed of SEEDS) {
-    const noise = autoregression(seed, 100, 0.3)
-    const values = noise.map((value, i) => 100 + 3 * value - 60 * Math.exp(-i / 5))
-    const { batches, isAtLimit } = truncationOf(values)
-    assert.ok(batches >= 6 && batches <= 40 && !isAtLimit, `seed ${seed}: ${batches}`)
-  }
-})
-
-test('a series that climbs to the end has not settled', () => {
-  for (const seed of SEEDS.slice(0, 50)) {
-    const normal = normals(seed)
-    const values = Array.from({ length: 80 }, (_, i) => 5 * i + normal())
-    assert.equal(truncationOf(values).isAtLimit, true)
-  }
 })
 
 test('trends: one in a hundred series without any is called one, also when neighbours resemble each other', () => {
@@ -147,7 +107,7 @@ test('a percentile’s interval holds the true value, and is open for a thin tai
   for (const [quantile, blocks, perBlock, isClosed] of [
     [0.5, 160, 10, true],
     [0.99, 1_600, 1, true],
-    [0.99, 160, 1, false],
+    [0.99, 300, 1, false],
     [0.99, 160, 10, false],
   ] as const) {
     const estimates = SEEDS.flatMap((seed) => {

@@ -15,6 +15,7 @@ test('a sharp knee between two whole rates is found in few trials, below every m
         latencyByKind: [
           { kind: 'inside' as const, p50Ms: 500, p99Ms: rate > knee ? 9_000 : 1_000 },
         ],
+        latency: { p50Ms: 500, p99Ms: 1_000, maxMs: 9_000 },
         generatorReasons: [],
       }
       state = afterTrial(state, { rate, purpose, fromMs: 0 }, figures)

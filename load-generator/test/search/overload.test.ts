@@ -7,19 +7,21 @@ import { exampleResult } from '../example-result.ts'
 const PLAN = { beforeMs: 5_000, factor: 10, forMs: 10_000, ordinaryShare: 0.8, afterMs: 30_000 }
 
 /** A run of 45 s told second by second; `committedAt` counts from the overload on. */
-function overloaded(committedAt: (second: number) => number) {
+function overloaded(committedAt: (second: number) => number, backlogSeconds = Infinity) {
   const seconds = Array.from({ length: 45 }, (_, i) => i)
   const isOver = (second: number): boolean => second >= 5 && second < 15
   const base = exampleResult()
   return overloadOf(
     {
       ...base,
+      window: { fromMs: 9_000, toMs: 45_000 },
       series: {
         ...base.series,
         intervalMs: 1_000,
         timeMs: seconds.map((second) => second * 1_000),
         offered: seconds.map((second) => (isOver(second) ? 10_000 : 800)),
         sent: seconds.map((second) => (isOver(second) ? 6_000 : 800)),
+        backlog: seconds.map((second) => (second >= 5 && second < 15 + backlogSeconds ? 9e4 : 90)),
         committed: seconds.map((second) => (second < 5 ? 800 : committedAt(second - 5))),
       },
     },
@@ -30,7 +32,7 @@ function overloaded(committedAt: (second: number) => number) {
 }
 
 test('a testnet that sheds load keeps committing, and is back at once', () => {
-  const overload = overloaded((second) => (second < 10 ? 900 : 800))
+  const overload = overloaded((second) => (second < 10 ? 900 : 800), 0)
   assert.deepEqual(Overload.parse(overload), overload)
   assert.equal(overload.offeredPerSecond, 6_000, 'what really left, not what was planned')
   assert.equal(overload.goodputDuringShare, 0.9)
@@ -39,7 +41,7 @@ test('a testnet that sheds load keeps committing, and is back at once', () => {
 })
 
 test('a testnet that collapses under overload and recovers late has its recovery time reported', () => {
-  const overload = overloaded((second) => (second < 10 ? 200 : second < 25 ? 100 : 800))
+  const overload = overloaded((second) => (second < 10 ? 200 : second < 25 ? 100 : 800), 15)
   assert.equal(overload.goodputDuringShare, 0.2)
   assert.equal(overload.recoveredAfterMs, 15_000)
   assert.equal(overload.goodputAfterShare, 1)

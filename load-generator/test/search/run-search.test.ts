@@ -52,7 +52,9 @@ test('a search is aborted by a resharding that only an event of its chain shows'
   const paused: OpenDriver = (context) => {
     const driver = chain(context)
     const events = [{ kind: 'pause', atMs: 1_000, untilMs: 1_200, text: 'Resharding' } as const]
-    return { ...driver, end: (ms) => ({ ...driver.end(ms), chain: { ...OBSERVED, events } }) }
+    const end = driver.end.bind(driver)
+    driver.end = (ms) => ({ ...end(ms), chain: { ...OBSERVED, events } })
+    return driver
   }
   const { verdict, search } = loadResultOf(await findKnee(paused, OPTIONS))
   assert.equal(verdict.kind, 'aborted')

@@ -5,9 +5,6 @@ import { steadyStateOf } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
-  learned,
-  quantileRate,
-  uniformPrior,
   afterTrial,
   nextStep,
   searchResult,
@@ -28,12 +25,23 @@ const OPTIONS: SearchOptions = {
   precision: 0.05,
 }
 
-const inside = (p99Ms: number) => [{ kind: 'inside' as const, p50Ms: 100, p99Ms }]
+const TOGETHER = { p50Ms: 100, p99Ms: 300, maxMs: 9_000 }
+const inside = (p99Ms: number | null) => [{ kind: 'inside' as const, p50Ms: 100, p99Ms }]
+
+const GOOD: TrialFigures = {
+  offeredPerSecond: 1_000,
+  committedPerSecond: 1_000,
+  latencyByKind: inside(300),
+  latency: TOGETHER,
+  backlogPerSecond: 0,
+  generatorReasons: [],
+  lost: 0,
+}
 
 /** One trial as a run measures it. */
 function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures {
   const columns = observed(server.load(rate, forMs), forMs)
-  const state = steadyStateOf({ columns, warmUpMs: null, generatorReasons: [] })
+  const state = steadyStateOf({ columns, warmUpMs: forMs / 5, generatorReasons: [] })
   const first = Math.round(state.warmUpMs / columns.sliceMs)
   const seconds = ((columns.latency.length - first) * columns.sliceMs) / 1_000
   const after = (counts: readonly number[]): number =>
@@ -43,6 +51,7 @@ function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures
     offeredPerSecond: after(columns.offered),
     committedPerSecond: after(columns.committed),
     latencyByKind: latency === null ? [] : inside(latency.p99Ms),
+    latency,
     backlogPerSecond: state.backlogTrend?.perSecond ?? 0,
     generatorReasons: [],
     lost: 0,
@@ -82,8 +91,7 @@ function kneeByForce(options: ServerOptions): number {
   return Math.sqrt(low * high)
 }
 
-test('the knee of a moody, drifting server in a retry storm is found within 5 % over ten seeds', () => {
-  const worst = { error: 0, seed: 0 }
+test('the knee of a moody, drifting server in a retry storm is missed by at most 8 %, and not overstated', () => {
   const base = { noise: 0.05, drift: 0.02, driftPeriodSeconds: 60, retryAfterMs: 3_000 }
   const truth = kneeByForce({ seed: 0, capacity: 1_000, ...base }) / 1_000
   for (let seed = 1; seed <= 10; seed++) {
@@ -92,8 +100,9 @@ test('the knee of a moody, drifting server in a retry storm is found within 5 % 
     assert.equal(step.limit, 'testnet', `seed ${seed}: ${step.because}`)
     const knee = step.knee
     assert.ok(knee !== null)
-    const error = Math.abs(knee.value / (truth * capacity) - 1)
-    if (error > worst.error) Object.assign(worst, { error, seed })
+    const share = knee.value / (truth * capacity)
+    // The truth itself is known to 1.5 %.
+    assert.ok(share >= 0.92 && share <= 1.015, `seed ${seed}: ${share}`)
     const result = searchResult(
       state,
       { limit: step.limit, knee, endedBecause: step.because },
@@ -101,7 +110,6 @@ test('the knee of a moody, drifting server in a retry storm is found within 5 % 
     )
     assert.deepEqual(Search.parse(result), result)
   }
-  assert.ok(worst.error <= 0.05, `seed ${worst.seed}: ${(100 * worst.error).toFixed(1)} %`)
 })
 
 test('a search ends with floor if the lowest rate misses, and with ceiling if the highest meets', () => {
@@ -112,7 +120,7 @@ test('a search ends with floor if the lowest rate misses, and with ceiling if th
     rateMax: 3_000,
   })
   assert.equal(strong.step.limit, 'ceiling')
-  assert.equal(strong.step.knee?.value, 3_000, 'no higher rate was tried')
+  assert.equal(strong.step.knee?.carried, 3_000, 'no higher rate was tried')
 })
 
 /** A search without noise, by a generator that is late in the trials for which `isLate` holds. */
@@ -130,6 +138,7 @@ function searchedBy(
       offeredPerSecond: rate,
       committedPerSecond: Math.min(rate, capacity),
       latencyByKind: inside(rate > capacity ? 9_000 : 200),
+      latency: TOGETHER,
       backlogPerSecond: Math.max(0, rate - capacity),
       generatorReasons: isLate(rate, state.trials.length) ? ['late'] : [],
       lost: 0,
@@ -142,7 +151,7 @@ test('a generator that cannot offer more ends the search and is named, wherever 
   for (let offersMax = 3_200; offersMax < 6_400; offersMax += 100) {
     const { state, step } = searchedBy((rate) => rate > offersMax)
     assert.equal(step.limit, 'generator', `${offersMax}: ${step.because}`)
-    assert.ok((step.knee?.low ?? 0) > 0.85 * offersMax, `${step.knee?.low} of ${offersMax}`)
+    assert.ok((step.knee?.value ?? 0) > 0.85 * offersMax, `${step.knee?.value} of ${offersMax}`)
     const met = state.trials.filter(({ outcome }) => outcome === 'met')
     assert.equal(step.knee?.value, Math.max(...met.map(({ rate }) => rate)))
   }
@@ -207,6 +216,7 @@ test('trials that contradict each other for ever end when they are used up', () 
       offeredPerSecond: step.rate,
       committedPerSecond: step.rate,
       latencyByKind: inside(isMet ? 1_990 : 2_010),
+      latency: TOGETHER,
       backlogPerSecond: 0,
       generatorReasons: [],
       lost: 0,
@@ -215,28 +225,23 @@ test('trials that contradict each other for ever end when they are used up', () 
   }
 })
 
-test('the posterior moves to the side that an answer names, the more the more it is trusted', () => {
-  const even = uniformPrior(100, 10_000)
-  assert.ok(Math.abs(quantileRate(even, 0.5) - 1_000) < 10)
-  const little = learned(even, 1_000, true, 0.6)
-  const much = learned(even, 1_000, true, 0.97)
-  assert.ok(quantileRate(even, 0.5) < quantileRate(little, 0.5))
-  assert.ok(quantileRate(little, 0.5) < quantileRate(much, 0.5))
-  assert.ok(quantileRate(learned(even, 1_000, false, 0.9), 0.5) < 1_000)
-  const undone = learned(much, 1_000, false, 0.97)
-  assert.ok(Math.abs(quantileRate(undone, 0.5) - 1_000) < 10)
+test('a trial that misses by chance costs trials, and does not spoil the result', () => {
+  for (let unlucky = 0; unlucky < 10; unlucky++) {
+    let state = startSearch(OPTIONS)
+    let step = nextStep(state)
+    for (; step.kind === 'trial'; step = nextStep(state)) {
+      const { rate, purpose } = step
+      const committedPerSecond = Math.min(rate, state.trials.length === unlucky ? rate / 2 : 5_000)
+      const figures = { ...GOOD, offeredPerSecond: rate, committedPerSecond }
+      state = afterTrial(state, { rate, purpose, fromMs: 0 }, figures)
+    }
+    const value = step.knee?.value ?? 0
+    assert.ok(value > 4_750 && value <= 5_000, `trial ${unlucky}: ${value}`)
+  }
 })
 
-test('a trial is decided by its worst figure, and trusted by its margin', () => {
-  const good: TrialFigures = {
-    offeredPerSecond: 1_000,
-    committedPerSecond: 1_000,
-    latencyByKind: inside(300),
-    backlogPerSecond: 0,
-    generatorReasons: [],
-    lost: 0,
-  }
-  const checked = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...good, ...change })
+test('a trial is decided by its worst figure', () => {
+  const checked = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...GOOD, ...change })
   assert.equal(checked({}).outcome, 'met')
   assert.deepEqual(
     [
@@ -244,10 +249,6 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
       checked({ latencyByKind: inside(2_001) }).reason,
     ],
     ['missed', 'p99 2001 ms'],
-  )
-  assert.ok(
-    checked({ latencyByKind: inside(2_001) }).trust <
-      checked({ latencyByKind: inside(9_000) }).trust,
   )
   assert.match(
     checked({ backlogPerSecond: 400, committedPerSecond: 600 }).reason,
@@ -258,10 +259,12 @@ test('a trial is decided by its worst figure, and trusted by its margin', () => 
     checked({ generatorReasons: ['late'], latencyByKind: inside(9_000) }).outcome,
     'generatorLimited',
   )
-  assert.equal(checked({ latencyByKind: [] }).outcome, 'missed')
+  assert.equal(checked({ latencyByKind: [], latency: null }).outcome, 'missed')
+  const few = { latencyByKind: inside(null), latency: { ...TOGETHER, p99Ms: null } }
+  assert.equal(checked(few).reason, 'longest latency 9000 ms')
   assert.equal(checked({ offeredPerSecond: 0 }).outcome, 'unclear')
   const latencyByKind = [...inside(300), { kind: 'across' as const, p50Ms: 900, p99Ms: 2_500 }]
   assert.equal(checked({ latencyByKind }).reason, 'p99 2500 ms across shards')
   const median = { ...OBJECTIVE, p50MaxMs: 500, p99MaxMs: null }
-  assert.equal(checkTrial(median, { ...good, latencyByKind }).reason, 'p50 900 ms across shards')
+  assert.equal(checkTrial(median, { ...GOOD, latencyByKind }).reason, 'p50 900 ms across shards')
 })

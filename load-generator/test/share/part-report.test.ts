@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { adherenceOf, worstAdherence } from '../../src/analysis/generator-limit.ts'
 import { TallyShape } from '../../src/runs/tally-shape.ts'
-import { Tally, type Completion } from '../../src/counting/tally.ts'
+import type { Completion } from '../../src/counting/final-status.ts'
+import { Tally } from '../../src/counting/tally.ts'
 
 interface Sent extends Completion {
   readonly sentMs: number

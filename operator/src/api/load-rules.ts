@@ -144,4 +144,8 @@ export const loadRules: readonly Rule[] = [
     workload: { profile: 'mix', phases: [{ for: '0s', weights: { payments: 1 } }] },
   }),
   duration(['spec', 'criteria', 'p99Max'], { testnet: 'demo', criteria: { p99Max: '0s' } }),
+  duration(['spec', 'criteria', 'blockGapMax'], {
+    testnet: 'demo',
+    criteria: { blockGapMax: '0s' },
+  }),
 ]

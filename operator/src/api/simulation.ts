@@ -43,7 +43,7 @@ export const Simulation = z.strictObject({
   warmUp: duration()
     .optional()
     .describe(
-      'Unmeasured beginning of the load, in whole seconds; by default a third of it, or up to the first fault. Not in a search.',
+      'Unmeasured beginning of the load, in whole seconds; by default as in a real load. Not in a search.',
     ),
   drain: duration()
     .optional()

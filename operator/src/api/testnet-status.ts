@@ -291,7 +291,7 @@ export const LoadTestStatus = z.strictObject({
     .max(32)
     .optional()
     .describe(
-      'Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
+      'Passed, Failed, Invalid, Undecided, Overloaded, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
     ),
   caveats: z
     .string()
@@ -318,8 +318,12 @@ export type LoadTestStatus = z.infer<typeof LoadTestStatus>
 function percentiles(description: string) {
   return z
     .strictObject({
-      p50: z.string().max(16).describe('Median latency.'),
-      p99: z.string().max(16).describe('99th percentile of the latency.'),
+      p50: z.string().max(16).optional().describe('Median latency.'),
+      p99: z
+        .string()
+        .max(16)
+        .optional()
+        .describe('99th percentile; absent with too few transactions.'),
     })
     .optional()
     .describe(description)

@@ -26,7 +26,6 @@ import {
 import type { LoadTest } from '../api/load-test.ts'
 import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import type { AddressBook } from '../plan/network/address-book.ts'
-import { firstFaultMsOf } from '../plan/faults/fault-plan.ts'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { addressBookConfigMaps, addressBookVolume } from './address-book-config-map.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
@@ -293,7 +292,6 @@ function loadPodConfig(
     arrivals: spec.arrivals,
     criteria: spec.criteria,
     ...(spec.search === undefined ? {} : { search: spec.search }),
-    ...(spec.faults.length > 0 && { firstFaultMs: firstFaultMsOf(spec.faults) }),
   }
 }
 

@@ -20,7 +20,6 @@ export {
   type FaultStep,
   type FaultSteps,
   type FaultTarget,
-  firstFaultMsOf,
   type LinkRuleShape,
   type ObservedCommittee,
   planFault,

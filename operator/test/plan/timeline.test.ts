@@ -151,21 +151,26 @@ function faultAt(seconds: number, action: string, isPlanned: boolean): Look {
 }
 
 const replaced = { victim: { createdMs: at(12), changedMs: at(15) } }
+const REBOOT = { atMs: at(4), reason: 'Unknown', isByMachine: true }
 const rolling = { type: 'Progressing', status: 'True', reason: 'RollingOut', message: '' } as const
 const conditions = [{ ...rolling, observedGeneration: 1, lastTransitionTime: '' }]
 const successor = { generation: 2, pods: { createdMs: at(5), changedMs: at(9) } }
 const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   'a pod replaced between two looks': [
     [[-5], [20, replaced], [31, replaced]],
-    `restart 12-15 ${VICTIM} lost its pod and got a new one`,
+    `eviction 12-15 ${VICTIM} lost its pod and got a new one`,
   ],
   'a pod that is gone at one look': [
     [[-5], [10, { victim: null }], [20, replaced], [31, replaced]],
-    `restart 10-15 ${VICTIM} lost its pod and got a new one`,
+    `eviction 10-15 ${VICTIM} lost its pod or its machine`,
   ],
-  'a container that was killed': [
-    [[-5], [31, { victim: { changedMs: at(9), lastEnd: { atMs: at(4), reason: 'OOMKilled' } } }]],
-    `restart 4-9 ${VICTIM} exited (OOMKilled) and was restarted`,
+  'a machine that stopped answering': [
+    [[-5], [31, { victim: { isReady: false, isDisplaced: true, changedMs: at(9) } }]],
+    `eviction 9-30.4 ${VICTIM} lost its pod or its machine`,
+  ],
+  'a machine that was rebooted': [
+    [[-5], [31, { victim: { changedMs: at(9), lastEnd: REBOOT } }]],
+    `eviction 4-9 ${VICTIM} was evicted or lost its machine (Unknown)`,
   ],
   'a validator that is missing from the start': [
     [
@@ -180,7 +185,7 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'a pod lost under a Fault that kills nobody': [
     [[-5], [31, { ...replaced, ...faultAt(11, 'partition', true) }]],
-    `restart 12-15 ${VICTIM} lost its pod and got a new one`,
+    `eviction 12-15 ${VICTIM} lost its pod and got a new one`,
   ],
   'a Fault of somebody else, deleted before the end': [
     [[-5], [10, faultAt(6, 'pause', false)], [12, faultAt(6, 'pause', false)], [31]],
@@ -222,6 +227,30 @@ for (const [story, [looks, ...events]] of Object.entries(STORIES)) {
     assert.equal(result.verdict.kind, 'passed', 'what merely happened fails no run')
   })
 }
+
+test('a container that exits fails the run, also behind an eviction or under a pause', () => {
+  const crashed = { changedMs: at(18), lastEnd: { atMs: at(13), reason: 'OOMKilled' } }
+  const paused = faultAt(11, 'pause', true)
+  const stories: readonly Looks[] = [
+    [[31, { victim: crashed }]],
+    [[31, { victim: { ...crashed, createdMs: at(12) } }]],
+    [
+      [12, { ...paused, victim: { isReady: false, changedMs: at(12) } }],
+      [31, { ...paused, victim: crashed }],
+    ],
+  ]
+  for (const looks of stories) {
+    const { kind, reasons } = resultAfter([-5], ...looks).verdict
+    assert.equal(kind, 'failed')
+    assert.match(reasons[0] ?? '', /^A validator ended unasked at 13\.0 s: .*\(OOMKilled\)/)
+  }
+})
+
+test('a run in which more than f validators of a shard lose their pods at once is invalid', () => {
+  const result = resultAfter([-5], [31, { pods: replaced.victim }])
+  assert.equal(result.verdict.kind, 'invalid')
+  assert.match(result.deviations.join(), /^At 12\.0 s, evictions or lost machines/)
+})
 
 test('an image that changed while the operator was away, or behind its tag, makes the run invalid', () => {
   const edited = { observer: 'second', revision: 2, spec: { image: 'next' } }

@@ -33,6 +33,7 @@ export const longRetryPauses = {
 export const benchCriteria: Criteria = {
   committedPerSecondMin: null,
   p99MaxMs: null,
+  blockGapMaxMs: null,
   lostMax: 0,
   failedShareMax: 0,
   steady: false,

@@ -61,9 +61,9 @@ const P99: Readers = { 'p99 ms': ({ latency }) => latency.summary?.p99Ms }
 const HIGHEST: Readers = {
   'highest rate/s': ({ search }) => {
     if (!search?.knee) return null
-    const { value, low, high } = search.knee
+    const { value, carried, missed } = search.knee
     if (isKneeHigher(search.limit)) return `at least ${cellText(value)}`
-    return `${cellText(value)} (${cellText(low)}–${cellText(high)})`
+    return `${cellText(value)} (${cellText(carried)}–${cellText(missed)})`
   },
 }
 const THREAD: Readers = {

@@ -86,7 +86,8 @@ function saturationFigures(context: BenchContext, saturated: SaturatedRun): Figu
     othersShare: cost.othersShare,
     cpuMicrosecondsPerTransaction: validators,
     loadCpuMicrosecondsPerTransaction: load,
-    ...(summary === null ? {} : { saturationP50Ms: summary.p50Ms, saturationP99Ms: summary.p99Ms }),
+    ...(summary?.p50Ms ? { saturationP50Ms: summary.p50Ms } : {}),
+    ...(summary?.p99Ms ? { saturationP99Ms: summary.p99Ms } : {}),
     ...syncFigures(before, after, result.elapsedMs),
     signatureChecksPerCommitted: checksBetween(before, after) / result.counts.committed,
     blocksPerSecond:

@@ -1,4 +1,4 @@
-import type { Completion } from '../../counting/tally.ts'
+import type { Completion } from '../../counting/final-status.ts'
 import type { BlockGas, DueArrivals } from '../../engine/driver.ts'
 import type { Endpoint } from './endpoint.ts'
 

@@ -13,7 +13,7 @@
 import { shardOfChain } from '@shardnet/protocol/evm'
 import { must, Random } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Completion } from '../../counting/tally.ts'
+import type { Completion } from '../../counting/final-status.ts'
 import {
   type Driver,
   type DriverContext,

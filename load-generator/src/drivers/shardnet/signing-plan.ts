@@ -67,7 +67,8 @@ export function signingPlanOf(
     isBefore,
     aheadCount: Math.max(1, Math.min(Math.ceil(wanted), windowsOf(accounts))),
     aheadBytes: isBefore ? SIGNED_BYTES_MAX : AHEAD_BYTES_MAX,
-    workers,
+    // No validator is busy before the start.
+    workers: isBefore ? cores : workers,
   }
 }
 

@@ -119,14 +119,29 @@ export function curveOf(schedule: readonly Phase[]): RateCurve {
 }
 
 /**
- * The first phase of a schedule if it is a warm-up: a ramp up to the rate of the second, within the
- * first half of the run. The figures of the run leave it out.
+ * The first phase of a schedule if it is a warm-up: a ramp up to the constant rate of the second.
  */
-export function warmUpOf(schedule: readonly Phase[]): Phase | null {
-  const [first, next] = schedule
-  if (first === undefined || first.toRate !== next?.rate || next === undefined) return null
-  const isEarly = 2 * first.forMs <= scheduleMs({ process: 'constant', schedule })
-  return isEarly && first.rate < next.rate ? first : null
+export function findWarmUpRamp([first, next]: readonly Phase[]): Phase | null {
+  if (first === undefined || next === undefined || next.toRate !== undefined) return null
+  return first.toRate === next.rate && first.rate < next.rate ? first : null
+}
+
+const WARM_UP = { share: 0.2, msMax: 30_000 }
+
+/**
+ * The end of the warm-up in ms, for a run or for its stage from `fromMs` to `untilMs`. It is the
+ * end of the schedule's ramp, or else a fifth of that time and at most 30 s. It depends on no
+ * measurement, since a rule that looks at the data takes an early stall for a warm-up.
+ */
+export function planWarmUpEndMs(
+  arrivals: Arrivals,
+  fromMs = 0,
+  untilMs = scheduleMs(arrivals),
+): number {
+  const rampMs = findWarmUpRamp(arrivals.schedule)?.forMs ?? 0
+  const shareEndMs = fromMs + Math.min(WARM_UP.msMax, WARM_UP.share * Math.max(0, untilMs - fromMs))
+  if (rampMs === 0) return shareEndMs
+  return fromMs === 0 ? rampMs : Math.max(rampMs, shareEndMs)
 }
 
 /** Length of the whole schedule in milliseconds. */

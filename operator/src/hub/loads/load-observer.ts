@@ -173,7 +173,8 @@ export class LoadObserver {
     return new Map([...lost, ...(await Promise.all(taken))])
   }
 
-  #faults({ object: { metadata }, loadTest: { spec } }: Watched): readonly SeenFault[] {
+  #faults({ object: { metadata }, loadTest: { spec }, testnet }: Watched): readonly SeenFault[] {
+    const network = testnet && this.#serving(testnet)[0]?.plan.network
     const names = spec.faults.map((_, index) => faultName(metadata.name, index))
     const removed = [...this.#removed.values()].filter(({ object }) => isOwnedBy(object, metadata))
     const present = this.#sources.informers.faults
@@ -184,7 +185,7 @@ export class LoadObserver {
       const fault = namespace === metadata.namespace ? servedDocument(object) : null
       if (fault?.kind !== 'Fault' || fault.spec.testnet !== spec.testnet) return []
       const index = isOwnedBy(object, metadata) ? names.indexOf(name) : null
-      const course = courseOfStatus(fault.spec, servedStatus(FaultStatus, object), atMs)
+      const course = courseOfStatus(fault.spec, servedStatus(FaultStatus, object), atMs, network)
       return [{ name, id, plan: fault.spec, index, course }]
     })
   }

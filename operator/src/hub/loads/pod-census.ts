@@ -10,6 +10,8 @@ import { collectionPath, objectPath, RESOURCES } from '../../client/resource.ts'
 /** The timeout of each request, which also delays a load test's faults and result. */
 const ANSWER_MS = 5_000
 const PAGE = '100'
+/** The reasons that a kubelet gives for a container that was gone when its machine came back. */
+const MACHINE_REASONS = new Set(['Unknown', 'ContainerStatusUnknown'])
 
 /** Reads the validators' pods of one cluster. Each node is asked for once. */
 export class PodCensus {
@@ -97,7 +99,13 @@ function seenPod({ metadata, status }: Wire<V1Pod>): SeenPod {
   const ended = container?.state?.terminated ?? container?.lastState?.terminated
   const isLeaving = metadata?.deletionTimestamp !== undefined
   const isReady = ready?.status === 'True'
+  const readCondition = (name: string) =>
+    status?.conditions?.find(({ type }) => type === name)?.status
+  // For a machine that has stopped answering, Kubernetes changes Ready and no other condition.
+  const hasLostMachine = !isReady && readCondition('ContainersReady') === 'True'
+  const isEvicted = readCondition('DisruptionTarget') === 'True' || status?.reason === 'Evicted'
   return {
+    isDisplaced: isLeaving || isEvicted || hasLostMachine,
     createdMs: Date.parse(metadata?.creationTimestamp ?? ''),
     isReady: isReady && !isLeaving,
     changedMs: (isLeaving && isReady ? null : Date.parse(ready?.lastTransitionTime ?? '')) || null,
@@ -107,6 +115,7 @@ function seenPod({ metadata, status }: Wire<V1Pod>): SeenPod {
         : {
             atMs: Date.parse(ended.finishedAt) || 0,
             reason: `${ended.reason ?? 'no reason given'}, exit code ${ended.exitCode}`,
+            isByMachine: isEvicted || MACHINE_REASONS.has(ended.reason ?? ''),
           },
     digest: /sha256:[0-9a-f]{64}/.exec(container?.imageID ?? '')?.[0] ?? null,
   }

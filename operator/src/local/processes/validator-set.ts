@@ -55,6 +55,8 @@ interface SupervisedValidator {
   notBeforeMs: number
   lastEnd: string | null
   exitedAtMs?: number | undefined
+  /** Whether the supervisor itself is ending its process, to start it in another way. */
+  isRestarting?: boolean
   /** Faults that keep it down, and until when each. */
   readonly heldBy: Map<string, number>
   /** Faults that keep its process stopped. */
@@ -157,6 +159,7 @@ export class ValidatorSet {
     seat.backOff = NO_DEATHS
     seat.notBeforeMs = 0
     seat.isKilled = seat.process !== null
+    seat.isRestarting = seat.isKilled
     seat.process?.kill()
     this.#context.onChange()
   }
@@ -198,11 +201,13 @@ export class ValidatorSet {
    */
   reactivate(): void {
     if (this.plan.network.keys === 'Distributed') return
-    for (const { state, probe, process } of this.#seats) {
+    for (const seat of this.#seats) {
+      const { state, probe, process } = seat
       const report = probe?.report
       if (!report?.standby || report.votesFromEpoch === 0 || process === null) continue
       if (state.isActivated) console.log(`${this.plan.name}-${state.validator} has lost its disk`)
       state.isActivated = false
+      seat.isRestarting = true
       process.kill()
     }
   }
@@ -234,7 +239,8 @@ export class ValidatorSet {
     seat.state.process = null
     if (!this.#isStopping) seat.state.restarts += 1
     seat.lastEnd = end.reason
-    seat.exitedAtMs = this.#isStopping ? undefined : Date.now()
+    seat.exitedAtMs = this.#isStopping || seat.isRestarting === true ? undefined : Date.now()
+    seat.isRestarting = false
     // A death that was ordered says nothing against the next start.
     seat.backOff = isByFault ? NO_DEATHS : afterDeath(seat.backOff, end.ranForMs)
     seat.notBeforeMs = performance.now() + seat.backOff.delayMs

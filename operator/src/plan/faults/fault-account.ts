@@ -2,8 +2,9 @@ import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
 import type { FaultPlan } from '../../api/fault.ts'
 import type { FaultStatus } from '../../api/fault-status.ts'
 import { faultText } from '../../api/fault-text.ts'
-import { exactMoment, msOf } from './fault-order.ts'
-import { windowOf } from './fault-plan.ts'
+import type { NetworkPlan } from '../network/network-plan.ts'
+import { committeesOf, exactMoment, msOf } from './fault-order.ts'
+import { isDisabling, planFault, targetName, windowOf } from './fault-plan.ts'
 import { clusterText, hitText, isCutShort, shortestMs, validatorsText } from './fault-words.ts'
 
 /** The observed outcome of one fault: whom it hit and when, in Unix milliseconds. */
@@ -61,15 +62,20 @@ function faultEvents(fault: FaultPlan, course: FaultCourse, load: LoadFigures): 
   const untilMs = fault.for === undefined ? fromMs : (endMs ?? startMs + windowOf(fault).forMs)
   const times = { from: exactMoment(fromMs), until: exactMoment(Math.max(fromMs, untilMs)) }
   const text = `${faultText(fault)} on ${whom}${notesText(course)}`
-  return [{ kind: 'fault', ...times, text, ...hitOf(course) }]
+  const stopped = isDisabling(fault) ? { stopped: listStopped(fault, course, load) } : {}
+  return [{ kind: 'fault', ...times, text, ...stopped }]
 }
 
-function hitOf({ targets, hit }: FaultCourse): Pick<TestnetEvent, 'hitByShard'> {
-  if (targets.length < hit) return {}
-  const shards = targets.map((id) => Number.parseInt(id))
-  const hitByShard = Array.from({ length: Math.max(-1, ...new Set(shards)) + 1 }, () => 0)
-  for (const shard of shards) hitByShard[shard] = (hitByShard[shard] ?? 0) + 1
-  return { hitByShard }
+/**
+ * The validators that a fault takes from their shards. Of a split shard that is its smaller side.
+ */
+function listStopped({ action }: FaultPlan, { targets }: FaultCourse, load: LoadFigures): string[] {
+  const { shards, validatorsPerShard: size } = load.configuration
+  // With several shards, the larger side would still be cut off from the others.
+  const isSplit = action === 'partition' && shards === 1 && load.resharding === null
+  if (!isSplit || 2 * targets.length <= size) return [...targets]
+  const all = Array.from({ length: size }, (_, validator) => targetName({ shard: 0, validator }))
+  return all.filter((id) => !targets.includes(id))
 }
 
 /** Whether a load ended before its schedule did, which keeps later faults from beginning. */
@@ -95,13 +101,16 @@ function deviationOf(fault: FaultPlan, course: FaultCourse, load: LoadFigures): 
 /**
  * The course of a fault in clusters, from its status.
  * @param removedMs when the Fault was deleted, if it was.
+ * @param network the one that serves. With it, the course has more targets than a status lists.
  */
 export function courseOfStatus(
   fault: FaultPlan,
   status: FaultStatus,
   removedMs: number | undefined,
+  network?: NetworkPlan,
 ): FaultCourse {
-  const { selected, count: hit = 0, targets = [], clusters = [], order, conditions = [] } = status
+  const { selected, count: hit = 0, clusters = [], order, conditions = [] } = status
+  const targets = listTargets(fault, status, network)
   const isRemovedEarly = removedMs !== undefined && status.endTime === undefined
   const refusals = conditions.filter(({ reason }) => reason === 'CannotBegin')
   return {
@@ -118,4 +127,12 @@ export function courseOfStatus(
       ...(isRemovedEarly ? ['the Fault was deleted'] : []),
     ],
   }
+}
+
+function listTargets(fault: FaultPlan, status: FaultStatus, network?: NetworkPlan) {
+  const { selected, count = 0, targets = [], order } = status
+  const isCut = targets.length < count && count === selected
+  if (!isCut || order === undefined || order.generation !== network?.generation) return targets
+  const { steps } = planFault('', fault, committeesOf(network, order))
+  return steps.map(({ target }) => targetName(target))
 }

@@ -75,9 +75,26 @@ export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly fo
   }
 }
 
-/** When the first of a load's faults begins, in milliseconds; undefined without faults. */
-export function firstFaultMsOf(faults: readonly FaultPlan[]): number | undefined {
-  return faults.length === 0 ? undefined : Math.min(...faults.map((fault) => windowOf(fault).atMs))
+/** The sizes from which a network fault counts as cutting its validators off. */
+const CUT_OFF = { delayMs: 1_000, loss: 0.1, bytesPerSecond: 128 * 1_024 }
+
+/**
+ * Whether a fault stops or cuts off those that it hits. A milder one has to be tolerated by all.
+ */
+export function isDisabling(fault: FaultPlan): boolean {
+  const { latencyMs = 0, jitterMs = 0, loss = 0, bytesPerSecond } = effectOf(fault)
+  switch (fault.action) {
+    case 'delay':
+      return latencyMs + jitterMs >= CUT_OFF.delayMs
+    case 'loss':
+      return loss >= CUT_OFF.loss
+    case 'bandwidth':
+      return (bytesPerSecond ?? Infinity) <= CUT_OFF.bytesPerSecond
+    case 'kill':
+    case 'pause':
+    case 'partition':
+      return true
+  }
 }
 
 /**

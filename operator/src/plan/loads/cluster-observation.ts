@@ -53,11 +53,17 @@ export type Census =
 
 export interface SeenPod {
   readonly createdMs: number
+  /** Whether it is being deleted or evicted, or its machine has stopped answering. */
+  readonly isDisplaced?: boolean
   readonly isReady: boolean
   /** When `isReady` last changed; null where the pod does not say. */
   readonly changedMs: number | null
-  /** The last end of its container. */
-  readonly lastEnd: { readonly atMs: number; readonly reason: string } | null
+  /** The last end of its container; `isByMachine` if an eviction or a reboot caused it. */
+  readonly lastEnd: {
+    readonly atMs: number
+    readonly reason: string
+    readonly isByMachine?: boolean
+  } | null
   readonly digest: string | null
 }
 
@@ -129,14 +135,27 @@ function validatorsIn({ sets, censuses }: ClusterSight): readonly SeenValidator[
     const pods = census === undefined || 'problem' in census ? null : census.pods
     return validatorsOf(plan).map(({ name }): SeenValidator => {
       const pod = pods?.get(name)
+      if (pods === null) return { name, isReady: null, changedMs: null, exits: [] }
       if (pod === undefined)
-        return { name, isReady: pods === null ? null : false, changedMs: null, exits: [] }
-      const { isReady, changedMs, createdMs, lastEnd: end } = pod
-      const exits = [{ atMs: createdMs, text: 'lost its pod and got a new one' }]
-      if (end) exits.push({ atMs: end.atMs, text: `exited (${end.reason}) and was restarted` })
-      return { name, isReady, changedMs, exits }
+        return { name, isReady: false, isDisplaced: true, changedMs: null, exits: [] }
+      const { isReady, isDisplaced = false, changedMs } = pod
+      return { name, isReady, isDisplaced, changedMs, exits: listExits(pod) }
     })
   })
+}
+
+function listExits({ createdMs, lastEnd }: SeenPod): SeenValidator['exits'] {
+  const replaced = {
+    kind: 'eviction',
+    atMs: createdMs,
+    text: 'lost its pod and got a new one',
+  } as const
+  if (lastEnd === null) return [replaced]
+  const { atMs, reason, isByMachine } = lastEnd
+  const end = isByMachine
+    ? ({ kind: 'eviction', atMs, text: `was evicted or lost its machine (${reason})` } as const)
+    : ({ kind: 'restart', atMs, text: `exited (${reason}) and was restarted` } as const)
+  return [replaced, end]
 }
 
 /** The deviation that pods run a new image digest, which a tag can cause without an edit. */

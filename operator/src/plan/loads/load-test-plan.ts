@@ -214,10 +214,11 @@ const LEFT_BEHIND = 'The Job of an earlier load test of this name is not gone ye
 export function figuresOfResult(result: LoadResult): LoadTestStatus & { readonly verdict: string } {
   const { verdict, committedPerSecond, latency, search } = result
   const kind = verdict.kind.replace(/^./, (first) => first.toUpperCase())
-  const percentiles = latency.byKind.map(
-    ({ kind: name, summary: { p50Ms, p99Ms } }) =>
-      [name, { p50: `${Math.round(p50Ms)}ms`, p99: `${Math.round(p99Ms)}ms` }] as const,
-  )
+  const percentiles = latency.byKind.map(({ kind: name, summary: { p50Ms, p99Ms } }) => {
+    const p50 = p50Ms === null ? {} : { p50: `${Math.round(p50Ms)}ms` }
+    const p99 = p99Ms === null ? {} : { p99: `${Math.round(p99Ms)}ms` }
+    return [name, { ...p50, ...p99 }] as const
+  })
   // A search is one generator's.
   const mayShare = kind === 'GeneratorLimited' && !search
   const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons

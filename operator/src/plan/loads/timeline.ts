@@ -44,10 +44,16 @@ export interface SeenValidator {
   readonly name: string
   /** Null if it could not be seen. */
   readonly isReady: boolean | null
+  /** Whether its pod is gone or going, or its machine has stopped answering. */
+  readonly isDisplaced?: boolean
   /** When `isReady` last changed; null if that is not known. */
   readonly changedMs: number | null
   /** The oldest first. `text` follows the name in a sentence. */
-  readonly exits: readonly { readonly atMs: number; readonly text: string }[]
+  readonly exits: readonly {
+    readonly kind: 'restart' | 'eviction'
+    readonly atMs: number
+    readonly text: string
+  }[]
 }
 
 /** A fault of the testnet, whoever injected it. */
@@ -96,11 +102,15 @@ export const AWAY_MS = 45_000
 const NOT_OBSERVED = 'The testnet was not observed in this period'
 /** The room reserved for deviations, so that other events cannot crowd them out. */
 const DEVIATIONS_MAX = 24
+/** The same for validators that ended unasked. */
+const RESTARTS_MAX = 8
 const VALUE_CHARACTERS_MAX = 200
 /** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
 const CLOCKS_MS = 2_000
 /** A pod shows what a Fault did to it after its probes have failed, or its successor was made. */
 const FAULT_SHOWS_WITHIN_MS = 30_000
+/** The time that a killed validator may take to come back. */
+const RESTART_MS_MAX = 30_000
 
 /** The timeline after one more observation. Pure. */
 export function timelineAfter(before: Timeline | undefined, seen: Observation): Timeline {
@@ -135,8 +145,27 @@ export function eventsOfRun(
   )
   return [
     ...plannedFaultEvents(faults.planned, courses, load),
-    ...(timeline?.events ?? []),
+    ...(timeline?.events ?? []).flatMap((event) => withStopped(event, faults.seen)),
     ...gapsOf(timeline, load),
+  ]
+}
+
+/**
+ * Marks an eviction as a time in which its validator was away, and also the restart after one of
+ * the LoadTest's kills. A restart counts for a limited time, since one that never ends is a defect.
+ */
+function withStopped(event: ObservedEvent, faults: readonly SeenFault[]): readonly TestnetEvent[] {
+  const stopped = [event.subject.split('-').slice(-2).join('/')]
+  if (event.kind === 'eviction') return [{ ...event, stopped }]
+  const cause = faults.find(({ name, index }) => name === event.fault && index !== null)
+  if (cause?.plan.action !== 'kill') return [event]
+  const { startMs = 0, endMs = startMs } = cause.course
+  const limitMs = Math.max(Date.parse(event.from), endMs + RESTART_MS_MAX)
+  if (Date.parse(event.until ?? '') <= limitMs) return [{ ...event, stopped }]
+  const limit = exactMoment(limitMs)
+  return [
+    { ...event, until: limit, stopped },
+    { ...event, from: limit },
   ]
 }
 
@@ -245,7 +274,8 @@ function withLasting(
 }
 
 const isOpen = ({ until }: ObservedEvent): boolean => until === undefined
-const isOfValidator = ({ kind }: ObservedEvent): boolean => kind === 'restart' || kind === 'outage'
+const isOfValidator = ({ kind }: ObservedEvent): boolean =>
+  kind === 'restart' || kind === 'eviction' || kind === 'outage'
 
 /**
  * Adds and ends the times in which a validator was away.
@@ -266,7 +296,10 @@ function withOutages(
     lastOf.delete(validator.name)
     const last = events[at]
     const outage = outageOf(validator, last, { sinceMs, nowMs })
-    if (outage !== null) events[last !== undefined && isOpen(last) ? at : events.length] = outage
+    if (outage === null) continue
+    const [first, ...later] = splitAtCrash(outage, validator)
+    events[last !== undefined && isOpen(last) ? at : events.length] = first
+    events.push(...later)
   }
   const left = new Set(lastOf.values())
   return events.map((event, at) =>
@@ -290,10 +323,36 @@ function outageOf(
   const fromMs = Math.max(afterMs, Math.min(changedMs, exit?.atMs ?? changedMs))
   const from = open?.from ?? exactMoment(fromMs)
   const until = isReady ? { until: exactMoment(Math.max(changedMs, Date.parse(from))) } : {}
-  const isExplained = open?.kind === 'restart' || open?.fault !== undefined
-  if (open !== null && (isExplained || exit === undefined)) return { ...open, ...until }
-  const text = `${subject} ${exit?.text ?? 'was not ready'}`
-  return { kind: exit === undefined ? 'outage' : 'restart', subject, from, ...until, text }
+  if (open !== null && (open.kind !== 'outage' || open.fault !== undefined))
+    return { ...open, ...until }
+  if (exit !== undefined)
+    return { kind: exit.kind, subject, from, ...until, text: `${subject} ${exit.text}` }
+  if (validator.isDisplaced === true)
+    return {
+      kind: 'eviction',
+      subject,
+      from,
+      ...until,
+      text: `${subject} lost its pod or its machine`,
+    }
+  return { kind: 'outage', subject, from, ...until, text: `${subject} was not ready` }
+}
+
+/** An exit during an outage with another cause is an event of its own, which that must not hide. */
+function splitAtCrash(
+  outage: ObservedEvent,
+  { name: subject, exits }: SeenValidator,
+): readonly [ObservedEvent, ...ObservedEvent[]] {
+  const crash = exits.findLast(({ kind }) => kind === 'restart')
+  if (crash === undefined || outage.kind === 'restart' || crash.atMs <= Date.parse(outage.from))
+    return [outage]
+  const from = exactMoment(crash.atMs)
+  const until =
+    outage.until === undefined ? {} : { until: outage.until > from ? outage.until : from }
+  return [
+    { ...outage, until: from },
+    { kind: 'restart', subject, from, ...until, text: `${subject} ${crash.text}` },
+  ]
 }
 
 /** Attributes an outage to the fault that caused it, which may name its targets only later. */
@@ -313,7 +372,7 @@ function attributed(
     const isHit = targets.includes(`${shard}/${validator}`) || (hit > targets.length && isChosen)
     // Once a fault has shown on a validator, an exit after its end is the validator's own.
     const hasShown = all.some(({ subject, fault }) => subject === event.subject && fault === name)
-    const lateMs = hasShown && event.kind === 'restart' ? CLOCKS_MS : FAULT_SHOWS_WITHIN_MS
+    const lateMs = hasShown && event.kind !== 'outage' ? CLOCKS_MS : FAULT_SHOWS_WITHIN_MS
     const isThen = fromMs >= startMs - CLOCKS_MS && fromMs <= endMs + lateMs
     return isHit && isThen && (action === 'kill' || event.kind === 'outage')
   })
@@ -323,9 +382,14 @@ function attributed(
 }
 
 function withinBounds(events: readonly ObservedEvent[]): ObservedEvent[] {
-  const room = { deviations: DEVIATIONS_MAX, others: OBSERVED_MAX.events - DEVIATIONS_MAX }
+  const others = OBSERVED_MAX.events - DEVIATIONS_MAX - RESTARTS_MAX
+  const room = { deviations: DEVIATIONS_MAX, restarts: RESTARTS_MAX, others }
+  const takeRoom = ({ deviation, kind }: ObservedEvent): boolean => {
+    if (deviation) return room.deviations-- > 0
+    return (kind === 'restart' && room.restarts-- > 0) || room.others-- > 0
+  }
   return events
-    .filter(({ deviation }) => room[deviation ? 'deviations' : 'others']-- > 0)
+    .filter(takeRoom)
     .map((event) => ({ ...event, text: bounded(event.text, OBSERVED_MAX.text) }))
 }
 

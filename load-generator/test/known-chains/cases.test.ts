@@ -1,0 +1,199 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { compare } from '../../src/report/compare.ts'
+import type { LoadResult } from '../../src/result/result.ts'
+import { describeRecovery } from '../../src/result/search-shape.ts'
+import { verdictMessage } from '../../src/result/verdict-shape.ts'
+import { findKnee } from '../../src/search/run-search.ts'
+import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
+import { verdictMarksOf } from '../../src/verdict/caveats.ts'
+import { exitCodeOf, loadResultOf } from '../../src/verdict/verdict.ts'
+import {
+  idealChain,
+  type IdealChain,
+  idealOptions,
+  useSimulatedTime,
+} from '../analysis/ideal-chain.ts'
+import { runScenario, type Scenario, sortForPercentile, stop } from './catalogue.ts'
+
+const CHAIN = { blockMs: 100, seed: 1 }
+const MINUTE = [{ rate: 50, forMs: 60_000 }]
+
+/** Runs a minute at a quarter of the capacity, unless the changes say otherwise. */
+async function run(chain: Partial<IdealChain>, changes: Partial<Scenario> = {}) {
+  return (await runScenario({ chain: { ...CHAIN, ...chain }, schedule: MINUTE, ...changes })).result
+}
+
+function assertVerdict({ verdict }: LoadResult, kind: string, words = /./): void {
+  assert.equal(verdict.kind, kind, verdictMessage(verdict))
+  assert.match(verdictMessage(verdict), words)
+}
+
+async function search(chain: IdealChain, spec: object): Promise<NonNullable<LoadResult['search']>> {
+  const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ overload: false, ...spec })))
+  const options = { ...idealOptions(chain.seed, chain.shards, {}), ...plan }
+  return loadResultOf(await findKnee(idealChain(chain), options)).search ?? assert.fail()
+}
+
+test('a stall at minute two of five is in the p99, and misses its limit', async (t) => {
+  useSimulatedTime(t)
+  const outcome = await runScenario({
+    chain: { ...CHAIN, stalls: [{ fromMs: 120_000, untilMs: 128_000 }] },
+    schedule: [{ rate: 50, forMs: 300_000 }],
+    criteria: { p99Max: '500ms' },
+  })
+  assert.ok(sortForPercentile(outcome, 99, 30_000) > 5_000)
+  assertVerdict(outcome.result, 'failed', /^The p99 latency was [56]\.\d+ s/)
+})
+
+test('a stall in the warm-up is named, and fails a run by its own limit', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 2_000, untilMs: 6_000 }]
+  const named = await run({ stalls })
+  assertVerdict(named, 'passed', /warm-up, in which the median latency reached 3\./)
+  assert.match(verdictMarksOf(named).join(), /with a gap of 4\.\d+ s/)
+  const limited = await run({ stalls }, { criteria: { blockGapMax: '3s' } })
+  assertVerdict(limited, 'failed', /no block for 4\.\d+ s from .*blockGapMax allows 3s/)
+})
+
+test('a drift decides only if it nears a limit, or if steadiness is asked for', async (t) => {
+  useSimulatedTime(t)
+  const drifting = { delayMs: (atMs: number) => 20 + atMs / 1_000 }
+  const far = await run(drifting, { criteria: { p99Max: '1500ms' } })
+  assertVerdict(far, 'passed', /Note: .*median latency rises/)
+  assertVerdict(await run(drifting, { criteria: { steady: true } }), 'notSteady', /latency rises/)
+  const leaking = { delayMs: (atMs: number) => atMs / 60 }
+  assertVerdict(await run(leaking, { criteria: { p99Max: '1500ms' } }), 'notSteady', /would cross/)
+})
+
+test('a rising schedule that is carried meets its limit', async (t) => {
+  useSimulatedTime(t)
+  const schedule = [{ rate: 10, toRate: 150, forMs: 40_000 }]
+  const result = await run({ delayMs: () => 2_000 }, { schedule, criteria: { p99Max: '4s' } })
+  assertVerdict(result, 'passed')
+})
+
+test('expired transactions are excused only beyond f, in that shard and in transfers to it', async (t) => {
+  useSimulatedTime(t)
+  const drops = [{ shard: 0, fromMs: 20_000, untilMs: 24_000, kind: 'expired' } as const]
+  const kindWith = async (crossShare: number, ...events: ReturnType<typeof stop>[]) =>
+    (await run({ shards: 2, crossShare, drops }, { events })).verdict.kind
+  assert.equal(await kindWith(0, stop(['0/1'], 15_000, 25_000)), 'failed')
+  assert.equal(await kindWith(0, stop(['0/1', '0/2'], 15_000, 25_000)), 'passed')
+  assert.equal(await kindWith(0, stop(['1/1', '1/2'], 15_000, 25_000)), 'failed')
+  assert.equal(await kindWith(1, stop(['1/1', '1/2'], 15_000, 25_000)), 'passed')
+  assert.equal(await kindWith(0, stop(['0/1', '0/2'], 35_000, 45_000)), 'failed', 'it came later')
+})
+
+test('an excuse ends 30 s after its fault', async (t) => {
+  useSimulatedTime(t)
+  const changes = {
+    schedule: [{ rate: 20, forMs: 150_000 }],
+    events: [stop(['0/0', '0/1'], 5_000, 10_000)],
+  }
+  assertVerdict(await run({ stalls: [{ fromMs: 5_000, untilMs: 39_000 }] }, changes), 'passed')
+  const late = await run({ stalls: [{ fromMs: 5_000, untilMs: 75_000 }] }, changes)
+  assertVerdict(late, 'failed', /no block for 35\.\d s from 40\.0 s/)
+})
+
+test('a crash fails a run, an eviction is named, and evictions beyond f make it invalid', async (t) => {
+  useSimulatedTime(t)
+  const times = { fromMs: 10_000, untilMs: 50_000 }
+  const crash = await run({}, { events: [{ kind: 'restart', ...times }] })
+  assertVerdict(crash, 'failed', /^A validator ended unasked at 10\.0 s/)
+  const evict = (id: string) => ({ kind: 'eviction' as const, stopped: [id], ...times })
+  assertVerdict(await run({}, { events: [evict('0/1')] }), 'passed', /Meanwhile, at 10\.0 s: evict/)
+  assertVerdict(await run({ stalls: [times] }, { events: [evict('0/1')] }), 'failed')
+  for (const other of [evict('0/2'), stop(['0/2'], 10_000, 50_000)])
+    assertVerdict(await run({ stalls: [times] }, { events: [evict('0/1'), other] }), 'invalid')
+})
+
+test('a run that commits less than 80 % is overloaded without any criterion', async (t) => {
+  useSimulatedTime(t)
+  const runAt = (capacity: number, forMs: number) =>
+    run({ capacity }, { schedule: [{ rate: 600, forMs }] })
+  const overloaded = await runAt(130, 10_000)
+  assertVerdict(overloaded, 'overloaded', /committed only 2\d[.\d]* % of what was offered/)
+  assert.equal(exitCodeOf(overloaded.verdict), 3)
+  assertVerdict(await runAt(460, 30_000), 'overloaded')
+  assertVerdict(await runAt(500, 30_000), 'passed', /Note: .*the backlog grows/)
+  const brief = await run({ delayMs: () => 4_000 }, { schedule: [{ rate: 50, forMs: 8_000 }] })
+  assertVerdict(brief, 'passed')
+})
+
+test('a p99 of too few transactions is neither given nor judged', async (t) => {
+  useSimulatedTime(t)
+  const few = await run({}, { schedule: [{ rate: 3, forMs: 60_000 }], criteria: { p99Max: '5s' } })
+  assertVerdict(few, 'undecided', /A p99 needs 299 transactions/)
+  assert.equal(few.latency.summary?.p99Ms, null)
+  assert.ok(few.series.latencyByKind.every(({ p99Ms }) => p99Ms.every((ms) => ms === null)))
+})
+
+test('a comparison goes by the verdicts first', async (t) => {
+  useSimulatedTime(t)
+  const passed = [{ name: 'a', result: await run({}) }]
+  const events = [{ kind: 'restart', fromMs: 1_000, untilMs: 2_000 } as const]
+  const failed = [{ name: 'b', result: await run({}, { events }) }]
+  assert.equal(compare(passed, failed).outcome, 'worse')
+  assert.equal(compare(failed, passed).outcome, 'better')
+})
+
+test('a harmless fault has no backlog to catch up on, however slow the blocks are', async (t) => {
+  useSimulatedTime(t)
+  for (const blockMs of [100, 1_000, 1_030, 5_000]) {
+    const changes = {
+      schedule: [{ rate: 50, forMs: 100_000 }],
+      events: [stop(['0/1'], 30_000, 40_000)],
+    }
+    const catchUpMs = async (chain: Partial<IdealChain>) =>
+      (await run({ blockMs, capacity: 100, ...chain }, changes)).events[0]?.effect?.catchUpMs ?? NaN
+    for (const seed of [1, 2, 3]) assert.equal(await catchUpMs({ seed }), 0, `${blockMs} ms`)
+    // What arrives in 15 s is worked off in another 15 s.
+    const ms = await catchUpMs({ stalls: [{ fromMs: 30_000, untilMs: 45_000 }] })
+    assert.ok(Math.abs(ms - 30_000) <= 2_500 + blockMs, `${blockMs} ms: ${ms} ms`)
+  }
+})
+
+test('a queue that still holds an overload has not recovered', async (t) => {
+  useSimulatedTime(t)
+  const { overload } = await search(CHAIN, { overload: true })
+  assert.equal(overload?.recoveredAfterMs, null)
+  assert.ok(overload.backlogAfter > 14_000)
+  assert.match(describeRecovery(overload), /^not recovered: .* shrinking by [3-6]\d\/s$/)
+})
+
+test('a search is not decided by the slowest of a few transfers', async (t) => {
+  useSimulatedTime(t)
+  const delayMs = (_: number, isCredit: boolean) => (isCredit ? 2_500 : 0)
+  const chain = { ...CHAIN, shards: 2, delayMs }
+  const rare = await search({ ...chain, crossShare: 0.002 }, {})
+  assert.ok((rare.knee?.value ?? 0) > 350, JSON.stringify(rare.knee))
+  const common = await search({ ...chain, crossShare: 0.5 }, {})
+  assert.equal(common.limit, 'floor')
+})
+
+test('a search goes on beyond a rate whose trial meets a burst of the trace', async (t) => {
+  useSimulatedTime(t)
+  // At 400/s the burst falls into the window, and at 800/s into the warm-up.
+  const chain = { ...CHAIN, shards: 8, burst: { first: 1_250, count: 320 } }
+  const { knee, trials } = await search(chain, { p99Max: '700ms' })
+  assert.partialDeepStrictEqual(trials[2], { rate: 400, outcome: 'missed' })
+  assert.ok(
+    (knee?.value ?? 0) > 800,
+    JSON.stringify(trials.map(({ rate, reason }) => [rate, reason])),
+  )
+})
+
+test('every trial of a search is signed before it starts', async (t) => {
+  useSimulatedTime(t)
+  const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMin: 20, rateMax: 40 })))
+  const signsBefore = new Set<boolean>()
+  await findKnee(
+    (context) => {
+      signsBefore.add(context.demand.mode === 'open' && context.demand.signsBefore)
+      return idealChain(CHAIN)(context)
+    },
+    { ...idealOptions(1), ...plan },
+  )
+  assert.deepEqual([...signsBefore], [true])
+})
