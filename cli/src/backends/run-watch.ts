@@ -168,9 +168,10 @@ export function observationOf(
           ]
         : []
   const validators = [...status.validators, ...status.otherValidators].map(
-    ({ name, upAtMs, exitedAtMs, lastEnd }) => {
+    ({ name, upAtMs, exitedAtMs, lastEnd, wasKilled }) => {
       if (exitedAtMs === undefined) return { name, isReady: true, changedMs: null, exits: [] }
-      const exits = [{ kind: 'restart', atMs: exitedAtMs, text: `exited (${lastEnd})` } as const]
+      const kind = wasKilled === true ? 'outage' : 'restart'
+      const exits = [{ kind, atMs: exitedAtMs, text: `exited (${lastEnd})` } as const]
       return { name, isReady: upAtMs !== null, changedMs: upAtMs ?? exitedAtMs, exits }
     },
   )

@@ -36,7 +36,7 @@ test('an exit is a restart, unless a fault killed the validator', () => {
   assert.partialDeepStrictEqual(resultWith({ validators: [back] }).events, [
     { kind: 'restart', atMs: 5_000, untilMs: 11_000, text },
   ])
-  const { events, verdict } = resultWith({ validators: [back] }, [KILL])
+  const { events, verdict } = resultWith({ validators: [{ ...back, wasKilled: true }] }, [KILL])
   assert.match(
     verdict.reasons.filter((reason) => reason.startsWith('Meanwhile')).join('\n'),
     /^.* kill for 5s on 1\/0, 1\/3\. Lowest rate: \S+\/s; longest gap between blocks: .+; caught up: .+$/,
@@ -61,7 +61,9 @@ test('a validator that came back from a kill and exits soon after the fault has 
   }
   const killed = { name: VICTIM, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
   const crashed = { name: VICTIM, lastEnd: 'exit code 1', exitedAtMs: at(15), upAtMs: at(17) }
-  const { events } = look(look(look(undefined, -1, []), 12, [killed]), 20, [crashed])
+  const { events } = look(look(look(undefined, -1, []), 12, [{ ...killed, wasKilled: true }]), 20, [
+    crashed,
+  ])
   assert.deepEqual(
     events.map(({ kind, fault }) => [kind, fault]),
     [
@@ -73,7 +75,8 @@ test('a validator that came back from a kill and exits soon after the fault has 
 
 test('a validator that crashes before it is back from a kill fails the run', () => {
   const look = (before: Timeline, seconds: number, exitedAt: number) => {
-    const down = { name: VICTIM, lastEnd: 'exit code 1', exitedAtMs: at(exitedAt), upAtMs: null }
+    const wasKilled = exitedAt === 5
+    const down = { name: VICTIM, lastEnd: 'any', exitedAtMs: at(exitedAt), upAtMs: null, wasKilled }
     const status = { ...FIRST, validators: [down] } as unknown as TestnetStatus
     return timelineAfter(before, observationOf(FIRST, status, seen, at(seconds)))
   }
@@ -82,7 +85,8 @@ test('a validator that crashes before it is back from a kill fails the run', () 
     loadResultOf(FIGURES, eventsOfRun(timeline, { planned: [KILL.fault], seen }, FIGURES)).verdict
   const killed = look(timelineAfter(undefined, observationOf(FIRST, FIRST, [], at(-1))), 6, 5)
   assert.equal(judge(killed).kind, 'passed')
-  assert.match(judge(look(killed, 16, 15)).reasons[0] ?? '', /^A validator ended unasked at 15/)
+  for (const second of [6, 11, 15])
+    assert.match(judge(look(killed, 16, second)).reasons[0] ?? '', /^A validator ended unasked at/)
 })
 
 test('a fault from outside the LoadTest is unplanned, and an event only if it overlapped the run', () => {

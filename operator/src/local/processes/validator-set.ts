@@ -55,6 +55,7 @@ interface SupervisedValidator {
   notBeforeMs: number
   lastEnd: string | null
   exitedAtMs?: number | undefined
+  wasKilled?: boolean
   /** Whether the supervisor itself is ending its process, to start it in another way. */
   isRestarting?: boolean
   /** Faults that keep it down, and until when each. */
@@ -240,6 +241,7 @@ export class ValidatorSet {
     if (!this.#isStopping) seat.state.restarts += 1
     seat.lastEnd = end.reason
     seat.exitedAtMs = this.#isStopping || seat.isRestarting === true ? undefined : Date.now()
+    seat.wasKilled = isByFault
     seat.isRestarting = false
     // A death that was ordered says nothing against the next start.
     seat.backOff = isByFault ? NO_DEATHS : afterDeath(seat.backOff, end.ranForMs)
@@ -326,6 +328,7 @@ export class ValidatorSet {
         startsAtMs: seat.process === null && waitMs > 0 ? Math.round(Date.now() + waitMs) : null,
         lastEnd: seat.lastEnd,
         exitedAtMs: seat.exitedAtMs,
+        wasKilled: seat.wasKilled,
         registration: seat.process?.registration,
         dataDirectory,
         logFile,

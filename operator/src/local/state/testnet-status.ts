@@ -36,6 +36,8 @@ const ValidatorStatus = z.strictObject({
   lastEnd: z.string().nullable(),
   /** When that was, in Unix milliseconds; absent if the supervisor stopped it. */
   exitedAtMs: z.number().optional(),
+  /** Whether a Fault ordered that exit. */
+  wasKilled: z.boolean().optional(),
   /** Set while its new keys are not registered: what they wait for, or why they are refused. */
   registration: z.strictObject({ isRefused: z.boolean(), message: z.string() }).optional(),
   dataDirectory: z.string(),

@@ -48,9 +48,9 @@ export interface SeenValidator {
   readonly isDisplaced?: boolean
   /** When `isReady` last changed; null if that is not known. */
   readonly changedMs: number | null
-  /** The oldest first. `text` follows the name in a sentence. */
+  /** The oldest first. An `outage` was ordered. `text` follows the name in a sentence. */
   readonly exits: readonly {
-    readonly kind: 'restart' | 'eviction'
+    readonly kind: 'restart' | 'eviction' | 'outage'
     readonly atMs: number
     readonly text: string
   }[]
@@ -361,7 +361,8 @@ function attributed(
   faults: readonly SeenFault[],
   all: readonly ObservedEvent[],
 ): ObservedEvent {
-  if (!isOfValidator(event) || event.fault !== undefined) return event
+  // A kill is known as such, or replaces the pod, so no fault explains a crash.
+  if (!isOfValidator(event) || event.kind === 'restart' || event.fault !== undefined) return event
   const [shard = -1, validator = -1] = event.subject.split('-').slice(-2).map(Number)
   const fromMs = Date.parse(event.from)
   const cause = faults.find(({ name, plan: { action, selector }, course }) => {
