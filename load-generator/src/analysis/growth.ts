@@ -3,6 +3,7 @@
  * early stall can hide a trend, and a rising schedule makes one. These functions cut the window
  * into fifths, and compare the last with earlier ones by figures that a passing stall hardly moves.
  */
+import { must } from '@shardnet/protocol/primitives'
 import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { mergedLatency } from './kind-latency.ts'
 import { meanOf } from './moments.ts'
@@ -14,6 +15,17 @@ export const BACKLOG_SHARE_MAX = 0.02
 export const LATENCY_CHANGE_MAX = 0.25
 /** The standard deviations by which random arrivals may move a backlog. */
 const BACKLOG_SIGMAS = 3
+/** The end of a window, in which a late loss of capacity is looked for, spans both of these. */
+const END_MS_MIN = 5_000
+const END_BLOCKS_MIN = 4
+
+/** A stretch of a window, with its lowest backlog. */
+interface Part {
+  readonly lowest: number
+  readonly offeredPerMs: number
+  /** The rate offered in its first half, where a rising schedule has the lowest backlog. */
+  readonly earlyPerMs: number
+}
 
 /** The bounds of the fifths of the indexes from `first` up to before `end`. */
 function cutIntoParts(first: number, end: number): (readonly [number, number])[] {
@@ -22,47 +34,80 @@ function cutIntoParts(first: number, end: number): (readonly [number, number])[]
 }
 
 /**
- * The growth of the backlog in transactions per second, if the lowest backlog of the last fifth
- * lies above that of the first by enough to matter, and it is still growing: it also lies above
- * that of the third, or has a rising trend. Otherwise 0.
+ * The growth of the backlog in transactions per second; 0 if there is none that matters. It has
+ * grown if the lowest backlog of the last fifth lies above that of an earlier one, unless it has
+ * settled there. A loss of capacity within the last fifth shows in the last seconds, where the
+ * backlog stays high while less commits than the window offers.
+ * @param columns with the backlog averaged over `blockMs`, if blocks are slow.
  * @param slackMs a change by less than what arrives in this time is no growth.
  */
 export function measureBacklogGrowth(
-  { backlog, offered, sliceMs }: SliceColumns,
+  { backlog, offered, committed, sliceMs }: SliceColumns,
   firstSlice: number,
-  slackMs: number,
+  { blockMs, slackMs }: { readonly blockMs: number; readonly slackMs: number },
   hasRisingTrend: boolean,
 ): number {
   const firstStep = firstSlice * STEPS_PER_SLICE
   if (backlog.length - firstStep < PARTS) return 0
   const stepMs = sliceMs / STEPS_PER_SLICE
   const partMs = ((backlog.length - firstStep) * stepMs) / PARTS
-  const [first, , third, , last] = cutIntoParts(firstStep, backlog.length).map(([from, to]) => ({
+  const measurePart = ([from, to]: readonly [number, number]): Part => ({
     lowest: Math.min(...backlog.slice(from, to)),
     offeredPerMs: meanOf(offered.slice(from, to)) / stepMs,
-  }))
-  if (first === undefined || third === undefined || last === undefined) return 0
-  const hasGrown = (earlier: typeof last, spanMs: number): boolean => {
+    earlyPerMs: meanOf(offered.slice(from, Math.ceil((from + to) / 2))) / stepMs,
+  })
+  /** The growth per second from one part to another, or 0. */
+  const compare = (earlier: Part, later: Part, parts: number, sigmas = BACKLOG_SIGMAS): number => {
     // The usual backlog grows with a schedule's rate.
-    const scale = Math.max(1, last.offeredPerMs / (earlier.offeredPerMs || Infinity))
+    const scale = Math.max(1, later.offeredPerMs / (earlier.earlyPerMs || Infinity))
     const usual = earlier.lowest > 0 ? scale * earlier.lowest : earlier.lowest
-    const mattering = last.offeredPerMs * Math.max(BACKLOG_SHARE_MAX * spanMs, slackMs)
-    const byChance = BACKLOG_SIGMAS * Math.sqrt(2 * (Math.max(0, usual) + 1))
-    return last.lowest - usual > Math.max(mattering, byChance)
+    const mattering = later.offeredPerMs * Math.max(BACKLOG_SHARE_MAX * parts * partMs, slackMs)
+    const byChance = sigmas * Math.sqrt((1 + scale) * (Math.max(0, usual) + 1))
+    const hasGrown = later.lowest - usual > Math.max(mattering, byChance)
+    return hasGrown ? (1_000 * (later.lowest - earlier.lowest)) / (parts * partMs) : 0
   }
-  if (!hasGrown(first, 4 * partMs)) return 0
-  if (hasGrown(third, 2 * partMs)) return (1_000 * (last.lowest - third.lowest)) / (2 * partMs)
-  return hasRisingTrend ? (1_000 * (last.lowest - first.lowest)) / (4 * partMs) : 0
+  const earlier = cutIntoParts(firstStep, backlog.length).map(measurePart)
+  const last = must(earlier.pop(), 'a window has parts')
+  const measureGrowthTo = (later: Part): number =>
+    Math.max(...earlier.map((part, i) => compare(part, later, Math.max(3, PARTS - 1 - i))))
+  const hasSettled = earlier
+    .slice(-2)
+    .every((part, i) => compare(part, last, 2 - i, 0) + compare(last, part, 2 - i, 0) === 0)
+  const growth = hasSettled && !hasRisingTrend ? 0 : measureGrowthTo(last)
+  const endMs = Math.max(END_MS_MIN, END_BLOCKS_MIN * blockMs)
+  if (growth > 0 || endMs >= partMs) return growth
+  const endStep = backlog.length - Math.ceil(endMs / stepMs)
+  const usualCount = meanOf(offered.slice(firstStep)) * (backlog.length - endStep)
+  const shortfall = usualCount - committed.slice(endStep).reduce((sum, count) => sum + count, 0)
+  const rise = (backlog.at(-1) ?? 0) - (backlog[endStep] ?? 0)
+  const isCollapsing =
+    Math.min(shortfall, rise) > BACKLOG_SIGMAS * Math.sqrt(usualCount) &&
+    earlier.some((part) => compare(part, measurePart([endStep, backlog.length]), 1) > 0)
+  return isCollapsing ? (1_000 * rise) / endMs : 0
 }
 
 /**
- * The rise of the p90 latency from the quickest fifth to the last in ms; 0 if it does not matter.
+ * The number of transactions that a stall or a burst in the warm-up has left for the window to
+ * commit: the backlog at its start, above the highest one of its calmest fifth.
+ */
+export function measureInheritedBacklog({ backlog }: SliceColumns, firstSlice: number): number {
+  const firstStep = firstSlice * STEPS_PER_SLICE
+  if (backlog.length - firstStep < PARTS) return 0
+  const parts = cutIntoParts(firstStep, backlog.length)
+  const usual = Math.min(...parts.map(([from, to]) => Math.max(...backlog.slice(from, to))))
+  const surplus = Math.max(...backlog.slice(Math.max(0, firstStep - 1), firstStep + 1)) - usual
+  return surplus > BACKLOG_SIGMAS * Math.sqrt(Math.max(0, usual) + 1) ? surplus : 0
+}
+
+/**
+ * The rise of the median latency from the quickest fifth to the last in ms; 0 if it does not
+ * matter.
  */
 export function measureLatencyRiseMs(columns: SliceColumns, firstSlice: number): number {
-  const p90sMs = cutIntoParts(firstSlice, columns.latency.length).flatMap(
-    ([from, to]) => mergedLatency(columns, from, to).together().percentileMs(90) ?? [],
+  const mediansMs = cutIntoParts(firstSlice, columns.latency.length).flatMap(
+    ([from, to]) => mergedLatency(columns, from, to).together().percentileMs(50) ?? [],
   )
-  const lowestMs = Math.min(...p90sMs)
-  const riseMs = (p90sMs.at(-1) ?? 0) - lowestMs
+  const lowestMs = Math.min(...mediansMs)
+  const riseMs = (mediansMs.at(-1) ?? 0) - lowestMs
   return riseMs > LATENCY_CHANGE_MAX * lowestMs ? riseMs : 0
 }

@@ -4,6 +4,7 @@ import { bottleneckOf } from './bottleneck.ts'
 import type { Criteria } from './criteria.ts'
 import { epochEventsOf } from './epoch-events.ts'
 import { type ScheduleAdherence, UNSENT_SHARE_MAX } from './generator-limit.ts'
+import { measureInheritedBacklog } from './growth.ts'
 import { latencyByKindOf, mergedLatency } from './kind-latency.ts'
 import { resourcesOf } from './resource-use.ts'
 import { steadyStateOf } from './steady-state.ts'
@@ -99,6 +100,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const sliced = slicedWindow(columns, warmUpMs, fromMs)
   const measured = isWhole ? exactWindow(tally, sliced, isSlow) : sliced
   const { window, firstSlice } = measured
+  const inherited = measureInheritedBacklog(columns, firstSlice)
   const byKind = latencyByKindOf(measured.latency, columns, steadyState)
   const all = measured.latency.together()
   const latency = { byKind, summary: all.summary(), bins: all.bins(), encoded: all.encoded() }
@@ -112,7 +114,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     toMs: last?.drainedMs ?? end.elapsedMs,
     window,
     offeredPerSecond: measured.offeredPerSecond,
-    committedPerSecond: measured.committedPerSecond,
+    committedPerSecond: Math.max(0, measured.committedPerSecond - perSecond(inherited, window)),
     latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
     latencySummary: latency.summary,
     blockGaps: listNotableGaps(counted, run.criteria),
@@ -242,5 +244,11 @@ function shardsOf(stage: StageTally, end: LoadRunEnd): Stage['shards'] {
     sent,
     committed: stage.committedByShard[shard] ?? 0,
     credited: stage.creditedByShard[shard] ?? 0,
+    ...(stage.openByShard.some((count) => count > 0) && {
+      openAtEnd: {
+        sent: stage.openByShard[shard] ?? 0,
+        credits: stage.openCreditsByShard[shard] ?? 0,
+      },
+    }),
   }))
 }

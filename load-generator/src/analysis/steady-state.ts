@@ -128,7 +128,12 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   const batches = batching === null ? null : batchesOf(columns, settled, batching)
   const committedPerSecond = batches === null ? null : estimateOf(batches.committedPerSecond)
   const isRising = backlogTrend?.isSignificant === true && backlogTrend.perSecond > 0
-  const growthPerSecond = measureBacklogGrowth(columns, settled.firstSlice, slackMs, isRising)
+  const growthPerSecond = measureBacklogGrowth(
+    columns,
+    settled.firstSlice,
+    { blockMs, slackMs },
+    isRising,
+  )
   const findings = findingsOf({ settled, ...trends, growthPerSecond, generatorReasons })
   const doubts = hasFewBlocks
     ? [fewBlocks(blockMs)]

@@ -3,7 +3,13 @@ import { BlockIntervals } from './block-intervals.ts'
 import { GapLog } from './gap-log.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 
-export const shardCounters = ['sentByShard', 'committedByShard', 'creditedByShard'] as const
+export const shardCounters = [
+  'sentByShard',
+  'committedByShard',
+  'creditedByShard',
+  'openByShard',
+  'openCreditsByShard',
+] as const
 
 /** The network of a stage after the first one. */
 export interface Successor {
@@ -36,6 +42,9 @@ export class StageTally {
   readonly sentByShard: number[]
   readonly committedByShard: number[]
   readonly creditedByShard: number[]
+  /** The transactions that ended after the schedule, by their payer's and their payee's shard. */
+  readonly openByShard: number[]
+  readonly openCreditsByShard: number[]
   readonly blockIntervals: BlockIntervals
   readonly gaps = new GapLog()
   #addedBlockIntervalMs: number | null = null
@@ -49,6 +58,8 @@ export class StageTally {
     this.sentByShard = Array.from({ length: shards }, () => 0)
     this.committedByShard = Array.from({ length: shards }, () => 0)
     this.creditedByShard = Array.from({ length: shards }, () => 0)
+    this.openByShard = Array.from({ length: shards }, () => 0)
+    this.openCreditsByShard = Array.from({ length: shards }, () => 0)
   }
 
   /** Mean time between blocks; null if none was seen. All generators watch the same chains. */
@@ -62,6 +73,8 @@ export class StageTally {
       sentByShard: [...this.sentByShard],
       committedByShard: [...this.committedByShard],
       creditedByShard: [...this.creditedByShard],
+      openByShard: [...this.openByShard],
+      openCreditsByShard: [...this.openCreditsByShard],
     }
     return {
       successor,

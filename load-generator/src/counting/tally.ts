@@ -207,8 +207,16 @@ export class Tally {
     slices.block(nowMs - fromMs, shard, entries, busyMs)
   }
 
-  /** Takes a sample of the transactions in flight and of the confirmed heights. */
-  onSample(nowMs: number, inFlight: number, heights: readonly number[]): void {
+  /**
+   * Takes a sample of the transactions in flight and of the confirmed heights.
+   * @param awaited the shards that those wait for; if it is not known, all that have had load.
+   */
+  onSample(
+    nowMs: number,
+    inFlight: number,
+    heights: readonly number[],
+    awaited?: readonly boolean[],
+  ): void {
     const { sentByShard, creditedByShard, gaps, blockIntervals } = this.stage
     // A shard without load may sleep.
     const isLoaded = (shard: number): boolean =>
@@ -222,7 +230,9 @@ export class Tally {
     })
     const isPaused = this.pauses.open !== null
     const isAnyWaiting = !isPaused && (inFlight > 0 || this.isOnlyWatching)
-    gaps.observe(nowMs, heights, (shard) => isAnyWaiting && isLoaded(shard))
+    const isAwaited = (shard: number): boolean =>
+      isAnyWaiting && (this.isOnlyWatching || (awaited?.[shard] ?? isLoaded(shard)))
+    gaps.observe(nowMs, heights, isAwaited)
     if (!isPaused) blockIntervals.observe(nowMs, heights)
     this.series.gauge(nowMs, inFlight, heights, gapMs)
   }
@@ -239,6 +249,7 @@ export class Tally {
 
   onFinalStatus(completion: Completion): void {
     const { status } = completion
+    if (completion.nowMs >= this.#window.toMs) this.#onOpenAtEnd(completion)
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       this.pauses.onUnsuccessful(status)
@@ -290,6 +301,15 @@ export class Tally {
     this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)
     this.series.latency(kind, scheduledMs, nowMs)
+  }
+
+  #onOpenAtEnd({ payerShard, payeeShard, crossShard }: Completion): void {
+    const { openByShard, openCreditsByShard } = this.stage
+    // Nobody can be blamed for a transaction that may wait for any shard.
+    if (crossShard && payeeShard === undefined) return
+    openByShard[payerShard] = (openByShard[payerShard] ?? 0) + 1
+    if (payeeShard !== undefined && payeeShard !== payerShard)
+      openCreditsByShard[payeeShard] = (openCreditsByShard[payeeShard] ?? 0) + 1
   }
 
   #holds(timeMs: number): boolean {

@@ -138,6 +138,8 @@ export interface InFlight {
   readonly receipts: number
   /** Whether the limit on transactions in flight is reached, so that arrivals have to wait. */
   readonly isFull?: boolean
+  /** By shard, whether one of them waits for a block of it; absent if the driver cannot tell. */
+  readonly awaited?: readonly boolean[]
 }
 
 /** What a driver reports at the end of a run, beside the tally. */

@@ -202,7 +202,7 @@ export class SendLoop {
     pace.check(now, () => driver.waitsFor?.() ?? 'the cause is unknown')
     const heights = driver.heights()
     const inFlight = driver.inFlight()
-    tally.onSample(now, inFlight.count, heights)
+    tally.onSample(now, inFlight.count, heights, inFlight.awaited)
     // By Little's law, the time in flight is the count divided by the rate of sending.
     if (inFlight.isFull && inFlight.count * now >= SLOW_FLIGHT_MS * tally.sent)
       tally.heldBackSweeps += 1

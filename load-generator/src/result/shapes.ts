@@ -78,6 +78,12 @@ export const ShardResult = z.strictObject({
   sent: count.describe('Transactions whose payer is in this shard.'),
   committed: count,
   credited: count.describe('Committed transactions of other shards whose payee is in this one.'),
+  openAtEnd: z
+    .strictObject({ sent: count, credits: count })
+    .optional()
+    .describe(
+      'Transactions that had no final status when the schedule ended: those whose payer is in this shard, and those of other shards whose payee is.',
+    ),
 })
 
 /**

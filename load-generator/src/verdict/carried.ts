@@ -1,9 +1,10 @@
 import { movingAverage } from '../analysis/block-average.ts'
 import { isUnloaded } from '../result/chain-shape.ts'
+import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { countFutile } from './failures.ts'
-import { lengthMs, subtractSpans } from './spans.ts'
-import type { Excuse } from './tolerance.ts'
+import { lengthMs, overlaps, subtractSpans } from './spans.ts'
+import { type Excuse, excusesFor } from './tolerance.ts'
 
 /** The smallest part of what a run offers that has to commit. */
 export const CARRIED_SHARE_MIN = 0.8
@@ -20,7 +21,8 @@ export interface Carried {
 /**
  * Compares what committed in the window with what was offered a usual latency earlier, which allows
  * for the transactions in flight. Times with an excuse are left out, and so are transactions that
- * could not commit at any rate. Of several stages it returns the worst.
+ * could not commit at any rate. Shards without an excuse are also judged by themselves. Of
+ * these figures and of several stages it returns the worst.
  * @returns null if no time is left, and for a run that overloads on purpose or sends nothing.
  */
 export function measureCarried(figures: LoadFigures, excuses: readonly Excuse[]): Carried | null {
@@ -31,7 +33,8 @@ export function measureCarried(figures: LoadFigures, excuses: readonly Excuse[])
   const feasibleShare = 1 - countFutile(figures) / Math.max(1, counts.sent)
   // The interval in which an excuse begins has fewer commits too.
   const holes = excuses.map(({ fromMs, untilMs }) => ({ fromMs: fromMs - intervalMs, untilMs }))
-  const stages = (figures.resharding?.stages ?? [figures]).flatMap(({ window, steadyState }) => {
+  const stages = (figures.resharding?.stages ?? [figures]).flatMap((stage) => {
+    const { window, steadyState } = stage
     const blockMs = steadyState.blockIntervalMs ?? 0
     const delayMs = findLowestMedianMs(series) + blockMs
     const averaged = movingAverage(series.committed, blockMs / intervalMs)
@@ -43,14 +46,43 @@ export function measureCarried(figures: LoadFigures, excuses: readonly Excuse[])
       }, 0)
     const judgedMs = spans.reduce((total, span) => total + lengthMs(span), 0)
     const due = feasibleShare * sum(series.offered, delayMs)
-    if (judgedMs < intervalMs || due === 0) return []
-    const committed = sum(averaged, 0)
+    const others = measureUnexcusedShards(figures, stage, excuses, window.fromMs) ?? []
+    if (judgedMs < intervalMs || due === 0) return others
+    // The window's rate leaves out the backlog that it inherits from the warm-up.
+    const isWhole = judgedMs === window.toMs - window.fromMs
+    const committed = isWhole ? (stage.committedPerSecond * judgedMs) / 1_000 : sum(averaged, 0)
     const byChance = IN_FLIGHT_SIGMAS * Math.sqrt(2 * (1 + (due * delayMs) / judgedMs))
     const isOverloaded = committed < CARRIED_SHARE_MIN * due && due - committed > byChance
-    return { share: Math.min(1, committed / due), isOverloaded }
+    return [{ share: Math.min(1, committed / due), isOverloaded }, others].flat()
   })
   stages.sort((a, b) => Number(b.isOverloaded) - Number(a.isOverloaded) || a.share - b.share)
   return stages[0] ?? null
+}
+
+/**
+ * The part of their load that the shards without an excuse from `fromMs` on had ended when the
+ * schedule did. Transactions in flight and transfers to the excused shards do not count.
+ * @returns null if all shards or none have an excuse.
+ */
+export function measureUnexcusedShards(
+  { series }: LoadFigures,
+  { shards, window, steadyState }: Pick<Stage, 'shards' | 'window' | 'steadyState'>,
+  excuses: readonly Excuse[],
+  fromMs: number,
+): Carried | null {
+  const relevant = excuses.filter((excuse) => overlaps(excuse, { fromMs, untilMs: window.toMs }))
+  const judged = shards.filter(({ shard }) => excusesFor(relevant, shard).length === 0)
+  const excused = shards.filter(({ shard }) => excusesFor(relevant, shard).length > 0)
+  const sent = judged.reduce((sum, shard) => sum + shard.sent, 0)
+  if (excused.length === 0 || sent === 0) return null
+  const open =
+    judged.reduce((sum, { openAtEnd }) => sum + (openAtEnd?.sent ?? 0), 0) -
+    excused.reduce((sum, { openAtEnd }) => sum + (openAtEnd?.credits ?? 0), 0)
+  const delayMs = findLowestMedianMs(series) + (steadyState.blockIntervalMs ?? 0)
+  const inFlight = (sent * delayMs) / window.toMs
+  const behind = open - inFlight - IN_FLIGHT_SIGMAS * Math.sqrt(1 + inFlight)
+  const share = 1 - Math.max(0, behind) / sent
+  return { share, isOverloaded: share < CARRIED_SHARE_MIN }
 }
 
 /** The latency without a queue: the lowest median of any interval, of the slowest kind. */

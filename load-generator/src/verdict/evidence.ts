@@ -3,10 +3,10 @@ import type { Criteria } from '../analysis/criteria.ts'
 import { type Failure, failuresOf } from './failures.ts'
 import { findSlowest, type JudgedLatency, percentilesOf } from '../result/latency-shape.ts'
 import { describeProgressLimit, judgeProgress, type ShardProgress } from './progress.ts'
-import { type Carried, measureCarried } from './carried.ts'
+import { type Carried, measureCarried, measureUnexcusedShards } from './carried.ts'
 import { overlaps } from './spans.ts'
 import { type Excuse, findExcuses } from './tolerance.ts'
-import { timeText } from '../result/number-text.ts'
+import { percentText, timeText } from '../result/number-text.ts'
 import type { EarlyEnd, Resharding, Stage } from '../result/resharding-shape.ts'
 import { layoutText, pauseText } from '../result/resharding-text.ts'
 import type { LoadFigures, SafetyCheck } from '../result/result.ts'
@@ -160,6 +160,7 @@ const JUDGED_WINDOW_MS_MIN = 10_000
 type JudgedStage = Pick<
   Stage,
   | 'window'
+  | 'shards'
   | 'offeredPerSecond'
   | 'committedPerSecond'
   | 'latencyByKind'
@@ -204,7 +205,7 @@ function findWorstFigures(result: LoadFigures, excuses: readonly Excuse[]) {
       : Math.min(...measured.map((stage) => stage.committedPerSecond)),
     p99: doubtful === undefined || isMissed ? slowest : null,
     latency: (doubtful ?? measured.at(-1))?.latencySummary ?? null,
-    worsening: measured.flatMap((stage) => describeWorsening(stage, excuses, p99MaxMs)),
+    worsening: measured.flatMap((stage) => describeWorsening(stage, excuses, result)),
     steadyState: findWorstSteadyState(measured),
   }
 }
@@ -213,18 +214,24 @@ function findP99({ latencyByKind, latencySummary }: JudgedStage): JudgedLatency 
   return findSlowest(percentilesOf(latencyByKind), latencySummary, 'p99Ms')
 }
 
+/** Beside an excused shard, the backlog of the others grows if they end less of their load. */
+const KEPT_UP_SHARE_MIN = 0.95
 const GROWING: ReadonlySet<string> = new Set(['backlogGrows', 'baseFeeRises'])
 
 /** Why the figures of a stage would not last: its backlog grows, or its p99 nears the limit. */
 function describeWorsening(
   stage: JudgedStage,
   excuses: readonly Excuse[],
-  p99MaxMs: number | null,
+  result: LoadFigures,
 ): readonly string[] {
   const { window, steadyState, prefix } = stage
+  const { p99MaxMs } = result.configuration.criteria
   const lastFifth = { fromMs: 0.2 * window.fromMs + 0.8 * window.toMs, untilMs: window.toMs }
-  if (excuses.some((excuse) => excuse.fromMs < window.toMs && overlaps(excuse, lastFifth)))
-    return []
+  if (excuses.some((excuse) => excuse.fromMs < window.toMs && overlaps(excuse, lastFifth))) {
+    const share = measureUnexcusedShards(result, stage, excuses, lastFifth.fromMs)?.share ?? 1
+    const behind = `shards without a fault were behind by ${percentText(1 - share)} of their load`
+    return share < KEPT_UP_SHARE_MIN ? [`${prefix}${behind}`] : []
+  }
   const { causes, reasons, latencyRiseMs } = steadyState
   const growing = reasons.filter((_, i) => GROWING.has(causes[i] ?? ''))
   const nextP99Ms = (findP99(stage)?.ms ?? 0) + latencyRiseMs

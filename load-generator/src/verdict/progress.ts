@@ -5,6 +5,7 @@
  * follows only from times in which the generator could not see a shard, the outcome is unknown.
  */
 import { findLoadEndMs } from '../analysis/recovery.ts'
+import { BLOCKS_MIN } from '../analysis/steady-state.ts'
 import { unusualGapMs } from '../counting/block-intervals.ts'
 import { durationText } from '../common/duration.ts'
 import { timeText } from '../result/number-text.ts'
@@ -51,6 +52,7 @@ export function judgeProgress(figures: LoadFigures): readonly ShardProgress[] {
   const loadMs = findLoadEndMs(figures)
   const findings = shards.flatMap((shard) => [
     ...(shard.hasBlocks ? judgeGaps(shard) : judgeSilence(shard, figures)),
+    ...judgePace(shard),
     ...judgeSight(shard, shownMsOf(figures)),
   ])
   if (findings.some(({ outcome }) => outcome === 'missed')) return findings
@@ -181,6 +183,14 @@ function judgeSilence({ name, shard }: Watched, figures: LoadFigures): readonly 
   if (counts.unobserved > 0 && counts.lost === 0)
     return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
   return [{ outcome: 'missed', text: `${name} made no block` }]
+}
+
+/** With few blocks, an interval as long as a stall cannot be taken for the usual one. */
+function judgePace({ name, shard, blockIntervalMs }: Watched): readonly ShardProgress[] {
+  const blocks = shard.heightLast - shard.heightFirst
+  if (blockIntervalMs <= STALL_MS || blocks === 0 || blocks >= BLOCKS_MIN) return []
+  const text = `${name} made blocks ${timeText(blockIntervalMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
+  return [{ outcome: 'unknown', text }]
 }
 
 /** Nothing is known of a shard that was out of sight for most of the run. */

@@ -147,7 +147,10 @@ class IdealDriver implements Driver {
   }
 
   inFlight() {
-    return { count: this.#open.size, acknowledged: 0, receipts: 0 }
+    const awaited = this.#shards.map(({ debits, credits }) => debits.length + credits.length > 0)
+    // Transactions that were dropped wait in no queue.
+    const isKnown = this.#chain.drops === undefined
+    return { count: this.#open.size, acknowledged: 0, receipts: 0, ...(isKnown && { awaited }) }
   }
 
   end() {

@@ -85,6 +85,65 @@ test('expired transactions are excused only beyond f, in that shard and in trans
   assert.equal(await kindWith(0, stop(['0/1', '0/2'], 35_000, 45_000)), 'failed', 'it came later')
 })
 
+test('an outage of one shard does not excuse the overload or the backlog of another', async (t) => {
+  useSimulatedTime(t)
+  const schedule = [{ rate: 100, forMs: 60_000 }]
+  const outage = { shard: 1, fromMs: 10_000, untilMs: 100_000 }
+  const events = [stop(['1/0', '1/1'], outage.fromMs, outage.untilMs)]
+  const runAt = (capacity: number, crossShare = 0) => {
+    const slowdowns = [{ shard: 0, fromMs: 0, untilMs: 60_000, capacity }]
+    const chain = { shards: 2, crossShare, slowdowns, stalls: [outage] }
+    return run(chain, { schedule, events, criteria: { steady: true } })
+  }
+  assertVerdict(await runAt(25), 'overloaded')
+  assertVerdict(await runAt(43), 'notSteady', /shards without a fault were behind by \d+/)
+  assertVerdict(await runAt(200, 0.7), 'passed')
+})
+
+test('a queue from the warm-up does not raise the rate', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 3_000, untilMs: 12_000 }]
+  const { committedPerSecond, offeredPerSecond } = await run({ stalls })
+  assert.ok(Math.abs(committedPerSecond / offeredPerSecond - 1) < 0.02, `${committedPerSecond}`)
+  const slowdowns = [{ fromMs: 38_000, untilMs: 60_000, capacity: 20 }]
+  assertVerdict(await run({ stalls, slowdowns }), 'overloaded')
+})
+
+test('a few stalls in a row do not pass for slow blocks', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [1_500, 31_000].map((fromMs) => ({ fromMs, untilMs: fromMs + 28_500 }))
+  assertVerdict(await run({ blockMs: 1_000, capacity: 1e5, stalls }), 'undecided', /from stalls/)
+  const schedule = [{ rate: 10, forMs: 180_000 }]
+  assertVerdict(await run({ blockMs: 12_000 }, { schedule }), 'passed')
+})
+
+test('a backlog that grows late or behind a stall keeps a limit from being met', async (t) => {
+  useSimulatedTime(t)
+  const changes = { criteria: { committedPerSecondMin: 40 } }
+  const slowdowns = [{ fromMs: 51_000, untilMs: Infinity, capacity: 15 }]
+  assertVerdict(await run({ slowdowns }, changes), 'notSteady', /backlog grows/)
+  const delayMs = (atMs: number) => 0.054 * atMs
+  for (const fromMs of [5_000, 18_000, 30_000, 42_000]) {
+    const stalls = [{ fromMs, untilMs: fromMs + 7_000 }]
+    assertVerdict(await run({ delayMs, stalls }, changes), 'notSteady', /backlog grows/)
+  }
+})
+
+test('a burst near the end is no trend', async (t) => {
+  useSimulatedTime(t)
+  const burst = { rate: 200, everyMs: 25_000, forMs: 1_000 }
+  const changes = { schedule: [{ rate: 50, forMs: 60_000, burst }], criteria: { p99Max: '1600ms' } }
+  for (const seed of [1, 2, 3]) assertVerdict(await run({ seed, capacity: 100 }, changes), 'passed')
+})
+
+test('a shard for which nothing waits has no gap', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ shard: 1, fromMs: 3_000, untilMs: 50_000 }]
+  const result = await run({ shards: 2, burst: { first: 10, count: Infinity }, stalls })
+  assertVerdict(result, 'passed')
+  assert.deepEqual(result.blockGaps, [])
+})
+
 test('an excuse ends 30 s after its fault', async (t) => {
   useSimulatedTime(t)
   const changes = {

@@ -235,11 +235,15 @@ class ShardnetDriver implements Driver {
   }
 
   inFlight(): InFlight {
-    const { state, role, acknowledged, rowsUsed, openCount } = this.#flight
+    const { state, role, acknowledged, rowsUsed, openCount, payerShard, payeeShard } = this.#flight
     const { supply } = this.#supplier
     const isFull = supply.readyCount(1) > 0 && !supply.fitsInto(this.#flight)
-    const counts = { count: openCount, acknowledged: 0, receipts: 0, isFull }
+    const awaited = this.heights().map(() => false)
+    const counts = { count: openCount, acknowledged: 0, receipts: 0, isFull, awaited }
     for (let row = 0; row < rowsUsed; row++) {
+      if (state[row] === flightState.free) continue
+      if (state[row] !== flightState.debited) awaited[payerShard[row] ?? 0] = true
+      if (state[row] !== flightState.pending) awaited[payeeShard[row] ?? 0] = true
       const isPending = state[row] === flightState.pending && role[row] !== flightRole.secondLock
       if (isPending && acknowledged[row] === 1) counts.acknowledged += 1
       if (state[row] === flightState.debited) counts.receipts += 1
