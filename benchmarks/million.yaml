@@ -6,7 +6,7 @@ spec:
   shards: 272
   validatorsPerShard: 370
   protocol: { blockIntervalMs: 925, batchAgeMs: 463, networkDelayMs: 232, viewTimeoutMs: 9250 }
-  simulation: { delayMs: 50 }
+  simulation: { delayMs: 50, warmUp: 40s }
 ---
 apiVersion: shardnet.dev/v1alpha1
 kind: LoadTest

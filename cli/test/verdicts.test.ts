@@ -69,7 +69,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   const clean = await load(
     testnet,
     'clean',
-    `arrivals: {process: constant, schedule: ${LONG}}, criteria: {p99Max: ${EASY}}`,
+    `arrivals: {process: constant, schedule: ${LONG}}, criteria: {p99Max: ${EASY}, steady: true}`,
     // Other programs that start or end during the run move its backlog, and the verdict says so.
     new Set([...UNTOLD, 'notSteady']),
   )
@@ -86,7 +86,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   const climbing = await load(
     testnet,
     'climbing',
-    `arrivals: {process: constant, schedule: ${CLIMBING}}, criteria: {p99Max: ${EASY}}`,
+    `arrivals: {process: constant, schedule: ${CLIMBING}}, criteria: {steady: true}`,
   )
   assert.equal(climbing.verdict.kind, 'notSteady', JSON.stringify(climbing.verdict))
   // A busy machine lags behind a load that climbs.
@@ -123,6 +123,34 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.equal(late.verdict.kind, 'generatorLimited', JSON.stringify(late.verdict))
   // Other programs come first on a machine that they fill.
   assert.match(late.bottleneck.kind, /^(generator|otherPrograms)$/)
+})
+
+test('a stall and a crash that no fault has planned fail their runs', async (context) => {
+  const testnet = LocalTestnet.forTest(context)
+  writeFileSync(join(testnet.home, 'testnet.yaml'), TESTNET)
+  const up = await testnet.run(['up', '--detach', '--mode', 'processes', 'testnet.yaml'])
+  assert.equal(up.code, 0, up.errors)
+  const { validators } = await testnet.status()
+  const pids = validators.map(({ pid }) => pid ?? assert.fail())
+  const loadWhile = async (name: string, disturb: () => Promise<unknown>) => {
+    const words = `load --rate 60 --duration 24s --slo p99=1500ms --out ${name}`
+    const running = testnet.start(words.split(' '))
+    await running.says(/^(?:[5-9]|1\d) s of 24 s/m)
+    await disturb()
+    assert.equal((await running.ended).code, 1)
+    return testnet.resultIn(name).verdict
+  }
+
+  const stalled = await loadWhile('stalled', async () => {
+    for (const pid of pids.slice(0, 2)) process.kill(pid, 'SIGSTOP')
+    await delay(4_000) // The length of the stall.
+    for (const pid of pids.slice(0, 2)) process.kill(pid, 'SIGCONT')
+  })
+  assert.match(stalled.reasons.join(), /^The p99 latency was \d.* s, and has to be at most 1/)
+  assert.match(stalled.notes.join(), /Shard 0 confirmed no block for [3-9]\.\d+ s/)
+
+  const crashed = await loadWhile('crashed', async () => process.kill(pids[3] ?? NaN, 'SIGKILL'))
+  assert.match(crashed.reasons[0] ?? '', /^A validator ended unasked at .*shard-0-3 exited/)
 })
 
 test('accounts without money fail a load and a search, with that cause; a run whose fault hit nobody is invalid', async (context) => {

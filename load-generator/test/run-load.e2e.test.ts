@@ -349,7 +349,7 @@ function everyNonceOnceAndInItsWindow(testnet: FakeTestnet): void {
 
 test('the trials of a search continue with the nonces that the one before left', async (t) => {
   const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
-  const objective = { p50MaxMs: null, p99MaxMs: null, blockGapMaxMs: null, committedShareMin: 0.1 }
+  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
   const { search, counts } = await runSearch({
     network,
     targets,
@@ -374,7 +374,7 @@ test('the trials of a search continue with the nonces that the one before left',
 
 test('an overload goes on to its end when the nonce windows cannot hold it in advance', async (t) => {
   const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
-  const objective = { p50MaxMs: null, p99MaxMs: null, blockGapMaxMs: null, committedShareMin: 0.1 }
+  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
   const { search } = await runSearch({
     network,
     targets,

@@ -10,7 +10,6 @@ import { ask } from '../../src/drivers/chain/network.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
-import type { LoadResult } from '../../src/result/result.ts'
 import { loadResultOf } from '../../src/verdict/verdict.ts'
 import { exampleFigures } from '../example-result.ts'
 
@@ -106,7 +105,8 @@ test('gaps between blocks are one event if they follow each other or overlap on 
 test('a run that a limit shaped, or that overloaded the chain, does not pass', () => {
   const verdictWith = (chain: ChainResult, share: number) => {
     const base = exampleFigures()
-    const run = { ...base, chain, offeredPerSecond: base.committedPerSecond / share }
+    const offered = base.series.offered.map((count) => Math.round(count / share))
+    const run = { ...base, chain, series: { ...base.series, offered } }
     return loadResultOf({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict
   }
   const limit = { endpoint: 'http://a', words: 'slow down', sends: 597, reads: 0, waitedMs: 0 }
@@ -114,22 +114,9 @@ test('a run that a limit shaped, or that overloaded the chain, does not pass', (
   const limited = verdictWith({ ...chainWith(40), limits: [{ ...limit, waitedMs: 20_000 }] }, 1)
   assert.equal(limited.kind, 'invalid')
   assert.match(limited.reasons.join(), /not the chain’s.*597 sends.*slow down/)
-  assert.equal(verdictWith(chainWith(100), 0.3).kind, 'notSteady')
-})
-
-test('a provider that delays sends instead of refusing them does not pass, unlike a stall', () => {
-  const kindWith = (events: LoadResult['events']) => {
-    const [base, chain] = [exampleFigures({ events }), { ...chainWith(40), answerP90Ms: 6_000 }]
-    const steadyState = { ...base.steadyState, kind: 'notSteady' } as const
-    const unasked = { steady: false, committedPerSecondMin: null, p99MaxMs: null }
-    const criteria = { ...base.configuration.criteria, ...unasked }
-    const configuration = { ...base.configuration, criteria }
-    const offeredPerSecond = base.committedPerSecond / 0.6
-    const run = { ...base, chain, configuration, steadyState, offeredPerSecond }
-    return loadResultOf({ ...run, bottleneck: chainLimitOf(run, chain) }).verdict.kind
-  }
-  assert.equal(kindWith([]), 'notSteady')
-  assert.equal(kindWith([{ kind: 'stall', atMs: 1, text: 'No block was seen for 5 s' }]), 'passed')
+  assert.equal(verdictWith(chainWith(100), 0.3).kind, 'overloaded')
+  const delaying = { ...chainWith(40), answerP90Ms: 6_000 }
+  assert.equal(verdictWith(delaying, 0.6).kind, 'overloaded')
 })
 
 test('the user hears once that an endpoint is lost or behind, and once that it is back', () => {

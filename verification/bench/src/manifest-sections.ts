@@ -146,8 +146,8 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'size',
     heading: 'Testnet size',
     text: `A [search](../explanation/measurement.md#saturation-search) finds the highest steady rate
-      of testnets of several sizes on one machine. Validators are per shard. The 95 % intervals do not
-      cover a drift of the machine's speed from one search to the next.`,
+      of testnets of several sizes on one machine. Validators are per shard. The ranges are those of one
+      search, and do not cover a drift of the machine's speed.`,
     script: [
       'shardnet sweep benchmarks/search.yaml --vary shards=1,2,4 --mode processes --out shards',
       'shardnet sweep benchmarks/search.yaml --vary validators=7,10 --mode processes --out validators',

@@ -70,7 +70,7 @@ export function typedInBlock(block: string): readonly Typed[] {
 
 /** The caveats of a load that depend on the speed of the machine. */
 const CAVEAT =
-  '(?:may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a stall)'
+  '(?:may not be steady|not steady|generator fell behind|too many in flight|busy machine|with a (?:gap|stall) of [\\d.]+ s)'
 const CAVEATS = new RegExp(`, ${CAVEAT}|${CAVEAT},?`, 'g')
 
 /**

@@ -191,7 +191,7 @@ function mustNameLimit(run: LoadResult, limitedMs: readonly number[], isNoisy: b
   const seconds = limitedMs
     .filter((ms) => ms > 0 && ms < run.window.toMs)
     .map((ms) => Math.floor(ms / 1_000))
-  const blamed = /stopped answering|stalled|made no block/
+  const blamed = /stopped answering|Stalls add up|(?:made|confirmed) no block/
   if (!isNoisy) assert.doesNotMatch(JSON.stringify([run.events, run.verdict.reasons]), blamed)
   const isNamed = run.bottleneck.kind === 'requestLimit'
   if (limitedMs.length === 0) assert.ok(!isNamed, run.bottleneck.text)
