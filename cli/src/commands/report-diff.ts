@@ -102,6 +102,10 @@ function comparisonText(comparison: Comparison, a: Side, b: Side): string {
   const change = isSingle ? 'CHANGE (RANGE)' : 'CHANGE (95 % CI)'
   const conclusion =
     outcome === 'cannotTell' ? 'Cannot tell which is better' : `B is ${OUTCOME_WORDS[outcome]}`
+  const isByVerdict = listWords(verdicts.before) !== listWords(verdicts.after)
+  const basis = isByVerdict
+    ? 'the verdicts come first'
+    : `changes below ${100 * comparison.tolerance} % are ignored`
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
   const notes = [...comparison.warnings, ...(isSingle ? [SINGLE_RUN] : [])]
   return [
@@ -109,9 +113,9 @@ function comparisonText(comparison: Comparison, a: Side, b: Side): string {
     ...(a.kind === b.kind ? [] : [`A is ${a.kind}, and B is ${b.kind}.`]),
     ...(rows.length === 0 ? [] : [tableText([['', 'A', 'B', change, ''], ...rows])]),
     ...(folded.length === 0 ? [] : [sentencesText(`Hardly changed: ${folded.join(', ')}.`)]),
-    ...(a.sign + b.sign === '' ? [] : ['* in doubt: see the notes']),
+    ...(a.sign + b.sign === '' || rows.length === 0 ? [] : ['* in doubt: see the notes']),
     ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
     ...notes.map((note) => `Note: ${note}.`),
-    `${conclusion} (${runs}; changes below ${100 * comparison.tolerance} % are ignored)`,
+    `${conclusion} (${runs}; ${basis})`,
   ].join('\n')
 }

@@ -157,6 +157,9 @@ function compareVerdicts(
   const rankAfter = rank(after)
   if (rankBefore === rankAfter) return byFigures
   if (rankBefore < 0 || rankAfter < 0) return byFigures === 'worse' ? 'worse' : 'cannotTell'
+  // The limits of an overloaded run are not judged, so it is not known to be better than a failed
+  // one.
+  if (RANKED_VERDICTS[rankAfter] === 'overloaded' && rankBefore < rankAfter) return 'cannotTell'
   return rankAfter < rankBefore ? 'worse' : 'better'
 }
 

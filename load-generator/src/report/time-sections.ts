@@ -42,7 +42,9 @@ export function timeSection(result: LoadResult): Markup {
     sampleText(simulated) ?? '',
     'Grey times are outside the measured window.',
     stage === '' ? '' : `The legends have the figures of ${stage}.`,
-    lines.length === 0 ? 'Nothing was committed.' : 'Latency is plotted at the time of sending.',
+    lines.length === 0
+      ? 'Nothing was committed.'
+      : 'Latency is plotted at the time of sending. At low rates, a percentile spans several seconds to have enough samples.',
   ]
   return markup`<section id="time" aria-label="Rate and latency over time">
     ${chartFigure({ ...axis, id: 'rate', title: 'Rate over time', unit: 'count', lines: rateLinesOf(result), sharesAxis: lines.length > 0 })}
