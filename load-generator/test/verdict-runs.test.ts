@@ -135,7 +135,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   ],
   'a shard stands after its first block': [{ withoutBlocks: [1, 60] }, 'failed', /from 1\.00 s on/],
   'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /no block for 57\.0 s/],
-  'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
+  'a few blocks are 25 s apart': [{ blockSeconds: 25 }, 'undecided', /slow blocks from stalls/],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block\./],
   'a fault stops it': [
     { ...STANDS, events: [fault(5, 45)] },
@@ -157,7 +157,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'failed',
     /no block for 41\.0 s .* Meanwhile/,
   ],
-  'blocks are 15 s apart': [{ blockSeconds: 15 }, 'passed', /is met\. Note: Safety/],
+  'blocks are 10 s apart': [{ blockSeconds: 10 }, 'passed', /is met\. Note: Safety/],
   'the generator is late, and no figure is asked for': [
     { isLate: true },
     'passed',

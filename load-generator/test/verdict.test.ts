@@ -36,7 +36,7 @@ const GOOD: Evidence = {
   },
   safety: SAFE,
   committedPerSecond: 500,
-  carried: { share: 1, isOverloaded: false },
+  carried: { share: 1, outcome: 'met' },
   latency: { count: 100, maxMs: 1_000 },
   worsening: [],
   warmUpPeakMs: null,
@@ -92,7 +92,7 @@ const noRate = {
 }
 const late = ['late']
 const limits = { ...GOOD.criteria, steady: false }
-const half = { share: 0.5, isOverloaded: true }
+const half = { share: 0.5, outcome: 'missed' } as const
 const stuck = [{ outcome: 'missed', text: 'Shard 0 made no block' }] as const
 
 const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] = [

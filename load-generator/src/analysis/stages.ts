@@ -117,7 +117,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     committedPerSecond: Math.max(0, measured.committedPerSecond - perSecond(inherited, window)),
     latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
     latencySummary: latency.summary,
-    blockGaps: listNotableGaps(counted, run.criteria),
+    blockGaps: listNotableGaps(counted, run.criteria, findLongestWaitMs(tally, columns)),
     steadyState: shifted(steadyState, fromMs),
     resources,
     bottleneck: bottleneckOf({
@@ -186,8 +186,23 @@ function isCancelled({ drainedMs, resumedMs }: PauseRecord): boolean {
   return drainedMs === null && resumedMs !== null
 }
 
-function listNotableGaps({ gaps, blockIntervalMs }: StageTally, { blockGapMaxMs }: Criteria) {
-  const shortestMs = Math.min(unusualGapMs(blockIntervalMs ?? 0), blockGapMaxMs ?? Infinity)
+/** The longest time that a transaction has waited; infinite if that is not known. */
+function findLongestWaitMs(tally: Tally, columns: SliceColumns): number {
+  if (tally.sent === 0 || tally.committed < tally.sent) return Infinity
+  const latencies = [tally.latency, tally.warmUpLatency, mergedLatency(columns, 0)]
+  return Math.max(...latencies.map((each) => each.together().summary()?.maxMs ?? 0))
+}
+
+/**
+ * Samples lengthen short gaps, so those count only if a transaction has waited beyond the limit.
+ */
+function listNotableGaps(
+  { gaps, blockIntervalMs }: StageTally,
+  { blockGapMaxMs }: Criteria,
+  longestWaitMs: number,
+) {
+  const limitMs = blockGapMaxMs !== null && blockGapMaxMs < longestWaitMs ? blockGapMaxMs : Infinity
+  const shortestMs = Math.min(unusualGapMs(blockIntervalMs ?? 0), limitMs)
   return gaps.list().filter(({ fromMs, untilMs }) => untilMs - fromMs >= shortestMs)
 }
 

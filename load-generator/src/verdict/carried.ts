@@ -3,19 +3,24 @@ import { isUnloaded } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { countFutile } from './failures.ts'
-import { lengthMs, overlaps, subtractSpans } from './spans.ts'
-import { type Excuse, excusesFor } from './tolerance.ts'
+import { lengthMs, overlaps, type Span, subtractSpans } from './spans.ts'
+import { type Excuse, excusesFor, RECOVERY_MS } from './tolerance.ts'
 
 /** The smallest part of what a run offers that has to commit. */
 export const CARRIED_SHARE_MIN = 0.8
 /** The standard deviations by which random arrivals may move the number in flight. */
 const IN_FLIGHT_SIGMAS = 3
+/** The time after an outage's last gap until the rate is back, and the shortest to judge it in. */
+const RESUMED_MS = 5_000
 
 /** The part of its load that a run committed after the warm-up. */
 export interface Carried {
   readonly share: number
-  /** Whether the share is below `CARRIED_SHARE_MIN`, and by more than chance explains. */
-  readonly isOverloaded: boolean
+  /**
+   * `missed` if the share is below `CARRIED_SHARE_MIN` by more than chance explains, and `unknown`
+   * if it is so only in the time that a shard has to recover, although it made blocks again.
+   */
+  readonly outcome: 'met' | 'missed' | 'unknown'
 }
 
 /**
@@ -26,37 +31,63 @@ export interface Carried {
  * @returns null if no time is left, and for a run that overloads on purpose or sends nothing.
  */
 export function measureCarried(figures: LoadFigures, excuses: readonly Excuse[]): Carried | null {
-  const { series, search, configuration, counts } = figures
+  const { search, configuration } = figures
   if (search !== null || configuration.arrivals.process === 'saturation' || isUnloaded(figures))
     return null
-  const { intervalMs } = series
-  const feasibleShare = 1 - countFutile(figures) / Math.max(1, counts.sent)
-  // The interval in which an excuse begins has fewer commits too.
-  const holes = excuses.map(({ fromMs, untilMs }) => ({ fromMs: fromMs - intervalMs, untilMs }))
-  const stages = (figures.resharding?.stages ?? [figures]).flatMap((stage) => {
-    const { window, steadyState } = stage
-    const blockMs = steadyState.blockIntervalMs ?? 0
-    const delayMs = findLowestMedianMs(series) + blockMs
-    const averaged = movingAverage(series.committed, blockMs / intervalMs)
-    const spans = subtractSpans([{ fromMs: window.fromMs, untilMs: window.toMs }], holes)
-    const sum = (column: readonly number[], earlierMs: number): number =>
-      spans.reduce((total, { fromMs, untilMs }) => {
-        const countUntil = (ms: number) => sumRows(column, (ms - earlierMs) / intervalMs)
-        return total + countUntil(untilMs) - countUntil(fromMs)
-      }, 0)
-    const judgedMs = spans.reduce((total, span) => total + lengthMs(span), 0)
-    const due = feasibleShare * sum(series.offered, delayMs)
-    const others = measureUnexcusedShards(figures, stage, excuses, window.fromMs) ?? []
-    if (judgedMs < intervalMs || due === 0) return others
-    // The window's rate leaves out the backlog that it inherits from the warm-up.
-    const isWhole = judgedMs === window.toMs - window.fromMs
-    const committed = isWhole ? (stage.committedPerSecond * judgedMs) / 1_000 : sum(averaged, 0)
-    const byChance = IN_FLIGHT_SIGMAS * Math.sqrt(2 * (1 + (due * delayMs) / judgedMs))
-    const isOverloaded = committed < CARRIED_SHARE_MIN * due && due - committed > byChance
-    return [{ share: Math.min(1, committed / due), isOverloaded }, others].flat()
+  const all = (figures.resharding?.stages ?? [figures]).flatMap((stage): Carried[] => {
+    const outside = compareWithOffered(figures, stage, excuses, figures.series.intervalMs)
+    const others = measureUnexcusedShards(figures, stage, excuses, stage.window.fromMs)
+    const outages = excuses.map((excuse) => endWithResumption(excuse, stage))
+    const resumed = compareWithOffered(figures, stage, outages, RESUMED_MS)
+    const doubt = resumed?.outcome === 'missed' ? { ...resumed, outcome: 'unknown' as const } : null
+    return [outside, others, doubt].filter((each) => each !== null)
   })
-  stages.sort((a, b) => Number(b.isOverloaded) - Number(a.isOverloaded) || a.share - b.share)
-  return stages[0] ?? null
+  const rank = ({ outcome }: Carried): number => ['missed', 'unknown', 'met'].indexOf(outcome)
+  return all.sort((a, b) => rank(a) - rank(b) || a.share - b.share)[0] ?? null
+}
+
+/** Cuts the excuse of an outage short, `RESUMED_MS` after its shard has made a block again. */
+function endWithResumption(excuse: Excuse, { blockGaps }: Pick<Stage, 'blockGaps'>): Span {
+  if (excuse.cause === 'pause') return excuse
+  const endsMs = blockGaps.filter((gap) => overlaps(gap, excuse)).map(({ untilMs }) => untilMs)
+  const resumedMs = Math.max(excuse.untilMs - RECOVERY_MS, ...endsMs)
+  return { fromMs: excuse.fromMs, untilMs: Math.min(excuse.untilMs, resumedMs + RESUMED_MS) }
+}
+
+/** Judges a window without the `excused` times; null if less than `judgedMsMin` is left of it. */
+function compareWithOffered(
+  figures: LoadFigures,
+  stage: Pick<Stage, 'window' | 'steadyState' | 'committedPerSecond'>,
+  excused: readonly Span[],
+  judgedMsMin: number,
+): Carried | null {
+  const { series, counts } = figures
+  const { window, steadyState } = stage
+  const { intervalMs } = series
+  const blockMs = steadyState.blockIntervalMs ?? 0
+  const delayMs = findLowestMedianMs(series) + blockMs
+  // The interval in which an excuse begins has fewer commits too.
+  const holes = excused.map(({ fromMs, untilMs }) => ({ fromMs: fromMs - intervalMs, untilMs }))
+  // Nothing is due before the first transactions have had their time.
+  const start = { fromMs: -Infinity, untilMs: delayMs }
+  const spans = subtractSpans([{ fromMs: window.fromMs, untilMs: window.toMs }], [start, ...holes])
+  const sum = (column: readonly number[], earlierMs: number): number =>
+    spans.reduce((total, { fromMs, untilMs }) => {
+      const countUntil = (ms: number) => sumRows(column, (ms - earlierMs) / intervalMs)
+      return total + countUntil(untilMs) - countUntil(fromMs)
+    }, 0)
+  const judgedMs = spans.reduce((total, span) => total + lengthMs(span), 0)
+  const feasibleShare = 1 - countFutile(figures) / Math.max(1, counts.sent)
+  const due = feasibleShare * sum(series.offered, delayMs)
+  if (judgedMs < judgedMsMin || due === 0) return null
+  // The window's rate leaves out the backlog that it inherits from the warm-up.
+  const committed =
+    judgedMs === window.toMs - window.fromMs
+      ? (stage.committedPerSecond * judgedMs) / 1_000
+      : sum(movingAverage(series.committed, blockMs / intervalMs), 0)
+  const byChance = IN_FLIGHT_SIGMAS * Math.sqrt(2 * (1 + (due * delayMs) / judgedMs))
+  const isOverloaded = committed < CARRIED_SHARE_MIN * due && due - committed > byChance
+  return { share: Math.min(1, committed / due), outcome: isOverloaded ? 'missed' : 'met' }
 }
 
 /**
@@ -82,7 +113,7 @@ export function measureUnexcusedShards(
   const inFlight = (sent * delayMs) / window.toMs
   const behind = open - inFlight - IN_FLIGHT_SIGMAS * Math.sqrt(1 + inFlight)
   const share = 1 - Math.max(0, behind) / sent
-  return { share, isOverloaded: share < CARRIED_SHARE_MIN }
+  return { share, outcome: share < CARRIED_SHARE_MIN ? 'missed' : 'met' }
 }
 
 /** The latency without a queue: the lowest median of any interval, of the slowest kind. */

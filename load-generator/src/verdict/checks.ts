@@ -76,9 +76,11 @@ export function checkCarried({ carried, terms }: Evidence): readonly Check[] {
       name: 'carried',
       expected: `at least ${percentText(CARRIED_SHARE_MIN)} of what is offered`,
       measured: share,
-      outcome: carried.isOverloaded ? 'missed' : 'met',
+      outcome: carried.outcome,
       reasons: [
-        `The ${terms.network} committed only ${share} of what was offered after the warm-up, so latency grows with the length of the run. Lower the rate, or use a search`,
+        carried.outcome === 'unknown'
+          ? `When blocks had resumed after a fault, only ${share} of what was offered committed. Let the load go on for longer after the fault, to tell a slow recovery from an overload`
+          : `The ${terms.network} committed only ${share} of what was offered after the warm-up, so latency grows with the length of the run. Lower the rate, or use a search`,
       ],
     },
   ]

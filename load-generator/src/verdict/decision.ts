@@ -62,6 +62,7 @@ export function verdictOf(evidence: Evidence): Verdict {
     // A generator is held back by an overload, while its own lateness only looks like one.
     ['overloaded', doubt === undefined || doubt.kind === 'notSteady' ? overload : []],
     [doubt?.kind ?? 'undecided', doubt === undefined ? [] : [doubt.text]],
+    ['undecided', doubts.length === 0 ? reasonsOf(carried, 'unknown') : []],
     ['notSteady', isSteadyAsked ? describeDrift(evidence) : []],
     ['notSteady', worsening],
     ['undecided', [...reasonsOf(limits, 'unknown'), ...shortness, ...unanswered]],
@@ -237,7 +238,7 @@ function describeWorsening({ worsening, search }: Evidence): readonly string[] {
 
 /** What to change in a run that was not steady, unless a fault made it so. */
 function remedyOf({ causes, isDisturbed }: Evidence['steadyState']): readonly string[] {
-  if (isDisturbed) return []
+  if (isDisturbed || causes.includes('blockGap')) return []
   const overloads = new Set(['backlogGrows', 'latencyRises', 'baseFeeRises', 'generatorLimit'])
   const isOverloaded = causes.some((cause) => overloads.has(cause))
   return [isOverloaded ? 'try a lower rate' : 'try a longer run at one rate']

@@ -100,6 +100,17 @@ test('an outage of one shard does not excuse the overload or the backlog of anot
   assertVerdict(await runAt(200, 0.7), 'passed')
 })
 
+test('a brief outage does not make an overloaded run pass', async (t) => {
+  useSimulatedTime(t)
+  const changes = {
+    schedule: [{ rate: 300, forMs: 20_000 }],
+    events: [stop(['0/0', '0/1'], 4_000, 5_000)],
+  }
+  const stalls = [{ fromMs: 4_000, untilMs: 5_000 }]
+  assertVerdict(await run({ capacity: 120, stalls }, changes), 'undecided', /from an overload/)
+  assertVerdict(await run({ capacity: 330, stalls }, changes), 'passed')
+})
+
 test('a queue from the warm-up does not raise the rate', async (t) => {
   useSimulatedTime(t)
   const stalls = [{ fromMs: 3_000, untilMs: 12_000 }]
@@ -176,6 +187,8 @@ test('a run that commits less than 80 % is overloaded without any criterion', as
   assert.equal(exitCodeOf(overloaded.verdict), 3)
   assertVerdict(await runAt(460, 30_000), 'overloaded')
   assertVerdict(await runAt(500, 30_000), 'passed', /Note: .*the backlog grows/)
+  const slow = { capacity: 450, delayMs: () => 3_000 }
+  assertVerdict(await run(slow, { schedule: [{ rate: 600, forMs: 10_000 }] }), 'overloaded')
   const brief = await run({ delayMs: () => 4_000 }, { schedule: [{ rate: 50, forMs: 8_000 }] })
   assertVerdict(brief, 'passed')
 })
@@ -195,6 +208,8 @@ test('a comparison goes by the verdicts first', async (t) => {
   const failed = [{ name: 'b', result: await run({}, { events }) }]
   assert.equal(compare(passed, failed).outcome, 'worse')
   assert.equal(compare(failed, passed).outcome, 'better')
+  const overloaded = [{ name: 'c', result: await run({ capacity: 30 }) }]
+  assert.equal(compare(failed, overloaded).outcome, 'cannotTell')
 })
 
 test('a harmless fault has no backlog to catch up on, however slow the blocks are', async (t) => {
