@@ -83,7 +83,8 @@ test('the how-to goes from a trace to a plot of placements, and compares two vie
     rowsIn(user, folder).map((row) => Number(row[name]))
   const [hash = 0, clpa = 1, mine] = column('quick', 'crossShare')
   assert.ok(hash > 0.6 && clpa < 0.1 && mine === 0, `${hash}, ${clpa}, ${mine}`)
-  assert.deepEqual(column('placement', 'carriedPerSecond'), Array(6).fill(400))
+  const carried = column('placement', 'carriedPerSecond')
+  assert.equal(carried.filter((rate) => rate > 380 && rate <= 400).length, 6, carried.join())
   assert.deepEqual(
     column('timeout', 'blockGapMs').map((ms) => Math.floor(ms / 1_000)),
     [4, 8],

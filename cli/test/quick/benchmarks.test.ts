@@ -84,7 +84,9 @@ test('the simulated benchmarks have the sizes of the page, and the settings for 
   const expected = {
     'Large-scale simulation': [large],
     'Highest simulated rate': [large],
-    'A million a second': [{ ...large, shards: 272, rate: 1_100_000, loadMs: 120_000 }],
+    'A million a second': [
+      { ...large, shards: 272, rate: 1_100_000, loadMs: 120_000, warmUpMs: 40_000 },
+    ],
     'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, wholeShards })),
   }
   for (const [heading, plans] of Object.entries(expected))

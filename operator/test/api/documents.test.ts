@@ -175,7 +175,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
       '{testnet: demo, criteria: {steady: true}, arrivals: {schedule: [{rate: 5, to: 500, for: 1m}]}}',
     ),
     'spec.criteria.steady',
-    /one rate in the second half/,
+    /one rate after the warm-up/,
     5,
   ],
   [

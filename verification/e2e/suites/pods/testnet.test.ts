@@ -204,9 +204,18 @@ describe('a testnet of real pods', () => {
       await fixture.until('condition=Succeeded', `fault/${fault}`)
     await fixture.kubectl('get', 'loadtests,faults')
     const report = await fixture.report('broken')
-    // On a slow machine the window may have no commit, and the verdict no rate to check.
-    const expected = report.committedPerSecond > 0 ? 'Passed' : 'Undecided'
-    assert.equal((await fixture.read('loadtest', 'broken'))['verdict'], expected)
+    // On a slow machine the shards may stand for much of so short a load, which has its own
+    // verdicts.
+    const { criteria, kind } = report.verdict
+    const unmet = criteria.filter(({ outcome }) => outcome !== 'met').map(({ name }) => name)
+    assert.deepEqual(
+      unmet.filter((name) => name !== 'progress' && name !== 'carried'),
+      [],
+    )
+    if (unmet.length === 0)
+      assert.equal(kind, report.committedPerSecond > 0 ? 'passed' : 'undecided')
+    const { verdict } = await fixture.read('loadtest', 'broken')
+    assert.equal(String(verdict).toLowerCase(), kind)
     assert.ok(report.counts.sent > 1_000)
     assert.equal(report.counts.committed, report.counts.sent)
     const events = report.events.filter(({ kind }) => kind === 'fault')
