@@ -86,11 +86,12 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   const climbing = await load(
     testnet,
     'climbing',
-    `arrivals: {process: constant, schedule: ${CLIMBING}}, criteria: {steady: true}`,
+    `arrivals: {process: constant, schedule: ${CLIMBING}}`,
   )
-  assert.equal(climbing.verdict.kind, 'notSteady', JSON.stringify(climbing.verdict))
+  assert.equal(climbing.verdict.kind, 'passed', JSON.stringify(climbing.verdict))
+  assert.equal(climbing.steadyState.kind, 'notSteady')
   // A busy machine lags behind a load that climbs.
-  assert.match(climbing.verdict.reasons.join(), /the committed rate rises|the backlog grows/)
+  assert.match(climbing.verdict.notes.join(), /the committed rate rises|the backlog grows/)
 
   const faults = '[{action: pause, selector: {validators: [0, 1]}, at: 8s, for: 8s}]'
   const broken = await load(
@@ -126,7 +127,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
 })
 
 test('a stall and a crash that no fault has planned fail their runs', async (context) => {
-  const testnet = LocalTestnet.forTest(context)
+  const testnet = LocalTestnet.forTest(context, { name: 'v' })
   writeFileSync(join(testnet.home, 'testnet.yaml'), TESTNET)
   const up = await testnet.run(['up', '--detach', '--mode', 'processes', 'testnet.yaml'])
   assert.equal(up.code, 0, up.errors)
