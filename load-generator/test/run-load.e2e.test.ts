@@ -221,8 +221,10 @@ test('a stall that uses up the room in flight is not blamed on the generator', a
   })
   assert.equal(result.generator.wasHeldBack, true)
   assert.notEqual(result.bottleneck.kind, 'generator')
-  assert.equal(result.verdict.kind, 'notSteady')
-  assert.match(result.verdict.reasons.join(), /testnet left so many transactions open/)
+  const { kind, reasons, notes } = result.verdict
+  // It is overloaded unless the queue commits in the schedule's last moments.
+  assert.match(kind, /^(overloaded|notSteady)$/)
+  assert.match([...reasons, ...notes].join(), /testnet left so many transactions open/)
 })
 
 test('an interrupted run reports what was measured', async (t) => {
