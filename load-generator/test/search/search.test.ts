@@ -91,7 +91,7 @@ function kneeByForce(options: ServerOptions): number {
   return Math.sqrt(low * high)
 }
 
-test('the knee of a moody, drifting server in a retry storm is missed by at most 8 %, and not overstated', () => {
+test('the knee of a moody, drifting server in a retry storm is found to 8 % below and 3.5 % above', () => {
   const base = { noise: 0.05, drift: 0.02, driftPeriodSeconds: 60, retryAfterMs: 3_000 }
   const truth = kneeByForce({ seed: 0, capacity: 1_000, ...base }) / 1_000
   for (let seed = 1; seed <= 10; seed++) {
@@ -101,8 +101,8 @@ test('the knee of a moody, drifting server in a retry storm is missed by at most
     const knee = step.knee
     assert.ok(knee !== null)
     const share = knee.value / (truth * capacity)
-    // The truth itself is known to 1.5 %.
-    assert.ok(share >= 0.92 && share <= 1.015, `seed ${seed}: ${share}`)
+    // The truth is known to 1.5 %, and a trial may fall on the 2 % peak of the drift.
+    assert.ok(share >= 0.92 && share <= 1.035, `seed ${seed}: ${share}`)
     const result = searchResult(
       state,
       { limit: step.limit, knee, endedBecause: step.because },
