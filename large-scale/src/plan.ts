@@ -137,7 +137,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     loadMs,
     accountsPerShard: choices.accountsPerShard ?? defaultTestnet().spec.genesis.accountsPerShard,
     faults,
-    warmUpMs: choices.warmUpMs ?? warmUpMsOf(arrivals),
+    warmUpMs: choices.warmUpMs ?? chooseWarmUpMs(arrivals),
     drainMs: choices.drainMs ?? 60_000,
     entries: choices.entries ?? entriesOf(size, rate / shards),
     batchAgeMs:
@@ -189,7 +189,7 @@ export function entriesOf(size: number, rateOfShard: number): number {
 }
 
 /** The warm-up of a real load, in the whole seconds in which the model reads its meters. */
-export function warmUpMsOf(arrivals: LargeScalePlan['arrivals']): number {
+export function chooseWarmUpMs(arrivals: LargeScalePlan['arrivals']): number {
   return 1_000 * Math.floor(planWarmUpEndMs(arrivals) / 1_000)
 }
 

@@ -25,7 +25,7 @@ import {
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
 import { bottleneckOf, fullRateOf } from './bottleneck.ts'
-import { entriesOf, type LargeScalePlan, scaleOf, warmUpMsOf } from './plan.ts'
+import { entriesOf, type LargeScalePlan, scaleOf, chooseWarmUpMs } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, runOn } from './run.ts'
 import { Threads } from './threads.ts'
@@ -101,7 +101,7 @@ async function runTrials(
   const over = runs.get(missed)
   const bottleneck = over ? bottleneckOf(over.busy, over.load, true) : shown.load.bottleneck
   const reason = state.trials.find(({ rate }) => rate === missed)?.reason
-  const ending = endingOf(state.trials, `${reason}. ${bottleneck.text}`)
+  const ending = chooseEnding(state.trials, `${reason}. ${bottleneck.text}`)
   return ended(shown, ending, bottleneck)
 }
 
@@ -116,7 +116,7 @@ export function trialPlanOf(
   const limitedMs = Math.max(DRAIN_MS_MIN, DRAIN_LIMITS * (objective.p99MaxMs ?? 0))
   const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs: loadMs }] } as const
-  const warmUpMs = warmUpMsOf(arrivals)
+  const warmUpMs = chooseWarmUpMs(arrivals)
   return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs, entries }
 }
 
@@ -155,7 +155,7 @@ function boundsOf(trials: readonly Tried[]): Record<'carried' | 'missed', number
   return { carried: carried?.rate ?? null, missed: above[0]?.rate ?? null }
 }
 
-function endingOf(trials: readonly Trial[], whyMissed: string): Ending {
+function chooseEnding(trials: readonly Trial[], whyMissed: string): Ending {
   const { carried, missed } = boundsOf(trials)
   const missedText = `${missed?.toLocaleString('en')}/s missed the objective: ${whyMissed}`
   if (carried === null) return { limit: 'floor', knee: null, endedBecause: `Even ${missedText}` }

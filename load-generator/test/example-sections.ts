@@ -10,8 +10,7 @@ export const steadySection: Section<'steadyState'> = {
   causes: [],
   reasons: [],
   isDisturbed: false,
-  method:
-    'MSER-5 for the warm-up, Mann–Kendall and Theil–Sen for trends, batch means for intervals',
+  method: 'Mann–Kendall and Theil–Sen for trends, batch means for intervals',
   warmUpMs: 5_000,
   latencyRiseMs: 0,
   stepMs: 100,

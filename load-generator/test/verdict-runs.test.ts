@@ -26,7 +26,7 @@ const unseen = (from: number, until: number | null, answered = 1) => {
   const times = { fromMs: from * 1_000, untilMs: until === null ? null : until * 1_000 }
   return [{ shard: 1, ...times, given: 3, answered, needed: 2 }]
 }
-/** Somebody else's fault stops nobody on behalf of the run. */
+/** The fields of a fault from outside the LoadTest, which excuses no gap. */
 const FOREIGN = { unplanned: true, stopped: [] } satisfies Partial<RunEvent>
 const STANDS = { withoutBlocks: [5, 45] } as const
 

@@ -8,7 +8,7 @@ export const LATENESS_LIMIT_MS_MIN = 100
 const LATENCY_SHARE_MIN = 0.25
 
 /** Returns the p99 lateness in milliseconds above which the generator counts as the bottleneck. */
-function latenessLimitMsOf({ latency, warmUpLatency }: Tally): number {
+function chooseLatenessLimitMs({ latency, warmUpLatency }: Tally): number {
   const medianMs =
     latency.together().percentileMs(50) ?? warmUpLatency.together().percentileMs(50) ?? 0
   return Math.max(LATENESS_LIMIT_MS_MIN, Math.round(LATENCY_SHARE_MIN * medianMs))
@@ -35,7 +35,7 @@ export function generatorReasons(tally: Tally): string[] {
     reasons.push(`${unsent} of ${tally.scheduled} scheduled transactions could not be sent in time`)
   }
   const lateness = boundLatenessMs(tally)
-  const limitMs = latenessLimitMsOf(tally)
+  const limitMs = chooseLatenessLimitMs(tally)
   if (lateness !== null && lateness > limitMs) {
     reasons.push(
       `1 % of the transactions were sent more than ${Math.round(lateness)} ms late (limit ${limitMs} ms)`,
@@ -61,7 +61,7 @@ export function adherenceOf(tally: Tally): ScheduleAdherence {
     reasons,
     isHeldBack: reasons.length > 0 && tally.heldBackSweeps > 0,
     latenessP99Ms: boundLatenessMs(tally),
-    latenessLimitMs: latenessLimitMsOf(tally),
+    latenessLimitMs: chooseLatenessLimitMs(tally),
     unsentShare: unsentShareOf(tally),
   }
 }

@@ -7,7 +7,7 @@ import { type ScheduleAdherence, UNSENT_SHARE_MAX } from './generator-limit.ts'
 import { measureInheritedBacklog } from './growth.ts'
 import { latencyByKindOf, mergedLatency } from './kind-latency.ts'
 import { resourcesOf } from './resource-use.ts'
-import { steadyStateOf } from './steady-state.ts'
+import { assessSteadyState } from './steady-state.ts'
 import { unusualGapMs } from '../counting/block-intervals.ts'
 import type { KindLatencies } from '../counting/kind-latencies.ts'
 import type { PauseRecord } from '../counting/pause-log.ts'
@@ -96,7 +96,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const warmUpEndMs = isWhole ? tally.window.fromMs : planWarmUpEndMs(run.arrivals, fromMs, untilMs)
   const warmUpMs = warmUpEndMs - fromMs
   const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
-  const steadyState = steadyStateOf({ columns, warmUpMs, blockIntervalMs, generatorReasons })
+  const steadyState = assessSteadyState({ columns, warmUpMs, blockIntervalMs, generatorReasons })
   const sliced = slicedWindow(columns, warmUpMs, fromMs)
   const measured = isWhole ? exactWindow(tally, sliced, isSlow) : sliced
   const { window, firstSlice } = measured
@@ -194,7 +194,7 @@ function findLongestWaitMs(tally: Tally, columns: SliceColumns): number {
 }
 
 /**
- * Samples lengthen short gaps, so those count only if a transaction has waited beyond the limit.
+ * Lists the unusual gaps, and those above `blockGapMax` if a transaction has waited that long.
  */
 function listNotableGaps(
   { gaps, blockIntervalMs }: StageTally,

@@ -113,7 +113,7 @@ function slowBlockMsOf({ blockIntervalMs = null }: SteadyStateRequest): number {
 }
 
 /** Tests whether a run is steady after its warm-up, and gives the interval of its rate. Pure. */
-export function steadyStateOf(request: SteadyStateRequest): SteadyState {
+export function assessSteadyState(request: SteadyStateRequest): SteadyState {
   const settled = dropWarmUp(request)
   const { columns, warmUpMs, generatorReasons, blockIntervalMs = null } = request
   const blockMs = slowBlockMsOf(request)

@@ -1,6 +1,6 @@
 import { BLOCK_GAPS_MAX, type BlockGap } from '../result/shapes.ts'
 
-/** Samples are at most this far apart. A longer time is one in which the generator did not look. */
+/** The longest usual time between samples. Beyond it, the generator was not watching. */
 const SAMPLE_MS_MAX = 1_000
 
 /** The longest times in which transactions waited and a shard of one network confirmed no block. */

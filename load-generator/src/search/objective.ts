@@ -62,7 +62,7 @@ export function checkTrial(objective: Objective, figures: TrialFigures): TrialOu
   return { outcome: 'met', reason: 'carried' }
 }
 
-/** Why a trial's load was not carried; null if it was. */
+/** The reason why a trial's load was not carried; null if it was. */
 function describeOverload(objective: Objective, figures: TrialFigures): string | null {
   const { offeredPerSecond, backlogPerSecond, lost, overflowed, chanceShare = 0 } = figures
   if (backlogPerSecond / offeredPerSecond > Math.max(BACKLOG_SHARE_MAX, chanceShare))

@@ -17,7 +17,7 @@ export function trialFiguresOf(result: LoadFigures): TrialFigures {
     generatorReasons: result.generator.wasHeldBack ? [] : result.generator.reasons,
     lost: result.counts.lost,
     futileShare: countFutile(result) / Math.max(1, result.counts.sent),
-    ...feeTrendOf(result),
+    ...measureFeeRise(result),
   }
 }
 
@@ -35,7 +35,7 @@ export function chanceShareOf(result: LoadFigures): number {
   return (CHANCE_SIGMAS * Math.sqrt(2 * backlog)) / Math.max(1, offered)
 }
 
-function feeTrendOf({ chain }: LoadFigures): Pick<TrialFigures, 'feeRise'> {
+function measureFeeRise({ chain }: LoadFigures): Pick<TrialFigures, 'feeRise'> {
   if (!chain?.gas?.baseFee || chain.gas.baseFee.trend === 'level') return {}
   return { feeRise: baseFeeText(chain.gas) }
 }

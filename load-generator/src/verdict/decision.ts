@@ -53,7 +53,7 @@ export function verdictOf(evidence: Evidence): Verdict {
   const unanswered = safety.outcome === 'unknown' ? safety.reasons : []
   const { isDisturbed } = evidence.steadyState
   const isSteadyAsked = criteria.steady && !isDisturbed
-  const shortness = isSteadyAsked ? shortnessOf(evidence) : []
+  const shortness = isSteadyAsked ? describeShortness(evidence) : []
   const decisions: readonly Decision[] = [
     ['failed', missed.length > 0 ? [...missed, ...deviations] : []],
     ['invalid', deviations],
@@ -100,7 +100,7 @@ function listNotes(evidence: Evidence, basic: readonly Check[], areFiguresJudged
     ...reasonsOf(basic, 'met'),
     ...toleratedOf(evidence),
     ...doubts.map((text, i) => (i === 0 ? `${text}${aside}` : text)),
-    ...(criteria.steady ? shortnessOf(evidence) : []),
+    ...(criteria.steady ? describeShortness(evidence) : []),
     ...(warmUpPeakMs === null ? [] : [warmUp]),
     ...(evidence.pauses?.notes ?? []),
   ]
@@ -244,7 +244,7 @@ function remedyOf({ causes, isDisturbed }: Evidence['steadyState']): readonly st
   return [isOverloaded ? 'try a lower rate' : 'try a longer run at one rate']
 }
 
-function shortnessOf({ steadyState, search }: Evidence): readonly string[] {
+function describeShortness({ steadyState, search }: Evidence): readonly string[] {
   if (steadyState.kind !== 'unknown' || search !== null) return []
   return [
     'It is not known whether rate and latency reached a steady ' +

@@ -26,7 +26,7 @@ export interface Evidence {
   readonly p99: JudgedLatency | null
   /** The number of latencies in the window, and the longest; null if nothing committed. */
   readonly latency: { readonly count: number; readonly maxMs: number } | null
-  /** Why a limit on the figures would not hold for long; empty if it would. */
+  /** The reasons why a limit on rate or latency would not hold for long; empty if it would. */
   readonly worsening: readonly string[]
   /** The highest median of an interval of the warm-up, if it is far above the window's latency. */
   readonly warmUpPeakMs: number | null
@@ -214,11 +214,11 @@ function findP99({ latencyByKind, latencySummary }: JudgedStage): JudgedLatency 
   return findSlowest(percentilesOf(latencyByKind), latencySummary, 'p99Ms')
 }
 
-/** Beside an excused shard, the backlog of the others grows if they end less of their load. */
+/** The part of their load that unexcused shards must finish for their backlog to count as level. */
 const KEPT_UP_SHARE_MIN = 0.95
 const GROWING: ReadonlySet<string> = new Set(['backlogGrows', 'baseFeeRises'])
 
-/** Why the figures of a stage would not last: its backlog grows, or its p99 nears the limit. */
+/** Describes a stage's growing backlog, or a p99 that nears its limit; empty without either. */
 function describeWorsening(
   stage: JudgedStage,
   excuses: readonly Excuse[],

@@ -28,7 +28,7 @@ export interface ShardProgress {
   readonly outcome: CriterionOutcome['outcome']
   /** A sentence; null where `unseen` of the result has said it. */
   readonly text: string | null
-  /** The longest gap without an excuse; absent if the finding is of another kind. */
+  /** The shard's longest unexcused gap between blocks; absent if the finding is not about one. */
   readonly gap?: Span
 }
 
@@ -145,7 +145,7 @@ function judgeGaps(shard: Watched): readonly ShardProgress[] {
   return [{ outcome: 'met', text: `${describeGap(gap, shard)}${others}`, gap }]
 }
 
-/** Why these gaps fail a run; null if they do not. */
+/** Describes the gap that fails a run; null if none of these does. */
 function describeMiss(gaps: readonly Span[], shard: Watched): string | null {
   const open = gaps.find(({ untilMs }) => untilMs === shard.openUntilMs)
   if (open !== undefined && isStall(open, shard)) {
@@ -185,7 +185,7 @@ function judgeSilence({ name, shard }: Watched, figures: LoadFigures): readonly 
   return [{ outcome: 'missed', text: `${name} made no block` }]
 }
 
-/** With few blocks, an interval as long as a stall cannot be taken for the usual one. */
+/** Finds a shard undecided if it has too few blocks to tell a long block interval from stalls. */
 function judgePace({ name, shard, blockIntervalMs }: Watched): readonly ShardProgress[] {
   const blocks = shard.heightLast - shard.heightFirst
   if (blockIntervalMs <= STALL_MS || blocks === 0 || blocks >= BLOCKS_MIN) return []
@@ -193,7 +193,7 @@ function judgePace({ name, shard, blockIntervalMs }: Watched): readonly ShardPro
   return [{ outcome: 'unknown', text }]
 }
 
-/** Nothing is known of a shard that was out of sight for most of the run. */
+/** Finds a shard undecided if the generator could not see it for most of the run. */
 function judgeSight({ unseen, excuses }: Watched, runMs: number): readonly ShardProgress[] {
   const isMostlyUnseen = coveredMs(subtractSpans(unseen, excuses)) > runMs / 2
   return isMostlyUnseen ? [{ outcome: 'unknown', text: null }] : []

@@ -85,7 +85,7 @@ function findOutages(
   })
 }
 
-/** When each validator that is away at `nowMs` returns, by its id. */
+/** Finds the time of return of each validator that is away at `nowMs`, by its id. */
 function findReturns(stops: readonly RunEvent[], nowMs: number): ReadonlyMap<string, number> {
   const returns = new Map<string, number>()
   for (const { atMs, untilMs = atMs, stopped = [] } of stops) {

@@ -112,7 +112,7 @@ function disturbed<Figures extends StageFigures>(
   }
 }
 
-/** A window with an unusual gap between blocks is not steady, although that makes no trend. */
+/** Returns the steady state, changed to not steady if the window has an unusual gap. */
 function withGap({ window, blockGaps, steadyState }: StageFigures, result: LoadFigures) {
   if (steadyState.kind === 'notSteady') return steadyState
   const excuses = findExcuses(result)

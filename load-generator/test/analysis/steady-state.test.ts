@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { steadyStateOf } from '../../src/analysis/steady-state.ts'
+import { assessSteadyState } from '../../src/analysis/steady-state.ts'
 import { SteadyState } from '../../src/result/steady-state-shape.ts'
 import { QueueServer, type ServerOptions } from './queue-server.ts'
 import { observed } from './synthetic-run.ts'
@@ -10,7 +10,7 @@ const SEEDS = Array.from({ length: 40 }, (_, i) => i + 1)
 function run(rate: number, forMs: number, options: Omit<ServerOptions, 'capacity'>) {
   const server = new QueueServer({ capacity: 1_000, ...options })
   const columns = observed(server.load(rate, forMs), forMs)
-  const state = steadyStateOf({ columns, warmUpMs: forMs / 5, generatorReasons: [] })
+  const state = assessSteadyState({ columns, warmUpMs: forMs / 5, generatorReasons: [] })
   assert.deepEqual(SteadyState.parse(state), state)
   return state
 }
@@ -76,7 +76,7 @@ test('a rate that falls through the run drifts, whatever the backlog', () => {
       })),
     )
     const columns = observed(served, 30_000)
-    const state = steadyStateOf({ columns, warmUpMs: 6_000, generatorReasons: [] })
+    const state = assessSteadyState({ columns, warmUpMs: 6_000, generatorReasons: [] })
     assert.equal(state.kind, 'notSteady', `seed ${seed}`)
     assert.ok(state.causes.includes('rateDrifts'))
   }
@@ -95,7 +95,7 @@ test('a median latency that changes by a third is not steady, though rate and ba
         committedMs: committedMs && committedMs + 400 * (1 + (change * scheduledMs) / 30_000),
       }))
       const columns = observed(served, 30_000)
-      const state = steadyStateOf({ columns, warmUpMs: 10_000, generatorReasons: [] })
+      const state = assessSteadyState({ columns, warmUpMs: 10_000, generatorReasons: [] })
       assert.deepEqual(state.causes, causes, `${change}, seed ${seed}`)
     }
 })
@@ -110,7 +110,7 @@ test('a latency that steps once within the window does not pass for steady', () 
         committedMs: committedMs && committedMs + addedMs(scheduledMs),
       }))
       const columns = observed(served, 30_000)
-      const state = steadyStateOf({ columns, warmUpMs: 8_000, generatorReasons: [] })
+      const state = assessSteadyState({ columns, warmUpMs: 8_000, generatorReasons: [] })
       assert.notEqual(state.kind, 'steady', `seed ${seed}`)
     }
 })
@@ -137,7 +137,7 @@ test('a run of a few seconds, or with a few transactions, is too short to tell',
   const uneven = run(0.3, 30_000, { seed: 1, noise: 0 })
   assert.match(uneven.reasons.join(), /known to ± \d+ % only, .*: commits were few or came in/)
   const columns = observed([], 30_000)
-  const nothing = steadyStateOf({ columns, warmUpMs: 6_000, generatorReasons: [] })
+  const nothing = assessSteadyState({ columns, warmUpMs: 6_000, generatorReasons: [] })
   assert.equal(nothing.kind, 'unknown')
   assert.deepEqual(SteadyState.parse(nothing), nothing)
 })

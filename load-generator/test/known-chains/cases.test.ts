@@ -222,7 +222,7 @@ test('a harmless fault has no backlog to catch up on, however slow the blocks ar
     const catchUpMs = async (chain: Partial<IdealChain>) =>
       (await run({ blockMs, capacity: 100, ...chain }, changes)).events[0]?.effect?.catchUpMs ?? NaN
     for (const seed of [1, 2, 3]) assert.equal(await catchUpMs({ seed }), 0, `${blockMs} ms`)
-    // What arrives in 15 s is worked off in another 15 s.
+    // At twice the offered rate, the backlog of a 15 s stall takes 15 s to commit.
     const ms = await catchUpMs({ stalls: [{ fromMs: 30_000, untilMs: 45_000 }] })
     assert.ok(Math.abs(ms - 30_000) <= 2_500 + blockMs, `${blockMs} ms: ${ms} ms`)
   }

@@ -13,7 +13,7 @@ import { type IdealChain, loadIdealChain, type Planted } from '../analysis/ideal
 /** An event of the testnet, on the run's clock. */
 export type PlantedEvent = Pick<TestnetEvent, 'kind' | 'stopped'> & Omit<Planted, 'shard'>
 
-/** A run, with all that is planted in it. */
+/** The input of a test run: a chain with its defects, a schedule, criteria and testnet events. */
 export interface Scenario {
   readonly chain: IdealChain
   readonly schedule: readonly Phase[]
@@ -172,7 +172,7 @@ export function addSlowdown(drawn: Drawn, share: number, fromMs: number): Drawn 
   return { ...drawn, chain: { ...drawn.chain, slowdowns } }
 }
 
-/** The defects with which no run may pass. */
+/** Functions that each add one defect to a healthy run, by its name. No such run may pass. */
 export const DEFECTS: Readonly<Record<string, (drawn: Drawn) => Drawn>> = {
   crash: addCrash,
   loss: (drawn) => addDrops(drawn, 'lost'),

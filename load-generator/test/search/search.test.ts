@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergedLatency } from '../../src/analysis/kind-latency.ts'
-import { steadyStateOf } from '../../src/analysis/steady-state.ts'
+import { assessSteadyState } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
@@ -41,7 +41,7 @@ const GOOD: TrialFigures = {
 /** One trial as a run measures it. */
 function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures {
   const columns = observed(server.load(rate, forMs), forMs)
-  const state = steadyStateOf({ columns, warmUpMs: forMs / 5, generatorReasons: [] })
+  const state = assessSteadyState({ columns, warmUpMs: forMs / 5, generatorReasons: [] })
   const first = Math.round(state.warmUpMs / columns.sliceMs)
   const seconds = ((columns.latency.length - first) * columns.sliceMs) / 1_000
   const after = (counts: readonly number[]): number =>
