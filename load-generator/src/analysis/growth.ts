@@ -27,6 +27,20 @@ interface Part {
   readonly earlyPerMs: number
 }
 
+/** The facts about a stage that decide which change of its backlog counts as growth. */
+interface Circumstances {
+  /** The block interval if blocks are slow, else zero. */
+  readonly blockMs: number
+  /** A change by less than what arrives in this time is no growth. */
+  readonly slackMs: number
+  readonly hasRisingTrend: boolean
+  /**
+   * Whether the stage has an unusual gap between blocks. The queue that a gap leaves must not work
+   * in the run's favour, so the backlog then neither counts as settled nor sets the size of chance.
+   */
+  readonly hasGap: boolean
+}
+
 /** The bounds of the fifths of the indexes from `first` up to before `end`. */
 function cutIntoParts(first: number, end: number): (readonly [number, number])[] {
   const bound = (part: number): number => first + Math.round((part * (end - first)) / PARTS)
@@ -39,13 +53,11 @@ function cutIntoParts(first: number, end: number): (readonly [number, number])[]
  * settled there. A loss of capacity within the last fifth shows in the last seconds, where the
  * backlog stays high while less commits than the window offers.
  * @param columns with the backlog averaged over `blockMs`, if blocks are slow.
- * @param slackMs a change by less than what arrives in this time is no growth.
  */
 export function measureBacklogGrowth(
   { backlog, offered, committed, sliceMs }: SliceColumns,
   firstSlice: number,
-  { blockMs, slackMs }: { readonly blockMs: number; readonly slackMs: number },
-  hasRisingTrend: boolean,
+  { blockMs, slackMs, hasRisingTrend, hasGap }: Circumstances,
 ): number {
   const firstStep = firstSlice * STEPS_PER_SLICE
   if (backlog.length - firstStep < PARTS) return 0
@@ -62,7 +74,8 @@ export function measureBacklogGrowth(
     const scale = Math.max(1, later.offeredPerMs / (earlier.earlyPerMs || Infinity))
     const usual = earlier.lowest > 0 ? scale * earlier.lowest : earlier.lowest
     const mattering = later.offeredPerMs * Math.max(BACKLOG_SHARE_MAX * parts * partMs, slackMs)
-    const byChance = sigmas * Math.sqrt((1 + scale) * (Math.max(0, usual) + 1))
+    const random = hasGap ? Math.min(usual, later.offeredPerMs * blockMs) : usual
+    const byChance = sigmas * Math.sqrt((1 + scale) * (Math.max(0, random) + 1))
     const hasGrown = later.lowest - usual > Math.max(mattering, byChance)
     return hasGrown ? (1_000 * (later.lowest - earlier.lowest)) / (parts * partMs) : 0
   }
@@ -73,7 +86,7 @@ export function measureBacklogGrowth(
   const hasSettled = earlier
     .slice(-2)
     .every((part, i) => compare(part, last, 2 - i, 0) + compare(last, part, 2 - i, 0) === 0)
-  const growth = hasSettled && !hasRisingTrend ? 0 : measureGrowthTo(last)
+  const growth = hasSettled && !hasRisingTrend && !hasGap ? 0 : measureGrowthTo(last)
   const endMs = Math.max(END_MS_MIN, END_BLOCKS_MIN * blockMs)
   if (growth > 0 || endMs >= partMs) return growth
   const endStep = backlog.length - Math.ceil(endMs / stepMs)

@@ -96,7 +96,14 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const warmUpEndMs = isWhole ? tally.window.fromMs : planWarmUpEndMs(run.arrivals, fromMs, untilMs)
   const warmUpMs = warmUpEndMs - fromMs
   const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
-  const steadyState = assessSteadyState({ columns, warmUpMs, blockIntervalMs, generatorReasons })
+  const blockGaps = listNotableGaps(counted, run.criteria, findLongestWaitMs(tally, columns))
+  const steadyState = assessSteadyState({
+    columns,
+    warmUpMs,
+    blockIntervalMs,
+    hasGap: blockGaps.length > 0,
+    generatorReasons,
+  })
   const sliced = slicedWindow(columns, warmUpMs, fromMs)
   const measured = isWhole ? exactWindow(tally, sliced, isSlow) : sliced
   const { window, firstSlice } = measured
@@ -117,7 +124,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     committedPerSecond: Math.max(0, measured.committedPerSecond - perSecond(inherited, window)),
     latencyByKind: byKind.map(({ kind, summary }) => ({ kind, summary })),
     latencySummary: latency.summary,
-    blockGaps: listNotableGaps(counted, run.criteria, findLongestWaitMs(tally, columns)),
+    blockGaps,
     steadyState: shifted(steadyState, fromMs),
     resources,
     bottleneck: bottleneckOf({

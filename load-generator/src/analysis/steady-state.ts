@@ -66,6 +66,8 @@ export interface SteadyStateRequest {
   readonly warmUpMs: number
   /** Mean time between blocks; where they are slow, `columns` are averaged over it. */
   readonly blockIntervalMs?: number | null
+  /** Whether the stage has an unusual gap between blocks, in its warm-up or after it. */
+  readonly hasGap?: boolean
   /** Why the generator was the limit; empty when it was not. */
   readonly generatorReasons: readonly string[]
 }
@@ -127,13 +129,12 @@ export function assessSteadyState(request: SteadyStateRequest): SteadyState {
   const batching = batchingOf(settled.rates)
   const batches = batching === null ? null : batchesOf(columns, settled, batching)
   const committedPerSecond = batches === null ? null : estimateOf(batches.committedPerSecond)
-  const isRising = backlogTrend?.isSignificant === true && backlogTrend.perSecond > 0
-  const growthPerSecond = measureBacklogGrowth(
-    columns,
-    settled.firstSlice,
-    { blockMs, slackMs },
-    isRising,
-  )
+  const growthPerSecond = measureBacklogGrowth(columns, settled.firstSlice, {
+    blockMs,
+    slackMs,
+    hasRisingTrend: backlogTrend?.isSignificant === true && backlogTrend.perSecond > 0,
+    hasGap: request.hasGap === true,
+  })
   const findings = findingsOf({ settled, ...trends, growthPerSecond, generatorReasons })
   const doubts = hasFewBlocks
     ? [fewBlocks(blockMs)]

@@ -140,6 +140,33 @@ test('a backlog that grows late or behind a stall keeps a limit from being met',
   }
 })
 
+test('the queue that a stall leaves does not hide a slow growth of the backlog', async (t) => {
+  useSimulatedTime(t)
+  const changes = {
+    schedule: [{ rate: 50, forMs: 30_000 }],
+    criteria: { committedPerSecondMin: 40 },
+  }
+  const table = [
+    { chain: { seed: 86, capacity: 48.9 }, stall: { fromMs: 0, untilMs: 4_600 } },
+    {
+      chain: { seed: 47, delayMs: (atMs: number) => 0.0439 * atMs },
+      stall: { fromMs: 14_900, untilMs: 21_100 },
+    },
+  ]
+  for (const { chain, stall } of table) {
+    assertVerdict(await run(chain, changes), 'notSteady', /backlog grows/)
+    assertVerdict(await run({ ...chain, stalls: [stall] }, changes), 'notSteady', /backlog grows/)
+  }
+})
+
+test('a limit on gaps below two seconds is missed by a stall, and met without one', async (t) => {
+  useSimulatedTime(t)
+  const changes = { criteria: { blockGapMax: '1s' } }
+  assertVerdict(await run({}, changes), 'passed')
+  const stalls = [{ fromMs: 20_000, untilMs: 21_500 }]
+  assertVerdict(await run({ stalls }, changes), 'failed', /no block for 1\.\d+ s .*allows 1s/)
+})
+
 test('a burst near the end is no trend', async (t) => {
   useSimulatedTime(t)
   const burst = { rate: 200, everyMs: 25_000, forMs: 1_000 }
