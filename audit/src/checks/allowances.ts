@@ -2,8 +2,9 @@
  * Checks that no proposer filled a validator's disk with data that is never ordered. The batches
  * and bundles of the blocks that a validator voted PREPARE for must be ordered by the chain, be
  * stated as lost in a committed block of their proposer, or fit into that proposer's allowance.
- * Ordered and lost bytes count towards `epochBytes`. A block may state no loss in its proposer's
- * first turn of the epoch, and its loss and its data together may not exceed the allowance.
+ * Ordered and lost bytes count towards `epochBytes`. A block may state a loss only if its
+ * proposer's previous turn was in the epoch and was skipped, and its loss and its data together may
+ * not exceed the allowance.
  */
 import type { Chain } from '../read/chain.ts'
 import type { EpochRecords, RecordedBlock } from '../read/epoch-records.ts'
@@ -19,12 +20,14 @@ function allowanceOf({ batchBytesMax }: ShardRules): number {
 /** Why no honest proposer can have lost the bytes that a block states; null if one can. */
 export function lossProblem(
   { header, body }: RecordedBlock,
-  { base }: Chain,
+  { base, blocks }: Chain,
   rules: ShardRules,
 ): string | null {
   if (body.lostBytes === undefined) return null
   if (header.view <= base.view + rules.size)
     return "it states a loss in its proposer's first turn of the epoch"
+  if (blocks.some((earlier) => earlier.header.view === header.view - rules.size))
+    return "it states a loss, although its proposer's previous turn was not skipped"
   const bytes = namedBytesOf(body).reduce((sum, [, named]) => sum + named, body.lostBytes)
   return bytes > allowanceOf(rules)
     ? `with its loss it counts for ${bytes} bytes, and a full block for ${allowanceOf(rules)}`

@@ -9,8 +9,8 @@ import type { PeerMessage } from '../wire/peer-message.ts'
  * The replica's timers: the view's deadline, the tick that repeats messages, their early
  * repetition, a delayed proposal, the next part of a range of blocks under check, the next wait in
  * the tree of votes, the next message of collected acknowledgements, the offers of bundles that
- * were put off, the next turn in the queue of bundles, the next step of the check of its log, and
- * the return of the oldest parcel.
+ * were put off, the next turn in the queue of bundles, the next step of the check of its log, the
+ * return of the oldest parcel, and the next ping or the end of the wait for its answer.
  */
 export type TimerName =
   | 'view'
@@ -24,6 +24,7 @@ export type TimerName =
   | 'imports'
   | 'logCheck'
   | 'parcel'
+  | 'ping'
 
 /** The result of validating a batch's body, which depends only on its bytes and the genesis. */
 export type BatchVerdict = 'valid' | 'badBody' | 'badForm' | 'badSignature'

@@ -35,6 +35,7 @@ import { DrawShares } from './state/draw-shares.ts'
 import { PeerBudgets } from './state/peer-budgets.ts'
 import { EvidencePool } from './state/evidence-pool.ts'
 import { ExecutionState } from './state/execution-state.ts'
+import { FailureDetector } from './state/failure-detector.ts'
 import { FetchQueue } from './state/fetch-queue.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
 import { HeldAcks } from './state/held-acks.ts'
@@ -73,6 +74,7 @@ export class Replica {
   readonly imports = new ImportPool()
   readonly importQueue: ImportQueue
   readonly standing = new AuthorStanding()
+  readonly detector = new FailureDetector()
   readonly direct = new DirectPath()
   readonly load = new UplinkLoad()
   readonly logCheck = new LogCheck()

@@ -19,9 +19,9 @@
  * prepare.ts (R2), commit.ts (R3), skip.ts (R4), certificate.ts (R5), finalize.ts (R6),
  * anti-entropy.ts (R7) and evidence.ts (R8). docs/explanation/consensus.md states them with the
  * argument for safety. Beside them, batches.ts spreads transactions, send-parcel.ts is the direct
- * path, imports.ts takes messages of other shards, and epoch-end.ts hands over to the next epoch.
- * The state is in replica.ts and state/, shared constants are in parameters.ts, and recovery.ts
- * rebuilds a replica from its log.
+ * path, ping.ts finds dead proposers, imports.ts takes messages of other shards, and epoch-end.ts
+ * hands over to the next epoch. The state is in replica.ts and state/, shared constants are in
+ * parameters.ts, and recovery.ts rebuilds a replica from its log.
  *
  * `ReplicaDriver` of node/src/runtime steps the replica of a validator, in a process and in the
  * simulator. `MemoryReplica` and the large-scale simulation call `step` without it.
@@ -35,7 +35,14 @@ import type { Clock, Input, TimerName } from './input.ts'
 import type { Replica } from './replica.ts'
 import { announceAgain, announceToNextProposer, onOffersDue } from './rules/announce.ts'
 import { onTick, resend } from './rules/anti-entropy.ts'
-import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from './rules/batches.ts'
+import {
+  onBatch,
+  onBatchAck,
+  onBatchChecked,
+  onBatchDurable,
+  onPacked,
+  wantAnnounced,
+} from './rules/batches.ts'
 import { acceptCertificate } from './rules/certificate.ts'
 import { onChunk } from './rules/chunks.ts'
 import { tryCommitVotes } from './rules/commit.ts'
@@ -66,6 +73,7 @@ import {
   onLastSigned,
   onLogCheckTimer,
 } from './rules/log-check.ts'
+import { hearMember, onPing, watchProposer } from './rules/ping.ts'
 import { tryPrepare } from './rules/prepare.ts'
 import { knowsOfWork, tryPropose } from './rules/propose.ts'
 import { checkRange, onBlocks } from './rules/range-sync.ts'
@@ -176,6 +184,7 @@ function onTimer(replica: Replica, name: TimerName): void {
   if (name === 'parcel') return onParcelTimer(replica)
   if (name === 'acks') return replica.heldAcks.onDue()
   if (name === 'imports') return onImportsDue(replica)
+  if (name === 'ping') return replica.detector.onTimer()
   if (name === 'offers') return onOffersDue(replica)
   replica.pacemaker.onProposalDue()
 }
@@ -224,7 +233,18 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): Outcom
   if (message.kind === 'vote') replica.logCheck.onVote([from], epoch, message.vote)
   // mutant: vote-of-any-epoch
   if (epoch !== replica.parameters.epoch) return onOtherEpoch(replica, from, message, epoch)
-  return dispatch(replica, from, message)
+  const outcome = dispatch(replica, from, message)
+  if (isSignOfLife(replica, from, message)) hearMember(replica, from)
+  return outcome
+}
+
+/** Whether a message shows that its sender is in step with us, which one that catches up is not. */
+function isSignOfLife({ view }: Replica, from: number, message: PeerMessage): boolean {
+  if (message.kind === 'vote')
+    return message.vote.kind === 'prepare' && message.vote.view + 1 >= view
+  if (message.kind !== 'proposal') return message.kind === 'pong'
+  const { header } = message.proposal
+  return header.proposer === from && header.view + 1 >= view
 }
 
 function dispatch(replica: Replica, from: number, message: PeerMessage): Outcome {
@@ -245,6 +265,10 @@ function dispatch(replica: Replica, from: number, message: PeerMessage): Outcome
       return onShares(replica, from, message)
     case 'awake':
       return onAwake(replica, from, message.view)
+    case 'ping':
+      return onPing(replica, from, message.view)
+    case 'pong':
+      return null
     case 'askLastSigned':
       answerLastSigned(replica, from, message.nonce)
       return null
@@ -303,6 +327,8 @@ function onAcks(
   let code: Violation | null = null
   for (const ack of batches) code ??= onBatchAck(replica, from, ack)
   for (const reference of imports) code ??= onImportAck(replica, from, reference)
+  // A member that was cut off lists the batches that never reached us.
+  if (replica.detector.takeReturn(from)) wantAnnounced(replica)
   return code
 }
 
@@ -399,6 +425,7 @@ function progress(replica: Replica): void {
     trySleep(replica)
     tryPropose(replica)
     tryPrepare(replica)
+    watchProposer(replica)
     // Again, so that what this block left out is on its way before our vote is.
     followParcels(replica)
     announceToNextProposer(replica)

@@ -7,9 +7,10 @@
  * opposite direction, and one without messages is sent if there is nothing else to carry that.
  *
  * Above 16 members, three senders are drawn for each attempt, about a third of the seats apart,
- * because neighbouring seats often fail together. They push to the same two receivers. In such a
- * committee, an acknowledgement of only some messages postpones a resend for a bounded time.
- * Otherwise a Byzantine sender could postpone it for ever, by delivering one message at a time.
+ * because neighbouring seats often fail together. They push to the same two receivers.
+ *
+ * An acknowledgement of only some messages postpones a resend for a bounded time. Otherwise a
+ * Byzantine sender could postpone it for ever, by delivering lost messages one at a time.
  *
  * Above 8 shards, small bundles of new messages are paced to about one per destination in
  * `shards` × 50 ms, because each costs the destination's validators a certificate check.
@@ -180,10 +181,8 @@ export class Relay {
     if (route === undefined || inNext <= route.acknowledged) return
     route.acknowledged = inNext
     route.sent = Math.max(route.sent, inNext)
-    // Where all three senders failed, a Byzantine one could otherwise fill the gap one message at a
-    // time.
-    if (this.#size > ALL_TO_ALL_SIZE_MAX && inNext < route.awaited)
-      route.deadlineMs = Math.min(this.#deadlineOf(route), route.latestMs)
+    // mutant: trickled-acknowledgements
+    if (inNext < route.awaited) route.deadlineMs = Math.min(this.#deadlineOf(route), route.latestMs)
     else this.#restartTimer(route)
   }
 

@@ -141,6 +141,9 @@ type MessageBody =
   | ({ readonly kind: 'lastSigned'; readonly nonce: number } & LastSigned)
   /** The sender does not sleep in this view, and waits for its block. */
   | { readonly kind: 'awake'; readonly view: number }
+  /** The sender waits for this view's block. A member that could propose answers with `pong`. */
+  | { readonly kind: 'ping'; readonly view: number }
+  | { readonly kind: 'pong' }
   /** From a contributor, in front of its proposal: the receiver's share, which is secret. */
   | { readonly kind: 'share'; readonly share: RootedShare }
   /** To the next proposers: the sender's shares of contributions that a final block has fixed. */
@@ -209,6 +212,8 @@ const TAGS = {
   lastSigned: 38,
   parcel: 44,
   awake: 45,
+  ping: 46,
+  pong: 47,
 } as const satisfies Record<PeerMessage['kind'], number>
 
 export const PEER_FORMAT_VERSION = 3
@@ -270,11 +275,13 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
     case 'revealedShares':
       return void writer.list(message.shares, writeRootedShare)
     case 'awake':
+    case 'ping':
       return void writer.u64(message.view)
     case 'fetchBlocks':
       return void writer.u64(message.fromHeight)
     case 'fetchLink':
     case 'gone':
+    case 'pong':
       return
     case 'link':
       return writeEpochLink(writer, message.link)
@@ -382,6 +389,8 @@ const READERS = new Map<number, MessageReader>([
   [TAGS.share, (from) => ({ kind: 'share', share: readRootedShare(from) })],
   [TAGS.revealedShares, (from) => ({ kind: 'revealedShares', shares: readRootedShares(from) })],
   [TAGS.awake, (from) => ({ kind: 'awake', view: from.u64() })],
+  [TAGS.ping, (from) => ({ kind: 'ping', view: from.u64() })],
+  [TAGS.pong, () => ({ kind: 'pong' })],
   [TAGS.fetchLink, () => ({ kind: 'fetchLink' })],
   [TAGS.link, (from) => ({ kind: 'link', link: readEpochLink(from) })],
   [TAGS.gone, () => ({ kind: 'gone' })],

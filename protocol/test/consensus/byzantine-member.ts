@@ -31,6 +31,7 @@ export class ByzantineMember {
       const isRequest = message.kind === 'fetchBatch' || message.kind === 'fetchImport'
       const answer = to === seat && isRequest ? this.#answers.get(message.digest) : undefined
       if (answer !== undefined) this.send([from], answer)
+      if (to === seat && message.kind === 'ping') this.send([from], { kind: 'pong' })
       return [message]
     }
   }

@@ -134,13 +134,14 @@ test('a proposal for a view that has not begun holds no parcel back', () => {
 })
 
 test('a parcel inside the payload of another transaction is not reported as ordered', () => {
-  const cluster = started()
+  const cluster = started(7)
   const { proposer } = nextTurn(cluster)
   cluster.tamper = (_, __, message) => (message.kind === 'parcel' ? [] : [message])
   const body = joinBytes([transfer(7), transfer(8, transfer(1))])
   const bodyHash = createHash('sha256').update(body).digest('hex') as Hash
   cluster.feed(proposer, { kind: 'packed', body, bodyHash, count: 2 })
-  const entry = (proposer + 3) % 4
+  // The entry's own turn, in which it would order the parcel itself, comes after its last attempt.
+  const entry = (proposer + 6) % 7
   assert.equal(deliver(cluster, entry, 1).end, 'parcelReturned')
   assert.equal(cluster.machine(entry).replica.finalOrdering.lastSequence[proposer], 1)
 })

@@ -70,7 +70,10 @@ for (const [name, limits, restarted] of [
 
 test('a proposer states its loss without waiting for the idle interval', () => {
   const cluster = new Cluster(4, 82, [], LONG_EPOCH)
-  cluster.run(5_500)
+  cluster.tamper = (_, __, message) =>
+    message.kind === 'proposal' && message.proposal.header.view === 6 ? [] : [message]
+  while (cluster.machine(0).replica.view < 9) cluster.run(10)
+  cluster.run(100)
   const lost = { author: 0, sequence: 99, length: 744, digest: cluster.optionsOf(0).networkId }
   const { view, tip } = cluster.machine(0).replica
   const { replica } = cluster.machine((view + 1) % 4)
@@ -95,7 +98,7 @@ test('a proposer states no loss for a block that its next one extends', () => {
   assert.deepEqual(lostBytesIn(cluster, 0), [])
 })
 
-/** A Byzantine member that has had its first turn, and two full bundles under any header. */
+/** A Byzantine member that lets its first turn pass, and two full bundles under any header. */
 function start(limits = LONG_EPOCH) {
   const cluster = new Cluster(4, 83, [NEIGHBOUR], limits)
   const member = new ByzantineMember(cluster, 3)
@@ -110,7 +113,7 @@ function start(limits = LONG_EPOCH) {
     member.propose(to, body)
     cluster.run(200)
   }
-  turn(member.honest, {})
+  member.awaitTurn()
   const charged = () => cluster.machine(0).replica.diskShares.chargedTo(3).asProposer
   return { cluster, member, bundles, turn, charged }
 }
@@ -122,6 +125,7 @@ test('a proposer regains no more than it states, and nothing in advance or by a 
   assert.equal(charged(), 2 * BUNDLE_BYTES)
   turn(member.honest, { lostBytes: 2 * BUNDLE_BYTES - 1 })
   assert.equal(charged(), BUNDLE_BYTES)
+  member.awaitTurn()
   turn([0], { lostBytes: BUNDLE_BYTES })
   member.awaitTurn()
   cluster.boot(0)
@@ -173,4 +177,14 @@ test('a proposer cannot end an epoch by a loss in its first turn', () => {
   member.propose(member.honest, { lostBytes: 1 })
   cluster.run(1_000)
   assert.equal(replica.parameters.epoch, 1)
+})
+
+test('a proposer may state a loss only after a turn that was skipped', () => {
+  const { cluster, member, turn } = start()
+  const { replica, notes } = cluster.machine(0)
+  turn(member.honest, { lostBytes: 1 })
+  assert(!notes.includes('refused:overstatedLoss'))
+  turn(member.honest, { lostBytes: ALLOWANCE })
+  assert(notes.includes('refused:overstatedLoss'))
+  assert.deepEqual(replica.finalOrdering.epoch, { kind: 'open', bytes: 1 })
 })

@@ -136,6 +136,17 @@ test('an acknowledgement moves the range and restarts the wait', () => {
   assert.deepEqual(committee.tick(60_001), [])
 })
 
+test('acknowledgements of one message at a time put off a resend for a bounded time', () => {
+  const committee = new Committee()
+  committee.commit(5, pairOf(700), 0)
+  const resendsMs: number[] = []
+  for (let nowMs = 500; nowMs <= 20_000; nowMs += 500) {
+    if (committee.tick(nowMs).length > 0) resendsMs.push(nowMs)
+    committee.acknowledge(nowMs / 500)
+  }
+  assert.deepEqual(resendsMs, [8_000, 16_000])
+})
+
 test('a long outbox is pushed as several bundles that follow each other', () => {
   const sent = new Committee()
     .commit(5, pairOf(10_000), 0)

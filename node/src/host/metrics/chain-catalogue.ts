@@ -72,6 +72,8 @@ const consensus = {
         'askLastSigned',
         'lastSigned',
         'awake',
+        'ping',
+        'pong',
         'share',
         'revealedShares',
         'fetchState',

@@ -49,6 +49,8 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
   { kind: 'parcel', view: 9, count: 1, body: Uint8Array.of(1, 2, 3) },
   { kind: 'awake', view: 9 },
+  { kind: 'ping', view: 9 },
+  { kind: 'pong' },
   { kind: 'share', share: fixedShare },
   { kind: 'revealedShares', shares: [fixedShare] },
   { kind: 'askLastSigned', nonce: 2 ** 40 + 5 },

@@ -118,6 +118,11 @@ export function announceAgain(replica: Replica, reason: 'start' | 'tick'): void 
   sendAcks(replica, 'all', toAll)
 }
 
+/** Announces all that waits here to one member, whenever it was last announced. */
+export function announceWaiting(replica: Replica, member: number): void {
+  sendAcks(replica, [member], [...waitingOf(replica)])
+}
+
 /** Whether the last block is final and no proposal has come: the shard is idle, not late. */
 function isProposerIdle({ tip, view, tree }: Replica): boolean {
   return tip.view === view - 1 && !tree.ofView.has(view)

@@ -12,7 +12,7 @@
  */
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'
-import { announceAgain } from './announce.ts'
+import { announceAgain, announceWaiting } from './announce.ts'
 import { wantAnnounced } from './batches.ts'
 import { abandonStalled } from './chunks.ts'
 import { sendProposal } from './draw.ts'
@@ -28,11 +28,11 @@ const VOTING_TIMES = 2
  * Sends our durable messages of this view again, with the newest COMMITs and the highest
  * certificates.
  */
-export function resend(replica: Replica): void {
+export function resend(replica: Replica, to: 'all' | number[] = 'all'): void {
   const own = replica.own.of(replica.view)
   for (const kind of ['skip', 'prepare'] as const) {
     const vote = own?.durable.get(kind)
-    if (vote !== undefined) replica.send('all', 'consensus', { kind: 'vote', vote })
+    if (vote !== undefined) replica.send(to, 'consensus', { kind: 'vote', vote })
   }
   const views = [...replica.own.all.keys()]
     .filter((view) => view > replica.committedView)
@@ -41,13 +41,23 @@ export function resend(replica: Replica): void {
   for (const view of views) {
     const vote = replica.own.of(view)?.durable.get('commit')
     if (vote === undefined || ++commits > COMMITS_RESENT_MAX) continue
-    replica.send('all', 'consensus', { kind: 'vote', vote })
+    replica.send(to, 'consensus', { kind: 'vote', vote })
   }
   const proposed = own?.proposed ? replica.blocks.get(own.proposed) : undefined
-  if (proposed?.proposal && proposed.isDurable) sendProposal(replica, 'all', proposed.proposal)
+  if (proposed?.proposal && proposed.isDurable) sendProposal(replica, to, proposed.proposal)
   for (const certificate of replica.certificates.highest()) {
-    replica.send('all', 'consensus', { kind: 'certificate', certificate })
+    replica.send(to, 'consensus', { kind: 'certificate', certificate })
   }
+}
+
+/**
+ * A member that was silent may have missed all that we sent. It hears of that now, and not when
+ * each repetition is due after its back-off. Batches are only announced, since it may have them.
+ */
+export function repairReturned(replica: Replica, member: number): void {
+  if (replica.logCheck.isPending) return
+  resend(replica, [member])
+  announceWaiting(replica, member)
 }
 
 /** Sends our highest certificates to a peer that is behind, at most once per network delay. */
@@ -77,10 +87,10 @@ function resendAfterMs({ parameters, pacemaker, proposerStats }: Replica): numbe
 }
 
 /** Faulty members may have withheld their votes from the proposer, which then lacks our view. */
-function remindProposer(replica: Replica): void {
-  const { view, tree, pacemaker, parameters } = replica
+export function remindProposer(replica: Replica): void {
+  const { view, tree, parameters } = replica
   const proposer = proposerOf(view, parameters.size)
-  if (parameters.isLarge || pacemaker.ticks > 0 || tree.ofView.has(view)) return
+  if (parameters.isLarge || tree.ofView.has(view)) return
   if (proposer !== parameters.self) answerBehind(replica, proposer)
 }
 
@@ -95,7 +105,7 @@ export function onTick(replica: Replica): void {
     resend(replica)
     if (replica.pacemaker.rounds.isOpen) replica.pacemaker.rounds.noticeTrouble()
   }
-  remindProposer(replica)
+  if (replica.pacemaker.ticks === 0) remindProposer(replica)
   replica.pacemaker.countTick()
   replica.setTimer('tick', tickDelayOf(replica))
 }

@@ -100,3 +100,18 @@ export function orderingOf(
   }
   return ordering
 }
+
+/**
+ * Whether the proposer of a view has had an earlier turn in this epoch, of which the chain up to
+ * `parent` has no block. Only then can it have named data in vain.
+ */
+export function wasLastTurnSkipped(replica: Replica, view: number, parent: BlockEntry): boolean {
+  const { blocks, final, tip, parameters } = replica
+  const turn = view - parameters.size
+  let block: BlockEntry | undefined = parent
+  while (block !== undefined && block.view > turn && block.height > tip.height)
+    block = blocks.get(block.parentHash)
+  const newest = block !== undefined && block.view <= turn ? block : final.newestThrough(turn)
+  // mutant: loss-without-skip
+  return turn > parameters.base.view && newest?.view !== turn
+}

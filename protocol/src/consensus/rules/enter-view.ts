@@ -16,7 +16,8 @@
  * skipped or its turns are much slower than the others', and may then get only the time of a few
  * usual turns. Of the members with two or more timeouts in a row, the f with the most get a timeout
  * of zero, except in probation turns, which become as rare as one in 16. These follow from the
- * number of the turn, so that a member that returns finds a quorum waiting in the same view.
+ * number of the turn, so that a member that returns finds a quorum waiting in the same view. A
+ * proposer that does not answer at all is skipped before any of these deadlines (ping.ts).
  * Coq (verification/proof/Rules.v): `R0_current_view`.
  */
 import { STRETCHED_PAUSE_MS_MAX } from '../parameters.ts'
@@ -120,6 +121,11 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
   proposerStats.end(view, isSkipped)
 }
 
+/** Whether the last turn of this view's proposer was skipped, or its turns are unusually long. */
+export function isProposerSuspected({ proposerStats, view }: Replica): boolean {
+  return proposerStats.isSuspected(view, USUAL_TURNS * (proposerStats.usualMs ?? Infinity))
+}
+
 /**
  * Deadline of the current view, in milliseconds from its entry. While blocks are committed, members
  * that hold the others up do not get the full time: nothing when they are given up, else what the
@@ -130,8 +136,8 @@ function viewTimeoutOf(replica: Replica): number {
   const fullMs = fullTimeoutOf(replica)
   if (!isShardLive(replica)) return fullMs
   if (proposerStats.isGivenUp(view)) return 0
+  if (!isProposerSuspected(replica)) return fullMs
   const usualMs = USUAL_TURNS * (proposerStats.usualMs ?? Infinity)
-  if (!proposerStats.isSuspected(view, usualMs)) return fullMs
   const turnMs = Math.max(usualMs, VOTING_TIMES * (proposerStats.votingMs ?? 0))
   const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
   const idleMs =

@@ -98,7 +98,11 @@ export function tryHandOver(replica: Replica): void {
   const start = { link, inNext, acknowledged }
   const unordered = unorderedOwnBatches(replica)
   const records = startRecordsOf(replica, start)
+  const { members } = replica.parameters.committee
   replica.beginEpoch(start)
+  // A newcomer has to fetch the state before it can propose.
+  for (const [seat, { peerKey }] of replica.parameters.committee.members.entries())
+    if (peerKey !== members[seat]?.peerKey) replica.detector.expect(seat, replica.nowMs)
   for (const record of records) {
     if (record.kind === 'activation') replica.own.onActivation(true)
     // mutant: unlogged-start

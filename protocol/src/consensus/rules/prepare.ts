@@ -18,7 +18,7 @@ import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import type { BlockViolation } from '../violation.ts'
 import { isInWindow } from './batch-quota.ts'
-import { checkSpace, isUnderWay, missingOf, orderingOf } from './block-body.ts'
+import { checkSpace, isUnderWay, missingOf, orderingOf, wasLastTurnSkipped } from './block-body.ts'
 import { keepShare } from './draw.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { nextProofOf, offerConfiguration } from './reconfigure.ts'
@@ -93,6 +93,8 @@ function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): Ve
   )
     return 'wait'
   if (orderingOf(replica, entry) === null) return 'badOrder'
+  if (entry.body.lostBytes !== undefined && !wasLastTurnSkipped(replica, entry.view, parent))
+    return 'overstatedLoss'
   const roots = checkRoots(replica, entry, parent)
   return roots === 'valid' ? checkBody(replica, entry, proposal) : roots
 }
@@ -157,7 +159,7 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
  */
 function checkBody(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
   const { header, body } = proposal
-  if (!replica.diskShares.isLossPossible(header.view, body)) return 'overstatedLoss'
+  if (!replica.diskShares.isLossPossible(body)) return 'overstatedLoss'
   for (const batch of body.batches) {
     if (!isInWindow(replica, batch.author, batch.sequence)) return 'overQuota'
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'

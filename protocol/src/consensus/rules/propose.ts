@@ -27,7 +27,7 @@ import type { Replica } from '../replica.ts'
 import { type BlockEntry, entryOf } from '../state/block-tree.ts'
 import { bundleBytesOf } from '../state/import-claims.ts'
 import { ImportOrder, type Ordering } from '../state/ordering.ts'
-import { orderingOf } from './block-body.ts'
+import { orderingOf, wasLastTurnSkipped } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
 import { chooseDrawStep } from './draw.ts'
 import { ownPauseOf } from './enter-view.ts'
@@ -67,13 +67,15 @@ export function tryPropose(replica: Replica): void {
   const hasProof = ordering.epoch.kind === 'open' && nextProofOf(replica) !== null
   // Our loss may be all that keeps us from the work that voters wait for.
   const hasLoss = withLoss(replica, parent, draft.body).lostBytes !== undefined
-  const isNeeded = isPressed || hasProof || hasLoss || isCommitInDoubt(replica, parent, ordering)
+  const isAwaited = replica.pacemaker.isBlockAsked || isCommitInDoubt(replica, parent, ordering)
+  const isNeeded = isPressed || hasProof || hasLoss || isAwaited
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
     parent.height === 0 || draft.hasWork || isNeeded || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
-  if (replica.nowMs >= earliestMs) propose(replica, draft)
+  // Nothing is ordered until the epoch has ended, so its end does not wait for the pace.
+  if (replica.nowMs >= earliestMs || draft.body.mark?.kind === 'end') propose(replica, draft)
   else proposeAt(replica, earliestMs)
 }
 
@@ -311,9 +313,9 @@ function withParcels(replica: Replica, { parent, body, executed }: Draft): Block
 /** A body with the bytes that our earlier blocks named in vain, while the epoch is open. */
 function withLoss(replica: Replica, parent: BlockEntry, body: BlockBody): BlockBody {
   if (body.mark !== undefined) return body
-  const { diskShares, parameters } = replica
+  const { diskShares, parameters, view } = replica
   const lostBytes = diskShares.lostBytesOf(parameters.self, body, bodiesAboveTip(replica, parent))
-  return lostBytes === 0 ? body : { ...body, lostBytes }
+  return lostBytes > 0 && wasLastTurnSkipped(replica, view, parent) ? { ...body, lostBytes } : body
 }
 
 function* bodiesAboveTip({ blocks, tip }: Replica, newest: BlockEntry): Generator<BlockBody> {

@@ -90,9 +90,10 @@ function sendParcel(replica: Replica, parcel: OwnParcel): void {
 
 /** The first view from `first` on whose proposal we have not seen and whose proposer we trust. */
 function nextTurnOf(replica: Replica, first: number): number {
-  const { proposerStats, tree, parameters } = replica
+  const { proposerStats, detector, tree, parameters, nowMs } = replica
   for (let view = first; view < first + parameters.size; view++) {
     if (tree.ofView.has(view) || proposerStats.isGivenUp(view)) continue
+    if (detector.isSilent(proposerOf(view, parameters.size), nowMs)) continue
     // Without work no view ends soon, so the proposer of this one is the best that there is.
     const isOnlyHope = view === replica.view && proposerStats.workSinceMs === null
     if (isOnlyHope || !proposerStats.isSuspected(view, Infinity)) return view

@@ -6,6 +6,7 @@
  * proposer named in vain, such as a bundle that the relay has since sent under another digest.
  * Voters cannot recompute that number, because they may have logged different skipped blocks. But
  * even a false one refunds only what was charged, and counts in full towards the epoch's limit.
+ * So that it cannot end epochs in every turn, a loss may only follow a turn that was skipped.
  *
  * A proposer pays for all that its block names, also for what was on our disk before. So an item
  * has the same price at every member, and an honest proposer can tell from its own account what it
@@ -171,15 +172,11 @@ export class DiskShares {
     return bytes
   }
 
-  /**
-   * Whether an honest proposer could state the loss of this block. With it the block counts for no
-   * more than a full one, and its proposer has had a turn in this epoch, and so has everybody else.
-   */
-  isLossPossible(view: number, body: BlockBody): boolean {
+  /** Whether a block with the loss that it states counts for no more than a full one. */
+  isLossPossible(body: BlockBody): boolean {
     if (body.lostBytes === undefined) return true
-    const { base, size } = this.#parameters
     // mutant: boundless-loss
-    return view - size > base.view && body.lostBytes + namedBytesOf(body) <= this.#allowance
+    return body.lostBytes + namedBytesOf(body) <= this.#allowance
   }
 
   /** A block is final: the epoch counts what it names, and the loss that it states. */

@@ -12,6 +12,7 @@ export class Pacemaker {
   #proposeAtMs = 0
   #stretch = 1
   #announcedView = 0
+  #askedView = 0
 
   get view(): number {
     return this.#view
@@ -30,6 +31,15 @@ export class Pacemaker {
   /** Our block interval as a multiple of the genesis', 1 or more. */
   get stretch(): number {
     return this.#stretch
+  }
+
+  /** Whether a member has asked us for the block of the current view. */
+  get isBlockAsked(): boolean {
+    return this.#askedView === this.#view
+  }
+
+  askForBlock(view: number): void {
+    this.#askedView = view
   }
 
   /** Enters a view (R0). Views only rise. */

@@ -234,6 +234,8 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
       shares: fc.array(share, { maxLength: 4 }),
     }),
     awake: fc.record({ kind: fc.constant('awake'), view: u64 }),
+    ping: fc.record({ kind: fc.constant('ping'), view: u64 }),
+    pong: fc.record({ kind: fc.constant('pong') }),
     askLastSigned: fc.record({ kind: fc.constant('askLastSigned'), nonce: u64 }),
     lastSigned: fc.record({
       kind: fc.constant('lastSigned'),

@@ -1,0 +1,134 @@
+/**
+ * A failure detector, so that a dead or cut-off proposer costs a few network delays and not the
+ * timeout of a view. That timeout has to allow for an idle proposer, and cannot simply be cut while
+ * we know of work: a faulty member can show work to us and hide it from the proposer. So a replica
+ * whose view is overdue pings the proposer. One that answers keeps its whole timeout, and one that
+ * does not is _silent_: its view is skipped now, and its later ones at once, until it is heard
+ * again. Under synchrony an honest member always answers in time, whatever the others do.
+ *
+ * A ping also asks the view's proposer for its block. A suspected proposer, whose deadline is short
+ * in any case (enter-view.ts), is pinged as soon as its time runs, so it never misses hidden work.
+ *
+ * Only a member that could propose answers, so the others do not wait for one that is catching up.
+ * The new holder of a seat begins as silent. Neighbouring seats often fail together, so the next
+ * proposer is pinged as well. While our SKIP makes no certificate, so are the members whose SKIP is
+ * missing, and the first answer after a partition starts the repair (`repairReturned`).
+ *
+ * Like the other short deadlines (enter-view.ts), these apply only while the shard commits. They
+ * decide when R4 is tried and nothing else, so Coq has no rule for them.
+ */
+import { proposerOf } from '../../wire/committee.ts'
+import { ALL_TO_ALL_SIZE_MAX } from '../parameters.ts'
+import type { Replica } from '../replica.ts'
+import { remindProposer, repairReturned } from './anti-entropy.ts'
+import { orderedOf } from './batch-quota.ts'
+import { isProposerSuspected, isShardLive } from './enter-view.ts'
+import { onViewDeadline } from './skip.ts'
+
+/** A view is overdue after the longer of so many network delays and so many voting times. */
+const OVERDUE = { delays: 1, votingTimes: 1.5 }
+/** The same for the answer to a ping. */
+const ANSWER = { delays: 2, votingTimes: 3 }
+/** The proposers that are pinged before our SKIP, if the shard tolerates the loss of so many. */
+const PROPOSERS_PINGED = 2
+
+/** Pings the proposer of an overdue view, and votes SKIP once the view cannot succeed. */
+export function watchProposer(replica: Replica): void {
+  if (!isShardLive(replica) || !isInStep(replica)) return
+  const { detector, view, nowMs } = replica
+  const proposer = proposerOf(view, replica.parameters.size)
+  beginWatch(replica, proposer)
+  if (detector.isSilent(proposer, nowMs) || lacksQuorum(replica)) onViewDeadline(replica)
+  if (nowMs >= detector.pingAtMs(view)) sendPings(replica)
+  const timesMs = [detector.pingAtMs(view), detector.silentFromMs(proposer), findIdleEndMs(replica)]
+  const nextMs = Math.min(...timesMs.filter((atMs) => atMs > nowMs))
+  if (detector.planTimer(nextMs)) replica.setTimer('ping', nextMs - nowMs)
+}
+
+/** Answers a ping, unless we could not propose in the sender's view. */
+export function onPing(replica: Replica, from: number, view: number): null {
+  const { size, self } = replica.parameters
+  const isNear = view === replica.view || view === replica.view + 1
+  if (isNear && proposerOf(view, size) === self) replica.pacemaker.askForBlock(view)
+  if (isInStep(replica) && view - replica.view <= size)
+    replica.send([from], 'consensus', { kind: 'pong' })
+  if (replica.view - view <= size) hearMember(replica, from)
+  return null
+}
+
+/** Records that a member takes part: it has sent a ping, an answer, a PREPARE or a proposal. */
+export function hearMember(replica: Replica, member: number): void {
+  if (replica.detector.hear(member, replica.nowMs)) repairReturned(replica, member)
+}
+
+/** Whether we vote, and have the final blocks up to the last round of proposers. */
+function isInStep({ canVote, logCheck, committedView, tip, parameters }: Replica): boolean {
+  return canVote && !logCheck.isPending && committedView - tip.view <= parameters.size
+}
+
+/** Plans the first ping of a view when a block is expected, and again when its proposal comes. */
+function beginWatch(replica: Replica, proposer: number): void {
+  const { detector, pacemaker, view, nowMs } = replica
+  const hasProposal = replica.tree.ofView.has(view)
+  if (detector.isWatching(view, hasProposal)) return
+  // A ping in each of its turns finds a silent member whose messages do not come our way.
+  if (detector.isSilent(proposer, nowMs)) return detector.watch(view, hasProposal, nowMs)
+  if (!hasProposal && !expectsBlock(replica)) return
+  const pauseMs = replica.parameters.timing.blockIntervalMs * pacemaker.stretch
+  const dueAtMs = hasProposal ? nowMs : Math.max(nowMs, pacemaker.enteredAtMs + pauseMs)
+  const graceMs = !hasProposal && isProposerSuspected(replica) ? 0 : fitToLinks(replica, OVERDUE)
+  detector.watch(view, hasProposal, Math.ceil(dueAtMs + graceMs))
+}
+
+/** The time at which a suspected proposer owes an empty block; infinite for any other. */
+function findIdleEndMs(replica: Replica): number {
+  if (!isProposerSuspected(replica)) return Infinity
+  return replica.pacemaker.enteredAtMs + replica.parameters.timing.idleBlockIntervalMs
+}
+
+/** Whether anybody waits for this view's block. A false sign of that costs an empty block. */
+function expectsBlock(replica: Replica): boolean {
+  const { proposerStats, direct, batches, votes, view, parameters } = replica
+  return (
+    proposerStats.workSinceMs !== null ||
+    direct.own.size > 0 ||
+    batches.ownNext - 1 > orderedOf(replica, parameters.self) ||
+    votes.of(view, 'skip').size > 0 ||
+    replica.nowMs >= findIdleEndMs(replica)
+  )
+}
+
+/** A duration in milliseconds; infinite until voting has been timed. */
+function fitToLinks({ parameters, proposerStats }: Replica, length: typeof ANSWER): number {
+  const delaysMs = length.delays * parameters.timing.networkDelayMs
+  return Math.max(delaysMs, length.votingTimes * (proposerStats.votingMs ?? Infinity))
+}
+
+/**
+ * Whether too few members are left to commit this view's block, because the others have voted SKIP
+ * or are silent. A view in which only some ran out of patience then ends without its timeout.
+ */
+function lacksQuorum({ votes, view, detector, nowMs, parameters }: Replica): boolean {
+  const skips = votes.of(view, 'skip')
+  if (skips.size === 0) return false
+  const silent = detector.listSilent(nowMs).filter((seat) => !skips.has(seat))
+  return parameters.size - skips.size - silent.length < parameters.quorum
+}
+
+function sendPings(replica: Replica): void {
+  const { detector, view, nowMs } = replica
+  const { size, self, faultyMax } = replica.parameters
+  const isStalled = detector.rounds > 0 && replica.own.of(view)?.skip === true
+  const turns = isStalled
+    ? Math.min(size, ALL_TO_ALL_SIZE_MAX)
+    : Math.min(faultyMax, PROPOSERS_PINGED)
+  const skips = replica.votes.of(view, 'skip')
+  const seats = Array.from({ length: turns }, (_, turn) => proposerOf(view + turn, size)).filter(
+    (seat) => seat !== self && !(isStalled && skips.has(seat)),
+  )
+  if (detector.rounds === 0) remindProposer(replica)
+  const answerMs = Math.ceil(fitToLinks(replica, ANSWER))
+  for (const seat of seats) detector.expect(seat, nowMs + answerMs)
+  if (seats.length > 0) replica.send(seats, 'consensus', { kind: 'ping', view })
+  detector.countRound(nowMs + answerMs * (isStalled ? 1 : 2 ** detector.rounds))
+}

@@ -1,0 +1,84 @@
+/** The pings of one view, before its proposal or after it. */
+interface Watch {
+  readonly view: number
+  readonly hasProposal: boolean
+  pingAtMs: number
+  rounds: number
+}
+
+/**
+ * The members that owe us an answer to a ping, and the time of the next ping (../rules/ping.ts).
+ */
+export class FailureDetector {
+  /** By seat: the monotonic time from which it counts as silent, unless we hear from it. */
+  readonly #silentFromMs = new Map<number, number>()
+  /** Members that were silent, and have not listed their batches since. */
+  readonly #returned = new Set<number>()
+  #watch: Watch = { view: 0, hasProposal: false, pingAtMs: Infinity, rounds: 0 }
+  #timerAtMs = Infinity
+
+  /** Awaits a sign of life by `dueAtMs`. An earlier due time stays. */
+  expect(seat: number, dueAtMs: number): void {
+    this.#silentFromMs.set(seat, Math.min(dueAtMs, this.silentFromMs(seat)))
+  }
+
+  /** Records a sign of life. Returns whether the member was silent until now. */
+  hear(seat: number, nowMs: number): boolean {
+    const wasSilent = this.isSilent(seat, nowMs)
+    this.#silentFromMs.delete(seat)
+    if (wasSilent) this.#returned.add(seat)
+    return wasSilent
+  }
+
+  /** Whether a member has returned since the last call. */
+  takeReturn(seat: number): boolean {
+    return this.#returned.delete(seat)
+  }
+
+  /** Infinite for a member that owes no answer. */
+  silentFromMs(seat: number): number {
+    return this.#silentFromMs.get(seat) ?? Infinity
+  }
+
+  isSilent(seat: number, nowMs: number): boolean {
+    return nowMs >= this.silentFromMs(seat)
+  }
+
+  listSilent(nowMs: number): number[] {
+    return [...this.#silentFromMs.keys()].filter((seat) => this.isSilent(seat, nowMs))
+  }
+
+  isWatching(view: number, hasProposal: boolean): boolean {
+    return this.#watch.view === view && this.#watch.hasProposal === hasProposal
+  }
+
+  watch(view: number, hasProposal: boolean, pingAtMs: number): void {
+    this.#watch = { view, hasProposal, pingAtMs, rounds: 0 }
+  }
+
+  /** The time of the next round of pings; infinite in a view that is not watched. */
+  pingAtMs(view: number): number {
+    return this.#watch.view === view ? this.#watch.pingAtMs : Infinity
+  }
+
+  /** The rounds of pings since the watch began. */
+  get rounds(): number {
+    return this.#watch.rounds
+  }
+
+  countRound(nextAtMs: number): void {
+    this.#watch.rounds++
+    this.#watch.pingAtMs = nextAtMs
+  }
+
+  /** Whether a timer has to be set for that time; false if one fires by then. */
+  planTimer(atMs: number): boolean {
+    if (atMs >= this.#timerAtMs) return false
+    this.#timerAtMs = atMs
+    return true
+  }
+
+  onTimer(): void {
+    this.#timerAtMs = Infinity
+  }
+}
