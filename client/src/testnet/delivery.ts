@@ -1,8 +1,10 @@
 import { hexOf } from '@shardnet/protocol/primitives'
+import { LagWatch, STANDSTILL_MS } from '../lag-watch.ts'
 import { errorCodeOf, RpcCallError } from '../rpc/rpc-client.ts'
 import { pause, within } from '../waiting.ts'
 import { INCONCLUSIVE, outcomeAt } from './following.ts'
-import { agreeing, type Context, poll } from './poll.ts'
+import { vouchedOf } from './nonces.ts'
+import { agreeing, type Context, findLongestPauseMs, poll } from './poll.ts'
 import type { Survey } from './reading.ts'
 import { TagSearch } from './tag-search.ts'
 import type { Validator } from './validator.ts'
@@ -22,6 +24,7 @@ const FINAL_REFUSALS: ReadonlySet<string> = new Set([
 /** Refusals that are about the validator, and may last longer than the caller waits. */
 const VALIDATOR_REFUSALS: ReadonlySet<string> = new Set(['BUSY', 'DISK_LOW', 'NOT_VOTING'])
 const ROUND_PAUSE_MS = 1_000
+const LAG_CHECK_MS = 100
 
 /** One signed transaction on its way. */
 export interface Copy extends Watched {
@@ -40,10 +43,19 @@ export type FinalStatus =
 
 type Notify = (status: 'accepted' | 'paused') => void
 
+/** The state that the offers of a copy and the questions about it share. */
+interface Delivery {
+  readonly copy: Copy
+  readonly notify: Notify
+  /** The executed height that each validator named last. */
+  readonly heights: Map<Validator, number>
+}
+
 /** Hands the same bytes to one validator after the other, until f + 1 agree on how they ended. */
 export async function deliver(context: Context, copy: Copy, notify: Notify): Promise<FinalStatus> {
+  const delivery = { copy, notify, heights: new Map<Validator, number>() }
   const ending = await within(context, (signal) =>
-    Promise.race([submit, watch].map((task) => task({ ...context, signal }, copy, notify))),
+    Promise.race([submit, watch].map((task) => task({ ...context, signal }, delivery))),
   )
   context.progress.refusal = undefined
   return ending
@@ -53,12 +65,9 @@ export async function deliver(context: Context, copy: Copy, notify: Notify): Pro
  * Offers the transaction to one validator after the other. It goes on unless f + 1 refuse it, since
  * one that accepts may be cut off, or lie.
  */
-async function submit(
-  { signal, progress }: Context,
-  { survey, bytes }: Copy,
-  notify: Notify,
-): Promise<FinalStatus> {
-  const { needed, genesis } = survey.network
+async function submit({ signal, progress }: Context, delivery: Delivery): Promise<FinalStatus> {
+  const { survey, bytes } = delivery.copy
+  const { needed } = survey.network
   const params = { transaction: hexOf(bytes) }
   const refusals = new Map<Validator, string>()
   const unable = new Map<Validator, string>()
@@ -78,7 +87,7 @@ async function submit(
     }
     unable.delete(validator)
     signal.throwIfAborted()
-    notify('accepted')
+    delivery.notify('accepted')
     await patience
   }
   for (; ; await pause(ROUND_PAUSE_MS, signal)) {
@@ -91,9 +100,9 @@ async function submit(
     for (const validator of new Set([...survey.validators, ...members])) {
       if (!members.has(validator)) continue
       signal.throwIfAborted()
-      // A shard that is well commits before a view times out.
-      const patience = pause(genesis.protocol.viewTimeoutMs, signal)
-      await Promise.race([offer(validator, patience), patience])
+      const turn = new AbortController()
+      const patience = awaitOverdue(validator, delivery, AbortSignal.any([signal, turn.signal]))
+      await Promise.race([offer(validator, patience), patience]).finally(() => turn.abort())
       signal.throwIfAborted()
       validator.passedOverAtMs = performance.now()
       progress.refusal = agreed(unable)
@@ -104,12 +113,33 @@ async function submit(
   }
 }
 
+/**
+ * Resolves when a validator has had its time: a view timeout, in which a shard that is well
+ * commits, or less if it stands still while the others go on.
+ */
+async function awaitOverdue(
+  validator: Validator,
+  { copy, heights }: Delivery,
+  signal: AbortSignal,
+): Promise<void> {
+  const { needed, genesis } = copy.survey.network
+  const untilMs = performance.now() + genesis.protocol.viewTimeoutMs
+  // A height may be as old as the pause between two questions.
+  const lags = new LagWatch(STANDSTILL_MS + findLongestPauseMs(genesis.validatorsPerShard))
+  while (performance.now() < untilMs && !lags.isBehind(validator) && !signal.aborted) {
+    await pause(LAG_CHECK_MS, signal)
+    const confirmed = vouchedOf([...heights.values()], needed)
+    lags.observe(validator, heights.get(validator) ?? 0, confirmed, performance.now())
+  }
+}
+
 /** Returns the retry delay in milliseconds that a BUSY error asks for, or 0 if it names none. */
 function askedMsOf({ failure }: RpcCallError): number {
   return Number(failure.kind === 'rpc' && Reflect.get(Object(failure.data), 'retryAfterMs')) || 0
 }
 
-async function watch(context: Context, copy: Copy, notify: Notify): Promise<FinalStatus> {
+async function watch(context: Context, delivery: Delivery): Promise<FinalStatus> {
+  const { copy, notify } = delivery
   const { network, shard } = copy.survey
   const { needed, genesis } = network
   const search = new TagSearch(copy.tag, copy.signedAtHeight + 1)
@@ -118,7 +148,7 @@ async function watch(context: Context, copy: Copy, notify: Notify): Promise<Fina
     shard,
     subject: `the result in shard ${shard}`,
     patience: 'outlive',
-    ask: (validator, signal) => verdictAt(validator, copy, search, signal),
+    ask: (validator, signal) => verdictAt(validator, delivery, search, signal),
     decide: ({ answers }): FinalStatus | undefined => {
       const all = [...answers.values()]
       const forgotten = all.filter(({ kind }) => kind === 'forgotten')
@@ -146,7 +176,7 @@ async function watch(context: Context, copy: Copy, notify: Notify): Promise<Fina
  */
 async function verdictAt(
   validator: Validator,
-  copy: Copy,
+  { copy, heights }: Delivery,
   search: TagSearch,
   signal: AbortSignal,
 ): Promise<Verdict | null> {
@@ -156,6 +186,7 @@ async function verdictAt(
     ['shardnet_findTag', search.nextOf(validator)],
   ] as const
   const [status, account, next] = await validator.ask(calls, signal)
+  heights.set(validator, status.executedHeight)
   const found = search.add(validator, next)
   if (found.executed !== null) {
     const sought = { id: copy.id, fromHeight: found.executed.height }

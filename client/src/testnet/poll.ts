@@ -74,6 +74,11 @@ export interface Question<Answer, Result> {
   decide(heard: Heard<Answer>): Result | undefined
 }
 
+/** The longest pause between two requests of a poll to one validator, in milliseconds. */
+export function findLongestPauseMs(committeeSize: number): number {
+  return Math.max(PAUSE_MS.last, PAUSE_MS.perSeat * committeeSize)
+}
+
 /** The largest group of equal answers, if it has as many as are needed. */
 export function agreeing<Answer>(
   answers: Iterable<Answer>,

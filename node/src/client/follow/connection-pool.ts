@@ -17,8 +17,10 @@
  * owner of a pool has to call `tick` a few times a second, and `flush` to send what it has queued.
  */
 import type { ServerFrame } from '../stream-protocol.ts'
+import { LagWatch } from '@shardnet/client/lag-watch'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
+import { chooseValidator } from './choose-validator.ts'
 import { type NetworkLayout, Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
 import type { Unseen } from './shard-sight.ts'
@@ -67,6 +69,7 @@ export class ConnectionPool {
   readonly #openStream: OpenStream
   /** Links to addresses whose validators have not identified themselves yet. */
   readonly #unplaced: ValidatorLink[] = []
+  readonly #lags = new LagWatch<number>()
   #feeds: ShardFeed[] = []
   #onWelcome: () => void = () => undefined
   #wrongNetwork: string | null = null
@@ -227,21 +230,18 @@ export class ConnectionPool {
     for (const feed of this.#feeds) this.#drain(feed)
   }
 
-  /**
-   * The validator to send a transaction to: the preferred one, or the next. Silent validators come
-   * last, and are tried all the same when none answers: they may be waiting for each other.
-   */
+  /** The validator to send a transaction to, by `chooseValidator`. */
   linkFor(shard: number, preferred: number): ValidatorLink | null {
     const links = must(this.#committees[shard], 'a shard of the network')
-    let silent: ValidatorLink | null = null
-    for (let step = 0; step < links.length; step++) {
-      const link = links[(preferred + step) % links.length]
-      if (link?.seat.shard !== shard) continue
-      if (link.isTalking) return link
-      if (!link.isTaking) continue
-      if (silent === null || (link.isAnswering && !silent.isAnswering)) silent = link
-    }
-    return silent
+    return chooseValidator(links.length, preferred, (seat) => {
+      const link = links[seat]
+      return link?.seat.shard === shard ? link : null
+    })
+  }
+
+  /** Whether the validator in a seat stood still at the last tick, while its shard committed. */
+  isBehind(shard: number, seat: number): boolean {
+    return this.#committees[shard]?.[seat]?.isBehind ?? false
   }
 
   /** Sends what was queued for each validator. */
@@ -251,6 +251,11 @@ export class ConnectionPool {
 
   tick(nowMs: number): void {
     for (const feed of this.#feeds) feed.tick(nowMs, this.#membersOf(feed.shard))
+    for (const [number, link] of this.#links.entries()) {
+      const feed = this.#feeds[link.seat.shard]
+      if (feed !== undefined) this.#lags.observe(number, feed.claimedBy(number), feed.height, nowMs)
+      link.isBehind = this.#lags.isBehind(number)
+    }
   }
 
   close(): void {

@@ -3,6 +3,7 @@
  * a stream to each validator, and confirms a block once f + 1 members of its shard report the same
  * commit event.
  */
+export { type Availability, chooseValidator, SILENT_MS } from './choose-validator.ts'
 export { ConfirmationTracker } from './confirmation-tracker.ts'
 export { ConnectError, ConnectionPool, type ValidatorAnswer } from './connection-pool.ts'
 export type { Seating } from './seating.ts'

@@ -101,7 +101,9 @@ export class ShardFeed {
     if (nowMs - this.#askedMs < STALLED_MS) return
     this.#askedMs = nowMs
     this.#timeouts += 1
-    if (this.#timeouts % TIMEOUTS_MAX === 0) this.#replaceFull()
+    const isFullBehind =
+      missing.agreeing.length > 0 && this.claimedBy(this.#full ?? -1) < missing.height
+    if (isFullBehind || this.#timeouts % TIMEOUTS_MAX === 0) this.#replaceFull(missing.agreeing)
     const helpers = this.#helpers(missing.agreeing)
     const last = Math.max(
       missing.height,
@@ -135,9 +137,11 @@ export class ShardFeed {
     return chosen === undefined ? [] : [chosen]
   }
 
-  #replaceFull(): void {
+  /** Lets the next validator send the whole events; one of `preferred`, if any is connected. */
+  #replaceFull(preferred: readonly number[] = []): void {
     const former = this.#full
-    const all = [...this.#links.keys()].sort((a, b) => a - b)
+    const able = preferred.filter((validator) => this.#links.has(validator))
+    const all = (able.length > 0 ? able : [...this.#links.keys()]).sort((a, b) => a - b)
     this.#full = all.find((validator) => validator > (former ?? -1)) ?? all[0]
     if (this.#full === former) return
     this.#subscribe(former)

@@ -1,6 +1,7 @@
 import type { StreamWelcome } from '../stream-client.ts'
 import type { EventDetail, ServerFrame } from '../stream-protocol.ts'
 import type { Seat } from '@shardnet/protocol/wire'
+import { type Availability, SILENT_MS } from './choose-validator.ts'
 import type { OpenStream, Target, ValidatorStream } from './stream.ts'
 
 /** Stands for no row of a sender's table of transactions in flight. */
@@ -14,11 +15,6 @@ const FRAME_BYTES_MAX = 512 * 1_024
 const FRAME_BYTES_MIN = 16 * 1_024
 /** When more bytes than this wait, the validator does not read: it gets nothing more for now. */
 const BUFFERED_BYTES_MAX = 4 * 1_024 * 1_024
-/**
- * A running validator sends something at least once a second: an idle shard with a subscriber
- * makes a block that often.
- */
-const SILENT_MS = 3_000
 /** Unanswered probes after which a validator counts as unresponsive. */
 const PROBES_UNANSWERED_MAX = 4
 /** Unanswered probes after which the link reconnects, since the peer may have vanished. */
@@ -37,13 +33,15 @@ export interface LinkListener {
  * The stream to one validator. It packs queued transactions into frames, maps the references of
  * answers back to rows, and reconnects with exponential backoff until `close`.
  */
-export class ValidatorLink {
+export class ValidatorLink implements Availability {
   /** The validator to connect to. Its address may be filled in later. */
   target: Target
   /** The validator's seat, according to the last welcome frame that was accepted. */
   seat: Seat
   /** The welcome frame of the current connection, accepted or not; null until it arrives. */
   welcome: StreamWelcome | null = null
+  /** Set by the pool at each tick. */
+  isBehind = false
   readonly #openStream: OpenStream
   readonly #listener: LinkListener
   #stream: ValidatorStream | null = null

@@ -1,0 +1,42 @@
+/** The confirmed blocks that a validator has to lack in order to count as behind. */
+const BEHIND_BLOCKS = 2
+/** The default time for which its height has to stand still meanwhile, in milliseconds. */
+export const STANDSTILL_MS = 400
+
+interface Lag {
+  readonly height: number
+  readonly sinceMs: number
+  isBehind: boolean
+}
+
+/**
+ * Finds the validators that stand still while their shard commits. One that is cut off from its
+ * committee still accepts transactions, so only its height shows that they will not be ordered. A
+ * validator stays behind until it has caught up. A stalled shard leaves nobody behind. Pure.
+ */
+export class LagWatch<Validator> {
+  readonly #standstillMs: number
+  readonly #lags = new Map<Validator, Lag>()
+
+  constructor(standstillMs = STANDSTILL_MS) {
+    this.#standstillMs = standstillMs
+  }
+
+  isBehind(validator: Validator): boolean {
+    return this.#lags.get(validator)?.isBehind ?? false
+  }
+
+  /**
+   * Compares the last height that a validator has named with the one that f + 1 have confirmed.
+   * Call it a few times a second, with a monotonic time.
+   */
+  observe(validator: Validator, height: number, confirmedHeight: number, nowMs: number): void {
+    const lag = this.#lags.get(validator)
+    const isFar = confirmedHeight - height >= BEHIND_BLOCKS
+    if (lag?.isBehind === true && isFar) return
+    if (height >= confirmedHeight) this.#lags.delete(validator)
+    else if (lag?.height === height)
+      lag.isBehind = isFar && nowMs - lag.sinceMs >= this.#standstillMs
+    else this.#lags.set(validator, { height, sinceMs: nowMs, isBehind: false })
+  }
+}
