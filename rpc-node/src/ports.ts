@@ -127,6 +127,8 @@ export interface Feed {
    * have named since; null while fewer are connected.
    */
   reachedBy(shard: number): { readonly atWelcome: number; readonly now: number } | null
+  /** Whether the validator in a seat stands still while its shard commits. */
+  isBehind(shard: number, seat: number): boolean
   open(): void
   tick(nowMs: number): void
   close(): void

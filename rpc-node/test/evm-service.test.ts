@@ -104,7 +104,7 @@ const OTHER_HISTORIES = {
 }
 
 for (const [how, { had, now, ledger, ...rest }] of Object.entries(OTHER_HISTORIES))
-  test(`the history of a discarded ledger is set aside if it ${how}`, async (t) => {
+  test(`the history of a discarded ledger is given up if it ${how}`, async (t) => {
     const { begin, setAll, folder } = await start(t)
     setAll({ blocks: DISCARDED.blocks.slice(0, had + 1) })
     await (await begin()).reach(had)
@@ -114,11 +114,12 @@ for (const [how, { had, now, ledger, ...rest }] of Object.entries(OTHER_HISTORIE
     assert.equal(await paid(), BigInt(now))
     const block = await ask('eth_getBlockByNumber', '0x1')
     assert.notEqual(Reflect.get(Object(block), 'hash'), `0x${DISCARDED.blocks[1]?.hash}`)
-    assert.match(readdirSync(folder).join(), /^1,1-set-aside-\d{8}T[\d.]+Z$/)
+    const kept = ledger.includes(FIRST) ? /^1,1-set-aside-\d{8}T[\d.]+Z$/ : /^1$/
+    assert.match(readdirSync(folder).join(), kept)
   })
 
 test('a contradiction while a chain is served leaves none of the old blocks', async (t) => {
-  const { begin, setAll } = await start(t)
+  const { begin, setAll, folder } = await start(t)
   const { ask, service, tickUntil } = await begin()
   const hashAt3 = async () => Reflect.get(Object(await ask('eth_getBlockByNumber', '0x3')), 'hash')
   let filter: unknown
@@ -130,6 +131,7 @@ test('a contradiction while a chain is served leaves none of the old blocks', as
     filter ??= await ask('eth_newBlockFilter')
   }
   assert.equal(await ask('eth_getFilterChanges', filter), '-32000 filter not found')
+  assert.equal(readdirSync(folder).length, 2, 'only the last history is kept aside')
 })
 
 test('a history without its file CURRENT is set aside and fetched again', async (t) => {

@@ -54,7 +54,6 @@ test('a transfer has a leg for each step, and says what it waits for', () => {
 test('a transfer is not done unless all of its money was seen to arrive', () => {
   const credit = mention('credit', 1, 300)
   const payees = [TRANSFER.fields.payees, TRANSFER.fields.payees].flat()
-  const refused = { submission: { refusal: 'BAD_SIGNATURE', taggedAtHeight: null } }
   assert.match(describe({}, { hasGap: () => true }), /^unknown .* may have missed/)
   assert.match(describe({}, { mentions: [credit, mention('forfeit', 1, 300)] }), /^failed .* full/)
   assert.match(
@@ -65,7 +64,16 @@ test('a transfer is not done unless all of its money was seen to arrive', () => 
     describe({ execution: { result: 'INSUFFICIENT', block: blockAt(100), isDecisive: true } }),
     /^failed/,
   )
-  assert.match(describe({ execution: null }, refused), /^failed .* BAD_SIGNATURE/)
+})
+
+test('a refusal by one validator is a note, since the transaction can still be executed', () => {
+  for (const refusal of ['BAD_SIGNATURE', 'DISK_LOW', 'UNKNOWN_PAYER']) {
+    const submission = { refusal, taggedAtHeight: null }
+    assert.match(
+      describe({ execution: null }, { submission }),
+      new RegExp(`^waiting .* ${refusal}`),
+    )
+  }
 })
 
 test('a transaction that may have run in a block which the index lacks has not failed', () => {

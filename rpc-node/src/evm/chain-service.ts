@@ -7,10 +7,10 @@
  *
  * A history on disk may be old, or of a ledger that was discarded. So each time it is opened, the
  * chain answers only once the history has reached a block that f + 1 validators have confirmed as
- * their newest. From then on it answers even while the validators are down. A history that is
- * damaged or that the validators contradict is set aside and fetched again, and one whose disk
- * failed is opened again. The pool lasts through both. If fetching again stops at the same
- * contradiction, the chain stays unserved.
+ * their newest, and is recent. From then on it answers even while the validators are down. A
+ * history that is damaged or that the validators contradict is set aside and fetched again, one of
+ * a discarded ledger is deleted, and one whose disk failed is opened again. The pool lasts through
+ * both. If fetching again stops at the same contradiction, the chain stays unserved.
  *
  * In a process the services run in worker threads, so that execution does not delay the main
  * thread. On the main thread, `chains.ts` tells them of shards and commit events and keeps the
@@ -94,9 +94,11 @@ export class ChainService {
     if (follower.contradiction !== null)
       return `its history differs from the validators' at block ${follower.contradiction}`
     // mutant: unconfirmed-history
-    if (follower.isConfirmed) return null
-    return follower.confirmed > head.number
-      ? `its history has reached block ${head.number} of ${follower.confirmed}`
+    if (follower.isConfirmed && follower.isRecent) return null
+    if (follower.confirmed > head.number)
+      return `its history has reached block ${head.number} of ${follower.confirmed}`
+    return follower.isConfirmed
+      ? `n − f validators have yet to say that they have no block after ${head.number}`
       : `f + 1 validators have yet to confirm block ${head.number} or a later one as their newest`
   }
 
@@ -173,7 +175,9 @@ export class ChainService {
     if (contradiction !== null) this.#api.onContradicted()
     try {
       if (contradiction !== null || history.problem?.code === 'damaged') {
-        log(`Its history is set aside as ${await history.setAside(clock.wallMs())}.`)
+        // mutant: kept-history
+        if (follower?.isOfOtherLedger === true) await history.discard()
+        else log(`Its history is set aside as ${await history.setAside(clock.wallMs())}.`)
         this.#contradicted = contradiction
       }
       await history.open()

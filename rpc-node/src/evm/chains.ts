@@ -85,6 +85,7 @@ export class Chains<Group extends ChainGroup> {
           ...{ generation, networkId: network.id, shard, shards, validatorsPerShard, ledger },
           ...{ viewTimeoutMs, payloadBytesMax, isServing: network === serving },
           addresses: network.isFollowed ? network.seatedAddressesOf(shard) : [],
+          behind: network.listBehind(shard),
         }
       })
       if (!isDeepStrictEqual(shards, chain.shards))

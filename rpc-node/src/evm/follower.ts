@@ -4,7 +4,9 @@
  * It has the newest hashes from commit events that f + 1 validators confirmed, and older ones by
  * following `parentHash` down from those. An idle or stopped shard may be silent, so at the start,
  * when the generations change and after 10 s without an event it asks for the newest block, and
- * waits for f + 1 equal answers.
+ * waits for f + 1 equal answers. Those prove a block true, but not recent: a liar can agree with a
+ * validator that is cut off. So the history is recent once it has the newest block of n − f of
+ * them.
  *
  * Any validator may then supply the block (`follower-sources.ts` chooses whom to ask). Its header,
  * transactions and senders are checked against the hash (`follower-blocks.ts`), and it is executed
@@ -48,6 +50,8 @@ interface Lack {
 export class ChainFollower {
   /** The number of a block at which the validators contradict the history; null if none. */
   contradiction: number | null = null
+  /** Whether that is because the history is of a ledger that was discarded. */
+  isOfOtherLedger = false
   readonly #context: ChainContext
   readonly #listener: Listener
   readonly #stopping = new AbortController()
@@ -58,6 +62,8 @@ export class ChainFollower {
   #newest: EvmBlockId
   /** The first present head of the serving generation that was not below the history's. */
   #target = Infinity
+  /** The lowest number that n − f validators of the serving generation have not been above. */
+  #recentNumber = Infinity
   /** The newest generation that has confirmed a block, with the number of the first such block. */
   #latest: { readonly shard: ChainShard; readonly number: number } | null = null
   /** The last snapshot that was fetched, so that none is fetched twice. */
@@ -90,6 +96,12 @@ export class ChainFollower {
     return this.#context.history.head.number >= this.#target
   }
 
+  /** Whether the history has reached the newest block of n − f validators. */
+  get isRecent(): boolean {
+    // mutant: old-latest
+    return this.#context.history.head.number >= this.#recentNumber
+  }
+
   /** The generation before which no block is missing in the history; 0 while that is unknown. */
   get generation(): number {
     const { history } = this.#context
@@ -104,7 +116,7 @@ export class ChainFollower {
   onEvent(shard: ChainShard, event: CommitEvent, isLive: boolean): void {
     const block = event.evmBlocks?.find(({ chain }) => chain === this.#context.chain)
     if (block === undefined) return
-    if (isLive) this.#poll.dueMs = this.#context.clock.nowMs() + QUIET_MS
+    if (isLive && this.isRecent) this.#poll.dueMs = this.#context.clock.nowMs() + QUIET_MS
     this.#confirm(shard, block, isLive)
   }
 
@@ -129,9 +141,15 @@ export class ChainFollower {
     const { chain, clock, shards } = this.#context
     this.#poll = { generations, dueMs: 0, isUnderWay: true }
     const asked = shards().map(async (shard) => {
+      const numbers: number[] = []
       const head = await this.#sources.agreed(
         shard,
-        ({ client, options }) => client.call('shardnet_getEvmBlocks', { chain, count: 0 }, options),
+        async ({ client, options }) => {
+          const answer = await client.call('shardnet_getEvmBlocks', { chain, count: 0 }, options)
+          if (answer !== null) numbers.push(answer.newest)
+          if (shard.isServing) this.#noteHeads(numbers, shard.validatorsPerShard)
+          return answer
+        },
         ({ newest, newestHash }) => `${newest} ${newestHash}`,
       )
       if (head !== null)
@@ -139,8 +157,15 @@ export class ChainFollower {
       return head
     })
     const isAgreed = !(await Promise.all(asked)).includes(null) && this.#target < Infinity
-    const dueMs = Math.max(this.#poll.dueMs, clock.nowMs() + (isAgreed ? QUIET_MS : RETRY_MS))
+    const pauseMs = isAgreed && this.isRecent ? QUIET_MS : RETRY_MS
+    const dueMs = Math.max(this.#poll.dueMs, clock.nowMs() + pauseMs)
     this.#poll = { generations, dueMs, isUnderWay: false }
+  }
+
+  /** @param numbers the newest blocks that validators of one committee have named so far. */
+  #noteHeads(numbers: readonly number[], size: number): void {
+    const number = numbers.toSorted((a, b) => a - b)[size - faultyMaxOf(size) - 1]
+    this.#recentNumber = Math.min(this.#recentNumber, number ?? Infinity)
   }
 
   /** @param isPresent whether the block was the validators' newest since this follower began. */
@@ -167,7 +192,8 @@ export class ChainFollower {
    */
   #contradicts({ ledger }: ChainShard, { number, hash }: EvmBlockId): boolean {
     const { history } = this.#context
-    if (history.head.number > 0 && !ledger.includes(history.networkId)) return true
+    this.isOfOtherLedger = history.head.number > 0 && !ledger.includes(history.networkId)
+    if (this.isOfOtherLedger) return true
     const header = history.headerAt(number)
     return header !== null && hashOfBytes(keccak(header)) !== hash
   }

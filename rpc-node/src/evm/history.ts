@@ -117,7 +117,7 @@ export class History implements ChainHistory {
 
   /**
    * Closes the database and renames it, so that the next `open` creates one. It may hold the only
-   * copy of old blocks, so it is never deleted.
+   * copy of old blocks, so it is kept until the next one is set aside.
    * @returns its new path, which ends with the given Unix time.
    * @throws StoreError
    */
@@ -125,9 +125,26 @@ export class History implements ChainHistory {
     const time = new Date(wallMs).toISOString().replaceAll(/[-:]/g, '')
     const path = `${this.#store.path}-set-aside-${time}`
     await this.#store.close()
+    this.#removeSetAside()
     this.#disk.rename(this.#store.path, path)
     this.#extent = emptyExtentOf(this.#options)
     return path
+  }
+
+  /**
+   * Closes the database, and deletes it with the one that was set aside.
+   * @throws StoreError
+   */
+  async discard(): Promise<void> {
+    await this.#store.close()
+    this.#removeSetAside()
+    this.#disk.remove(this.#store.path)
+    this.#extent = emptyExtentOf(this.#options)
+  }
+
+  #removeSetAside(): void {
+    for (const name of this.#disk.list('evm'))
+      if (name.startsWith(`${this.#options.chain}-set-aside-`)) this.#disk.remove(`evm/${name}`)
   }
 
   get networkId(): Hash {

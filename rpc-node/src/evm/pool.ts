@@ -247,7 +247,10 @@ export class TransactionPool {
       if (this.#state === 'stopped') return
       this.#state = 'idle'
       const shard = this.#context.shards().find((each) => each.isServing)
-      if (shard !== undefined) this.#dispatcher.send(shard, this.#links.openTo(shard))
+      if (shard === undefined) return
+      // The link to a validator that is behind closes, so that its runs go to another one.
+      const addresses = shard.addresses.filter((address) => !shard.behind?.includes(address))
+      this.#dispatcher.send(shard, this.#links.openTo({ ...shard, addresses }))
     })
   }
 

@@ -24,6 +24,8 @@ export interface ChainShard extends ShardAddresses {
   readonly shards: number
   /** Whether this generation accepts transactions, as far as the supervisor or operator knows. */
   readonly isServing: boolean
+  /** The addresses whose validators stand still while the shard commits. */
+  readonly behind?: readonly string[]
   readonly validatorsPerShard: number
   readonly viewTimeoutMs: number
   readonly payloadBytesMax: number

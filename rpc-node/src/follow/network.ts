@@ -107,11 +107,20 @@ export class Network {
     return this.membersOf(shard).flatMap((id) => this.addressOf(id) ?? [])
   }
 
-  /** The same addresses, rotated by one more each time to spread the calls. */
+  /** The addresses of the members that stand still while their shard commits. */
+  listBehind(shard: number): string[] {
+    const behind = this.membersOf(shard).filter((_, seat) => this.#feed?.isBehind(shard, seat))
+    return behind.flatMap((id) => this.addressOf(id) ?? [])
+  }
+
+  /**
+   * All its addresses, rotated by one more each time to spread the calls, with those behind last.
+   */
   addressesOf(shard: number): string[] {
-    const all = this.seatedAddressesOf(shard)
+    const behind = this.listBehind(shard)
+    const fit = this.seatedAddressesOf(shard).filter((address) => !behind.includes(address))
     const turn = (this.#turns[shard] = (this.#turns[shard] ?? 0) + 1)
-    return [...all.splice(turn % all.length), ...all]
+    return [...fit.splice(turn % fit.length), ...fit, ...behind]
   }
 
   /** A client of some member of the shard, which is not trusted; null if none has an address. */

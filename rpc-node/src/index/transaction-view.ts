@@ -103,12 +103,18 @@ type Step = Pick<TagMention, 'shard' | 'block'>
 
 function beforeExecution(shard: number, fromMs: number, context: WaitContext): Way {
   const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
-  if (taggedAtHeight === null && refusal !== null) {
-    const isFailed = !MAY_FOLLOW_EXECUTION.has(refusal) && !context.hasGap(shard, fromMs)
-    const absence = isFailed ? 'No block has it' : 'The index has no block with it'
-    const sentence = `${absence}, and the last validator refused it with ${refusal}.`
-    return { state: isFailed ? 'failed' : 'unknown', sentence, legs: [] }
-  }
+  const way = describeAbsence(shard, fromMs, context)
+  if (taggedAtHeight !== null || refusal === null) return way
+  const note = `The last validator refused it with ${refusal}.`
+  if (MAY_FOLLOW_EXECUTION.has(refusal))
+    return { state: 'unknown', sentence: `The index has no block with it. ${note}`, legs: [] }
+  // That validator may lie or lag, and another one may hold a copy, so its word decides nothing.
+  // mutant: failed-by-refusal
+  return { ...way, sentence: `${way.sentence} ${note}` }
+}
+
+function describeAbsence(shard: number, fromMs: number, context: WaitContext): Way {
+  const { taggedAtHeight = null } = context.submission ?? {}
   if (context.submission?.isLeftOut === true) {
     const sentence = `Block ${taggedAtHeight} of shard ${shard} has it, but the index has left that out.`
     return { state: 'unknown', sentence, legs: [] }
