@@ -62,6 +62,8 @@ export function drawOfEpochs(random: Random): PeerMessage {
     { kind: 'epochOpen', nonce },
     { kind: 'askLastSigned', nonce },
     { kind: 'awake', view: nonce % AHEAD_MAX },
+    { kind: 'ping', view: nonce % AHEAD_MAX },
+    { kind: 'pong' },
     // For any snapshot.
     { kind: 'fetchState', bytes: new Uint8Array(9) },
   ])

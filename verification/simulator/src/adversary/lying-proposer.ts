@@ -9,8 +9,8 @@ import type { WorldPlan } from '../world/world-plan.ts'
 const LIAR_SHARE = 0.4
 
 /**
- * Makes some Byzantine replicas state false losses, in every turn: none, one byte, the most that
- * voters accept, a byte more, or the largest number that the format has.
+ * Makes some Byzantine replicas state false losses, after each skipped turn: none, one byte, the
+ * most that voters accept, a byte more, or the largest number that the format has.
  */
 export function falsifyLosses(replica: Replica | undefined, plan: WorldPlan): void {
   if (replica === undefined || Object.hasOwn(replica.diskShares, 'lostBytesOf')) return

@@ -103,6 +103,8 @@ export class SignatureTap {
       case 'link':
         return this.#show({ ...seat, epoch: message.link.header.epoch }, message.link.certificate)
       case 'awake':
+      case 'ping':
+      case 'pong':
       case 'share':
       case 'revealedShares':
       case 'fetchLink':

@@ -1,3 +1,4 @@
+import { RELAY_RECOVERY_MS } from '../faults/relay-outage.ts'
 import { drawFocusedPlan } from '../world/focused-plan.ts'
 import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
@@ -11,6 +12,11 @@ export const SCENARIOS = {
     withOutbox(seed, 2, { ...slicesFor('dealt'), count: 512 }),
   'long bundles for one member, then for all': (seed: number) =>
     withOutbox(seed, 12, { ...slicesFor('one, then all'), count: 24, longShare: 1 }),
+  'lost bundles that a member delivers one message at a time': (seed: number): WorldPlan => {
+    const relayOutageMs = 2_500
+    const faultPhaseMs = relayOutageMs + RELAY_RECOVERY_MS + 1_000
+    return { ...withOutbox(seed, 12, slicesFor('one')), relayOutageMs, faultPhaseMs }
+  },
   'other batches for each member, then one of them': (seed: number): WorldPlan => {
     const plan = drawFocusedPlan(seed, { faults: [], byzantine: 'composers' })
     const roles = new Map([['push', 'dealt'] as const, ['name', 'all'] as const])

@@ -151,14 +151,17 @@ export function namedBytesOf({ imports, batches }: BlockBody): number {
 /**
  * I25: how a final block would end its epoch faster than a full one, by the loss that it states;
  * null if it would not. `baseView` is that of the block that its epoch began with.
+ * @param lastTurnView the view of its proposer's previous final block.
  */
 export function lossExcessOf(
   { header, body }: Proposal,
   baseView: number,
+  lastTurnView: number | undefined,
   plan: WorldPlan,
 ): string | null {
   if (body.lostBytes === undefined) return null
   if (header.view <= baseView + plan.size) return "a loss in its proposer's first turn of the epoch"
+  if (header.view - plan.size === lastTurnView) return 'a loss after a turn that was not skipped'
   const bytes = body.lostBytes + namedBytesOf(body)
   return bytes > proposerBytesOf(plan)
     ? `a block that counts for ${bytes} bytes with its loss`

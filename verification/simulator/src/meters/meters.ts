@@ -48,6 +48,8 @@ interface Shard {
   readonly ordered: Set<Hash>
   /** By epoch: the view of the end before it. */
   readonly baseViews: number[]
+  /** By proposer: the view of its newest final block. */
+  readonly lastTurns: number[]
   view: number
   height: number
   snapshotBytes: number
@@ -77,6 +79,7 @@ export class Meters {
         machines: new Set(),
         ordered: new Set(),
         baseViews: [],
+        lastTurns: [],
         view: 0,
         height: 0,
         snapshotBytes: 0,
@@ -148,7 +151,13 @@ export class Meters {
     const shard = this.#shardOf(machine)
     if (body.mark?.kind === 'end') shard.baseViews[header.epoch + 1] = header.view
     if (body.lostBytes !== undefined) machine.world.counts.add('loss stated')
-    const excess = lossExcessOf(proposal, shard.baseViews[header.epoch] ?? 0, this.#plan)
+    const excess = lossExcessOf(
+      proposal,
+      shard.baseViews[header.epoch] ?? 0,
+      shard.lastTurns[header.proposer],
+      this.#plan,
+    )
+    if (header.height > shard.height) shard.lastTurns[header.proposer] = header.view
     this.#report('I25 disk', machine, 'commits', excess)
     shard.view = Math.max(shard.view, header.view)
     shard.height = Math.max(shard.height, header.height)

@@ -13,6 +13,11 @@ export const BUDGET_MUTANTS: readonly Mutant[] = [
     edits: { 'boundless-loss': 'return true' },
   },
   {
+    name: 'budgets: a loss in every turn',
+    changes: FORGERS,
+    edits: { 'loss-without-skip': 'return true' },
+  },
+  {
     name: 'budgets: a refund does not count towards the epoch',
     changes: { ...FORGERS, epochs: { ...NO_EPOCHS, epochBlocks: 10_800, epochBytes: 2 ** 20 } },
     edits: { 'uncounted-loss': [' + (body.lostBytes ?? 0)', ''] },

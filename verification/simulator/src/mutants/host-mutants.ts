@@ -69,6 +69,11 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     edits: { 'unprovable-after-restart': '' },
   },
   {
+    name: 'a relay that each acknowledgement makes wait anew',
+    scenario: 'lost bundles that a member delivers one message at a time',
+    edits: { 'trickled-acknowledgements': ['inNext < route.awaited', 'false'] },
+  },
+  {
     name: 'acknowledgements that need messages to travel with',
     edits: { 'no-acknowledgement-1': 'return []', 'no-acknowledgement-2': '' },
   },

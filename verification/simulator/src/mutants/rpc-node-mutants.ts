@@ -17,6 +17,15 @@ const BUGS: readonly Mutant[] = [
   },
   { name: 'a filter that skips a gap', edits: { 'filter-over-gap': 'const isGap = false' } },
   { name: 'a payment that waits after a gap', edits: { 'waiting-after-gap': '' } },
+  {
+    name: 'a payment that fails by one refusal',
+    edits: { 'failed-by-refusal': ['...way,', "...way, state: 'failed',"] },
+  },
+  { name: 'an old block as the latest', edits: { 'old-latest': 'return true' } },
+  {
+    name: 'the history of a discarded ledger stays',
+    edits: { 'kept-history': ['follower?.isOfOtherLedger === true', 'false'] },
+  },
 ]
 
 /** Bugs of the RPC node. They are searched for in the drawn worlds of `--rpc-node`. */

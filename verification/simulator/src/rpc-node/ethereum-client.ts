@@ -108,10 +108,11 @@ export class EthereumClient {
     const head = Number(fieldOf(latest, 'number'))
     const blocks = model.blocks.slice(0, head + 1)
     this.#expect(`block ${head}`, fieldOf(latest, 'hash'), `0x${model.blocks[head]?.hash}`)
+    const named = [...chain.lowestHeads.values()]
     this.#check(
-      head >= chain.lowestHead,
+      named.filter((number) => number <= head).length > this.#timeline.world.faultyMax,
       'answers',
-      `block ${head} is served as the latest, though validators have named none below ${chain.lowestHead}`,
+      `block ${head} is served as the latest, though honest validators have named ${named.join() || 'none'}`,
     )
     this.#expect('a nonce', nonce, quantityOf(accountOf(blocks, address).nonce))
     const earlier = model.blocks.slice(0, past + 1)

@@ -1,4 +1,4 @@
-import type { Random } from '@shardnet/protocol/primitives'
+import { must, type Random } from '@shardnet/protocol/primitives'
 import { isWithoutTrace, resultNameOf } from '@shardnet/protocol/wire'
 import type { ClientTransfer } from '../world/client-transfer.ts'
 import { RPC_INVARIANT } from './ethereum-client.ts'
@@ -7,6 +7,8 @@ import type { RpcProcess } from './rpc-process.ts'
 import type { Timeline } from './timeline.ts'
 
 const FORWARDED_SHARE = 0.5
+/** The share of forwarded transactions that a Byzantine validator refuses, and yet passes on. */
+const FALSELY_REFUSED_SHARE = 0.2
 /** After these refusals a client goes on waiting, as the RPC node's JSON-RPC knows. */
 const PASSING: ReadonlySet<string | null> = new Set(['NONCE_TAKEN', 'NOT_VOTING', 'RESHARDING'])
 
@@ -19,6 +21,8 @@ export class PaymentClient {
   readonly #generations: readonly Generation[]
   /** By id, the shard's height at which a process first forwarded the transaction. */
   readonly #forwardedAt = new WeakMap<RpcProcess, Map<string, number>>()
+  /** The transactions that were shown as failed before any block had them. */
+  readonly #failedEarly = new Set<string>()
 
   /** @param generations all that there have been, which the caller adds to. */
   constructor(timeline: Timeline, random: Random, generations: readonly Generation[]) {
@@ -29,7 +33,7 @@ export class PaymentClient {
 
   /** Lets some of the transactions that a validator gets come through the RPC node. */
   forward(process: RpcProcess, transfer: ClientTransfer): ClientTransfer {
-    const { genesis, checkers } = this.#timeline.world
+    const { genesis, checkers, plan } = this.#timeline.world
     const isTaken = process.task.pausedMs === 0 && this.#random.chance(FORWARDED_SHARE)
     const sent =
       isTaken && process.core?.submissions.add(genesis.networkId, transfer.bytes, 'client')
@@ -37,7 +41,13 @@ export class PaymentClient {
     const heights = this.#forwardedAt.get(process) ?? new Map<string, number>()
     if (!heights.has(sent.id)) heights.set(sent.id, checkers.agreement.heightOf(transfer.shard))
     this.#forwardedAt.set(process, heights)
-    return { ...transfer, onRefused: (name) => (sent.refusal = PASSING.has(name) ? null : name) }
+    const onRefused = (name: string | null): void => {
+      sent.refusal = PASSING.has(name) ? null : name
+      void this.#judge(process, must(this.#generations.at(-1), 'a generation serves'), sent.id)
+    }
+    if (plan.byzantine !== 'none' && this.#random.chance(FALSELY_REFUSED_SHARE))
+      onRefused('BAD_SIGNATURE')
+    return { ...transfer, onRefused }
   }
 
   /** Asks for a transaction of some generation, also of a discarded ledger. */
@@ -63,6 +73,7 @@ export class PaymentClient {
         if (found?.kind === 'waiting' && due.some(({ height }) => height > forwardedAt))
           return `${id} was executed, and is said to wait`
         if (effect === undefined) continue
+        if (this.#failedEarly.has(id)) return `${id} was shown as failed, and then took effect`
         if (view?.state === 'failed' && view.height !== effect.height)
           return `${id} is said to have failed: ${view.sentence}`
         if (view?.state === 'waiting' && view.kind === 'transfer' && view.result !== null)
@@ -84,6 +95,7 @@ export class PaymentClient {
     ])
     const view = shown?.kind === 'transaction' ? shown.transaction : undefined
     const copies = generation.origin === process.serving?.origin ? generation.copies.get(id) : []
+    if (view?.state === 'failed' && view.height === null) this.#failedEarly.add(id)
     if (found !== undefined) counts.add(`RPC node: index answers ${found.kind}`)
     const claims = [
       ...(found?.kind === 'executed' ? [found.result] : []),

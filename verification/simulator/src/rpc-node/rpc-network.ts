@@ -11,9 +11,10 @@ import type { Task } from './timeline.ts'
 const DELAY_MEAN_MS = 5
 const STARVED_MS = [2_000, 15_000] as const
 const TIMEOUT_MS = 10_000
+const BEHIND_BLOCKS = 2
 
 /** Hears of each head that an honest validator names to a task. */
-export type HeadListener = (generation: Generation, chain: number, head: number) => void
+export type HeadListener = (generation: Generation, address: string, head: number) => void
 
 /** The links between a simulated RPC node and the validators of all generations. */
 export class RpcNetwork {
@@ -38,7 +39,7 @@ export class RpcNetwork {
       createLinks: (listener) => this.#linksOf(task, listener),
       createFeed: ({ generation }, onConfirmed) => {
         const found = this.running.find(({ known }) => known.generation === generation)
-        return this.#feedOf(task, must(found, 'it runs'), { onConfirmed, onHead })
+        return this.#feedOf(task, must(found, 'it runs'), onConfirmed)
       },
       keepAwake: () => {},
     }
@@ -72,8 +73,7 @@ export class RpcNetwork {
       if (machine?.isPaused === true) return
       const answer = await generation?.answer(address, method, params)
       const head: unknown = Reflect.get(Object(answer), 'newest')
-      if (generation && machine && typeof head === 'number')
-        onHead(generation, Number(Reflect.get(params, 'chain')), head)
+      if (generation && machine && typeof head === 'number') onHead(generation, address, head)
       const isNone = answer === undefined || (answer === null && method === 'shardnet_getReceipts')
       const delayMs = this.isStarved ? this.#random.between(...STARVED_MS) : this.#delayMs()
       task.later(delayMs, () => (isNone ? fail('unreachable') : resolve(answer)))
@@ -117,11 +117,7 @@ export class RpcNetwork {
   }
 
   /** A block is confirmed when f + 1 honest validators that can be reached still have its event. */
-  #feedOf(
-    task: Task,
-    generation: Generation,
-    listener: { onConfirmed(event: CommitEvent): void; onHead: HeadListener },
-  ): Feed {
+  #feedOf(task: Task, generation: Generation, onConfirmed: (event: CommitEvent) => void): Feed {
     const { plan, faultyMax, checkers } = generation.world
     const { configurations } = checkers.moves
     const [heights, atWelcome]: [number[], number[]] = [[], []]
@@ -140,11 +136,8 @@ export class RpcNetwork {
       )
       if (!isOpen || this.isStarved || holders.length <= faultyMax) return
       const { event } = must(generation.executions[shard]?.[height - 1], 'it is executed').executed
-      if (height > (reachedBy(shard)?.atWelcome ?? Infinity))
-        for (const { chain, number } of event.evmBlocks ?? [])
-          listener.onHead(generation, chain, number)
       heights[shard] = height
-      listener.onConfirmed(event)
+      onConfirmed(event)
       task.later(this.#delayMs(), () => confirmNext(shard))
     }
     const numberAt = (shard: number, validator: number, configuration: number) => {
@@ -162,6 +155,12 @@ export class RpcNetwork {
       followFrom: (shard, height) => void (heights[shard] = height),
       heights: () => [...heights],
       reachedBy,
+      isBehind: (shard, seat) =>
+        membersOf(shard).some(
+          ({ machine, ledger }) =>
+            machine.seat.validator === seat &&
+            ledger.height + BEHIND_BLOCKS <= (heights[shard] ?? 0),
+        ),
       open: () => {},
       tick: () =>
         heights.forEach((_, shard) => task.later(this.#delayMs(), () => confirmNext(shard))),

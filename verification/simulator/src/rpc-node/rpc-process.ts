@@ -29,8 +29,8 @@ export interface ChainTask extends ChainGroup {
   readonly service: ChainService
   /** The generation that served when it started. */
   readonly generation: number
-  /** The lowest head that an honest validator has named to it or to its process; or infinite. */
-  lowestHead: number
+  /** By address, the lowest head that each honest validator has named to it. */
+  readonly lowestHeads: Map<string, number>
 }
 
 /** The answer to a call of Ethereum's JSON-RPC. */
@@ -61,9 +61,7 @@ export class RpcProcess {
     const { task } = this
     const machine = this.#machine
     const { network, archived, plan } = machine
-    const onHead = (generation: Generation, chain: number, head: number) =>
-      this.#onHead(this.core?.chains.groups[chain], generation, head)
-    const ports = { ...this.#portsOf(task), validators: network.portOf(task, onHead) }
+    const ports = { ...this.#portsOf(task), validators: network.portOf(task, () => {}) }
     const core = new Core(await Segments.open(ports, plan.segmentBytes), {
       ...ports,
       archive: archiveOf(archived),
@@ -87,20 +85,22 @@ export class RpcProcess {
     return { clock: task, disk: disk.portOf(task), log }
   }
 
-  #onHead(chain: ChainTask | undefined, { known }: Generation, head: number): void {
+  #onHead(chain: ChainTask, { known }: Generation, address: string, head: number): void {
+    const { lowestHeads } = chain
     // What a predecessor says is true, but older than the start.
-    if (chain !== undefined && known.generation >= chain.generation)
-      chain.lowestHead = Math.min(chain.lowestHead, head)
+    if (known.generation >= chain.generation)
+      lowestHeads.set(address, Math.min(lowestHeads.get(address) ?? head, head))
   }
 
   #startChain(parameters: EvmParameters, index: number): ChainTask {
     const { timeline, network, plan } = this.#machine
     const task = new Task(timeline, this.task)
-    const validators = network.portOf(task, (from, _, head) => this.#onHead(chain, from, head))
+    const validators = network.portOf(task, (...heard) => this.#onHead(chain, ...heard))
     const host = { ...this.#portsOf(task), validators, onBlock: () => {} }
     const service = new ChainService({ parameters, bytesMax: plan.historyBytes }, index, host)
     const chain = {
-      ...{ task, service, chains: [index], failure: null, lowestHead: Infinity },
+      ...{ task, service, chains: [index], failure: null },
+      lowestHeads: new Map<string, number>(),
       generation: this.serving?.known.generation ?? 0,
       reports: [] as ChainTask['reports'],
       tell: ((news) =>

@@ -84,6 +84,10 @@ function describeFields(message: PeerMessage): string {
       return `parcel of ${message.count} for view ${message.view}`
     case 'awake':
       return `awake in view ${message.view}`
+    case 'ping':
+      return `ping in view ${message.view}`
+    case 'pong':
+      return 'pong'
     case 'share':
     case 'revealedShares':
     case 'fetchLink':

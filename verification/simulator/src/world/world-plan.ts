@@ -84,6 +84,8 @@ export interface WorldPlan {
   readonly character?: Character
   /** Faults act for this long. */
   readonly faultPhaseMs: number
+  /** Shards 0 and 1 cannot reach each other for this long from the start. */
+  readonly relayOutageMs?: number
   /** Heights that each shard of a liveness run reaches. */
   readonly targetHeight: number
   /** Real BLS and ed25519 in place of the stand-ins. */

@@ -40,6 +40,7 @@ import { FaultCounts } from '../faults/fault-counts.ts'
 import type { FaultTargets } from '../faults/fault-targets.ts'
 import { freezeMachines } from '../faults/freeze.ts'
 import { Injector } from '../faults/injector.ts'
+import { cutRelays } from '../faults/relay-outage.ts'
 import type { Actor } from './actor.ts'
 import type { DealWorld } from './deal-load.ts'
 import type { ClientMemory } from './client-transfer.ts'
@@ -170,6 +171,7 @@ export class World {
     for (const actor of this.#actors) actor?.start()
     this.machines.forEach((_, shard) => this.#arriveLater(shard))
     this.#load.planFloods(this)
+    if (plan.relayOutageMs !== undefined) cutRelays(this.queue, this.#targets(), plan.relayOutageMs)
     const injector = new Injector(this.queue, this.#targets())
     injector.start()
     if (this.genesis.isSuccessor) injector.disturbFirstStart()
