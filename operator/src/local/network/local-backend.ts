@@ -18,6 +18,7 @@
  * stopped.
  */
 
+import { availableParallelism } from 'node:os'
 import { initialise } from '@shardnet/node/activation'
 import { splitAddress } from '@shardnet/node/config'
 import { rename } from 'node:fs/promises'
@@ -58,6 +59,9 @@ export interface LocalBackendOptions extends SetContext {
   /** Where account tables are kept for all testnets. */
   readonly cacheFolder: string
 }
+
+/** The longest time for which a process that is loading holds back the start of another. */
+const LOADING_MS_MAX = 3_000
 
 export class LocalBackend {
   readonly #options: LocalBackendOptions
@@ -135,7 +139,8 @@ export class LocalBackend {
     const nowMs = performance.now()
     const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
     const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
-    const starts = steps.filter(({ action }) => action.kind === 'startValidator')
+    const due = steps.filter(({ action }) => action.kind === 'startValidator')
+    const starts = this.#limitStandbyStarts(due, nowMs)
     await Promise.all(starts.map(({ set, action }) => this.#restore(set, action.validator)))
     const activations = steps.filter(({ action }) => action.kind === 'initialiseValidator')
     // A dense process loads its code meanwhile.
@@ -150,7 +155,25 @@ export class LocalBackend {
     if (starts.length > 0) this.#save()
     for (const { action } of starts)
       console.log(`${new Date().toISOString()} started ${action.validator.name}`)
-    return Math.min(...plans.map(({ plan }) => plan.wakeAtMs))
+    const deferredMs = starts.length < due.length ? nowMs + LOADING_MS_MAX : Infinity
+    return Math.min(deferredMs, ...plans.map(({ plan }) => plan.wakeAtMs))
+  }
+
+  /**
+   * Lets the processes of a successor load on half of the cores, so that they do not starve the
+   * network that still serves. Returns the starts that may take place now.
+   */
+  #limitStandbyStarts<Start extends { readonly set: ValidatorSet }>(
+    starts: readonly Start[],
+    nowMs: number,
+  ): readonly Start[] {
+    if (this.#state.mode === 'dense') return starts
+    const standby = this.generations
+      .filter(({ state }) => state.attempt === undefined && this.find(state.network.predecessor))
+      .flatMap(({ sets }) => sets)
+    const loading = standby.reduce((sum, set) => sum + set.countLoading(nowMs - LOADING_MS_MAX), 0)
+    let free = Math.ceil(availableParallelism() / 2) - loading
+    return starts.filter(({ set }) => !standby.includes(set) || free-- > 0)
   }
 
   /**

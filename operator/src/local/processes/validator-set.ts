@@ -54,6 +54,8 @@ interface SupervisedValidator {
   backOff: BackOff
   notBeforeMs: number
   lastEnd: string | null
+  /** When its present process was started, on the monotonic clock. */
+  startedAtMs?: number
   exitedAtMs?: number | undefined
   wasKilled?: boolean
   /** Whether the supervisor itself is ending its process, to start it in another way. */
@@ -108,6 +110,13 @@ export class ValidatorSet {
     return this.#seats.some(
       (seat) => !isUp(seat) && seat.lastEnd === null && seat.process?.registration === undefined,
     )
+  }
+
+  /** The number of its processes that were started after `sinceMs`, and are not up yet. */
+  countLoading(sinceMs: number): number {
+    return this.#seats.filter(
+      (seat) => seat.process !== null && !isUp(seat) && (seat.startedAtMs ?? 0) > sinceMs,
+    ).length
   }
 
   /**
@@ -228,6 +237,7 @@ export class ValidatorSet {
       onEnd: (end) => this.#onEnd(seat, end),
     })
     seat.process = process
+    seat.startedAtMs = performance.now()
     seat.state.process = process.identity
   }
 
