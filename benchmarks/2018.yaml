@@ -29,5 +29,6 @@ metadata: { name: size-of-2018 }
 spec:
   testnet: size-of-2018
   workload: { crossShard: 50% }
+  entries: 4
   arrivals: { schedule: [{ rate: 120000, for: 60s }] }
   criteria: { steady: true }

@@ -14,5 +14,6 @@ metadata: { name: million }
 spec:
   testnet: million
   workload: { crossShard: 50% }
+  entries: 15
   arrivals: { schedule: [{ rate: 1100000, for: 120s }] }
   criteria: { steady: true }

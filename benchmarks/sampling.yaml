@@ -15,4 +15,5 @@ metadata: { name: sampling }
 spec:
   testnet: sampling
   workload: { crossShard: 50% }
+  entries: 4
   arrivals: { schedule: [{ rate: 22500, for: 30s }] }

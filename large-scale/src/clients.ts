@@ -1,78 +1,144 @@
-import { DEFAULT_PAUSES, PATIENCE } from '@shardnet/load-generator/counting'
+import { LagWatch } from '@shardnet/client/lag-watch'
+import { DEFAULT_PAUSES, Router } from '@shardnet/load-generator/counting'
+import { type Availability, chooseValidator, SILENT_MS } from '@shardnet/node/follow'
+import { arenaOf } from '@shardnet/protocol/wire'
 import { must } from '@shardnet/protocol/primitives'
 import type { Draws } from './draws.ts'
-import type { Entry } from './entry.ts'
-import { ACCOUNTS_PER_SHARD } from './genesis.ts'
+import type { Transfer } from './entry.ts'
+import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
 import type { Member } from './member.ts'
 import type { ShardContext } from './shard-context.ts'
 
 /** How often the load generator looks for what it has to send again. */
 const SWEEP_MS = 100
 
-interface Target {
-  readonly member: Member
-  readonly entry: Entry
-  /** Until then it gets no new transfers, because one was overdue. */
-  replacedUntilMs: number
+/** A transfer that no block has ordered yet. */
+interface Pending extends Transfer {
+  seat: number
+  /** When its validator got it; null while none has it. */
+  heldSinceMs: number | null
+  retryMs: number
+  isCopied: boolean
 }
 
 /**
- * The load generator's part in one shard. It spreads the drawn transfers evenly over the entries.
- * In a run with faults it also turns to the next entry as the generator's `Dispatcher` does: at
- * once for new transfers if a validator is dead, and after that one's pauses for what it holds.
+ * The load generator's part in one shard. It sends each drawn transfer to its entry. In a run with
+ * faults it also follows the transfers until a block orders them, and chooses validators and sends
+ * copies by the generator's own rules: `Router`, `chooseValidator` and `LagWatch`.
  */
 export class Clients {
   readonly #context: ShardContext
   readonly #draws: Draws
-  readonly #targets: readonly Target[]
+  readonly #members: readonly Member[]
+  readonly #router: Router
+  readonly #lags = new LagWatch<number>()
+  /** By entry: the number of transfers that its payers have made. */
+  readonly #made: number[]
+  #pending: Pending[] = []
   #sweptAtMs = 0
 
   constructor(context: ShardContext, draws: Draws, members: readonly Member[]) {
+    const { size, entries } = context.plan
     this.#context = context
     this.#draws = draws
-    this.#targets = members.flatMap((member) =>
-      member.entry === null ? [] : { member, entry: member.entry, replacedUntilMs: 0 },
-    )
+    this.#members = members
+    this.#router = new Router(size, entries)
+    this.#made = Array.from({ length: entries }, () => 0)
   }
 
   /** Call it when all members are at `nowMs`, before they run to `endMs`. */
   send(nowMs: number, endMs: number): void {
     const { plan, shard, tally } = this.#context
-    if (plan.faults.length > 0 && nowMs >= this.#sweptAtMs + SWEEP_MS) this.#resend(nowMs)
+    const hasFaults = plan.faults.length > 0
+    if (hasFaults && nowMs >= this.#sweptAtMs + SWEEP_MS) this.#sweep(nowMs)
     for (const { scheduledMs, draft } of this.#draws.takeUntil(shard, endMs)) {
       const payee = draft.payeeShard * ACCOUNTS_PER_SHARD + (draft.payeeIndex % ACCOUNTS_PER_SHARD)
+      const transfer = this.#assignPayer(draft.salt % plan.entries, scheduledMs, payee)
+      const seat = this.#router.chooseEntry(draft.salt)
       tally.onSent(scheduledMs)
-      this.#entryFrom(draft.salt, scheduledMs).add(scheduledMs, scheduledMs, payee)
+      if (hasFaults) {
+        const pending = { ...transfer, seat, heldSinceMs: null, retryMs: 0, isCopied: false }
+        this.#pending.push(pending)
+        this.#dispatch(pending, seat, scheduledMs)
+      } else must(this.#members[seat]?.entry, 'an entry has a queue').add(scheduledMs, transfer)
     }
   }
 
-  #resend(nowMs: number): void {
-    const { plan, tally } = this.#context
-    const patienceMs = Math.max(DEFAULT_PAUSES.unansweredMs, PATIENCE * tally.orderingMs)
+  /**
+   * An account matters to the model only by its shard. So each entry has payers of its own, who pay
+   * in turns: no nonce comes before its time.
+   */
+  #assignPayer(entry: number, scheduledMs: number, payee: number): Transfer {
+    const payers = Math.floor(ACCOUNTS_PER_SHARD / this.#made.length)
+    const made = this.#made[entry] ?? 0
+    this.#made[entry] = made + 1
+    const payer = entry * payers + (made % payers)
+    return { scheduledMs, payee, payer, nonce: Math.floor(made / payers) }
+  }
+
+  /** Returns whether a validator took the transfer. */
+  #dispatch(pending: Pending, preferred: number, nowMs: number): boolean {
+    const findAt = (seat: number) => ({ seat, ...this.#observe(seat, nowMs) })
+    const seat = chooseValidator(this.#members.length, preferred, findAt)?.seat
+    if (seat === undefined) {
+      pending.heldSinceMs = null
+      pending.retryMs = nowMs + DEFAULT_PAUSES.lostMs
+      return false
+    }
+    const { entry, faults } = must(this.#members[seat], 'a seat has a member')
+    const isAcknowledged = faults?.measureStoppedMs(nowMs) === null
+    pending.seat = seat
+    pending.heldSinceMs = nowMs
+    pending.retryMs = nowMs + DEFAULT_PAUSES[isAcknowledged ? 'acknowledgedMs' : 'unansweredMs']
+    must(entry, 'with faults each member has a queue').add(nowMs, pending)
+    return true
+  }
+
+  /** The state of a validator's connection, as a generator would see it. */
+  #observe(seat: number, nowMs: number): Availability {
+    const faults = must(this.#members[seat]?.faults, 'the run has faults')
+    const isTaking = nowMs >= faults.deadUntilMs
+    const isTalking = isTaking && (faults.measureStoppedMs(nowMs) ?? 0) < SILENT_MS
+    return { isTaking, isTalking, isAnswering: isTalking, isBehind: this.#lags.isBehind(seat) }
+  }
+
+  #sweep(nowMs: number): void {
+    const { tally } = this.#context
+    const router = this.#router
     this.#sweptAtMs = nowMs
-    for (const [at, target] of this.#targets.entries()) {
-      const { deadFromMs, deadUntilMs, untilMs } = must(target.member.faults, 'the run has faults')
-      const next = this.#entryFrom(at + 1, nowMs)
-      const isUp = ({ member }: Target) => nowMs >= (member.faults?.deadUntilMs ?? 0)
-      if (next === target.entry || !this.#targets.some(isUp)) continue
-      const isLost = nowMs >= deadFromMs + DEFAULT_PAUSES.lostMs && nowMs < deadUntilMs
-      const count = target.entry.handOver(next, isLost ? Infinity : nowMs - patienceMs, nowMs)
-      tally.onResent(count)
-      // The generator replaces an entry only by a validator that is none yet.
-      if (count > 0 && plan.entries < plan.size) target.replacedUntilMs = untilMs
+    for (const [seat, { replica }] of this.#members.entries())
+      this.#lags.observe(seat, replica.execution.height, tally.blocks.length, nowMs)
+    this.#pending = this.#pending.filter((pending) => this.#review(pending, nowMs))
+    router.update(nowMs)
+    for (const pending of this.#pending) {
+      const { seat, heldSinceMs, retryMs } = pending
+      if (heldSinceMs === null) {
+        if (retryMs > nowMs) continue
+      } else {
+        const isBehind = this.#lags.isBehind(seat)
+        if (!router.isOverdue(nowMs - heldSinceMs, retryMs <= nowMs, isBehind)) continue
+        pending.isCopied = true
+        router.replaceEntry(seat)
+      }
+      if (this.#dispatch(pending, router.chooseNext(seat), nowMs)) tally.onResent(1)
     }
   }
 
-  /** The first usable entry validator at or after index `place`; the search wraps around. */
-  #entryFrom(place: number, nowMs: number): Entry {
-    const { length } = this.#targets
-    for (let step = 0; ; step++) {
-      const { member, entry, replacedUntilMs } = must(
-        this.#targets[(place + step) % length],
-        'an entry',
-      )
-      if (step === length || nowMs >= Math.max(replacedUntilMs, member.faults?.deadUntilMs ?? 0))
-        return entry
-    }
+  /** Tells the router what became of a transfer. Returns whether it is still pending. */
+  #review(pending: Pending, nowMs: number): boolean {
+    const { chain, genesis, shard } = this.#context
+    const { seat, heldSinceMs, payer, nonce } = pending
+    const { view } = arenaOf(must(genesis.accounts[shard], 'a shard has accounts'))
+    const isOrdered = chain.ledger.checkNonce(view, payer * ROW_BYTES + 32, nonce) === 'used'
+    if (heldSinceMs === null) return !isOrdered
+    const faults = must(this.#members[seat]?.faults, 'the run has faults')
+    if (isOrdered) {
+      if (!pending.isCopied) this.#router.onOrdered(seat, heldSinceMs, nowMs)
+    } else if (nowMs < faults.deadUntilMs) {
+      pending.heldSinceMs = null
+      pending.retryMs = Math.min(pending.retryMs, faults.deadFromMs + DEFAULT_PAUSES.lostMs)
+      pending.isCopied = true
+    } else this.#router.onWaiting(seat, heldSinceMs, nowMs)
+    return !isOrdered
   }
 }

@@ -70,6 +70,7 @@ const MODELLED = {
       .split(' ')
       .map((name) => `workload.${name}`),
     'arrivals',
+    'entries',
     'faults',
     'criteria',
     'search',
@@ -82,7 +83,7 @@ const MODELLED = {
  */
 export function planOfDocuments({ testnet, loadTest, input }: SimulatedRun): LargeScalePlan {
   const { shards, validatorsPerShard: size, protocol, genesis } = testnet.spec
-  const { workload, criteria, faults } = loadTest.spec
+  const { workload, criteria, faults, entries } = loadTest.spec
   const load = input ?? plannedLoadOf(loadTest.spec, () => [], { shards })
   const isModelled = PROFILES.includes(workload.profile) && !isEvmWorkload(load.workload)
   const byDefault = {
@@ -113,6 +114,7 @@ export function planOfDocuments({ testnet, loadTest, input }: SimulatedRun): Lar
     ...choicesOf(testnet.spec),
     accountsPerShard: genesis.accountsPerShard,
     load,
+    entries,
     faults,
   })
   const conflicts = [
@@ -202,7 +204,6 @@ function conflictsOf(
   const rules: readonly (readonly [keyof typeof simulation, isBroken: boolean, string])[] = [
     ['wholeShards', wholeShards > shards, `at most the ${shards} shards`],
     ['wholeShards', isSample && why !== null, `all ${shards} shards with ${why}`],
-    ['entries', plan.entries > size, `at most the ${size} validators of a shard`],
     ['warmUp', !isSearch && isOddWarmUp, 'whole seconds within the load'],
     ['warmUp', isSearch, 'none in a search, whose trials have their own'],
     ['drain', isSearch, 'none in a search, whose trials have their own'],

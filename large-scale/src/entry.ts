@@ -40,16 +40,18 @@ interface EntryHost {
   readUplink(): Uplink | null
 }
 
-/** The columns of a transfer that waits: when it arrives, when it was scheduled, and its payee. */
-const COLUMNS = 3
-
-/** Encoded transfers that may have to be sent again, with the account and nonce of the last. */
-interface Held {
-  readonly body: Uint8Array
-  readonly sinceMs: number
+/** A transfer before it is encoded. All its copies have one nonce, so a block executes one. */
+export interface Transfer {
+  readonly scheduledMs: number
+  /** A row in the accounts of all shards. */
+  readonly payee: number
+  /** A row in the accounts of this shard. */
   readonly payer: number
   readonly nonce: number
 }
+
+/** The columns of a transfer that waits: its time of arrival, and the fields of `Transfer`. */
+const COLUMNS = 5
 
 /**
  * The admission queue of one validator, which packs batches and parcels by the host's rules. It
@@ -58,7 +60,6 @@ interface Held {
 export class Entry {
   readonly #context: ShardContext
   readonly #host: EntryHost
-  readonly #index: number
   readonly #batchCountMax: number
   /**
    * Rows of the transfers that are in no batch yet: from `#taken` on, and here up to `#arrived`.
@@ -68,9 +69,6 @@ export class Entry {
   #arrived = 0
   /** The number of waiting transfers that is worth a wake-up, if so many are not under way yet. */
   #awaited = 0
-  /** In a run with faults: what has left the queue, until a block is known to have executed it. */
-  #held: Held[] = []
-  #made = 0
   #checking = 0
   /** The number of this validator's batches that no executed block contains yet. */
   #underWay = 0
@@ -85,53 +83,17 @@ export class Entry {
   #packedForMs = -1
   #wakesAtMs = Infinity
 
-  /** `index`: its place among the shard's entries, which decides whose payers it has. */
-  constructor(context: ShardContext, host: EntryHost, index: number) {
+  constructor(context: ShardContext, host: EntryHost) {
     this.#context = context
     this.#host = host
-    this.#index = index
     this.#batchCountMax = Math.floor(context.plan.batchBytesMax / TRANSFER_BYTES)
   }
 
-  /** A client sends a transfer at `sentMs`. `payee` is a row in the accounts of all shards. */
-  add(sentMs: number, scheduledMs: number, payee: number): void {
+  /** A client sends a transfer at `sentMs`. */
+  add(sentMs: number, { scheduledMs, payee, payer, nonce }: Transfer): void {
     const arrivesAtMs = sentMs + this.#host.clientDelayMs
-    const rows = this.#waiting.push(arrivesAtMs, scheduledMs, payee) / COLUMNS
+    const rows = this.#waiting.push(arrivesAtMs, scheduledMs, payee, payer, nonce) / COLUMNS
     if (rows - this.#taken === this.#awaited) this.#wakeAt(arrivesAtMs)
-  }
-
-  /**
-   * The clients send to another entry what this one has had since `overdueMs` without effect, and
-   * the number of these transfers is returned. Encoded ones keep their nonces, so that a block
-   * executes only one copy.
-   */
-  handOver(next: Entry, overdueMs: number, nowMs: number): number {
-    const { chain, genesis, shard } = this.#context
-    const { view } = arenaOf(must(genesis.accounts[shard], 'a shard has accounts'))
-    const { overdue = [], recent = [] } = Object.groupBy(
-      this.#held.filter(
-        ({ payer, nonce }) => chain.ledger.checkNonce(view, payer + 32, nonce) !== 'used',
-      ),
-      ({ sinceMs }) => (sinceMs <= overdueMs ? 'overdue' : 'recent'),
-    )
-    this.#held = recent
-    this.#returned = this.#returned.filter(
-      (each) => !overdue.some(({ body }) => body === each.body),
-    )
-    let count = 0
-    for (const held of overdue) {
-      const sinceMs = nowMs + next.#host.clientDelayMs
-      next.#held.push({ ...held, sinceMs })
-      next.#returned.push({ body: held.body, sinceMs })
-      next.#wakeAt(sinceMs)
-      count += held.body.length / TRANSFER_BYTES
-    }
-    for (; (this.#arrivalMsOf(this.#taken) ?? NaN) <= overdueMs; count++) {
-      const at = this.#taken++ * COLUMNS
-      next.add(nowMs, this.#waiting[at + 1] ?? 0, this.#waiting[at + 2] ?? 0)
-    }
-    this.#arrived = Math.max(this.#arrived, this.#taken)
-    return count
   }
 
   onBatchLogged(digest: Hash): void {
@@ -271,22 +233,16 @@ export class Entry {
     return body
   }
 
-  /**
-   * An account matters to the model only by its shard. So each entry has payers of its own, who pay
-   * in turns: no nonce comes before its time.
-   */
   #bodyOf(first: number, count: number): Uint8Array {
-    const { plan, genesis, shard } = this.#context
-    const payers = Math.floor(ACCOUNTS_PER_SHARD / plan.entries)
+    const { genesis, shard } = this.#context
     const accounts = genesis.accounts.map((rows) => arenaOf(rows).view)
     const own = must(accounts[shard], 'a shard has accounts')
     const { bytes, view } = arenaOf(Buffer.alloc(count * TRANSFER_BYTES, this.#template()))
-    let [payer, nonce] = [0, 0]
     for (let i = 0; i < count; i++) {
       const at = i * TRANSFER_BYTES
       const row = (first + i) * COLUMNS
-      payer = (this.#index * payers + (this.#made % payers)) * ROW_BYTES
-      nonce = Math.floor(this.#made++ / payers)
+      const payer = (this.#waiting[row + 3] ?? 0) * ROW_BYTES
+      const nonce = this.#waiting[row + 4] ?? 0
       const account = this.#waiting[row + 2] ?? 0
       const to = Math.floor(account / ACCOUNTS_PER_SHARD)
       const payee = (account % ACCOUNTS_PER_SHARD) * ROW_BYTES + 32
@@ -307,8 +263,6 @@ export class Entry {
         bytes.subarray(at, at + TRANSFER_BYTES),
       )
     }
-    if (count > 0 && plan.faults.length > 0)
-      this.#held.push({ body: bytes, sinceMs: this.#arrivalMsOf(first) ?? 0, payer, nonce })
     return bytes
   }
 

@@ -113,12 +113,13 @@ interface Link {
 export class MemberFaults {
   deadFromMs = 0
   deadUntilMs = 0
-  /** When the last of its faults ends. */
-  untilMs = 0
   readonly #queue: EventQueue
   readonly #random: Random
   readonly #links = new Map<string, Link>()
   #rules: readonly Rule[] = []
+  /** When the last of its faults ends. */
+  #untilMs = 0
+  #stoppedFromMs = 0
   #stoppedUntilMs = 0
 
   constructor(queue: EventQueue, random: Random) {
@@ -129,16 +130,22 @@ export class MemberFaults {
   apply(step: FaultStep, forMs: number): void {
     const { nowMs } = this.#queue
     const untilMs = nowMs + forMs + (step.kind === 'kill' ? RESTART_MS : 0)
-    this.untilMs = Math.max(this.untilMs, untilMs)
+    this.#untilMs = Math.max(this.#untilMs, untilMs)
     if (step.kind === 'shape') {
       const rules = step.rules.map((rule) => ({ ...NO_EFFECT, ...rule, untilMs }) as Rule)
       this.#rules = [...this.#rules, ...rules]
       return this.#links.clear()
     }
+    if (nowMs >= this.#stoppedUntilMs) this.#stoppedFromMs = nowMs
     this.#stoppedUntilMs = Math.max(this.#stoppedUntilMs, untilMs)
     if (step.kind === 'pause') return
     if (nowMs >= this.deadUntilMs) this.deadFromMs = nowMs
     this.deadUntilMs = Math.max(this.deadUntilMs, untilMs)
+  }
+
+  /** The time for which the member has been paused or dead; null while it runs. */
+  measureStoppedMs(nowMs: number): number | null {
+    return nowMs < this.#stoppedUntilMs ? nowMs - this.#stoppedFromMs : null
   }
 
   /** Does some work of the member now or, if it is paused or dead, when it runs again. */
@@ -163,7 +170,7 @@ export class MemberFaults {
     purpose: Purpose,
     nowMs: number,
   ): number | null {
-    if (nowMs >= this.untilMs) return nowMs
+    if (nowMs >= this.#untilMs) return nowMs
     const link = this.#linkOf(direction, peer, nowMs)
     if (link.condition === null) return nowMs
     const draws = { lossDraw: 0, jitterDraw: this.#random.float() }

@@ -45,8 +45,8 @@ const FRAME_OVERHEAD_BYTES = 100
 /** A seat, with the clock and the cores that it has, alone or with others. */
 interface Placement {
   readonly self: number
-  /** Its place among the validators that clients send to, if it is one. */
-  readonly entry: number | null
+  /** Whether clients may send to it. */
+  readonly isEntry: boolean
   readonly queue: EventQueue
   readonly processor: Processor
 }
@@ -95,7 +95,7 @@ export class Member {
   /** The one-way delay between this validator and the clients, in milliseconds. */
   readonly clientDelayMs: number
 
-  constructor(context: ShardContext, { self, entry, processor, queue }: Placement) {
+  constructor(context: ShardContext, { self, isEntry, processor, queue }: Placement) {
     const { plan, genesis, shard, chain } = context
     const { networkId, committees, committeeSizes } = genesis
     this.#context = context
@@ -140,7 +140,7 @@ export class Member {
         ? { networkId, committees, self: { shard, validator: self }, crypto: this.#crypto }
         : null,
     )
-    this.entry = entry === null ? null : new Entry(context, this, entry)
+    this.entry = isEntry ? new Entry(context, this) : null
   }
 
   start(): void {

@@ -89,11 +89,8 @@ export interface LargeScalePlan extends Chosen, PlannedLoad {
 const WHOLE_VALIDATORS_MAX = 2_000
 /** The number of shards that a sampled simulation runs with all their validators. */
 export const SAMPLE_SHARDS = 2
-/** The largest committee that gets the block interval and the entries of a real testnet. */
+/** The largest committee that gets the block interval of a real testnet. */
 const SMALL_SIZE_MAX = 16
-const ENTRIES_OF_LARGE_MIN = 4
-/** Transaction copies a second that one entry can send; each member gets a copy of each. */
-const COPIES_PER_ENTRY = 100_000
 const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
 const DELAY_MS = 50
 const CRITERIA = {
@@ -139,7 +136,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     faults,
     warmUpMs: choices.warmUpMs ?? chooseWarmUpMs(arrivals),
     drainMs: choices.drainMs ?? 60_000,
-    entries: choices.entries ?? entriesOf(size, rate / shards),
+    entries: entrySeatsOf(size, choices.entries).length,
     batchAgeMs:
       choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
     delayMs,
@@ -179,13 +176,6 @@ export function whyNoSample({
   return workload.profile === 'payments'
     ? null
     : `the profile ${workload.profile}, whose shards differ`
-}
-
-/** How many validators of a shard clients send to, by default. */
-export function entriesOf(size: number, rateOfShard: number): number {
-  if (size <= SMALL_SIZE_MAX) return entrySeatsOf(size).length
-  const needed = Math.ceil((rateOfShard * size) / COPIES_PER_ENTRY)
-  return Math.min(size, Math.max(ENTRIES_OF_LARGE_MIN, needed))
 }
 
 /** The warm-up of a real load, in the whole seconds in which the model reads its meters. */

@@ -25,7 +25,7 @@ import {
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
 import { bottleneckOf, fullRateOf } from './bottleneck.ts'
-import { entriesOf, type LargeScalePlan, scaleOf, chooseWarmUpMs } from './plan.ts'
+import { type LargeScalePlan, scaleOf, chooseWarmUpMs } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, runOn } from './run.ts'
 import { Threads } from './threads.ts'
@@ -45,8 +45,6 @@ type RateRange = Pick<SearchOptions, 'rateMin' | 'rateMax' | 'precision'>
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 type Options = RunOptions & {
   readonly onTrial?: (trial: Trial) => void
-  /** The entries of every trial. By default each has those that its rate needs. */
-  readonly entries?: number | undefined
 }
 
 /**
@@ -60,8 +58,7 @@ export async function searchLargeScale(
   options: Options,
 ): Promise<LargeScaleResult> {
   const threads = new Threads()
-  const runTrial = (rate: number) =>
-    runOn(threads, trialPlanOf(plan, search, rate, options.entries), options)
+  const runTrial = (rate: number) => runOn(threads, trialPlanOf(plan, search, rate), options)
   try {
     return await runTrials(plan, search, runTrial, options)
   } finally {
@@ -106,18 +103,17 @@ async function runTrials(
 }
 
 /** The plan of one trial. A p99 limit shortens its final wait: later commits miss it anyway. */
-export function trialPlanOf(
+function trialPlanOf(
   plan: LargeScalePlan,
   { trialMs, objective }: SearchOptions,
   rate: number,
-  entries = entriesOf(plan.size, rate / plan.shards),
 ): LargeScalePlan {
   const loadMs = 1_000 * Math.ceil(trialMs / 1_000)
   const limitedMs = Math.max(DRAIN_MS_MIN, DRAIN_LIMITS * (objective.p99MaxMs ?? 0))
   const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs: loadMs }] } as const
   const warmUpMs = chooseWarmUpMs(arrivals)
-  return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs, entries }
+  return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs }
 }
 
 function figuresOf(run: LargeScaleResult): TrialFigures {

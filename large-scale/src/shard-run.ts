@@ -90,9 +90,10 @@ export class ShardRun implements ShardContext {
     this.#queue = isApart ? null : new EventQueue()
     const seats = entrySeatsOf(size, entries)
     this.#members = Array.from({ length: size }, (_, self) => {
-      const entry = seats.includes(self) ? seats.indexOf(self) : null
+      // Copies go to any validator.
+      const isEntry = seats.includes(self) || plan.faults.length > 0
       const processor = common ?? new Processor(cores)
-      return new Member(this, { self, entry, processor, queue: this.#queue ?? new EventQueue() })
+      return new Member(this, { self, isEntry, processor, queue: this.#queue ?? new EventQueue() })
     })
     this.#clients = new Clients(this, shared.draws, this.#members)
     this.#meter = new Meter(this, this.#members)

@@ -79,9 +79,9 @@ function simulateSearch(documents: SimulatedRun, asked: SearchRequest, options: 
   const search = searchOnTestnet(asked, plan.shards, regions)
   // A search saturates every shard and is costly to simulate, so it samples even small networks.
   const canSample = whyNoSample(plan) === null && regions?.by !== 'shard'
-  const { wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards, entries } =
+  const { wholeShards = canSample ? Math.min(SAMPLE_SHARDS, plan.shards) : plan.shards } =
     documents.testnet.spec.simulation ?? {}
   const criteria = searchCriteria(plan.criteria, search)
   const first = { ...plan, wholeShards, criteria, rate: search.rateMin }
-  return searchLargeScale(first, searchPlanOf(search).search, { ...options, entries })
+  return searchLargeScale(first, searchPlanOf(search).search, options)
 }

@@ -64,8 +64,6 @@ export class ShardTally {
   /** By height, from 1. */
   readonly blocks: ReportedBlock[] = []
   readonly debits: DebitSums = { count: 0, proposedMs: 0, executedMs: 0 }
-  /** How long the youngest transfer of the last block with transfers took until its report. */
-  orderingMs = 0
   readonly #plan: LargeScalePlan
   readonly #tally: Tally
   readonly #shard: number
@@ -92,14 +90,13 @@ export class ShardTally {
   onReported(event: Pick<CommitEvent, 'batches' | 'credits'>, nowMs: number, busyMs: number): void {
     const blockMs = nowMs - busyMs
     const legEnds = { proposedMs: blockMs, executedMs: nowMs, relayedMs: nowMs }
-    let [entries, youngestMs] = [0, -1]
+    let entries = 0
     for (const { count, tags, results } of event.batches) {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
         // What was sent to several validators can be ordered twice; the second copy is `stale`.
         if (code === resultCode.stale) continue
-        youngestMs = Math.max(youngestMs, Math.abs(tag))
         if (code === resultCode.ok && tag < 0) {
           this.#onDebited(-tag, blockMs, nowMs)
           continue
@@ -115,7 +112,6 @@ export class ShardTally {
       }
       entries += count
     }
-    if (youngestMs >= 0) this.orderingMs = nowMs - youngestMs
     for (const { source, count, tags } of event.credits) {
       const payerShard = partnerOf(this.#plan, this.#shard, source)
       const { view } = arenaOf(tags)

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadResult, renderReport, type Trial } from '@shardnet/load-generator'
-import { searchPlanOf } from '@shardnet/load-generator/counting'
 import { searchRequestOf, SearchSpec } from '@shardnet/load-generator/schema'
 import { InputError } from '@shardnet/node/config'
 import { defaultLoadTest, defaultTestnet, LoadTest, Testnet } from '@shardnet/operator/api'
 import { describePlan, planOfDocuments, simulate } from '../src/index.ts'
-import * as searching from '../src/search.ts'
 
 const THREE_REGIONS = {
   spread: 'Validators',
@@ -64,7 +62,7 @@ test('regions give the links their delays, and the timeouts follow from them', (
 test('spec.simulation sets the machines, the links and the sample', () => {
   const planWith = (simulation: object) =>
     planOfDocuments(documentsOf({ shards: 6, simulation }, {}))
-  const plain = { uplinkMbit: 9, delayMs: 200, wholeShards: 3, entries: 2 }
+  const plain = { uplinkMbit: 9, delayMs: 200, wholeShards: 3 }
   const plan = planWith({ ...plain, cores: '250m', warmUp: '4s', drain: '2m' })
   assert.partialDeepStrictEqual(plan, { ...plain, cores: 0.25, warmUpMs: 4_000, drainMs: 120_000 })
   assert.equal(plan.timing.networkDelayMs, 400)
@@ -93,9 +91,9 @@ test('the result is that of any load, says that it is a sample, and has the pric
 
 test('a search finds the rate that an uplink allows', async () => {
   // One entry sends 3 x 168 bytes for each transfer: 1 Mbit/s are fewer than 248 a second.
-  const simulation = { entries: 1, uplinkMbit: 1, delayMs: 50 }
+  const simulation = { uplinkMbit: 1, delayMs: 50 }
   const protocol = { blockIntervalMs: 300, batchAgeMs: 150, viewTimeoutMs: 3_000 }
-  const documents = documentsOf({ shards: 1, protocol, simulation }, {})
+  const documents = documentsOf({ shards: 1, protocol, simulation }, { entries: 1 })
   const search = searchRequestOf(SearchSpec.parse({ rateMin: 140, p50Max: '1h' }))
   const result = await simulate(documents, { command: '', search })
   const rate = result.search?.knee?.value ?? 0
@@ -120,7 +118,6 @@ test('whatever the model would ignore or cannot follow is refused by name', () =
       { protocol: { routing: 'xor' }, simulation: { wholeShards: 1 } },
       {},
     ],
-    ['simulation.entries', { simulation: { entries: 5 } }, {}],
     ['simulation.warmUp', { simulation: { warmUp: '30s' } }, {}],
     ['simulation.warmUp', { simulation: { warmUp: '1500ms' } }, {}],
     ['simulation.delayMs', { placement: THREE_REGIONS, simulation: { delayMs: 5 } }, {}],
@@ -173,11 +170,10 @@ test('a search reports its trials as a real one does, and its latency limit stee
   assert.match(search?.endedBecause ?? '', /^Even 200\/s missed the objective: p99/)
 })
 
-test('a trial has the entries that its own rate needs, unless they were chosen', () => {
-  const plan = planOfDocuments(documentsOf({ shards: 2, validatorsPerShard: 100 }, { search: {} }))
-  const { search } = searchPlanOf(searchRequestOf(SearchSpec.parse({})))
-  assert.equal(searching.trialPlanOf(plan, search, 20_000).entries, 10)
-  assert.equal(searching.trialPlanOf(plan, search, 20_000, 5).entries, 5)
+test('a simulation has the entries of a real load', () => {
+  const countEntries = (load: object) =>
+    planOfDocuments(documentsOf({ shards: 2, validatorsPerShard: 100 }, load)).entries
+  assert.deepEqual([{}, { entries: 5 }, { entries: 101 }].map(countEntries), [34, 5, 100])
 })
 
 test('a search in regions samples shards, has a limit that follows them, and no false miss', async () => {

@@ -4,8 +4,9 @@ import { test } from 'node:test'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
-import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
+import { Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
+import { DEFAULT_PAUSES } from '../src/drivers/shardnet/router.ts'
 
 /**
  * How a validator treats a transaction: it orders it after a delay in ms, refuses or ignores it,
@@ -22,7 +23,7 @@ const TICK_MS = 100
 const TRANSACTIONS = 600
 
 /** Sends ten transactions a second to one shard, in simulated time. */
-function run(conduct: Conduct, size = 4) {
+function run(conduct: Conduct, size = 4, isBehind = (_seat: number, _nowMs: number) => false) {
   const flight = new FlightTable({ capacity: 1_024, transactionBytesMax: 64, bytesMax: 1 << 20 })
   const tally = new Tally(1, { fromMs: 0, toMs: 60_000 })
   const latenciesMs: number[] = []
@@ -59,7 +60,10 @@ function run(conduct: Conduct, size = 4) {
   })
   const dispatcher = new Dispatcher({
     flight,
-    connections: { linkFor: (_, preferred) => must(links[preferred], 'a validator') },
+    connections: {
+      linkFor: (_, preferred) => must(links[preferred], 'a validator'),
+      isBehind: (_, seat) => isBehind(seat, nowMs),
+    },
     statuses: { refuse: () => assert.fail('no refusal is permanent') },
     tally,
     shards: 1,
@@ -96,6 +100,15 @@ for (const [name, conduct] of Object.entries(slow))
 test('a quick shard’s silent validator is passed by after the shortest pause', () => {
   const { copies, longestMs } = run((validator) => (validator === 1 ? null : 200))
   assert.deepEqual([copies, longestMs], [0.25, DEFAULT_PAUSES.unansweredMs + 200])
+})
+
+test('a validator that is behind is left after one ordering time, with one copy each', () => {
+  for (const orderingMs of [200, 10_000]) {
+    const conduct: Conduct = (validator) => (validator === 1 ? null : orderingMs)
+    const { copies, longestMs } = run(conduct, 4, (seat, nowMs) => seat === 1 && nowMs > 500)
+    assert.equal(copies, 0.25)
+    assert.ok(longestMs <= 2 * orderingMs + 500, `${longestMs} ms`)
+  }
 })
 
 test('a slow shard’s silent validator is passed by too, with one copy each', () => {

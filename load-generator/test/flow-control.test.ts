@@ -3,8 +3,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { Tally } from '../src/counting/tally.ts'
-import { DEFAULT_PAUSES, Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
+import { Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
+import { DEFAULT_PAUSES } from '../src/drivers/shardnet/router.ts'
 
 const TICK_MS = 100
 const LOAD_MS = 15_000
@@ -67,7 +68,10 @@ function run({
   })
   const dispatcher = new Dispatcher({
     flight,
-    connections: { linkFor: (_, preferred) => must(validators[preferred], 'a validator').link },
+    connections: {
+      linkFor: (_, preferred) => must(validators[preferred], 'a validator').link,
+      isBehind: () => false,
+    },
     statuses: { refuse: () => assert.fail('no refusal is permanent') },
     tally,
     shards: 1,

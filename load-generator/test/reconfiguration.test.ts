@@ -12,19 +12,34 @@ const EXAMPLE = exampleResult()
 const NONE = new Uint8Array(0)
 const BATCH = { author: 0, sequence: 1, count: 1, tags: NONE, results: NONE, reads: NONE }
 
+/** Seat 2 of shard 0 gets a new holder in configuration 5. */
+const SEATING = {
+  drawOf: () => ({ randomness: '', moved: 2 }),
+  membersOf: (_: number, configuration: number) => [0, 1, configuration < 5 ? 2 : 6, 3],
+}
+
 test('a pause spans the empty blocks around a change, and is unknown in a stalled shard', () => {
-  const log = new ReconfigurationLog(2, { drawOf: () => ({ randomness: '', moved: 2 }) })
-  log.onEvent({ shard: 0, configuration: 4, batches: [BATCH] }, 100)
-  log.onEvent({ shard: 1, configuration: 4, batches: [BATCH] }, 100)
-  log.onEvent({ shard: 0, configuration: 4, batches: [] }, 200)
-  log.onEvent({ shard: 0, configuration: 5, batches: [] }, 300)
+  const log = new ReconfigurationLog(2, SEATING)
+  log.onEvent({ shard: 0, view: 3, configuration: 4, batches: [BATCH] }, 100)
+  log.onEvent({ shard: 1, view: 3, configuration: 4, batches: [BATCH] }, 100)
+  log.onEvent({ shard: 0, view: 4, configuration: 4, batches: [] }, 200)
+  log.onEvent({ shard: 0, view: 5, configuration: 5, batches: [] }, 300)
   assert.equal(reconfigurationsText(log.all), 'once: 2 moves, pause unknown')
-  log.onEvent({ shard: 0, configuration: 5, batches: [BATCH] }, 700)
-  log.onEvent({ shard: 0, configuration: 5, batches: [BATCH] }, 9_000)
+  log.onEvent({ shard: 0, view: 6, configuration: 5, batches: [BATCH] }, 700)
+  log.onEvent({ shard: 0, view: 7, configuration: 5, batches: [BATCH] }, 9_000)
   assert.deepEqual(log.all, [
     { configuration: 5, randomness: '', moved: 2, atMs: 300, pausesMs: [600, null] },
   ])
   assert.match(reconfigurationsText(log.all), /up to 600\sms \(1 of 2 pauses unknown\)$/)
+})
+
+test('a pause is the longest gap until the newcomer has proposed, also after other blocks', () => {
+  const log = new ReconfigurationLog(1, SEATING)
+  log.onEvent({ shard: 0, view: 3, configuration: 4, batches: [BATCH] }, 100)
+  const timesMs = { 5: 400, 7: 1_900, 9: 2_000, 10: 2_100, 11: 9_000 }
+  for (const [view, atMs] of Object.entries(timesMs))
+    log.onEvent({ shard: 0, view: Number(view), configuration: 5, batches: [BATCH] }, atMs)
+  assert.deepEqual(log.all[0]?.pausesMs, [1_500])
 })
 
 test('a run says when configurations that were due did not come', () => {

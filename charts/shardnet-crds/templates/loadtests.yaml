@@ -722,6 +722,13 @@ spec:
                                     message: a duration such as 30s, 5m or 1h30m
                                   - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                                     message: a duration above zero and up to 30 days, such as 30s
+                entries:
+                  type: integer
+                  description: Validators of each shard that get new transactions, or all of a smaller shard; by default f + 1, and at
+                    least 4. Ethereum transactions and chain do not use it.
+                  minimum: 1
+                  maximum: 512
+                  format: int32
                 criteria:
                   type: object
                   description: Pass criteria. Progress always counts, and so does the safety check unless it is turned off.

@@ -1856,13 +1856,6 @@ spec:
                       minimum: 1
                       maximum: 1024
                       format: int32
-                    entries:
-                      type: integer
-                      description: Validators of a shard that clients send to. By default as in a real load up to 16 validators, and above
-                        that 4 or what the rate needs.
-                      minimum: 1
-                      maximum: 512
-                      format: int32
                     warmUp:
                       type: string
                       description: Unmeasured beginning of the load, in whole seconds; by default as in a real load. Not in a search.

@@ -141,6 +141,7 @@ function optionsOf({ loadTest, prices }: Load, context: RunContext, totalMs: num
   const { command, signal, view, steps } = context
   return {
     criteria: criteriaOf(loadTest.spec.criteria),
+    entries: loadTest.spec.entries,
     command,
     signal,
     ...(prices === undefined ? {} : { prices }),

@@ -52,7 +52,7 @@ test('the --set that a refusal shows makes the documents valid', () => {
       'workload.profile=market',
       'protocol.epochBlocks=50',
       'LoadTest.resources.limits.cpu=2',
-      'simulation.entries=5',
+      'simulation.wholeShards=5',
     ].map((setting) => [setting, { simulate: true }] as const),
   ]
   for (const [setting, flags] of cases) {

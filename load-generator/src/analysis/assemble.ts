@@ -55,7 +55,7 @@ export interface RunRequest {
   /** When the validators of each successor network were started, in ms since the run began. */
   readonly standbyStartsMs?: readonly number[]
   /** The number of entry validators in a shard; by default that of `entrySeatsOf`. */
-  readonly entries?: number
+  readonly entries?: number | undefined
   readonly facts: readonly ResultFact[]
   readonly command: string | null
 }
@@ -223,7 +223,7 @@ function answersOf(tally: Tally, end: LoadRunEnd): LoadFigures['admission'] {
 function configurationOf(request: RunRequest, stage: Stage): LoadFigures['configuration'] {
   const { network, workload, arrivals, criteria } = request
   const [shards, { validatorsPerShard }, { protocol }] = [stage.shards.length, stage, network]
-  const { entries = entrySeatsOf(validatorsPerShard).length } = request
+  const entries = entrySeatsOf(validatorsPerShard, request.entries).length
   return {
     networkId: stage.networkId,
     shards,

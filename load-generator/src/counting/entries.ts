@@ -9,7 +9,8 @@ const ENTRIES_MIN = 4
  */
 export function entrySeatsOf(
   size: number,
-  count = Math.min(size, Math.max(ENTRIES_MIN, faultyMaxOf(size) + 1)),
+  wanted = Math.max(ENTRIES_MIN, faultyMaxOf(size) + 1),
 ): number[] {
+  const count = Math.min(size, wanted)
   return Array.from({ length: count }, (_, at) => Math.floor((at * size) / count))
 }

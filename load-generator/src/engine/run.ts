@@ -15,6 +15,8 @@ import { openPace, partPace, saturationPace } from './pace.ts'
 /** What the engine needs for every kind of run. */
 export interface EngineOptions extends MeasureOptions {
   readonly criteria: Criteria
+  /** The number of validators of each shard that get new transactions, for the report. */
+  readonly entries?: number | undefined
   /** Further rows for the report, such as the machine, versions and protocol parameters. */
   readonly facts?: readonly ResultFact[]
   /** The command that repeats the run, for the report. */
@@ -95,12 +97,12 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
 
 /** The configuration of a run, as its result reports it. */
 export function requestOf(options: EngineOptions, plan: RunPlan): RunRequest {
-  const { network, workload, criteria, facts = [], command = null } = options
+  const { network, workload, criteria, entries, facts = [], command = null } = options
   const { demand } = plan
   const arrivals = arrivalsIn(plan)
   const standbyStartsMs = options.standbyStartsMs?.() ?? []
   const { mode } = demand
-  return { network, workload, arrivals, criteria, mode, standbyStartsMs, facts, command }
+  return { network, workload, arrivals, criteria, entries, mode, standbyStartsMs, facts, command }
 }
 
 function arrivalsIn({ demand }: RunPlan): Arrivals {

@@ -56,6 +56,7 @@ export const LoadPod = z
     workload: WorkloadSpec,
     arrivals: ArrivalsSpec,
     criteria: CriteriaSpec,
+    entries: z.int().min(1).optional(),
     search: SearchSpec.optional(),
   })
   .readonly()

@@ -193,6 +193,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
     evm: evm && { rpcNodeUrl: pod.rpcNodeUrl, chains: evm.chains, say },
     ...mountedLoad(pod, { ...place, hasEvm: evm !== undefined }),
     criteria: criteriaOf(pod.criteria),
+    entries: pod.entries,
     accounts: 'used',
     command: 'LoadTest',
   }

@@ -31,8 +31,8 @@ export function reconfigurationSection(result: LoadResult): Markup {
     { ...heading, gist: `The testnet reconfigured ${text}.` },
     false,
     markup`<p class="quiet">
-      A shard's pause lasts from its last block
-      with transactions before the change to its first one after it, so at a low rate it is mostly the
+      A shard's pause is its longest gap between blocks
+      with transactions until each newcomer has proposed one, so at a low rate it is mostly the
       wait for an arrival. The percentile is the highest of the latency plot around that time.
       A validator that is drawn into its own shard stays, so a configuration may move nobody.
       One that replaces keys moves nobody, and keeps the randomness of the one before.

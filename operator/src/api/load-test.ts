@@ -5,6 +5,7 @@ import {
   SearchSpec,
   WorkloadSpec,
 } from '@shardnet/load-generator/schema'
+import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { API_VERSION, regionName, resourceName, wholeNumber } from './schema/field.ts'
 import { FaultPlan } from './fault.ts'
@@ -33,6 +34,11 @@ const Fields = z.strictObject({
   ),
   workload: WorkloadSpec.prefault({}).describe('The mix of transactions to send.'),
   arrivals: Arrivals.prefault({}).describe('Arrival process and rate schedule.'),
+  entries: wholeNumber(1, VALIDATORS_PER_SHARD_MAX)
+    .optional()
+    .describe(
+      'Validators of each shard that get new transactions, or all of a smaller shard; by default f + 1, and at least 4. Ethereum transactions and chain do not use it.',
+    ),
   criteria: CriteriaSpec.prefault({}).describe(
     'Pass criteria. Progress always counts, and so does the safety check unless it is turned off.',
   ),

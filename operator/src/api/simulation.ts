@@ -1,4 +1,4 @@
-import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { SHARDS_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { duration, oneOf, quantity, regionName, textLike, wholeNumber } from './schema/field.ts'
 
@@ -34,11 +34,6 @@ export const Simulation = z.strictObject({
     .optional()
     .describe(
       'Shards that are simulated with all their validators; stand-ins replace the others. By default all, but two in a search and above 2000 validators if the profile is payments and there are no faults.',
-    ),
-  entries: wholeNumber(1, VALIDATORS_PER_SHARD_MAX)
-    .optional()
-    .describe(
-      'Validators of a shard that clients send to. By default as in a real load up to 16 validators, and above that 4 or what the rate needs.',
     ),
   warmUp: duration()
     .optional()

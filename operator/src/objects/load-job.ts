@@ -291,6 +291,7 @@ function loadPodConfig(
     workload: spec.workload,
     arrivals: spec.arrivals,
     criteria: spec.criteria,
+    ...(spec.entries === undefined ? {} : { entries: spec.entries }),
     ...(spec.search === undefined ? {} : { search: spec.search }),
   }
 }

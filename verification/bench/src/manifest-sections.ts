@@ -189,8 +189,8 @@ export const manifestSections: readonly ManifestSection[] = [
     name: 'reconfiguration',
     heading: 'Reconfiguration',
     text: `Two shards of four [reconfigure](../explanation/reconfiguration.md) every 10 seconds. A
-      pause runs from a shard's last block with transactions to its first one under the new
-      committee.`,
+      pause is a shard's longest gap between blocks with transactions, until its newcomer has
+      proposed one.`,
     script: ['shardnet sweep benchmarks/reconfiguration.yaml --vary rate=50,1000 --out moves'],
     table: rowPerRun({
       ...OFFERED,
@@ -271,9 +271,9 @@ export const manifestSections: readonly ManifestSection[] = [
   {
     name: 'simulated-peak',
     heading: 'Highest simulated rate',
-    text: 'The same sample runs at higher rates until its backlog grows or transfers fail.',
+    text: 'The same sample, with more entries, runs at higher rates until its backlog grows or transfers fail.',
     script: [
-      'shardnet start benchmarks/2018.yaml --simulate --out peak --set search.trial=60s \\',
+      'shardnet start benchmarks/2018.yaml --simulate --out peak --set search.trial=60s --set entries=39 \\',
       '  --set search.rateMin=120000 --set search.rateMax=10000000 --set search.p50Max=1h',
     ],
     table: rowPerFigure({ ...HIGHEST, ...THREAD }),

@@ -59,7 +59,7 @@ function oneLine(text: string): string {
 function paragraphsOf(recording: Recording, script: string | undefined): readonly string[] {
   const { command, commit, date, machine, columns, rows, notes } = recording
   const lines = [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
-  const by = command === script ? '' : ` by \`${command}\``
+  const by = command === script ? '' : ` by \`${command.replaceAll(/\\\n */g, '')}\``
   const source = `Recorded${by} at \`${commit}\`, ${date}, ${machine}.`
   return [lines.join('\n'), [source, ...notes].join(' ')]
 }

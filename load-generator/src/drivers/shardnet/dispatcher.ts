@@ -1,16 +1,7 @@
 /**
- * Chooses the validator for each transaction of `driver.ts`, and decides when it is sent again. A
- * transaction is first meant for its payer's entry, one of a few validators of its shard
- * (`counting/entries.ts`), because few large batches cost a committee less than many small ones.
- * That validator may be dead or Byzantine, so the same bytes can go to another if no block orders
- * them, and a spare validator can take over as the entry. For the same reason, it takes permanent
- * refusals by f + 1 validators to end a transaction as refused.
- *
- * A fixed timeout would make a slow shard slower still: only one copy takes effect, but each costs
- * the validators work. So a long wait for a block leads to a copy only after both a fixed pause and
- * three ordering times of the shard. `OrderingTimes` takes the longest recent wait for a block at
- * each validator, and leaves out the f slowest validators. The age of a pending transaction can
- * count too, so that a stall can show before the next block does.
+ * Sends each transaction of `driver.ts` to a validator, and again to another one when `router.ts`
+ * finds it overdue. A validator may be Byzantine, so it takes permanent refusals by f + 1 of them
+ * to end a transaction as refused.
  *
  * A validator is sent no more than its grant allows, and an answer of `busy` pauses the sending to
  * it (`SendWindow`). Transactions that find no room wait here, and may go to any validator with
@@ -25,28 +16,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
-import { entrySeatsOf } from '../../counting/entries.ts'
+import { type RetryPauses, Router } from './router.ts'
 import type { Tally } from '../../counting/tally.ts'
-
-/** The shortest pauses before the same bytes are sent again, in milliseconds. */
-export interface RetryPauses {
-  /** After no answer at all. */
-  readonly unansweredMs: number
-  /** After a validator acknowledged it, while it is in no block. */
-  readonly acknowledgedMs: number
-  /** After the validator that had it disconnected. */
-  readonly lostMs: number
-  /** After a temporary refusal. */
-  readonly refusedMs: number
-}
-
-/** The pauses of a load. */
-export const DEFAULT_PAUSES: RetryPauses = {
-  unansweredMs: 3_000,
-  acknowledgedMs: 8_000,
-  lostMs: 300,
-  refusedMs: 250,
-}
 
 /**
  * Refusals that depend on the bytes alone are final: another validator is asked only to confirm
@@ -63,8 +34,6 @@ const LASTING: ReadonlySet<RefusalName> = new Set([
   'BAD_SIGNATURE',
 ] satisfies RefusalName[])
 
-/** A transaction that a validator holds is resent after this many ordering times of its shard. */
-export const PATIENCE = 3
 /** The pause after a first refusal, as a fraction of the shard's ordering time. */
 const REFUSED_SHARE = 0.25
 const REFUSALS_COUNTED_MAX = 8
@@ -72,11 +41,13 @@ const REFUSALS_COUNTED_MAX = 8
 /** What the dispatcher works on. */
 export interface DispatchParts {
   readonly flight: FlightTable
-  readonly connections: Pick<ConnectionPool, 'linkFor'>
+  readonly connections: Pick<ConnectionPool, 'linkFor' | 'isBehind'>
   readonly statuses: Pick<FinalStatusTracker, 'refuse'>
   readonly tally: Tally
   readonly shards: number
   readonly validatorsPerShard: number
+  /** The number of entries in a shard; by default that of `entrySeatsOf`. */
+  readonly entries?: number | undefined
   /** An evenly spread number for each account, which chooses its entry. */
   readonly hashOf: (account: number) => number
   readonly pauses: RetryPauses
@@ -86,9 +57,8 @@ export interface DispatchParts {
 export class Dispatcher {
   readonly #parts: DispatchParts
   readonly #lastingRefusals = new Map<number, Set<number>>()
-  readonly #times: OrderingTimes
-  /** By shard: the seats of its entries. */
-  readonly #entries: readonly number[][]
+  /** By shard. */
+  readonly #routers: readonly Router[]
   readonly #windows = new Map<ValidatorLink, SendWindow>()
   /**
    * The rows that wait for room in a window, in order, and since when. Each shard has two queues,
@@ -98,9 +68,9 @@ export class Dispatcher {
 
   constructor(parts: DispatchParts) {
     this.#parts = parts
-    this.#times = new OrderingTimes(parts.shards, parts.validatorsPerShard)
-    this.#entries = Array.from({ length: parts.shards }, () =>
-      entrySeatsOf(parts.validatorsPerShard),
+    this.#routers = Array.from(
+      { length: parts.shards },
+      () => new Router(parts.validatorsPerShard, parts.entries),
     )
     this.#waiting = Array.from({ length: 2 * parts.shards }, () => new Map())
   }
@@ -130,18 +100,26 @@ export class Dispatcher {
       if (waiting.size > 0) this.#sendWaiting(at >> 1, waiting, heights[at >> 1] ?? 0)
     const { retryMs, state, rowsUsed } = flight
     for (let row = 0; row < rowsUsed; row++) {
-      if ((retryMs[row] ?? 0) > now || state[row] !== flightState.pending) continue
+      if (state[row] !== flightState.pending) continue
       const shard = flight.payerShard[row] ?? 0
       // After its validity no validator accepts it: the blocks will show its final status.
       if ((heights[shard] ?? 0) >= (flight.validUntil[row] ?? 0)) continue
+      const isPauseOver = (retryMs[row] ?? 0) <= now
       const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD
-      if (sinceMs !== NOT_HELD) {
-        if (now - sinceMs < PATIENCE * this.#times.msOf(shard)) continue
-        flight.isCopied[row] = 1
-        this.#replaceEntry(shard, flight.validator[row] ?? 0)
-      }
-      this.dispatch(row)
+      if (sinceMs !== NOT_HELD) this.#copyIfOverdue(row, now - sinceMs, isPauseOver)
+      else if (isPauseOver) this.dispatch(row)
     }
+  }
+
+  #copyIfOverdue(row: number, heldMs: number, isPauseOver: boolean): void {
+    const { flight, connections } = this.#parts
+    const shard = flight.payerShard[row] ?? 0
+    const seat = flight.validator[row] ?? 0
+    const router = this.#getRouter(shard)
+    if (!router.isOverdue(heldMs, isPauseOver, connections.isBehind(shard, seat))) return
+    flight.isCopied[row] = 1
+    router.replaceEntry(seat)
+    this.dispatch(row)
   }
 
   /**
@@ -150,7 +128,7 @@ export class Dispatcher {
    */
   backOff(row: number): void {
     const { flight, pauses } = this.#parts
-    const orderingMs = this.#times.msOf(flight.payerShard[row] ?? 0)
+    const { orderingMs } = this.#getRouter(flight.payerShard[row] ?? 0)
     const refusals = flight.refusals[row] ?? 0
     flight.refusals[row] = Math.min(REFUSALS_COUNTED_MAX, refusals + 1)
     const pauseMs = Math.max(pauses.refusedMs, REFUSED_SHARE * orderingMs) * 2 ** refusals
@@ -165,8 +143,11 @@ export class Dispatcher {
     const { flight, nowMs } = this.#parts
     const sinceMs = flight.heldSinceMs[row] ?? NOT_HELD
     if (sinceMs === NOT_HELD || flight.isCopied[row] === 1) return
-    const [shard, validator] = [flight.payerShard[row] ?? 0, flight.validator[row] ?? 0]
-    this.#times.onOrdered(shard, validator, sinceMs, nowMs())
+    this.#getRouter(flight.payerShard[row] ?? 0).onOrdered(
+      flight.validator[row] ?? 0,
+      sinceMs,
+      nowMs(),
+    )
   }
 
   /** The row has its final status and will be reused. */
@@ -216,21 +197,14 @@ export class Dispatcher {
 
   /** The seat of the validator whose turn it is. */
   #preferredOf(row: number): number {
-    const { flight, hashOf, validatorsPerShard } = this.#parts
-    if (flight.sends[row] !== 0) return ((flight.validator[row] ?? 0) + 1) % validatorsPerShard
-    const entries = must(this.#entries[flight.payerShard[row] ?? 0], 'a shard')
-    return entries[hashOf(flight.account[row] ?? 0) % entries.length] ?? 0
+    const { flight, hashOf } = this.#parts
+    const router = this.#getRouter(flight.payerShard[row] ?? 0)
+    if (flight.sends[row] !== 0) return router.chooseNext(flight.validator[row] ?? 0)
+    return router.chooseEntry(hashOf(flight.account[row] ?? 0))
   }
 
-  /** Replaces the entry at this seat with the next validator that is not an entry, if any. */
-  #replaceEntry(shard: number, seat: number): void {
-    const { validatorsPerShard: size } = this.#parts
-    const entries = must(this.#entries[shard], 'a shard')
-    const at = entries.indexOf(seat)
-    if (at < 0 || entries.length === size) return
-    let next = seat
-    while (entries.includes(next)) next = (next + 1) % size
-    entries[at] = next
+  #getRouter(shard: number): Router {
+    return must(this.#routers[shard], 'a shard')
   }
 
   #queueOf(row: number): Map<number, number> {
@@ -264,7 +238,8 @@ export class Dispatcher {
    */
   #sendWaiting(shard: number, waiting: Map<number, number>, height: number): void {
     const { flight, connections, pauses, validatorsPerShard: length, nowMs } = this.#parts
-    const overdueMs = nowMs() - Math.max(pauses.unansweredMs, PATIENCE * this.#times.msOf(shard))
+    const router = this.#getRouter(shard)
+    const overdueMs = nowMs() - Math.max(pauses.unansweredMs, router.patienceMs)
     const links = Array.from({ length }, (_, seat) => connections.linkFor(shard, seat))
     const hasRoom = (link: ValidatorLink | null) => link !== null && this.#windowOf(link).hasRoom
     let spare = links.find(hasRoom) ?? null
@@ -279,7 +254,7 @@ export class Dispatcher {
       if (link === null) continue
       waiting.delete(row)
       this.#send(row, link)
-      if (link !== own) this.#replaceEntry(shard, own?.seat.validator ?? 0)
+      if (link !== own) router.replaceEntry(own?.seat.validator ?? 0)
       if (link === own && hasRoom(spare)) continue
       // Overdue transactions are spread over the validators that have room.
       const from = links.indexOf(spare) + 1
@@ -351,11 +326,11 @@ export class Dispatcher {
     for (let row = 0; row < rowsUsed; row++) {
       const sinceMs = heldSinceMs[row] ?? NOT_HELD
       if (state[row] !== flightState.pending || sinceMs === NOT_HELD) continue
-      this.#times.onWaiting(payerShard[row] ?? 0, validator[row] ?? 0, sinceMs, nowMs)
+      this.#routers[payerShard[row] ?? 0]?.onWaiting(validator[row] ?? 0, sinceMs, nowMs)
       const at = (payerShard[row] ?? 0) * size + (validator[row] ?? 0)
       held[at] = (held[at] ?? 0) + 1
     }
-    this.#times.update(nowMs)
+    for (const router of this.#routers) router.update(nowMs)
     const heldMax = Array.from({ length: shards }, (_, shard) =>
       heldMaxOf(held.subarray(shard * size, (shard + 1) * size)),
     )
@@ -378,68 +353,6 @@ export class Dispatcher {
       const row = link.rowOf((range.firstReference + i) >>> 0, flight.generation)
       if (row !== NO_ROW && flight.state[row] === flightState.pending) visit(row)
     }
-  }
-}
-
-/** The rate at which a recorded ordering time decays, in milliseconds per millisecond. */
-const FADING = 0.5
-
-/**
- * Estimates how long each shard currently takes to order a transaction, from the time that each of
- * its validators takes. Pending transactions count with their age, so that a slow shard is
- * recognised before it has ordered any, or when it has ordered only the quick ones.
- */
-class OrderingTimes {
-  readonly #size: number
-  /** By shard and seat: the longest recent time from sending a transaction to its block. */
-  readonly #longestMs: Float64Array
-  /** By shard and seat: the latest send time among the transactions that were ordered. */
-  readonly #orderedSentMs: Float64Array
-  readonly #shardMs: Float64Array
-  #updatedMs = 0
-
-  constructor(shards: number, validatorsPerShard: number) {
-    this.#size = validatorsPerShard
-    this.#longestMs = new Float64Array(shards * validatorsPerShard)
-    this.#orderedSentMs = new Float64Array(shards * validatorsPerShard)
-    this.#shardMs = new Float64Array(shards)
-  }
-
-  /** Records that a block has ordered a transaction that was sent to this validator alone. */
-  onOrdered(shard: number, validator: number, sentMs: number, nowMs: number): void {
-    const at = shard * this.#size + validator
-    this.#longestMs[at] = Math.max(this.#longestMs[at] ?? 0, nowMs - sentMs)
-    this.#orderedSentMs[at] = Math.max(this.#orderedSentMs[at] ?? 0, sentMs)
-  }
-
-  /**
-   * Records that a transaction still waits at a validator. One that a later transaction of that
-   * validator has overtaken may be lost, so its age says nothing about the validator's speed.
-   */
-  onWaiting(shard: number, validator: number, sentMs: number, nowMs: number): void {
-    const at = shard * this.#size + validator
-    if (sentMs < (this.#orderedSentMs[at] ?? 0)) return
-    this.#longestMs[at] = Math.max(this.#longestMs[at] ?? 0, nowMs - sentMs)
-  }
-
-  /** Recomputes the time of each shard from what was recorded, and lets the records fade. */
-  update(nowMs: number): void {
-    const [size, longestMs] = [this.#size, this.#longestMs]
-    for (const shard of this.#shardMs.keys()) {
-      const ascending = longestMs.subarray(shard * size, (shard + 1) * size).toSorted()
-      this.#shardMs[shard] = ascending[size - 1 - faultyMaxOf(size)] ?? 0
-    }
-    const fadedMs = FADING * (nowMs - this.#updatedMs)
-    for (const [at, ms] of longestMs.entries()) longestMs[at] = Math.max(0, ms - fadedMs)
-    this.#updatedMs = nowMs
-  }
-
-  /**
-   * Returns a shard's ordering time in milliseconds. That is the time of its slowest validator once
-   * the f slowest are left out, so dead or Byzantine validators cannot lengthen it.
-   */
-  msOf(shard: number): number {
-    return this.#shardMs[shard] ?? 0
   }
 }
 

@@ -52,12 +52,13 @@ import {
 import { WorkloadError } from '../../common/workload-error.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { readNonces } from './account-nonces.ts'
-import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
+import { Dispatcher } from './dispatcher.ts'
 import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, FlightTable, NO_ROW } from './flight-table.ts'
 import { NonceTracker } from './nonces.ts'
 import { ReconfigurationLog } from './reconfiguration-log.ts'
+import { DEFAULT_PAUSES, type RetryPauses } from './router.ts'
 import { payingAccountsOf, SIGNED_BYTES_MAX, windowsOf } from './signing-plan.ts'
 import { type Connected, SuccessorSearch } from './successor-search.ts'
 import { Supplier } from './supplier.ts'
@@ -81,6 +82,8 @@ export interface ShardnetOptions {
   readonly nonces?: NonceTracker
   /** Lets a load go on across a resharding. Without it, a resharding aborts the run. */
   readonly findSuccessor?: FindSuccessor | undefined
+  /** The number of validators of each shard that get new transactions. */
+  readonly entries?: number | undefined
   readonly pauses?: RetryPauses
   /** Replaces the WebSocket connections, for emulated regions and for tests. */
   readonly openStream?: OpenStream
@@ -304,6 +307,7 @@ class ShardnetDriver implements Driver {
       tally,
       shards: network.shards,
       validatorsPerShard: network.validatorsPerShard,
+      entries: this.#setup.entries,
       hashOf: (account) => hashOf(network, account),
       pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
       nowMs: () => clock.nowMs(),

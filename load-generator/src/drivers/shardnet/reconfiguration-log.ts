@@ -1,26 +1,33 @@
 import type { Seating } from '@shardnet/node/follow'
-import type { CommitEvent } from '@shardnet/protocol/wire'
+import { type CommitEvent, proposerOf } from '@shardnet/protocol/wire'
 import { type Reconfiguration, RECONFIGURATIONS_MAX } from '../../result/reconfiguration-shape.ts'
 
-type Event = Pick<CommitEvent, 'shard' | 'configuration' | 'batches'>
+type Event = Pick<CommitEvent, 'shard' | 'view' | 'configuration' | 'batches'>
+type Seats = Pick<Seating, 'drawOf' | 'membersOf'>
 
 /** What is known of one shard. */
 interface Course {
   configuration: number
   /** When its last block with transactions was confirmed. */
   orderedMs: number | null
-  /** The reconfigurations since then. */
+  /** The reconfigurations whose pause is still measured. */
   open: Reconfiguration[]
+  /** The seats whose new holders have not proposed a block yet. */
+  arriving: Set<number>
 }
 
-/** Finds the reconfigurations of one network, and their pauses, in its confirmed events. */
+/**
+ * Finds the reconfigurations of one network, and their pauses, in its confirmed events. A shard may
+ * stall at any time until its newcomers vote. Events show no votes, so the pause is the longest gap
+ * between blocks with transactions until each newcomer has proposed a block.
+ */
 export class ReconfigurationLog {
   readonly #shards: number
-  readonly #seating: Pick<Seating, 'drawOf'>
+  readonly #seating: Seats
   readonly #courses = new Map<number, Course>()
   readonly #byNumber = new Map<number, Reconfiguration>()
 
-  constructor(shards: number, seating: Pick<Seating, 'drawOf'>) {
+  constructor(shards: number, seating: Seats) {
     this.#shards = shards
     this.#seating = seating
   }
@@ -29,18 +36,30 @@ export class ReconfigurationLog {
     return [...this.#byNumber.values()]
   }
 
-  onEvent({ shard, configuration, batches }: Event, nowMs: number): void {
-    const course = this.#courses.get(shard) ?? { configuration, orderedMs: null, open: [] }
+  onEvent({ shard, view, configuration, batches }: Event, nowMs: number): void {
+    const course = this.#courses.get(shard) ?? {
+      configuration,
+      orderedMs: null,
+      open: [],
+      arriving: new Set(),
+    }
     this.#courses.set(shard, course)
+    const members = this.#seating.membersOf(shard, configuration) ?? []
     if (configuration > course.configuration) {
-      course.configuration = configuration
+      const before = this.#seating.membersOf(shard, course.configuration) ?? []
       const entry = this.#entryOf(configuration, nowMs)
+      course.configuration = configuration
+      course.arriving = new Set(members.keys().filter((seat) => members[seat] !== before[seat]))
+      course.open = course.open.filter(({ pausesMs }) => pausesMs[shard] === null)
       if (entry !== undefined) course.open.push(entry)
     }
+    course.arriving.delete(proposerOf(view, members.length))
     if (batches.length === 0) return
     const { orderedMs } = course
-    for (const { pausesMs } of course.open.splice(0))
-      pausesMs[shard] = orderedMs === null ? null : nowMs - orderedMs
+    if (orderedMs !== null)
+      for (const { pausesMs } of course.open)
+        pausesMs[shard] = Math.max(pausesMs[shard] ?? 0, nowMs - orderedMs)
+    if (course.arriving.size === 0 || orderedMs === null) course.open = []
     course.orderedMs = nowMs
   }
 

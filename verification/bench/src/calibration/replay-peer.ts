@@ -82,6 +82,7 @@ function answerTo(frame: Uint8Array, log: MemoryLog): PeerMessage | null {
   const message = decoded.kind === 'value' ? decoded.value : null
   if (message?.kind === 'askLastSigned')
     return { kind: 'lastSigned', nonce: message.nonce, vote: null, proposal: null, batch: null }
+  if (message?.kind === 'ping') return { kind: 'pong' }
   if (message?.kind === 'fetchBatch') return log.answer({ kind: 'batch', digest: message.digest })
   if (message?.kind === 'fetchImport') return log.answer({ kind: 'import', digest: message.digest })
   if (message?.kind === 'fetchProposal') return log.answer({ kind: 'proposal', hash: message.hash })

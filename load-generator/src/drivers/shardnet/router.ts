@@ -1,0 +1,124 @@
+/**
+ * The rules by which a load chooses validators in one shard, and sends a transaction again. They
+ * are pure, and both the generator's `Dispatcher` and the clients of the performance model run
+ * them.
+ *
+ * A transaction is first meant for its payer's entry, one of a few validators of its shard
+ * (`counting/entries.ts`), because few large batches cost a committee less than many small ones.
+ * That validator may be dead or Byzantine, so the same bytes go to the next seat if no block orders
+ * them, and a spare validator can take over as the entry. `chooseValidator` passes over a seat
+ * whose holder is unfit.
+ *
+ * A fixed timeout would make a slow shard slower still: only one copy takes effect, but each costs
+ * the validators work. So a long wait for a block leads to a copy only after both a fixed pause and
+ * three ordering times of the shard. At a validator that has fallen behind, one ordering time is
+ * enough. The ordering time is the longest recent wait for a block at a validator, without the f
+ * slowest validators, so dead or Byzantine ones cannot lengthen it. The age of a pending
+ * transaction counts too, so that a stall shows before the next block does.
+ */
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { entrySeatsOf } from '../../counting/entries.ts'
+
+/** The shortest pauses before the same bytes are sent again, in milliseconds. */
+export interface RetryPauses {
+  /** After no answer at all. */
+  readonly unansweredMs: number
+  /** After a validator acknowledged it, while it is in no block. */
+  readonly acknowledgedMs: number
+  /** After the validator that had it disconnected. */
+  readonly lostMs: number
+  /** After a temporary refusal. */
+  readonly refusedMs: number
+}
+
+/** The pauses of a load. */
+export const DEFAULT_PAUSES: RetryPauses = {
+  unansweredMs: 3_000,
+  acknowledgedMs: 8_000,
+  lostMs: 300,
+  refusedMs: 250,
+}
+
+/** A transaction that a validator holds is resent after this many ordering times of its shard. */
+const PATIENCE = 3
+/** The rate at which a recorded ordering time decays, in milliseconds per millisecond. */
+const FADING = 0.5
+
+/** The entries and the ordering time of one shard. Times are milliseconds on one clock. */
+export class Router {
+  readonly #size: number
+  readonly #entries: number[]
+  /** By seat: the longest recent time from sending a transaction to its block. */
+  readonly #longestMs: Float64Array
+  /** By seat: the latest send time among the transactions that were ordered. */
+  readonly #orderedSentMs: Float64Array
+  #orderingMs = 0
+  #updatedMs = 0
+
+  /** @param entries the number of entries; by default that of `entrySeatsOf`. */
+  constructor(size: number, entries?: number) {
+    this.#size = size
+    this.#entries = entrySeatsOf(size, entries)
+    this.#longestMs = new Float64Array(size)
+    this.#orderedSentMs = new Float64Array(size)
+  }
+
+  /** The time that the shard currently takes to order a transaction. */
+  get orderingMs(): number {
+    return this.#orderingMs
+  }
+
+  /** The shortest wait at a validator in good standing after which a copy is sent. */
+  get patienceMs(): number {
+    return PATIENCE * this.#orderingMs
+  }
+
+  /** The preferred seat for a new transaction, from an evenly spread number of its payer. */
+  chooseEntry(payerHash: number): number {
+    return this.#entries[payerHash % this.#entries.length] ?? 0
+  }
+
+  /** The preferred seat for a copy of a transaction that was last sent to this one. */
+  chooseNext(seat: number): number {
+    return (seat + 1) % this.#size
+  }
+
+  /** Whether a transaction that a validator has held for `heldMs` is to be sent to another. */
+  isOverdue(heldMs: number, isPauseOver: boolean, isHolderBehind: boolean): boolean {
+    if (isHolderBehind) return heldMs >= this.#orderingMs
+    return isPauseOver && heldMs >= this.patienceMs
+  }
+
+  /** Replaces the entry at this seat with the next validator that is not an entry, if any. */
+  replaceEntry(seat: number): void {
+    const at = this.#entries.indexOf(seat)
+    if (at < 0 || this.#entries.length === this.#size) return
+    let next = seat
+    while (this.#entries.includes(next)) next = this.chooseNext(next)
+    this.#entries[at] = next
+  }
+
+  /** Records that a block has ordered a transaction that was sent to this validator alone. */
+  onOrdered(seat: number, sentMs: number, nowMs: number): void {
+    this.#longestMs[seat] = Math.max(this.#longestMs[seat] ?? 0, nowMs - sentMs)
+    this.#orderedSentMs[seat] = Math.max(this.#orderedSentMs[seat] ?? 0, sentMs)
+  }
+
+  /**
+   * Records that a transaction still waits at a validator. One that a later transaction of that
+   * validator has overtaken may be lost, so its age says nothing about the validator's speed.
+   */
+  onWaiting(seat: number, sentMs: number, nowMs: number): void {
+    if (sentMs < (this.#orderedSentMs[seat] ?? 0)) return
+    this.#longestMs[seat] = Math.max(this.#longestMs[seat] ?? 0, nowMs - sentMs)
+  }
+
+  /** Recomputes the ordering time from what was recorded, and lets the records fade. */
+  update(nowMs: number): void {
+    this.#orderingMs = this.#longestMs.toSorted()[this.#size - 1 - faultyMaxOf(this.#size)] ?? 0
+    const fadedMs = FADING * (nowMs - this.#updatedMs)
+    for (const [seat, ms] of this.#longestMs.entries())
+      this.#longestMs[seat] = Math.max(0, ms - fadedMs)
+    this.#updatedMs = nowMs
+  }
+}
