@@ -57,6 +57,7 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     missesEvents: false,
     missesBlocks: false,
     behaviours: Array.from<Behaviour>({ length: 4 }).fill('honest'),
+    behind: [] as string[],
     sent: 0,
     dropped: new Map<Hash, string>(),
   }
@@ -79,12 +80,14 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
     const link: Link = { avoidedUntilMs: 0, submit }
     return link
   })
-  const shard = { generation: 0, shard: 0, isServing: true, addresses: [], validatorsPerShard: 4 }
+  const addresses = ['0', '1', '2', '3']
+  const shard = { generation: 0, shard: 0, isServing: true, addresses, validatorsPerShard: 4 }
   const shards = (): ChainShard[] => [
     {
       ...shard,
       shards: 1,
       ledger: [],
+      behind: world.behind,
       networkId: world.networkId,
       viewTimeoutMs: 1_000,
       payloadBytesMax: 65_536,
@@ -93,7 +96,9 @@ async function start(t: TestContext, changes: Partial<EvmParameters> = {}) {
   const defer = (work: () => void) => void due.push(work)
   const createLinks = (given: LinkListener) => {
     listener = given
-    return { openTo: () => links, close: () => undefined }
+    const openTo = (to: { readonly addresses: readonly string[] }) =>
+      links.filter((_, index) => to.addresses.includes(String(index)))
+    return { openTo, close: () => undefined }
   }
   const pool = new TransactionPool(
     {
@@ -189,6 +194,14 @@ test('what a dead validator had goes to another one at once', async (t) => {
   flush()
   close(0)
   assert.deepEqual([await drain(), world.sent], [1, 2])
+})
+
+test('validators that are behind get no transaction', async (t) => {
+  const { world, drain, add } = await start(t)
+  world.behaviours.fill('silent', 0, 3)
+  world.behind = ['0', '1', '2']
+  add(transfer(ALICE, 0))
+  assert.deepEqual([await drain(), world.sent], [1, 1])
 })
 
 test('transactions wait through a resharding, and are seldom sent meanwhile', async (t) => {

@@ -64,6 +64,7 @@ async function start(t: TestContext) {
   }
   return {
     begin,
+    validators,
     space,
     folder: join(machine.folder, 'evm'),
     setAll: (behaviour: Partial<Behaviour>) => {
@@ -93,6 +94,19 @@ test('a chain answers only once its history has a present head, and then through
   setAll({ fault: 'dead' })
   for (let tick = 0; tick < 20; tick++) await reach(12)
   assert.equal(await ask('eth_getTransactionCount', ALICE.address), '0xc')
+})
+
+test('an old block that a liar and a lagging validator agree on is not served as the latest', async (t) => {
+  const { begin, setAll, validators } = await start(t)
+  setAll({ fault: 'dead' })
+  for (const validator of validators.slice(0, 2))
+    Object.assign(validator, { fault: undefined, blocks: TRUE.blocks.slice(0, 4) })
+  const { ask, tickUntil, reach } = await begin()
+  await tickUntil('block 3', ({ head }) => head?.number === 3)
+  assert.match(String(await ask('eth_blockNumber')), /not served.*no block after 3/)
+  setAll({ fault: undefined })
+  await reach(12)
+  assert.equal(await ask('eth_blockNumber'), '0xc')
 })
 
 const OTHER_HISTORIES = {

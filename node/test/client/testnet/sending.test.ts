@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { accountOf, cellOf, ClientError, connect, type TransactionState } from '@shardnet/client'
 import { bytesOfHex, must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { BALANCE, type Conduct, DEAD, FakeNetwork, PATIENT, Refusal } from './fake-network.ts'
+import { BALANCE, type Conduct, DEAD, FakeNetwork, genesisOf, PATIENT, Refusal } from './fake-network.ts'
 
 async function open() {
   const network = new FakeNetwork()
@@ -351,4 +351,26 @@ test('an aborted send names a temporary refusal only if f + 1 validators gave it
     messages.push(message.includes('(validators refuse it for now with DISK_LOW)'))
   }
   assert.deepEqual(messages, [false, true])
+})
+
+test('a validator that accepts a transfer and falls behind is left before a view times out', async () => {
+  const protocol = { ...genesisOf().protocol, viewTimeoutMs: 600_000 }
+  const network = new FakeNetwork(genesisOf({ protocol }))
+  const testnet = await network.connect()
+  let cutOff: number | undefined
+  network.conductOf = ({ shard, validator }) => ({
+    answer(method, params, honest) {
+      if (method === 'shardnet_sendTransaction' && cutOff === undefined) {
+        cutOff = validator
+        for (let block = 0; block < 3; block++) network.shard(0).commit()
+        return { id: network.id, tag: '' }
+      }
+      const truth = honest(method, params)
+      const isStale = method === 'shardnet_status' && shard === 0 && validator === cutOff
+      return isStale ? { ...(truth as object), executedHeight: 0 } : truth
+    },
+  })
+  const order = { from: testnet.fundedAccount(0, 1), to: testnet.fundedAccount(0, 2), amount: 5 }
+  const paid = await testnet.transfer(order, { timeoutMs: 60_000 })
+  assert.equal(paid.result, 'OK')
 })
