@@ -82,12 +82,12 @@ test('the simulated benchmarks have the sizes of the page, and the settings for 
   const large = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
   const small = { shards: 21, size: 100, rate: 22_500, loadMs: 30_000, blockIntervalMs: 925 }
   const expected = {
-    'Large-scale simulation': [large],
-    'Highest simulated rate': [large],
+    'Large-scale simulation': [{ ...large, entries: 4 }],
+    'Highest simulated rate': [{ ...large, entries: 39 }],
     'A million a second': [
-      { ...large, shards: 272, rate: 1_100_000, loadMs: 120_000, warmUpMs: 40_000 },
+      { ...large, shards: 272, entries: 15, rate: 1_100_000, loadMs: 120_000, warmUpMs: 40_000 },
     ],
-    'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, wholeShards })),
+    'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, entries: 4, wholeShards })),
   }
   for (const [heading, plans] of Object.entries(expected))
     assert.deepEqual(

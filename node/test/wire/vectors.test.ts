@@ -95,7 +95,7 @@ for (const name of names) {
 test('peer-message.json, log-record.json and client-stream.json have every kind once', () => {
   const kindsOf = (name: string): unknown[] =>
     committed(name).vectors.map(({ fields }) => Object(fields).kind)
-  assert.equal(new Set(kindsOf('peer-message.json')).size, 30)
+  assert.equal(new Set(kindsOf('peer-message.json')).size, 32)
   assert.equal(new Set(kindsOf('log-record.json')).size, 12)
   assert.equal(new Set(kindsOf('client-stream.json')).size, 11)
 })

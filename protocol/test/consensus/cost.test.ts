@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import type { Replica } from '../../src/consensus/replica.ts'
 import { step } from '../../src/consensus/step.ts'
 import { decodeWith } from '../../src/primitives/byte-reader.ts'
+import { must } from '../../src/primitives/errors.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
 import { importDigestOf } from '../../src/wire/import-bundle.ts'
@@ -157,6 +158,7 @@ test('old certificates are looked up, not searched for', () => {
   const forge = new Forge(cluster)
   const { replica, feed } = voter(cluster, 0)
   const heights = 4_096
+  const base = must(replica.blocks.get(replica.tip.hash), 'the tip has an entry')
   let lookups = 0
   for (let height = 1; height <= heights; height++) {
     // Every second view was skipped.
@@ -167,6 +169,7 @@ test('old certificates are looked up, not searched for', () => {
     replica.final.extend(block)
     replica.final.deliver()
   }
+  replica.tree.blocks.set(replica.tip.hash, base)
   replica.certificates.commit({ view: 2 * heights, value: replica.tip.hash })
   for (let view = 4_001; view < 4_101; view++)
     feed(

@@ -140,21 +140,19 @@ export class ChainFollower {
   async #askForHead(generations: string): Promise<void> {
     const { chain, clock, shards } = this.#context
     this.#poll = { generations, dueMs: 0, isUnderWay: true }
-    const asked = shards().map(async (shard) => {
-      const numbers: number[] = []
-      const head = await this.#sources.agreed(
+    const asked = shards().map((shard) => {
+      const heads: EvmBlockId[] = []
+      return this.#sources.agreed(
         shard,
         async ({ client, options }) => {
           const answer = await client.call('shardnet_getEvmBlocks', { chain, count: 0 }, options)
-          if (answer !== null) numbers.push(answer.newest)
-          if (shard.isServing) this.#noteHeads(numbers, shard.validatorsPerShard)
-          return answer
+          if (answer === null) return null
+          const head = { chain, number: answer.newest, hash: answer.newestHash as Hash }
+          this.#addHead(shard, heads, head)
+          return head
         },
-        ({ newest, newestHash }) => `${newest} ${newestHash}`,
+        ({ number, hash }) => `${number} ${hash}`,
       )
-      if (head !== null)
-        this.#confirm(shard, { chain, number: head.newest, hash: head.newestHash as Hash }, true)
-      return head
     })
     const isAgreed = !(await Promise.all(asked)).includes(null) && this.#target < Infinity
     const pauseMs = isAgreed && this.isRecent ? QUIET_MS : RETRY_MS
@@ -162,10 +160,19 @@ export class ChainFollower {
     this.#poll = { generations, dueMs, isUnderWay: false }
   }
 
-  /** @param numbers the newest blocks that validators of one committee have named so far. */
-  #noteHeads(numbers: readonly number[], size: number): void {
-    const number = numbers.toSorted((a, b) => a - b)[size - faultyMaxOf(size) - 1]
-    this.#recentNumber = Math.min(this.#recentNumber, number ?? Infinity)
+  /**
+   * Confirms every head that f + 1 validators name, since the quickest ones may be behind.
+   * @param heads the newest blocks that others of that committee have named so far.
+   */
+  #addHead(shard: ChainShard, heads: EvmBlockId[], head: EvmBlockId): void {
+    const size = shard.validatorsPerShard
+    const equal = heads.filter(({ number, hash }) => number === head.number && hash === head.hash)
+    heads.push(head)
+    if (equal.length === faultyMaxOf(size)) this.#confirm(shard, head, true)
+    if (!shard.isServing) return
+    const numbers = heads.map(({ number }) => number).toSorted((a, b) => a - b)
+    const recentNumber = numbers[size - faultyMaxOf(size) - 1] ?? Infinity
+    this.#recentNumber = Math.min(this.#recentNumber, recentNumber)
   }
 
   /** @param isPresent whether the block was the validators' newest since this follower began. */
