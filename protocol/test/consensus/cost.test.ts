@@ -169,7 +169,8 @@ test('old certificates are looked up, not searched for', () => {
     replica.final.extend(block)
     replica.final.deliver()
   }
-  replica.tree.blocks.set(replica.tip.hash, base)
+  const entries = replica.blocks as Map<Hash, typeof base>
+  entries.set(replica.tip.hash, base)
   replica.certificates.commit({ view: 2 * heights, value: replica.tip.hash })
   for (let view = 4_001; view < 4_101; view++)
     feed(
