@@ -137,6 +137,50 @@ for (const [name, createTamper] of Object.entries(ATTACKS))
     }
   })
 
+/**
+ * Gives each link a delay in milliseconds, or drops its message at null. Links keep their order.
+ */
+function delayLinks(cluster: Cluster, findDelayMs: (from: number, to: number) => number | null) {
+  const lastMs = new Map<string, number>()
+  return (from: number, to: number, message: PeerMessage): PeerMessage[] => {
+    const delayMs = findDelayMs(from, to)
+    if (delayMs === null) return []
+    const atMs = Math.max(cluster.nowMs + delayMs, (lastMs.get(`${from} ${to}`) ?? 0) + 0.001)
+    lastMs.set(`${from} ${to}`, atMs)
+    cluster.at(atMs - cluster.nowMs, () => cluster.feed(to, { kind: 'message', from, message }))
+    return []
+  }
+}
+
+test('a distant member keeps its turns although a faulty one hides work from it', () => {
+  const cluster = new Cluster(4, 1)
+  const links = delayLinks(cluster, (from, to) => {
+    if (from === 3 && to === 1) return null
+    return from === 1 || to === 1 ? 0.45 * DELAY_MS : 3
+  })
+  cluster.tamper = links
+  cluster.run(9_000)
+  const skipped = watchSkips(cluster, links, 3)
+  for (let batch = 0; batch < 30; batch++) {
+    cluster.pack(3, `${batch}`)
+    cluster.run(700)
+  }
+  assert(!skipped.has(1))
+})
+
+test('a dead member costs no doubled timeout after a round of views without a commit', () => {
+  const cluster = startBusy(4, 1)
+  cluster.kill(0)
+  load(cluster, 6_000, 2)
+  const untilMs = cluster.nowMs + 5 * DELAY_MS
+  cluster.tamper = (_, __, message) => {
+    const isCommit = message.kind === 'vote' && message.vote.kind === 'commit'
+    return isCommit && cluster.nowMs < untilMs ? [] : [message]
+  }
+  const gapMs = load(cluster, 6_000, 2)
+  assert(gapMs >= 4 * DELAY_MS && gapMs <= 7 * DELAY_MS, `${gapMs} ms`)
+})
+
 test('a healthy shard sends no ping, whether it is busy or idle', () => {
   for (const size of [4, 7]) {
     const cluster = startBusy(size, 1)

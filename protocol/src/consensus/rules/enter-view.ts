@@ -27,6 +27,8 @@ import type { Replica } from '../replica.ts'
 const USUAL_TURNS = 4
 /** Every deadline allows this many times the voting time, which is at least one network delay. */
 const VOTING_TIMES = 3
+/** A suspected proposer gets the network delays of a ping, its proposal and the votes. */
+const TURN_DELAYS_MIN = 3
 /** The longest duration that is measured, as a multiple of `viewTimeoutMs`. */
 const MEASURED_TIMEOUTS_MAX = 4
 /** The longest timeout of a view, as a multiple of `viewTimeoutMs`. */
@@ -138,8 +140,9 @@ function viewTimeoutOf(replica: Replica): number {
   if (proposerStats.isGivenUp(view)) return 0
   if (!isProposerSuspected(replica)) return fullMs
   const usualMs = USUAL_TURNS * (proposerStats.usualMs ?? Infinity)
-  const turnMs = Math.max(usualMs, VOTING_TIMES * (proposerStats.votingMs ?? 0))
-  const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
+  const { idleBlockIntervalMs, blockIntervalMs, networkDelayMs } = parameters.timing
+  const votingMs = VOTING_TIMES * (proposerStats.votingMs ?? 0)
+  const turnMs = Math.max(usualMs, votingMs, TURN_DELAYS_MIN * networkDelayMs)
   const idleMs =
     proposerStats.workSinceMs === null
       ? idleBlockIntervalMs

@@ -14,8 +14,9 @@
  * proposer is pinged as well. While our SKIP makes no certificate, so are the members whose SKIP is
  * missing, and the first answer after a partition starts the repair (`repairReturned`).
  *
- * Like the other short deadlines (enter-view.ts), these apply only while the shard commits. They
- * decide when R4 is tried and nothing else, so Coq has no rule for them.
+ * While the shard does not commit, the links may have become slow, so no member is newly found
+ * silent, and each honest one gets its full timeout again after one answer. All this decides when
+ * R4 is tried and nothing else, so Coq has no rule for it.
  */
 import { proposerOf } from '../../wire/committee.ts'
 import { ALL_TO_ALL_SIZE_MAX } from '../parameters.ts'
@@ -34,9 +35,10 @@ const PROPOSERS_PINGED = 2
 
 /** Pings the proposer of an overdue view, and votes SKIP once the view cannot succeed. */
 export function watchProposer(replica: Replica): void {
-  if (!isShardLive(replica) || !isInStep(replica)) return
+  if (!isInStep(replica)) return
   const { detector, view, nowMs } = replica
   const proposer = proposerOf(view, replica.parameters.size)
+  if (!isShardLive(replica)) return skipIfSilent(replica, proposer)
   beginWatch(replica, proposer)
   if (detector.isSilent(proposer, nowMs) || lacksQuorum(replica)) onViewDeadline(replica)
   if (nowMs >= detector.pingAtMs(view)) sendPings(replica)
@@ -59,6 +61,15 @@ export function onPing(replica: Replica, from: number, view: number): null {
 /** Records that a member takes part: it has sent a ping, an answer, a PREPARE or a proposal. */
 export function hearMember(replica: Replica, member: number): void {
   if (replica.detector.hear(member, replica.nowMs)) repairReturned(replica, member)
+}
+
+/** Skips the view of a silent proposer, and pings it once so that it can show that it is back. */
+function skipIfSilent(replica: Replica, proposer: number): void {
+  const { detector, view, nowMs } = replica
+  if (!detector.isSilent(proposer, nowMs) || replica.own.of(view)?.skip === true) return
+  onViewDeadline(replica)
+  if (replica.own.of(view)?.skip === true)
+    replica.send([proposer], 'consensus', { kind: 'ping', view })
 }
 
 /** Whether we vote, and have the final blocks up to the last round of proposers. */

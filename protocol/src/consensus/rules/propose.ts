@@ -81,7 +81,7 @@ export function tryPropose(replica: Replica): void {
 
 /**
  * Whether results wait for a parent that may become final only through a child, because a member
- * voted SKIP in its view. Without such results, a faulty member's SKIP causes no block.
+ * voted SKIP in its view.
  */
 function isCommitInDoubt(replica: Replica, parent: BlockEntry, ordering: Ordering): boolean {
   if (replica.votes.of(parent.view, 'skip').size === 0) return false
