@@ -13,6 +13,8 @@ export interface FeedLink {
 
 /** How long a height may be held up before it is asked for. */
 const STALLED_MS = 300
+/** How long the whole events may trail the agreed digests, although they keep coming. */
+const TRAILING_MS = 2_000
 /** The timeouts after which another validator is chosen to send the whole events. */
 const TIMEOUTS_MAX = 2
 /** The most heights requested at once; it must exceed what a shard makes meanwhile. */
@@ -35,6 +37,8 @@ export class ShardFeed {
   #askedMs = 0
   #timeouts = 0
   #probedMs = 0
+  /** A height that f + 1 validators had agreed on, and the time by which it is to be confirmed. */
+  #awaited = { height: 0, dueMs: 0 }
 
   /** `height`: nothing of ours lies at or below it. */
   constructor(shard: number, membersOf: MembersOf, height: number) {
@@ -93,6 +97,7 @@ export class ShardFeed {
   tick(nowMs: number, members: readonly number[]): void {
     this.#watch(nowMs, members)
     const missing = this.#tracker.missing()
+    if (this.#isTrailing(nowMs)) this.#replaceFull(missing?.agreeing)
     if (missing === null || missing.height !== this.#stalledHeight) {
       this.#stalledHeight = missing?.height ?? -1
       this.#askedMs = nowMs
@@ -111,6 +116,15 @@ export class ShardFeed {
     )
     for (const link of helpers)
       for (let height = missing.height; height <= last; height++) link.requestEvent(height)
+  }
+
+  /** Whether the awaited height is overdue, which a sender of single events could hide for ever. */
+  #isTrailing(nowMs: number): boolean {
+    const { height, highestAgreed } = this.#tracker
+    const isAwaited = height < this.#awaited.height
+    if (isAwaited && nowMs < this.#awaited.dueMs) return false
+    this.#awaited = { height: highestAgreed, dueMs: nowMs + TRAILING_MS }
+    return isAwaited
   }
 
   #watch(nowMs: number, members: readonly number[]): void {

@@ -2,7 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { accountOf, cellOf, ClientError, connect, type TransactionState } from '@shardnet/client'
 import { bytesOfHex, must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { BALANCE, type Conduct, DEAD, FakeNetwork, genesisOf, PATIENT, Refusal } from './fake-network.ts'
+import {
+  BALANCE,
+  type Conduct,
+  DEAD,
+  FakeNetwork,
+  genesisOf,
+  PATIENT,
+  Refusal,
+} from './fake-network.ts'
 
 async function open() {
   const network = new FakeNetwork()
