@@ -15,6 +15,8 @@ import { machineFor } from './machine.ts'
 const TRUE = runLedger({ length: 12, payments: 12, value: 1 })
 const DISCARDED = runLedger({ length: 12, payments: 12, value: 1_000 })
 const [FIRST, SECOND] = ['a'.repeat(64) as Hash, 'b'.repeat(64) as Hash]
+/** A predecessor whose genesis the RPC node has never seen. */
+const MISSED = 'c'.repeat(64) as Hash
 const BOB_WEI = 10n ** 24n
 const NOT_SERVED = /^-32000 this chain is not served at present/
 
@@ -45,6 +47,7 @@ async function start(t: TestContext) {
       ...{ generation: 1, networkId: must(ledger[0], 'an id'), ledger, isServing: true },
       ...{ shard: 0, shards: 1, validatorsPerShard: 4, viewTimeoutMs: 1e6, payloadBytesMax: 1e5 },
       addresses: validators.map(({ address }) => address),
+      isLedgerComplete: !ledger.includes(MISSED),
     }
     service.shards = [shard]
     const session = openSession()
@@ -110,6 +113,7 @@ test('an old block that a liar and a lagging validator agree on is not served as
 })
 
 const OTHER_HISTORIES = {
+  'may be of an earlier generation': { had: 3, now: 12, ledger: [SECOND, MISSED] },
   'is ahead of the validators': { had: 12, now: 3, ledger: [SECOND] },
   'is behind the validators': { had: 3, now: 12, ledger: [SECOND] },
   'ends before a gap': { had: 3, now: 12, oldest: 7, ledger: [SECOND] },
@@ -128,7 +132,7 @@ for (const [how, { had, now, ledger, ...rest }] of Object.entries(OTHER_HISTORIE
     assert.equal(await paid(), BigInt(now))
     const block = await ask('eth_getBlockByNumber', '0x1')
     assert.notEqual(Reflect.get(Object(block), 'hash'), `0x${DISCARDED.blocks[1]?.hash}`)
-    const kept = ledger.includes(FIRST) ? /^1,1-set-aside-\d{8}T[\d.]+Z$/ : /^1$/
+    const kept = ledger.length > 1 ? /^1,1-set-aside-\d{8}T[\d.]+Z$/ : /^1$/
     assert.match(readdirSync(folder).join(), kept)
   })
 

@@ -70,7 +70,7 @@ export class Chains<Group extends ChainGroup> {
 
   /** Starts the services once the genesis is known, and again for another ledger. */
   tick(): void {
-    const { all, serving, ledger } = this.#networks
+    const { all, serving, ledger, isLedgerComplete } = this.#networks
     const known = this.#ports.archive.get(serving?.id)
     if (serving === undefined || known === undefined) return
     if (!ledger.includes(this.#served?.id ?? '')) this.#restart(known.genesis.evm)
@@ -86,6 +86,7 @@ export class Chains<Group extends ChainGroup> {
           ...{ viewTimeoutMs, payloadBytesMax, isServing: network === serving },
           addresses: network.isFollowed ? network.seatedAddressesOf(shard) : [],
           behind: network.listBehind(shard),
+          isLedgerComplete,
         }
       })
       if (!isDeepStrictEqual(shards, chain.shards))

@@ -197,10 +197,11 @@ export class ChainFollower {
    * Whether a confirmed block shows that the history is another ledger's. Hashes alone cannot tell,
    * since a gap may lie between the two, and all ledgers with the same accounts share block 0.
    */
-  #contradicts({ ledger }: ChainShard, { number, hash }: EvmBlockId): boolean {
+  #contradicts({ ledger, isLedgerComplete }: ChainShard, { number, hash }: EvmBlockId): boolean {
     const { history } = this.#context
-    this.isOfOtherLedger = history.head.number > 0 && !ledger.includes(history.networkId)
-    if (this.isOfOtherLedger) return true
+    const isUnknown = history.head.number > 0 && !ledger.includes(history.networkId)
+    this.isOfOtherLedger = isUnknown && isLedgerComplete === true
+    if (isUnknown) return true
     const header = history.headerAt(number)
     return header !== null && hashOfBytes(keccak(header)) !== hash
   }

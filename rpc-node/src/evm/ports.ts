@@ -24,6 +24,8 @@ export interface ChainShard extends ShardAddresses {
   readonly shards: number
   /** Whether this generation accepts transactions, as far as the supervisor or operator knows. */
   readonly isServing: boolean
+  /** Whether `ledger` goes back to its first network. */
+  readonly isLedgerComplete?: boolean
   /** The addresses whose validators stand still while the shard commits. */
   readonly behind?: readonly string[]
   readonly validatorsPerShard: number

@@ -32,6 +32,11 @@ export class Networks {
     return ids
   }
 
+  /** Whether `ledger` goes back to the first network, so that all others were discarded. */
+  get isLedgerComplete(): boolean {
+    return this.#ports.archive.get(this.ledger.at(-1) ?? '') !== undefined
+  }
+
   /** Takes the present description, and keeps following the blocks. */
   tick(description: TestnetDescription): void {
     if (description !== this.#description) this.#update(description)
