@@ -78,8 +78,7 @@ export class Clients {
 
   /** Returns whether a validator took the transfer. */
   #dispatch(pending: Pending, preferred: number, nowMs: number): boolean {
-    const findAt = (seat: number) => ({ seat, ...this.#observe(seat, nowMs) })
-    const seat = chooseValidator(this.#members.length, preferred, findAt)?.seat
+    const seat = this.#chooseSeat(preferred, nowMs)
     if (seat === undefined) {
       pending.heldSinceMs = null
       pending.retryMs = nowMs + DEFAULT_PAUSES.lostMs
@@ -92,6 +91,11 @@ export class Clients {
     pending.retryMs = nowMs + DEFAULT_PAUSES[isAcknowledged ? 'acknowledgedMs' : 'unansweredMs']
     must(entry, 'with faults each member has a queue').add(nowMs, pending)
     return true
+  }
+
+  #chooseSeat(preferred: number, nowMs: number): number | undefined {
+    const findAt = (seat: number) => ({ seat, ...this.#observe(seat, nowMs) })
+    return chooseValidator(this.#members.length, preferred, findAt)?.seat
   }
 
   /** The state of a validator's connection, as a generator would see it. */
@@ -115,8 +119,10 @@ export class Clients {
       if (heldSinceMs === null) {
         if (retryMs > nowMs) continue
       } else {
-        const isBehind = this.#lags.isBehind(seat)
-        if (!router.isOverdue(nowMs - heldSinceMs, retryMs <= nowMs, isBehind)) continue
+        const isOtherAhead =
+          this.#lags.isBehind(seat) &&
+          !this.#lags.isBehind(this.#chooseSeat(router.chooseNext(seat), nowMs) ?? seat)
+        if (!router.isOverdue(nowMs - heldSinceMs, retryMs <= nowMs, isOtherAhead)) continue
         pending.isCopied = true
         router.replaceEntry(seat)
       }

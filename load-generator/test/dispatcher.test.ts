@@ -111,6 +111,11 @@ test('a validator that is behind is left after one ordering time, with one copy 
   }
 })
 
+test('no copy goes early to a validator that is behind as well', () => {
+  const isBehind = () => true
+  assert.equal(run(() => 2_000, 4, isBehind).copies, 0)
+})
+
 test('a slow shard’s silent validator is passed by too, with one copy each', () => {
   const { copies, longestMs } = run((validator) => (validator === 1 ? null : 10_000))
   assert.equal(copies, 0.25)

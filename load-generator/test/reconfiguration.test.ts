@@ -42,6 +42,15 @@ test('a pause is the longest gap until the newcomer has proposed, also after oth
   assert.deepEqual(log.all[0]?.pausesMs, [1_500])
 })
 
+test('a newcomer that never proposes is not blamed for a gap of much later', () => {
+  const log = new ReconfigurationLog(1, SEATING)
+  log.onEvent({ shard: 0, view: 3, configuration: 4, batches: [BATCH] }, 0)
+  for (let second = 1; second <= 60; second++)
+    log.onEvent({ shard: 0, view: 4 * second, configuration: 5, batches: [BATCH] }, 1_000 * second)
+  log.onEvent({ shard: 0, view: 400, configuration: 5, batches: [BATCH] }, 75_000)
+  assert.deepEqual(log.all[0]?.pausesMs, [1_000])
+})
+
 test('a run says when configurations that were due did not come', () => {
   const textOf = (everyMs: number, ...timesMs: number[]) => {
     const all = timesMs.map((atMs, at) => ({

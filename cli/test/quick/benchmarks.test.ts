@@ -87,7 +87,11 @@ test('the simulated benchmarks have the sizes of the page, and the settings for 
     'A million a second': [
       { ...large, shards: 272, entries: 15, rate: 1_100_000, loadMs: 120_000, warmUpMs: 40_000 },
     ],
-    'Sample against whole run': [2, 21].map((wholeShards) => ({ ...small, entries: 4, wholeShards })),
+    'Sample against whole run': [2, 21].map((wholeShards) => ({
+      ...small,
+      entries: 4,
+      wholeShards,
+    })),
   }
   for (const [heading, plans] of Object.entries(expected))
     assert.deepEqual(

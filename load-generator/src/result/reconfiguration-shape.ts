@@ -15,7 +15,7 @@ export const Reconfiguration = z.strictObject({
   pausesMs: z
     .array(ms.nullable())
     .describe(
-      'For each shard, the longest gap between blocks with transactions, from the last one before the change until each newcomer has proposed a block. It includes the wait for an arrival. Null if the run saw no such block on one side.',
+      'For each shard, the longest gap between blocks with transactions, from the last one before the change until each newcomer has proposed a block, or for 30 s. It includes the wait for an arrival. Null if the run saw no such block on one side.',
     ),
 })
 export type Reconfiguration = z.infer<typeof Reconfiguration>

@@ -116,7 +116,11 @@ export class Dispatcher {
     const shard = flight.payerShard[row] ?? 0
     const seat = flight.validator[row] ?? 0
     const router = this.#getRouter(shard)
-    if (!router.isOverdue(heldMs, isPauseOver, connections.isBehind(shard, seat))) return
+    const other = connections.isBehind(shard, seat)
+      ? connections.linkFor(shard, router.chooseNext(seat))
+      : null
+    const isOtherAhead = other !== null && !connections.isBehind(shard, other.seat.validator)
+    if (!router.isOverdue(heldMs, isPauseOver, isOtherAhead)) return
     flight.isCopied[row] = 1
     router.replaceEntry(seat)
     this.dispatch(row)

@@ -5,6 +5,9 @@ import { type Reconfiguration, RECONFIGURATIONS_MAX } from '../../result/reconfi
 type Event = Pick<CommitEvent, 'shard' | 'view' | 'configuration' | 'batches'>
 type Seats = Pick<Seating, 'drawOf' | 'membersOf'>
 
+/** A later gap is not blamed on a newcomer that has still not proposed, and may be dead. */
+const ARRIVAL_MS_MAX = 30_000
+
 /** What is known of one shard. */
 interface Course {
   configuration: number
@@ -60,6 +63,7 @@ export class ReconfigurationLog {
       for (const { pausesMs } of course.open)
         pausesMs[shard] = Math.max(pausesMs[shard] ?? 0, nowMs - orderedMs)
     if (course.arriving.size === 0 || orderedMs === null) course.open = []
+    course.open = course.open.filter(({ atMs }) => nowMs - atMs < ARRIVAL_MS_MAX)
     course.orderedMs = nowMs
   }
 

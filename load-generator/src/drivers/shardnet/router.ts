@@ -83,9 +83,12 @@ export class Router {
     return (seat + 1) % this.#size
   }
 
-  /** Whether a transaction that a validator has held for `heldMs` is to be sent to another. */
-  isOverdue(heldMs: number, isPauseOver: boolean, isHolderBehind: boolean): boolean {
-    if (isHolderBehind) return heldMs >= this.#orderingMs
+  /**
+   * Whether a transaction that a validator has held for `heldMs` is to be sent to another.
+   * @param isOtherAhead whether its holder is behind, and the validator that would get it is not.
+   */
+  isOverdue(heldMs: number, isPauseOver: boolean, isOtherAhead: boolean): boolean {
+    if (isOtherAhead) return heldMs >= this.#orderingMs
     return isPauseOver && heldMs >= this.patienceMs
   }
 
