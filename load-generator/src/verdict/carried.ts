@@ -3,6 +3,7 @@ import { isUnloaded } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { countFutile } from './failures.ts'
+import { STALL_MS } from './progress.ts'
 import { lengthMs, overlaps, type Span, subtractSpans } from './spans.ts'
 import { type Excuse, excusesFor, RECOVERY_MS } from './tolerance.ts'
 
@@ -35,10 +36,10 @@ export function measureCarried(figures: LoadFigures, excuses: readonly Excuse[])
   if (search !== null || configuration.arrivals.process === 'saturation' || isUnloaded(figures))
     return null
   const all = (figures.resharding?.stages ?? [figures]).flatMap((stage): Carried[] => {
-    const outside = compareWithOffered(figures, stage, excuses, figures.series.intervalMs)
+    const outside = judgeWindow(figures, stage, excuses, figures.series.intervalMs)
     const others = measureUnexcusedShards(figures, stage, excuses, stage.window.fromMs)
     const outages = excuses.map((excuse) => endWithResumption(excuse, stage))
-    const resumed = compareWithOffered(figures, stage, outages, RESUMED_MS)
+    const resumed = judgeWindow(figures, stage, outages, RESUMED_MS)
     const doubt = resumed?.outcome === 'missed' ? { ...resumed, outcome: 'unknown' as const } : null
     return [outside, others, doubt].filter((each) => each !== null)
   })
@@ -52,6 +53,29 @@ function endWithResumption(excuse: Excuse, { blockGaps }: Pick<Stage, 'blockGaps
   const endsMs = blockGaps.filter((gap) => overlaps(gap, excuse)).map(({ untilMs }) => untilMs)
   const resumedMs = Math.max(excuse.untilMs - RECOVERY_MS, ...endsMs)
   return { fromMs: excuse.fromMs, untilMs: Math.min(excuse.untilMs, resumedMs + RESUMED_MS) }
+}
+
+/**
+ * Like `compareWithOffered`, but a window that ends in a view change is also judged up to its last
+ * block: the transactions that wait for the next proposer are in flight, and show no overload.
+ */
+function judgeWindow(
+  figures: LoadFigures,
+  stage: Pick<Stage, 'window' | 'steadyState' | 'committedPerSecond' | 'blockGaps'>,
+  excused: readonly Span[],
+  judgedMsMin: number,
+): Carried | null {
+  const whole = compareWithOffered(figures, stage, excused, judgedMsMin)
+  if (whole?.outcome !== 'missed') return whole
+  const { fromMs, toMs } = stage.window
+  const blockMs = stage.steadyState.blockIntervalMs ?? 0
+  const last = stage.blockGaps.find(
+    (gap) => lengthMs(gap) <= STALL_MS && overlaps(gap, { fromMs: toMs - blockMs, untilMs: toMs }),
+  )
+  if (last === undefined) return whole
+  const end = { fromMs: last.fromMs + blockMs + figures.series.intervalMs, untilMs: toMs }
+  const earlier = compareWithOffered(figures, stage, [...excused, end], (toMs - fromMs) / 2)
+  return earlier !== null && earlier.share >= CARRIED_SHARE_MIN ? earlier : whole
 }
 
 /** Judges a window without the `excused` times; null if less than `judgedMsMin` is left of it. */

@@ -17,7 +17,7 @@ import { coveredMs, lengthMs, type Span, subtractSpans } from './spans.ts'
 import { type Excuse, excusesFor, findExcuses } from './tolerance.ts'
 
 /** An unusual gap is a stall above this length; a view change takes less. */
-const STALL_MS = 10_000
+export const STALL_MS = 10_000
 /** Stalls fail a run from this part of its length on. */
 const STALLED_SHARE_MAX = 1 / 3
 /** The default limit of a gap: this time or this many usual intervals, whichever is more. */

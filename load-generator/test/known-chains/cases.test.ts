@@ -111,6 +111,15 @@ test('a brief outage does not make an overloaded run pass', async (t) => {
   assertVerdict(await run({ capacity: 330, stalls }, changes), 'passed')
 })
 
+test('a short run that ends during a view change is overloaded only if it was before', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 14_500, untilMs: 20_500 }]
+  const runAt = (capacity: number) =>
+    run({ blockMs: 1_000, capacity, stalls }, { schedule: [{ rate: 100, forMs: 20_000 }] })
+  assertVerdict(await runAt(1_000), 'passed', /no block for [67]\.\d+ s/)
+  assertVerdict(await runAt(70), 'overloaded')
+})
+
 test('a queue from the warm-up does not raise the rate', async (t) => {
   useSimulatedTime(t)
   const stalls = [{ fromMs: 3_000, untilMs: 12_000 }]
