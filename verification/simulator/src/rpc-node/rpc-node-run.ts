@@ -204,7 +204,10 @@ class RpcNodeRun implements RpcMachine {
     }
     for (const { gap } of rpcNode.core?.chains.rows() ?? []) if (gap !== null) this.#count('gap')
     world.counts.add('RPC node: history set aside', disk.setAside)
-    const setAsideMax = plan.faults.includes('RPC node has a damaged file') ? heads.length : 0
+    // Without the genesis of a generation, it cannot know whether an older ledger was discarded.
+    const hasMissed = this.#generations.some((generation) => !this.archived.has(generation))
+    const mayKeep = hasMissed || plan.faults.includes('RPC node has a damaged file')
+    const setAsideMax = mayKeep ? heads.length : 0
     verdict.check(disk.setAside <= setAsideMax, 'I25 disk', () => {
       return `the RPC node keeps ${disk.setAside} old histories, and may keep ${setAsideMax}`
     })
