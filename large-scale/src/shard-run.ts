@@ -111,9 +111,23 @@ export class ShardRun implements ShardContext {
 
   /** Begins a fault, as far as it hits members of this shard. */
   apply({ steps, forMs }: Hit): void {
-    for (const step of steps)
-      if (step.target.shard === this.shard)
-        this.#members[step.target.validator]?.faults?.apply(step, forMs)
+    for (const step of steps) {
+      if (step.target.shard !== this.shard) continue
+      this.#members[step.target.validator]?.faults?.apply(step, forMs)
+      if (step.kind === 'kill') this.#closeConnections(step.target)
+    }
+  }
+
+  /** The other members see the connections of a killed one close, behind its last frames. */
+  #closeConnections(killed: Seat): void {
+    const from = killed.validator
+    for (const [to, member] of this.#members.entries()) {
+      if (to === from) continue
+      const close = () => member.feed({ kind: 'disconnected', from }, 0)
+      member.queue.at(this.#links.delayMsOf(from, this.shard, to), () =>
+        member.faults?.receive(killed, 'consensus', close),
+      )
+    }
   }
 
   deliver(to: number, frame: MemberFrame, sentMs: number): void {

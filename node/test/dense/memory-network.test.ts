@@ -37,6 +37,15 @@ test('frames arrive later, in order, with their sender, and each receiver has it
     assert.equal(a.network.send(seat(nobody), 'consensus', Uint8Array.of(1)), false)
 })
 
+test('the others learn that a validator has stopped', async () => {
+  const board: Switchboard = new Map()
+  const a = await started(board, 0)
+  const b = await started(board, 1)
+  const closed = new Promise((resolve) => b.network.onDisconnect(resolve))
+  await a.network.stop()
+  assert.deepEqual(await closed, seat(0))
+})
+
 test('frames for a validator that is down wait within the bounds of their purpose', async () => {
   const board: Switchboard = new Map()
   const { network } = await started(board, 0)

@@ -85,6 +85,7 @@ async function start(seat: Seat, ports: Partial<FramePorts> = {}) {
       return forwarded
     },
     refused: (code) => events.emit('refused', code),
+    disconnected: (from) => events.emit('disconnected', from),
     malformed: (from) => events.emit('malformed', seatName(from)),
     ...ports,
   })

@@ -48,6 +48,16 @@ test('two validators exchange frames of every purpose and size, in order, with t
   }
 })
 
+test('a validator learns that its last connection with another has closed', async () => {
+  const [a, b] = await startPeers(committeesOf(1, 4), SEATS_2)
+  assert.ok(a && b)
+  const closed = new Promise((resolve) => a.network.onDisconnect(resolve))
+  assert.ok(a.network.send(B, 'consensus', new Uint8Array(1)))
+  await b.when(() => b.frames.length === 1)
+  await b.network.stop()
+  assert.deepEqual(await closed, B)
+})
+
 test('a vote leaves in one write', async (context) => {
   const [a, b] = SEATS_2.map((self) => new TestPeer({ self, committees: committeesOf(1, 4) }))
   assert.ok(a && b)

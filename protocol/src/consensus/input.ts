@@ -64,6 +64,8 @@ export type Input =
   | { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
   /** A member of our shard sent `bytes` bytes that do not decode as a message. */
   | { readonly kind: 'undecodable'; readonly from: number; readonly bytes: number }
+  /** The last connection with a member of our shard has closed, as when its process ends. */
+  | { readonly kind: 'disconnected'; readonly from: number }
   /** A bundle pushed by member `from` of its source shard, authenticated by the connection. */
   | { readonly kind: 'foreignImport'; readonly from: number; readonly bundle: ImportBundle }
   | { readonly kind: 'timer'; readonly name: TimerName; readonly sequence: number }

@@ -127,6 +127,8 @@ function handle(replica: Replica, input: Input): void {
       const cost = 1 + input.bytes / BYTES_PER_COST
       return replica.budgets.add(input.from, input.kind, cost, replica.nowMs)
     }
+    case 'disconnected':
+      return replica.detector.expect(input.from, replica.nowMs)
     case 'awaited':
       return onAwaited(replica)
     case 'configured':

@@ -56,6 +56,18 @@ for (const [size, dead, delays] of [
     }
   })
 
+test('a member whose connections close costs no wait, and loses no turn once it is heard', () => {
+  for (const isDead of [true, false]) {
+    const cluster = startBusy(4, 1)
+    if (isDead) cluster.kill(0)
+    for (const seat of [1, 2, 3]) cluster.feed(seat, { kind: 'disconnected', from: 0 })
+    assert(load(cluster, 1_000, 3) <= DELAY_MS)
+    const skipped = watchSkips(cluster, (_, __, message) => [message], 0)
+    load(cluster, 1_000, 3)
+    assert.deepEqual([...skipped], isDead ? [0] : [])
+  }
+})
+
 test('a single batch in an idle shard gets past a dead proposer within a second', () => {
   const cluster = new Cluster(4, 1)
   cluster.run(5_100)

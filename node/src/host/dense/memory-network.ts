@@ -52,6 +52,7 @@ export class MemoryNetwork implements Transport {
   readonly #released: (() => void)[] = []
   readonly #planTurn = AsyncResource.bind(() => void setImmediate(() => this.#turn()))
   #handler: FrameHandler | null = null
+  #onDisconnect: (peer: Seat) => void = () => {}
   #isRunning = false
   #isPaused = false
 
@@ -73,6 +74,12 @@ export class MemoryNetwork implements Transport {
     this.#handler = handler
   }
 
+  onDisconnect(handler: (peer: Seat) => void): void {
+    this.#onDisconnect = AsyncResource.bind((peer: Seat) => {
+      setImmediate(() => this.#isRunning && !this.#isPaused && handler(peer))
+    })
+  }
+
   async start(awaitPeers?: () => Promise<unknown>): Promise<void> {
     if (awaitPeers !== undefined) await awaitPeers()
     mustHold(!this.#switchboard.has(this.#name), 'a seat runs once in a process')
@@ -83,7 +90,12 @@ export class MemoryNetwork implements Transport {
 
   /** Stops the network, and drops the frames that were not delivered. */
   async stop(): Promise<void> {
-    if (this.#isRunning) this.#switchboard.delete(this.#name)
+    if (this.#isRunning) {
+      const { self, networkId } = this.#options
+      this.#switchboard.delete(this.#name)
+      for (const other of this.#switchboard.values())
+        if (other.#options.networkId === networkId) other.#onDisconnect(self)
+    }
     this.#isRunning = false
     this.#outbound.clear()
     for (const release of this.#delayed) release()

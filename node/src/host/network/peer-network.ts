@@ -106,6 +106,7 @@ export class PeerNetwork {
   #isRunning = false
   #libp2p: Libp2p | null = null
   #handler: FrameHandler | null = null
+  #onDisconnect: (peer: Seat) => void = () => {}
   #refusedConnections = 0
 
   constructor(options: PeerNetworkOptions) {
@@ -144,6 +145,11 @@ export class PeerNetwork {
     this.#handler = handler
   }
 
+  /** Sets the handler that is called when the last connection with a validator has closed. */
+  onDisconnect(handler: (peer: Seat) => void): void {
+    this.#onDisconnect = handler
+  }
+
   /**
    * Binds the port. Dials and inbound handshakes wait until `awaitPeers` has resolved.
    * @throws NetworkError when our key has no seat or the port cannot be bound.
@@ -168,9 +174,11 @@ export class PeerNetwork {
       if (seat === null) detail.abort(new Error('its key was replaced during the handshake'))
       else this.#ensureLink(seat)?.onConnectionOpen(detail)
     })
-    libp2p.addEventListener('connection:close', ({ detail }) =>
-      this.#linkOf(detail.remotePeer)?.onConnectionClose(detail),
-    )
+    libp2p.addEventListener('connection:close', ({ detail }) => {
+      const link = this.#linkOf(detail.remotePeer)
+      link?.onConnectionClose(detail)
+      if (link?.status.isConnected === false) this.#onDisconnect(link.member.seat)
+    })
     await startListening(libp2p, this.#options.listen)
     await awaitPeers?.()
     this.#isRunning = true

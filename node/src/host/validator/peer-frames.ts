@@ -41,6 +41,8 @@ export interface FramePorts {
   /** Why a routed bundle was dropped; the budget of its sender has paid for it. */
   refused(code: string): void
   malformed(from: Seat, bytes: number): void
+  /** The last connection with a member of our shard has closed. */
+  disconnected(from: number): void
 }
 
 /** A validator's peer network, and its search for the addresses of other validators. */
@@ -122,6 +124,15 @@ export function routeFrames(
     const forwarded = ports.routedBundle(from, frame)
     if (forwarded.kind === 'arrived') route(forwarded.origin, purpose, forwarded.frame)
     if (forwarded.kind === 'refused') ports.refused(forwarded.code)
+  })
+  const disconnect = (id: Seat): void => {
+    const from = membership === null ? id : membership.seatOf(id)
+    if (from?.shard === ports.shard && !ports.isArriving()) ports.disconnected(from.validator)
+  }
+  network.onDisconnect((id) => {
+    // Between emulated regions, the end of a connection travels as long as a frame.
+    const { by = 'shard', oneWayMs = [0] } = config.linkDelays ?? {}
+    setTimeout(disconnect, oneWayMs[id[by] % oneWayMs.length], id).unref()
   })
   const release = (): void => {
     for (const { from, purpose, frame } of held.takeAll()) route(from, purpose, frame)

@@ -42,6 +42,9 @@ export function createFramePorts(
     },
     routedBundle: (from, frame) => relay.onRoutedBundle(from, frame),
     refused: (code) => metrics.onRoutedBundleRefused(code, logger),
+    disconnected: (from) => {
+      if (isRunning()) driver.feed({ kind: 'disconnected', from })
+    },
     malformed: (from, bytes) => {
       if (isMember(from)) driver.feed({ kind: 'undecodable', from: from.validator, bytes })
       metrics.onMalformed()

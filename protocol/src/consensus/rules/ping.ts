@@ -10,9 +10,10 @@
  * in any case (enter-view.ts), is pinged as soon as its time runs, so it never misses hidden work.
  *
  * Only a member that could propose answers, so the others do not wait for one that is catching up.
- * The new holder of a seat begins as silent. Neighbouring seats often fail together, so the next
- * proposer is pinged as well. While our SKIP makes no certificate, so are the members whose SKIP is
- * missing, and the first answer after a partition starts the repair (`repairReturned`).
+ * The new holder of a seat begins as silent, and a member whose connection closes is silent at
+ * once. Neighbouring seats often fail together, so the next proposer is pinged as well. While our
+ * SKIP makes no certificate, so are the members whose SKIP is missing, and the first answer after a
+ * partition starts the repair (`repairReturned`).
  *
  * While the shard does not commit, the links may have become slow, so no member is newly found
  * silent, and each honest one gets its full timeout again after one answer. All this decides when

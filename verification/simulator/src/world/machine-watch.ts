@@ -91,6 +91,8 @@ export interface MachineWorld {
   readonly trace: Trace
   readonly counts: FaultCounts
   send(from: ValidatorId, to: ValidatorId, frame: Frame): void
+  /** The process in a seat was killed, which closes its connections. */
+  onKilled(seat: Seat): void
   /** A machine has another seat than before. */
   onReseated(): void
   /** What a validator of the predecessor answers to a `fetchState`, and when; null if nothing. */

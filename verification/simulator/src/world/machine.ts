@@ -249,6 +249,7 @@ export class Machine implements Actor, MachineHost {
     if (this.state === 'off' || this.state === 'lost') return
     this.#end('off')
     this.world.trace.line(() => `${this.name} ${kind === 'kill' ? 'is killed' : 'loses its power'}`)
+    if (kind === 'kill') this.world.onKilled(this.seat)
     if (kind === 'power') {
       for (const outcome of this.disk.cutPower())
         this.world.counts.add(`power cut: unsynced ${outcome}`)

@@ -207,6 +207,14 @@ export class World {
     return { plan, network, counts, checkers, machines, faultyMax, adversariesOf }
   }
 
+  onKilled({ shard, validator }: Seat): void {
+    const closed = { kind: 'disconnected', from: validator } as const
+    for (const machine of this.machines[shard] ?? []) {
+      if (machine.seat.validator === validator) continue
+      machine.later(0, () => machine.guarded(() => machine.process?.feed(closed)))
+    }
+  }
+
   onReseated(): void {
     const all = this.machines.flat()
     for (const shard of this.machines.keys())
