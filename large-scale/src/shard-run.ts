@@ -121,10 +121,12 @@ export class ShardRun implements ShardContext {
   /** The other members see the connections of a killed one close, behind its last frames. */
   #closeConnections(killed: Seat): void {
     const from = killed.validator
+    const { queue, thread, uplink } = must(this.#members[from], 'a seat has a member')
+    const busyMs = uplink.take(Math.max(queue.nowMs, thread.freeAtMs), 0) - queue.nowMs
     for (const [to, member] of this.#members.entries()) {
       if (to === from) continue
       const close = () => member.feed({ kind: 'disconnected', from }, 0)
-      member.queue.at(this.#links.delayMsOf(from, this.shard, to), () =>
+      member.queue.at(busyMs + this.#links.delayMsOf(from, this.shard, to), () =>
         member.faults?.receive(killed, 'consensus', close),
       )
     }
