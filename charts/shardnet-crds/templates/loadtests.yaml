@@ -724,8 +724,8 @@ spec:
                                     message: a duration above zero and up to 30 days, such as 30s
                 entries:
                   type: integer
-                  description: Validators of each shard that get new transactions, or all of a smaller shard; by default f + 1, and at
-                    least 4. Ethereum transactions and chain do not use it.
+                  description: Validators of each shard that get new transactions, or all of a smaller shard; by default the larger of 4
+                    and f + 1. Others take over from one that fails. Ethereum transactions and chain do not use it.
                   minimum: 1
                   maximum: 512
                   format: int32

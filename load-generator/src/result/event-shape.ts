@@ -18,12 +18,12 @@ const Effect = z
       .number()
       .min(0)
       .describe(
-        'The lowest committed rate of an interval, or of as many as span two blocks, until the backlog was gone.',
+        'The lowest committed rate of an interval, or of as many as span two blocks, from its start until shortly after its end, or until the backlog was gone if that is later.',
       ),
     blockGapMs: ms
       .nullable()
       .describe(
-        'The longest gap between two blocks of a loaded shard; a real run looks every 100 ms. Null if one made none before the load ended.',
+        'The longest gap between two blocks of a loaded shard, from its start until shortly after its end; a real run looks every 100 ms. Null if one made none before the load ended.',
       ),
     catchUpMs: ms
       .nullable()

@@ -39,8 +39,9 @@ export function effectOf(
       i === 0 || (endMs - intervalMs <= untilMs + EFFECT_DELAY_MS && endMs <= nextMs),
   )
   const caughtUpMs = findRecoveryMs(figures, { atMs, untilMs, nextCauseMs: nextMs })
-  const affected =
-    caughtUpMs === atMs ? during : after.filter(({ endMs }) => endMs <= (caughtUpMs ?? Infinity))
+  const affected = after.filter(
+    ({ endMs }, i) => i < during.length || endMs <= (caughtUpMs ?? Infinity),
+  )
   // A gap that is open at the end of these intervals counts to its own end.
   const isOpenAfter = (row: number) =>
     (gapsMs[row + 1] ?? Infinity) > Math.max(intervalMs, gapsMs[row] ?? 0)

@@ -51,6 +51,16 @@ test('a fault at the start or the end of the load has no effect, and the verdict
   }
 })
 
+test('the lowest rate covers the whole fault, also after its backlog is gone', () => {
+  const { series, startedAt } = resultWithStall(1)
+  const committed = series.committed.with(16, 20)
+  const timeAt = (second: number) => new Date(Date.parse(startedAt) + second * 1_000).toISOString()
+  const fault = { kind: 'fault', from: timeAt(10), until: timeAt(20), text: 'kill' } as const
+  const { events } = loadResultOf({ ...EXAMPLE, series: { ...series, committed } }, [fault])
+  assert.ok(Number(events[0]?.effect?.catchUpMs) < 5_000)
+  assert.equal(events[0]?.effect?.lowestPerSecond, 20)
+})
+
 test('a fault is not blamed for the stall of the next', () => {
   const [harmless, kill] = resultWithStall(8, 7, 10).events
   assert.partialDeepStrictEqual(harmless?.effect, { blockGapMs: 50, catchUpMs: 0 })

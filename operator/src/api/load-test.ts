@@ -37,7 +37,7 @@ const Fields = z.strictObject({
   entries: wholeNumber(1, VALIDATORS_PER_SHARD_MAX)
     .optional()
     .describe(
-      'Validators of each shard that get new transactions, or all of a smaller shard; by default f + 1, and at least 4. Ethereum transactions and chain do not use it.',
+      'Validators of each shard that get new transactions, or all of a smaller shard; by default the larger of 4 and f + 1. Others take over from one that fails. Ethereum transactions and chain do not use it.',
     ),
   criteria: CriteriaSpec.prefault({}).describe(
     'Pass criteria. Progress always counts, and so does the safety check unless it is turned off.',
