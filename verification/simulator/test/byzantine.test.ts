@@ -64,7 +64,7 @@ test('forgers change every field of every message, and nobody honest breaks, is 
     for (const name of Object.keys(faults))
       if (name.startsWith('forged: ')) forged.add(name.slice('forged: '.length))
   }
-  assert.equal(seen.size, 26, [...seen.keys()].join())
+  assert.equal(seen.size, 28, [...seen.keys()].join())
   assert.deepEqual(missed().sort(), [])
 })
 

@@ -19,7 +19,7 @@ export interface LoadOutcome {
   /** The measured part, in Unix milliseconds. */
   readonly window: { readonly fromMs: number; readonly toMs: number }
   /** Of the transactions that were scheduled in the window; null if none was committed. */
-  readonly latency: { readonly p50Ms: number; readonly p99Ms: number } | null
+  readonly latency: { readonly p50Ms: number; readonly p99Ms: number | null } | null
   /** The p50 of equal intervals of the whole schedule; null for one without a commit. */
   readonly p50sMs: readonly (number | null)[]
   /** From the scheduled to the actual sending. */

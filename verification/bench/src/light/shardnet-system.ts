@@ -22,8 +22,10 @@ const ResultJson = z.object({
   safety: z.object({ kind: z.string() }),
   window: z.object({ fromMs: z.number(), toMs: z.number() }),
   counts: z.object({ scheduled: z.number(), sent: z.number(), committed: z.number() }),
-  latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }).nullable() }),
-  generator: z.object({ lateness: z.object({ p99Ms: z.number() }).nullable() }),
+  latency: z.object({
+    summary: z.object({ p50Ms: z.number(), p99Ms: z.number().nullable() }).nullable(),
+  }),
+  generator: z.object({ lateness: z.object({ p99Ms: z.number().nullable() }).nullable() }),
   // The version that is compared against may report one series of medians for all kinds.
   series: z
     .object({ timeMs: z.array(z.number()) })
