@@ -59,7 +59,7 @@ test('a transaction neither waits nor has failed where its block may have gone u
     }
     return [await stateAfter(null), await stateAfter('NONCE_AHEAD')]
   }
-  assert.deepEqual(await statesOf(true), ['waiting', 'failed'])
+  assert.deepEqual(await statesOf(true), ['waiting', 'waiting'], 'a refusal decides nothing')
   assert.deepEqual(await statesOf(false), ['unknown', 'unknown'], 'too large to follow')
   assert.deepEqual(await statesOf(true, {}), ['unknown', 'unknown'], 'resharded')
 })
