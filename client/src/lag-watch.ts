@@ -1,6 +1,6 @@
-/** The confirmed blocks that a validator has to lack in order to count as behind. */
+/** The smallest number of missing confirmed blocks at which a validator can count as behind. */
 const BEHIND_BLOCKS = 2
-/** The default time for which its height has to stand still meanwhile, in milliseconds. */
+/** The default milliseconds without a new height after which a validator counts as behind. */
 export const STANDSTILL_MS = 400
 
 interface Lag {

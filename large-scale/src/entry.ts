@@ -45,7 +45,7 @@ export interface Transfer {
   readonly scheduledMs: number
   /** A row in the accounts of all shards. */
   readonly payee: number
-  /** A row in the accounts of this shard. */
+  /** The index of the paying account in this shard's account table. */
   readonly payer: number
   readonly nonce: number
 }

@@ -58,7 +58,7 @@ export async function searchLargeScale(
   options: Options,
 ): Promise<LargeScaleResult> {
   const threads = new Threads()
-  const runTrial = (rate: number) => runOn(threads, trialPlanOf(plan, search, rate), options)
+  const runTrial = (rate: number) => runOn(threads, planTrial(plan, search, rate), options)
   try {
     return await runTrials(plan, search, runTrial, options)
   } finally {
@@ -103,7 +103,7 @@ async function runTrials(
 }
 
 /** The plan of one trial. A p99 limit shortens its final wait: later commits miss it anyway. */
-function trialPlanOf(
+function planTrial(
   plan: LargeScalePlan,
   { trialMs, objective }: SearchOptions,
   rate: number,

@@ -31,7 +31,7 @@ interface Part {
 interface Circumstances {
   /** The block interval if blocks are slow, else zero. */
   readonly blockMs: number
-  /** A change by less than what arrives in this time is no growth. */
+  /** The tolerated growth of the backlog, in milliseconds of offered load. */
   readonly slackMs: number
   readonly hasRisingTrend: boolean
   /**

@@ -27,9 +27,9 @@ import { orderedOf } from './batch-quota.ts'
 import { isProposerSuspected, isShardLive } from './enter-view.ts'
 import { onViewDeadline } from './skip.ts'
 
-/** A view is overdue after the longer of so many network delays and so many voting times. */
+/** The wait before a view's first ping: the longer of these network delays and voting times. */
 const OVERDUE = { delays: 1, votingTimes: 1.5 }
-/** The same for the answer to a ping. */
+/** The wait for the answer to a ping: the longer of these network delays and voting times. */
 const ANSWER = { delays: 2, votingTimes: 3 }
 /** The proposers that are pinged before our SKIP, if the shard tolerates the loss of so many. */
 const PROPOSERS_PINGED = 2

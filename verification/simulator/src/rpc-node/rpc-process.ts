@@ -99,7 +99,10 @@ export class RpcProcess {
     const host = { ...this.#portsOf(task), validators, onBlock: () => {} }
     const service = new ChainService({ parameters, bytesMax: plan.historyBytes }, index, host)
     const chain = {
-      ...{ task, service, chains: [index], failure: null },
+      task,
+      service,
+      chains: [index],
+      failure: null,
       lowestHeads: new Map<string, number>(),
       generation: this.serving?.known.generation ?? 0,
       reports: [] as ChainTask['reports'],
