@@ -53,7 +53,8 @@ function run({
     const answer = (frame: ValidatorAnswer) =>
       answers.push({ atMs: nowMs + ANSWER_MS, arrive: () => dispatcher.onAnswer(link, frame) })
     const enqueue = (row: number): void => {
-      ;[sends, lastSendMs] = [sends + 1, nowMs]
+      sends = sends + 1
+      lastSendMs = nowMs
       received += 1
       if (validator === 1 && isGreedy === true) answer({ kind: 'grant', total: 2 ** 50 })
       else if (validator === 1 && liarAsksMs !== undefined)

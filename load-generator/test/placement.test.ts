@@ -156,20 +156,18 @@ test('move is called after each epoch, and is paid for only once the load has be
 
 test('first contact crosses a tenth as often as a hash on bursts of new addresses, and stays even', () => {
   const trace = drawBursts(40_000)
-  const [hash, first] = ['hash', 'first-contact'].map((accountPlacement) =>
-    placeTrace(trace, { accountPlacement, epoch: 2_000 }),
-  )
-  assert.ok(hash && first && first.share < hash.share / 10, `${first?.share} and ${hash?.share}`)
+  const hash = placeTrace(trace, { accountPlacement: 'hash', epoch: 2_000 })
+  const first = placeTrace(trace, { accountPlacement: 'first-contact', epoch: 2_000 })
+  assert.ok(first.share < hash.share / 10, `${first.share} and ${hash.share}`)
   const busiest = Math.max(...first.epochs.map(({ busiestShard }) => busiestShard))
   assert.ok(busiest <= 1.5, String(busiest))
 })
 
 test('on communities that drift, CLPA each epoch crosses less than CLPA once, moves included', () => {
   const trace = drawDriftingCommunities(60_000)
-  const [each, once] = [3_000, 1_000_000].map(
-    (epoch) => placeTrace(trace, { accountPlacement: 'clpa', epoch }).share,
-  )
-  assert.ok(Number(each) < 0.9 * Number(once), `${each} and ${once}`)
+  const each = placeTrace(trace, { accountPlacement: 'clpa', epoch: 3_000 }).share
+  const once = placeTrace(trace, { accountPlacement: 'clpa', epoch: 1_000_000 }).share
+  assert.ok(each < 0.9 * once, `${each} and ${once}`)
 })
 
 test('a transfer waits for the moves of both its addresses, and a move for the one before it', () => {

@@ -67,7 +67,10 @@ export async function until<Seen>(
     if (holds(seen)) return seen
     const nowMs = performance.now()
     const current = progress?.()
-    if (current !== reported) [reported, sinceMs] = [current, nowMs]
+    if (current !== reported) {
+      reported = current
+      sinceMs = nowMs
+    }
     if (nowMs - sinceMs > withinMs) {
       const last = (await options.explain?.()) ?? reported ?? inspect(seen, { depth: 4 })
       throw stuck(last)

@@ -226,7 +226,8 @@ function announceWarmUp(
 ): void {
   const ramp = findWarmUpRamp(schedule)
   if (ramp === null) return
-  const [from, to] = [ramp.rate, ramp.toRate ?? ramp.rate].map(formatWholeNumber)
+  const from = formatWholeNumber(ramp.rate)
+  const to = formatWholeNumber(ramp.toRate ?? ramp.rate)
   steps.say(
     `Warm-up: the rate rises from ${from} to ${to} a second for ${formatClockTime(ramp.forMs)}.`,
   )

@@ -125,7 +125,8 @@ export interface Layout {
  * @throws ClientError
  * @example
  * const testnet = await connect('http://127.0.0.1:8545')
- * const [from, to] = [testnet.fundedAccount(0, 1), testnet.fundedAccount(1, 1)]
+ * const from = testnet.fundedAccount(0, 1)
+ * const to = testnet.fundedAccount(1, 1)
  * const { result } = await testnet.transfer({ from, to, amount: 10 })
  */
 export function connect(

@@ -13,7 +13,7 @@ import {
 import { listRpcAllowedCidrs } from '../platform/reach.ts'
 import { STACK_TAG, type Cluster, type ClusterArgs } from './cluster.ts'
 import { bootDiskGib } from './disk-size.ts'
-import { planNodePools, describeSystemPool, vcpusOf } from './pools.ts'
+import { planNodePools, describeSystemPool, lookUpVcpus } from './pools.ts'
 
 /** A cluster that the stack uses but did not create. */
 class ExistingCluster implements Cluster {
@@ -76,7 +76,7 @@ export async function createCluster(
         ...args,
         subscription: cloud.subscription,
         systemMachineType: cloud.systemMachineType,
-        systemDiskGib: bootDiskGib(vcpusOf(describeSystemPool(cloud))),
+        systemDiskGib: bootDiskGib(lookUpVcpus(describeSystemPool(cloud))),
         hasPublicAddresses: hasPublicAddresses(cloud, config),
         serviceRanges: hasLoadBalancer(cloud, config) ? listRpcAllowedCidrs(config) : [],
         budgetFrom,

@@ -25,7 +25,7 @@ export const AZURE_SYSTEM_MACHINES = 2
 export const AZURE_PREFIX_ADDRESSES = { pool: 16, system: 4 } as const
 
 /** The vCPUs of one machine of an entry of `clouds`; 0 if unknown. */
-export function vcpusOf({ cloud, region, machineType, vcpus = 0 }: ManagedCloud): number {
+export function lookUpVcpus({ cloud, region, machineType, vcpus = 0 }: ManagedCloud): number {
   const machines = findRegionPrices(cloud, region)?.machines ?? []
   return machines.find((each) => each.machineType === machineType)?.cores ?? vcpus
 }
@@ -123,7 +123,7 @@ const LIMITS = {
 export function planNodePools(cloud: ManagedCloud): readonly NodePool[] {
   const { machineType, machines, machinesMax = machines, spotMachines } = cloud
   const { machines: size } = LIMITS[cloud.cloud]
-  const machine = { machineType, diskGib: bootDiskGib(vcpusOf(cloud)) }
+  const machine = { machineType, diskGib: bootDiskGib(lookUpVcpus(cloud)) }
   const floor = { ...machine, kind: 'floor', count: machines, countMax: machinesMax } as const
   const spot = { ...machine, kind: 'spot', count: spotMachines, countMax: spotMachines } as const
   return [...split(floor, size), ...split(spot, size)]

@@ -2,7 +2,7 @@ import { findRegionPrices } from '../../../load-generator/src/cost/cost.ts'
 import { estimateEvmMemoryBytes } from '../../../node/src/config/evm-budget.ts'
 import { quantityBytes, formatQuantity } from '../../../operator/src/api/schema/quantity.ts'
 import { computeRpcNodeSize } from '../../../rpc-node/src/size.ts'
-import { describeSystemOrHubMachines, vcpusOf } from '../clusters/pools.ts'
+import { describeSystemOrHubMachines, lookUpVcpus } from '../clusters/pools.ts'
 import { listValidatorMachines, readShardsAndEvmSettings } from './layout.ts'
 import { clusterNameOf, hubNameOf, type ManagedCloud, type StackConfig } from './stack-config.ts'
 
@@ -117,7 +117,7 @@ function computePodRequests(spec: object, volumes: number, memoryGib: number): A
  * type that the price table lacks.
  */
 function computeAllocatable(cloud: ManagedCloud): Amounts {
-  const vcpus = vcpusOf(cloud)
+  const vcpus = lookUpVcpus(cloud)
   const known = findRegionPrices(cloud.cloud, cloud.region)?.machines.find(
     ({ machineType }) => machineType === cloud.machineType,
   )

@@ -4,7 +4,7 @@ import { quantityBytes } from '../../../operator/src/api/schema/quantity.ts'
 import { type Placed, computePlacement } from '../../../operator/src/plan/network/placement.ts'
 import { computeRpcNodeSize } from '../../../rpc-node/src/size.ts'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
-import { planNodePools, describeSystemPool, vcpusOf } from '../clusters/pools.ts'
+import { planNodePools, describeSystemPool, lookUpVcpus } from '../clusters/pools.ts'
 import { withCrdDefaults } from './kind-schema.ts'
 import {
   formatCloudAccount,
@@ -26,7 +26,7 @@ const WEIGHT_MAX = 100
 export function computeValidatorCapacity(cloud: CloudConfig): number {
   if (!isManagedCloud(cloud)) return cloud.validatorsMax
   const vcpus = listValidatorMachines(cloud).reduce(
-    (sum, each) => sum + each.machines * vcpusOf(each),
+    (sum, each) => sum + each.machines * lookUpVcpus(each),
     0,
   )
   return vcpus * VALIDATORS_PER_VCPU

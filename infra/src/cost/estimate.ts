@@ -16,7 +16,7 @@ import {
 } from '../../../load-generator/src/cost/cost.ts'
 import { PRICES_AS_OF } from '../../../load-generator/src/cost/price-table.ts'
 import { bootDiskGib } from '../clusters/disk-size.ts'
-import { describeSystemOrHubMachines, vcpusOf } from '../clusters/pools.ts'
+import { describeSystemOrHubMachines, lookUpVcpus } from '../clusters/pools.ts'
 import {
   clusterNameOf,
   isManagedCloud,
@@ -151,8 +151,8 @@ function listMachineGroups(cloud: ManagedCloud, config: Stack): readonly Machine
     cloud: cloud.cloud,
     region: cloud.region,
     machineType: cloud.machineType,
-    vcpus: vcpusOf(cloud),
-    diskGigabytes: bootDiskGib(vcpusOf(cloud)),
+    vcpus: lookUpVcpus(cloud),
+    diskGigabytes: bootDiskGib(lookUpVcpus(cloud)),
     pricePerHour: cloud.pricePerHour ?? null,
   }
   const floor = { ...common, purchase: 'onDemand', count: cloud.machines } as const
@@ -164,7 +164,7 @@ function listMachineGroups(cloud: ManagedCloud, config: Stack): readonly Machine
   } as const
   const extra = describeSystemOrHubMachines(cloud, config)
   const { machineType, machines: count } = extra
-  const vcpus = vcpusOf(extra)
+  const vcpus = lookUpVcpus(extra)
   const isListed = findCores(cloud.cloud, cloud.region, machineType) !== undefined
   const pricePerHour = isListed ? null : vcpus * USD_PER_VCPU_HOUR
   const diskGigabytes = bootDiskGib(vcpus)
@@ -196,7 +196,7 @@ function findMissingPrices(cloud: ManagedCloud, index: number): readonly Unprice
     return [{ index, field: 'machineType', text }]
   }
   const missing: Unpriced[] = []
-  if (vcpusOf(cloud) === 0)
+  if (lookUpVcpus(cloud) === 0)
     missing.push({ index, field: 'vcpus', text: `set the number of vCPUs of a ${machineType}` })
   if (spotMachines > 0 && (spotPricePerHour ?? machine?.spot ?? null) === null)
     missing.push({

@@ -1,5 +1,9 @@
 import { bootDiskGib } from '../clusters/disk-size.ts'
-import { describeSystemOrHubMachines, listPublicIpPrefixSizes, vcpusOf } from '../clusters/pools.ts'
+import {
+  describeSystemOrHubMachines,
+  listPublicIpPrefixSizes,
+  lookUpVcpus,
+} from '../clusters/pools.ts'
 import { computeVolumesGib } from '../config/layout.ts'
 import { hasLoadBalancer, type ManagedCloud, type StackConfig } from '../config/stack-config.ts'
 
@@ -47,8 +51,8 @@ export function listQuotaNeeds(
   const extra = describeSystemOrHubMachines(cloud, config)
   const hubs = extra.machines
   const describeMachines = (of: ManagedCloud, count: number, isSpot = false): Machines => {
-    const diskGib = count * bootDiskGib(vcpusOf(of))
-    return { type: of.machineType, count, isSpot, vcpus: count * vcpusOf(of), diskGib }
+    const diskGib = count * bootDiskGib(lookUpVcpus(of))
+    return { type: of.machineType, count, isSpot, vcpus: count * lookUpVcpus(of), diskGib }
   }
   const machines = [
     describeMachines(cloud, cloud.machines),

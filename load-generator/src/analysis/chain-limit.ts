@@ -84,9 +84,8 @@ function analyseBaseFee(blocks: readonly BlockSample[], feeCapWei: number): Gas[
  */
 export function describeBaseFee({ baseFee, usedShare }: Gas): string {
   if (baseFee === null) return 'there is no base fee'
-  const [from, to] = [baseFee.firstWei, baseFee.lastWei].map((wei) =>
-    formatWei(BigInt(Math.round(wei))),
-  )
+  const from = formatWei(BigInt(Math.round(baseFee.firstWei)))
+  const to = formatWei(BigInt(Math.round(baseFee.lastWei)))
   if (from === to && baseFee.trend === 'level')
     return `the base fee stays at ${from}, with blocks ${formatPercent(usedShare)} full`
   const verb = { level: 'goes', rising: 'rises', atCap: 'passes the fee cap on its way' }

@@ -108,7 +108,10 @@ export class PauseWatch implements NetworkChanges, DueArrivals {
   take(nowMs: number): number {
     if (this.waiting === 0) return this.#parts.pace.take(nowMs)
     const scheduledMs = this.#waiting[this.#taken++] ?? NOTHING_DUE
-    if (this.waiting === 0) [this.#waiting, this.#taken] = [[], 0]
+    if (this.waiting === 0) {
+      this.#waiting = []
+      this.#taken = 0
+    }
     return scheduledMs
   }
 
@@ -128,7 +131,8 @@ export class PauseWatch implements NetworkChanges, DueArrivals {
     this.#hold(nowMs)
     this.#isStopped = true
     const overdue = this.#waiting.slice(this.#taken)
-    ;[this.#waiting, this.#taken] = [[], 0]
+    this.#waiting = []
+    this.#taken = 0
     return overdue
   }
 

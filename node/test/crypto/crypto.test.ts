@@ -190,7 +190,7 @@ test('a vote that is zero or outside of the subgroup spoils exactly the sums tha
   assert.ok(moved !== null)
   for (const bad of [moved, outside, zero]) {
     const votes = [aggregateOf([0]), aggregateOf([1]), aggregateOf([2]), bad]
-    // What `findBadSigners` asks on its way to the sender.
+    // The subsets that `findBadSigners` checks until it has found the sender.
     for (const signers of [[0, 1, 2, 3], [0, 1], [2, 3], [2], [3]]) {
       const sum: Uint8Array | null = port.aggregate(votes.filter((_, at) => signers.includes(at)))
       assert.ok(sum !== null)

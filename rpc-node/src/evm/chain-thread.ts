@@ -151,8 +151,10 @@ export class ChainThread implements ChainGroup {
     if (message.kind === 'log') this.#log(message.line)
     else if (message.kind === 'push') this.#connections.get(message.connection)?.push(message.body)
     else if (message.kind === 'lost') this.#connections.get(message.connection)?.onLost()
-    else if (message.kind === 'reports') [this.reports, this.failure] = [message.reports, null]
-    else {
+    else if (message.kind === 'reports') {
+      this.reports = message.reports
+      this.failure = null
+    } else {
       this.#requests.get(message.id)?.({ kind: 'answer', body: message.body })
       this.#requests.delete(message.id)
     }

@@ -253,7 +253,10 @@ export class History implements ChainHistory {
       const version = this.#store.get(encodeKey(KIND.version, key, guess))
       // A version that was dropped is older than every state that is kept.
       if (version !== null && readNumber(version, 0) > number) high = guess - 1
-      else [found, low] = [version, guess + 1]
+      else {
+        found = version
+        low = guess + 1
+      }
     }
     return found
   }

@@ -188,8 +188,10 @@ export class Endpoint {
         return read instanceof RpcError
       })
       open = [...again, ...open.slice(part.length)]
-      if (again.length < part.length) [servedMs, failures] = [performance.now(), 0]
-      else if (errors[0] !== undefined) {
+      if (again.length < part.length) {
+        servedMs = performance.now()
+        failures = 0
+      } else if (errors[0] !== undefined) {
         const isOver = ++failures > REPEATS.max || performance.now() - servedMs > REPEATS.ms
         if (isOver || open.length === params.length) throw errors[0]
       }

@@ -43,8 +43,10 @@ export async function sendTrialTransfer(
     const cap = settings.cap ?? toLegacyFee(draft.fee, await readFeeMarket(network)).cap
     const legacy = { ...draft, fee: { cap, tip: null } }
     const again = await send(network, funder, legacy, signal)
-    if (again.failure === undefined || sent.failure?.objection === 'type')
-      [draft, sent] = [legacy, again]
+    if (again.failure === undefined || sent.failure?.objection === 'type') {
+      draft = legacy
+      sent = again
+    }
   }
   if (sent.failure !== undefined) throw createTrialError(sent.failure, draft)
   const second = network.isTimed ? null : await send(network, funder, draft, signal)

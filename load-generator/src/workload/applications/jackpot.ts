@@ -42,7 +42,10 @@ export const jackpot: Application = async (context) => {
     },
     onLog({ name, args }) {
       if (name === 'Late' && args['round'] === round && state === 'open') state = 'over'
-      if (name === 'Won') [round, state] = [round + 1n, 'open']
+      if (name === 'Won') {
+        round = round + 1n
+        state = 'open'
+      }
     },
     async close() {
       await context.wait(TIMER_SECONDS)

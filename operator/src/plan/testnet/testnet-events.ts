@@ -52,7 +52,8 @@ function reshardingEvents({ before, after }: StatusChange): readonly PlannedEven
     return event('ReshardingCancelled', note)
   }
   if (was?.phase === is.phase && was.to.generation === is.to.generation) return []
-  const [from, to] = [is.from, is.to].map(({ generation }) => `generation ${generation}`)
+  const from = `generation ${is.from.generation}`
+  const to = `generation ${is.to.generation}`
   const notes = {
     Standby: `Until ${to} (shards: ${is.to.shards}) stands by, ${from} (shards: ${is.from.shards}) serves.`,
     Draining: `Transactions pause: ${from} drains for ${to}.`,

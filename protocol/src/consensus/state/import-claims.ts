@@ -51,8 +51,10 @@ export function chooseEvictedBundles<One extends Claim>(
   let largest: One[] = []
   let largestBytes = 0
   for (const own of Map.groupBy(claims, ({ sender }) => computeBundleSenderKey(sender)).values())
-    if (own.length > 1 && sumClaimBytes(own) > largestBytes)
-      [largest, largestBytes] = [own, sumClaimBytes(own)]
+    if (own.length > 1 && sumClaimBytes(own) > largestBytes) {
+      largest = own
+      largestBytes = sumClaimBytes(own)
+    }
   if (largest.length === 0) return []
   const worst = largest.reduce((a, b) =>
     compareBundleUsefulness(a.range, b.range, next) > 0 ? a : b,

@@ -139,7 +139,10 @@ export class HostileMember {
   instead({ validator }: Seat, purpose: Purpose, frame: Uint8Array): Uint8Array | null {
     const message = messageIn(frame)
     if (message !== null) this.#follow(findMessageEpoch(message) ?? 0)
-    if (message?.kind === 'vote') [this.#vote, this.#view] = [frame, message.vote.view]
+    if (message?.kind === 'vote') {
+      this.#vote = frame
+      this.#view = message.vote.view
+    }
     if (message?.kind === 'batch') this.#onBatch(message)
     if (message?.kind === 'proposal' && !this.#isAttacking) this.#noteNamed(message.proposal)
     if (!this.#isAttacking) return frame

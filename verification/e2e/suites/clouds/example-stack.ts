@@ -21,7 +21,7 @@ export const AWS = 'aws-us-east-1'
 export const GCP = 'gcp-europe-west4'
 export const AZURE = 'azure-westeurope'
 
-/** What each cloud's clusters have before anybody asks: on EKS no class is the default one. */
+/** The defaults of a new cluster in each cloud. EKS has no default StorageClass. */
 const CLOUDS = [
   {
     name: AWS,
