@@ -14,13 +14,13 @@ const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
-/** Highest ratio of a size in the run's last quarter to the third, when histories are full. */
-const GROWTH_MAX = 1.05
+/** The steepest growth in the second half of the run, when histories are full, in MB an hour. */
+const GROWTH_MAX = { memory: 2.5, rpcMemory: 7, rpcDisk: 70 }
 /** A validator's disk budget. It is small, so that it prunes before it moves to another shard. */
 const DISK_MIB = 192
 /**
  * Shards by minute. All reshardings come early: each one replaces every process and every disk, and
- * between the two quarters that are compared it would hide any leak.
+ * in the second half it would hide any leak.
  */
 const SHARDS_AT = [
   { minute: MINUTES / 12, shards: 3 },
@@ -53,7 +53,7 @@ const LOAD_TEST = {
 
 /** Sizes in bytes. */
 interface Reading {
-  readonly quarter: number
+  readonly hours: number
   /** The mean over the validators. */
   readonly memory: number
   /** The largest. It is held against the budget, because it falls whenever that validator moves. */
@@ -80,14 +80,11 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   context.diagnostic(
     `${counts.committed} payments, ${calls} calls, ${reconfigurations.length} configurations`,
   )
-  const growths = (['memory', 'rpcMemory', 'rpcDisk'] as const).map((name) => {
-    const means = [0, 1, 2, 3].map((at) =>
-      meanOf(readings.filter(({ quarter }) => quarter === at).map((each) => each[name])),
-    )
-    context.diagnostic(
-      `${name} by quarter, MB: ${means.map((b) => (b / 1e6).toFixed(1)).join(' ')}`,
-    )
-    return (means[3] ?? NaN) / (means[2] ?? NaN)
+  const secondHalf = readings.filter(({ hours }) => hours >= MINUTES / 120)
+  const growing = (['memory', 'rpcMemory', 'rpcDisk'] as const).filter((name) => {
+    const { mean, slope } = fitLine(secondHalf.map((each) => [each.hours, each[name] / 1e6]))
+    context.diagnostic(`${name}: ${mean.toFixed(1)} MB, growing by ${slope.toFixed(1)} MB an hour`)
+    return !(slope <= GROWTH_MAX[name])
   })
   const diskMib = Math.round(Math.max(...readings.map(({ disk }) => disk)) / 2 ** 20)
   context.diagnostic(`largest disk of a validator: ${diskMib} of ${DISK_MIB} MiB`)
@@ -99,7 +96,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
   assert.ok(diskMib <= DISK_MIB, `a validator's disk has ${diskMib} MiB`)
   // In the short form, heaps and logs are still filling.
-  if (isExhaustive) assert.ok(Math.max(...growths) <= GROWTH_MAX, `growth: ${growths.join(', ')}`)
+  if (isExhaustive) assert.deepEqual(growing, [])
 })
 
 /** Injects up to one fault a minute, reshards, checks safety, and reads memory and disk use. */
@@ -122,7 +119,7 @@ async function breakAndRead(testnet: LocalTestnet, load: Running): Promise<reado
     for (let part = 1; part <= READINGS_PER_MINUTE; part++) {
       const dueMs = roundMs + (part / READINGS_PER_MINUTE) * MINUTE_MS
       await delay(Math.max(0, dueMs - performance.now()))
-      readings.push(await read(testnet, Math.floor((4 * minute()) / MINUTES)))
+      readings.push(await read(testnet, (performance.now() - startMs) / (60 * MINUTE_MS)))
     }
     // The runner of the suites ends one that stays silent.
     console.log(`minute ${minute()}: ${JSON.stringify(readings.at(-1))}`)
@@ -138,7 +135,7 @@ function drawFault(random: Random): string {
     : `${random.pick(OTHER_FAULTS)} --for 20s --validator ${shard}/${random.below(4)}`
 }
 
-async function read(testnet: LocalTestnet, quarter: number): Promise<Reading> {
+async function read(testnet: LocalTestnet, hours: number): Promise<Reading> {
   const { validators, rpcNode } = await testnet.status()
   assert.ok(rpcNode !== null)
   const spared = validators.filter(({ validator }) => validator > 0)
@@ -146,19 +143,27 @@ async function read(testnet: LocalTestnet, quarter: number): Promise<Reading> {
     assert.equal(restarts, 0, `${name} ended by itself: ${lastEnd}`)
   assert.equal(rpcNode.lastEnd, null, 'the RPC node ended by itself')
   return {
-    quarter,
-    memory: meanOf(spared.map(({ pid }) => memoryBytesOf(pid))),
+    hours,
+    memory: computeMean(spared.map(({ pid }) => readMemoryBytes(pid))),
     disk: Math.max(...validators.map(({ dataDirectory }) => measureFolderBytes(dataDirectory))),
-    rpcMemory: memoryBytesOf(rpcNode.pid),
+    rpcMemory: readMemoryBytes(rpcNode.pid),
     rpcDisk: measureFolderBytes(join(testnet.place.home, testnet.name, 'rpc-node')),
   }
 }
 
 /** Resident memory without mapped files, such as LevelDB's tables, which the kernel can drop. */
-function memoryBytesOf(pid: number | null): number {
+function readMemoryBytes(pid: number | null): number {
   return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
 }
 
-function meanOf(values: readonly number[]): number {
+function computeMean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length
+}
+
+/** Fits a line to points `[x, y]` by least squares, and returns its slope and the mean of y. */
+function fitLine(points: readonly (readonly [number, number])[]) {
+  const middle = computeMean(points.map(([x]) => x))
+  const mean = computeMean(points.map(([, y]) => y))
+  const covariance = computeMean(points.map(([x, y]) => (x - middle) * (y - mean)))
+  return { mean, slope: covariance / computeMean(points.map(([x]) => (x - middle) ** 2)) }
 }

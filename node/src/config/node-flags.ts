@@ -7,13 +7,15 @@ export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 
 /**
  * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
- * each thread, and after the first checkpoint puts arrays of megabytes into them, which it then
- * cannot give back (verification/docs/performance.md#memory).
+ * each thread, and puts ever larger buffers into them. A heap stays as large as it ever was, while a
+ * mapped buffer is given back when it is freed (verification/docs/performance.md#memory).
  */
 export const allocatorEnvironment: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: [
     'glibc.malloc.arena_max=1',
-    'glibc.malloc.mmap_threshold=131072',
+    'glibc.malloc.mmap_threshold=32768',
+    // Half of the mappings that Linux allows a process. V8 cannot go on without the rest.
+    'glibc.malloc.mmap_max=32768',
     'glibc.malloc.trim_threshold=1048576',
   ].join(':'),
 }
@@ -24,8 +26,11 @@ export const allocatorEnvironment: Readonly<Record<string, string>> = {
  */
 export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
 
-/** Node's flags for an RPC node. Each thread's young generation would otherwise reach 128 MiB. */
-export const rpcNodeFlags: readonly string[] = ['--max-semi-space-size=16']
+/**
+ * Node's flags for an RPC node. Each thread's young generation would otherwise grow for hours, up
+ * to 128 MiB, and hold on to ever more dead buffers.
+ */
+export const rpcNodeFlags: readonly string[] = ['--max-semi-space-size=4']
 
 /**
  * The environment of a dense process, which runs many validators. Its thread pool is larger, so
