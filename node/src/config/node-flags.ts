@@ -7,8 +7,8 @@ export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 
 /**
  * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
- * each thread, and puts ever larger buffers into them. A heap stays as large as it ever was, while a
- * mapped buffer is given back when it is freed (verification/docs/performance.md#memory).
+ * each thread, and puts ever larger buffers into them. A heap stays as large as it ever was, while
+ * a mapped buffer is given back when it is freed (verification/docs/performance.md#memory).
  */
 export const allocatorEnvironment: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: [
