@@ -12,7 +12,7 @@ const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|jar)$/
 /** The highest file descriptor that every process of a script inherits. */
 const INHERITED_MAX = 3
 /** The places of fields in `/proc/PID/stat`, after the name. Times are in ticks. */
-const STAT = { parent: 1, user: 11, system: 12 }
+const STAT = { parent: 1, user: 11, system: 12, childrenUser: 13, childrenSystem: 14 }
 const TICK_MS = 10
 
 /** A program or an interpreter's script, with its hash in hexadecimal. */
@@ -41,10 +41,11 @@ export function mapChildProcesses(): ReadonlyMap<number, readonly number[]> {
   return Map.groupBy(pids.map(Number), (pid) => readStat(pid)[STAT.parent] ?? 0)
 }
 
-/** Reads the CPU time of a process in ms; 0 if it has ended. */
+/** Reads the CPU time in ms of a process and of its children that have ended; 0 if it has ended. */
 export function readCpuMs(pid: number): number {
   const stat = readStat(pid)
-  return TICK_MS * ((stat[STAT.user] ?? 0) + (stat[STAT.system] ?? 0))
+  const fields = [STAT.user, STAT.system, STAT.childrenUser, STAT.childrenSystem]
+  return TICK_MS * fields.reduce((sum, field) => sum + (stat[field] ?? 0), 0)
 }
 
 function readStat(pid: number): readonly number[] {

@@ -96,15 +96,21 @@ const effective = new Set<string>()
 const busy: BusySample[] = []
 /** Samples of the total CPU time of the validators' processes. */
 const used: BusySample[] = []
-const cpuMsByProcess = new Map<number, number>()
+/** The CPU time of each validator's processes at the last sample. It falls when they are killed. */
+const lastCpuMs = new Map<Instance, number>()
 let plan: ProgramPlan
 
 function sampleBusy(): void {
   busy.push({ atMs: Date.now(), activeMs: performance.eventLoopUtilization().active })
   const children = mapChildProcesses()
-  for (const pid of instances.flatMap(({ agent }) => agent.listProcesses(children)))
-    cpuMsByProcess.set(pid, Math.max(cpuMsByProcess.get(pid) ?? 0, readCpuMs(pid)))
-  const activeMs = cpuMsByProcess.values().reduce((sum, ms) => sum + ms, 0)
+  let activeMs = used.at(-1)?.activeMs ?? 0
+  for (const instance of instances) {
+    const cpuMs = instance.agent
+      .listProcesses(children)
+      .reduce((sum, pid) => sum + readCpuMs(pid), 0)
+    activeMs += Math.max(0, cpuMs - (lastCpuMs.get(instance) ?? 0))
+    lastCpuMs.set(instance, cpuMs)
+  }
   used.push({ atMs: Date.now(), activeMs })
 }
 
@@ -471,7 +477,13 @@ const methods = {
   async endLoad(measured: Span) {
     sampleBusy()
     const busyShare = computeBusyShare(busy, measured)
-    const faults = scheduler.list()
+    const faults = scheduler
+      .list()
+      .map((fault) =>
+        fault.state === 'active' && fault.endsAtMs > Date.now() + 1_000
+          ? { ...fault, notes: [...fault.notes, 'it ended with the load'] }
+          : fault,
+      )
     await scheduler.clear(null)
     const idlePartitions = faults.flatMap(({ id, fault, appliedAtMs }, index) =>
       fault.action === 'partition' && appliedAtMs !== null && !effective.has(id) ? index : [],
