@@ -229,7 +229,7 @@ function listNodeLoads(
       kind: 'rpc',
       load: answerP90Ms && answerP90Ms / slowMs,
       limit: 1,
-      text: `${chain.testnet ? 'The RPC node' : 'The RPC'}: a tenth of the transactions waited more than ${formatMs(answerP90Ms)} for an answer`,
+      text: `${chain.testnet ? 'The RPC node' : 'The RPC'}: a tenth of the transactions waited more than ${formatMs(answerP90Ms)} for a free connection and an answer`,
     },
   ]
 }

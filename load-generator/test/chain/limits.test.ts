@@ -87,3 +87,16 @@ test('of the codes of the Cosmos SDK, only some are refusals for good, with thei
   assert.equal(answers.map(({ kind }) => kind).join(' '), 'accepted known full other invalid')
   assert.deepEqual(answers.at(-1), { kind: 'invalid', text: 'sdk code 5: has Nstake' })
 })
+
+test('a distant endpoint gets more requests at once, so that its distance does not cap the rate', async () => {
+  await using server = createServer((_, response) => {
+    setTimeout(() => response.end('[{"id":0,"result":1}]'), 200)
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const endpoint = new Endpoint(new URL(`http://127.0.0.1:${port}`), 10)
+  assert.equal(endpoint.sendsMax, 16)
+  await endpoint.send([['any', []]])
+  endpoint.close()
+  assert.ok(endpoint.sendsMax >= 120 && endpoint.sendsMax <= 256, `${endpoint.sendsMax}`)
+})

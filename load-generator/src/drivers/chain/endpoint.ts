@@ -19,8 +19,11 @@ import { Throttle, type Use } from './throttle.ts'
 /** One JSON-RPC call. */
 export type Call = readonly [method: string, params: unknown]
 
-/** The most concurrent requests with transactions to one endpoint. */
-export const SENDS_MAX = 16
+/**
+ * The limit on concurrent requests with transactions to one endpoint. It is `near` for each `perMs`
+ * of the quickest round trip, so that distance does not cap the rate.
+ */
+const SENDS_MAX = { near: 16, perMs: 25, far: 256 }
 /** The longest wait for a rate limit while nothing is served. Per-minute quotas end within it. */
 export const LIMIT_WAIT_MS = 90_000
 const READS_MAX = 8
@@ -95,6 +98,7 @@ export class Endpoint {
   #say: EndpointOptions['say']
   #answeredMs = performance.now()
   #lastRead = { text: '', atMs: 0 }
+  #quickestSendMs: number | null = null
   #isClosed = false
 
   /**
@@ -112,7 +116,7 @@ export class Endpoint {
     const headers = { 'content-type': 'application/json', 'user-agent': agentName, ...own }
     this.#open = (pool) => request({ method: 'POST', hostname, port, path, headers, agent: pool })
     this.#redact = createRedactor(url, own)
-    this.#agents = { read: agent(READS_MAX), send: agent(SENDS_MAX) }
+    this.#agents = { read: agent(READS_MAX), send: agent(SENDS_MAX.far) }
     this.#throttle = new Throttle(callsMax)
     this.#say = options.say
   }
@@ -132,7 +136,9 @@ export class Endpoint {
   get sendsMax(): number {
     const nowMs = performance.now()
     if (this.#throttle.pauseMs('send', nowMs) > PAUSE_AHEAD_MS) return 0
-    return this.#throttle.isLimiting('send', nowMs) ? 1 : SENDS_MAX
+    if (this.#throttle.isLimiting('send', nowMs)) return 1
+    const factor = Math.max(1, (this.#quickestSendMs ?? 0) / SENDS_MAX.perMs)
+    return Math.min(SENDS_MAX.far, Math.round(factor * SENDS_MAX.near))
   }
 
   /** The message of a rate limit that is holding reads back; null if there is none. */
@@ -243,7 +249,10 @@ export class Endpoint {
       this.signal?.throwIfAborted()
     }
     this.signal?.throwIfAborted()
+    const leftMs = performance.now()
     const outcomes = await this.#exchange(calls, use)
+    if (use === 'send')
+      this.#quickestSendMs = Math.min(this.#quickestSendMs ?? Infinity, performance.now() - leftMs)
     const limits = outcomes.filter((each) => 'kind' in each)
     const limit = limits.find(({ kind }) => kind === 'rate') ?? limits[0] ?? null
     const method = calls[0]?.[0] ?? ''

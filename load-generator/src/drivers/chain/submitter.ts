@@ -3,7 +3,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { LatencyHistogram } from '../../counting/latency-histogram.ts'
 import type { DriverContext } from '../../engine/driver.ts'
 import type { Answer } from './chain.ts'
-import { type Endpoint, RpcError, catchRpcError, SENDS_MAX } from './endpoint.ts'
+import { type Endpoint, RpcError, catchRpcError } from './endpoint.ts'
 import type { Network } from './network.ts'
 import type { Flight, Outbox, Request } from './outbox.ts'
 
@@ -66,7 +66,7 @@ export class Submitter {
         endpoint,
         route,
         requests: 0,
-        requestsMax: SENDS_MAX,
+        requestsMax: Infinity,
         pausedUntilMs: 0,
         unreadyMs: -Infinity,
         wasStarting: false,
@@ -139,7 +139,7 @@ export class Submitter {
     if (reply instanceof RpcError)
       tally.onRefusal(this.toCounterKey(`request failed: ${reply.message}`))
     const isHeldUp = answers.every(({ kind }) => ['full', 'fee', 'other', 'early'].includes(kind))
-    link.requestsMax = isHeldUp ? 1 : Math.min(SENDS_MAX, link.requestsMax + 1)
+    link.requestsMax = isHeldUp ? 1 : link.requestsMax + 1
     if (answers.every(({ kind }) => kind === 'full')) link.pausedUntilMs = clock.nowMs() + PAUSE_MS
     for (const [index, flight] of request.flights.entries()) this.#count(flight, answers[index])
     for (const flight of this.#outbox.onAnswers(request, answers)) this.#onRefused(flight)
