@@ -6,6 +6,8 @@ import { medianOf } from './moments.ts'
 export const EFFECT_DELAY_MS = 5_000
 /** The number of intervals before a disturbance from which the usual backlog is taken. */
 const USUAL_INTERVALS = 10
+/** The number of intervals for which a backlog has to stay low. Even a rare block empties it. */
+const LOW_INTERVALS = 3
 
 /** A fault or an overload, on the run's clock. */
 export interface Disturbance {
@@ -53,6 +55,8 @@ export function findRecoveryMs(
     return high && row >= first && (row === first || isOwn)
   })
   if (lastHigh < 0) return atMs
-  const recovered = isHigh.indexOf(false, lastHigh)
+  const recovered = isHigh.findIndex(
+    (_, row) => row > lastHigh && !isHigh.slice(row, row + LOW_INTERVALS).includes(true),
+  )
   return recovered < 0 ? null : recovered * intervalMs
 }

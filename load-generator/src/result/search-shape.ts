@@ -113,7 +113,7 @@ export const Search = z
           'The reason for the end of the search. testnet: the knee was found.',
           'generator: it could not offer more. floor: even the lowest rate missed. ceiling: the highest rate asked for met.',
           'trials: the trials were used up first.',
-          'spoilt: transactions failed for another cause than overload, or were not observed; the figures are of that run.',
+          'spoilt: transactions failed, were lost or stalled for another cause than overload, or were not observed; the figures are of that run.',
         ].join(' '),
       ),
     endedBecause: z.string(),

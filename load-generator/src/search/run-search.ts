@@ -3,7 +3,9 @@ import { DRAIN_MS_MAX } from '../engine/measure.ts'
 import { type EngineOptions, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../common/network.ts'
 import { groupFailures, exceedsFailureLimit } from '../verdict/failures.ts'
+import { judgeBlockProgress } from '../verdict/progress.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
+import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
 import { hasAccountMoves, limitSearchToTrace } from '../workload/moves.ts'
@@ -83,6 +85,8 @@ export async function findKnee(
   let state = startSearch(limitSearchToTrace(options.search, options.workload.replay))
   /** For each rate of a search, the figures of the last trial that met the objective. */
   const met = new Map<number | undefined, LoadFigures>()
+  /** The trials that lost transactions or stalled, which only an overload excuses. */
+  const broken: { readonly rate: number; readonly run: LoadFigures }[] = []
   let last: LoadFigures | null = null
   for (let step = planSearchStep(state); ; step = planSearchStep(state)) {
     if (step.kind === 'end' || last?.interrupted === true) {
@@ -90,8 +94,15 @@ export async function findKnee(
         step.kind === 'end' && last?.interrupted !== true
           ? { limit: step.limit, knee: step.knee, endedBecause: step.because }
           : { limit: 'interrupted', knee: null, endedBecause: 'The search was interrupted.' }
-      const result = met.get(findHighestSustainedRate(state.trials)?.carried) ?? last
+      const carried = findHighestSustainedRate(state.trials)?.carried
+      const result = met.get(carried) ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
+      const unexcused = broken.find(({ rate }) => rate <= (carried ?? 0))
+      if (unexcused !== undefined) {
+        const endedBecause = `A trial at ${formatCount(unexcused.rate)}/s, which is no overload, lost transactions or stalled.`
+        const search = summarizeSearch(state, { ...ending, limit: 'spoilt', endedBecause }, null)
+        return { ...unexcused.run, search }
+      }
       const fromMs = performance.now() - startMs
       const { run, overload } = await runOverloadTest(openDriver, options, {
         ...ending,
@@ -124,6 +135,7 @@ export async function findKnee(
     if (last.interrupted) continue
     const spoilt = endSearchIfSpoilt(last, state, null)
     if (spoilt !== null) return spoilt
+    if (hasLostOrStalled(last)) broken.push({ rate, run: last })
     const figures = { ...extractTrialFigures(last), chanceShare: estimateBacklogNoiseShare(last) }
     state = recordSearchTrial(state, { rate, purpose, fromMs }, figures)
     const trial = state.trials.at(-1)
@@ -140,6 +152,13 @@ type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
  */
 function wasPaused({ events }: LoadFigures): boolean {
   return events.some(({ kind }) => kind === 'pause')
+}
+
+function hasLostOrStalled(run: LoadFigures): boolean {
+  return (
+    run.counts.lost > run.configuration.criteria.lostMax ||
+    judgeBlockProgress(run).some(({ outcome }) => outcome === 'missed')
+  )
 }
 
 /** The figures of a search that a resharding aborted: its trials would measure two networks. */

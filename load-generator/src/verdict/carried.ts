@@ -3,6 +3,7 @@ import { isWatchOnlyRun } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { countUncommittable } from './failures.ts'
+import { findLowestMedianMs } from './idle-periods.ts'
 import { STALL_MS } from './progress.ts'
 import { lengthMs, overlaps, type Span, subtractSpans } from './spans.ts'
 import { type ExcusedDowntime, selectShardDowntimes, RECOVERY_MS } from './tolerance.ts'
@@ -118,15 +119,20 @@ function compareWithOffered(
       return total + cumulativeCount(untilMs) - cumulativeCount(fromMs)
     }, 0)
   const judgedMs = spans.reduce((total, span) => total + lengthMs(span), 0)
-  const feasibleShare = 1 - countUncommittable(figures) / Math.max(1, counts.sent)
-  const due = feasibleShare * sum(series.offered, delayMs)
-  if (judgedMs < judgedMsMin || due === 0) return null
+  const offered = sum(series.offered, delayMs)
+  // Failures may cluster in the window. Under overload they are counted late, after its end.
+  const failedShare = Math.max(
+    offered / Math.max(1, counts.sent),
+    sum(series.failed, 0) / Math.max(1, counts.failed + counts.refused + counts.expired),
+  )
+  const due = offered - failedShare * countUncommittable(figures)
+  if (judgedMs < judgedMsMin || due <= 0) return null
   // The window's rate leaves out the backlog that it inherits from the warm-up.
   const committed =
     judgedMs === window.toMs - window.fromMs
       ? (stage.committedPerSecond * judgedMs) / 1_000
       : sum(movingAverage(series.committed, blockMs / intervalMs), 0)
-  const byChance = IN_FLIGHT_SIGMAS * Math.sqrt(2 * (1 + (due * delayMs) / judgedMs))
+  const byChance = IN_FLIGHT_SIGMAS * Math.sqrt(2 * (1 + (offered * delayMs) / judgedMs))
   const isOverloaded = committed < CARRIED_SHARE_MIN * due && due - committed > byChance
   return { share: Math.min(1, committed / due), outcome: isOverloaded ? 'missed' : 'met' }
 }
@@ -155,12 +161,6 @@ export function measureHealthyShardsShare(
   const behind = open - inFlight - IN_FLIGHT_SIGMAS * Math.sqrt(1 + inFlight)
   const share = 1 - Math.max(0, behind) / sent
   return { share, outcome: share < CARRIED_SHARE_MIN ? 'missed' : 'met' }
-}
-
-/** The latency without a queue: the lowest median of any interval, of the slowest kind. */
-function findLowestMedianMs({ latencyByKind }: LoadFigures['series']): number {
-  const lowestMs = latencyByKind.map(({ p50Ms }) => Math.min(...p50Ms.filter((ms) => ms !== null)))
-  return Math.max(0, ...lowestMs)
 }
 
 /**

@@ -33,6 +33,10 @@ export function decideChainVerdict(
   const lost = Object.entries(lostByCause).map(
     ([why, count]) => `${formatCount(count)} lost: ${why}`,
   )
+  const cause =
+    result.admission.resent > 0
+      ? 'A load sends copies, which only the application can refuse'
+      : 'No node answered a copy from the load'
   return {
     kind,
     reasons,
@@ -42,7 +46,7 @@ export function decideChainVerdict(
       ...(repeated === 0
         ? []
         : [
-            `${formatCount(repeated)} of the transactions ran more than once, and count once. A load sends copies, which only the application can refuse`,
+            `${formatCount(repeated)} of the transactions ran more than once, and count once. ${cause}`,
           ]),
       ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
       ...lost,

@@ -89,20 +89,21 @@ export function checkRunAsSpecified({ deviations }: RunEvidence): readonly Crite
 /**
  * Checks that a run committed most of its load. Returns nothing if that does not apply to the run.
  */
-export function checkCommittedShare({ carried, terms }: RunEvidence): readonly Check[] {
+export function checkCommittedShare({ carried, failures, terms }: RunEvidence): readonly Check[] {
   if (carried === null) return []
   const share = formatPercent(carried.share)
+  const without = failures.length > 0 ? ', not counting what failed' : ''
   const isByChance = carried.outcome === 'met' && carried.share < CARRIED_SHARE_MIN
   return [
     {
       name: 'carried',
       expected: `at least ${formatPercent(CARRIED_SHARE_MIN)} of what is offered`,
-      measured: isByChance ? `${share}, within the error of so few transactions` : share,
+      measured: `${share}${isByChance ? ', within the error of so few transactions' : without}`,
       outcome: carried.outcome,
       reasons: [
         carried.outcome === 'unknown'
           ? `When blocks had resumed after a fault, only ${share} of what was offered committed. Let the load go on for longer after the fault, to tell a slow recovery from an overload`
-          : `The ${terms.network} committed only ${share} of what was offered after the warm-up, so latency grows with the length of the run. Lower the rate, or use a search`,
+          : `The ${terms.network} committed only ${share} of what was offered after the warm-up${without}, so latency grows with the length of the run. Lower the rate, or use a search`,
       ],
     },
   ]

@@ -3,6 +3,7 @@
  * has an excuse (`tolerance.ts`) do not count. A run misses the criterion by one gap above the
  * limit, by a stall that lasts until its end, or by stalls that add up to a third of it. If that
  * follows only from times in which the generator could not see a shard, the outcome is unknown.
+ * A time in which blocks came and took none of the waiting transactions counts like a gap.
  */
 import { findLoadEndMs } from '../analysis/recovery.ts'
 import { BLOCKS_MIN } from '../analysis/steady-state.ts'
@@ -13,8 +14,14 @@ import type { Stage } from '../result/resharding-shape.ts'
 import { type LoadFigures, seriesLengthMs } from '../result/result.ts'
 import { chooseVerdictWording } from '../result/terms.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
+import { findLowestMedianMs, listIdlePeriods } from './idle-periods.ts'
 import { coveredMs, lengthMs, type Span, subtractSpans } from './spans.ts'
-import { type ExcusedDowntime, selectShardDowntimes, findExcusedDowntimes } from './tolerance.ts'
+import {
+  type ExcusedDowntime,
+  selectShardDowntimes,
+  findExcusedDowntimes,
+  RECOVERY_MS,
+} from './tolerance.ts'
 
 /** The length above which an unusual gap between blocks is a stall; a view change takes less. */
 export const STALL_MS = 10_000
@@ -65,14 +72,22 @@ interface WatchedShard {
 export function judgeBlockProgress(figures: LoadFigures): readonly ShardProgress[] {
   const shards = listShards(figures)
   const loadMs = findLoadEndMs(figures)
-  const findings = shards.flatMap((shard) => [
-    ...(shard.hasBlocks ? judgeGaps(shard) : judgeSilence(shard, figures)),
-    ...judgePace(shard),
-    ...judgeVisibility(shard, seriesLengthMs(figures)),
-  ])
+  const empty = listEmptyPeriods(figures, shards)
+  const findings = [
+    ...shards.flatMap((shard) => [
+      ...(shard.hasBlocks ? judgeGaps(shard) : judgeSilence(shard, figures)),
+      ...judgePace(shard),
+      ...judgeResumption(shard, loadMs),
+      ...judgeVisibility(shard, seriesLengthMs(figures)),
+    ]),
+    ...judgeEmptyPeriods(empty, figures),
+  ]
   if (findings.some(({ outcome }) => outcome === 'missed')) return findings
   const stalledMs = (listGaps: (shard: WatchedShard) => readonly Span[]): number =>
-    coveredMs(shards.flatMap((shard) => listGaps(shard).filter((gap) => isStall(gap, shard))))
+    coveredMs([
+      ...empty.filter((period) => lengthMs(period) > STALL_MS),
+      ...shards.flatMap((shard) => listGaps(shard).filter((gap) => isStall(gap, shard))),
+    ])
   const totalMs = stalledMs(listUnexcusedGaps)
   if (totalMs === 0 || totalMs < STALLED_SHARE_MAX * loadMs) return findings
   const outcome = stalledMs(listSeenGaps) < STALLED_SHARE_MAX * loadMs ? 'unknown' : 'missed'
@@ -152,6 +167,32 @@ function findLongest(gaps: readonly Span[]): Span | undefined {
   return gaps.toSorted((a, b) => lengthMs(b) - lengthMs(a))[0]
 }
 
+/**
+ * Lists the unusually long periods without a commit that no gap between blocks, excuse or lack of
+ * sight explains.
+ */
+function listEmptyPeriods(figures: LoadFigures, shards: readonly WatchedShard[]): readonly Span[] {
+  const usualMs = findLowestMedianMs(figures.series) + (figures.steadyState.blockIntervalMs ?? 0)
+  const explained = shards.flatMap(({ gaps, excuses, unseen }) => [...gaps, ...excuses, ...unseen])
+  return subtractSpans(listIdlePeriods(figures), explained).filter(
+    (period) => lengthMs(period) >= unusualGapMs(usualMs),
+  )
+}
+
+function judgeEmptyPeriods(
+  periods: readonly Span[],
+  figures: LoadFigures,
+): readonly ShardProgress[] {
+  const gap = findLongest(periods)
+  if (gap === undefined) return []
+  const { network } = chooseVerdictWording(figures)
+  const text = `The ${network} made blocks, but committed none of the waiting transactions for ${formatMs(lengthMs(gap))} from ${formatMs(gap.fromMs)}`
+  const gapMaxMs = chooseGapMaxMs(figures, figures)
+  if (lengthMs(gap) <= gapMaxMs) return [{ outcome: 'met', text, gap }]
+  const limit = formatDuration(Math.round(gapMaxMs))
+  return [{ outcome: 'missed', text: `${text}, and criteria.blockGapMax allows ${limit}`, gap }]
+}
+
 function judgeGaps(shard: WatchedShard): readonly ShardProgress[] {
   const gaps = listUnexcusedGaps(shard)
   const gap = findLongest(gaps)
@@ -191,7 +232,9 @@ function describeExcusedGap(shard: WatchedShard): readonly ShardProgress[] {
   const pauses = shard.excuses.filter(({ cause }) => cause === 'pause')
   const gap = findLongest(subtractSpans(shard.gaps, pauses))
   if (gap === undefined || lengthMs(gap) < unusualGapMs(shard.blockIntervalMs)) return []
-  const text = `${describeGap(gap, shard)}, when more validators were away than it tolerates`
+  const isAfter = shard.excuses.every(({ untilMs }) => gap.fromMs >= untilMs - RECOVERY_MS)
+  const when = isAfter ? 'soon after' : 'when'
+  const text = `${describeGap(gap, shard)}, ${when} more validators were away than it tolerates`
   return [{ outcome: 'met', text }]
 }
 
@@ -219,6 +262,26 @@ function judgePace({ name, shard, blockIntervalMs }: WatchedShard): readonly Sha
   const blocks = shard.heightLast - shard.heightFirst
   if (blockIntervalMs <= STALL_MS || blocks === 0 || blocks >= BLOCKS_MIN) return []
   const text = `${name} made blocks ${formatMs(blockIntervalMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
+  return [{ outcome: 'unknown', text }]
+}
+
+/**
+ * Returns an `unknown` finding on a shard's progress if its blocks had resumed after an outage, and
+ * were still far apart when the load ended within the time to recover.
+ */
+function judgeResumption(shard: WatchedShard, loadMs: number): readonly ShardProgress[] {
+  const outages = shard.excuses.filter(({ cause }) => cause !== 'pause')
+  const excusedMs = Math.max(...outages.map(({ untilMs }) => untilMs))
+  const slow = shard.gaps.filter(
+    (gap) =>
+      gap.fromMs >= excusedMs - RECOVERY_MS &&
+      gap.fromMs < loadMs &&
+      lengthMs(gap) >= unusualGapMs(shard.blockIntervalMs),
+  )
+  const last = slow.at(-1)
+  if (excusedMs < loadMs || slow.length < 2 || last === undefined) return []
+  if (last.untilMs < loadMs) return []
+  const text = `${shard.name} still made blocks ${formatMs(lengthMs(last))} apart when the load ended. Let the load go on for longer after the fault, to tell whether it recovers`
   return [{ outcome: 'unknown', text }]
 }
 

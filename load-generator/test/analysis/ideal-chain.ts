@@ -63,8 +63,8 @@ export interface IdealChain {
   readonly stalls?: readonly Planted[]
   /** Times with another capacity. */
   readonly slowdowns?: readonly (Planted & { readonly capacity: number })[]
-  /** Times whose transactions expire after five seconds, or get no answer. */
-  readonly drops?: readonly (Planted & { readonly kind: 'expired' | 'lost' })[]
+  /** Times whose transactions expire after five seconds, get no answer, or are refused. */
+  readonly drops?: readonly (Planted & { readonly kind: 'expired' | 'lost' | 'refused' })[]
   /** Gets the exact times of each commit. */
   readonly onCommit?: (scheduledMs: number, latencyMs: number) => void
 }
@@ -180,6 +180,7 @@ class IdealDriver implements Driver {
     this.#open.add(transaction)
     const drop = findPlanted(drops, payerShard, scheduledMs)
     if (drop === undefined) this.#shards[payerShard]?.debits.push(transaction)
+    if (drop?.kind === 'refused') this.#finish(transaction, 'refused')
     if (drop?.kind !== 'expired') return
     transaction.readyMs = scheduledMs + EXPIRY_MS
     this.#expiring.push(transaction)
@@ -211,12 +212,13 @@ class IdealDriver implements Driver {
     }
   }
 
-  #finish(transaction: Transaction, kind: 'committed' | 'expired' | 'lost'): void {
+  #finish(transaction: Transaction, kind: 'committed' | 'expired' | 'lost' | 'refused'): void {
     const { scheduledMs, payerShard, payeeShard } = transaction
     const nowMs = this.#context.clock.nowMs()
     const crossShard = payerShard !== payeeShard
     this.#open.delete(transaction)
-    const completion = { status: { kind }, payerShard, payeeShard, crossShard, scheduledMs, nowMs }
+    const status = kind === 'refused' ? { kind, code: 'NO' } : { kind }
+    const completion = { status, payerShard, payeeShard, crossShard, scheduledMs, nowMs }
     this.#context.tally.onFinalStatus(completion)
     if (kind === 'committed') this.#chain.onCommit?.(scheduledMs, nowMs - scheduledMs)
   }

@@ -308,3 +308,58 @@ test('every trial of a search is signed before it starts', async (t) => {
   )
   assert.deepEqual([...signsBefore], [true])
 })
+
+test('empty blocks while transactions wait are named, and fail a run like a gap', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ fromMs: 20_000, untilMs: 29_000, capacity: 0 }]
+  const named = await run({ slowdowns })
+  assertVerdict(named, 'passed', /made blocks, but committed none .* for 8\.00 s from 21\.0 s/)
+  assert.match(listVerdictCaveats(named).join(), /with a gap of 8\.00 s/)
+  const limited = await run({ slowdowns }, { criteria: { blockGapMax: '5s' } })
+  assertVerdict(limited, 'failed', /committed none .*blockGapMax allows 5s/)
+  const late = await run({ delayMs: () => 8_000 }, { criteria: { blockGapMax: '5s' } })
+  assertVerdict(late, 'passed')
+})
+
+test('blocks that stay far apart after an outage, until the load ends, leave a run undecided', async (t) => {
+  useSimulatedTime(t)
+  const events = [stop(['0/0', '0/1'], 20_000, 35_000)]
+  const stallUntil = (count: number) => [
+    { fromMs: 20_000, untilMs: 35_000 },
+    ...Array.from({ length: count }, (_, i) => {
+      return { fromMs: 35_150 + 7_000 * i, untilMs: 42_000 + 7_000 * i }
+    }),
+  ]
+  const slow = await run({ capacity: 10_000, stalls: stallUntil(4) }, { events })
+  assertVerdict(slow, 'undecided', /still made blocks 6\.\d+ s apart.*caught up: not before/s)
+  const recovered = await run({ capacity: 10_000, stalls: stallUntil(2) }, { events })
+  assertVerdict(recovered, 'passed', /caught up: after (29|30)\.0 s/)
+})
+
+test('a search fails by a loss or a stall at a rate that it carries in another trial', async (t) => {
+  useSimulatedTime(t)
+  const defects = {
+    '\\d+ lost': { drops: [{ fromMs: 4_000, untilMs: 4_200, kind: 'lost' as const }] },
+    'no block for 3\\d': { stalls: [{ fromMs: 4_000, untilMs: 40_000 }] },
+  }
+  for (const [words, defect] of Object.entries(defects)) {
+    const plan = planSearch(
+      resolveSearchRequest(SearchSpec.parse({ overload: false, rateMin: 50 })),
+    )
+    let trials = 0
+    const figures = await findKnee(
+      (context) => idealChain({ ...CHAIN, ...(trials++ === 0 && defect) })(context),
+      { ...idealOptions(1, 1, {}), ...plan },
+    )
+    assertVerdict(judgeRun(figures), 'failed', new RegExp(words))
+  }
+})
+
+test('refusals that cluster in the window are no overload', async (t) => {
+  useSimulatedTime(t)
+  const drops = [{ fromMs: 12_000, untilMs: 55_000, kind: 'refused' as const }]
+  const result = await run({ drops }, { criteria: { failedMax: '80%' } })
+  assertVerdict(result, 'passed', /Allowed by criteria.failedMax/)
+  const carried = result.verdict.criteria.find(({ name }) => name === 'carried')
+  assert.match(carried?.measured ?? '', /^(9\d|100).* not counting what failed/)
+})

@@ -181,6 +181,16 @@ export const DEFECTS: Readonly<Record<string, (drawn: Drawn) => Drawn>> = {
     const limitMs = Math.max(30_000, 10 * drawn.chain.blockMs)
     return addStalls(drawn, placeStall(drawn, drawBetween(drawn.random, 1.15, 2) * limitMs))
   },
+  'empty blocks': (drawn) => {
+    const { random, chain, runMs, schedule } = drawn
+    const fromMs = drawBetween(random, 0.7, 1) * runMs
+    const untilMs = fromMs + 1.3 * Math.max(30_000, 10 * chain.blockMs)
+    // The queue is gone well before the end, so that the committed share does not give it away.
+    const longer = [...schedule, { rate: drawn.shardRate, forMs: 120_000 + untilMs - fromMs }]
+    const slowdowns = [{ fromMs, untilMs, capacity: 0 }]
+    const warmUpMs = schedule.length > 1 ? drawn.warmUpMs : 30_000
+    return { ...drawn, chain: { ...chain, slowdowns }, schedule: longer, criteria: {}, warmUpMs }
+  },
   'many stalls': addManyStalls,
   'stopped shard': (drawn) => addStalls(drawn, placeStall(drawn, Infinity)),
   'lost capacity': (drawn) => {
