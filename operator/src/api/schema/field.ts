@@ -63,7 +63,7 @@ export function regionNameSchema() {
 /** The schema of a quantity in Kubernetes' notation. A whole number needs no quotes. */
 export function quantity() {
   const error = 'a quantity such as "500m", "512Mi" or "10Gi"'
-  return z.union([patternTextSchema(QUANTITY, 20, error), z.int().min(0)], { error })
+  return z.union([patternTextSchema(QUANTITY, 20, error), z.int({ error }).min(0)], { error })
 }
 
 /**
