@@ -9,6 +9,7 @@
  * the backlog is read from the trend of latency instead.
  */
 import {
+  describeSearchCeiling,
   recordSearchTrial,
   findSearchRateBounds,
   findHighestSustainedRate,
@@ -116,7 +117,7 @@ async function runTrials(
   const over = runs.get(missed)
   const bottleneck = over ? findModelBottleneck(over.busy, over.load, true) : shown.load.bottleneck
   const reason = state.trials.find(({ rate }) => rate === missed)?.reason
-  const ending = chooseEnding(state.trials, `${reason}. ${bottleneck.text}`)
+  const ending = chooseEnding(search, state.trials, `${reason}. ${bottleneck.text}`)
   return buildSearchResult(shown, ending, bottleneck)
 }
 
@@ -149,13 +150,14 @@ function buildModelTrialFigures(run: LargeScaleResult): TrialFigures {
 /**
  * The growth of a run's backlog, in transfers per second of the whole network. The count of
  * unfinished transfers fluctuates with blocks and arrivals, so its trend is used only if it is
- * steep. Slow growth is derived from latency: if that rises by g seconds per second, the fraction g
- * / (1 + g) of the offered transfers is left over.
+ * steep or significant. Other growth is derived from latency: if that rises by g seconds per
+ * second, the fraction g / (1 + g) of the offered transfers is left over.
  */
 function estimateBacklogGrowth({ plan, load }: LargeScaleResult): number {
   const { series, window, offeredPerSecond, steadyState } = load
   const counted = computeExtrapolationFactor(plan) * (steadyState.backlogTrend?.perSecond ?? 0)
-  if (counted > FAST_GROWTH_SHARE * offeredPerSecond) return counted
+  const isSignificant = steadyState.causes.includes('backlogGrows')
+  if (isSignificant || counted > FAST_GROWTH_SHARE * offeredPerSecond) return counted
   const { latencyByKind, intervalMs } = series
   // The last kind is the slowest: a transfer across shards waits wherever one inside does.
   // With moves, the p99 rises and falls with the transfers that wait for them.
@@ -176,14 +178,13 @@ function findRateBounds(trials: readonly Tried[]): Record<'carried' | 'missed', 
   return { carried: carried?.rate ?? null, missed: above[0]?.rate ?? null }
 }
 
-function chooseEnding(trials: readonly Trial[], whyMissed: string): Ending {
+function chooseEnding(search: SearchOptions, trials: readonly Trial[], whyMissed: string): Ending {
   const { carried, missed } = findRateBounds(trials)
   const missedText = `${missed?.toLocaleString('en')}/s missed the objective: ${whyMissed}`
   if (carried === null) return { limit: 'floor', knee: null, endedBecause: `Even ${missedText}` }
   const knee = findHighestSustainedRate(trials)
   if (missed !== null) return { limit: 'testnet', knee, endedBecause: missedText }
-  const endedBecause = `The highest rate asked for, ${carried.toLocaleString('en')}/s, met the objective.`
-  return { limit: 'ceiling', knee, endedBecause }
+  return { limit: 'ceiling', knee, endedBecause: describeSearchCeiling(search) }
 }
 
 /**

@@ -5,7 +5,8 @@ import { ArrivalsSpec } from '../src/workload/arrivals/arrivals.ts'
 import { hashWorkloadFiles, resolvePlannedLoad } from '../src/workload/planned-load.ts'
 import { createDraftSource, type Workload, WorkloadSpec } from '../src/workload/workload.ts'
 
-import { computeReplayEpochFigures, limitSearchToTrace, MoveGate } from '../src/workload/moves.ts'
+import { describeSearchCeiling, limitSearchToTrace } from '../src/search/search.ts'
+import { computeReplayEpochFigures, MoveGate } from '../src/workload/moves.ts'
 import { findLoadProblems } from '../src/drivers/shardnet/feasibility.ts'
 import { drawBursts, drawDriftingCommunities, formatTrace, MOVE_AT_RANDOM } from './traces.ts'
 
@@ -204,10 +205,16 @@ test('a load that moves accounts ends within its trace, and has one generator', 
     )
   assert.deepEqual(checkRate(1_000), [])
   assert.match(checkRate(1_001)[0]?.expected ?? '', /moves accounts is sent only once/)
-  assert.equal(
-    limitSearchToTrace({ rateMin: 1, rateMax: 1e6, trialMs: 10_000 }, replay).rateMax,
-    84,
-  )
+  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 1 }
+  const search = {
+    objective,
+    rateMin: 1,
+    rateMax: 1e6,
+    trialMs: 10_000,
+    trialsMax: 1,
+    precision: 1,
+  }
+  assert.match(describeSearchCeiling(limitSearchToTrace(search, replay)), /too short .* than 84\/s/)
   const workload = WorkloadSpec.parse({ profile: 'replay', files: ['a.csv'] })
   const file = [Buffer.from('from,to,fromShard,toShard\na,b,0,0\na,b,1,0\n')]
   assert.throws(

@@ -1,6 +1,7 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { labelAxis, labelValue } from './labels.ts'
 import {
+  type Mark,
   MARKS,
   sortUniqueCaveatMarks,
   type Point,
@@ -55,6 +56,9 @@ const CONFIG = {
   header: { ...TEXT, labelPadding: 4, labelFontWeight: 'bold' },
 }
 
+/** The caveats of a point whose figure is no property of the testnet, so that no line joins it. */
+const OFF_LINE: ReadonlySet<Mark> = new Set(['sharedProcessor', 'searchOpen'])
+
 /**
  * Builds the Vega-Lite data row for one metric at a sweep's point. Its figures are null if the
  * metric is unknown there.
@@ -67,7 +71,7 @@ export function buildPlotRow(point: Point, given: Spread | null) {
     high: spread?.high ?? null,
     runs: point.results.length,
     isHollow: point.marks.some((mark) => mark !== 'sampled'),
-    isOnLine: spread !== null && !point.marks.includes('sharedProcessor'),
+    isOnLine: spread !== null && !point.marks.some((mark) => OFF_LINE.has(mark)),
   }
 }
 
@@ -144,6 +148,8 @@ export function buildLinePlotLayers(
 /** A plot: its Vega-Lite specification, and the sentences of its caption. */
 export interface Figure {
   readonly spec: object
+  /** The text below the plot. */
+  readonly footer: string
   readonly notes: readonly string[]
 }
 
@@ -210,6 +216,7 @@ export function buildFigure(
   const sampled = isSampled ? ['Large testnets were simulated from a sample of their shards.'] : []
   return {
     spec,
+    footer: text,
     notes: [
       ...describeSharedRunSettings(points),
       ...describeSweepWorkload(points, true),
@@ -230,6 +237,19 @@ const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
       return `replay of ${files.length === 1 ? JSON.stringify(files[0]) : `${files.length} files`}`
     return `profile ${typeof file === 'string' ? file : workload.profile}`
   },
+  ({ configuration: { workload } }) => {
+    const { epoch, communityShare } = workload.settings
+    if (workload.placement === undefined) return undefined
+    const share =
+      typeof communityShare === 'number'
+        ? `, ${Math.round(100 * communityShare)} % within communities`
+        : ''
+    return `epochs of ${JSON.stringify(epoch)} transfers${share}`
+  },
+  ({ configuration: { workload } }) => {
+    const options = JSON.stringify(workload.settings['options'] ?? {})
+    return options === '{}' ? undefined : `options ${options}`
+  },
   ({ configuration, simulated }) =>
     simulated && configuration.facts.find(({ name }) => name === 'machines')?.value,
   ({ events }) => {
@@ -248,6 +268,11 @@ const SETUP: readonly ((result: LoadResult) => string | undefined)[] = [
     const share = workload.settings['crossShard']
     const crossed = chain === undefined ? 'shards' : 'chains'
     return typeof share === 'number' ? `${Math.round(100 * share)} % across ${crossed}` : undefined
+  },
+  ({ configuration }) => `seed ${configuration.workload.seed}`,
+  ({ configuration: { facts } }) => {
+    const version = facts.find(({ name }) => name === 'shardnet')?.value
+    return version && `shardnet ${version}`
   },
 ]
 

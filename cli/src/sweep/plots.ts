@@ -20,6 +20,7 @@ import {
 } from './figure.ts'
 import { capitalize, labelAxis, labelValue, formatMetricTitle } from './labels.ts'
 import {
+  describeSearchEndings,
   type Kind,
   listCommittedTransactionKinds,
   createLatencyMeasure,
@@ -140,7 +141,7 @@ function drawThroughput(sweep: Sweep, points: readonly Point[]): Figure | null {
   return buildFigure(
     sweep,
     points,
-    { footnotes },
+    { footnotes, notes: describeSearchEndings(points) },
     { width: WIDTH - 20, height: 180, layer, data: { values } },
   )
 }

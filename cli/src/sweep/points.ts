@@ -43,7 +43,7 @@ export const MARKS = {
   searchOpen: {
     sign: '§',
     words: 'a search ended before it found the limit',
-    brief: 'limit not found',
+    brief: 'only a lower bound',
   },
   sampled: {
     sign: 's',
@@ -189,19 +189,22 @@ export function describeSweepWorkload(
   isBrief = false,
 ): readonly string[] {
   const results = points.flatMap((point) => point.results)
-  const notes = results.flatMap(({ configuration: { workload }, simulated }) => {
+  const notes = results.flatMap(({ configuration: { workload }, simulated, moves }) => {
     const { profile, replay, placement } = workload
     const learned = `Placements first saw ${formatCount(placement?.transfers ?? 0)} transfers that`
     const sent = placement?.trainedOn === 'sent' ? 'were then sent' : 'were not sent'
+    const isIdle = placement?.placedShare === 0 && placement.name !== 'hash' && moves?.sent === 0
     return [
-      ...(profile === 'synthetic-ethereum'
+      ...(profile === 'synthetic-ethereum' && !isBrief
         ? ['The trace is synthetic, with planted communities.']
         : []),
       ...(replay && !isBrief ? [`Columns read: ${describeReplayColumns(replay.columns)}.`] : []),
       ...(replay && !isBrief && Object.values(replay.skipped).some(Boolean)
         ? [`Skipped: ${describeSkippedRows(replay)}.`]
         : []),
-      ...(placement && (!isBrief || placement.trainedOn === 'sent') ? [`${learned} ${sent}.`] : []),
+      ...(placement?.transfers ? [`${learned} ${sent}, and moved accounts for free in them.`] : []),
+      ...(moves?.sent ? ['A move under load costs one transfer across shards.'] : []),
+      ...(isIdle ? [`${placement.name} placed and moved no account.`] : []),
       ...(simulated && !isBrief && (replay ?? placement) ? [NO_NONCES] : []),
     ]
   })
@@ -234,10 +237,28 @@ const NO_NONCES =
  * null if none failed.
  */
 export function findSearchLimitReason({ search }: LoadResult): string | null {
-  const above = (search?.trials ?? [])
+  return findLowestMiss(search)?.reason ?? null
+}
+
+function findLowestMiss(search: LoadResult['search']) {
+  return (search?.trials ?? [])
     .filter(({ outcome, rate }) => outcome !== 'met' && rate > (search?.knee?.carried ?? 0))
-    .toSorted((a, b) => a.rate - b.rate)
-  return above[0]?.reason ?? null
+    .toSorted((a, b) => a.rate - b.rate)[0]
+}
+
+/** Names the points of a sweep whose searches ended at something else than their capacity. */
+export function describeSearchEndings(points: readonly Point[]): readonly string[] {
+  const formatName = ({ values }: Point) => `(${values.join(', ')})`
+  const slow = points.filter(({ results }) =>
+    results.some(({ search }) => findLowestMiss(search)?.isOnlySlow),
+  )
+  const bounded = points.flatMap((point) => {
+    const search = point.results.find((each) => each.search?.limit === 'ceiling')?.search
+    return search ? `At ${formatName(point)}: ${search.endedBecause}` : []
+  })
+  if (slow.length === 0) return bounded
+  const names = slow.length === points.length ? 'every point' : slow.map(formatName).join(', ')
+  return [...bounded, `The limit on latency set the rate at ${names}; a higher limit may raise it.`]
 }
 
 /**

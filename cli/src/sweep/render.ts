@@ -54,7 +54,7 @@ export async function renderSweep(
     const figure = figureOf(sweep, points)
     if (figure === null) continue
     const head = `${title} by ${first}${second === undefined ? '' : ` and ${second}`}.`
-    const caption = [head, ...figure.notes].join(' ')
+    const caption = [head, figure.footer, ...figure.notes].join(' ')
     const json = `${JSON.stringify(figure.spec, null, 2)}\n`
     const svg = await renderSvg(JSON.parse(json))
     const differs = name === 'ratio' || differing.some((metric) => metrics.test(metric.name))

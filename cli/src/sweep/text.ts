@@ -12,6 +12,7 @@ import {
   formatCaveatSigns,
   computeMeanAndRange,
   formatRunVerdict,
+  describeSearchEndings,
   describeSweepWorkload,
 } from './points.ts'
 import type { Sweep, SweepRun } from './sweep.ts'
@@ -67,7 +68,11 @@ export function formatSweepTable(sweep: Sweep): string {
 const KEPT_UP_SHARE = 0.95
 
 function listRateNotes({ isSearch }: Sweep, points: readonly Point[]): readonly string[] {
-  if (isSearch) return ['Latencies are those at the highest rate of each point, not at one rate.']
+  if (isSearch)
+    return [
+      ...describeSearchEndings(points),
+      'Latencies are those at the highest rate of each point, not at one rate.',
+    ]
   const results = points.flatMap((point) => point.results)
   const keepsUp = results.every(
     ({ committedPerSecond, offeredPerSecond, events }) =>

@@ -416,3 +416,23 @@ test('a trace that was barely begun again is not said to be sent once', () => {
     /up to 1\.1 times over/,
   )
 })
+
+test('a search that did not reach the capacity is named, and a lower bound joins no line', async () => {
+  const search = carrying(100).search ?? assert.fail()
+  const [trial = assert.fail()] = search.trials
+  const slow = { ...trial, rate: 105, outcome: 'missed', isOnlySlow: true } as const
+  const bound = { limit: 'ceiling', endedBecause: 'The trace is too short.' } as const
+  const runs = [
+    runAt('1', { ...carrying(100), search: { ...search, trials: [slow] } }),
+    runAt('2', { ...carrying(100), search: { ...search, ...bound, trials: [] } }),
+  ]
+  const sweep = sweepOf(runs, { isSearch: true })
+  const { data, file } = await rendered(sweep)
+  assert.deepEqual(data('throughput', 'isOnLine'), [[true], [false]])
+  for (const text of [file('throughput.txt'), formatSweepTable(sweep)])
+    assert.match(
+      text,
+      /At \(2\): The trace is too short\.\sThe limit on latency set the rate at \(1\)/,
+    )
+  assert.match(file('throughput.txt'), /Measured on one machine\..* seed \d+/)
+})

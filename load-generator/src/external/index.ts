@@ -11,6 +11,8 @@ export { Tally, type TallyRecord, sumCountsByCode } from '../counting/tally.ts'
 export { detectTrend } from '../analysis/trend-test.ts'
 export type { Search, Trial } from '../result/search-shape.ts'
 export {
+  describeSearchCeiling,
+  limitSearchToTrace,
   recordSearchTrial,
   findSearchRateBounds,
   findHighestSustainedRate,
@@ -32,5 +34,5 @@ export { expectedArrivalCount } from '../workload/arrivals/arrivals.ts'
 export { type ScheduledDraft, SchedulePart } from '../workload/schedule-part.ts'
 export { WHOLE } from '../workload/share.ts'
 export { checkTraceLength } from '../drivers/shardnet/feasibility.ts'
-export { hasAccountMoves, limitSearchToTrace, MoveGate } from '../workload/moves.ts'
+export { hasAccountMoves, MoveGate } from '../workload/moves.ts'
 export { ReplayAccounts } from '../workload/profiles/replay.ts'

@@ -189,6 +189,7 @@ export const RUN_METRICS: readonly RunMetric[] = [
     title: 'with moves',
     label: 'crossings and moves per transfer',
     unit: 'share',
+    better: 'lower',
     plot: 'across-with-moves',
     of: ({ counts, moves }) =>
       moves ? ratio(counts.committedCrossShard + moves.confirmed, counts.committed) : null,

@@ -28,6 +28,7 @@ export const Trial = z.strictObject({
     .enum(['met', 'missed', 'generatorLimited', 'unclear'])
     .describe('Whether the rate was steady and met the objective.'),
   reason: z.string().describe('The reason for the outcome.'),
+  isOnlySlow: z.literal(true).optional().describe('Set if it missed only the limit on latency.'),
 })
 export type Trial = z.infer<typeof Trial>
 

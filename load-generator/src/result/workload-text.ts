@@ -17,17 +17,7 @@ export function listWorkloadRows(result: LoadResult): readonly Row[] {
   ]
   const epochs = result.shards.length > 1 ? describeReplayEpochs(result) : null
   const ofEpochs: readonly Row[] = epochs === null ? [] : [['Epochs', epochs]]
-  const isBounded = result.search?.limit === 'ceiling' && (result.moves?.sent ?? 0) > 0
-  const bound: Row = [
-    'Bound',
-    'a trial sends a trace with moves only once; a longer one allows more',
-  ]
-  return [
-    ...listWorkloadFileRows(result),
-    ...ofEpochs,
-    ...(isBounded ? [bound] : []),
-    ...(substitutions > 0 ? [substituted] : []),
-  ]
+  return [...listWorkloadFileRows(result), ...ofEpochs, ...(substitutions > 0 ? [substituted] : [])]
 }
 
 /** Lists the epochs of a result without a short last one, whose figures are mostly chance. */

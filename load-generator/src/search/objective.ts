@@ -77,7 +77,7 @@ function describeOverload(objective: Objective, figures: TrialFigures): string |
   if (overflowed === undefined && share < Math.min(objective.committedShareMin, 1 - chanceShare))
     return `${(100 * share).toFixed(1)} % of the offered transactions commit`
   if ((overflowed ?? 0) > 0) return 'an outbox was full'
-  if (lost > 0) return `${lost} transactions were lost`
+  if (lost > 0) return `${lost} transactions got no outcome in time`
   return figures.feeRise ?? null
 }
 

@@ -8,7 +8,7 @@ import type { EarlyEnd } from '../result/resharding-shape.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
-import { hasAccountMoves, limitSearchToTrace } from '../workload/moves.ts'
+import { hasAccountMoves } from '../workload/moves.ts'
 import { reseedWorkload } from '../workload/workload.ts'
 import {
   DEFAULT_OVERLOAD,
@@ -20,6 +20,7 @@ import {
   recordSearchTrial,
   BLOCK_INTERVAL_MS_MAX,
   findHighestSustainedRate,
+  limitSearchToTrace,
   planSearchStep,
   summarizeSearch,
   startSearch,

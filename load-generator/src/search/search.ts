@@ -17,6 +17,8 @@
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
 import { formatCount, formatMs } from '../result/number-text.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
+import type { PlacedTransfers } from '../workload/api/profile.ts'
+import { hasAccountMoves } from '../workload/moves.ts'
 import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'
 
 /** The options of a search. */
@@ -25,6 +27,8 @@ export interface SearchOptions {
   /** The lowest rate that a search tries, per second; `rateMax` is the highest. */
   readonly rateMin: number
   readonly rateMax: number
+  /** Set if the length of a trace has lowered `rateMax`. */
+  readonly isBoundByTrace?: boolean
   /**
    * The length of a trial. Trials last longer where blocks are slow: see {@link computeTrialMs}.
    */
@@ -37,12 +41,10 @@ export interface SearchOptions {
   readonly precision: number
 }
 
-type JudgedTrial = Trial & Pick<TrialOutcome, 'isOnlySlow'>
-
 /** The immutable state of a search. */
 export interface SearchState {
   readonly options: SearchOptions
-  readonly trials: readonly JudgedTrial[]
+  readonly trials: readonly Trial[]
   /**
    * The shortest block interval of a search's trials so far, as overload slows blocks; null before
    * the first trial.
@@ -84,7 +86,7 @@ interface Bound {
   readonly isOnlySlow: boolean
 }
 
-type Tried = Pick<JudgedTrial, 'rate' | 'outcome' | 'isOnlySlow'>
+type Tried = Pick<Trial, 'rate' | 'outcome' | 'isOnlySlow'>
 
 /**
  * Finds the highest rate that a search's trials sustained, and the rates above it that they did
@@ -155,11 +157,7 @@ export function planSearchStep(state: SearchState): SearchStep {
     return end(isFound ? 'testnet' : 'trials', `All ${options.trialsMax} trials were used.`)
   }
   const [bound] = findSearchRateBounds(trials).above
-  if (bound === undefined)
-    return end(
-      'ceiling',
-      `The highest rate asked for, ${options.rateMax}/s, met the objective twice.`,
-    )
+  if (bound === undefined) return end('ceiling', describeSearchCeiling(options))
   const explain = (rate: number) =>
     trials.findLast((trial) => trial.rate === rate && trial.outcome === 'missed')?.reason
   if (knee === null && bound.outcome === 'missed')
@@ -170,6 +168,32 @@ export function planSearchStep(state: SearchState): SearchStep {
   if (knee === null || knee.missed === null)
     return end('generator', `The generator could not offer ${bound.rate}/s: the knee lies higher.`)
   return end('testnet', `At ${formatCount(knee.missed)}/s: ${explain(knee.missed)}.`)
+}
+
+/**
+ * Lowers a search's highest rate so that a trial does not run out of transfers, if it replays a
+ * trace with account moves.
+ */
+export function limitSearchToTrace(
+  search: SearchOptions,
+  replay: PlacedTransfers | undefined,
+): SearchOptions {
+  if (!hasAccountMoves(replay)) return search
+  const transfers = replay.pairs.length / 2
+  // Random arrivals may be more than their mean, and the model rounds a trial up to seconds.
+  const rate = Math.floor(
+    (transfers - 5 * Math.sqrt(transfers)) / Math.ceil(search.trialMs / 1_000),
+  )
+  if (rate >= search.rateMax) return search
+  return { ...search, rateMax: Math.max(search.rateMin, rate), isBoundByTrace: true }
+}
+
+/** Says why a search ended whose highest rate met the objective. */
+export function describeSearchCeiling({ rateMax, isBoundByTrace }: SearchOptions): string {
+  const rate = `${formatCount(rateMax)}/s`
+  return isBoundByTrace === true
+    ? `The trace is too short for more than ${rate}, since a trial with moves sends it only once.`
+    : `The highest rate asked for, ${rate}, met the objective.`
 }
 
 /**
@@ -210,7 +234,7 @@ export function recordSearchTrial(
   const blockIntervalMs = seen.length === 0 ? null : Math.min(...seen)
   const judged =
     checkTrialLength(trialMs, blockIntervalMs ?? 0) ?? checkTrial(state.options.objective, figures)
-  const entry: JudgedTrial = {
+  const entry: Trial = {
     number: state.trials.length + 1,
     ...trial,
     forMs: trialMs,
@@ -252,10 +276,7 @@ export function summarizeSearch(
   const { objective, trialsMax } = state.options
   return {
     objective: { ...objective },
-    trials: state.trials.map((judged) => {
-      const { isOnlySlow: _, ...trial } = judged
-      return trial
-    }),
+    trials: [...state.trials],
     trialsMax,
     ...ending,
     overload,

@@ -108,23 +108,6 @@ export class MoveGate {
   }
 }
 
-/**
- * Lowers a search's highest rate so that a trial does not run out of transfers, if it replays a
- * trace with account moves.
- */
-export function limitSearchToTrace<Range extends Record<'rateMin' | 'rateMax' | 'trialMs', number>>(
-  search: Range,
-  replay: PlacedTransfers | undefined,
-): Range {
-  if (!hasAccountMoves(replay)) return search
-  const transfers = replay.pairs.length / 2
-  // Random arrivals may be more than their mean, and the model rounds a trial up to seconds.
-  const rate = Math.floor(
-    (transfers - 5 * Math.sqrt(transfers)) / Math.ceil(search.trialMs / 1_000),
-  )
-  return { ...search, rateMax: Math.max(search.rateMin, Math.min(search.rateMax, rate)) }
-}
-
 /** Counts the crossings, moves and loads of each epoch among the first transfers of a replay. */
 export function computeReplayEpochFigures(
   { pairs, homes, moves }: PlacedTransfers,
