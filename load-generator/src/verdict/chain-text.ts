@@ -50,7 +50,9 @@ export function decideChainVerdict(
           ]),
       ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
       ...lost,
-      ...(firstFailure === undefined ? [] : [`One that failed is ${firstFailure}`]),
+      ...(firstFailure === undefined
+        ? []
+        : [`One that failed has the hash ${formatTransactionHash(chain, firstFailure)}`]),
       ...(isIdle && lost.length > 0
         ? [
             'The chain made no block without load. If it makes them only on demand, give it a block time',
@@ -63,6 +65,11 @@ export function decideChainVerdict(
         : each,
     ),
   }
+}
+
+/** Formats a transaction's id as the chain's own RPC and logs show it. */
+function formatTransactionHash({ kind }: ChainResult, id: string): string {
+  return kind === 'cometbft' ? Buffer.from(id, 'base64').toString('hex').toUpperCase() : id
 }
 
 /**

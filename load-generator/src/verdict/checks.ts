@@ -124,7 +124,12 @@ function checkFailed({ failures, sent, unobserved, criteria }: RunEvidence): Che
     failures.filter(({ kind }) => kind === wanted).map(describeFailureGroup)
   if (exceedsFailureLimit(failures, sent, allowed)) {
     const sum = `${formatCount(unplanned)} of ${formatCount(sent)} transactions (${share}) did not succeed, and criteria.failedMax allows ${expected}`
-    return { ...check, outcome: 'missed', reasons: [...describeFailures('unplanned'), sum] }
+    const causes = truncateSentences(describeFailures('unplanned'), 'causes in the report')
+    return {
+      ...check,
+      outcome: 'missed',
+      reasons: causes.length > 1 ? [sum, ...causes] : [...causes, sum],
+    }
   }
   const isKnown =
     sent > 0 && !exceedsFailureLimit(failures, sent, allowed - (unclear + unobserved) / sent)

@@ -55,11 +55,13 @@ export function measureEventEffect(
   const isOwn = (row: number) =>
     (rows[row]?.endMs ?? 0) + intervalMs <= nextMs || (gapsMs[row] ?? 0) > intervalMs
   while (last < rows.length - 1 && doesGapContinue(last) && isOwn(last)) last++
+  const longestMs = Math.max(...gapsMs.slice(before.length, last + 1))
   // The last intervals alone do not show that blocks have stopped.
-  const hasStopped = doesGapContinue(last) && (gapsMs[last] ?? 0) > 2 * intervalMs
+  const hasStopped =
+    doesGapContinue(last) && gapsMs[last] === longestMs && longestMs > 2 * intervalMs
   return {
     lowestPerSecond: (Math.min(...affected.map(({ count }) => count)) * 1_000) / intervalMs,
-    blockGapMs: hasStopped ? null : Math.max(...gapsMs.slice(before.length, last + 1)),
+    blockGapMs: hasStopped ? null : longestMs,
     catchUpMs: hasStopped || caughtUpMs === null ? null : caughtUpMs - atMs,
   }
 }

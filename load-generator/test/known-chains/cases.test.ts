@@ -363,3 +363,20 @@ test('refusals that cluster in the window are no overload', async (t) => {
   const carried = result.verdict.criteria.find(({ name }) => name === 'carried')
   assert.match(carried?.measured ?? '', /^(9\d|100).* not counting what failed/)
 })
+
+test('a chain that has stopped gets no advice to lower the rate', async (t) => {
+  useSimulatedTime(t)
+  const { verdict } = await run({ stalls: [{ fromMs: 20_000, untilMs: Infinity }] })
+  assert.equal(verdict.kind, 'failed')
+  assert.doesNotMatch(formatVerdictMessage(verdict), /lower/i)
+})
+
+test('a shorter gap at the end of the load does not hide the longest gap of a fault', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [
+    { fromMs: 45_000, untilMs: 53_000 },
+    { fromMs: 55_000, untilMs: 61_000 },
+  ]
+  const { events } = await run({ stalls }, { events: [stop(['0/1'], 45_000, 52_000)] })
+  assert.equal(Math.round((events[0]?.effect?.blockGapMs ?? 0) / 1_000), 8)
+})

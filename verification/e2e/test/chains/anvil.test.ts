@@ -165,7 +165,7 @@ test('a call that reverts is failed, and one that succeeds is committed', async 
   const reverted = await chain.load(`${call} --gas 50000`).report()
   assert.equal(reverted.code, 1)
   assert.deepEqual(reverted.counts.failedByCode, { reverted: reverted.counts.sent })
-  assert.match(reverted.output, /One that failed is\s+0x[\da-f]{64}/)
+  assert.match(reverted.output, /One that failed has\s+the\s+hash\s+0x[\da-f]{64}/)
   await chain.recount(reverted)
   const run = await chain.load(`${call} --data 0x01`).report()
   assert.equal(run.code, 0)
