@@ -99,6 +99,10 @@ export async function runCliArguments(
     if (code === exitCode.badInput && text !== '')
       process.stderr.write(`See: ${formatHelpCommand(program, words)}\n`)
     end(code)
+    if (text === '') return
+    const { writeErrorReport } = await import('./results/results.ts')
+    // The folder may be what the error is about.
+    await writeErrorReport(words, text).catch(() => undefined)
   }
 }
 

@@ -37,7 +37,7 @@ export { LoadError, type FindSuccessor, type LoadNetwork } from './common/networ
 export type { Target } from '@shardnet/node/follow'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
-export { renderJunit, renderMarkdownSummary } from './report/ci-files.ts'
+export { renderErrorFiles, renderJunit, renderMarkdownSummary } from './report/ci-files.ts'
 export { renderReport } from './report/render-report.ts'
 export { sumBucketIncreases, interpolateQuantile, scrapeMetrics } from './resources/scrape.ts'
 export {

@@ -190,7 +190,8 @@ export function addRandomFaults(
   const expected = [
     search !== undefined && 'none in a search',
     Number.isNaN(everyMs) && 'the time from one fault to the next, such as 20s',
-    periods < 1 && `a --duration of at least ${(quietMs + everyMs) / 1_000}s with it`,
+    periods < 1 &&
+      `a load of at least ${(quietMs + everyMs) / 1_000}s for this interval (--duration)`,
     faults.length + periods > FAULTS_MAX && `a time that gives at most ${FAULTS_MAX} faults`,
   ].find((text) => text !== false)
   if (expected !== undefined) {

@@ -129,8 +129,9 @@ function findCause({ file, from, until = Infinity, skipped = [], hasEnded, isBlo
   const index = best?.index ?? (hasEnded === true ? lines.length - 1 : -1)
   const line = lines[index]
   if (line === undefined) return undefined
-  // Rust has the message of a panic in the next line.
-  const rest = line.text.endsWith(':') ? ` ${lines[index + 1]?.text ?? ''}` : ''
+  // Rust has the message of a panic in the next line, JavaScript and Java an error's place.
+  const next = lines[index + 1]?.text ?? ''
+  const rest = line.text.endsWith(':') || /^\s+at /.test(next) ? ` ${next}` : ''
   return { at: line.at, text: shorten(`${describeLine(line.text)}${rest}`) }
 }
 

@@ -220,7 +220,9 @@ export class ProgramRun {
     const isSigned = program.chain.profile === 'signed'
     return {
       funder: needsFunder(program.chain) ? funder?.secret : undefined,
-      file: isSigned ? readTransactionsFile(signed, 'spec.program.setup') : undefined,
+      file: isSigned
+        ? readTransactionsFile(signed, '$NET/signed.ndjson of spec.program.setup')
+        : undefined,
     }
   }
 

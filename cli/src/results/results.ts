@@ -11,9 +11,10 @@
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { FaultPlan } from '@shardnet/operator/api'
-import { rmdirSync } from 'node:fs'
+import { existsSync, rmdirSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { stringify } from 'yaml'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { reportsHome, resolveUserPath } from '../process/place.ts'
@@ -91,6 +92,26 @@ export async function writeReport(files: ReportFiles, result: LoadResult): Promi
   await writeReportFile(files.reportFile, renderReport(result))
   await writeReportFile(files.summaryFile, renderMarkdownSummary(result))
   await writeReportFile(files.junitFile, renderJunit(result))
+}
+
+/**
+ * Writes the error of `start` or `load` as the files for CI, if the folder of `--out` exists. A job
+ * would otherwise show no cause, or the verdict of an earlier run.
+ * @param words the command line, which may be invalid.
+ */
+export async function writeErrorReport(words: readonly string[], text: string): Promise<void> {
+  if (words[0] !== 'start' && words[0] !== 'load') return
+  const options = { out: { type: 'string' } } as const
+  const { out } = parseArgs({ args: [...words], options, strict: false }).values
+  if (typeof out !== 'string' || !existsSync(resolveUserPath(out))) return
+  const files = resolveReportFiles(resolveUserPath(out))
+  const { renderErrorFiles } = await import('@shardnet/load-generator')
+  const stale = existsSync(files.resultFile)
+    ? '\nresult.json and report.html are of an earlier run.'
+    : ''
+  const { summary, junit } = renderErrorFiles(`${text}${stale}`)
+  await writeReportFile(files.summaryFile, summary)
+  await writeReportFile(files.junitFile, junit)
 }
 
 /** Writes faults.yaml, with a line for each fault, and returns its path. */

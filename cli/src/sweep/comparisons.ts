@@ -112,13 +112,31 @@ function hasBrokenPoint(sweep: Sweep): boolean {
   )
 }
 
-/** Describes the points of a sweep whose runs ended without a result, each with its first error. */
+/** Describes the points of a sweep whose runs failed or have no result, with the first cause. */
 function describeErrors(sweep: Sweep): readonly string[] {
   return groupRunsIntoPoints(sweep).flatMap(({ values, runs }) => {
     const errors = runs.flatMap(({ outcome }) => ('error' in outcome ? outcome.error : []))
-    if (errors.length === 0) return []
-    const [line = ''] = errors.join('\n').split('\n')
-    return `${values.join(', ')} has no result in ${errors.length} of ${runs.length} rounds: ${line.slice(0, ERROR_LENGTH_MAX)}`
+    const failed = runs
+      .flatMap((run) => resultOf(run)?.verdict ?? [])
+      .filter(({ kind }) => kind === 'failed')
+    const describe = (words: string, count: number, lines: readonly string[]) => {
+      const cause = [...new Set(lines)]
+        .map((line) => line.trim().slice(0, ERROR_LENGTH_MAX))
+        .join(' … ')
+      return count === 0
+        ? []
+        : [`${values.join(', ')} ${words} in ${count} of ${runs.length} rounds: ${cause}`]
+    }
+    // An error that quotes a log ends with its likely cause.
+    const lines = errors[0]?.split('\n') ?? []
+    const { reasons = [], quotes = [] } = failed[0] ?? {}
+    return [
+      ...describe('has no result', errors.length, [...lines.slice(0, 1), ...lines.slice(-1)]),
+      ...describe('failed', failed.length, [
+        ...reasons.slice(0, 1),
+        ...quotes.slice(0, 1).map(({ text }) => text),
+      ]),
+    ]
   })
 }
 

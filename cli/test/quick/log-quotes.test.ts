@@ -59,7 +59,7 @@ const LOGS: Readonly<Record<string, readonly [readonly string[], RegExp | null]>
       '    at run (app.js:3)',
       PEER,
     ],
-    /^RangeError: full$/,
+    /^RangeError: full at run \(app.js:3\)$/,
   ],
   Python: [
     [

@@ -34,7 +34,7 @@ const REFUSED: readonly (readonly [DocumentFlags | string, RegExp])[] = [
   ['program.upgrades=[{validators: [0], env: {}}]', /either at or atHeight, got neither/],
   ['program.upgrades=[{validators: [0], at: 1s, atHeight: 9, env: {}}]', /got both/],
   ['program.chain.finality=safe', /spec\.program\.chain\.finality: expected no value/],
-  [{ randomFaults: '30s' }, /--random-faults: expected a --duration of at least 65s/],
+  [{ randomFaults: '30s' }, /--random-faults: expected a load of at least 65s/],
   [{ randomFaults: '20' }, /--random-faults: expected the time from one fault to the next/],
   [{ randomFaults: '1s', duration: '5m' }, /at most 100 faults/],
 ]

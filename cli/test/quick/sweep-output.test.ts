@@ -132,10 +132,13 @@ test('a comparison has a table, a plot of its ratios and an exit code', async ()
 })
 
 test('the table and the plot of a comparison tell of failed, missing and unfinished runs', async () => {
-  const failing = comparing(() => ({ verdict: { ...EXAMPLE.verdict, kind: 'failed' } }))
+  const failing = comparing(() => ({
+    verdict: { ...EXAMPLE.verdict, kind: 'failed', reasons: ['7 lost'] },
+  }))
   assert.match((await rendered(failing)).words('ratio'), /Some runs: failed/)
-  const broken = await rendered(comparing(() => 'it does not start'))
-  assert.match(broken.file('sweep.md'), /new has no result in 3 of 3 rounds: it does not start/)
+  const broken = await rendered(comparing(() => 'its log ends with:\n a line\n the cause'))
+  assert.match(broken.file('sweep.md'), /new has no result in 3 of 3 rounds: its log.* the cause/)
+  assert.match((await rendered(failing)).file('sweep.md'), /new failed in 3 of 3 rounds: 7 lost/)
   const { file } = await rendered({ ...failing, runs: failing.runs.slice(0, 4) })
   assert.match(file('sweep.md'), /has not ended: 2 runs are missing/)
   assert.doesNotMatch(file('sweep.md'), /worse/)

@@ -104,6 +104,30 @@ export function renderJunit(result: LoadResult): string {
     ...reasons,
     ...quotes.map((each) => `${describeQuoteSource(each)}: ${each.text}`),
   ]
+  return renderSuite(result, cases, details)
+}
+
+/** Renders `summary.md` and `junit.xml` for a command that ended with an error and no result. */
+export function renderErrorFiles(text: string): Record<'summary' | 'junit', string> {
+  const lines = text.split('\n')
+  const quoted = lines.map((line) => `    ${line}`).join('\n')
+  const verdict = {
+    name: VERDICT_CASE,
+    element: 'error',
+    message: `No result: ${lines[0]}`,
+  } as const
+  const run = { name: 'run', startedAt: new Date().toISOString(), elapsedMs: 0 }
+  return {
+    summary: `${MARK}\n\n## No result\n\n${quoted}\n`,
+    junit: renderSuite(run, [verdict], lines),
+  }
+}
+
+function renderSuite(
+  result: Pick<LoadResult, 'name' | 'startedAt' | 'elapsedMs'>,
+  cases: readonly TestCase[],
+  details: readonly string[],
+): string {
   const count = (wanted: TestCase['element']) =>
     cases.filter(({ element }) => element === wanted).length
   const seconds = (result.elapsedMs / 1_000).toFixed(3)
@@ -121,7 +145,7 @@ ${cases.map((each) => renderCase(each, `shardnet.${result.name}`, details.join('
 function renderCase({ name, element, message }: TestCase, group: string, details: string): Markup {
   const head = markup`    <testcase classname="${group}" name="${name}"`
   if (element === null) return markup`${head}/>\n`
-  const body = name === VERDICT_CASE ? details : ''
+  const body = element === 'skipped' ? '' : details
   return markup`${head}>
       <${element} message="${message}">${body}</${element}>
     </testcase>
