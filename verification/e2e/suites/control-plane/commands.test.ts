@@ -44,7 +44,7 @@ describe('the commands with --cluster', () => {
     await expect('fault pause 1/0 --for 5s', /^2 .*a shard below 1/s)
     await expect(
       'fault pause 0/2 --at 1h --for 5s',
-      /^0 Working in namespace typed of context .*\npause-\w+ +scheduled .* in 59:\d\d.*fault clear --name demo --cluster/s,
+      /^0 Working in namespace typed of context .*\npause-\w+ +scheduled .* in (?:59:\d\d|1:00:00).*fault clear --name demo --cluster/s,
     )
     const file = join(fixture.cluster.folder, 'fault.yaml')
     await writeFile(file, await get('faults', '-o', 'yaml'))
