@@ -126,6 +126,8 @@ export class Watches {
   }
 
   onAccepted(hash: Hash): void {
+    // A watch begins at the end of the ring, so none will ever read this hash.
+    if (this.#filters.size + this.#subscriptions.size === 0) return
     this.#accepted[this.#acceptedCount++ % ACCEPTED_KEPT] = hash
     this.notify()
   }
