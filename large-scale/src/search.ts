@@ -156,7 +156,7 @@ function buildModelTrialFigures(run: LargeScaleResult): TrialFigures {
 function estimateBacklogGrowth({ plan, load }: LargeScaleResult): number {
   const { series, window, offeredPerSecond, steadyState } = load
   const counted = computeExtrapolationFactor(plan) * (steadyState.backlogTrend?.perSecond ?? 0)
-  const isSignificant = steadyState.causes.includes('backlogGrows')
+  const isSignificant = steadyState.backlogTrend?.isSignificant === true
   if (isSignificant || counted > FAST_GROWTH_SHARE * offeredPerSecond) return counted
   const { latencyByKind, intervalMs } = series
   // The last kind is the slowest: a transfer across shards waits wherever one inside does.
