@@ -168,14 +168,18 @@ function findLongest(gaps: readonly Span[]): Span | undefined {
 }
 
 /**
- * Lists the unusually long periods without a commit that no gap between blocks, excuse or lack of
- * sight explains.
+ * Lists the unusually long periods without a commit that are more than a gap between blocks, and
+ * that no excuse or lack of sight explains. A gap within one does not divide it.
  */
 function listEmptyPeriods(figures: LoadFigures, shards: readonly WatchedShard[]): readonly Span[] {
-  const usualMs = findLowestMedianMs(figures.series) + (figures.steadyState.blockIntervalMs ?? 0)
-  const explained = shards.flatMap(({ gaps, excuses, unseen }) => [...gaps, ...excuses, ...unseen])
+  const blockMs = figures.steadyState.blockIntervalMs ?? 0
+  const usualMs = findLowestMedianMs(figures.series) + blockMs
+  const gaps = shards.flatMap((shard) => shard.gaps)
+  const explained = shards.flatMap(({ excuses, unseen }) => [...excuses, ...unseen])
   return subtractSpans(listIdlePeriods(figures), explained).filter(
-    (period) => lengthMs(period) >= unusualGapMs(usualMs),
+    (period) =>
+      lengthMs(period) >= unusualGapMs(usualMs) &&
+      coveredMs(subtractSpans([period], gaps)) >= unusualGapMs(blockMs),
   )
 }
 

@@ -317,6 +317,9 @@ test('empty blocks while transactions wait are named, and fail a run like a gap'
   assert.match(listVerdictCaveats(named).join(), /with a gap of 8\.00 s/)
   const limited = await run({ slowdowns }, { criteria: { blockGapMax: '5s' } })
   assertVerdict(limited, 'failed', /committed none .*blockGapMax allows 5s/)
+  const stalls = [{ fromMs: 23_000, untilMs: 27_000 }]
+  const divided = await run({ slowdowns, stalls }, { criteria: { blockGapMax: '5s' } })
+  assertVerdict(divided, 'failed', /committed none .* for 8\.00 s/)
   const late = await run({ delayMs: () => 8_000 }, { criteria: { blockGapMax: '5s' } })
   assertVerdict(late, 'passed')
 })
