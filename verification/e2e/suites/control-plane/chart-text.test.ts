@@ -9,7 +9,7 @@ import { capture } from '../../cluster/process/capture.ts'
 import { CHARTS } from '../../operator/install.ts'
 
 /** Words that are text in every language. */
-const PLAIN = { text: 'plain', name: 'plainname' }
+const PLAIN = { text: 'sometext', name: 'somename' }
 /**
  * Text that YAML reads as something else wherever it is not quoted; a namespace has digits and
  * letters alone.
