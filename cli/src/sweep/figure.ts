@@ -148,7 +148,7 @@ export function buildLinePlotLayers(
 /** A plot: its Vega-Lite specification, and the sentences of its caption. */
 export interface Figure {
   readonly spec: object
-  /** The text below the plot. */
+  /** The footnotes that are drawn below a sweep's plot, joined for its caption file. */
   readonly footer: string
   readonly notes: readonly string[]
 }

@@ -246,7 +246,10 @@ function findLowestMiss(search: LoadResult['search']) {
     .toSorted((a, b) => a.rate - b.rate)[0]
 }
 
-/** Names the points of a sweep whose searches ended at something else than their capacity. */
+/**
+ * Returns sentences on the points of a sweep whose rate was set by the search's highest rate, the
+ * length of the trace or the limit on latency, and so may lie below the testnet's capacity.
+ */
 export function describeSearchEndings(points: readonly Point[]): readonly string[] {
   const formatName = ({ values }: Point) => `(${values.join(', ')})`
   const slow = points.filter(({ results }) =>

@@ -14,7 +14,7 @@ const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
-/** The steepest growth in the second half of the run, when histories are full, in MB an hour. */
+/** The limits on the growth of memory and disk use in the soak's second half, in MB an hour. */
 const GROWTH_MAX = { memory: 2.5, rpcMemory: 7, rpcDisk: 70 }
 /** A validator's disk budget. It is small, so that it prunes before it moves to another shard. */
 const DISK_MIB = 192

@@ -188,7 +188,10 @@ export function limitSearchToTrace(
   return { ...search, rateMax: Math.max(search.rateMin, rate), isBoundByTrace: true }
 }
 
-/** Says why a search ended whose highest rate met the objective. */
+/**
+ * Returns the reason for the end of a rate search in which no trial missed: it reached the highest
+ * rate that the user or the length of the trace allows.
+ */
 export function describeSearchCeiling({ rateMax, isBoundByTrace }: SearchOptions): string {
   const rate = `${formatCount(rateMax)}/s`
   return isBoundByTrace === true

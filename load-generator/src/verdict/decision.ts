@@ -74,7 +74,7 @@ export function decideVerdict(evidence: RunEvidence, ofProgram: readonly Check[]
   // A chain that has stopped is not overloaded, and a lower rate would not help it.
   const hasStopped =
     kind === 'failed' && evidence.progress.some((each) => each.outcome !== 'met' && 'gap' in each)
-  const advice = hasStopped ? [...overload, ...describeDrift(evidence)] : []
+  const omitted = hasStopped ? [...overload, ...describeDrift(evidence)] : []
   const notes = [
     ...end,
     ...(kind === 'failed' ? overload : []),
@@ -88,7 +88,7 @@ export function decideVerdict(evidence: RunEvidence, ofProgram: readonly Check[]
   return {
     kind,
     reasons,
-    notes: [...new Set(notes)].filter((note) => !reasons.includes(note) && !advice.includes(note)),
+    notes: [...new Set(notes)].filter((note) => !reasons.includes(note) && !omitted.includes(note)),
     criteria: [
       ...[safety, ...ofProgram, ...basic, ...shownCarried, ...limits].map(omitReasons),
       ...checkRunAsSpecified(evidence),

@@ -283,8 +283,7 @@ function judgeResumption(shard: WatchedShard, loadMs: number): readonly ShardPro
       lengthMs(gap) >= unusualGapMs(shard.blockIntervalMs),
   )
   const last = slow.at(-1)
-  if (excusedMs < loadMs || slow.length < 2 || last === undefined) return []
-  if (last.untilMs < loadMs) return []
+  if (last === undefined || slow.length < 2 || Math.min(excusedMs, last.untilMs) < loadMs) return []
   const text = `${shard.name} still made blocks ${formatMs(lengthMs(last))} apart when the load ended. Let the load go on for longer after the fault, to tell whether it recovers`
   return [{ outcome: 'unknown', text }]
 }
