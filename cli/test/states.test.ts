@@ -144,7 +144,8 @@ test('commands remove all that they wrote, and keep the files of the user in the
   await runMeasured(2, (seconds) =>
     testnet.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
   )
-  assert.equal(filesIn(thesis).length, 3)
+  const written = ['junit.xml', 'report.html', 'result.json', 'summary.md']
+  assert.deepEqual(readdirSync(thesis).toSorted(), [MINE, ...written].toSorted())
   await testnet.expect(
     'report rm thesis',
     /^0 Removed .* These other files were kept:\n.*mine.txt\n$/,
