@@ -215,6 +215,14 @@ test('the message for a lost node counts the ready validators once', () => {
   )
 })
 
+test('no condition of a Shard counts its ready validators twice', () => {
+  for (const situation of [{ isStarved: true }, ...TABLE.map(([each]) => each)]) {
+    const { shards } = new OutageWorld('Shards').live({}).live(situation)
+    for (const { message } of [...shards.values()].flatMap(({ conditions = [] }) => conditions))
+      assert.doesNotMatch(message, /validators are ready.*validators are ready/)
+  }
+})
+
 test('a shard without a quorum and without a known cause names its validators', () => {
   const { status } = new OutageWorld('Shards')
     .live({})

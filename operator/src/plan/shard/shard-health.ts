@@ -53,7 +53,10 @@ export function judgeShardSnapshot(snapshot: ShardHealthInput, isRollOut = false
   return isStarting ? { ...verdict, reason: 'Starting', problem: null } : verdict
 }
 
-/** The condition `Available` of a Shard, and the most specific thing that is wrong with it. */
+/**
+ * Returns a Shard's condition `Available` and its most specific problem. `cause` is that problem
+ * if it comes from a pod or a recovery, and null if the polls alone show it.
+ */
 export function assessShardHealth(snapshot: ShardSnapshot, isRollOut: boolean) {
   const verdict = judgeShardSnapshot(snapshot, isRollOut)
   const { reason, problem, starvation } = verdict
@@ -63,7 +66,7 @@ export function assessShardHealth(snapshot: ShardSnapshot, isRollOut: boolean) {
   const judged =
     problem === null ? null : { reason: problem, message: describeShardHealth(verdict) }
   const cause = snapshot.podProblem ?? recoveryProblem(snapshot, available)
-  return { available, problem: cause ?? judged, starvation }
+  return { available, problem: cause ?? judged, cause, starvation }
 }
 
 /**

@@ -1,4 +1,3 @@
-import { isSymptomReason } from '@shardnet/node/observe'
 import { ShardStatus } from '../../api/testnet-status.ts'
 import {
   buildDegradedCondition,
@@ -222,7 +221,7 @@ function twoDigits(value: number): number {
 /** Computes a Shard's conditions `Ready`, `Available`, `Progressing` and `Degraded`. */
 export function computeShardConditions(snapshot: ShardSnapshot): readonly ConditionUpdate[] {
   const { shard, set } = snapshot
-  const { isUpdated, isRollOut, available, problem } = assessRolloutAndHealth(snapshot)
+  const { isUpdated, isRollOut, available, problem, cause } = assessRolloutAndHealth(snapshot)
   const wanted = shard.spec.ordinals.count
   const isReady = isActivated(snapshot)
   const isStandby = computeShardStatusFields(snapshot).phase === 'Standby'
@@ -230,7 +229,6 @@ export function computeShardConditions(snapshot: ShardSnapshot): readonly Condit
   const count = isStandby
     ? `All ${wanted} validators stand by until the predecessor has drained.`
     : `${set?.ready ?? 0} of ${wanted} validators are ready.`
-  const isExplained = problem !== null && !isSymptomReason(problem.reason)
   return [
     combineReadyAndAvailable(
       {
@@ -239,7 +237,7 @@ export function computeShardConditions(snapshot: ShardSnapshot): readonly Condit
         reason: isReady
           ? 'AllValidatorsReady'
           : (problem?.reason ?? (isRollOut ? 'RollingOut' : waiting)),
-        message: isExplained ? `${count} ${problem.message}` : count,
+        message: cause === null ? count : `${count} ${cause.message}`,
       },
       available,
     ),
