@@ -173,12 +173,12 @@ function findLongest(gaps: readonly Span[]): Span | undefined {
  */
 function listEmptyPeriods(figures: LoadFigures, shards: readonly WatchedShard[]): readonly Span[] {
   const blockMs = figures.steadyState.blockIntervalMs ?? 0
-  const usualMs = findLowestMedianMs(figures.series) + blockMs
+  const shortestMs = unusualGapMs(findLowestMedianMs(figures.series) + blockMs)
   const gaps = shards.flatMap((shard) => shard.gaps)
   const explained = shards.flatMap(({ excuses, unseen }) => [...excuses, ...unseen])
-  return subtractSpans(listIdlePeriods(figures), explained).filter(
+  return subtractSpans(listIdlePeriods(figures, shortestMs), explained).filter(
     (period) =>
-      lengthMs(period) >= unusualGapMs(usualMs) &&
+      lengthMs(period) >= shortestMs &&
       coveredMs(subtractSpans([period], gaps)) >= unusualGapMs(blockMs),
   )
 }
@@ -190,7 +190,7 @@ function judgeEmptyPeriods(
   const gap = findLongest(periods)
   if (gap === undefined) return []
   const { network } = chooseVerdictWording(figures)
-  const text = `The ${network} made blocks, but committed none of the waiting transactions for ${formatMs(lengthMs(gap))} from ${formatMs(gap.fromMs)}`
+  const text = `The ${network} made blocks, but left its transactions waiting for ${formatMs(lengthMs(gap))} from ${formatMs(gap.fromMs)}`
   const gapMaxMs = chooseGapMaxMs(figures, figures)
   if (lengthMs(gap) <= gapMaxMs) return [{ outcome: 'met', text, gap }]
   const limit = formatDuration(Math.round(gapMaxMs))

@@ -313,15 +313,34 @@ test('empty blocks while transactions wait are named, and fail a run like a gap'
   useSimulatedTime(t)
   const slowdowns = [{ fromMs: 20_000, untilMs: 29_000, capacity: 0 }]
   const named = await run({ slowdowns })
-  assertVerdict(named, 'passed', /made blocks, but committed none .* for 8\.00 s from 21\.0 s/)
+  assertVerdict(
+    named,
+    'passed',
+    /made blocks, but left its transactions waiting for 8\.00 s from 21\.0 s/,
+  )
   assert.match(listVerdictCaveats(named).join(), /with a gap of 8\.00 s/)
   const limited = await run({ slowdowns }, { criteria: { blockGapMax: '5s' } })
-  assertVerdict(limited, 'failed', /committed none .*blockGapMax allows 5s/)
+  assertVerdict(limited, 'failed', /transactions waiting .*blockGapMax allows 5s/)
   const stalls = [{ fromMs: 23_000, untilMs: 27_000 }]
   const divided = await run({ slowdowns, stalls }, { criteria: { blockGapMax: '5s' } })
-  assertVerdict(divided, 'failed', /committed none .* for 8\.00 s/)
+  assertVerdict(divided, 'failed', /transactions waiting for 8\.00 s/)
   const late = await run({ delayMs: () => 8_000 }, { criteria: { blockGapMax: '5s' } })
   assertVerdict(late, 'passed')
+})
+
+test('stragglers do not divide a time of empty blocks, but a cleared queue does', async (t) => {
+  useSimulatedTime(t)
+  const changes = { schedule: [{ rate: 30, forMs: 180_000 }] }
+  const empty = (fromMs: number, untilMs: number) => ({ fromMs, untilMs, capacity: 0 })
+  // The stall holds the second halves of some transfers back until the blocks are empty.
+  const stalls = [{ fromMs: 40_000, untilMs: 60_000 }]
+  const chain = { shards: 2, crossShare: 0.3, delayMs: () => 300, stalls }
+  const held = await run({ ...chain, slowdowns: [empty(50_000, 85_000)] }, changes)
+  assertVerdict(held, 'failed', /transactions waiting for 4\d\.0 s/)
+  const trickle = await run({ slowdowns: [empty(40_000, 60_000), empty(60_100, 80_000)] }, changes)
+  assertVerdict(trickle, 'failed', /transactions waiting for 3\d\.0 s/)
+  const cleared = await run({ slowdowns: [empty(40_000, 60_000), empty(65_000, 85_000)] }, changes)
+  assertVerdict(cleared, 'passed', /transactions waiting for 1\d\.0 s/)
 })
 
 test('blocks that stay far apart after an outage, until the load ends, leave a run undecided', async (t) => {
