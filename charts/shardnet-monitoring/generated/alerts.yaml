@@ -38,6 +38,15 @@ groups:
           summary: Testnet {{ $labels.testnet }} has no connections{{ with $labels.from }} from cluster {{ . }}{{ end }} to validators{{ with $labels.to }} in cluster {{ . }}{{ end }}
           description: Transfers, votes, load generators or a resharding may need that link. The status of the Testnet names an address that does not answer.
           runbook_url: docs/how-to/runbooks.md#shardnetlinkdown
+      - alert: ShardnetClusterUnreachable
+        expr: (max by (cluster) (up{job="shardnet-validator"}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: No validator and no operator answers Prometheus{{ with $labels.cluster }} in cluster {{ . }}{{ end }}
+          description: The cluster is down, or only the way to it. Its validators may still be voting, although the boards count them as down.
+          runbook_url: docs/how-to/runbooks.md#shardnetclusterunreachable
       - alert: ShardnetValidatorsMissing
         expr: ((shard:shardnet_validators:count - (count by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count) > 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase >= 2)
         for: 1m
@@ -48,13 +57,13 @@ groups:
           description: The pods are gone or cannot be scheduled, or this Prometheus does not scrape their cluster.
           runbook_url: docs/how-to/runbooks.md#shardnetvalidatorsmissing
       - alert: ShardnetValidatorLagging
-        expr: ((instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase >= 2)
+        expr: ((instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or (up{job="shardnet-validator"} == 0 unless on (cluster) (max by (cluster) (up{job="shardnet-validator"}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0))) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase >= 2)
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
-          description: The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
+          description: Unless only its scrapes fail, the validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
           runbook_url: docs/how-to/runbooks.md#shardnetvalidatorlagging
       - alert: ShardnetTestnetNotStarting
         expr: (testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp)
@@ -66,7 +75,7 @@ groups:
           description: Some of its validators have never been ready, and a shard has no block yet. Its machines cost money meanwhile.
           runbook_url: docs/how-to/runbooks.md#shardnettestnetnotstarting
       - alert: ShardnetOperatorDown
-        expr: cluster:shardnet_operator_leaders:sum == 0 or group by (cluster, job) (last_over_time(shardnet_testnets[1d])) unless on (cluster) shardnet_testnets or absent(cluster:shardnet_operator_leaders:sum)
+        expr: (cluster:shardnet_operator_leaders:sum == 0 or group by (cluster, job) (last_over_time(shardnet_testnets[1d])) unless on (cluster) shardnet_testnets or absent(cluster:shardnet_operator_leaders:sum)) unless on (cluster) (max by (cluster) (up{job="shardnet-validator"}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)
         for: 1m
         labels:
           severity: warning

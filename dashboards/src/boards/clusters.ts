@@ -1,5 +1,5 @@
 import { validator } from '../catalogues.ts'
-import { levelLabels } from '../rules/recording-rule.ts'
+import { buildLevelClause, levelLabels } from '../rules/recording-rule.ts'
 import type { Board } from './board.ts'
 import { buildMeanOrderLatencyPromql } from './lines.ts'
 import { countUnit, plotPanel } from './panel.ts'
@@ -10,6 +10,9 @@ const BY = `by (${LABELS.join(', ')})`
 const CLUSTER = '{{testnet}} {{cluster}}'
 const up = buildSelector('up', levelLabels.instance, ['job="shardnet-validator"'])
 const seenLately = `last_over_time(${up}[$__rate_interval])`
+const ownSkips = rate(selectMetric(validator.skips, 'proposer="self"'))
+// Every validator of a shard counts the same skipped views.
+const shardSkips = `quantile ${buildLevelClause('by', 'shard')} (0.5, sum without (proposer) (${rate(selectMetric(validator.skips))}))`
 
 /** The Overview's row that compares the clusters in which a testnet has validators. */
 export const clustersRow: Board['rows'][number] = {
@@ -53,13 +56,11 @@ export const clustersRow: Board['rows'][number] = {
       {
         title: 'Skipped proposals by cluster',
         description:
-          'Skipped views whose proposer was in the cluster. A line that stands out shows a cluster whose blocks reach the others too late.',
+          'Skipped views whose proposer was in the cluster. A line that stands out shows a cluster whose blocks reach the others too late. Those of a proposer that is down count only in "all".',
         unit: countUnit('views/s'),
       },
-      {
-        expression: `sum ${BY} (${rate(selectMetric(validator.skips, 'proposer="self"'))})`,
-        legend: CLUSTER,
-      },
+      { expression: `sum ${BY} (${ownSkips})`, legend: CLUSTER },
+      { expression: `sum by (namespace, testnet) (${shardSkips})`, legend: '{{testnet}} all' },
     ),
   ],
 }

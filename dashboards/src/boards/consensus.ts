@@ -41,7 +41,7 @@ export const consensus: Board = {
           {
             title: 'Skips by proposer',
             description:
-              'Skipped views in which this validator was the proposer. A line that stands out shows a slow or unreachable validator.',
+              'Skipped views in which this validator was the proposer. A line that stands out shows a slow validator. One that is down reports none.',
             unit: countUnit('views/s'),
           },
           queryPerValidator(rate(selectMetric(validator.skips, 'proposer="self"'))),

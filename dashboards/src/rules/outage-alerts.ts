@@ -11,6 +11,12 @@ const onShard = buildLevelClause('on', 'shard')
 const onTestnet = buildLevelClause('on', 'testnet')
 const TARGETS = 'up{job="shardnet-validator"}'
 
+/**
+ * The PromQL for clusters in which no validator and no operator answers a scrape. They may all be
+ * healthy, since a member is scraped through its API server.
+ */
+const SILENT_CLUSTERS = `(max by (cluster) (${TARGETS}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)`
+
 /** The PromQL for testnets that are starting: phase 0, and some shard has had no block yet. */
 const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started.record})`
 
@@ -84,12 +90,28 @@ export function buildFaultAlert({ long }: AlertDurations): Alert {
 }
 
 /**
- * Builds the warnings for validators, testnets and operators that should be running but are not.
+ * Builds the warnings for clusters, validators, testnets and operators that should run but do not.
  */
 export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly Alert[] {
   const wanted = shard.validators.record
   const hub = state.testnets.name
+  const withoutLeader = [
+    `${leaders.record} == 0`,
+    // A member's operator may lead in the cluster of a hub that is gone.
+    `group ${buildLevelClause('by', 'cluster')} (last_over_time(${hub}[${HUB_RETENTION}])) unless on (cluster) ${hub}`,
+    `absent(${leaders.record})`,
+  ].join(' or ')
   return [
+    {
+      name: 'ShardnetClusterUnreachable',
+      severity: 'warning',
+      for: short,
+      expression: SILENT_CLUSTERS,
+      summary:
+        'No validator and no operator answers Prometheus{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
+      description:
+        'The cluster is down, or only the way to it. Its validators may still be voting, although the boards count them as down.',
+    },
     {
       name: 'ShardnetValidatorsMissing',
       severity: 'warning',
@@ -106,11 +128,11 @@ export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly A
       severity: 'warning',
       for: short,
       expression: whileWanted(
-        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or ${TARGETS} == 0`,
+        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or (${TARGETS} == 0 unless on (cluster) ${SILENT_CLUSTERS})`,
       ),
       summary: `Behind, down or not voting: ${ofValidator}`,
       description:
-        'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
+        'Unless only its scrapes fail, the validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
     },
     {
       name: 'ShardnetTestnetNotStarting',
@@ -125,12 +147,7 @@ export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly A
       name: 'ShardnetOperatorDown',
       severity: 'warning',
       for: short,
-      expression: [
-        `${leaders.record} == 0`,
-        // A member's operator may lead in the cluster of a hub that is gone.
-        `group ${buildLevelClause('by', 'cluster')} (last_over_time(${hub}[${HUB_RETENTION}])) unless on (cluster) ${hub}`,
-        `absent(${leaders.record})`,
-      ].join(' or '),
+      expression: `(${withoutLeader}) unless on (cluster) ${SILENT_CLUSTERS}`,
       summary: 'No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
       description:
         'Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.',

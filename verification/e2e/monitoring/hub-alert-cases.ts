@@ -5,6 +5,18 @@ const MEMBER = 'cluster="hub", job="shardnet-operator", instance="member-0"'
 const SHARD = `${HUB}, testnet="demo", generation="1", shard="0"`
 const RPC_NODE = 'cluster="hub", job="shardnet-rpc-node", testnet="demo", instance="demo-rpc-0"'
 const PHASE = `shardnet_testnet_phase{${HUB}, testnet="demo"}`
+const WEST_OPERATOR = 'cluster="west", job="shardnet-operator", instance="member-0"'
+const WEST_VALIDATOR =
+  'cluster="west", job="shardnet-validator", testnet="demo", shard="0", instance="0-0"'
+
+/** In five minutes each, a member's validator is silent, then its operator too, then only that. */
+const SILENT_MEMBER = {
+  [`up{${HUB}}`]: '1x60',
+  [`shardnet_operator_is_leader{${HUB}}`]: '1x60',
+  [`up{${WEST_VALIDATOR}}`]: '0x39 1x20',
+  [`up{${WEST_OPERATOR}}`]: '1x19 0x40',
+  [`shardnet_operator_is_leader{${WEST_OPERATOR}}`]: '1x19 stale',
+}
 
 /** Scenarios of the alerts that stand on what the hub reports. */
 export const hubAlertCases: readonly AlertCase[] = [
@@ -20,6 +32,18 @@ export const hubAlertCases: readonly AlertCase[] = [
       ['6m', 0],
     ],
   },
+  ...(
+    [
+      ['ShardnetValidatorLagging', '4m'],
+      ['ShardnetClusterUnreachable', '9m'],
+      ['ShardnetOperatorDown', '14m'],
+    ] as const
+  ).map(([alert, firesAt]) => ({
+    alert,
+    title: 'a member in which nothing answers raises one alert, and blames none of its pods',
+    series: SILENT_MEMBER,
+    expected: ['4m', '9m', '14m'].map((at) => [at, Number(at === firesAt)] as const),
+  })),
   {
     alert: 'ShardnetOperatorDown',
     title: 'no operator leads; later one does',

@@ -117,3 +117,23 @@ for (const loss of ['silent', 'gone'] as const)
     const counts = up.map(({ labels, value }) => [labels['cluster'], value])
     assert.deepEqual(Object.fromEntries(counts), { hub: 6, west: 0 })
   })
+
+test('the Overview counts the skipped views of a proposer that is down, and each once', async () => {
+  const skips = (seat: number, proposer: string) =>
+    `shardnet_consensus_skips_total{cluster="east", job="shardnet-validator", testnet="demo", shard="0", instance="0-${seat}", proposer="${proposer}"}`
+  const series = [1, 2, 3].flatMap((seat) => [
+    [skips(seat, 'self'), '0x20'],
+    [skips(seat, 'other'), '0+15x20'],
+  ])
+  const queries = boardQueries
+    .filter(({ where }) => where === 'shardnet-overview / Skipped proposals by cluster')
+    .map((query) => filledIn(query).expression)
+  const answers = await answersOf(Object.fromEntries(series), 300, queries)
+  assert.deepEqual(
+    answers.flat().map(({ labels, value }) => [labels['cluster'], value.toFixed(2)]),
+    [
+      ['east', '0.00'],
+      [undefined, '1.00'],
+    ],
+  )
+})
