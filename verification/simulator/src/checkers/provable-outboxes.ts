@@ -1,7 +1,12 @@
 import { buildReplicaTrust } from '@shardnet/protocol/consensus'
 import { checkImportBundle } from '@shardnet/protocol/crossshard'
 import { must } from '@shardnet/protocol/primitives'
-import { blockHashOf, type BlockHeader, type LogRecord } from '@shardnet/protocol/wire'
+import {
+  blockHashOf,
+  type BlockHeader,
+  type Certificate,
+  type LogRecord,
+} from '@shardnet/protocol/wire'
 import type { Restored } from '../world/machine-watch.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Verdict } from './verdict.ts'
@@ -51,16 +56,22 @@ export class ProvableOutboxes {
 }
 
 /**
- * The header of this height, if the log has its commit certificate or its link. Otherwise the
- * validator still lacks the bodies of the later block that made it final.
+ * The header of this height, if the log has its link, or a commit certificate that the replica
+ * kept. It drops one that a newer certificate overtakes before the block arrives. Without one, the
+ * validator still lacks the bodies of the later block that made this one final.
  */
 function certifiedAt(records: readonly LogRecord[], height: number): BlockHeader | undefined {
+  const arrival = records.findLastIndex(
+    (record) => record.kind === 'proposal' && record.proposal.header.height <= height,
+  )
+  const newestView = listCommitCertificates(records.slice(0, arrival)).reduce(
+    (newest, { view }) => Math.max(newest, view),
+    0,
+  )
   const committed = new Set(
-    records.flatMap((record) =>
-      record.kind === 'certificate' && record.certificate.kind === 'commit'
-        ? [record.certificate.value]
-        : [],
-    ),
+    listCommitCertificates(records)
+      .filter(({ view }) => view >= newestView)
+      .map(({ value }) => value),
   )
   return records
     .flatMap((record) => {
@@ -69,4 +80,10 @@ function certifiedAt(records: readonly LogRecord[], height: number): BlockHeader
       return committed.has(blockHashOf(record.proposal.header)) ? [record.proposal.header] : []
     })
     .find((header) => header.height === height)
+}
+
+function listCommitCertificates(records: readonly LogRecord[]): readonly Certificate[] {
+  return records.flatMap((record) =>
+    record.kind === 'certificate' && record.certificate.kind === 'commit' ? record.certificate : [],
+  )
 }
