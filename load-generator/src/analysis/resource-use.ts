@@ -58,8 +58,21 @@ export function measureResourceUse(
     fsyncSeconds: sum((reading) => reading.fsyncSeconds),
     fsyncP99Ms: fsyncP99 === null ? null : fsyncP99 * 1_000,
     busyTransactions: sum((reading) => reading.busyTransactions),
-    skips: sum((reading) => reading.skips),
+    skips: countSkippedViews(pairs),
   }
+}
+
+/**
+ * Counts the skipped views of all shards. Every validator of a shard counts the same views, except
+ * those that it missed, so the highest count stands for the shard.
+ */
+function countSkippedViews(pairs: readonly Pair[]): number {
+  const byShard = Map.groupBy(pairs, ({ after }) => after.seatShard ?? after.shard)
+  return [...byShard.values()]
+    .map((members) =>
+      Math.max(0, ...members.map(({ before, after }) => after.skips - before.skips)),
+    )
+    .reduce((total, skips) => total + skips, 0)
 }
 
 /** Bytes that a validator sent to its peers, all purposes together. */

@@ -212,6 +212,29 @@ test('resource use is the difference of two readings, without validators that re
   assert.equal(measureResourceUse(readings.slice(0, 1), { fromMs: 0, toMs: 1 }, 2), null)
 })
 
+test('a skipped view counts once, however many validators of its shard saw it', () => {
+  const readAt = (atMs: number, skipsByShard: readonly (readonly number[])[]) => ({
+    atMs,
+    validators: skipsByShard.flatMap((counts, shard) =>
+      counts.map((skips, validator) => {
+        const scrape = parseMetrics(`shardnet_consensus_skips_total{proposer="other"} ${skips}\n`)
+        return extractValidatorReading({ shard, validator }, scrape)
+      }),
+    ),
+    generatorCpuSeconds: 0,
+    machineCpuSeconds: null,
+  })
+  const first = readAt(0, [
+    [1, 1, 1, 1],
+    [0, 0, 0, 0],
+  ])
+  const last = readAt(9_000, [
+    [3, 37, 37, 37],
+    [5, 5, 5, 5],
+  ])
+  assert.equal(measureResourceUse([first, last], { fromMs: 0, toMs: 9_000 }, 2)?.skips, 36 + 5)
+})
+
 test('the wait after the last send does not widen the slices, and its latencies still count', () => {
   const slices = new Slices(1, 10_000)
   for (let timeMs = 0; timeMs < 10_000; timeMs += 50) {
