@@ -50,6 +50,7 @@ export type ValidatorState = keyof typeof VALIDATOR_STATES
 export interface Situation {
   readonly validators?: readonly ValidatorState[]
   readonly podProblem?: PodProblem['reason'] | undefined
+  readonly podMessage?: string
   readonly recovery?: RecoveryPhase['reason'] | undefined
   readonly isRollingOut?: boolean
   /** The StatefulSet was changed, and its status is still that of before. */
@@ -213,6 +214,7 @@ export class OutageWorld {
 
   #observe(plan: ShardPlan, situation: Situation): void {
     const { podProblem, recovery, isRollingOut = false, isSetUnseen = false } = situation
+    const message = situation.podMessage ?? 'Why.'
     const here = listShardValidators(plan)
     const ready = here.filter(({ validator }) => stateOf(situation, validator).isReady).length
     const members = here.map(({ name, validator }) => {
@@ -235,7 +237,7 @@ export class OutageWorld {
       isDraining: false,
       defaultImage: 'image',
       set: { ready, updated, isCurrent: !isSetUnseen, revision: isRollingOut ? 'new' : 'old' },
-      podProblem: podProblem === undefined ? null : { reason: podProblem, message: 'Why.' },
+      podProblem: podProblem === undefined ? null : { reason: podProblem, message },
       recovery: recovery === undefined ? null : { reason: recovery, note: 'Who.' },
       figures: { ...NO_FIGURES, height: 600, epochStartHeight: 0, committedPerSecond: 5 },
     }

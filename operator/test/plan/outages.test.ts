@@ -237,6 +237,19 @@ test('a message counts a shard once, however many of its parts are affected', ()
   assert.equal(conditionOf(status, 'Degraded').message, 'Shard 1: In a: Why.')
 })
 
+test('a kubectl command for an object in a member cluster asks for that context', () => {
+  const readMessage = (spread: 'Shards' | 'Validators') => {
+    const podMessage = 'See: kubectl describe node n'
+    const situation: Situation = { validators: ['down'], podProblem: 'NodeNotReady', podMessage }
+    return conditionOf(new OutageWorld(spread).live({}).live(situation).status, 'Degraded').message
+  }
+  assert.equal(
+    readMessage('Shards'),
+    'Shard 1: See: kubectl --context CONTEXT-OF-b describe node n',
+  )
+  assert.equal(readMessage('Validators'), 'Shard 1: In a: See: kubectl describe node n')
+})
+
 test('a testnet is not ready while its RPC node reaches no part of a spread shard', () => {
   const { status } = new OutageWorld('Validators').live({}).live({ isRpcNodeBlocked: true })
   assert.deepEqual([status.state, lettersOf(status)], ['Degraded: LinkDown', 'FTFTF'])

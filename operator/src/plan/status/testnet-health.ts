@@ -362,9 +362,23 @@ function reportedShardProblem(snapshot: StatusSnapshot, shard: ReportedShard): C
     QuorumMissing: 'ValidatorsNotReady',
     NotCommitting: 'ValidatorsBehind',
   }
-  const { reason, message } = degraded
+  const { reason } = degraded
+  const message = addContextToAdvice(degraded.message, plan, snapshot)
   if (!isPart) return { reason, message }
   return { reason: ofPart[reason] ?? reason, message: `In ${plan.cluster}: ${message}` }
+}
+
+/**
+ * Adds a placeholder for the context to the kubectl commands in a member's message. It is read in
+ * the hub, which may have another node or pod of the same name.
+ */
+function addContextToAdvice(
+  message: string,
+  { cluster }: ShardPlan,
+  { hubCluster }: StatusSnapshot,
+): string {
+  if (cluster === null || cluster === hubCluster) return message
+  return message.replaceAll('kubectl ', `kubectl --context CONTEXT-OF-${cluster} `)
 }
 
 function noMember(plan: ShardPlan): Cause {
