@@ -92,6 +92,12 @@ test('the first screen has the run, one sentence and four figures, and the detai
   assert.ok(page.includes('npm start -- --rate 500 --seed 1'))
 })
 
+test('the label of a lost machine does not claim an eviction', () => {
+  const events = [{ kind: 'eviction', atMs: 1_000, text: '0/0 lost its machine' }] as const
+  const text = textOf(renderReport(exampleResult({ events: [...events] })))
+  assert.match(text, /Pod or machine lost 0\/0 lost its machine/)
+})
+
 test('the title names the file of a user’s own profile', () => {
   const { configuration } = exampleResult()
   const workload = { ...configuration.workload, profile: 'module', settings: { file: '/a/b.js' } }

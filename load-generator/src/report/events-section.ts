@@ -11,7 +11,7 @@ const KINDS: Readonly<Record<RunEvent['kind'], readonly [word: string, color: Co
   pause: ['Pause', 'open'],
   fault: ['Fault', 'bad'],
   restart: ['Restart', 'orange'],
-  eviction: ['Eviction', 'orange'],
+  eviction: ['Pod or machine lost', 'orange'],
   edit: ['Edit', 'open'],
   outage: ['Outage', 'orange'],
   gap: ['Not observed', 'grey'],
