@@ -167,6 +167,9 @@ const REBOOT = { atMs: at(4), reason: 'Unknown', isByMachine: true }
 const rolling = { type: 'Progressing', status: 'True', reason: 'RollingOut', message: '' } as const
 const conditions = [{ ...rolling, observedGeneration: 1, lastTransitionTime: '' }]
 const successor = { generation: 2, pods: { createdMs: at(5), changedMs: at(9) } }
+const link = { from: 'one', to: 'two', caller: 'a', target: 'b', address: '192.0.2.7:31002' }
+const linkDown: Look = { status: { generation: 1, brokenLinks: [link] } }
+
 const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   'a pod replaced between two looks': [
     [[-5], [20, replaced], [31, replaced]],
@@ -212,6 +215,10 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   'a cluster out of sight': [
     [[-5], [10, { second: { problem: 'no answer' } }], [15, { censuses: null }], [20], [31]],
     'gap 10-20 The operator did not see the pods of two: no answer',
+  ],
+  'a broken link between clusters': [
+    [[-5], [10, linkDown], [15, linkDown], [20], [31]],
+    'note 10-20 Link down from one to two: a could not reach b at 192.0.2.7:31002',
   ],
   'another operator': [
     [[-5], [10], [20, { observer: 'second' }], [31, { observer: 'second' }]],

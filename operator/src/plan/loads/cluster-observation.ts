@@ -118,6 +118,7 @@ export function recordClusterObservation(
       ...(before === undefined ? [] : otherImage(before, facts.slice(before.facts.length), now)),
       ...rollout(sight),
       ...starvation(sight),
+      ...listBrokenLinkEvents(sight),
       ...(censuses === null ? stillUnseen : unseenClusters(sight)),
     ],
   })
@@ -217,6 +218,15 @@ function starvation({ sets }: ClusterObservation): readonly ObservedEvent[] {
   const advice = 'raise spec.resources.requests.cpu and any limits.cpu of the Testnet'
   const text = `Validators were short of CPU and mostly waited for a processor; ${advice}`
   return [{ kind: 'note', subject: 'cpu', from, text }]
+}
+
+/** Lists an event for each direction in which the Testnet's status reports failed connections. */
+function listBrokenLinkEvents({ status, nowMs }: ClusterObservation): readonly ObservedEvent[] {
+  return (status.brokenLinks ?? []).map(({ from, to, caller, target, address }) => {
+    const direction = from === to ? 'inside' : `from ${formatClusterName(from)} to`
+    const text = `Link down ${direction} ${formatClusterName(to)}: ${caller} could not reach ${target} at ${address}`
+    return { kind: 'note', subject: `${from}/${to}`, from: formatTimestampMs(nowMs), text }
+  })
 }
 
 function unseenClusters({ censuses, nowMs }: ClusterObservation): readonly ObservedEvent[] {
