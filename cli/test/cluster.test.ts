@@ -410,6 +410,27 @@ function hubObserved(ageMs: number, more: object = {}): Answer {
   return () => [200, { ...testnet, spec: {}, status }]
 }
 
+test('logs --cluster names the other clusters that have validators', async (context) => {
+  const { state, run } = await startClusters(context)
+  const readErrors = async (line: string, names: readonly string[]) => {
+    const part = { validators: 2, readyValidators: 2, reachable: true }
+    const hub = hubObserved(0, { clusters: names.map((name) => ({ ...part, name })) })
+    const shard = { metadata: { name: 'demo-g1-shard-0' }, spec: { cluster: 'east' } }
+    state.answer = (method, path, query) => {
+      if (path.endsWith('/shards')) return [200, { items: [shard] }]
+      return (path.endsWith('/demo') ? hub : memberWith([]))(method, path, query)
+    }
+    return (await run(`logs demo ${line} --cluster`)).errors
+  }
+  const hint = 'Testnet demo also has validators in west: read their logs with --context.\n'
+  assert.equal(await readErrors('--shard 0', ['east', 'west']), hint)
+  assert.ok((await readErrors('0/3', ['east', 'west'])).startsWith(hint))
+  assert.equal(await readErrors('0/0', ['east', 'west']), '')
+  assert.equal(await readErrors('--shard 0', ['east']), '')
+  state.answer = memberWith([])
+  assert.match((await run('logs demo --cluster')).errors, /in other clusters: .* --context/)
+})
+
 test('status --cluster has a row for the shards of every cluster, and names broken links', async (context) => {
   const { state, run } = await startClusters(context)
   state.answer = hubObserved(0)

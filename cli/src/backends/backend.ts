@@ -142,6 +142,8 @@ export interface Logs {
     readonly name: string
     readonly open: (lines: number) => LogReader
   }[]
+  /** A sentence on where the logs of the other validators are; absent if none are elsewhere. */
+  readonly elsewhere?: string | undefined
 }
 
 /** One fault of a testnet. Times are Unix milliseconds. */

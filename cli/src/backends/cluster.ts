@@ -15,6 +15,7 @@ import {
   findTestnet,
   listFaults,
   listResults,
+  listOtherClusters,
   listShards,
   createPodLogReader,
   readTestnet,
@@ -171,6 +172,7 @@ export class ClusterBackend implements PersistentBackend {
   async *logs(name: string, generation?: number): AsyncIterable<Logs> {
     const cluster = this.#cluster
     const prefix = generation === undefined ? '' : `${name}-g${generation}-`
+    const elsewhere = await this.#describeOtherLogs(name)
     for (; ; await delay(POLL_EVERY_MS)) {
       const sources = (await listValidatorPods(cluster, name))
         .filter((pod) => pod.name.startsWith(prefix))
@@ -178,8 +180,18 @@ export class ClusterBackend implements PersistentBackend {
           name: pod.name,
           open: (lines: number) => createPodLogReader(cluster, pod.name, lines),
         }))
-      yield { network: (await findTestnet(cluster, name))?.network ?? null, sources }
+      yield { network: (await findTestnet(cluster, name))?.network ?? null, sources, elsewhere }
     }
+  }
+
+  /** Says which other clusters have logs of a testnet. Only its hub knows their names. */
+  async #describeOtherLogs(name: string): Promise<string | undefined> {
+    const advice = 'read their logs with --context.'
+    const testnet = await findTestnet(this.#cluster, name)
+    if (testnet === null) return `Testnet ${name} may have validators in other clusters: ${advice}`
+    const others = await listOtherClusters(this.#cluster, name, testnet.status)
+    if (others.length === 0) return undefined
+    return `Testnet ${name} also has validators in ${others.join(', ')}: ${advice}`
   }
 
   /**

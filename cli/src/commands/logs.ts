@@ -71,10 +71,13 @@ async function logs(first: string | undefined, second: string | undefined, flags
   const readers = new Map<string, LogReader>()
   const unread = new AbortController()
   process.stdout.once('error', () => unread.abort())
-  for await (const { network, sources } of backend.logs(name, validator?.generation)) {
+  for await (const { network, sources, elsewhere } of backend.logs(name, validator?.generation)) {
+    const isFirst = readers.size === 0
     for (const { name: source, open } of sources)
       if (!readers.has(source) && marks.every((mark) => mark.test(source)))
         readers.set(source, open(Number(flags.lines)))
+    const isComplete = validator !== null && readers.size > 0
+    if (isFirst && !isComplete && elsewhere) process.stderr.write(`${elsewhere}\n`)
     if (readers.size === 0) {
       const of = `of ${name}, which has ${describeValidatorRange(sources)} here`
       if (validator)

@@ -15,6 +15,7 @@ import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS } from '../objects/labels.ts'
 import { findOperators, isWatching, OPERATORS } from './operator-search.ts'
 import { listResults, readResult } from './stored-results.ts'
+import { listOtherClusters } from './served-testnet.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 /** The folder that a dump is written to. A failed read is recorded, and the dump continues. */
@@ -81,11 +82,11 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
     throw new ClusterError(`There is no Testnet ${name} in ${cluster.place}.`)
   if (testnet === null) dump.miss('the Testnet', 'it is in the hub: dump that with --context')
   else await dump.save('objects/testnet.json', () => redactedJson(testnet))
-  for (const each of testnet === null
-    ? []
-    : (parseServedStatus(TestnetStatus, testnet).clusters ?? []))
-    if (each.name)
-      dump.miss(`cluster ${each.name}`, 'unless it is this one, dump it with --context')
+  const status = testnet === null ? {} : parseServedStatus(TestnetStatus, testnet)
+  const others = await dump.attempt('other clusters', () =>
+    listOtherClusters(cluster, name, status),
+  )
+  for (const other of others ?? []) dump.miss(`cluster ${other}`, 'dump it with --context')
 
   const isOfTestnet = ({ spec }: KubernetesObject) =>
     (spec as { readonly testnet?: string } | undefined)?.testnet === name

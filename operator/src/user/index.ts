@@ -23,6 +23,7 @@ export {
   editTestnet,
   findTestnet,
   listFaults,
+  listOtherClusters,
   listShards,
   createPodLogReader,
   readTestnet,

@@ -129,6 +129,27 @@ function buildMergePatch(before: unknown, after: unknown): unknown {
 }
 
 /**
+ * Lists the Clusters other than this one that run validators of a testnet. A cluster's own name is
+ * known only from its Shards, so it is listed too if the user may not read those.
+ */
+export async function listOtherClusters(
+  cluster: UserCluster,
+  name: string,
+  { clusters = [] }: TestnetStatus,
+): Promise<readonly string[]> {
+  const names = clusters.flatMap((each) => each.name || [])
+  if (names.length === 0) return []
+  const shards = await cluster
+    .listWhole(RESOURCES.shards, `${LABEL.testnet}=${name}`)
+    .catch((error: unknown) => {
+      if (isApiError(error, 403)) return []
+      throw error
+    })
+  const own = new Set(shards.map(({ spec }) => (isObject(spec) ? spec['cluster'] : undefined)))
+  return names.filter((each) => !own.has(each))
+}
+
+/**
  * The pods of a testnet's validators in this cluster.
  * @throws {ClusterError} if there is none, with where to look instead.
  */
@@ -143,8 +164,8 @@ export async function listValidatorPods(cluster: UserCluster, name: string) {
       name: metadata.name,
       isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
     }))
-  const { clusters = [] } = (await readTestnet(cluster, name)).status
-  const names = clusters.flatMap((each) => each.name || []).join(', ')
+  const { status } = await readTestnet(cluster, name)
+  const names = (await listOtherClusters(cluster, name, status)).join(', ')
   const advice = names && ` The testnet is in ${names}: select one of these with --context.`
   throw new ClusterError(`No validator of testnet ${name} has a pod in ${cluster.place}.${advice}`)
 }
