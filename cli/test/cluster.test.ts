@@ -440,6 +440,7 @@ test('status --cluster has a row for the shards of every cluster, and names brok
     /0 +committing +4\/4 +70 +250 +0 +east\s+1 +committing +4\/4 +71 +250 +0 +west/,
   )
   assert.match(healthy, /Survives +the loss of a machine: yes, zone: unknown, cluster: no/)
+  assert.match(healthy.replaceAll(/\s+/g, ' '), /cluster: no \(if all validators are up\)/)
   assert.doesNotMatch(healthy, /Broken links/)
   assert.match(textOf(await run('status demo --cluster --json -')), /"brokenLinks": \[\]/)
   state.answer = hubObserved(0, { brokenLinks: [LINK] })

@@ -2316,7 +2316,7 @@ spec:
                         description: Whether the operator reaches its API server.
                 survives:
                   type: string
-                  description: Whether every shard survives the loss of one machine, one zone, and one cluster.
+                  description: Whether every shard survives the loss of one machine, one zone, and one cluster, if all validators are up.
                   maxLength: 64
                 brokenLinks:
                   type: array

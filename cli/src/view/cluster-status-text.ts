@@ -23,7 +23,7 @@ export function formatClusterStatus(report: ClusterStatusReport, nowMs: number):
     Conditions: testnet.conditions?.map((each) => `${each.type}=${each.status}`).join(' '),
     'Page and RPC': report.url,
     'Network id': report.networkId,
-    Survives: report.survives && `the loss of a ${report.survives}`,
+    Survives: report.survives && `the loss of a ${report.survives} (if all validators are up)`,
   }).flatMap(([title, value]) => ((value ?? null) === null ? [] : [[title, String(value)]]))
   return [
     `Testnet ${name}: ${summary}, ${formatTestnetSize(network)}`,

@@ -167,7 +167,9 @@ export const TestnetStatus = z.strictObject({
     .string()
     .max(64)
     .optional()
-    .describe('Whether every shard survives the loss of one machine, one zone, and one cluster.'),
+    .describe(
+      'Whether every shard survives the loss of one machine, one zone, and one cluster, if all validators are up.',
+    ),
   brokenLinks: z
     .array(BrokenLink)
     .max(STATUS_NAMES_MAX)
