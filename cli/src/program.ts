@@ -1,3 +1,4 @@
+import { LocalError } from '@shardnet/operator/local'
 import { Command } from 'commander'
 import { addBalanceCommand } from './commands/balance.ts'
 import { addCheckCommand } from './commands/check.ts'
@@ -29,7 +30,11 @@ import type { AddCommand } from './arguments/command.ts'
 import { describeError } from './process/error-report.ts'
 import { type ExitCode, exitCode } from './process/exit-code.ts'
 import { arrangeHelp } from './help.ts'
-import { formatHelpCommand, refuseUnknownOptions } from './unknown-options.ts'
+import {
+  formatHelpCommand,
+  isClusterFlagAccepted,
+  refuseUnknownOptions,
+} from './unknown-options.ts'
 import { fitToTerminal } from './view/wrap.ts'
 import { softwareVersion } from './process/place.ts'
 
@@ -96,6 +101,9 @@ export async function runCliArguments(
   } catch (error) {
     const { code, text } = describeError(error)
     if (text !== '') process.stderr.write(fitToTerminal(`shardnet: ${text}\n`, process.stderr))
+    const isUnknown = error instanceof LocalError && error.code === 'unknownTestnet'
+    if (isUnknown && isClusterFlagAccepted(program, words))
+      process.stderr.write('For a testnet in Kubernetes, add --cluster.\n')
     if (code === exitCode.badInput && text !== '')
       process.stderr.write(`See: ${formatHelpCommand(program, words)}\n`)
     end(code)

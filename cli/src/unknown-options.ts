@@ -45,6 +45,13 @@ export function formatHelpCommand(program: Command, words: readonly string[]): s
   return `${formatCommandPath(findInnermostCommand(program, words).command)} --help`
 }
 
+/** Whether the innermost subcommand in the user's arguments takes `--cluster`. */
+export function isClusterFlagAccepted(program: Command, words: readonly string[]): boolean {
+  return findInnermostCommand(program, words).command.options.some(
+    ({ long }) => long === '--cluster',
+  )
+}
+
 function endOfFlags(words: readonly string[]): number {
   const index = words.indexOf('--')
   return index < 0 ? words.length : index

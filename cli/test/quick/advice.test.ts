@@ -97,3 +97,11 @@ test('bad input points to the help of the command that got it', async (context) 
     assert.equal((await runHere(context, help.split(' '))).code, 0)
   }
 })
+
+test('an unknown testnet points to --cluster, if the command takes it', async (context) => {
+  const readErrors = async (command: string) =>
+    (await runHere(context, [command, 'nowhere'])).errors
+  for (const command of ['status', 'logs'])
+    assert.match(await readErrors(command), /no testnet named nowhere.*add --cluster/s)
+  assert.doesNotMatch(await readErrors('down'), /--cluster/)
+})
