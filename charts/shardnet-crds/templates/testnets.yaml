@@ -2094,7 +2094,7 @@ spec:
                   format: int32
                 ready:
                   type: string
-                  description: Ready and desired validators, such as 8/8.
+                  description: Ready and desired validators, such as 8/8; ?/8 while a cluster does not report.
                   maxLength: 32
                 selector:
                   type: string

@@ -133,7 +133,11 @@ export const TestnetStatus = z.strictObject({
   readyValidators: wholeNumberSchema(0, COUNT_MAX)
     .optional()
     .describe('Number of ready validators.'),
-  ready: z.string().max(32).optional().describe('Ready and desired validators, such as 8/8.'),
+  ready: z
+    .string()
+    .max(32)
+    .optional()
+    .describe('Ready and desired validators, such as 8/8; ?/8 while a cluster does not report.'),
   selector: z
     .string()
     .max(256)

@@ -265,6 +265,14 @@ test('a shard that is spread over clusters is judged by all of its parts', () =>
   assert.equal(stateIn({ withoutOperator: CLUSTERS }), 'Unknown: StatusStale')
 })
 
+test('kubectl shows no count of ready validators while a cluster does not report', () => {
+  const readCount = (situation: Situation) =>
+    new OutageWorld('Validators').live({}).live(situation).status.ready
+  assert.equal(readCount({}), '8/8')
+  assert.equal(readCount({ unreachable: ['b'] }), '?/8')
+  assert.equal(readCount({ withoutOperator: ['b'] }), '?/8')
+})
+
 test('a cut between clusters is named within a minute, also before any validator was ready', () => {
   const cut: Situation = { blocked: ['ab', 'ba'] }
   const world = new OutageWorld('Shards').live({}).live(cut, 30)

@@ -53,6 +53,7 @@ export function computeTestnetStatus(snapshot: StatusSnapshot): Omit<TestnetStat
   const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
   const seen = shards.filter((shard) => findStaleStatusCause(snapshot, shard) === null)
+  const shownReady = seen.length === shards.length ? ready : '?'
   const observed = seen.length > 0 ? seen : shards
   const [observedTime] = observed.flatMap(({ status }) => status.observedTime ?? []).sort()
   const configurations = statuses.flatMap(({ configuration }) => configuration ?? [])
@@ -64,7 +65,7 @@ export function computeTestnetStatus(snapshot: StatusSnapshot): Omit<TestnetStat
     ...(links.length > 0 && { brokenLinks: [...links] }),
     ...(survival && { survives: summariseOutageSurvival(survival) }),
     ...(observedTime === undefined ? {} : { observedTime }),
-    ...(isTestnetGone(snapshot) ? {} : { generation, ready: `${ready}/${validators}` }),
+    ...(isTestnetGone(snapshot) ? {} : { generation, ready: `${shownReady}/${validators}` }),
     ...(networkId === null ? {} : { networkId }),
     ...(networkId !== null && network.evm && { chains: listPlacedChains(network) }),
     image: snapshot.image,
