@@ -108,11 +108,8 @@ describe('a broken chain fails, with its cause', { concurrency: 3 }, () => {
     const edit = ['node $APP', `node --import "data:text/javascript,${code}" $APP`] as const
     const { report } = await start(context, { example: 'abci', flags: SHORT, edit })
     const { output, verdict, missed } = await report()
-    assert.deepEqual(
-      [missed, verdict.quotes?.[0]?.text],
-      [['crashes'], 'Error: open store'],
-      output,
-    )
+    assert.deepEqual(missed, ['crashes'], output)
+    assert.match(verdict.quotes?.[0]?.text ?? '', /^Error: open store at process\./, output)
   })
 
   test('an application that hangs', async (context) => {
@@ -127,7 +124,7 @@ describe('a broken chain fails, with its cause', { concurrency: 3 }, () => {
   const bugs = {
     restart: ['recovery', /wrong Block.Header.AppHash/],
     clock: ['recovery', /wrong Block.Header.AppHash/],
-    exit: ['crashes', /^RangeError: the table of ids is full$/],
+    exit: ['crashes', /^RangeError: the table of ids is full(?: at execute \(.*\))?$/],
     twice: ['check', /ran more than once/],
   } as const
   for (const [bug, [criterion, cause]] of Object.entries(bugs))
