@@ -53,9 +53,10 @@ describe('the commands that users are shown work', () => {
     await copyFile(cluster.kubeconfig, KUBECONFIG)
     const PATH = `${cluster.tools}:${process.env['PATH'] ?? ''}`
     env = { ...cluster.environment(), PATH, KUBECONFIG }
-    await sh(
-      'kubectl config set-context HUB $(kubectl config view --minify -o "jsonpath=--cluster={.contexts[0].context.cluster} --user={.contexts[0].context.user}")',
-    )
+    for (const context of ['HUB', 'west'])
+      await sh(
+        `kubectl config set-context ${context} $(kubectl config view --minify -o "jsonpath=--cluster={.contexts[0].context.cluster} --user={.contexts[0].context.user}")`,
+      )
   })
   after(() => cluster?.stop())
 
