@@ -184,7 +184,10 @@ export class ClusterBackend implements PersistentBackend {
     }
   }
 
-  /** Says which other clusters have logs of a testnet. Only its hub knows their names. */
+  /**
+   * Builds a hint that names the other clusters with validators of a testnet; undefined if there
+   * are none. In a member, which does not know them, the hint names no cluster.
+   */
   async #describeOtherLogs(name: string): Promise<string | undefined> {
     const advice = 'read their logs with --context.'
     const testnet = await findTestnet(this.#cluster, name)

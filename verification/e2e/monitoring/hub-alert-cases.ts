@@ -9,7 +9,10 @@ const WEST_OPERATOR = 'cluster="west", job="shardnet-operator", instance="member
 const WEST_VALIDATOR =
   'cluster="west", job="shardnet-validator", testnet="demo", shard="0", instance="0-0"'
 
-/** In five minutes each, a member's validator is silent, then its operator too, then only that. */
+/**
+ * Series of a member cluster whose scrapes fail in three phases of five minutes: those of its
+ * validator, those of its validator and its operator, and those of its operator alone.
+ */
 const SILENT_MEMBER = {
   [`up{${HUB}}`]: '1x60',
   [`shardnet_operator_is_leader{${HUB}}`]: '1x60',
