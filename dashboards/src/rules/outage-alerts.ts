@@ -11,12 +11,6 @@ const onShard = buildLevelClause('on', 'shard')
 const onTestnet = buildLevelClause('on', 'testnet')
 const TARGETS = 'up{job="shardnet-validator"}'
 
-/**
- * The PromQL for clusters in which no validator and no operator answers a scrape. They may all be
- * healthy, since a member is scraped through its API server.
- */
-const SILENT_CLUSTERS = `(max by (cluster) (${TARGETS}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)`
-
 /** The PromQL for testnets that are starting: phase 0, and some shard has had no block yet. */
 const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started.record})`
 
@@ -26,6 +20,18 @@ const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started
  */
 function whileWanted(expression: string): string {
   return `(${keepCurrentGeneration(expression)}) unless ${onTestnet} (${STARTING} or ${phase.record} >= 2)`
+}
+
+/**
+ * Builds the PromQL for clusters in which no validator and no operator answers a scrape, now or
+ * throughout the last `range`. They may all be healthy, since a member is scraped through its API
+ * server.
+ */
+function selectSilentClusters(range?: string): string {
+  const [validators, operators] = [TARGETS, 'up{job="shardnet-operator"}'].map((up) =>
+    range === undefined ? up : `max_over_time(${up}[${range}])`,
+  )
+  return `(max by (cluster) (${validators}) == 0 and max by (cluster) (${operators}) == 0)`
 }
 
 /** Builds the paging alert for a shard that should run but commits no block. */
@@ -101,12 +107,14 @@ export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly A
     `group ${buildLevelClause('by', 'cluster')} (last_over_time(${hub}[${HUB_RETENTION}])) unless on (cluster) ${hub}`,
     `absent(${leaders.record})`,
   ].join(' or ')
+  // A silence that is too short for its own alert must not restart the `for` time of the others.
+  const unreachable = selectSilentClusters(short)
   return [
     {
       name: 'ShardnetClusterUnreachable',
       severity: 'warning',
       for: short,
-      expression: SILENT_CLUSTERS,
+      expression: selectSilentClusters(),
       summary:
         'No validator and no operator answers Prometheus{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
       description:
@@ -128,7 +136,7 @@ export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly A
       severity: 'warning',
       for: short,
       expression: whileWanted(
-        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or (${TARGETS} == 0 unless on (cluster) ${SILENT_CLUSTERS})`,
+        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or (${TARGETS} == 0 unless on (cluster) ${unreachable})`,
       ),
       summary: `Behind, down or not voting: ${ofValidator}`,
       description:
@@ -147,7 +155,7 @@ export function buildAbsenceAlerts({ short, trend }: AlertDurations): readonly A
       name: 'ShardnetOperatorDown',
       severity: 'warning',
       for: short,
-      expression: `(${withoutLeader}) unless on (cluster) ${SILENT_CLUSTERS}`,
+      expression: `(${withoutLeader}) unless on (cluster) ${unreachable}`,
       summary: 'No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
       description:
         'Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.',

@@ -8,6 +8,7 @@ const PHASE = `shardnet_testnet_phase{${HUB}, testnet="demo"}`
 const WEST_OPERATOR = 'cluster="west", job="shardnet-operator", instance="member-0"'
 const WEST_VALIDATOR =
   'cluster="west", job="shardnet-validator", testnet="demo", shard="0", instance="0-0"'
+const FLAPPING = '1 1 1 0 '.repeat(15).trim()
 
 /**
  * Series of a member cluster whose scrapes fail in three phases of five minutes: those of its
@@ -46,6 +47,21 @@ export const hubAlertCases: readonly AlertCase[] = [
     title: 'a member in which nothing answers raises one alert, and blames none of its pods',
     series: SILENT_MEMBER,
     expected: ['4m', '9m', '14m'].map((at) => [at, Number(at === firesAt)] as const),
+  })),
+  ...(
+    [
+      ['ShardnetValidatorLagging', '0x60', FLAPPING],
+      ['ShardnetOperatorDown', FLAPPING, '0x60'],
+    ] as const
+  ).map(([alert, validatorUp, operatorUp]) => ({
+    alert,
+    title: 'a pod is down in a member whose other pod misses every fourth scrape',
+    series: {
+      ...SILENT_MEMBER,
+      [`up{${WEST_VALIDATOR}}`]: validatorUp,
+      [`up{${WEST_OPERATOR}}`]: operatorUp,
+    },
+    expected: ['9m', '14m'].map((at) => [at, 1] as const),
   })),
   {
     alert: 'ShardnetOperatorDown',
