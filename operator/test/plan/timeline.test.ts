@@ -299,6 +299,16 @@ test('endless failures keep the recorded events and deviations within their limi
   assert.match(lines(result).join(), /than could be recorded/)
 })
 
+test('a link that flaps leaves room for the loss of every pod', () => {
+  const flaps = Array.from({ length: 160 }, (_, tenth) => {
+    return [1 + tenth / 10, tenth % 2 === 0 ? linkDown : {}] as const
+  })
+  const lost = { pods: { createdMs: at(20), changedMs: at(25) } }
+  const result = resultAfter([-5], ...flaps, [26, lost], [31, lost])
+  assert.equal(result.events.filter(({ kind }) => kind === 'eviction').length, 8)
+  assert.equal(result.verdict.kind, 'invalid')
+})
+
 test('a lack of CPU is an event of the run, even if a Shard reports it only after the end', () => {
   const reportedAt = (seconds: number): Look => {
     const status = { cpuWaitPercent: 80, observedTime: formatTimestampMs(at(seconds)) }

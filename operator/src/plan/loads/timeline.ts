@@ -132,6 +132,11 @@ const DEVIATIONS_MAX = 24
  * unexpectedly.
  */
 const RESTARTS_MAX = 8
+/**
+ * The most notes in a load test's timeline. They decide no verdict, so they must leave room for the
+ * events that do.
+ */
+const NOTES_MAX = 24
 const VALUE_CHARACTERS_MAX = 200
 /** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
 const CLOCKS_MS = 2_000
@@ -448,9 +453,10 @@ function attributeOutage(
 
 function withinBounds(events: readonly ObservedEvent[]): ObservedEvent[] {
   const others = OBSERVED_MAX.events - DEVIATIONS_MAX - RESTARTS_MAX
-  const room = { deviations: DEVIATIONS_MAX, restarts: RESTARTS_MAX, others }
+  const room = { deviations: DEVIATIONS_MAX, restarts: RESTARTS_MAX, notes: NOTES_MAX, others }
   const takeRoom = ({ deviation, kind }: ObservedEvent): boolean => {
     if (deviation) return room.deviations-- > 0
+    if (kind === 'note' && room.notes-- <= 0) return false
     return (kind === 'restart' && room.restarts-- > 0) || room.others-- > 0
   }
   return events
