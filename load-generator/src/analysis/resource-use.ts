@@ -1,6 +1,7 @@
 import type { Reading, ValidatorReading } from '../resources/reading.ts'
 import { sumBucketIncreases, interpolateQuantile } from '../resources/scrape.ts'
 import type { Resources } from '../result/resources-shape.ts'
+import { medianOf } from './moments.ts'
 
 /** Two readings of one validator, at the start and the end of a period. */
 interface Pair {
@@ -58,21 +59,25 @@ export function measureResourceUse(
     fsyncSeconds: sum((reading) => reading.fsyncSeconds),
     fsyncP99Ms: fsyncP99 === null ? null : fsyncP99 * 1_000,
     busyTransactions: sum((reading) => reading.busyTransactions),
-    skips: countSkippedViews(pairs),
+    skips: countSkippedViews([first, ...between]),
   }
 }
 
 /**
- * Counts the skipped views of all shards. Every validator of a shard counts the same views, except
- * those that it missed, so the highest count stands for the shard.
+ * Counts the skipped views of all shards. Every validator of a shard counts the same views, unless
+ * it misses some, so the median stands for the shard. It is taken from one reading to the next,
+ * because a validator keeps its count when it moves to another shard.
  */
-function countSkippedViews(pairs: readonly Pair[]): number {
-  const byShard = Map.groupBy(pairs, ({ after }) => after.seatShard ?? after.shard)
-  return [...byShard.values()]
-    .map((members) =>
-      Math.max(0, ...members.map(({ before, after }) => after.skips - before.skips)),
-    )
-    .reduce((total, skips) => total + skips, 0)
+function countSkippedViews(readings: readonly Reading[]): number {
+  let skips = 0
+  for (const [index, reading] of readings.entries()) {
+    const pairs = pairValidatorReadings(readings[index - 1] ?? reading, reading)
+    const seated = pairs.filter(({ before, after }) => before.seatShard === after.seatShard)
+    const byShard = Map.groupBy(seated, ({ after }) => after.seatShard ?? after.shard)
+    for (const members of byShard.values())
+      skips += medianOf(members.map(({ before, after }) => after.skips - before.skips))
+  }
+  return Math.round(skips)
 }
 
 /** Bytes that a validator sent to its peers, all purposes together. */

@@ -233,6 +233,20 @@ test('a skipped view counts once, however many validators of its shard saw it', 
     [5, 5, 5, 5],
   ])
   assert.equal(measureResourceUse([first, last], { fromMs: 0, toMs: 9_000 }, 2)?.skips, 36 + 5)
+
+  // Two validators swap shards and take their counts along.
+  const swap = ({ validators, ...rest }: typeof last) => ({
+    ...rest,
+    validators: validators.map((each) =>
+      each.validator === 1 ? { ...each, seatShard: 1 - each.shard } : each,
+    ),
+  })
+  const later = readAt(18_000, [
+    [13, 37, 47, 47],
+    [5, 15, 5, 5],
+  ])
+  const readings = [first, last, swap({ ...last, atMs: 10_000 }), swap(later)]
+  assert.equal(measureResourceUse(readings, { fromMs: 0, toMs: 18_000 }, 2)?.skips, 36 + 5 + 10)
 })
 
 test('the wait after the last send does not widen the slices, and its latencies still count', () => {
