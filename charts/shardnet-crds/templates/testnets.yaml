@@ -2292,7 +2292,6 @@ spec:
                     required:
                       - name
                       - validators
-                      - readyValidators
                       - reachable
                     properties:
                       name:
@@ -2307,7 +2306,7 @@ spec:
                         format: int32
                       readyValidators:
                         type: integer
-                        description: Ready validators in the cluster.
+                        description: Ready validators in the cluster; absent while it does not report.
                         minimum: 0
                         maximum: 1000000
                         format: int32

@@ -13,7 +13,10 @@ export function formatClusterStatus(report: ClusterStatusReport, nowMs: number):
   if (testnet === null || network === null)
     return [message, '', formatParts(report.parts, nowMs)].join('\n')
   const clusters = (testnet.clusters ?? []).flatMap((each) => {
-    const ready = `${each.readyValidators} of ${each.validators} validators are ready`
+    const ready =
+      each.readyValidators === undefined
+        ? 'does not report'
+        : `${each.readyValidators} of ${each.validators} validators are ready`
     return each.name === '' ? [] : `${each.name}: ${each.reachable ? ready : 'cannot be reached'}`
   })
   const facts = Object.entries({

@@ -19,7 +19,9 @@ export const STATUS_NAMES_MAX = 8
 const ClusterPart = z.strictObject({
   name: z.string().max(63).describe('Name of the Cluster; empty for the operator’s own.'),
   validators: wholeNumberSchema(0, COUNT_MAX).describe('Validators placed in the cluster.'),
-  readyValidators: wholeNumberSchema(0, COUNT_MAX).describe('Ready validators in the cluster.'),
+  readyValidators: wholeNumberSchema(0, COUNT_MAX)
+    .optional()
+    .describe('Ready validators in the cluster; absent while it does not report.'),
   reachable: z.boolean().describe('Whether the operator reaches its API server.'),
 })
 

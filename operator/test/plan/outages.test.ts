@@ -271,6 +271,12 @@ test('kubectl shows no count of ready validators while a cluster does not report
   assert.equal(readCount({}), '8/8')
   assert.equal(readCount({ unreachable: ['b'] }), '?/8')
   assert.equal(readCount({ withoutOperator: ['b'] }), '?/8')
+  const { status } = new OutageWorld('Validators').live({}).live({ withoutOperator: ['b'] })
+  const silent = status.clusters?.filter((each) => each.readyValidators === undefined)
+  assert.deepEqual(
+    silent?.map(({ name }) => name),
+    ['b'],
+  )
 })
 
 test('a cut between clusters is named within a minute, also before any validator was ready', () => {

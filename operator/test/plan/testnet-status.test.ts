@@ -124,7 +124,7 @@ test('a deleted testnet names the unreachable cluster and how to abandon it, and
   const degraded = computeTestnetConditions(snapshot).find(({ type }) => type === 'Degraded')
   assert.equal(`${degraded?.status} ${degraded?.reason}`, 'True ClusterUnreachable')
   assert.match(degraded?.message ?? '', /"west".*abandon-clusters=west/)
-  const kept = [{ ...there, readyValidators: 0, reachable: false }]
+  const kept = [{ name: 'west', validators: 8, reachable: false }]
   assert.deepEqual(
     computeTestnetStatus(snapshot).clusters,
     kept,

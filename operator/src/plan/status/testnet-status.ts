@@ -134,11 +134,13 @@ function clusterParts(snapshot: StatusSnapshot): Pick<TestnetStatus, 'clusters'>
   const parts = clusters.flatMap(({ name, isReachable }) => {
     const here = [...shards, ...older].filter(({ plan }) => plan.cluster === name)
     if (here.length === 0) return []
+    const isReported = here.every((part) => findStaleStatusCause(snapshot, part) === null)
+    const ready = sumNumbers(here.map(({ status }) => status.readyValidators ?? 0))
     return [
       {
         name: name ?? '',
         validators: sumNumbers(here.map(({ plan }) => plan.ordinals.count)),
-        readyValidators: sumNumbers(here.map(({ status }) => status.readyValidators ?? 0)),
+        ...(isReported && { readyValidators: ready }),
         reachable: isReachable,
       },
     ]
@@ -151,7 +153,7 @@ function clusterParts(snapshot: StatusSnapshot): Pick<TestnetStatus, 'clusters'>
   // from here.
   const kept = (before.clusters ?? [])
     .filter(({ name }) => !listed.has(name) && !reachable.has(name))
-    .map((each) => ({ ...each, readyValidators: 0, reachable: false }))
+    .map(({ name, validators }) => ({ name, validators, reachable: false }))
   return { clusters: [...parts, ...kept] }
 }
 
