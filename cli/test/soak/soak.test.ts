@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
+import { scrapeMetrics } from '@shardnet/load-generator'
 import { API_VERSION } from '@shardnet/operator/api'
 import { Random } from '@shardnet/protocol/primitives'
 import { measureFolderBytes } from '@shardnet/node/folder-size'
@@ -15,7 +16,7 @@ const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
 /** The limits on the growth of memory and disk use in the soak's second half, in MB an hour. */
-const GROWTH_MAX = { memory: 2.5, rpcMemory: 7, rpcDisk: 70 }
+const GROWTH_MAX = { heap: 2.5, memory: 2.5, rpcMemory: 7, rpcDisk: 70 }
 /** A validator's disk budget. It is small, so that it prunes before it moves to another shard. */
 const DISK_MIB = 192
 /**
@@ -54,7 +55,9 @@ const LOAD_TEST = {
 /** Sizes in bytes. */
 interface Reading {
   readonly hours: number
-  /** The mean over the validators. */
+  /** JavaScript's objects and buffers, as the mean over the validators. */
+  readonly heap: number
+  /** Resident memory, as the mean over the validators. */
   readonly memory: number
   /** The largest. It is held against the budget, because it falls whenever that validator moves. */
   readonly disk: number
@@ -81,7 +84,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
     `${counts.committed} payments, ${calls} calls, ${reconfigurations.length} configurations`,
   )
   const secondHalf = readings.filter(({ hours }) => hours >= MINUTES / 120)
-  const growing = (['memory', 'rpcMemory', 'rpcDisk'] as const).filter((name) => {
+  const growing = (['heap', 'memory', 'rpcMemory', 'rpcDisk'] as const).filter((name) => {
     const { mean, slope } = fitLine(secondHalf.map((each) => [each.hours, each[name] / 1e6]))
     context.diagnostic(`${name}: ${mean.toFixed(1)} MB, growing by ${slope.toFixed(1)} MB an hour`)
     return !(slope <= GROWTH_MAX[name])
@@ -144,11 +147,23 @@ async function read(testnet: LocalTestnet, hours: number): Promise<Reading> {
   assert.equal(rpcNode.lastEnd, null, 'the RPC node ended by itself')
   return {
     hours,
+    heap: computeMean(
+      await Promise.all(spared.map(({ httpAddress }) => readHeapBytes(httpAddress))),
+    ),
     memory: computeMean(spared.map(({ pid }) => readMemoryBytes(pid))),
     disk: Math.max(...validators.map(({ dataDirectory }) => measureFolderBytes(dataDirectory))),
     rpcMemory: readMemoryBytes(rpcNode.pid),
     rpcDisk: measureFolderBytes(join(testnet.place.home, testnet.name, 'rpc-node')),
   }
+}
+
+/** Reads a validator's heap and buffers. One that is paused answers when its fault has ended. */
+async function readHeapBytes(httpAddress: string): Promise<number> {
+  const scrape = await scrapeMetrics(httpAddress, AbortSignal.timeout(MINUTE_MS))
+  return (
+    scrape.total('shardnet_process_heap_used_bytes') +
+    scrape.total('shardnet_process_external_bytes')
+  )
 }
 
 /** Resident memory without mapped files, such as LevelDB's tables, which the kernel can drop. */
