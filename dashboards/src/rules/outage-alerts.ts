@@ -28,9 +28,9 @@ function whileWanted(expression: string): string {
  * server.
  */
 function selectSilentClusters(range?: string): string {
-  const [validators, operators] = [TARGETS, 'up{job="shardnet-operator"}'].map((up) =>
-    range === undefined ? up : `max_over_time(${up}[${range}])`,
-  )
+  const applyRange = (up: string) => (range === undefined ? up : `max_over_time(${up}[${range}])`)
+  const validators = applyRange(TARGETS)
+  const operators = applyRange('up{job="shardnet-operator"}')
   return `(max by (cluster) (${validators}) == 0 and max by (cluster) (${operators}) == 0)`
 }
 
