@@ -55,9 +55,9 @@ const LOAD_TEST = {
 /** Sizes in bytes. */
 interface Reading {
   readonly hours: number
-  /** JavaScript's objects and buffers, as the mean over the validators. */
+  /** The mean size of the JavaScript heap and buffers of the validators that are never killed. */
   readonly heap: number
-  /** Resident memory, as the mean over the validators. */
+  /** The mean resident memory of the validators that are never killed. */
   readonly memory: number
   /** The largest. It is held against the budget, because it falls whenever that validator moves. */
   readonly disk: number
@@ -157,13 +157,17 @@ async function read(testnet: LocalTestnet, hours: number): Promise<Reading> {
   }
 }
 
-/** Reads a validator's heap and buffers. One that is paused answers when its fault has ended. */
+/**
+ * Reads the bytes in a validator's JavaScript heap and buffers from its metrics. It waits up to a
+ * minute, because a fault may have paused the validator.
+ */
 async function readHeapBytes(httpAddress: string): Promise<number> {
   const scrape = await scrapeMetrics(httpAddress, AbortSignal.timeout(MINUTE_MS))
-  return (
-    scrape.total('shardnet_process_heap_used_bytes') +
-    scrape.total('shardnet_process_external_bytes')
-  )
+  const heap = scrape.total('shardnet_process_heap_used_bytes')
+  const buffers = scrape.total('shardnet_process_external_bytes')
+  // A missing metric reads as 0, which would never grow.
+  assert.ok(heap > 0 && buffers > 0, `${httpAddress} does not report its heap and buffers`)
+  return heap + buffers
 }
 
 /** Resident memory without mapped files, such as LevelDB's tables, which the kernel can drop. */
