@@ -21,8 +21,8 @@ export function withLastingLinks(plan: WorldPlan): WorldPlan {
   const { epochBlocks, isFocused } = plan.epochs
   const { viewTimeoutMs, idleBlockIntervalMs } = plan.timing
   // An epoch of one block closes after the idle interval, in which a batch must reach a quorum.
-  // A second block adds two hops, and chunks with their acknowledgements take three.
-  const isBrief = epochBlocks === 1 || (epochBlocks === 2 && plan.uplink !== undefined)
+  // A second block adds two hops, but an author that hears of the epoch a hop late needs three.
+  const isBrief = epochBlocks === 1 || epochBlocks === 2
   const longestMs = isBrief ? idleBlockIntervalMs / 4 : DELAY_TIMEOUTS_MAX * viewTimeoutMs
   // Half of the delays are spread over all orders of magnitude, and half lie around the timeout.
   const linkDelayMs = random.chance(0.5)
