@@ -63,21 +63,46 @@ export function measureResourceUse(
   }
 }
 
+/** A validator's reading, with the skipped views of each shard up to that moment. */
+interface SkipBaseline {
+  readonly before: ValidatorReading
+  readonly totals: ReadonlyMap<number, number>
+}
+
 /**
  * Counts the skipped views of all shards. Every validator of a shard counts the same views, unless
- * it misses some, so the median stands for the shard. It is taken from one reading to the next,
- * because a validator keeps its count when it moves to another shard.
+ * it misses some, so the median stands for the shard. Each is compared with its own last answer,
+ * because it may miss a reading, and keeps its count when it moves to another shard. Those that
+ * have moved since then stand for a shard only if no other member does.
  */
 function countSkippedViews(readings: readonly Reading[]): number {
-  let skips = 0
-  for (const [index, reading] of readings.entries()) {
-    const pairs = pairValidatorReadings(readings[index - 1] ?? reading, reading)
-    const seated = pairs.filter(({ before, after }) => before.seatShard === after.seatShard)
-    const byShard = Map.groupBy(seated, ({ after }) => after.seatShard ?? after.shard)
-    for (const members of byShard.values())
-      skips += medianOf(members.map(({ before, after }) => after.skips - before.skips))
+  const baselines = new Map<number, SkipBaseline>()
+  let totals = new Map<number, number>()
+  for (const { validators } of readings) {
+    const estimates = validators.flatMap((after, index) =>
+      estimateShardSkips(baselines.get(index), after),
+    )
+    totals = new Map(totals)
+    for (const [shard, members] of Map.groupBy(estimates, (each) => each.shard)) {
+      const stayed = members.filter(({ hasMoved }) => !hasMoved)
+      totals.set(shard, medianOf((stayed.length > 0 ? stayed : members).map(({ total }) => total)))
+    }
+    for (const [index, before] of validators.entries())
+      if (before !== null) baselines.set(index, { before, totals })
   }
-  return Math.round(skips)
+  return Math.round(totals.values().reduce((sum, total) => sum + total, 0))
+}
+
+/**
+ * Estimates a shard's skipped views so far from one of its validators. Gives no estimate without
+ * two readings of the same process.
+ */
+function estimateShardSkips(baseline: SkipBaseline | undefined, after: ValidatorReading | null) {
+  if (after === null || baseline?.before.startTimeSeconds !== after.startTimeSeconds) return []
+  const { before, totals } = baseline
+  const shard = after.seatShard ?? after.shard
+  const total = (totals.get(shard) ?? 0) + Math.max(0, after.skips - before.skips)
+  return [{ shard, total, hasMoved: before.seatShard !== after.seatShard }]
 }
 
 /** Bytes that a validator sent to its peers, all purposes together. */

@@ -249,6 +249,37 @@ test('a skipped view counts once, however many validators of its shard saw it', 
   assert.equal(measureResourceUse(readings, { fromMs: 0, toMs: 18_000 }, 2)?.skips, 36 + 5 + 10)
 })
 
+/** A validator's count of skipped views and its present shard; null if it does not answer. */
+type SkipCount = readonly [skips: number, seatShard?: number] | null
+
+function countSkips(...rows: readonly (readonly SkipCount[])[]): number | undefined {
+  const readings = rows.map((row, second) => ({
+    atMs: second * 1_000,
+    validators: row.map((count, validator) => {
+      if (count === null) return null
+      const [skips, seatShard = 0] = count
+      const empty = extractValidatorReading({ shard: 0, validator }, parseMetrics(''))
+      return { ...empty, skips, seatShard }
+    }),
+    generatorCpuSeconds: 0,
+    machineCpuSeconds: null,
+  }))
+  return measureResourceUse(readings, { fromMs: 0, toMs: rows.length * 1_000 }, 2)?.skips
+}
+
+test('skipped views count once although validators miss a reading', () => {
+  assert.equal(countSkips([[0], [0]], [null, null], [[40], [40]]), 40)
+  assert.equal(countSkips([[0], [0]], [[10], null], [null, [20]], [[30], [30]]), 30)
+})
+
+test('skipped views count although every member of a shard has moved between two readings', () => {
+  assert.equal(countSkips([[0], [0, 1]], [[7, 1], [7]]), 14)
+})
+
+test('a count of skipped views that falls does not make the figure negative', () => {
+  assert.equal(countSkips([[9]], [[2]]), 0)
+})
+
 test('the wait after the last send does not widen the slices, and its latencies still count', () => {
   const slices = new Slices(1, 10_000)
   for (let timeMs = 0; timeMs < 10_000; timeMs += 50) {
