@@ -299,15 +299,22 @@ test('endless failures keep the recorded events and deviations within their limi
   assert.match(lines(result).join(), /than could be recorded/)
 })
 
-test('a link that flaps leaves room for the loss of every pod', () => {
-  const flaps = Array.from({ length: 160 }, (_, tenth) => {
-    return [1 + tenth / 10, tenth % 2 === 0 ? linkDown : {}] as const
+const FLAPS: Readonly<Record<string, (isOn: boolean, seconds: number) => Look>> = {
+  'a link': (isOn) => (isOn ? linkDown : {}),
+  'the sight of a cluster': (isOn) => (isOn ? { second: { problem: 'no answer' } } : {}),
+  'the readiness of a pod': (_, seconds) => ({ victim: { changedMs: at(seconds) } }),
+}
+for (const [subject, flap] of Object.entries(FLAPS))
+  test(`${subject} that flaps leaves room for the loss of every pod`, () => {
+    const flaps = Array.from({ length: 320 }, (_, step) => {
+      return [1 + step / 20, flap(step % 2 === 0, 1 + step / 20)] as const
+    })
+    const lost = { pods: { createdMs: at(20), changedMs: at(25) } }
+    const result = resultAfter([-5], ...flaps, [26, lost], [31, lost])
+    assert.match(lines(result).join(), /than could be recorded/)
+    assert.equal(result.events.filter(({ kind }) => kind === 'eviction').length, 8)
+    assert.equal(result.verdict.kind, 'invalid')
   })
-  const lost = { pods: { createdMs: at(20), changedMs: at(25) } }
-  const result = resultAfter([-5], ...flaps, [26, lost], [31, lost])
-  assert.equal(result.events.filter(({ kind }) => kind === 'eviction').length, 8)
-  assert.equal(result.verdict.kind, 'invalid')
-})
 
 test('a lack of CPU is an event of the run, even if a Shard reports it only after the end', () => {
   const reportedAt = (seconds: number): Look => {

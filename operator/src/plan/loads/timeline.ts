@@ -122,21 +122,10 @@ export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
  */
 export const AWAY_MS = 45_000
 const NOT_OBSERVED = 'The testnet was not observed in this period'
-/**
- * The number of events in a load test's timeline that are reserved for deviations from its plan, so
- * that other events cannot crowd them out.
- */
+/** The most deviations from its plan in a load test's timeline. One decides the verdict. */
 const DEVIATIONS_MAX = 24
-/**
- * The number of events in a load test's timeline that are reserved for validators that exited
- * unexpectedly.
- */
+/** The number of restarts that a full timeline keeps before other events. One fails the run. */
 const RESTARTS_MAX = 8
-/**
- * The most notes in a load test's timeline. They decide no verdict, so they must leave room for the
- * events that do.
- */
-const NOTES_MAX = 24
 const VALUE_CHARACTERS_MAX = 200
 /** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
 const CLOCKS_MS = 2_000
@@ -162,8 +151,12 @@ export function extendLoadTimeline(before: Timeline | undefined, seen: Observati
     before === undefined ? [] : [...before.events, ...listEditsAndGaps(before, seen, spec)]
   const lasting = withLasting(known, [...unplannedFaults(seen, since), ...seen.current], now)
   const events = withOutages(lasting, seen, Date.parse(generationSince))
-  const kept = withinBounds(events.map((event) => attributeOutage(event, seen.faults, events)))
-  const fullSince = before?.fullSince ?? (kept.length < events.length ? now : undefined)
+  const attributed = events.map((event) => attributeOutage(event, seen.faults, events))
+  const surplus = selectSurplusEvents(attributed)
+  const kept = attributed
+    .filter((event) => !surplus.has(event))
+    .map((event) => ({ ...event, text: truncateWithHash(event.text, OBSERVED_MAX.text) }))
+  const [fullSince] = [before?.fullSince ?? [], [...surplus].map(({ from }) => from)].flat().sort()
   return {
     observer,
     since,
@@ -451,17 +444,21 @@ function attributeOutage(
   return { ...event, kind: 'outage', fault: cause.name, text }
 }
 
-function withinBounds(events: readonly ObservedEvent[]): ObservedEvent[] {
-  const others = OBSERVED_MAX.events - DEVIATIONS_MAX - RESTARTS_MAX
-  const room = { deviations: DEVIATIONS_MAX, restarts: RESTARTS_MAX, notes: NOTES_MAX, others }
-  const takeRoom = ({ deviation, kind }: ObservedEvent): boolean => {
-    if (deviation) return room.deviations-- > 0
-    if (kind === 'note' && room.notes-- <= 0) return false
-    return (kind === 'restart' && room.restarts-- > 0) || room.others-- > 0
-  }
-  return events
-    .filter(takeRoom)
-    .map((event) => ({ ...event, text: truncateWithHash(event.text, OBSERVED_MAX.text) }))
+/**
+ * Selects the events that a timeline has no room for. It keeps those that matter most to the
+ * verdict, and the earliest among equals, so that a flood of one kind cannot change the verdict.
+ */
+function selectSurplusEvents(events: readonly ObservedEvent[]): ReadonlySet<ObservedEvent> {
+  const deviations = events.filter(({ deviation }) => deviation)
+  const others = events.filter(({ deviation }) => !deviation)
+  const byImportance = new Set([
+    ...deviations.slice(0, DEVIATIONS_MAX),
+    ...others.filter(({ kind }) => kind === 'restart').slice(0, RESTARTS_MAX),
+    ...others.filter(({ kind }) => kind === 'eviction'),
+    ...others.filter(({ kind }) => kind !== 'note' && kind !== 'gap'),
+    ...others,
+  ])
+  return new Set(events).difference(new Set([...byImportance].slice(0, OBSERVED_MAX.events)))
 }
 
 /** Shortens a text to a maximum length, with a hash so that different texts stay different. */
