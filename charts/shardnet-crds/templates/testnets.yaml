@@ -2088,7 +2088,7 @@ spec:
                   format: int32
                 readyValidators:
                   type: integer
-                  description: Number of ready validators.
+                  description: Number of ready validators; absent while a cluster does not report.
                   minimum: 0
                   maximum: 1000000
                   format: int32

@@ -134,7 +134,7 @@ export const TestnetStatus = z.strictObject({
     .describe('Number of validators of the serving network.'),
   readyValidators: wholeNumberSchema(0, COUNT_MAX)
     .optional()
-    .describe('Number of ready validators.'),
+    .describe('Number of ready validators; absent while a cluster does not report.'),
   ready: z
     .string()
     .max(32)

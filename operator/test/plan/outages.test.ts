@@ -272,6 +272,7 @@ test('kubectl shows no count of ready validators while a cluster does not report
   assert.equal(readCount({ unreachable: ['b'] }), '?/8')
   assert.equal(readCount({ withoutOperator: ['b'] }), '?/8')
   const { status } = new OutageWorld('Validators').live({}).live({ withoutOperator: ['b'] })
+  assert.equal(status.readyValidators, undefined)
   const silent = status.clusters?.filter((each) => each.readyValidators === undefined)
   assert.deepEqual(
     silent?.map(({ name }) => name),
@@ -315,7 +316,7 @@ test('a status that no operator renews is unknown to its reader after 90 seconds
   assert.equal(after(70_000), status)
   const stale = after(90_000)
   assert.deepEqual([stale.state, lettersOf(stale)], ['Unknown: StatusStale', 'UUUUU'])
-  assert.doesNotMatch(JSON.stringify(stale), /Every shard commits|committedPerSecond/)
+  assert.doesNotMatch(JSON.stringify(stale), /Every shard commits|committedPerSecond|"ready/)
   assert.equal(after(-30_000), status, 'clocks differ a little')
   assert.equal(after(-90_000).state, 'Unknown: StatusStale')
   assert.match(after(-90_000).message ?? '', /unknown time .* future/)

@@ -59,7 +59,14 @@ function sinceText({ observedTime: time = '' }: ShardStatus | TestnetStatus, now
  */
 export function markStatusIfStale(status: TestnetStatus, nowMs: number): TestnetStatus {
   if (!isStatusStale(status, nowMs)) return status
-  const { committedPerSecond: _rate, p99: _p99, conditions = [], ...rest } = status
+  const {
+    committedPerSecond: _rate,
+    p99: _p99,
+    ready: _shownReady,
+    readyValidators: _count,
+    conditions = [],
+    ...rest
+  } = status
   const message = `No operator has observed the testnet since ${sinceText(status, nowMs)}, when it was "${status.state}". Check the operator.`
   const unknown = { status: 'Unknown', reason: 'StatusStale', message } as const
   const stale = conditions.map((each) => ({ ...each, ...unknown }))
@@ -67,8 +74,16 @@ export function markStatusIfStale(status: TestnetStatus, nowMs: number): Testnet
     const { readyValidators: _ready, committedPerSecond: _rowRate, lag: _lag, ...lasting } = row
     return { ...lasting, state: 'unknown' }
   })
+  const clusters = status.clusters?.map(({ readyValidators: _ready, ...lasting }) => lasting)
   const state = 'Unknown: StatusStale'
-  return { ...rest, state, message, conditions: stale, ...(byShard && { byShard }) }
+  return {
+    ...rest,
+    state,
+    message,
+    conditions: stale,
+    ...(byShard && { byShard }),
+    ...(clusters && { clusters }),
+  }
 }
 
 /** A shard's availability, as the reason and message of a condition. */

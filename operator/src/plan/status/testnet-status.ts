@@ -48,12 +48,13 @@ export function computeTestnetStatus(snapshot: StatusSnapshot): Omit<TestnetStat
   const statuses = shards.map(({ status }) => status)
   const { testnet, generation, ...network } = hub.plan.serving
   const validators = network.shards * network.validatorsPerShard
-  const ready = sumNumbers(statuses.map(({ readyValidators = 0 }) => readyValidators))
   const selector = `shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`
   const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
   const seen = shards.filter((shard) => findStaleStatusCause(snapshot, shard) === null)
-  const shownReady = seen.length === shards.length ? ready : '?'
+  const ready = sumNumbers(seen.map(({ status }) => status.readyValidators ?? 0))
+  const isCounted = seen.length === shards.length
+  const shownReady = isCounted ? ready : '?'
   const observed = seen.length > 0 ? seen : shards
   const [observedTime] = observed.flatMap(({ status }) => status.observedTime ?? []).sort()
   const configurations = statuses.flatMap(({ configuration }) => configuration ?? [])
@@ -71,7 +72,7 @@ export function computeTestnetStatus(snapshot: StatusSnapshot): Omit<TestnetStat
     image: snapshot.image,
     shards: new Set(shards.map(({ plan }) => plan.shard)).size,
     validators: isTestnetGone(snapshot) ? 0 : validators,
-    readyValidators: ready,
+    ...(isCounted && { readyValidators: ready }),
     selector,
     ...aggregateHeightAndRate(shards, seen),
     ...findSlowestP99(seen.map(({ status }) => status)),
