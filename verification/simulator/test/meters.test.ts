@@ -4,6 +4,7 @@ import { createWorld } from '../src/adversary/byzantine-world.ts'
 import { SCENARIOS } from '../src/composer/scenarios.ts'
 import { walkHeap } from '../src/meters/heap-walk.ts'
 import { mergedPeaks } from '../src/meters/peaks.ts'
+import { planOfSeed } from '../src/run/seed-rule.ts'
 import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 
 test('the walk of a heap sees private fields, inherited ones too, and counts an object once', () => {
@@ -56,4 +57,8 @@ test('a stop for lack of space is a violation unless the disk was made full', ()
     const invariants = world.checkers.verdict.violations.map(({ invariant }) => invariant)
     assert.deepEqual(invariants, isFull ? [] : ['I25 disk'])
   }
+})
+
+test('a range of blocks that an earlier process asked for may fill a small budget', () => {
+  assert.equal(createWorld(planOfSeed(7_053)).run().violation, null)
 })

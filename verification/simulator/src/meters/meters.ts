@@ -39,6 +39,8 @@ interface Metered {
   work: WorkMeter | null
   parcels?: ParcelMeter
   readonly traffic: TrafficMeter
+  /** The members that this process has asked for a range of blocks. */
+  readonly askedForBlocks: Set<number>
   /** While it joins: the oldest epoch that an honest log had at the beginning. */
   usefulEpoch: number
 }
@@ -91,7 +93,13 @@ export class Meters {
     for (const { machines } of this.#shards) machines.delete(machine)
     this.#shardOf(machine).machines.add(machine)
     const traffic = new TrafficMeter(this.#plan, machine.seat.validator, this.peaks)
-    this.#metered.set(machine, { disk: this.#diskOf(machine), work: null, traffic, usefulEpoch: 0 })
+    this.#metered.set(machine, {
+      disk: this.#diskOf(machine),
+      work: null,
+      traffic,
+      askedForBlocks: new Set(),
+      usefulEpoch: 0,
+    })
     const start = records.findLastIndex(({ kind }) => kind === 'epochStart')
     this.onDurable(machine, records.slice(Math.max(0, start)))
   }
@@ -125,6 +133,9 @@ export class Meters {
       const { note } = effect
       if (note.kind === 'enteredView') metered.traffic.onView(machine.monotonicMs())
       if (note.kind !== 'refused' || note.code !== 'overBudget') continue
+      // A range that was meant for an earlier process has no credit. A real budget holds one.
+      const isUnasked = note.message === 'blocks' && !metered.askedForBlocks.has(note.from)
+      if (isUnasked && this.#plan.budgetShare !== undefined) continue
       const sender = { shard: machine.seat.shard, validator: note.from }
       const excess = `a ${note.message} of ${seatName(sender)}, which is honest`
       if (this.#isHonest(machine, sender)) this.#report('I28 throttled', machine, 'ignores', excess)
@@ -140,7 +151,8 @@ export class Meters {
     if (to.shard !== machine.seat.shard || !this.#isHonest(machine, to)) return
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
-    const { traffic } = this.#of(machine)
+    const { traffic, askedForBlocks } = this.#of(machine)
+    if (decoded.value.kind === 'fetchBlocks') askedForBlocks.add(to.validator)
     const nowMs = machine.monotonicMs()
     const excess = traffic.onSent(to.validator, decoded.value, frame.bytes.length, nowMs)
     if (excess !== null) this.#verdict.report('I27 traffic', `${machine.name} ${excess}`)
