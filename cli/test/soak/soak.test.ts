@@ -15,8 +15,18 @@ const isExhaustive = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const MINUTES = isExhaustive ? 120 : 12
 const MINUTE_MS = 60_000
 const READINGS_PER_MINUTE = 6
-/** The limits on the growth of memory and disk use in the soak's second half, in MB an hour. */
-const GROWTH_MAX = { heap: 2.5, memory: 2.5, rpcMemory: 7, rpcDisk: 70 }
+/**
+ * The limits on memory and disk use in the soak's second half: on the growth in MB an hour, and on
+ * the mean in MB. Resident memory follows the peaks of buffers, so with the same data in use its
+ * slope lies between 4 and 9 for a validator, and between 4 and 11 for the RPC node. Its mean
+ * varies by only 2 %, and so shows a native leak better.
+ */
+const LIMITS = {
+  heap: { slope: 2.5, mean: Infinity },
+  memory: { slope: 10, mean: 142 },
+  rpcMemory: { slope: 14, mean: 246 },
+  rpcDisk: { slope: 70, mean: Infinity },
+}
 /** A validator's disk budget. It is small, so that it prunes before it moves to another shard. */
 const DISK_MIB = 192
 /**
@@ -84,10 +94,10 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
     `${counts.committed} payments, ${calls} calls, ${reconfigurations.length} configurations`,
   )
   const secondHalf = readings.filter(({ hours }) => hours >= MINUTES / 120)
-  const growing = (['heap', 'memory', 'rpcMemory', 'rpcDisk'] as const).filter((name) => {
+  const exceeded = (['heap', 'memory', 'rpcMemory', 'rpcDisk'] as const).filter((name) => {
     const { mean, slope } = fitLine(secondHalf.map((each) => [each.hours, each[name] / 1e6]))
     context.diagnostic(`${name}: ${mean.toFixed(1)} MB, growing by ${slope.toFixed(1)} MB an hour`)
-    return !(slope <= GROWTH_MAX[name])
+    return !(slope <= LIMITS[name].slope && mean <= LIMITS[name].mean)
   })
   const diskMib = Math.round(Math.max(...readings.map(({ disk }) => disk)) / 2 ** 20)
   context.diagnostic(`largest disk of a validator: ${diskMib} of ${DISK_MIB} MiB`)
@@ -99,7 +109,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   await testnet.expect('down --check', /^0 .*Safety check passed/s)
   assert.ok(diskMib <= DISK_MIB, `a validator's disk has ${diskMib} MiB`)
   // In the short form, heaps and logs are still filling.
-  if (isExhaustive) assert.deepEqual(growing, [])
+  if (isExhaustive) assert.deepEqual(exceeded, [])
 })
 
 /** Injects up to one fault a minute, reshards, checks safety, and reads memory and disk use. */
