@@ -63,7 +63,10 @@ export function measureResourceUse(
   }
 }
 
-/** A validator's reading, with the skipped views of each shard up to that moment. */
+/**
+ * The point from which a validator's further skipped views are counted: its last reading, and the
+ * number of views that each shard had skipped by then.
+ */
 interface SkipBaseline {
   readonly before: ValidatorReading
   readonly totals: ReadonlyMap<number, number>

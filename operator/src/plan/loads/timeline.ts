@@ -122,9 +122,15 @@ export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
  */
 export const AWAY_MS = 45_000
 const NOT_OBSERVED = 'The testnet was not observed in this period'
-/** The most deviations from its plan in a load test's timeline. One decides the verdict. */
+/**
+ * The most events in a load test's timeline that report a deviation from the test's plan. A single
+ * one keeps the run from passing, so more would only take up room.
+ */
 const DEVIATIONS_MAX = 24
-/** The number of restarts that a full timeline keeps before other events. One fails the run. */
+/**
+ * The number of validators' restarts that take precedence over other events when a load test's
+ * timeline is full. A single restart fails the run.
+ */
 const RESTARTS_MAX = 8
 const VALUE_CHARACTERS_MAX = 200
 /** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
@@ -446,7 +452,8 @@ function attributeOutage(
 
 /**
  * Selects the events that a timeline has no room for. It keeps those that matter most to the
- * verdict, and the earliest among equals, so that a flood of one kind cannot change the verdict.
+ * verdict, and the earliest among equals, so that a flood of minor events cannot hide a deviation,
+ * a restart or an eviction.
  */
 function selectSurplusEvents(events: readonly ObservedEvent[]): ReadonlySet<ObservedEvent> {
   const deviations = events.filter(({ deviation }) => deviation)

@@ -384,8 +384,9 @@ function reportedShardProblem(snapshot: StatusSnapshot, shard: ReportedShard): C
 }
 
 /**
- * Adds a placeholder for the context to the kubectl commands in a member's message. It is read in
- * the hub, which may have another node or pod of the same name.
+ * Adds `--context CONTEXT-OF-<cluster>` to the kubectl commands in a member's message, for the
+ * reader to fill in: only their kubeconfig has the context's name. The message is read in the hub,
+ * which may have another node or pod of the same name.
  */
 function addContextToAdvice(
   message: string,

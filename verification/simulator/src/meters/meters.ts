@@ -39,7 +39,7 @@ interface Metered {
   work: WorkMeter | null
   parcels?: ParcelMeter
   readonly traffic: TrafficMeter
-  /** The members that this process has asked for a range of blocks. */
+  /** The members that a validator has sent `fetchBlocks` to since its last start, by index. */
   readonly askedForBlocks: Set<number>
   /** While it joins: the oldest epoch that an honest log had at the beginning. */
   usefulEpoch: number
