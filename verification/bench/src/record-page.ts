@@ -124,8 +124,10 @@ export function makeRecording(
 }
 
 function listDoubts(result: LoadResult): readonly string[] {
-  // The processes of a program are not told apart from others.
-  const others = result.chain === undefined ? (findRunMetric('otherCpuShare').of(result) ?? 0) : 0
+  // The processes of a chain's program, of `shardnet scale` and of the retiring validators are not
+  // told apart from others.
+  const isAttributed = result.chain === undefined && result.resharding === null
+  const others = isAttributed ? (findRunMetric('otherCpuShare').of(result) ?? 0) : 0
   const busy = `other processes took ${Math.round(100 * others)} % of the CPU`
   const { kind, reasons } = result.verdict
   return [

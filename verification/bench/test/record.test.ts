@@ -1,3 +1,4 @@
+import type { LoadResult } from '@shardnet/load-generator'
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -53,8 +54,8 @@ test('a result that is marked as unreliable is refused', () => {
     ...(questions[0] ?? assert.fail()),
     tabulate: () => ({ columns: [], rows: [] }),
   }
-  const run = { ...exampleResult(), resources: null }
-  const record = (changes: Partial<typeof run>, benches: readonly BenchResult[] = []) =>
+  const run: LoadResult = { ...exampleResult(), resources: null }
+  const record = (changes: Partial<LoadResult>, benches: readonly BenchResult[] = []) =>
     makeRecording(question, { runs: [{ name: 'a', result: { ...run, ...changes } }], benches }, '')
   assert.deepEqual(record({}).notes, [])
   assert.throws(() => record({}, [lossy]), /unreliable: micro/)
@@ -65,6 +66,11 @@ test('a result that is marked as unreliable is refused', () => {
   assert.throws(() => record({ search: open }), /unreliable: a: No limit/)
   const generator = { ...run.generator, wasLimit: true }
   assert.throws(() => record({ generator }), /unreliable: a: generator fell behind/)
+  const measured = exampleResult().resources ?? assert.fail()
+  const resources = { ...measured, cores: 2, generatorCpuSeconds: 1, machineCpuSeconds: 1e6 }
+  assert.throws(() => record({ resources }), /unreliable: a: other processes took 100 %/)
+  const resharding = { stages: [], pauses: [], mainStage: 0, earlyEnd: null }
+  assert.deepEqual(record({ resources, resharding }).notes, [])
 })
 
 test('the row of a peer says which system is better, also if that is the peer', () => {
