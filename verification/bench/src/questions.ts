@@ -15,7 +15,6 @@ import {
   type Pair,
   findRunMetric,
 } from '@shardnet/load-generator/report'
-import { must } from '@shardnet/protocol/primitives'
 import { BenchError } from './bench-error.ts'
 import { type BenchResult, spreadOf } from './bench-result.ts'
 import { type Cell, cellText, spreadText } from './cell-text.ts'
@@ -67,6 +66,25 @@ function tabulateGroups(
     Object.entries(readers).map(([title, read]) => spreadText(readAll(results, read, title))),
   )
   return { columns: Object.keys(readers), rows }
+}
+
+/** Makes a row for each figure, with its median and range over all runs. */
+function tabulateFigures(written: Written, readers: Readonly<Record<string, Read>>): Summary {
+  const rows = Object.entries(readers).map(([title, read]) => [
+    title,
+    spreadText(readAll(select(written, ''), read, title)),
+  ])
+  return { columns: ['Figure', 'Result'], rows }
+}
+
+function tabulateStart(written: Written): Summary {
+  return tabulateFigures(written, {
+    'Committed/s': readMetric('committedPerSecond'),
+    'Median latency inside a shard, ms': readMetric('insideP50Ms'),
+    'p99 inside a shard, ms': readMetric('insideP99Ms'),
+    'Median latency across shards, ms': readMetric('acrossP50Ms'),
+    'p99 across shards, ms': readMetric('acrossP99Ms'),
+  })
 }
 
 function tabulateNoise({ runs }: Written): Summary {
@@ -176,7 +194,7 @@ function tabulateShards(written: Written): Summary {
 }
 
 function tabulate2018(written: Written): Summary {
-  const { columns, rows } = tabulateGroups([select(written, '')], {
+  return tabulateFigures(written, {
     'Committed/s': readMetric('committedPerSecond'),
     'The same as counted in 2018, which claimed 118,357': ({ counting, simulated }) =>
       simulated &&
@@ -191,11 +209,6 @@ function tabulate2018(written: Written): Summary {
     'Cores of the busiest validator': ({ simulated }) => simulated?.usage.coresMax,
     'USD an hour, without the surcharge for those cores': ({ cost }) => cost?.estimate?.perHour,
   })
-  const cells = must(rows[0], 'there is one group')
-  return {
-    columns: ['Figure', 'Result'],
-    rows: columns.map((title, index) => [title, must(cells[index], 'each figure has a cell')]),
-  }
 }
 
 /** The points at which the model is checked, by the names of their folders. */
@@ -274,6 +287,13 @@ export const questions: readonly Question[] = [
       'shardnet sweep benchmarks/latency.yaml --vary rate=500,500 --baseline 500 --duration 30s --out noise',
     ],
     tabulate: tabulateNoise,
+  },
+  {
+    name: 'start',
+    heading: 'What does the first run show?',
+    text: `This is the run of the README: two shards of four validators at 500 transfers a second.`,
+    script: ['shardnet start --out start'],
+    tabulate: tabulateStart,
   },
   {
     name: 'latency',
