@@ -29,6 +29,7 @@ export function renderBenchmarks(load: Load): string {
     const recording = load(question.name)
     const plots = Object.entries(recording === null ? {} : (question.plots ?? {}))
     return renderSection(question, recording, [
+      ...(recording?.notes ?? []),
       ...plots.map(([name, { alt }]) => `![${alt}](../pictures/${name}.svg)`),
       `\`\`\`sh\n${recording?.command ?? question.script.join('\n')}\n\`\`\``,
       ...(recording === null || shared.length > 0 ? [] : [describeSource(recording)]),

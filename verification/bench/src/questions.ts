@@ -125,7 +125,7 @@ function listPeakFigures({ tables: { peers } }: BenchResult): readonly PeerFigur
   const ours = bySystem.get(OUR_SYSTEM) ?? []
   const figures = [
     ['committedPerSecond', 'Peak rate, transactions/s', 'higher'],
-    ['memoryMegabytes', 'Memory at that rate, MB', 'lower'],
+    ['memoryMegabytes', 'Memory of a validator at that rate, MB', 'lower'],
   ] as const
   return figures.flatMap(([column, title, better]) =>
     [...bySystem].flatMap(([peer, rounds]) => {
@@ -135,12 +135,22 @@ function listPeakFigures({ tables: { peers } }: BenchResult): readonly PeerFigur
   )
 }
 
-function listLightFigures({ tables: { light } }: BenchResult): readonly PeerFigure[] {
-  return [...Map.groupBy(light, ({ label }) => label)].map(([label, rounds]) => ({
-    title: `At 100/s, ${label}`,
-    peer: rounds[0]?.reference ?? '',
+/** Lists the latencies and the costs of a light load, from a bench that ran the row `four`. */
+export function listLightFigures({ tables: { lightRuns } }: BenchResult): readonly PeerFigure[] {
+  const ours = lightRuns.filter(({ system }) => system === OUR_SYSTEM)
+  const theirs = lightRuns.filter(({ system }) => system !== OUR_SYSTEM)
+  const figures = [
+    ['p50Ms', 'At 100/s, median latency, ms'],
+    ['p99Ms', 'At 100/s, p99, ms'],
+    ['cores', 'At 100/s, cores of all four'],
+    ['memoryMegabytes', 'At 100/s, memory of a validator, MB'],
+    ['firstBlockSeconds', 'First block after the start, s'],
+  ] as const
+  return figures.map(([column, title]) => ({
+    title,
+    peer: theirs[0]?.system ?? '',
     better: 'lower',
-    pairs: rounds.map(({ figure, referenceFigure }) => [Number(referenceFigure), Number(figure)]),
+    pairs: theirs.map((row, round): Pair => [row[column] ?? 0, ours[round]?.[column] ?? 0]),
   }))
 }
 
@@ -148,6 +158,7 @@ function listRecoveryFigures(written: Written): readonly PeerFigure[] {
   const titles = {
     blockGapMs: 'Two of seven cut off, longest gap between blocks, ms',
     insideP99Ms: 'Two of seven cut off, p99 ms',
+    cpuUsPerTransaction: 'Two of seven cut off, µs of CPU for each transaction',
   }
   return Object.entries(titles).map(([name, title]) => {
     const read = (system: string) =>
@@ -291,7 +302,8 @@ export const questions: readonly Question[] = [
   {
     name: 'start',
     heading: 'What does the first run show?',
-    text: `This is the run of the README: two shards of four validators at 500 transfers a second.`,
+    text: `This is the run of the README: two shards of four validators at 500 transfers a second. They
+      share one process, so their latency is not that of real validators.`,
     script: ['shardnet start --out start'],
     tabulate: tabulateStart,
   },
@@ -313,7 +325,7 @@ export const questions: readonly Question[] = [
     text: `The systems take turns in six rounds, and a ratio is shardnet's figure over the peer's.
       \`npm run bench\` needs a clone and Go, and the sweep needs \`cometbft\` on the \`PATH\`.`,
     script: [
-      'npm run bench -- peers light --rows four,sixteen --repeat 6 --json bench.json',
+      'npm run bench -- peers light --rows four --repeat 6 --json bench.json',
       "shardnet sweep --vary 'file=examples/cometbft.yaml as CometBFT,examples/shardnet.yaml as shardnet' \\",
       `  --baseline CometBFT --validators 7 ${REGIONS} --out recovery`,
     ],
@@ -361,7 +373,8 @@ export const questions: readonly Question[] = [
     heading: 'How wrong is the model?',
     text: `Its CPU times are fitted to one member of 21 shards of 370, and its delays to nothing.
       Here it predicts three other testnets, each of which then runs three times. The model gives
-      each validator a machine and compiled code, while the real ones share this machine and start cold.`,
+      each validator a machine and compiled code, while the real ones share these cores and one disk,
+      and start cold.`,
     script: [
       'check() {',
       '  name=$1; shift',
@@ -378,12 +391,13 @@ export const questions: readonly Question[] = [
     text: `Each runs five times under 50 transfers a second. The pause of a
       [resharding](../explanation/resharding.md) runs from the last commit before it to the first in
       every new shard. That of a [reconfiguration](../explanation/reconfiguration.md) is a shard's
-      longest gap between blocks with transactions, until its newcomer has proposed one.`,
+      longest gap between blocks with transactions, until its newcomer has proposed one. The second resharding
+      has 24 validators at once on this machine, which they saturate.`,
     script: [
       'for run in 1 2 3 4 5; do',
       '  shardnet up benchmarks/resharding.yaml --detach',
-      '  shardnet load benchmarks/resharding.yaml --out resharding-$run &',
-      '  sleep 20; shardnet scale 2; sleep 20; shardnet scale 4; wait $!',
+      '  shardnet load benchmarks/resharding.yaml --duration 150s --out resharding-$run &',
+      '  sleep 20; shardnet scale 2; sleep 10; shardnet scale 4; wait $!',
       '  shardnet down resharding --remove-data',
       '  shardnet start benchmarks/reconfiguration.yaml --seed $run --out moves-$run',
       'done',

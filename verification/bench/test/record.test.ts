@@ -8,7 +8,7 @@ import { exampleResult, exampleSearchResult } from '@shardnet/load-generator/tes
 import { BENCH_FORMAT, type BenchResult, summarise } from '../src/bench-result.ts'
 import { git } from '../src/git.ts'
 import { renderBenchmarks } from '../src/page.ts'
-import { comparePeers, questions } from '../src/questions.ts'
+import { comparePeers, listLightFigures, questions } from '../src/questions.ts'
 import { committedHead, summarizeBench } from '../src/record.ts'
 import { makeRecording } from '../src/record-page.ts'
 import { loadRecording, type Recording } from '../src/recording.ts'
@@ -97,6 +97,26 @@ test('the row of a peer says which system is better, also if that is the peer', 
   )
 })
 
+test('the table of CometBFT has the costs of a light load, beside its latency', () => {
+  const common = { testnet: '4 processes', offeredPerSecond: 100, othersShare: 0, problem: '' }
+  const lightRuns = [1, 2, 3].flatMap((pair) => {
+    const alike = { ...common, pair, p99Ms: 100, memoryMegabytes: 60, firstBlockSeconds: 1 }
+    return [
+      { ...alike, system: 'CometBFT, tuned', p50Ms: 80 + pair, cores: 0.5 },
+      { ...alike, system: 'shardnet', p50Ms: 40, cores: 1 + pair / 100 },
+    ]
+  })
+  const rows = listLightFigures({ ...result, tables: { ...emptyTables(), lightRuns } }).map(
+    comparePeers,
+  )
+  const findWinner = (word: string) => rows.find(([title]) => title?.includes(word))?.at(-1)
+  assert.deepEqual(['median latency', 'cores', 'memory'].map(findWinner), [
+    'shardnet',
+    '**CometBFT**',
+    'undecided',
+  ])
+})
+
 test('the page opens with the noise, and names one commit unless its tables differ in that', () => {
   const record = (commit: string): Recording => ({
     command: 'true',
@@ -105,9 +125,10 @@ test('the page opens with the noise, and names one commit unless its tables diff
     machine: 'Some CPU',
     columns: ['Figure'],
     rows: [['1']],
-    notes: [],
+    notes: ['A row is left out.'],
   })
   const page = renderBenchmarks(() => record('abc1234'))
+  assert.match(page, /\|\s+A row is left out\./)
   assert.match(page, /^[^|]*at `abc1234`, 2030-01-02, Some CPU\.\n\n## How noisy/)
   assert.equal(page.match(/Recorded at/g)?.length, 1)
   const mixed = renderBenchmarks((name) => (name === 'pauses' ? null : record(name)))
