@@ -81,11 +81,12 @@ async function picturesOfPage(browser: Browser, out: string): Promise<readonly P
   const status = spawnSync(process.execPath, [MAIN, 'status', NAME, '--json', '-'])
   const { url } = JSON.parse(status.stdout.toString()) as { url: string }
   const page = await browser.newPage({ viewport: { width: WIDTH, height: 600 } })
+  // Chromium's loading can starve the validators of a small machine, so it precedes the load.
+  await page.goto(url)
   const watch = async (): Promise<readonly Picture[]> => {
     await delay(KILL.afterMs)
     await run('fault', 'kill', '--shard', '0', '--validator', '1', '--for', '25s')
     await delay(KILL.shownMs)
-    await page.goto(url)
     await page.getByRole('img', { name: '0/1 is down' }).waitFor()
     const light = await page.screenshot({ fullPage: true })
     await page.emulateMedia({ colorScheme: 'dark' })
