@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -75,13 +76,14 @@ describe('the folder of a release', () => {
     release('1.0.0')
     const own = ['notes.txt', 'shardnet-0.9.0.tgz', 'shardnet-crds-1.0.0.tgz']
     for (const name of own) writeFileSync(join(out, name), 'mine')
-    const line = execFileSync('sha256sum', ['notes.txt'], { cwd: out })
-    writeFileSync(join(out, 'SHA256SUMS'), line, { flag: 'a' })
+    const formatSum = (name: string) =>
+      `${hash('sha256', readFileSync(join(out, name)))}  ${name}\n`
+    writeFileSync(join(out, 'SHA256SUMS'), formatSum('notes.txt'), { flag: 'a' })
     release('1.1.0')
     const expected = [...filesOf('1.1.0').all, 'SHA256SUMS', ...own]
     assert.deepEqual(Object.keys(contents()).sort(), expected.sort())
-    const checked = execFileSync('sha256sum', ['--strict', '-c', 'SHA256SUMS'], { cwd: out })
-    assert.equal(checked.toString(), `${filesOf('1.1.0').all.join(': OK\n')}: OK\n`)
+    const sums = readFileSync(join(out, 'SHA256SUMS'), 'utf8')
+    assert.equal(sums, filesOf('1.1.0').all.map(formatSum).join(''))
   })
 
   test('stays as it is when any file of that name is somebody else’s', (context) => {

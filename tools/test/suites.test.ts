@@ -17,7 +17,7 @@ const files = (steps: readonly ChosenStep[]) =>
   steps.flatMap(({ step }) => ('files' in step ? step.files : []))
 
 test('a process that stays silent is killed', async () => {
-  const { code, log } = await runProcess('tail', ['-f', '/dev/null'], {
+  const { code, log } = await runProcess(process.execPath, ['-e', 'setInterval(() => {}, 1e3)'], {
     env: process.env,
     interruption: new AbortController().signal,
     print: () => {},
