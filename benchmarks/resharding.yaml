@@ -12,4 +12,4 @@ metadata: { name: resharding }
 spec:
   testnet: resharding
   workload: { crossShard: 30% }
-  arrivals: { schedule: [{ rate: 50, for: 110s }] }
+  arrivals: { schedule: [{ rate: 50, for: 150s }] }

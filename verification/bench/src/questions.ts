@@ -68,7 +68,7 @@ function tabulateGroups(
   return { columns: Object.keys(readers), rows }
 }
 
-/** Makes a row for each figure, with its median and range over all runs. */
+/** Makes a table with a row for each reader: its title, and its median and range over all runs. */
 function tabulateFigures(written: Written, readers: Readonly<Record<string, Read>>): Summary {
   const rows = Object.entries(readers).map(([title, read]) => [
     title,
@@ -135,7 +135,10 @@ function listPeakFigures({ tables: { peers } }: BenchResult): readonly PeerFigur
   )
 }
 
-/** Lists the latencies and the costs of a light load, from a bench that ran the row `four`. */
+/**
+ * Pairs CometBFT's latency, cores, memory and time to the first block with shardnet's, round by
+ * round. The result must be that of `bench light --rows four`: four validators at 100 a second.
+ */
 export function listLightFigures({ tables: { lightRuns } }: BenchResult): readonly PeerFigure[] {
   const ours = lightRuns.filter(({ system }) => system === OUR_SYSTEM)
   const theirs = lightRuns.filter(({ system }) => system !== OUR_SYSTEM)
@@ -396,7 +399,7 @@ export const questions: readonly Question[] = [
     script: [
       'for run in 1 2 3 4 5; do',
       '  shardnet up benchmarks/resharding.yaml --detach',
-      '  shardnet load benchmarks/resharding.yaml --duration 150s --out resharding-$run &',
+      '  shardnet load benchmarks/resharding.yaml --out resharding-$run &',
       '  sleep 20; shardnet scale 2; sleep 10; shardnet scale 4; wait $!',
       '  shardnet down resharding --remove-data',
       '  shardnet start benchmarks/reconfiguration.yaml --seed $run --out moves-$run',
