@@ -1,5 +1,5 @@
 import type { PortForward } from '@kubernetes/client-node'
-import { Duplex, PassThrough } from 'node:stream'
+import { duplexPair, PassThrough } from 'node:stream'
 import { printWaits } from '@shardnet/node/waits'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { ApiClient, type ApiRequest } from '../client/api-client.ts'
@@ -92,19 +92,17 @@ export class UserCluster {
    * @throws {ClusterError} if the port cannot be forwarded.
    */
   async textOfPod(pod: { namespace: string; name: string }, port: number, path: string) {
-    const readable = new PassThrough()
-    const writable = new PassThrough()
+    const [connection, podEnd] = duplexPair()
     const problems = new PassThrough()
     const socket = await this.#portForward
-      .portForward(pod.namespace, pod.name, [port], readable, problems, writable)
+      .portForward(pod.namespace, pod.name, [port], podEnd, problems, podEnd)
       .catch(({ message }: { readonly message: string }) => {
         const advice = message.endsWith('403') ? '. It needs the role edit' : ''
         throw new ClusterError(`The port-forward failed: ${message}${advice}.`)
       })
     if (typeof socket === 'function') throw new Error('a port-forward without retries is a socket')
-    const connection = Duplex.from({ readable, writable })
     problems.on('data', (text: Buffer) => connection.destroy(new ClusterError(String(text))))
-    socket.on('close', () => readable.end())
+    socket.on('close', () => podEnd.end())
     try {
       const target = { host: 'localhost', port, path, createConnection: () => connection }
       return await fetchText(target, AbortSignal.timeout(FORWARD_MS_MAX))

@@ -46,7 +46,8 @@ export class SigningPool {
     const job = createSigningJob(rows, this.#network, signedFor)
     try {
       if (this.#failure !== null) throw this.#failure
-      return await this.#pool.run(job, { transferList: [job.seeds.buffer] })
+      // Tinypool takes a list, but infers its type from another overload of `postMessage`.
+      return await this.#pool.run(job, { transferList: [job.seeds.buffer] as never })
     } catch (error) {
       throw new LoadError('signing', 'a signing worker exited', { cause: this.#failure ?? error })
     }
