@@ -27,7 +27,8 @@ const steps: readonly Step[] = [
   {
     name: 'tidy',
     command: process.execPath,
-    words: ['--test', '--test-reporter=dot', 'tools/test/*.test.ts'],
+    // The tests of the image fetch Node and its libraries, and belong to the suite `test`.
+    words: ['--test', '--test-reporter=dot', 'tools/test/!(image*).test.ts'],
   },
 ]
 

@@ -1,9 +1,9 @@
-import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { projectVersion, treeContents } from './image/image-contents.ts'
+import { imageContents, projectVersion } from './image/image-contents.ts'
 import { ImageError } from './image/image-error.ts'
-import { type ImageFile, inOrder } from './image/image-file.ts'
+import { type ImageFile, writeTree } from './image/image-file.ts'
 import { archiveOf, imageOf, layerOf, type OciImage } from './image/oci-image.ts'
 import { parsePlatform, parsePlatforms, platformOfMachine } from './image/platform.ts'
 import { projectImages } from './image/project-image.ts'
@@ -17,7 +17,7 @@ architectures than this machine's need Debian; the Dockerfile builds them anywhe
   --out FILE    where the archive goes (default: .cache/image/shardnet.tar)
   --name NAME   what a container runtime calls it after the import (default: localhost/shardnet:VERSION)
   --program FILE an image of that one static program instead, with the arguments behind --; needs --name
-  --tree FOLDER writes Node and the application's files there instead of an image: the Dockerfile's way
+  --tree FOLDER writes the image's files there instead of an archive: the Dockerfile's way
   --platform P  linux/amd64, linux/arm64, or for an archive both with a comma (default: this machine's)
 `
 
@@ -34,8 +34,10 @@ async function main(): Promise<void> {
   const allowPositionals = process.argv.includes('--program')
   const { values, positionals } = parseArgs({ options, allowPositionals })
   if (values.help) return void process.stdout.write(USAGE)
-  if (values.tree !== undefined)
-    return writeTree(await treeContents(parsePlatform(values.platform)), resolve(values.tree))
+  if (values.tree !== undefined) {
+    const { runtime, application } = await imageContents(parsePlatform(values.platform))
+    return writeTree([...runtime, ...application], resolve(values.tree))
+  }
   const images =
     values.program === undefined
       ? await projectImages(parsePlatforms(values.platform), projectVersion())
@@ -59,19 +61,6 @@ async function programImage(program: string, words: readonly string[]): Promise<
   const file: ImageFile = { kind: 'file', path, mode: 0o755, content: { from: resolve(program) } }
   const identity = { platform: platformOfMachine(), version: projectVersion(), revision: '' }
   return imageOf([await layerOf([file])], { ...identity, command: [`/${path}`], words })
-}
-
-function writeTree(files: readonly ImageFile[], folder: string): void {
-  for (const file of inOrder(files)) {
-    const place = join(folder, file.path)
-    if (file.kind === 'folder') mkdirSync(place, { recursive: true })
-    else if (file.kind === 'link') symlinkSync(file.target, place)
-    else {
-      if ('from' in file.content) copyFileSync(file.content.from, place)
-      else writeFileSync(place, file.content.bytes)
-      chmodSync(place, file.mode)
-    }
-  }
 }
 
 try {

@@ -4,8 +4,8 @@ import { projectRoot } from '../run.ts'
 import { addOnsAmong, application } from './application-files.ts'
 import { billOfMaterials } from './bill-of-materials.ts'
 import type { ImageFile } from './image-file.ts'
-import { type Platform, platformOfMachine } from './platform.ts'
-import { nodeRuntime, runtimeFiles, wholeRuntime } from './runtime-files.ts'
+import { platformOfMachine } from './platform.ts'
+import { gatherRuntime, runtimeFiles } from './runtime-files.ts'
 
 /** Every file of the image for one platform, by layer. */
 export interface ImageContents {
@@ -20,17 +20,9 @@ export async function imageContents(
   version = projectVersion(),
 ): Promise<ImageContents> {
   const { files, packages } = await application(platform, version)
-  const runtime = wholeRuntime(platform, addOnsAmong(files))
+  const runtime = gatherRuntime(platform, addOnsAmong(files))
   const bill = billOfMaterials({ version, packages, platform, runtime })
   return { runtime: runtimeFiles(runtime), application: [...files, bill], bill }
-}
-
-/** What goes on top of a base image, which has the libraries and a list of its own. */
-export async function treeContents(platform: Platform): Promise<readonly ImageFile[]> {
-  const { files, packages } = await application(platform, projectVersion())
-  const runtime = nodeRuntime(platform)
-  const bill = billOfMaterials({ version: projectVersion(), packages, platform, runtime })
-  return [runtime.node.file, ...files, bill]
 }
 
 export function projectVersion(): string {

@@ -1,3 +1,6 @@
+import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
 /** One entry of a layer. Paths have no leading slash and no trailing one. */
 export type ImageFile =
   | { readonly kind: 'folder'; readonly path: string; readonly mode: number }
@@ -27,4 +30,19 @@ export function inOrder(files: readonly ImageFile[]): readonly ImageFile[] {
 function foldersAbove(path: string): readonly string[] {
   const parts = path.split('/')
   return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join('/'))
+}
+
+/** Writes the files of an image below a folder. */
+export function writeTree(files: readonly ImageFile[], folder: string): void {
+  for (const file of inOrder(files)) {
+    const place = join(folder, file.path)
+    if (file.kind === 'link') {
+      symlinkSync(file.target, place)
+      continue
+    }
+    if (file.kind === 'folder') mkdirSync(place, { recursive: true })
+    else if ('from' in file.content) copyFileSync(file.content.from, place)
+    else writeFileSync(place, file.content.bytes)
+    chmodSync(place, file.mode)
+  }
 }

@@ -32,7 +32,7 @@ const ARM64: Platform = {
   loader: 'lib/ld-linux-aarch64.so.1',
 }
 
-/** Every platform that the lock has add-ons and Node for. */
+/** Every platform that the lock has add-ons for. */
 export const PLATFORMS: readonly Platform[] = [AMD64, ARM64]
 
 /** The one that a container engine on this machine would run. */

@@ -1,25 +1,19 @@
 import { ImageError } from './image-error.ts'
 import type { ImageFile } from './image-file.ts'
-import { nodeFor } from './node-package.ts'
+import { fetchNode, NODE_VERSION } from './node-package.ts'
 import { type Platform, platformOfMachine } from './platform.ts'
 import { debianLibraries, isDebian, type Library, machineLibraries } from './shared-libraries.ts'
+import { checkStart } from './start-check.ts'
 
 /** The user that every container runs as; the number that distroless images give to `nonroot`. */
 export const IMAGE_USER = 65_532
-/** Where Node is in the image, in both builds. */
+/** Where Node is in the image. */
 export const NODE_IN_IMAGE = 'usr/local/bin/node'
 
 /** What runs the application. */
 export interface Runtime {
   readonly node: { readonly file: ImageFile & { readonly kind: 'file' }; readonly version: string }
   readonly libraries: readonly Library[]
-}
-
-/** Node alone: a base image has the libraries. */
-export function nodeRuntime(platform: Platform): Runtime {
-  const { path, version } = nodeFor(platform)
-  const file = { kind: 'file', path: NODE_IN_IMAGE, mode: 0o755, content: { from: path } } as const
-  return { node: { file, version }, libraries: [] }
 }
 
 /** @throws {ImageError} when this machine cannot provide the shared libraries of a platform. */
@@ -36,18 +30,19 @@ export function checkLibrariesFor(platform: Platform): void {
 }
 
 /**
- * Node with the shared libraries that it and the add-ons need: glibc, the C++ library. They are
- * this machine's, or for another architecture Debian's.
+ * Node with the shared libraries that it and the add-ons need, such as glibc and the C++ library.
  * @param addOns shared objects that Node loads at run time.
- * @throws {ImageError} on a machine that cannot provide them.
+ * @throws {ImageError} on a machine that cannot provide them, or if Node does not start on them.
  */
-export function wholeRuntime(platform: Platform, addOns: readonly string[]): Runtime {
+export function gatherRuntime(platform: Platform, addOns: readonly string[]): Runtime {
   checkLibrariesFor(platform)
-  const libraries =
-    platform === platformOfMachine()
-      ? machineLibraries([nodeFor(platform).path, ...addOns])
-      : debianLibraries(platform)
-  return { ...nodeRuntime(platform), libraries }
+  const node = fetchNode(platform)
+  const libraries = isDebian()
+    ? debianLibraries(platform)
+    : machineLibraries(platform, [node, ...addOns])
+  if (platform === platformOfMachine()) checkStart(platform, libraries, { node, addOns })
+  const file = { kind: 'file', path: NODE_IN_IMAGE, mode: 0o755, content: { from: node } } as const
+  return { node: { file, version: NODE_VERSION }, libraries }
 }
 
 /**

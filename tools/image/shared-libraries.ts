@@ -1,8 +1,7 @@
 /**
- * The shared libraries that Node and the add-ons need in an image that has no base. For this
- * machine's architecture they are the files that `ldd` names. For another one they come from
- * Debian's packages, by a fixed list. Each carries the name of its Debian source if that is known,
- * for the bill of materials. `runtime-files.ts` chooses between the two ways.
+ * The shared libraries that Node and the add-ons need in an image that has no base. On Debian they
+ * come from its packages, for every architecture and by a fixed list, so the bill of materials can
+ * name their sources. On another Linux they are the machine's own.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -10,6 +9,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'n
 import { realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
+import { keepRecentlyUsed } from '../recently-used.ts'
+import { userCacheFolder } from '../user-cache-folder.ts'
+import { filledOnce } from './filled-folder.ts'
 import { ImageError } from './image-error.ts'
 import type { ImageFile } from './image-file.ts'
 import type { Platform } from './platform.ts'
@@ -32,76 +34,41 @@ function libraryAt(path: string, bytes: Uint8Array, source: DebianSource | null)
   return { file: { kind: 'file', path, mode: 0o755, content: { bytes } }, source }
 }
 
-/**
- * The libraries that the loader would take on this machine, each where the loader looks for it. Of
- * the symbols they ask of glibc none is newer than 2.28, so any Debian since 10 serves; the loader
- * here has just proved that this one does.
- */
-export function machineLibraries(programs: readonly string[]): readonly Library[] {
-  // Node and each add-on name their libraries, mostly the same ones.
-  const paths = [...new Set(programs.flatMap(pathsOf))]
-  const sources = debianSources(paths.map(realFolder))
-  return paths.flatMap((path) => {
-    const place = realFolder(path)
-    const bytes = readFileSync(path)
-    const source = sources.get(place) ?? null
-    const library = libraryAt(place.slice(1), bytes, source)
-    // The loader's own path is written into programs: it has to be there under that very name.
-    const isLoader = path !== place && path.includes('ld-linux')
-    return isLoader ? [library, libraryAt(path.slice(1), bytes, source)] : [library]
-  })
-}
-
-function pathsOf(program: string): readonly string[] {
-  const output = execFileSync('ldd', [program], { encoding: 'utf8' })
-  if (output.includes('not found'))
-    throw new Error(`${program} does not find its libraries on this machine:\n${output}`)
-  return [...output.matchAll(/(?:=> |^\s+)(\/\S+) \(0x/gm)].map((match) => match[1] ?? '')
+/** The loader is there twice: programs name it by its path, and libraries by its name. */
+function loaderPaths({ loader }: Platform, libraryFolder: string): readonly string[] {
+  return [loader, `${libraryFolder}/${basename(loader)}`]
 }
 
 /**
- * Debian keeps /lib as a link to /usr/lib. The name of the file stays: it is the one that is asked
- * for.
+ * Returns the paths of the libraries that a loader takes for a program, without the loader itself.
+ * @param loader the loader's path, followed by its options.
+ * @throws {ImageError} when it finds one of them nowhere.
  */
-function realFolder(path: string): string {
-  return join(realpathSync(dirname(path)), path.slice(path.lastIndexOf('/') + 1))
+export function listLibraries(loader: readonly string[], program: string): readonly string[] {
+  const [command = '', ...options] = loader
+  const words = [...options, '--list', program]
+  const { status, stdout, stderr, error } = spawnSync(command, words, { encoding: 'utf8' })
+  if (status !== 0)
+    throw new ImageError(`${basename(program)} cannot be loaded: ${error?.message ?? stderr}`)
+  return Array.from(stdout.matchAll(/^\s*[^\s/]+ => (.+) \(0x/gm), ([, path = '']) => path)
 }
 
-/** By the path of a file; where there is no Debian, the hash of a library has to do. */
-function debianSources(places: readonly string[]): ReadonlyMap<string, DebianSource> {
-  // Debian may know a file by the name that it had before /lib became a link.
-  const placeByName = new Map(
-    places.flatMap((place) => [
-      [place.replace(/^\/usr\/lib/, '/lib'), place] as const,
-      [place, place] as const,
-    ]),
-  )
-  const found = linesOf('dpkg-query', ['--search', ...placeByName.keys()]).flatMap((line) => {
-    const [, owner = '', name = ''] = /^(\S+): (\/\S+)$/.exec(line) ?? []
-    const place = placeByName.get(name)
-    return place === undefined ? [] : [{ owner, place }]
-  })
-  if (found.length === 0) return new Map()
-  const format = '--showformat=${binary:Package} ${source:Package} ${source:Version}\\n'
-  const owners = [...new Set(found.map(({ owner }) => owner))]
-  const sources = new Map(
-    linesOf('dpkg-query', ['--show', format, ...owners]).map((line) => {
-      const [owner = '', name = '', version = ''] = line.split(' ')
-      return [owner, { name, version }] as const
-    }),
-  )
-  return new Map(
-    found.flatMap(({ owner, place }) => {
-      const source = sources.get(owner)
-      return source === undefined ? [] : [[place, source] as const]
-    }),
-  )
-}
-
-/** What a program says, if it is there, whatever it did not find. */
-function linesOf(program: string, words: readonly string[]): readonly string[] {
-  const { stdout } = spawnSync(program, words, { encoding: 'utf8' })
-  return (stdout ?? '').split('\n').filter(Boolean)
+/**
+ * The libraries that these programs load on this machine. Wherever the machine keeps them, in the
+ * image they lie beside libc: its loader has no `ld.so.cache` to tell it of other folders.
+ */
+export function machineLibraries(
+  platform: Platform,
+  programs: readonly string[],
+): readonly Library[] {
+  const loader = `/${platform.loader}`
+  const paths = [...new Set(programs.flatMap((program) => listLibraries([loader], program)))]
+  const libc = paths.find((path) => basename(path) === 'libc.so.6') ?? loader
+  const folder = realpathSync(dirname(libc)).slice(1)
+  return [
+    ...paths.map((path) => libraryAt(`${folder}/${basename(path)}`, readFileSync(path), null)),
+    ...loaderPaths(platform, folder).map((path) => libraryAt(path, readFileSync(loader), null)),
+  ]
 }
 
 /**
@@ -109,6 +76,7 @@ function linesOf(program: string, words: readonly string[]): readonly string[] {
  * them on these files alone.
  */
 const LIBRARIES = {
+  libatomic1: ['libatomic.so.1'],
   libc6: ['libc.so.6', 'libdl.so.2', 'libm.so.6', 'libpthread.so.0', 'librt.so.1'],
   'libgcc-s1': ['libgcc_s.so.1'],
   'libstdc++6': ['libstdc++.so.6'],
@@ -121,26 +89,38 @@ export function isDebian(): boolean {
 }
 
 /**
- * The libraries of this machine's Debian release for another architecture. apt takes them from the
- * machine's sources and checks their signatures, with a state of its own: that needs no root, and
- * changes nothing of the system.
+ * The libraries of this machine's Debian release. apt takes them from the machine's sources and
+ * checks their signatures, with a state of its own: that needs no root, and changes nothing of the
+ * system. They are cached for the day, so that an image has Debian's latest fixes.
  * @throws {ImageError} when apt fails.
  */
 export function debianLibraries(platform: Platform): readonly Library[] {
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-debian-'))
+  const kind = `${platform.architecture}-`
+  const today = Temporal.Now.plainDateISO('UTC').toString()
+  const place = join(userCacheFolder(), 'image', 'debian', kind + today)
+  const folder = filledOnce(place, (own) => fetchPackages(platform, own))
+  keepRecentlyUsed(folder, kind)
+  return Object.entries(LIBRARIES).flatMap(([name, files]) => {
+    const source = readSource(name, folder)
+    const paths = files.map((file) => `${platform.libraryFolder}/${file}`)
+    const loaders = name === 'libc6' ? loaderPaths(platform, platform.libraryFolder) : []
+    return [...paths, ...loaders].map((path) =>
+      libraryAt(path, readLibrary(join(folder, name), basename(path), platform), source),
+    )
+  })
+}
+
+/** Unpacks each package into a folder of its name, with its control file in `DEBIAN`. */
+function fetchPackages(platform: Platform, folder: string): void {
+  const state = mkdtempSync(join(tmpdir(), 'shardnet-debian-'))
   try {
-    download(Object.keys(LIBRARIES), platform, folder)
-    return Object.entries(LIBRARIES).flatMap(([name, files]) => {
-      const source = unpack(name, folder)
-      const paths = files.map((file) => `${platform.libraryFolder}/${file}`)
-      // Programs name the loader by its path, and libraries by its name.
-      const loader = [platform.loader, `${platform.libraryFolder}/${basename(platform.loader)}`]
-      return [...paths, ...(name === 'libc6' ? loader : [])].map((path) =>
-        libraryAt(path, readLibrary(join(folder, name), basename(path), platform), source),
-      )
-    })
+    download(Object.keys(LIBRARIES), platform, state)
+    for (const archive of readdirSync(state).filter((file) => file.endsWith('.deb'))) {
+      const [name = ''] = archive.split('_')
+      execFileSync('dpkg-deb', ['--raw-extract', join(state, archive), join(folder, name)])
+    }
   } finally {
-    rmSync(folder, { recursive: true })
+    rmSync(state, { recursive: true })
   }
 }
 
@@ -170,14 +150,12 @@ function download(names: readonly string[], { architecture }: Platform, folder: 
   throw new ImageError(`apt-get cannot fetch Debian's libraries for ${architecture}:\n${reason}`)
 }
 
-function unpack(name: string, folder: string): DebianSource {
-  const archive = readdirSync(folder).find((file) => file.startsWith(`${name}_`)) ?? name
-  const dpkg = (...words: readonly string[]) =>
-    execFileSync('dpkg-deb', words, { cwd: folder, encoding: 'utf8' })
-  dpkg('--extract', archive, name)
-  const shown = dpkg('--show', '--showformat=${source:Package} ${source:Version}', archive)
-  const [source = '', version = ''] = shown.split(' ')
-  return { name: source, version }
+/** A control file names the version of the source only where it differs from the package's. */
+function readSource(name: string, folder: string): DebianSource {
+  const control = readFileSync(join(folder, name, 'DEBIAN', 'control'), 'utf8')
+  const [, source = name, sourceVersion] = /^Source: (\S+)(?: \((.+)\))?$/m.exec(control) ?? []
+  const [, version = ''] = /^Version: (.+)$/m.exec(control) ?? []
+  return { name: source, version: sourceVersion ?? version }
 }
 
 /** Debian 12 has some of them in /lib, which on a machine is a link to /usr/lib. */

@@ -30,7 +30,7 @@ export const forNode = {
   metafile: true,
   platform: 'node',
   format: 'esm',
-  target: 'node24',
+  target: 'node26',
   external: UNBUNDLED.flatMap((name) => [name, `${name}/*`]),
   banner: { js: BANNER },
   logLevel: 'error',

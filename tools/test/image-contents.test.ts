@@ -4,10 +4,13 @@ import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { type ImageContents, imageContents, treeContents } from '../image/image-contents.ts'
+import { type ImageContents, imageContents } from '../image/image-contents.ts'
 import { type ImageFile, inOrder } from '../image/image-file.ts'
+import { fetchNode } from '../image/node-package.ts'
 import { PLATFORMS, platformOfMachine } from '../image/platform.ts'
 import { NODE_IN_IMAGE } from '../image/runtime-files.ts'
+import { isDebian, machineLibraries } from '../image/shared-libraries.ts'
+import { checkStart } from '../image/start-check.ts'
 import { tarOf } from '../image/tar.ts'
 import { unpacked } from './unpacked.ts'
 
@@ -34,16 +37,18 @@ const facts = {
   },
 } as const
 
-/** Node for another platform is 45 MB from npm: nobody has to be online for `npm test`. */
-const isFetching = process.env['CI'] !== undefined
+/** Node for another platform is another 45 MB from npm, and only Debian has its libraries. */
+const isFetching = process.env['CI'] !== undefined && isDebian()
+const skip = process.platform !== 'linux' && 'it is built on Linux'
 
 for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() || isFetching)) {
-  describe(`what the Dockerfile takes for ${platform.name}`, () => {
+  describe(`the files for ${platform.name}`, { skip }, () => {
     const { machine, addOns } = facts[platform.name as keyof typeof facts]
     let files: readonly ImageFile[] = []
 
     before(async () => {
-      files = await treeContents(platform)
+      const { runtime, application } = await imageContents(platform)
+      files = [...runtime, ...application]
     })
 
     test('holds validator, kernel and add-ons, and nothing that only a contributor needs', () => {
@@ -72,7 +77,10 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
     test('has Node and the add-ons as its only programs, all of this architecture', () => {
       const programs = files.filter((file) => bytesOf(file).subarray(1, 4).equals(ELF))
       assert.deepEqual(
-        programs.map(({ path }) => path).toSorted(),
+        programs
+          .map(({ path }) => path)
+          .filter((path) => !path.includes('.so.'))
+          .toSorted(),
         [
           ...addOns,
           ...(platform.nodeArchitecture === 'x64' ? ['app/native/addon/linux-x64.node'] : []),
@@ -84,7 +92,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
   })
 }
 
-describe('the image', { skip: process.platform !== 'linux' && 'it is built on Linux' }, () => {
+describe('the image', { skip }, () => {
   const platform = platformOfMachine()
   const { loader, addOns } = facts[platform.name as keyof typeof facts]
   let contents: ImageContents
@@ -171,17 +179,34 @@ describe('the image', { skip: process.platform !== 'linux' && 'it is built on Li
     )
     const node = components.find(({ name }) => name === 'node')
     assert.ok(node?.purl.endsWith(`?arch=${platform.architecture}`), node?.purl)
-    // Only dpkg can name the package of a system library.
-    const purl =
-      spawnSync('dpkg-query', ['--show', 'libc6']).status === 0
-        ? /^pkg:deb\/debian\/(?:glibc|gcc-\d+)@[^?]+\?arch=source$/
-        : /^pkg:generic\/.+@unknown$/
+    const purl = isDebian()
+      ? /^pkg:deb\/debian\/(?:glibc|gcc-\d+)@[^?]+\?arch=source$/
+      : /^pkg:generic\/.+@unknown$/
     for (const file of contents.runtime.filter(({ path }) => path.startsWith('usr/lib/'))) {
       const library = components.find((each) => each['bom-ref'].endsWith(`#${file.path}`))
       assert.ok(library !== undefined, file.path)
       assert.match(library.purl, purl)
       assert.equal(library.hashes?.[0]?.content, sha256(bytesOf(file)), file.path)
     }
+  })
+})
+
+describe("this machine's own libraries", { skip }, () => {
+  const platform = platformOfMachine()
+  const gather = () => machineLibraries(platform, [fetchNode(platform)])
+  const check = (libraries: ReturnType<typeof gather>) =>
+    checkStart(platform, libraries, { node: fetchNode(platform), addOns: [] })
+
+  test('start Node from one folder, wherever the machine keeps them', () => {
+    const libraries = gather()
+    const paths = libraries.map(({ file }) => file.path).filter((path) => path !== platform.loader)
+    assert.equal(new Set(paths.map(dirname)).size, 1)
+    assert.doesNotThrow(() => check(libraries))
+  })
+
+  test('fail the build if one is missing, although the machine has it', () => {
+    const lacking = gather().filter(({ file }) => !file.path.endsWith('/libatomic.so.1'))
+    assert.throws(() => check(lacking), { name: 'ImageError', message: /libatomic\.so\.1/ })
   })
 })
 

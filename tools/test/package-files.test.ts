@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { readLock } from '../image/lock.ts'
+import { NODE_VERSION } from '../image/node-package.ts'
 import { UNBUNDLED } from '../programs/bundler.ts'
 import { PROGRAMS } from '../programs/local-programs.ts'
 import { copiedPaths } from '../release/pack-command.ts'
@@ -106,12 +106,8 @@ test('the npm package has the examples of the contracts’ how-tos, which show t
   }
 })
 
-test('the launcher and both images take the Node of the lock', () => {
-  const nodes = JSON.parse(read('cli/packaged-nodes.json'))
-  const { name, version, integrity } = nodes['linux-x64']
-  assert.equal(nodes['linux-arm64'].version, version)
-  const locked = readLock()[`node_modules/${name}`]
-  assert.deepEqual([version, integrity], [locked?.version, locked?.integrity])
+test('the image has the Node of .node-version', () => {
+  assert.equal(NODE_VERSION, read('.node-version').trim())
 })
 
 test('the notices name every crate of the signature kernel and the EVM', () => {

@@ -23,7 +23,6 @@ const SHARED_BY_PATH: ReadonlySet<string> = new Set([
   'infra: operator/src/api/schema/structural-schema.ts',
   'infra: operator/src/plan/network/placement.ts',
   'infra: rpc-node/src/size.ts',
-  'tools: cli/packaged-nodes.json',
   'verification/e2e: tools/recently-used.ts',
   'verification/e2e: tools/release/charts.ts',
   'verification/e2e: tools/release/settings.ts',

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { mustCapture } from '../../cluster/process/capture.ts'
 import { assertImageRuns } from '../../image/image-checks.ts'
@@ -12,8 +11,8 @@ const ROOT = join(import.meta.dirname, '../../../..')
 const IMAGE = 'localhost/shardnet:dockerfile'
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt'
 
-/** The bases cannot be pulled without a registry: images of their names are made of our files. */
-describe('the Dockerfile, on stand-ins for its base images', () => {
+/** Node's image cannot be pulled without a registry, so one of its name is made of our files. */
+describe("the Dockerfile, on a stand-in for Node's image", () => {
   let folder: string
   let container: string
 
@@ -36,11 +35,9 @@ describe('the Dockerfile, on stand-ins for its base images', () => {
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'shardnet-dockerfile-'))
     const text = await readFile(join(ROOT, 'Dockerfile'), 'utf8')
-    const [builder = '', runtime = '', ...others] =
-      text.match(/(?<=^FROM (?:--\S+ )?)\w\S+/gm) ?? []
-    assert.deepEqual(others, [])
+    const [builder = '', ...others] = text.match(/(?<=^FROM (?:--\S+ )?)\w\S+/gm) ?? []
+    assert.deepEqual(others, ['scratch'])
     await standIn(builder, addNodeAndNpm)
-    await standIn(runtime, (root) => addLibraries(root, [process.execPath]))
     const cache = (await mustCapture('npm', ['config', 'get', 'cache'])).trim()
     await mkdir(cache, { recursive: true })
     const flags = ['--pull-never', `--platform=linux/${ARCHITECTURE}`, `--volume=${cache}:/npm`]
@@ -72,11 +69,11 @@ describe('the Dockerfile, on stand-ins for its base images', () => {
 
 /** As much of Node's image as a build uses, with this machine's way to npm's registry. */
 async function addNodeAndNpm(root: string): Promise<void> {
-  const programs = { '/usr/local/bin/node': process.execPath, '/bin/sh': '/bin/sh' }
-  const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? CERTIFICATES
-  const files = { ...programs, '/usr/bin/env': '/usr/bin/env', [CERTIFICATES]: certificates }
-  for (const [place, source] of Object.entries(files)) await copy(source, join(root, place))
-  await addLibraries(root, [...Object.values(programs), '/usr/bin/env'])
+  const tools = ['/bin/sh', '/usr/bin/env', '/usr/bin/tar', '/usr/bin/gzip']
+  for (const tool of tools) await copy(tool, join(root, tool))
+  await copy(process.execPath, join(root, 'usr/local/bin/node'))
+  await copy(process.env['NODE_EXTRA_CA_CERTS'] ?? CERTIFICATES, join(root, CERTIFICATES))
+  await addLibraries(root, [process.execPath, ...tools])
   const npm = await realpath((await mustCapture('which', ['npm'])).trim())
   await copy(dirname(dirname(npm)), join(root, 'usr/local/lib/node_modules/npm'))
   await symlink('../lib/node_modules/npm/bin/npm-cli.js', join(root, 'usr/local/bin/npm'))
@@ -89,10 +86,10 @@ async function addNodeAndNpm(root: string): Promise<void> {
 /** What the loader takes for these programs, and librt, which an add-on asks for. */
 async function addLibraries(root: string, programs: readonly string[]): Promise<void> {
   const paths = new Set((await mustCapture('ldd', programs)).match(/\/\S+(?= \(0x)/g))
-  for (const path of paths) {
-    await copy(path, join(root, path))
-    const librt = join(dirname(path), 'librt.so.1')
-    if (existsSync(librt)) await copy(librt, join(root, librt))
+  const folder = dirname([...paths].find((path) => basename(path) === 'libc.so.6') ?? assert.fail())
+  for (const path of [...paths, join(folder, 'librt.so.1')]) {
+    const isLoader = basename(path).startsWith('ld-linux')
+    await copy(path, join(root, isLoader ? path : join(folder, basename(path))))
   }
 }
 
