@@ -9,7 +9,7 @@ set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
-printf 'module probe\n\ngo 1.26.0\n\nrequire github.com/cometbft/cometbft v0.38.26\n' >go.mod
+printf 'module probe\n\ngo 1.27.0\n\nrequire github.com/cometbft/cometbft v0.38.26\n' >go.mod
 cat >main.go <<'GO'
 package main
 

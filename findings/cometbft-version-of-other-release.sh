@@ -8,7 +8,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 seen=$(for release in v0.38.27 v0.40.1; do
   mkdir "$folder/$release" && cd "$folder/$release"
-  printf 'module probe\n\ngo 1.26.0\n\ntool github.com/cometbft/cometbft/cmd/cometbft\n\nrequire github.com/cometbft/cometbft %s\n' "$release" >go.mod
+  printf 'module probe\n\ngo 1.27.0\n\ntool github.com/cometbft/cometbft/cmd/cometbft\n\nrequire github.com/cometbft/cometbft %s\n' "$release" >go.mod
   go mod tidy 2>/dev/null
   CGO_ENABLED=0 go build -trimpath -o . tool
   echo "$release=$(./cometbft version --home "$PWD/home")"

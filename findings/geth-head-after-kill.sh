@@ -8,7 +8,7 @@ set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
-printf 'module probe\n\ngo 1.26.0\n\ntool github.com/ethereum/go-ethereum/cmd/geth\n\nrequire github.com/ethereum/go-ethereum v1.17.10\n' >go.mod
+printf 'module probe\n\ngo 1.27.0\n\ntool github.com/ethereum/go-ethereum/cmd/geth\n\nrequire github.com/ethereum/go-ethereum v1.17.10\n' >go.mod
 CGO_ENABLED=0 go build -mod=mod -trimpath -o . github.com/ethereum/go-ethereum/cmd/geth 2>/dev/null
 cat >genesis.json <<'JSON'
 { "config": { "chainId": 4242, "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "byzantiumBlock": 0,

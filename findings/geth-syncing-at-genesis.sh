@@ -9,7 +9,7 @@ set -euo pipefail
 folder=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$folder"' EXIT
 cd "$folder"
-printf 'module probe\n\ngo 1.26.0\n\ntool github.com/ethereum/go-ethereum/cmd/geth\n\nrequire github.com/ethereum/go-ethereum v1.17.10\n' >go.mod
+printf 'module probe\n\ngo 1.27.0\n\ntool github.com/ethereum/go-ethereum/cmd/geth\n\nrequire github.com/ethereum/go-ethereum v1.17.10\n' >go.mod
 CGO_ENABLED=0 go build -mod=mod -trimpath -o . github.com/ethereum/go-ethereum/cmd/geth 2>/dev/null
 ./geth --dev --datadir data --verbosity 0 &
 until [[ -S data/geth.ipc ]]; do sleep 0.2; done

@@ -48,7 +48,7 @@ jobs:
           node-version-file: .node-version
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -65,7 +65,7 @@ jobs:
       - if: matrix.suite == 'release:packages'
         uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -39,7 +39,7 @@ const REGISTRY_PACKAGES = {
 /** The program that provides each kind of tools, and where to get it. */
 const PROVIDERS = {
   packaged: ['micromamba', 'micromamba on the PATH (https://mamba.readthedocs.io)'],
-  compiled: ['go', 'Go 1.26 or newer on the PATH (https://go.dev/dl)'],
+  compiled: ['go', 'Go 1.27 or newer on the PATH (https://go.dev/dl)'],
   npm: ['npm', 'npm on the PATH'],
 } as const
 

@@ -18,7 +18,7 @@ export async function toolFolder(
 ): Promise<string> {
   if (!['anvil', 'hardhat'].includes(name) && spawnSync('go', ['version']).status !== 0)
     throw new InputError([
-      `${name}: expected Go 1.26 or newer on the PATH, to build it (https://go.dev/dl)`,
+      `${name}: expected Go 1.27 or newer on the PATH, to build it (https://go.dev/dl)`,
     ])
   // In a process group of its own, so that the compilers can be ended with it.
   const child = spawn(

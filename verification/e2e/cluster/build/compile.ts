@@ -16,7 +16,7 @@ const LINK_FLAGS = ['-s', '-w']
 export async function compilerInputs(set: CompiledTools): Promise<unknown> {
   const { code, text: compiler } = await capture('go', ['env', 'GOVERSION', 'GOOS', 'GOARCH'])
   if (code !== 0)
-    throw new E2eError(`${set.name} is compiled with Go 1.26 or newer: see https://go.dev/dl.`)
+    throw new E2eError(`${set.name} is compiled with Go 1.27 or newer: see https://go.dev/dl.`)
   const names = (await readdir(set.module, { recursive: true })).sort()
   const sources = names
     .filter((name) => /\.(?:go|mod|sum)$/.test(name))

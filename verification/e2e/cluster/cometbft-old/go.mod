@@ -1,6 +1,7 @@
+// The line 0.38, which chains still run: a rolling upgrade starts from it.
 module shardnet.dev/e2e/cluster/cometbft-old
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/cometbft/cometbft/cmd/cometbft
 

@@ -1,6 +1,7 @@
+// The line v1 has higher numbers, but releases go on in v0.
 module shardnet.dev/e2e/cluster/cometbft
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/DataDog/zstd v1.5.7 // indirect

@@ -1,6 +1,7 @@
+// The last release of geth that seals blocks with Clique.
 module shardnet.dev/e2e/cluster/geth-clique
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/ethereum/go-ethereum/cmd/geth
 
