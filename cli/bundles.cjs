@@ -1,38 +1,37 @@
 // Bundles of what a testnet on this machine runs: one of them starts in a third of the time that
-// its sources take, whose files Node has to find one by one. For launch.cjs, in its old syntax.
+// its sources take, whose files Node has to find one by one.
 'use strict'
 
-var childProcess = require('child_process')
-var crypto = require('crypto')
-var fs = require('fs')
-var path = require('path')
+const childProcess = require('node:child_process')
+const crypto = require('node:crypto')
+const fs = require('node:fs')
+const path = require('node:path')
 
-var root = path.dirname(__dirname)
-var folder = path.join(root, '.cache', 'programs')
-var bundler = path.join(root, 'tools', 'programs', 'main.ts')
+const root = path.dirname(__dirname)
+const folder = path.join(root, '.cache', 'programs')
+const bundler = path.join(root, 'tools', 'programs', 'main.ts')
 
-var areMade = false
+let areMade = false
 
 /**
  * Makes the bundles unless they are those of the present sources. Without them, for whatever
  * reason, the sources run.
  */
-function make(node) {
+function make() {
   areMade = areCurrent()
   if (areMade || !fs.existsSync(bundler)) return
   if (process.stderr.isTTY)
     process.stderr.write('Bundling the programs (once after each change of the sources)…\n')
-  childProcess.spawnSync(node, [bundler, folder], { stdio: 'ignore' })
+  childProcess.spawnSync(process.execPath, [bundler, folder], { stdio: 'ignore' })
   areMade = areCurrent()
 }
 
 function areCurrent() {
   try {
-    var inputs = JSON.parse(fs.readFileSync(path.join(folder, 'inputs.json'), 'utf8'))
-    return Object.keys(inputs).every(function (file) {
-      var bytes = fs.readFileSync(path.join(root, file))
-      return crypto.createHash('sha256').update(bytes).digest('hex') === inputs[file]
-    })
+    const inputs = JSON.parse(fs.readFileSync(path.join(folder, 'inputs.json'), 'utf8'))
+    return Object.entries(inputs).every(
+      ([file, hash]) => crypto.hash('sha256', fs.readFileSync(path.join(root, file))) === hash,
+    )
   } catch {
     return false // Nothing is bundled yet, or a source is gone.
   }
@@ -40,7 +39,7 @@ function areCurrent() {
 
 /** What to run for a source file: its bundle, or itself where none was made. */
 function fileOf(source) {
-  var bundled = path.join(folder, source.replace(/\.ts$/, '.js'))
+  const bundled = path.join(folder, source.replace(/\.ts$/, '.js'))
   return areMade && fs.existsSync(bundled) ? bundled : path.join(root, source)
 }
 
@@ -55,4 +54,4 @@ function variables() {
   }
 }
 
-module.exports = { make: make, fileOf: fileOf, variables: variables }
+module.exports = { make, fileOf, variables }

@@ -1,56 +1,47 @@
-// One installation at a time: two of npm in one folder would take each other's packages apart. Like
-// launch.cjs it runs on whatever Node the machine has.
+// One installation at a time: two of npm in one folder would take each other's packages apart.
 'use strict'
 
-var fs = require('fs')
-var path = require('path')
+const fs = require('node:fs')
+const path = require('node:path')
+const { setTimeout: delay } = require('node:timers/promises')
 
-var LOCK_BEAT_MS = 2000
+const LOCK_BEAT_MS = 2000
 /**
  * A holder touches its lock every two seconds; one that has not for this long is gone, whatever its
  * process id says.
  */
-var LOCK_STALE_MS = 30000
+const LOCK_STALE_MS = 30_000
 
-/**
- * Calls `work` with a function that gives the lock back. Waits for another launcher that is
- * installing.
- */
-exports.hold = function hold(folder, work) {
-  var file = path.join(folder, 'install.lock')
+/** Returns the result of `work`, which runs once no other launcher is installing. */
+exports.withInstallLock = async (folder, work) => {
+  const file = path.join(folder, 'install.lock')
   fs.mkdirSync(folder, { recursive: true })
-  var hasSaid = false
-  attempt()
+  await waitAndTake(file)
+  const beat = setInterval(() => fs.utimesSync(file, new Date(), new Date()), LOCK_BEAT_MS)
+  const remove = () => fs.rmSync(file, { force: true })
+  process.on('exit', remove)
+  try {
+    return await work()
+  } finally {
+    clearInterval(beat)
+    process.off('exit', remove)
+    remove()
+  }
+}
 
-  function attempt() {
-    if (take(file)) {
-      var beat = setInterval(function () {
-        fs.utimesSync(file, new Date(), new Date())
-      }, LOCK_BEAT_MS)
-      process.on('exit', remove)
-      return work(function release() {
-        clearInterval(beat)
-        process.removeListener('exit', remove)
-        remove()
-      })
-    }
-    if (removeStale(file)) return attempt()
+async function waitAndTake(file) {
+  let hasSaid = false
+  while (!take(file)) {
+    if (removeStale(file)) continue
     if (!hasSaid) process.stderr.write('Waiting for another shardnet command that is installing…\n')
     hasSaid = true
-    setTimeout(attempt, 300)
-  }
-  function remove() {
-    try {
-      fs.unlinkSync(file)
-    } catch (error) {
-      if (error.code !== 'ENOENT') throw error // Gone already: somebody cleaned .cache.
-    }
+    await delay(300)
   }
 }
 
 /** A link appears at once and with its content, or not at all. */
 function take(file) {
-  var own = file + '.' + process.pid
+  const own = `${file}.${process.pid}`
   fs.writeFileSync(own, String(process.pid))
   try {
     fs.linkSync(own, file)
@@ -65,13 +56,13 @@ function take(file) {
 
 function removeStale(file) {
   try {
-    var holder = Number(fs.readFileSync(file, 'utf8'))
-    var isOld = Date.now() - fs.statSync(file).mtime.getTime() > LOCK_STALE_MS
+    const holder = Number(fs.readFileSync(file, 'utf8'))
+    const isOld = Date.now() - fs.statSync(file).mtime.getTime() > LOCK_STALE_MS
     if (isAlive(holder) && !isOld) return false
     // Moved aside before it is deleted: of several that wait, one moves it.
-    var aside = file + '.stale.' + process.pid
+    const aside = `${file}.stale.${process.pid}`
     fs.renameSync(file, aside)
-    var moved = Number(fs.readFileSync(aside, 'utf8'))
+    const moved = Number(fs.readFileSync(aside, 'utf8'))
     // Somebody took the lock between our look and our move: give it back.
     if (moved !== holder) fs.linkSync(aside, file)
     fs.unlinkSync(aside)

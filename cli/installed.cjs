@@ -1,64 +1,62 @@
 #!/usr/bin/env node
-// The launcher of the npm package, which has it as launch.cjs (tools/release/pack-command.ts), and
-// in the same old syntax. The programs are bundled already, and nothing is written to its folder.
+// The launcher of the npm package, which has it as launch.cjs (tools/release/pack-command.ts).
+// The programs are bundled already, and nothing is written to its folder.
 'use strict'
 
-var fs = require('fs')
-var os = require('os')
-var path = require('path')
+require('./node-version.cjs').checkNodeVersion()
 
-var root = path.dirname(__dirname)
-var manifest = require(path.join(root, 'package.json'))
+const fs = require('node:fs')
+const os = require('node:os')
+const path = require('node:path')
+
+const root = path.dirname(__dirname)
+const manifest = require(path.join(root, 'package.json'))
 
 main(process.argv.slice(2))
 
 function main(words) {
-  // These are answered on any Node, without fetching another or starting a second process.
+  // These are answered without starting a second process.
   if (words.join(' ') === '--version') return console.log(manifest.version)
-  var help = helpFor(words)
+  const help = helpFor(words)
   if (help !== undefined) return console.log(help.trim())
 
-  var processes = require('./processes.cjs')
+  const processes = require('./processes.cjs')
   processes.endWithNpm()
-  var cache = userCacheFolder()
-  var programs = path.join(root, 'programs')
-  require('./find-node.cjs')(root, cache, function (node) {
-    // `launch()` of src/library/launch.js asks for its host by this word.
-    var file = words[0] === 'library:host' ? 'library/host.js' : 'main.js'
-    var program = path.join(programs, 'cli', 'src', file)
-    processes.run(node, [program].concat(words), {
-      NODE_COMPILE_CACHE: path.join(cache, 'compile'),
-      SHARDNET_PROGRAMS: programs,
-      SHARDNET_COMMAND: typedCommand(),
-      // What `shardnet operator` gives a Testnet that names no image.
-      SHARDNET_IMAGE: process.env.SHARDNET_IMAGE || manifest.shardnet.image,
-    })
+  const programs = path.join(root, 'programs')
+  // `launch()` of src/library/launch.js asks for its host by this word.
+  const file = words[0] === 'library:host' ? 'library/host.js' : 'main.js'
+  processes.run([path.join(programs, 'cli', 'src', file), ...words], {
+    NODE_COMPILE_CACHE: path.join(userCacheFolder(), 'compile'),
+    SHARDNET_PROGRAMS: programs,
+    SHARDNET_COMMAND: typedCommand(),
+    // What `shardnet operator` gives a Testnet that names no image.
+    SHARDNET_IMAGE: process.env.SHARDNET_IMAGE || manifest.shardnet.image,
   })
 }
 
 /** The help that a line such as `up --help` or `help up` asks for; undefined for any other line. */
 function helpFor(words) {
-  var named = /^(?:|help(?: (\S+))?|(?:(.+) )?--help)$/.exec(words.join(' '))
-  var texts = named && new Map(Object.entries(require(path.join(__dirname, 'help.json'))))
+  const named = /^(?:|help(?: (\S+))?|(?:(.+) )?--help)$/.exec(words.join(' '))
+  const texts = named && new Map(Object.entries(require(path.join(__dirname, 'help.json'))))
   return texts ? texts.get(named[1] || named[2] || '') : undefined
 }
 
 /** As tools/user-cache-folder.ts. */
 function userCacheFolder() {
-  var configured = process.env.XDG_CACHE_HOME || ''
-  var caches = path.isAbsolute(configured) ? configured : path.join(os.homedir(), '.cache')
+  const configured = process.env.XDG_CACHE_HOME || ''
+  const caches = path.isAbsolute(configured) ? configured : path.join(os.homedir(), '.cache')
   return path.join(caches, 'shardnet')
 }
 
 /** What starts this very package again from the user's shell: messages advise commands with it. */
 function typedCommand() {
   // npm adds the folders of a project's bins for the time of one command.
-  var lasting = (process.env.PATH || '').split(path.delimiter).filter(function (folder) {
-    return path.basename(folder) !== '.bin'
-  })
+  const lasting = (process.env.PATH || '')
+    .split(path.delimiter)
+    .filter((folder) => path.basename(folder) !== '.bin')
   if (leadsHere(lasting)) return 'shardnet'
   if (leadsHere(binFoldersAbove(process.cwd()))) return 'npx shardnet'
-  if (isFromRegistryByNpx()) return 'npx ' + manifest.name + '@' + manifest.version
+  if (isFromRegistryByNpx()) return `npx ${manifest.name}@${manifest.version}`
   return /^[-\w./@+]+$/.test(__filename)
     ? __filename
     : "'" + __filename.replace(/'/g, "'\\''") + "'"
@@ -66,24 +64,20 @@ function typedCommand() {
 
 /** Whether the first `shardnet` in these folders is this file. */
 function leadsHere(folders) {
-  var bins = folders.map(function (folder) {
-    return path.join(folder, 'shardnet')
-  })
-  var first = bins.find(function (bin) {
-    return fs.existsSync(bin)
-  })
+  const bins = folders.map((folder) => path.join(folder, 'shardnet'))
+  const first = bins.find((bin) => fs.existsSync(bin))
   return first !== undefined && fs.realpathSync(first) === __filename
 }
 
 function binFoldersAbove(folder) {
-  var own = [path.join(folder, 'node_modules', '.bin')]
+  const own = [path.join(folder, 'node_modules', '.bin')]
   return path.dirname(folder) === folder ? own : own.concat(binFoldersAbove(path.dirname(folder)))
 }
 
 /** npx installs into a project in its cache, which depends on a version, a file or an address. */
 function isFromRegistryByNpx() {
-  var project = path.dirname(path.dirname(root))
+  const project = path.dirname(path.dirname(root))
   if (path.basename(path.dirname(project)) !== '_npx') return false
-  var dependencies = require(path.join(project, 'package.json')).dependencies || {}
+  const dependencies = require(path.join(project, 'package.json')).dependencies || {}
   return /^[~^]?\d/.test(dependencies[manifest.name] || '')
 }

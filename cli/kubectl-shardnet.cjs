@@ -2,11 +2,9 @@
 // kubectl finds its plugins on the PATH by this name. The plugin is `shardnet … --cluster`.
 'use strict'
 
-var words = process.argv.slice(2)
+const words = process.argv.slice(2)
 // Before all other flags, so that none of them can take it for its value.
-var place = words.concat('--').findIndex(function (word) {
-  return /^-./.test(word)
-})
-var isHelp = place === 0 || words[0] === 'help' || words.includes('--help')
+const place = words.concat('--').findIndex((word) => /^-./.test(word))
+const isHelp = place === 0 || words[0] === 'help' || words.includes('--help')
 if (!isHelp) process.argv.splice(2 + place, 0, '--cluster')
 module.exports = require('./launch.cjs')

@@ -1,42 +1,41 @@
 #!/usr/bin/env node
 // The way into a clone: every npm script and the bin `shardnet` start here.
 //
-// It has to run on whatever Node and npm the machine has, before anything is installed. So it is
-// written in old syntax (Node 12 can parse it), requires nothing but Node's own modules and
-// those beside it, and does four things:
+// It runs before anything is installed, so it requires nothing but Node's own modules and those
+// beside it. It does three things:
 //   1. installs what is missing, behind one line, one launcher at a time;
-//   2. finds a Node that runs TypeScript (24.12 or newer), the machine's own or a packaged one;
-//   3. bundles the programs of a testnet anew when a source changed: they start in a third of the
+//   2. bundles the programs of a testnet anew when a source changed: they start in a third of the
 //      time;
-//   4. runs the command there, hands signals on and passes the exit code back.
+//   3. runs the command, hands signals on and passes the exit code back.
 //
 // `npm start` cannot use pre-scripts for the first: .npmrc says `ignore-scripts=true`, which
 // silences those as well.
 'use strict'
 
-var childProcess = require('child_process')
-var fs = require('fs')
-var path = require('path')
-var bundles = require('./bundles.cjs')
-var findNode = require('./find-node.cjs')
-var installLock = require('./install-lock.cjs')
-var processes = require('./processes.cjs')
+require('./node-version.cjs').checkNodeVersion()
 
-var root = path.dirname(__dirname)
-var cache = path.join(root, '.cache')
+const childProcess = require('node:child_process')
+const fs = require('node:fs')
+const path = require('node:path')
+const bundles = require('./bundles.cjs')
+const { withInstallLock } = require('./install-lock.cjs')
+const processes = require('./processes.cjs')
+
+const root = path.dirname(__dirname)
+const cache = path.join(root, '.cache')
 
 /**
  * What npm installs for a command: the parts that run a testnet, or the tools of a contributor as
  * well.
  */
-var RUN_TIME = 'run-time'
-var EVERYTHING = 'development'
+const RUN_TIME = 'run-time'
+const EVERYTHING = 'development'
 
 /**
  * Commands with a program of their own; with `testnets` they start some on this machine. Every
  * other word, `start` included, is for the command line in cli/src.
  */
-var programs = {
+const programs = {
   test: { testnets: true, needs: EVERYTHING, file: 'tools/test.ts' },
   pack: { needs: EVERYTHING, file: 'tools/pack.ts' },
   suites: { testnets: true, needs: EVERYTHING, file: 'tools/suites.ts' },
@@ -53,52 +52,40 @@ var programs = {
   image: { needs: EVERYTHING, file: 'tools/image.ts' },
   release: { needs: EVERYTHING, file: 'tools/release.ts' },
 }
-var commandLine = { testnets: true, needs: RUN_TIME, file: 'cli/src/main.ts' }
+const commandLine = { testnets: true, needs: RUN_TIME, file: 'cli/src/main.ts' }
 
-main()
+void main()
 
-function main() {
-  var word = process.argv[2]
-  var own = Object.prototype.hasOwnProperty.call(programs, word)
-  var program = own ? programs[word] : commandLine
-  var words = process.argv.slice(own ? 3 : 2)
+async function main() {
+  const word = process.argv[2]
+  const isOwn = Object.hasOwn(programs, word)
+  const program = isOwn ? programs[word] : commandLine
+  const words = process.argv.slice(isOwn ? 3 : 2)
   processes.endWithNpm()
-  ensureInstalled(program.needs, function (isFresh) {
-    findNode(root, cache, function (node, note) {
-      if (note) process.stderr.write(note + '\n')
-      if (program.testnets) bundles.make(node)
-      if (isFresh || !fs.existsSync(path.join(cache, 'compile'))) prepare(node)
-      processes.run(node, [bundles.fileOf(program.file)].concat(words), bundles.variables())
-    })
-  })
+  const isFresh =
+    !isInstalled(program.needs) && (await withInstallLock(cache, () => install(program.needs)))
+  if (program.testnets) bundles.make()
+  if (isFresh || !fs.existsSync(path.join(cache, 'compile'))) prepare()
+  processes.run([bundles.fileOf(program.file), ...words], bundles.variables())
 }
 
 /**
- * Calls back once everything of that phase is in node_modules, in the versions of the lock; with
- * true if it was not before.
+ * Brings everything of that phase into node_modules, in the versions of the lock. Returns false if
+ * another launcher has just done so.
  */
-function ensureInstalled(phase, done) {
-  if (isInstalled(phase)) return done()
-  installLock.hold(cache, function (release) {
-    if (isInstalled(phase)) {
-      release()
-      return done()
-    }
-    // `npm ci` empties node_modules, which must not happen under a running testnet: it is for the
-    // first time only. Later `npm install --no-save` brings node_modules to what the lock says and
-    // leaves the lock alone.
-    var installed = readPackages('node_modules/.package-lock.json')
-    var wanted = installed && hasTools(installed) ? EVERYTHING : phase
-    var verb = installed ? ['install', '--no-save'] : ['ci']
-    var scope = wanted === RUN_TIME ? ['--omit=dev'] : ['--include=dev']
-    var words = verb.concat(scope, ['--include=optional'])
-    processes.npm(root, words, 'Installing the ' + phase + ' packages', function (failure) {
-      release()
-      if (!failure && !isInstalled(phase)) failure = 'npm finished, but packages are still missing.'
-      if (failure) return processes.fail(failure)
-      done(true)
-    })
-  })
+async function install(phase) {
+  if (isInstalled(phase)) return false
+  // `npm ci` empties node_modules, which must not happen under a running testnet: it is for the
+  // first time only. Later `npm install --no-save` brings node_modules to what the lock says and
+  // leaves the lock alone.
+  const installed = readPackages('node_modules/.package-lock.json')
+  const hasTools = Object.values(installed ?? {}).some((entry) => entry.dev)
+  const verb = installed ? ['install', '--no-save'] : ['ci']
+  const scope = hasTools || phase === EVERYTHING ? '--include=dev' : '--omit=dev'
+  const words = [...verb, scope, '--include=optional']
+  await processes.npm(root, words, `Installing the ${phase} packages`)
+  if (!isInstalled(phase)) processes.fail('npm finished, but packages are still missing.')
+  return true
 }
 
 /**
@@ -107,21 +94,14 @@ function ensureInstalled(phase, done) {
  * packages may be missing: they depend on the platform.
  */
 function isInstalled(phase) {
-  var wanted = readPackages('package-lock.json')
-  var installed = readPackages('node_modules/.package-lock.json')
+  const wanted = readPackages('package-lock.json')
+  const installed = readPackages('node_modules/.package-lock.json')
   if (!wanted) return processes.fail('package-lock.json cannot be read: is this a complete clone?')
   if (!installed) return false
-  return Object.keys(wanted).every(function (place) {
-    var entry = wanted[place]
-    var found = installed[place]
+  return Object.entries(wanted).every(([place, entry]) => {
+    const found = installed[place]
     if (found) return found.version === entry.version && found.integrity === entry.integrity
     return place === '' || entry.optional || entry.devOptional || (entry.dev && phase === RUN_TIME)
-  })
-}
-
-function hasTools(installed) {
-  return Object.keys(installed).some(function (place) {
-    return installed[place].dev
   })
 }
 
@@ -137,8 +117,9 @@ function readPackages(file) {
  * Loads the program once after an install, so that compiled code and the default accounts lie in
  * .cache for the first start.
  */
-function prepare(node) {
-  var file = bundles.fileOf('cli/src/prepare.ts')
-  var env = processes.environment(bundles.variables())
-  if (fs.existsSync(file)) childProcess.spawnSync(node, [file], { stdio: 'ignore', env: env })
+function prepare() {
+  const file = bundles.fileOf('cli/src/prepare.ts')
+  const env = processes.environment(bundles.variables())
+  if (fs.existsSync(file))
+    childProcess.spawnSync(process.execPath, [file], { stdio: 'ignore', env })
 }

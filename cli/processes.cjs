@@ -1,72 +1,55 @@
-// How both launchers start npm and programs. In the old syntax of launch.cjs.
+// How both launchers start npm and programs.
 'use strict'
 
-var childProcess = require('child_process')
-var fs = require('fs')
-var os = require('os')
-var path = require('path')
+const childProcess = require('node:child_process')
+const { once } = require('node:events')
+const fs = require('node:fs')
+const os = require('node:os')
+const path = require('node:path')
 
-var INSTALL_NODE = 'Please install the current Node 24 from https://nodejs.org and try again.'
 /** Exit code of a failure of the platform itself, as everywhere in shardnet. */
-var PLATFORM_FAILED = 3
-var NPM_POLL_MS = 250
+const PLATFORM_FAILED = 3
+const NPM_POLL_MS = 250
 
-var interruptedBy
-var hasGotSignal = false
+let interruptedBy
+let hasGotSignal = false
 
-/** Runs npm in a folder behind one line; its own output is shown only when it fails. */
-function npm(folder, words, title, done) {
-  var progress = showProgress(title)
-  var quiet = [
+/** Runs npm in a folder behind one line. If it fails, shows its output and ends this process. */
+async function npm(folder, words, title) {
+  const progress = showProgress(title)
+  const quiet = [
     '--no-audit',
     '--no-fund',
     '--loglevel=error',
     '--ignore-scripts',
     '--no-update-notifier',
   ]
-  var command = npmCommand()
-  var child = childProcess.spawn(command[0], command.slice(1).concat(words, quiet), {
+  const [command, ...script] = npmCommand()
+  const child = childProcess.spawn(command, [...script, ...words, ...quiet], {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'pipe'],
-    shell: process.platform === 'win32' && command.length === 1,
+    shell: process.platform === 'win32' && script.length === 0,
   })
-  var output = ''
-  function collect(chunk) {
-    output += chunk
-  }
-  child.stdout.on('data', collect)
-  child.stderr.on('data', collect)
-  child.on('error', function (error) {
-    progress.stop(false)
-    done(
-      'npm could not be started (' +
-        error.message +
-        '): it comes with Node, see https://nodejs.org',
-    )
-  })
-  child.on('close', function (code, signal) {
-    if (signal || interruptedBy) process.exit(exitCodeOf(code, interruptedBy || signal))
-    progress.stop(code === 0)
-    done(
-      code === 0 ? undefined : output.trim() + '\nnpm ' + words.join(' ') + ' failed, see above.',
-    )
-  })
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text))
   // On Ctrl-C npm would first put back what it took apart, for many seconds. A first installation
   // has nothing to put back, and what is half there counts as nothing (isInstalled).
   passSignals(child, words[0] === 'ci' ? 'SIGKILL' : undefined)
+  const [code, signal] = await once(child, 'close').catch(({ message }) => {
+    progress.stop(false)
+    fail(`npm could not be started (${message}): it comes with Node, see https://nodejs.org`)
+  })
+  if (signal || interruptedBy) process.exit(exitCodeOf(code, interruptedBy || signal))
+  progress.stop(code === 0)
+  if (code !== 0) fail(`${output.trim()}\nnpm ${words.join(' ')} failed, see above.`)
 }
 
-/**
- * The npm that started us, on the Node that runs it: the one in node_modules may be replaced under
- * our feet.
- */
+/** The npm that started us, if one did. */
 function npmCommand() {
-  var script = process.env.npm_execpath
+  const script = process.env.npm_execpath
   if (!script || !/^np[mx]-cli\.js$/.test(path.basename(script)) || !fs.existsSync(script))
     return ['npm']
-  script = path.join(path.dirname(script), 'npm-cli.js')
-  var node = process.env.npm_node_execpath
-  return [node && fs.existsSync(node) ? node : process.execPath, script]
+  return [process.execPath, path.join(path.dirname(script), 'npm-cli.js')]
 }
 
 /**
@@ -74,30 +57,26 @@ function npmCommand() {
  * untouched.
  */
 function showProgress(title) {
-  var startedAt = Date.now()
-  var seconds = function () {
-    return Math.round((Date.now() - startedAt) / 1000) + ' s'
-  }
+  const startedAt = Date.now()
+  const seconds = () => `${Math.round((Date.now() - startedAt) / 1000)} s`
   if (!process.stderr.isTTY) {
-    process.stderr.write(title + ' (once)…\n')
-    return { stop: function () {} }
+    process.stderr.write(`${title} (once)…\n`)
+    return { stop: () => {} }
   }
-  var draw = function () {
-    process.stderr.write('\r' + title + ' (once)… ' + seconds() + ' ')
-  }
+  const draw = () => process.stderr.write(`\r${title} (once)… ${seconds()} `)
   draw()
-  var timer = setInterval(draw, 1000)
+  const timer = setInterval(draw, 1000)
   return {
-    stop: function (isDone) {
+    stop: (isDone) => {
       clearInterval(timer)
-      process.stderr.write('\r' + title + ' (once)… ' + seconds() + (isDone ? ', done.\n' : '\n'))
+      process.stderr.write(`\r${title} (once)… ${seconds()}${isDone ? ', done.' : ''}\n`)
     },
   }
 }
 
 /** The environment of a program: ours, with these variables. */
 function environment(variables) {
-  return Object.assign({}, process.env, { NO_PROXY: unproxied(), no_proxy: unproxied() }, variables)
+  return { ...process.env, NO_PROXY: unproxied(), no_proxy: unproxied(), ...variables }
 }
 
 /**
@@ -105,7 +84,7 @@ function environment(variables) {
  * well.
  */
 function unproxied() {
-  var typed = process.env.no_proxy || process.env.NO_PROXY || ''
+  const typed = process.env.no_proxy || process.env.NO_PROXY || ''
   if (typed.trim() === '*') return typed
   return (typed ? typed + ',' : '') + 'localhost,127.0.0.1,[::1]'
 }
@@ -114,15 +93,11 @@ function unproxied() {
  * Runs a program in our place: signals are handed on, and its exit code is ours. SIGKILL cannot be
  * handed on, so the program also gets a channel that closes when we end.
  */
-function run(node, words, variables) {
-  var stdio = ['inherit', 'inherit', 'inherit', 'ipc']
-  var child = childProcess.spawn(node, words, { stdio: stdio, env: environment(variables) })
-  child.on('error', function (error) {
-    fail(node + ' cannot run here (' + error.message + '). ' + INSTALL_NODE)
-  })
-  child.on('exit', function (code, signal) {
-    process.exit(exitCodeOf(code, signal))
-  })
+function run(words, variables) {
+  const stdio = ['inherit', 'inherit', 'inherit', 'ipc']
+  const child = childProcess.spawn(process.execPath, words, { stdio, env: environment(variables) })
+  child.on('error', ({ message }) => fail(`${process.execPath} could not be started: ${message}`))
+  child.on('exit', (code, signal) => process.exit(exitCodeOf(code, signal)))
   passSignals(child)
 }
 
@@ -132,17 +107,16 @@ function run(node, words, variables) {
  * orderly end.
  */
 function passSignals(child, instead) {
-  var hasTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY
-  var signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
-  signals.forEach(function (signal) {
-    process.on(signal, function () {
+  const hasTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(signal, () => {
       hasGotSignal = true
       // Without a terminal, as under nohup, the command is meant to outlive one.
       if (signal === 'SIGHUP' && !hasTerminal) return
       interruptedBy = signal
       if (instead || !hasTerminal || signal === 'SIGTERM') child.kill(instead || signal)
     })
-  })
+  }
 }
 
 /**
@@ -150,14 +124,14 @@ function passSignals(child, instead) {
  * signals only to that, and dash then ends without handing them on.
  */
 function endWithNpm() {
-  var script = process.env.npm_lifecycle_script
-  var shell = process.ppid
-  var words = readProcessFile(shell, 'cmdline').split('\0')
-  var isNpmShell = script && words[1] === '-c' && words[2].indexOf(script) === 0
+  const script = process.env.npm_lifecycle_script
+  const shell = process.ppid
+  const words = readProcessFile(shell, 'cmdline').split('\0')
+  const isNpmShell = script && words[1] === '-c' && words[2].startsWith(script)
   // A script with & may want us to outlive it.
   if (!isNpmShell || /[^&>]&(?!&)/.test(script)) return
-  var npmId = findParent(shell)
-  var timer = setInterval(function () {
+  const npmId = findParent(shell)
+  const timer = setInterval(() => {
     if (process.ppid === shell && findParent(shell) === npmId) return
     clearInterval(timer)
     // A signal to the whole group, such as Ctrl-C, must not count twice.
@@ -167,13 +141,12 @@ function endWithNpm() {
 }
 
 function findParent(pid) {
-  var match = /^PPid:\s*(\d+)/m.exec(readProcessFile(pid, 'status'))
-  return match ? match[1] : undefined
+  return /^PPid:\s*(\d+)/m.exec(readProcessFile(pid, 'status'))?.[1]
 }
 
 function readProcessFile(pid, name) {
   try {
-    return fs.readFileSync('/proc/' + pid + '/' + name, 'utf8')
+    return fs.readFileSync(`/proc/${pid}/${name}`, 'utf8')
   } catch {
     return '' // The process has ended, or this is not Linux.
   }
@@ -184,15 +157,14 @@ function exitCodeOf(code, signal) {
 }
 
 function fail(message) {
-  process.stderr.write(message + '\n')
+  process.stderr.write(`${message}\n`)
   process.exit(PLATFORM_FAILED)
 }
 
 module.exports = {
-  INSTALL_NODE: INSTALL_NODE,
-  endWithNpm: endWithNpm,
-  environment: environment,
-  fail: fail,
-  npm: npm,
-  run: run,
+  endWithNpm,
+  environment,
+  fail,
+  npm,
+  run,
 }

@@ -13,7 +13,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/setup-go@v6
         with: { go-version: stable }
       - name: Build the chain
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { ref: '${{ github.event.pull_request.base.sha }}', path: base }
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/setup-go@v6
         with: { go-version: stable }
       - name: Build the chain

@@ -3,6 +3,6 @@ description: Kubernetes clusters on several clouds, shardnet on each, one testne
 runtime:
   name: nodejs
   options:
-    # Node 24 runs TypeScript itself; Pulumi's own loader is for an older language.
+    # Node runs TypeScript itself; Pulumi's own loader is for an older language.
     typescript: false
 main: guard.mjs

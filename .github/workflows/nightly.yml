@@ -62,5 +62,5 @@ jobs:
       - if: matrix.suite == 'native:kernel' || matrix.suite == 'proof' || matrix.suite == 'release:files'
         run: |
           docker run --rm --init --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
-            --workdir /shardnet node:24-bookworm \
+            --workdir /shardnet node:26-bookworm \
             sh -c "git config --global safe.directory /shardnet && .ci/run --exhaustive $SUITE"

@@ -34,7 +34,7 @@ jobs:
       - run: |
           docker run --rm --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
             --env TAG --env REGISTRY --env OWNER --env NPM_COMMAND --env NPM_CLIENT \
-            --env GITHUB_REPOSITORY --env GITHUB_SERVER_URL --workdir /shardnet node:24-bookworm \
+            --env GITHUB_REPOSITORY --env GITHUB_SERVER_URL --workdir /shardnet node:26-bookworm \
             sh -ec "apt-get update && apt-get install --yes libc6 libgcc-s1 libstdc++6
               git config --global safe.directory /shardnet && .ci/release build dist"
       - uses: actions/upload-artifact@v4

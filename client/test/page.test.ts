@@ -5,9 +5,8 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 
 const COMPRESSED_BYTES_MAX = 150_000
-/** What Node 24 has, so that no other test misses it, and Node 20 has not. */
-const TOO_NEW =
-  /\b(?:Promise\.(?:withResolvers|try)|(?:Map|Object)\.groupBy|Array\.fromAsync|URL\.parse|Iterator\.from|Symbol\.dispose)\b/
+/** What Node 26 has, so that no other test misses it, and a current browser has not. */
+const TOO_NEW = /\b(?:Temporal\.|Symbol\.(?:asyncD|d)ispose|(?:Async)?DisposableStack)/
 
 test('the whole client adds at most 150 kB to a page, and needs nothing of Node or the validator', async (t) => {
   const { outputFiles, metafile } = await build({

@@ -35,8 +35,7 @@ const SOLIDITY = 'contracts/src/*.sol'
 /** The projects that the how-tos about contracts and programs work in. */
 const PROJECTS = 'examples/{abci,calls,contracts}/**/*.*'
 
-const LAUNCHER =
-  'cli/{find-node.cjs,install-lock.cjs,kubectl-shardnet.cjs,packaged-nodes.json,processes.cjs}'
+const LAUNCHER = 'cli/{kubectl-shardnet,node-version,processes}.cjs'
 
 /** What `import … from 'shardnet'` loads. It imports only Node's modules. */
 const LIBRARY = 'cli/src/library/launch.ts'
@@ -69,7 +68,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
   ])
   const read = (path: string) => readFileSync(join(projectRoot, path))
   const library = LIBRARY.replace(/\.ts$/, '.js')
-  const { code } = await transform(read(LIBRARY), { loader: 'ts', target: 'node20' })
+  const { code } = await transform(read(LIBRARY), { loader: 'ts', target: 'node26' })
   const inside = LOADED_AS_FILES.map((name) => `node_modules/${name}`)
   const notices = noticesOf([...bundledPackages(metafile), ...inside])
   const files = new Map<string, string | Uint8Array>([

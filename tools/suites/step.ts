@@ -7,7 +7,6 @@ export type Need =
   | 'grafana'
   | 'kubernetes'
   | 'lua'
-  | 'oldest-node'
   | 'prometheus'
   | 'pulumi'
   | 'real-nodes'

@@ -283,7 +283,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
   release: {
     files: { ...e2e('release', 'kubernetes', 'release-tools'), shared: 'release', atOnce: 2 },
     packages: {
-      ...e2e('packages', 'kubernetes', 'oldest-node', 'prometheus', 'chromium'),
+      ...e2e('packages', 'kubernetes', 'prometheus', 'chromium'),
       shared: 'packages',
     },
     dockerfile: e2e('dockerfile', 'buildah'),

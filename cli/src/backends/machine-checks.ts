@@ -42,11 +42,9 @@ export async function checkMachine(): Promise<readonly Check[]> {
   ]
 }
 
+/** The launcher has already refused a Node that is too old. */
 function checkNodeVersion(): Check {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-  const isNew = major > 24 || (major === 24 && minor >= 12)
-  const advice = `start through ${formatCommand([])}, which installs Node 24`
-  return { name: 'Node.js', verdict: isNew ? 'good' : 'bad', found: process.versions.node, advice }
+  return { name: 'Node.js', verdict: 'good', found: process.versions.node, advice: '' }
 }
 
 function checkNamespaces(): Check {

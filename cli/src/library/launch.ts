@@ -1,6 +1,6 @@
 /**
  * The npm package's main export, `launch()`, gives a user's test a testnet of its own. It runs in
- * the user's process, on Node 20 or newer, while a testnet needs Node 24. So this file imports
+ * the user's process, which should not pay for loading a testnet's code. So this file imports
  * nothing at run time but Node's modules, and has the launcher start `host.ts` in a child process,
  * which does the work. A request is one line of JSON on the child's standard input, and its answer
  * one on its standard output (`messages.ts`).

@@ -10,8 +10,6 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ensureTools } from '../cluster/build/build-tools.ts'
-import { oldNodeTools } from '../cluster/build/tool-set.ts'
 import { type Captured, capture } from '../cluster/process/capture.ts'
 import { type PackedFiles, packedFilesIn, packedFolder } from './packed-files.ts'
 
@@ -46,21 +44,14 @@ export class UserMachine {
     }
   }
 
-  static async create(major: 20 | 24): Promise<UserMachine> {
+  static async create(): Promise<UserMachine> {
     const home = realpathSync(mkdtempSync(join(tmpdir(), 'shardnet user-')))
     const machine = new UserMachine(home, packedFilesIn(await packedFolder(join(home, 'files'))))
     for (const folder of [machine.folder, join(home, 'bin')]) mkdirSync(folder)
-    await machine.useNode(major)
+    machine.provide('node', process.execPath)
     for (const name of ['npm', 'npx'])
       machine.provide(name, (await capture('which', [name])).text.trim())
     return machine
-  }
-
-  /** Makes that version the user's `node`. */
-  async useNode(major: 20 | 24): Promise<void> {
-    const old = async () => join(await ensureTools(oldNodeTools), 'node_modules/.bin/node')
-    this.provide('node', major === 20 ? await old() : process.execPath)
-    assert.match(await this.must('node --version'), new RegExp(`^v${major}\\.`))
   }
 
   /** Puts a program on the user's PATH. */

@@ -5,7 +5,6 @@ import {
   grafanaTools,
   kubernetesTools,
   kwokTools,
-  oldNodeTools,
   oldestHelmTools,
   prometheusTools,
   pulumiTools,
@@ -71,7 +70,6 @@ function requirementOf(need: Need): Requirement {
     kubernetes: { tools: [kubernetesTools()] },
     // Argo CD's interpreter is of this version.
     lua: { packages: { 'lua5.1': 'lua5.1' } },
-    'oldest-node': { tools: [oldNodeTools], system: ['linux', 'x64'] },
     prometheus: { tools: [prometheusTools] },
     pulumi: { tools: [pulumiTools], packages: REGISTRY_PACKAGES },
     'real-nodes': { packages: NODE_PACKAGES, system: ['linux', 'root'] },

@@ -142,13 +142,6 @@ export const grafanaTools: ToolSet = {
   module: join(import.meta.dirname, '..', 'grafana'),
 }
 
-/** The oldest Node that the npm packages support. */
-export const oldNodeTools: ToolSet = {
-  kind: 'npm',
-  name: 'node20',
-  module: join(import.meta.dirname, '..', '..', 'packages', 'node-20'),
-}
-
 /** Pulumi's engine and command line, and its provider for Kubernetes. */
 export const pulumiTools: ToolSet = {
   kind: 'compiled',
@@ -229,7 +222,6 @@ export const toolSets: readonly ToolSet[] = [
   kwokTools,
   prometheusTools,
   grafanaTools,
-  oldNodeTools,
   pulumiTools,
   cometbftTools,
   oldCometbftTools,

@@ -19,7 +19,7 @@ const PROGRAM =
 /** The id, the result, and the payee's balance. */
 const PAID = /^[0-9a-f]{64} OK \d+/m
 
-describe('the client, installed into a project on Node 20', () => {
+describe('the client, installed into a project', () => {
   let user: UserMachine
   let origin = ''
   let bundle = ''
@@ -31,10 +31,8 @@ describe('the client, installed into a project on Node 20', () => {
   })
 
   before(async () => {
-    // The command runs on Node 24, which saves fetching it.
-    user = await UserMachine.create(24)
+    user = await UserMachine.create()
     await user.must(`npm install --global '${user.files.command}'`)
-    await user.useNode(20)
     // Under the README's name, whatever this release calls the package.
     await user.must(
       `npm init --yes && npm install --engine-strict '@shardnet/client@file:${user.files.client}'`,
@@ -106,7 +104,7 @@ describe('the client, installed into a project on Node 20', () => {
       await user.must(`'${process.execPath}' '${join(ROOT, 'node_modules/.bin/tsc')}' -p .`)
     })
 
-  test("runs the README's program in Node 20, and in Chromium where CORS allows it", async () => {
+  test("runs the README's program in Node, and in Chromium where CORS allows it", async () => {
     const url = await startTestnet('open', { shards: 2, corsOrigins: [origin] })
     write('pay.mjs', PROGRAM)
     assert.match(await user.must(`node pay.mjs ${url}`), PAID)

@@ -16,7 +16,7 @@ const ROOT = join(import.meta.dirname, '../../../..')
 /** What npx would start, without the time that npx takes. */
 const BIN = 'node_modules/.bin/shardnet'
 
-describe('every command, installed into a project on Node 24', () => {
+describe('every command, installed into a project', () => {
   let user: UserMachine
   let asInstalled: string
   const tried = new Set<string>()
@@ -33,7 +33,7 @@ describe('every command, installed into a project on Node 24', () => {
   const packages = () => user.contentsOf(join(user.folder, 'node_modules'))
 
   before(async () => {
-    user = await UserMachine.create(24)
+    user = await UserMachine.create()
     await user.must(`npm init --yes && npm install '${user.files.command}'`)
     // The commit of a report is never that of the user's repository.
     await user.must(

@@ -7,15 +7,13 @@ import { UserMachine } from '../../packages/user-machine.ts'
 
 const ROOT = join(import.meta.dirname, '../../../..')
 
-describe('the command, installed globally on Node 20', () => {
+describe('the command, installed globally', () => {
   let user: UserMachine
   let installed: string
   let asInstalled: string
-  const fetchedNodes = () =>
-    globSync('.cache/shardnet/*/node_modules/*/bin/node', { cwd: user.home })
 
   before(async () => {
-    user = await UserMachine.create(20)
+    user = await UserMachine.create()
     await user.must(`npm install --global --engine-strict --ignore-scripts '${user.files.command}'`)
     installed = await user.must('dirname "$(dirname "$(realpath "$(command -v shardnet)")")"')
     installed = installed.trim()
@@ -39,34 +37,18 @@ describe('the command, installed globally on Node 20', () => {
     assert.ok(!gunzipSync(readFileSync(user.files.command)).includes(join(ROOT, 'node_modules')))
   })
 
-  test('tells its version and its help without fetching anything', async () => {
+  test('tells its version and its help', async () => {
     assert.equal(await user.must('shardnet --version'), `${user.files.version}\n`)
     for (const words of ['', '--help', 'help'])
       assert.match(await user.must(`shardnet ${words}`), /^Usage: shardnet \[options\]/)
     for (const words of ['up --help', 'help up'])
       assert.match(await user.must(`shardnet ${words}`), /^Usage: shardnet up /)
     assert.match(await user.must('kubectl-shardnet logs --help'), /^Usage: shardnet logs /)
-    assert.deepEqual(fetchedNodes(), [])
   })
 
-  test('refuses a Node whose hash is not the expected one', async () => {
-    const copy = join(user.home, 'copy')
-    await user.must(`mkdir '${copy}' && cp -r cli package.json '${copy}'`, installed)
-    const table = join(copy, 'cli/packaged-nodes.json')
-    const nodes = JSON.parse(readFileSync(table, 'utf8'))
-    nodes['linux-x64'].integrity = `sha512-${Buffer.alloc(64).toString('base64')}`
-    writeFileSync(table, JSON.stringify(nodes))
-    const { code, text } = await user.run('node cli/launch.cjs ls', copy)
-    assert.equal(code, 3, text)
-    assert.match(text, /Node 20\S+ is older than 24, .*EINTEGRITY.*Please install/s)
-    assert.deepEqual(fetchedNodes(), [])
-  })
-
-  test('fetches Node 24 once, also for two commands at a time', async () => {
-    const both = await Promise.all([user.must('shardnet doctor'), user.must('shardnet doctor')])
-    assert.equal(both.join('').match(/Fetching Node 24/g)?.length, 1)
-    for (const text of both) assert.match(text, /^good +Node\.js +24\./m)
-    assert.equal(fetchedNodes().length, 1)
+  test("runs on the user's Node, and keeps its files in the user's home", async () => {
+    const checks = await user.must('shardnet doctor')
+    assert.equal(/^good +Node\.js +(\S+)/m.exec(checks)?.[1], process.versions.node)
     const later = await user.must('shardnet report ls')
     assert.equal(later, `No reports in ${user.home}/.shardnet/.reports. Try: shardnet start\n`)
   })
@@ -91,7 +73,7 @@ describe('the command, installed globally on Node 20', () => {
     assert.deepEqual(readdirSync(user.folder), [])
   })
 
-  test('launch() runs a testnet from a program on Node 20, and has types that compile alone', async () => {
+  test('launch() runs a testnet from a program, and has types that compile alone', async () => {
     const project = join(user.home, 'project')
     await user.must(
       `mkdir -p '${project}/node_modules' && ln -s '${installed}' '${project}/node_modules/shardnet'`,
@@ -115,7 +97,7 @@ describe('the command, installed globally on Node 20', () => {
 })
 
 test('under npx, the suggested command line starts the same package', async (context) => {
-  const user = await UserMachine.create(24)
+  const user = await UserMachine.create()
   context.after(() => user.remove('true'))
   // npx installs into npm's cache, which other tests share with this machine.
   const cache = join(user.home, '.npm')
