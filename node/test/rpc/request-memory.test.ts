@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { Agent, IncomingMessage, request, ServerResponse } from 'node:http'
-import { Socket } from 'node:net'
-import { test } from 'node:test'
+import { IncomingMessage, ServerResponse } from 'node:http'
+import { type AddressInfo, connect, Socket } from 'node:net'
+import { test, type TestContext } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { queryObjects } from 'node:v8'
 import { WebSocket } from 'ws'
 import { FairScheduler } from '../../src/host/common/fair-scheduler.ts'
 import { readBody } from '../../src/host/common/read-body.ts'
 import { Connections, HttpClient } from '../../src/host/rpc/connections.ts'
+import { createHttpServer, listen } from '../../src/host/rpc/http-server.ts'
 import { resolveRpcLimits } from '../../src/host/rpc/rpc-limits.ts'
 import { startServer } from './fixture.ts'
 
@@ -60,24 +61,45 @@ test('a WebSocket message may have one fragment for every 512 bytes of its limit
   assert.equal(await outcomeOf(9), 1008)
 })
 
-test('each body of a connection may have 4,096 chunks', async () => {
-  const { address } = await startServer({ requestTimeoutMs: 600_000 })
-  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
-  const statusOf = async (chunks: number) => {
-    const headers = { 'content-type': 'application/json' }
-    const call = request(`http://${address}/`, { method: 'POST', headers, agent })
-    // Node would join the writes of one tick into one chunk.
-    await once(call, 'socket')
-    const answered = once(call, 'response') as Promise<[IncomingMessage]>
-    const status = answered.then(([response]) => response.resume().statusCode).catch(() => null)
-    for (const byte of CALL.padEnd(chunks)) await nextTurn(call.write(byte))
-    call.end()
-    return status
+/** Connects to a server that reads no body, so that all parts of one stay in its memory. */
+async function connectToIdleServer(context: TestContext) {
+  const limits = resolveRpcLimits({ requestTimeoutMs: 600_000, idleTimeoutMs: 600_000 })
+  const server = createHttpServer(limits, createConnections())
+  await listen(server, '127.0.0.1', 0)
+  const port = (server.address() as AddressInfo).port
+  const socket = connect({ host: '127.0.0.1', port, noDelay: true }).resume()
+  context.after(() => server.close().closeAllConnections())
+  /** Sends a body, each read only once the last has arrived. Returns the bytes that were kept. */
+  return async (reads: readonly string[]): Promise<number | 'closed'> => {
+    socket.write('POST / HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\r\n')
+    const [message, response] = (await once(server, 'request')) as [IncomingMessage, ServerResponse]
+    let sent = 0
+    for (const text of reads) {
+      socket.write(text.replaceAll(/./g, '1\r\n$&\r\n'))
+      sent += text.length
+      while (message.readableLength < sent && !message.socket.destroyed) await nextTurn()
+    }
+    if (message.socket.destroyed) return 'closed'
+    const kept = message.readableLength
+    socket.write('0\r\n\r\n')
+    await once(message.resume(), 'end')
+    await once(response.end(), 'close')
+    return kept
   }
+}
+
+test('each body of a connection may arrive in 4,096 socket reads', async (context) => {
+  const send = await connectToIdleServer(context)
+  const sendSingly = (bytes: number) => send(Array.from({ length: bytes }, () => 'a'))
   assert.deepEqual(
-    [await statusOf(4_096), await statusOf(99), await statusOf(4_097)],
-    [200, 200, null],
+    [await sendSingly(4_096), await sendSingly(99), await sendSingly(4_097)],
+    [4_096, 99, 'closed'],
   )
+})
+
+test('the chunks of one socket read are kept, and counted, as one part', async (context) => {
+  const send = await connectToIdleServer(context)
+  assert.equal(await send(Array.from({ length: 10 }, () => 'a'.repeat(1_000))), 10_000)
 })
 
 for (const kind of ['send', 'ping'] as const)

@@ -10,11 +10,11 @@ import { chooseClientSchedulingGroup, SocketReader } from './socket-reader.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
 /**
- * Memory that a part (a WebSocket message, a ping or a chunk of a body) and an unsent write take
- * besides their bytes. One socket read can have ten thousand parts.
+ * Memory that a part (a WebSocket message, a ping, or the piece of a body in one socket read) and an
+ * unsent write take besides their bytes. One socket read can have ten thousand parts.
  */
 const OVERHEAD_BYTES = { part: 1_024, write: 256 }
-/** Maximum queued messages, pings or chunks per client. It fits 2 MiB in 512-byte chunks. */
+/** Maximum queued parts per client. It fits a body of 2 MiB in reads of 512 bytes. */
 const PARTS_MAX = 4_096
 /**
  * Estimated milliseconds of a socket read, which comes before the client's turn: the system call,
@@ -34,7 +34,7 @@ export class HttpClient implements ClientConnection {
   response: ServerResponse | null = null
   /**
    * The number of the client's queued WebSocket messages and pings, or of its request body's
-   * chunks.
+   * pieces.
    */
   parts = 0
   isWebSocket = false
@@ -155,7 +155,7 @@ export class Connections {
   }
 
   /**
-   * Counts a received WebSocket message, ping or body chunk against the memory limits, which may
+   * Counts a received WebSocket message, ping or piece of a body against the memory limits, which may
    * disconnect this client or others. Returns whether this client is still connected.
    */
   admitPart(socket: Socket): boolean {

@@ -8,7 +8,7 @@ const CONNECTIONS_CHECK_MS = 1000
 
 /** Creates an HTTP server with the timeouts of `limits`, whose sockets `connections` bounds. */
 export function createHttpServer(limits: RpcLimits, connections: Connections): Server {
-  // Node queues the chunks of a body before anybody reads them.
+  // Node queues a body before anybody reads it, in one piece for each socket read.
   class CountedMessage extends IncomingMessage {
     override push(chunk: unknown): boolean {
       return (chunk === null || connections.admitPart(this.socket)) && super.push(chunk)

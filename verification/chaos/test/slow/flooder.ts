@@ -20,7 +20,7 @@ export interface FloodOrder {
   readonly calls: number
 }
 
-/** The most chunks that a body may have. */
+/** The most parts that a client may have queued. */
 const CHUNKS = 4_096
 
 const REQUESTS = {
