@@ -64,7 +64,9 @@ test('a WebSocket message may have one fragment for every 512 bytes of its limit
 /** Connects to a server that reads no body, so that all parts of one stay in its memory. */
 async function connectToIdleServer(context: TestContext) {
   const limits = resolveRpcLimits({ requestTimeoutMs: 600_000, idleTimeoutMs: 600_000 })
-  const server = createHttpServer(limits, createConnections())
+  const connections = createConnections()
+  const server = createHttpServer(limits, connections)
+  server.on('request', (message, response) => connections.onRequest(message.socket, response))
   await listen(server, '127.0.0.1', 0)
   const port = (server.address() as AddressInfo).port
   const socket = connect({ host: '127.0.0.1', port, noDelay: true }).resume()
