@@ -65,6 +65,7 @@ function run(conduct: Conduct, size = 4, isBehind = (_seat: number, _nowMs: numb
       isBehind: (_, seat) => isBehind(seat, nowMs),
     },
     statuses: { refuse: () => assert.fail('no refusal is permanent') },
+    usedNonces: { onRefused: () => assert.fail('no nonce is used') },
     tally,
     shards: 1,
     validatorsPerShard: links.length,

@@ -48,6 +48,10 @@ export class FakeValidator {
   ignored = 0
   /** Refusal code for everything, or 0. */
   refuseWith = 0
+  /** Returns the refusal code for one transaction, or 0. */
+  refuse: (bytes: Uint8Array) => number = () => 0
+  /** The delay with which it reports blocks. */
+  reportDelayMs = 0
   /** Submissions answered with BUSY before any is taken. */
   busyLeft = 0
   /** What it reports in place of an event. */
@@ -82,7 +86,11 @@ export class FakeValidator {
   }
 
   async start(port = this.port): Promise<void> {
-    const server = createServer((_request, response) => response.writeHead(404).end())
+    // It answers every request as one for an account.
+    const server = createServer((_request, response) => {
+      const account = { balance: '0', nonceBase: 0, nonceBitmap: '0x0', proof: null }
+      response.end(JSON.stringify([{ id: 0, result: { ...account, height: this.#chain.length } }]))
+    })
     const sockets = new WebSocketServer({ server, path: STREAM_PATH })
     sockets.on('connection', (socket) => this.#onConnection(socket))
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
@@ -111,6 +119,12 @@ export class FakeValidator {
     await promise
   }
 
+  /** Takes a transaction for the next block. */
+  pool(bytes: Uint8Array): void {
+    this.#pool.push({ bytes, validator: this.#validator })
+    this.#onPooled()
+  }
+
   takePool(): readonly Pooled[] {
     const pool = this.#pool
     this.#pool = []
@@ -118,7 +132,11 @@ export class FakeValidator {
   }
 
   announce(block: Block): void {
-    for (const session of this.#sessions) this.#sendEvent(session, block)
+    const report = () => {
+      for (const session of this.#sessions) this.#sendEvent(session, block)
+    }
+    if (this.reportDelayMs === 0) report()
+    else setTimeout(report, this.reportDelayMs)
   }
 
   #onConnection(socket: WebSocket): void {
@@ -173,17 +191,25 @@ export class FakeValidator {
       this.busyLeft -= 1
       return send(session, { kind: 'busy', firstReference, count, retryAfterMs: 50 })
     }
-    if (this.refuseWith !== 0) {
-      const code = this.refuseWith as 1
-      const refusals = Array.from({ length: count }, (_, i) => ({
+    const answers = transactions.map((each, i) => {
+      return {
+        each,
         reference: firstReference + i,
-        code,
-      }))
-      return send(session, { kind: 'refused', refusals })
-    }
-    for (const each of transactions) this.#pool.push({ bytes: each, validator: this.#validator })
-    this.#onPooled()
-    send(session, { kind: 'acknowledged', ranges: [{ firstReference, count }] })
+        code: (this.refuseWith || this.refuse(each)) as 0 | 1,
+      }
+    })
+    const refusals = answers.flatMap(({ reference, code }) =>
+      code === 0 ? [] : { reference, code },
+    )
+    if (refusals.length > 0) send(session, { kind: 'refused', refusals })
+    const taken = answers.filter(({ code }) => code === 0)
+    if (taken.length === 0) return
+    for (const { each } of taken) this.pool(each)
+    const ranges = taken.map(({ reference }) => ({ firstReference: reference, count: 1 }))
+    send(session, {
+      kind: 'acknowledged',
+      ranges: refusals.length > 0 ? ranges : [{ firstReference, count }],
+    })
   }
 
   #sendEvent(session: Session, block: Block): void {

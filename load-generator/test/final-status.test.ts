@@ -25,13 +25,17 @@ class Fixture {
   readonly statuses: (FinalStatus & { readonly name: string })[] = []
   readonly nonces: string[] = []
   readonly #names = new Map<number, string>()
-  readonly counter = new FinalStatusTracker(this.flight, {
-    onFinalStatus: (row, status) =>
-      this.statuses.push({ ...status, name: this.#names.get(row) ?? '' }),
-    onNonce: (row, spent) =>
-      this.nonces.push(`${this.#names.get(row)} ${spent ? 'spent' : 'free'}`),
-    onTraceless: () => undefined,
-  })
+  readonly counter = new FinalStatusTracker(
+    this.flight,
+    {
+      onFinalStatus: (row, status) =>
+        this.statuses.push({ ...status, name: this.#names.get(row) ?? '' }),
+      onNonce: (row, spent) =>
+        this.nonces.push(`${this.#names.get(row)} ${spent ? 'spent' : 'free'}`),
+      onTraceless: () => undefined,
+    },
+    { usedByOthers: 0 },
+  )
 
   send(
     name: string,
@@ -371,6 +375,16 @@ test('money that arrives under the tag of a deal that is not settled is no credi
   for (const event of [LOCKED, PAID, decided('deal', 'settled', 1), decided('deal', 'timedOut')])
     fixture.counter.onEvent(event)
   assert.deepEqual(fixture.statusesInWords(), ['deal failed TIMED_OUT'])
+})
+
+test('a deal whose second lock lost its nonce to another client does not count as timed out', () => {
+  const fixture = new Fixture()
+  fixture.sendDeal('deal')
+  fixture.counter.onEvent(LOCKED)
+  const orders = { theirs: resultCode.ok, second: resultCode.stale }
+  fixture.counter.onEvent(eventOf({ shard: 1, orders }))
+  fixture.counter.onEvent(decided('deal', 'timedOut'))
+  assert.equal(fixture.statusesInWords().at(-1), 'deal failed DISPLACED')
 })
 
 test('a deal without a decision is lost, or fails with the code of its failed lock', () => {

@@ -78,6 +78,7 @@ function run({
       isBehind: () => false,
     },
     statuses: { refuse: () => assert.fail('no refusal is permanent') },
+    usedNonces: { onRefused: () => assert.fail('no nonce is used') },
     tally,
     shards: 1,
     validatorsPerShard: validators.length,

@@ -45,7 +45,6 @@ const GOOD: RunEvidence = {
   sent: 100,
   failures: [],
   lost: 0,
-  refusals: {},
   unobserved: 0,
   unseen: [],
   isWindowUnseen: false,
@@ -215,14 +214,6 @@ const table: readonly (readonly [string, Partial<RunEvidence>, Verdict['kind']])
     'failed',
   ],
 ]
-
-test('lost transactions are told with the refusals that may explain them', () => {
-  const refusals = { NONCE_USED: 25, DISK_LOW: 2_400 }
-  assert.deepEqual(decideVerdict({ ...GOOD, lost: 3, refusals }).reasons.slice(1), [
-    'Refusals by validators that were short of disk space (DISK_LOW): 2,400',
-  ])
-  assert.equal(decideVerdict({ ...GOOD, refusals }).kind, 'passed')
-})
 
 for (const [name, change, expected] of table) {
   test(`verdict: ${name} is ${expected}`, () => {

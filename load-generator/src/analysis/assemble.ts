@@ -223,6 +223,7 @@ function summariseCounts(tally: Tally): LoadFigures['counts'] {
     unobserved: tally.unobserved,
     failedByCode: Object.fromEntries(tally.failedByCode),
     refusedByCode: Object.fromEntries(tally.refusedByCode),
+    ...(tally.lostByAnswer.size > 0 && { lostByAnswer: Object.fromEntries(tally.lostByAnswer) }),
     overdue: tally.overdue.groups,
   }
 }

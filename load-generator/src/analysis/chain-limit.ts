@@ -159,7 +159,10 @@ export function findChainBottleneck(result: LoadFigures, chain: ChainResult): Bo
       text: testnet ? 'No resource was saturated.' : 'No bottleneck is visible to a client.',
       loads,
     }
-  const text = `The nodes accepted more transactions than they put into blocks, which came every ${formatMs(steadyState.blockIntervalMs)}. A client cannot see why.`
+  const why = counts.lostByAnswer
+    ? 'The verdict quotes their last answers'
+    : 'A client cannot see why'
+  const text = `The nodes accepted more transactions than they put into blocks, which came every ${formatMs(steadyState.blockIntervalMs)}. ${why}.`
   return { kind: 'unknown', text, loads }
 }
 

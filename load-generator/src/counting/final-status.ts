@@ -9,6 +9,7 @@ import type { LegEnds } from './kind-latencies.ts'
  * - `refused`: the validators did not admit it, for the permanent reason `code`.
  * - `expired`: its validity ended, and no block had ordered it.
  * - `lost`: it had its full time, its shards could be seen, and none of these became known.
+ *   `answer` is the refusal with which a node last answered it, if one did.
  * - `unobserved`: the generator cannot tell: it did not see enough of the validators, or the run
  *   ended before the transaction's time was up.
  */
@@ -17,8 +18,11 @@ export type FinalStatus =
   | { readonly kind: 'failed'; readonly code: string; readonly foundNoRoom?: boolean }
   | { readonly kind: 'refused'; readonly code: string }
   | { readonly kind: 'expired' }
-  | { readonly kind: 'lost' }
+  | { readonly kind: 'lost'; readonly answer?: string }
   | { readonly kind: 'unobserved' }
+
+/** The code of a transaction that failed because the blocks show that another client used its nonce. */
+export const DISPLACED = 'DISPLACED'
 
 /** A transaction at the moment, `nowMs`, at which its final status became known. */
 export interface Completion {

@@ -64,7 +64,12 @@ type Counter = (typeof counters)[number]
  */
 export const CODE_LENGTH_MAX = 256
 
-export const codeCounters = ['failedByCode', 'refusedByCode', 'refusalsByCode'] as const
+export const codeCounters = [
+  'failedByCode',
+  'refusedByCode',
+  'refusalsByCode',
+  'lostByAnswer',
+] as const
 
 /** A tally as JSON data, which `Tally.add` merges into the tally of another process. */
 export interface TallyRecord {
@@ -129,6 +134,7 @@ export class Tally {
   readonly failedByCode = new Map<string, number>()
   readonly refusedByCode = new Map<string, number>()
   readonly refusalsByCode = new Map<string, number>()
+  readonly lostByAnswer = new Map<string, number>()
   #window: MeasuredWindow
   /** The last height that was seen of each shard, and since when. */
   #tips: readonly { readonly height: number; readonly sinceMs: number }[] = []
@@ -284,6 +290,7 @@ export class Tally {
         return
       case 'lost':
         this.lost += 1
+        if (status.answer !== undefined) increment(this.lostByAnswer, status.answer)
         return
       case 'unobserved':
         this.unobserved += 1

@@ -52,6 +52,7 @@ export function renderTransactionsSection(result: LoadResult): Markup {
     ...byCode('Refused', counts.refusedByCode),
     ['Expired', formatCount(counts.expired)],
     ['Lost', formatCount(counts.lost)],
+    ...byCode('Lost after the answer', counts.lostByAnswer ?? {}),
     ['Not observed', formatCount(counts.unobserved)],
   ]
   const answers: Row[] = [

@@ -117,6 +117,12 @@ const Counts = z.strictObject({
   ),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
+  lostByAnswer: z
+    .record(z.string(), count)
+    .optional()
+    .describe(
+      'The lost transactions whose last answer from a node was a refusal, by that refusal.',
+    ),
   overdue: Overdue,
 })
 

@@ -4,6 +4,7 @@ import { minSamplesForPercentile } from '../counting/latency-histogram.ts'
 import { CARRIED_SHARE_MIN } from './carried.ts'
 import type { RunEvidence } from './evidence.ts'
 import { countFailures, describeFailureGroup, exceedsFailureLimit } from './failures.ts'
+import { describeLastAnswers } from './observations.ts'
 import { formatInvariantResult } from '../result/scenario-shape.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
 
@@ -12,8 +13,6 @@ const OVERLOAD_SHARE_MIN = 0.8
 /** The minimum share of the offered rate that must commit again after an overload. */
 const AFTER_SHARE_MIN = 0.95
 const SENTENCES_SHOWN_MAX = 3
-/** Refusals that concern the validator, after which a transaction is retried until it is lost. */
-const VALIDATOR_REFUSALS = { DISK_LOW: 'were short of disk space', NOT_VOTING: 'did not vote' }
 
 /** A criterion, with the sentences that a verdict says of it when it is not met. */
 export interface Check extends CriterionOutcome {
@@ -138,7 +137,7 @@ function checkFailed({ failures, sent, unobserved, criteria }: RunEvidence): Che
 
 function checkLost({
   lost,
-  refusals,
+  lostByAnswer,
   unobserved,
   sent,
   criteria: { lostMax },
@@ -150,13 +149,7 @@ function checkLost({
   if (lost > lostMax) {
     const allowed = lostMax === 0 ? '' : `, and criteria.lostMax allows ${formatCount(lostMax)}`
     const reason = `${formatCount(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`
-    const causes = Object.entries(VALIDATOR_REFUSALS).flatMap(([code, why]) => {
-      const count = refusals[code] ?? 0
-      return count === 0
-        ? []
-        : [`Refusals by validators that ${why} (${code}): ${formatCount(count)}`]
-    })
-    return { ...check, outcome: 'missed', reasons: [reason, ...causes] }
+    return { ...check, outcome: 'missed', reasons: [reason, ...describeLastAnswers(lostByAnswer)] }
   }
   return { ...check, outcome: sent > 0 && unobserved === 0 ? 'met' : 'unknown', reasons: [] }
 }

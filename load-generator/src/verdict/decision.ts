@@ -116,6 +116,7 @@ function listNotes(evidence: RunEvidence, basic: readonly Check[], areFiguresJud
     ...describeUnobserved(evidence),
     ...collectReasons(basic, 'met'),
     ...describeTolerated(evidence),
+    ...(evidence.otherClients ?? []),
     ...doubts.map((text, i) => (i === 0 ? `${text}${aside}` : text)),
     ...(criteria.steady ? describeShortness(evidence) : []),
     ...(warmUpPeakMs === null ? [] : [warmUp]),

@@ -1,6 +1,7 @@
 import { isWatchOnlyRun } from '../result/chain-shape.ts'
 import type { Criteria } from '../analysis/criteria.ts'
 import { type Failure, groupFailures } from './failures.ts'
+import { describeDisplaced } from './observations.ts'
 import {
   findHighestPercentile,
   type JudgedLatency,
@@ -54,8 +55,9 @@ export interface RunEvidence {
   readonly isUnloaded?: boolean
   readonly failures: readonly Failure[]
   readonly lost: number
-  /** The number of refusals by single validators for each code, whatever the final status was. */
-  readonly refusals: LoadFigures['admission']['refusalsByCode']
+  readonly lostByAnswer?: LoadFigures['counts']['lostByAnswer']
+  /** Notes on other clients that used the load's nonces. */
+  readonly otherClients?: readonly string[]
   readonly unobserved: number
   readonly unseen: LoadFigures['unseen']
   /** Whether a shard went unobserved in the window without a fault or restart that explains it. */
@@ -100,6 +102,7 @@ export function collectVerdictEvidence(result: LoadFigures, safety: SafetyCheck)
   const stages = resharding?.stages ?? [result]
   const excuses = findExcusedDowntimes(result)
   const deviations = events.filter(({ deviation }) => deviation).map(({ text }) => text)
+  const displaced = describeDisplaced(counts)
   return {
     terms: chooseVerdictWording(result),
     criteria: result.configuration.criteria,
@@ -113,7 +116,8 @@ export function collectVerdictEvidence(result: LoadFigures, safety: SafetyCheck)
     isUnloaded: isWatchOnlyRun(result),
     failures: groupFailures(result),
     lost: counts.lost,
-    refusals: result.admission.refusalsByCode,
+    lostByAnswer: counts.lostByAnswer,
+    otherClients: displaced.notes,
     unobserved: counts.unobserved,
     unseen,
     isWindowUnseen: stages.some(({ window }) => hasUnexplainedUnseen(window, result)),
@@ -122,6 +126,7 @@ export function collectVerdictEvidence(result: LoadFigures, safety: SafetyCheck)
     contradictions: result.admission.contradictions,
     deviations: [
       ...new Set([...deviations, ...describeEvictions(excuses, chooseVerdictWording(result))]),
+      ...displaced.deviations,
     ],
     // A load on Ethereum chains has no stages, so only its events show a resharding's pause.
     events: events.filter(

@@ -1,5 +1,7 @@
+import { DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
+import { DISPLACED_CAUSE } from './observations.ts'
 import {
   type ExcusedDowntime,
   selectShardDowntimes,
@@ -17,10 +19,10 @@ export interface Failure {
   readonly count: number
   /**
    * `planned`: the workload causes the failure, or a shard has an excuse. `unclear`: a gap in the
-   * generator's observation may have caused it. Only `unplanned` failures count against
+   * generator's observation may have caused it. `foreign`: another client caused it. Only `unplanned` failures count against
    * `failedMax`.
    */
-  readonly kind: 'planned' | 'unclear' | 'unplanned'
+  readonly kind: 'planned' | 'unclear' | 'foreign' | 'unplanned'
   /** The likely cause, in plain words. */
   readonly why: string
 }
@@ -125,6 +127,7 @@ function explainFailures(result: LoadFigures, name: string, count: number): read
   if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
     return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
   if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
+  if (name === DISPLACED) return [{ count, kind: 'foreign', why: DISPLACED_CAUSE }]
   const overdue = explainOverdue(result, name)
   if (name !== 'REFUSED') return overdue
   const all = result.counts.overdue.filter((group) => group.result === name)

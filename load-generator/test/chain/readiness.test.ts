@@ -30,6 +30,8 @@ class ScriptedNode {
   /** The ticks for which it is down, and then those for which it refuses everything. */
   downTicks = 0
   coldTicks = 0
+  /** The transactions that it has evicted, and whose copies it refuses. */
+  readonly evicted = new Set<string>()
   /** Is called before each block. */
   onTick: (node: ScriptedNode) => void = () => undefined
 
@@ -66,12 +68,13 @@ class ScriptedNode {
 
   #take(transaction: string): object {
     if (this.coldTicks > 0) return { code: 4, codespace: 'sdk', log: 'bad signature' }
+    if (this.evicted.has(transaction)) return { code: 5, log: 'too old for the mempool' }
     if (![...this.blocks.flat(), ...this.pool].includes(transaction)) this.pool.push(transaction)
     return {}
   }
 }
 
-async function load(context: TestContext, node: ScriptedNode) {
+async function load(context: TestContext, node: ScriptedNode, waits: { drainMsMax?: number } = {}) {
   const server = createServer((request, response) => {
     if (node.downTicks > 0) return void response.destroy()
     const reply = (call: Call) => ({ id: call.id, result: node.answer(call) })
@@ -88,6 +91,7 @@ async function load(context: TestContext, node: ScriptedNode) {
     inputs: { endpoints: [`127.0.0.1:${(server.address() as AddressInfo).port}`] },
     arrivals: { process: 'constant', schedule: [{ rate: 20, forMs: 3_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
+    ...waits,
     seed: 1,
     search: null,
     signal: context.signal,
@@ -112,6 +116,17 @@ describe('one node of CometBFT', { concurrency: true }, () => {
     const { counts, admission } = await load(context, node)
     assert.deepEqual([counts.committed, counts.refused], [counts.sent, 0])
     assert.ok((admission.refusalsByCode['sdk code 4: bad signature'] ?? 0) > 0)
+  })
+
+  test('evicts a transaction and refuses its copies, in words that the verdict quotes', async (context) => {
+    const node = new ScriptedNode()
+    node.onTick = () => {
+      if (node.evicted.size === 0 && node.pool.length > 0) node.evicted.add(node.pool.pop() ?? '')
+    }
+    const { verdict } = await load(context, node, { drainMsMax: 4_000 })
+    assert.equal(verdict.kind, 'failed')
+    assert.match(verdict.reasons.join(), /last answer to 1 of the lost .*too old for the mempool/)
+    assert.doesNotMatch(verdict.notes.join(), /may still include/)
   })
 
   test('runs some transactions twice, which count once and are noted', async (context) => {

@@ -415,7 +415,9 @@ export class ChainDriver implements Driver {
         continue
       }
       if (!flight.mayBeHeld) this.#options.source.giveBack(flight.signed)
-      this.#count(flight, { kind: isLost ? 'lost' : 'unobserved' })
+      const refusal = findLastRefusal(flight)
+      const answer = refusal !== null && { answer: this.#submitter.toCounterKey(refusal) }
+      this.#count(flight, isLost ? { kind: 'lost', ...answer } : { kind: 'unobserved' })
       const cause = describeLossCause(flight, this.#outbox.isBehind(flight))
       if (isLost) causes[cause] = (causes[cause] ?? 0) + 1
     }
@@ -438,14 +440,24 @@ export class ChainDriver implements Driver {
   }
 }
 
+/** Returns the text of a transaction's last answer; null unless that was a refusal. */
+function findLastRefusal({ answer }: Flight): string | null {
+  return answer === null || answer.kind === 'accepted' || answer.kind === 'known'
+    ? null
+    : answer.text
+}
+
 /**
  * Describes why a transaction was lost. It never says "dropped", since a node may mine one that it
  * claims not to have.
  */
-function describeLossCause({ answer, mayBeHeld }: Flight, isBehind: boolean): string {
+function describeLossCause(flight: Flight, isBehind: boolean): string {
+  const { answer, mayBeHeld } = flight
   if (answer?.kind === 'nonceUsed') return 'the node says that their nonces are already used'
   if (answer?.kind === 'fee') return 'their fee was too low for the node'
   if (!mayBeHeld) return NEVER_ACCEPTED
+  if (findLastRefusal(flight) !== null)
+    return 'a node had taken them, and their last copy was refused'
   return isBehind
     ? 'they wait behind an earlier nonce of their sender'
     : 'a node accepted them, and may still include them'

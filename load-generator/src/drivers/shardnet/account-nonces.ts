@@ -125,6 +125,19 @@ async function readSome(
   )
 }
 
+/**
+ * Asks a validator for the height of its executed state; null if it does not answer, or its shard
+ * does not have the account.
+ */
+export async function readExecutedHeight(
+  validator: Target,
+  { accountTable }: LoadNetwork,
+  account: number,
+): Promise<number | null> {
+  const answers = await fetchAccounts(validator, accountTable, [account]).catch(() => [])
+  return answers[0]?.result?.height ?? null
+}
+
 async function fetchAccounts(
   validator: Target,
   table: Uint8Array,

@@ -10,13 +10,14 @@
  * depends on how much the rest of its committee holds.
  */
 import type { ValidatorAnswer, ConnectionPool, ValidatorLink } from '@shardnet/node/follow'
-import { refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
+import { refusalCode, refusalNameOf, type RefusalName } from '@shardnet/client/rpc'
 import { INITIAL_GRANT } from '@shardnet/node/client'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { type RetryPauses, Router } from './router.ts'
+import type { UsedNonces } from './used-nonces.ts'
 import type { Tally } from '../../counting/tally.ts'
 
 /**
@@ -43,6 +44,7 @@ export interface DispatchParts {
   readonly flight: FlightTable
   readonly connections: Pick<ConnectionPool, 'chooseLink' | 'isBehind'>
   readonly statuses: Pick<FinalStatusTracker, 'refuse'>
+  readonly usedNonces: Pick<UsedNonces, 'onRefused'>
   readonly tally: Tally
   readonly shards: number
   readonly validatorsPerShard: number
@@ -295,6 +297,7 @@ export class Dispatcher {
 
   #onAcknowledged(link: ValidatorLink, row: number): void {
     const { flight, tally, pauses, nowMs } = this.#parts
+    flight.lastRefusal[row] = 0
     if (flight.acknowledged[row] === 1) {
       // The pause counts from the send, so that repeating the answer cannot prolong it.
       if (this.#isHeldBy(link, row))
@@ -322,7 +325,10 @@ export class Dispatcher {
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
-    const { statuses, tally, validatorsPerShard } = this.#parts
+    const { flight, statuses, usedNonces, tally, validatorsPerShard } = this.#parts
+    // NONCE_TAKEN is also the usual answer to a copy, and would hide the refusals that matter.
+    if (name !== 'NONCE_TAKEN') flight.lastRefusal[row] = refusalCode[name]
+    const needsWitness = name === 'NONCE_USED' && usedNonces.onRefused(link, row)
     if (PERMANENT_REFUSALS.has(name)) {
       const refusers = this.#lastingRefusals.get(row) ?? new Set<number>()
       refusers.add(link.seat.validator)
@@ -330,9 +336,9 @@ export class Dispatcher {
       if (refusers.size > faultyMaxOf(validatorsPerShard)) return statuses.refuse(row, name)
     }
     if (!this.#isHeldBy(link, row)) return
-    if (PERMANENT_REFUSALS.has(name)) return this.#retryAfter(row, 0)
+    if (PERMANENT_REFUSALS.has(name) || needsWitness) return this.#retryAfter(row, 0)
     if (name === 'OUTBOX_FULL') tally.busy += 1
-    // With these two, the validator has an earlier copy or has executed it, so the row stays held.
+    // With these two, the validator may have an earlier copy or have executed it, so the row stays held.
     if (name !== 'NONCE_TAKEN' && name !== 'NONCE_USED') this.backOff(row)
   }
 

@@ -9,7 +9,8 @@
  * finds it by the tag that commit events carry. `dispatcher.ts` chooses its validator and sends it
  * again. `final-status-tracker.ts` derives exactly one final status from confirmed events, refusals
  * and heights. This file reports that status to the tally, and spends or frees the nonce
- * (`nonces.ts`). A load that moves accounts comes from `move-lane.ts` in place of the supplier.
+ * (`nonces.ts`). `used-nonces.ts` finds the transactions whose nonces another client has used. A
+ * load that moves accounts comes from `move-lane.ts` in place of the supplier.
  *
  * A resharding is followed from confirmed commit events alone (`drain-watch.ts`), so f validators
  * can neither fake nor hide one. When it stops the network, the driver pauses the run, and if it is
@@ -32,7 +33,7 @@ import {
   openWebSocketStream,
 } from '@shardnet/node/follow'
 import { must } from '@shardnet/protocol/primitives'
-import type { CommitEvent, Drain } from '@shardnet/protocol/wire'
+import { type CommitEvent, type Drain, faultyMaxOf } from '@shardnet/protocol/wire'
 import { measureMsSinceProposal } from '../../analysis/block-count.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
 import {
@@ -55,7 +56,7 @@ import {
 import { WorkloadError } from '../../common/workload-error.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { hasAccountMoves } from '../../workload/moves.ts'
-import { readNonceWindows } from './account-nonces.ts'
+import { readExecutedHeight, readNonceWindows } from './account-nonces.ts'
 import { Dispatcher } from './dispatcher.ts'
 import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
@@ -68,6 +69,7 @@ import { payingAccountsOf, SIGNED_BYTES_MAX, computeNonceCapacity } from './sign
 import { type Connected, SuccessorSearch } from './successor-search.ts'
 import { Supplier } from './supplier.ts'
 import { computeTransactionBytesMax } from './transaction-bytes.ts'
+import { UsedNonces } from './used-nonces.ts'
 
 /** The time within which f + 1 validators of each shard must be connected. */
 const CONNECT_MS = 15_000
@@ -129,6 +131,7 @@ interface RunSetup extends ShardnetOptions {
 /** The network that a run sends to now. */
 interface Current extends Connected {
   readonly dispatcher: Dispatcher
+  readonly usedNonces: UsedNonces
 }
 
 /**
@@ -169,11 +172,15 @@ class ShardnetDriver implements Driver {
     const { replay } = context.workload
     const parts = { network, nonces, flight: this.#flight }
     this.#lane = hasAccountMoves(replay) ? new MoveLane(replay, parts, context) : null
-    this.#statuses = new FinalStatusTracker(this.#flight, {
-      onNonce: (row, spent) => this.#onNonce(row, spent),
-      onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
-      onTraceless: (row) => this.#current.dispatcher.backOff(row),
-    })
+    this.#statuses = new FinalStatusTracker(
+      this.#flight,
+      {
+        onNonce: (row, spent) => this.#onNonce(row, spent),
+        onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
+        onTraceless: (row) => this.#current.dispatcher.backOff(row),
+      },
+      nonces,
+    )
     this.#drains = new DrainWatch(network.shards)
     this.#current = this.#attachNetwork({
       network,
@@ -188,12 +195,13 @@ class ShardnetDriver implements Driver {
   async prepare(): Promise<void> {
     const { network, targets, nonces, readsNonces } = this.#setup
     const { signal } = this.#context
-    if (readsNonces) await readNonceWindows(network, targets, nonces, signal)
     this.#addressTimer = setInterval(() => this.#followAddresses(), LIST_TARGETS_EVERY_MS)
     await this.#current.connections.connect(CONNECT_MS, signal).catch((error: unknown) => {
       throw error instanceof ConnectError ? new LoadError(error.code, error.message) : error
     })
     for (const address of this.#setup.unplaced ?? []) this.#current.connections.addAddress(address)
+    // Only now, so that the blocks show whatever uses a nonce after it was read.
+    if (readsNonces) await readNonceWindows(network, targets, nonces, signal)
     this.#heightsFirst = this.heights()
     await this.#supplier.supply.whenReady(signal)
   }
@@ -265,9 +273,10 @@ class ShardnetDriver implements Driver {
 
   sweep(): void {
     if (this.#phase === 'drained') return
-    const { connections, dispatcher } = this.#current
+    const { connections, dispatcher, usedNonces } = this.#current
     const heights = this.heights()
     connections.tick(this.#context.clock.nowMs())
+    for (const row of usedNonces.poll(heights)) this.#statuses.displace(row)
     this.#statuses.expire(heights)
     if (this.#phase === 'sending') dispatcher.resendDue(heights)
     connections.flush()
@@ -373,7 +382,13 @@ class ShardnetDriver implements Driver {
   #attachNetwork(connected: Connected): Current {
     const { network, connections } = connected
     const { tally, clock } = this.#context
+    const usedNonces = new UsedNonces(
+      this.#flight,
+      faultyMaxOf(network.validatorsPerShard) + 1,
+      (link, account) => readExecutedHeight(link.target, network, account),
+    )
     const dispatcher = new Dispatcher({
+      usedNonces,
       flight: this.#flight,
       connections,
       statuses: this.#statuses,
@@ -386,7 +401,7 @@ class ShardnetDriver implements Driver {
       nowMs: () => clock.nowMs(),
     })
     this.#logs.push(new ReconfigurationLog(network.shards, connections.seating))
-    return { ...connected, dispatcher }
+    return { ...connected, dispatcher, usedNonces }
   }
 
   /**
@@ -480,6 +495,7 @@ class ShardnetDriver implements Driver {
   #onFinalStatus(row: number, status: FinalStatus): void {
     const flight = this.#flight
     this.#current.dispatcher.forget(row)
+    this.#current.usedNonces.forget(row)
     if (flight.role[row] === flightRole.secondLock || this.#lane?.endMove(row, status)) return
     this.#context.tally.onFinalStatus({
       status,

@@ -1,3 +1,4 @@
+import { refusalNameOf } from '@shardnet/client/rpc'
 import { mustHold } from '@shardnet/protocol/primitives'
 import {
   decisionNameOf,
@@ -7,8 +8,9 @@ import {
   type CommitEvent,
   type Decision,
 } from '@shardnet/protocol/wire'
-import type { FinalStatus } from '../../counting/final-status.ts'
+import { DISPLACED, type FinalStatus } from '../../counting/final-status.ts'
 import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
+import type { NonceTracker } from './nonces.ts'
 
 /** The callbacks of a `FinalStatusTracker`. The row is still filled in when they are called. */
 export interface FinalStatusListener {
@@ -25,6 +27,7 @@ export interface FinalStatusListener {
 
 const COMMITTED: FinalStatus = { kind: 'committed' }
 const EXPIRED: FinalStatus = { kind: 'expired' }
+const BY_OTHER_CLIENT: FinalStatus = { kind: 'failed', code: DISPLACED }
 const LOST: FinalStatus = { kind: 'lost' }
 const UNOBSERVED: FinalStatus = { kind: 'unobserved' }
 
@@ -32,10 +35,14 @@ const UNOBSERVED: FinalStatus = { kind: 'unobserved' }
  * Derives exactly one final status for every transaction in flight from confirmed commit events. A
  * transfer is committed when its debit and all of its credits were reported, and a deal when it is
  * SETTLED and all of its credits were reported. See `FinalStatus` for the others.
+ *
+ * A transaction whose nonce is used fails as `DISPLACED` only if the blocks have a transaction of
+ * another client for each such failure, so that a testnet cannot hide a loss behind that excuse.
  */
 export class FinalStatusTracker {
   readonly #flight: FlightTable
   readonly #listener: FinalStatusListener
+  readonly #nonces: Pick<NonceTracker, 'usedByOthers'>
   /**
    * By a deal's row in the flight table, the final status of its second lock if that ended without
    * paying. The deal cannot settle then.
@@ -47,7 +54,12 @@ export class FinalStatusTracker {
   #blockMs = 0
   #confirmedMs = 0
 
-  constructor(flight: FlightTable, listener: FinalStatusListener) {
+  constructor(
+    flight: FlightTable,
+    listener: FinalStatusListener,
+    nonces: Pick<NonceTracker, 'usedByOthers'>,
+  ) {
+    this.#nonces = nonces
     this.#flight = flight
     this.#listener = listener
   }
@@ -64,7 +76,9 @@ export class FinalStatusTracker {
       const tags = toDataView(batch.tags)
       for (let i = 0; i < batch.count; i++) {
         const row = this.#rowAt(tags, i)
-        if (row !== NO_ROW) this.#onResult(row, event, batch.results[i] ?? 0)
+        const code = batch.results[i] ?? 0
+        if (row !== NO_ROW) this.#onResult(row, event, code)
+        else if (!isResultWithoutEffect(code)) this.#nonces.usedByOthers += 1
       }
     }
     for (const credit of event.credits) {
@@ -97,12 +111,29 @@ export class FinalStatusTracker {
   }
 
   /**
+   * Ends a transaction whose nonce was used in confirmed blocks that do not contain it. It stays in
+   * flight, and returns false, if no transaction of another client can account for that.
+   */
+  displace(row: number): boolean {
+    if (this.#flight.state[row] !== flightState.pending) return false
+    if (this.#nonces.usedByOthers === 0) return false
+    this.#nonces.usedByOthers -= 1
+    this.#listener.onNonce(row, true)
+    this.#end(row, BY_OTHER_CLIENT)
+    return true
+  }
+
+  /**
    * Ends all open transactions when the run is over. One is lost if `hadItsChance` holds for its
    * row and the shard whose report it waits for, and unobserved if not. A deal that only waits for
    * its deadline ends as its second lock did.
    */
   close(hadItsChance: (row: number, shard: number) => boolean): void {
-    this.#endAll(LOST, hadItsChance)
+    const classifyLost = (row: number): FinalStatus => {
+      const answer = refusalNameOf(this.#flight.lastRefusal[row] ?? 0)
+      return answer === null ? LOST : { kind: 'lost', answer }
+    }
+    this.#endAll(classifyLost, hadItsChance)
   }
 
   /**
@@ -111,10 +142,16 @@ export class FinalStatusTracker {
    * lost.
    */
   onDrained(): void {
-    this.#endAll(EXPIRED, () => true)
+    this.#endAll(
+      () => EXPIRED,
+      () => true,
+    )
   }
 
-  #endAll(withoutEffect: FinalStatus, hadItsChance: (row: number, shard: number) => boolean): void {
+  #endAll(
+    withoutEffect: (row: number) => FinalStatus,
+    hadItsChance: (row: number, shard: number) => boolean,
+  ): void {
     const { state, payerShard, payeeShard, rowsUsed } = this.#flight
     const classifyMissing = (row: number, shards: Uint16Array): FinalStatus =>
       hadItsChance(row, shards[row] ?? 0) ? LOST : UNOBSERVED
@@ -123,7 +160,7 @@ export class FinalStatusTracker {
       if (state[row] !== flightState.pending) continue
       const isKnown = hadItsChance(row, payerShard[row] ?? 0)
       if (!isKnown) this.#flight.tracelessResult[row] = 0
-      this.#endWithoutTrace(row, isKnown ? withoutEffect : UNOBSERVED)
+      this.#endWithoutTrace(row, isKnown ? withoutEffect(row) : UNOBSERVED)
     }
     for (let row = 0; row < rowsUsed; row++) {
       if (state[row] === flightState.locked)
@@ -140,6 +177,7 @@ export class FinalStatusTracker {
       this.#flight.payerShard[row] === event.shard &&
       this.#flight.state[row] === flightState.pending
     if (!isOurs) return
+    if (code === resultCode.stale && this.displace(row)) return
     if (this.#flight.role[row] === flightRole.deal && !isResultWithoutEffect(code)) {
       // A first lock that uses its nonce leads to exactly one decision, whatever its result.
       this.#flight.state[row] = flightState.locked
@@ -186,6 +224,7 @@ export class FinalStatusTracker {
     if (this.#flight.state[row] !== flightState.locked) return
     const name = decisionNameOf(code)
     const cause = this.#withoutRoom.has(row) ? { foundNoRoom: true } : {}
+    if (this.#unpaid.get(row) === BY_OTHER_CLIENT) return this.#end(row, BY_OTHER_CLIENT)
     if (name !== 'SETTLED') return this.#end(row, { kind: 'failed', code: name, ...cause })
     this.#flight.state[row] = flightState.debited
     if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)

@@ -92,6 +92,8 @@ export class FlightTable {
   readonly heldSinceMs: Float64Array
   /** How often the transaction was refused for a temporary reason. The count is capped. */
   readonly refusals: Uint8Array
+  /** The code of the transaction's last refusal; 0 without one, or if it was taken since. */
+  readonly lastRefusal: Uint8Array
   /** 1 if the transaction was resent although a validator may still have held it. */
   readonly isCopied: Uint8Array
   /** The validator to which the transaction was last sent. */
@@ -141,6 +143,7 @@ export class FlightTable {
     this.retryMs = new Float64Array(capacity)
     this.heldSinceMs = new Float64Array(capacity)
     this.refusals = new Uint8Array(capacity)
+    this.lastRefusal = new Uint8Array(capacity)
     this.isCopied = new Uint8Array(capacity)
     this.validator = new Uint8Array(capacity)
     this.sends = new Uint16Array(capacity)
@@ -218,6 +221,7 @@ export class FlightTable {
     this.retryMs[row] = 0
     this.heldSinceMs[row] = NOT_HELD
     this.refusals[row] = 0
+    this.lastRefusal[row] = 0
     this.isCopied[row] = 0
     this.validator[row] = 0
     this.sends[row] = 0

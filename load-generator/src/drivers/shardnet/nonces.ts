@@ -17,6 +17,11 @@ export class NonceTracker {
   readonly #spentHigh: Uint32Array
   readonly #returned = new Map<number, number[]>()
   readonly #outstanding: Uint8Array
+  /**
+   * The number of nonces that confirmed blocks have used for transactions of other clients, less
+   * one for each transaction of the load that was put down to them.
+   */
+  usedByOthers = 0
 
   constructor(accounts: number) {
     this.#base = new Uint32Array(accounts)

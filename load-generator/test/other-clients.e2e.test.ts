@@ -1,0 +1,141 @@
+/** Loads beside another client that uses their nonces, and testnets that only say so. */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { test, type TestContext } from 'node:test'
+import { refusalCode } from '@shardnet/client/rpc'
+import { hexOf } from '@shardnet/protocol/primitives'
+import { resolveCriteria, CriteriaSpec } from '../src/analysis/criteria.ts'
+import { LoadResult } from '../src/result/result.ts'
+import { runLoad } from '../src/runs/runs.ts'
+import { judgeRun } from '../src/verdict/verdict.ts'
+import { fakeTestnet, type FakeTestnet } from './fake-testnet.ts'
+import type { FakeValidator } from './fake-validator.ts'
+
+const SENT = 300
+
+/** Returns a validator's refusal code for the load's transaction with this number, or 0. */
+type Conduct = (offer: {
+  readonly number: number
+  readonly bytes: Uint8Array
+  readonly isFirst: boolean
+  readonly seat: number
+  readonly validator: FakeValidator
+}) => number
+
+async function load(t: TestContext, conduct: Conduct, prepare?: (testnet: FakeTestnet) => void) {
+  const testnet = await fakeTestnet(t, { shards: 1 })
+  const numbers = new Map<string, number>()
+  for (const seat of [0, 1, 2, 3]) {
+    const validator = testnet.validator(0, seat)
+    validator.refuse = (bytes) => {
+      const isFirst = !numbers.has(hexOf(bytes))
+      const number = numbers.getOrInsert(hexOf(bytes), numbers.size)
+      return conduct({ number, bytes, isFirst, seat, validator })
+    }
+  }
+  prepare?.(testnet)
+  const figures = await runLoad({
+    network: testnet.network,
+    targets: testnet.targets,
+    workload: {
+      profile: 'payments',
+      crossShard: 0,
+      accounts: 'uniform',
+      payloadBytes: 0,
+      fee: 1,
+      validityHeights: 1_000,
+      seed: 7,
+    },
+    arrivals: { process: 'constant', schedule: [{ rate: 100, forMs: 10 * SENT }] },
+    criteria: resolveCriteria(CriteriaSpec.parse({})),
+    signal: t.signal,
+    pauses: { unansweredMs: 300, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 },
+    drainMsMax: 3_000,
+  })
+  return LoadResult.parse(judgeRun(figures))
+}
+
+/** Another client's transaction with the payer and nonce of the given one. */
+function rivalOf(bytes: Uint8Array): Buffer {
+  return Buffer.concat([bytes.subarray(0, -64), randomBytes(64)])
+}
+
+/** Another client is quicker than the transactions with these numbers, which then get `code`. */
+function overtaking(isOvertaken: (number: number) => boolean, code: number): Conduct {
+  return ({ number, bytes, isFirst, validator }) => {
+    if (!isOvertaken(number)) return 0
+    if (isFirst) validator.pool(rivalOf(bytes))
+    return code
+  }
+}
+
+for (const [how, code] of Object.entries({ refused: refusalCode.NONCE_USED, 'found stale': 0 }))
+  test(`a transaction that is ${how} after a payment by hand is noted, and fails nothing`, async (t) => {
+    const { counts, verdict } = await load(
+      t,
+      overtaking((number) => number === 50, code),
+    )
+    assert.deepEqual([counts.committed, counts.failedByCode], [SENT - 1, { DISPLACED: 1 }])
+    assert.ok(['passed', 'generatorLimited'].includes(verdict.kind), verdict.reasons.join())
+    assert.match(
+      verdict.notes.join(),
+      /1 of 300 transactions could not run, because another client/,
+    )
+  })
+
+test('a second load on the same accounts makes a run invalid', async (t) => {
+  const conduct = overtaking((number) => number % 2 === 0, refusalCode.NONCE_USED)
+  const { counts, verdict } = await load(t, conduct)
+  assert.deepEqual([verdict.kind, counts.lost], ['invalid', 0])
+  assert.match(verdict.reasons.join(), /150 of 300 transactions could not run/)
+})
+
+test('a testnet that calls more nonces used than other clients have used fails', async (t) => {
+  const { counts, verdict } = await load(t, ({ number, bytes, isFirst, validator }) => {
+    if (number === 50 && isFirst) validator.pool(rivalOf(bytes))
+    return [50, 60, 70].includes(number) ? refusalCode.NONCE_USED : 0
+  })
+  assert.deepEqual([verdict.kind, counts.lostByAnswer], ['failed', { NONCE_USED: 2 }])
+  assert.match(verdict.reasons.join(), /last answer to 2 of the lost .* was “NONCE_USED”/)
+})
+
+/** Another client pays from an account that the load does not have. */
+function payBeside({ bytes, validator }: Parameters<Conduct>[0]): void {
+  validator.pool(rivalOf(bytes).fill(randomBytes(32), 8, 40))
+}
+
+test('one validator that calls every nonce used costs nothing, also beside another client', async (t) => {
+  const { counts } = await load(t, (offer) => {
+    payBeside(offer)
+    return offer.seat === 0 ? refusalCode.NONCE_USED : 0
+  })
+  assert.equal(counts.committed, SENT)
+})
+
+test('a nonce that the load’s own copy has used is not put down to another client', async (t) => {
+  let executed = new Set<string>()
+  const hasRun = (bytes: Uint8Array) => executed.has(hexOf(bytes.subarray(-64, -56)))
+  const conduct: Conduct = (offer) => {
+    payBeside(offer)
+    // The first validator lies and lets it run, and its copies are refused before the load sees that.
+    if (offer.isFirst) offer.validator.pool(offer.bytes)
+    return offer.isFirst || hasRun(offer.bytes) ? refusalCode.NONCE_USED : refusalCode.NONCE_TAKEN
+  }
+  const { counts, admission } = await load(t, conduct, (testnet) => {
+    executed = testnet.executedOk
+    for (const seat of [0, 1, 2, 3]) testnet.validator(0, seat).reportDelayMs = 1_200
+  })
+  assert.ok((admission.refusalsByCode['NONCE_USED'] ?? 0) >= 2)
+  assert.equal(counts.committed, SENT)
+})
+
+test('lost transactions are told with their own last answer, and with no other', async (t) => {
+  const { verdict } = await load(t, ({ number, isFirst }) => {
+    if (number === 50) return refusalCode.DISK_LOW
+    return isFirst ? refusalCode.NOT_VOTING : 0
+  })
+  assert.deepEqual(
+    verdict.reasons.filter((reason) => reason.includes('answer to')),
+    ['The last answer to 1 of the lost transactions was “DISK_LOW” (short of disk space)'],
+  )
+})
