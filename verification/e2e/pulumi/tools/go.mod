@@ -1,6 +1,8 @@
+// The engine and the provider share their libraries, which are compiled once. So the engine stays at the release that
+// the provider was written for: the provider does not compile with the newest.
 module shardnet.dev/e2e/pulumi/tools
 
-go 1.26
+go 1.27.0
 
 tool github.com/pulumi/pulumi/pkg/v3/cmd/pulumi
 

@@ -3,6 +3,6 @@
 // itself (charts, YAML files and kustomizations as components), and no program here has one.
 module github.com/pulumi/pulumi-kubernetes/sdk/v4
 
-go 1.26
+go 1.27.0
 
 require github.com/pulumi/pulumi/sdk/v3 v3.215.0
