@@ -22,7 +22,7 @@ test('the whole client adds at most 150 kB to a page, and needs nothing of Node 
   const { length } = gzipSync(code)
   t.diagnostic(`${length} bytes with gzip`)
   assert.ok(length <= COMPRESSED_BYTES_MAX, `${length} bytes`)
-  assert.ok(!code.includes('WebAssembly'), 'React Native has none')
+  assert.ok(!code.includes('WebAssembly'), 'a strict content security policy refuses it')
   assert.equal(TOO_NEW.exec(code)?.[0], undefined)
   const packages = Object.keys(metafile.inputs).flatMap(
     (path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? [],

@@ -157,8 +157,7 @@ function collectNamedRoots(epochs: readonly KeptEpoch[]): Map<number, NamedRoots
   const named = new Map<number, NamedRoots[]>()
   for (const { header } of epochs.flatMap(({ chain }) => chain.blocks)) {
     const { height, roots } = header.executed
-    const namers = named.get(height) ?? []
-    named.set(height, namers)
+    const namers = named.getOrInsertComputed(height, () => [])
     namers.push({ height: header.height, roots })
   }
   return named

@@ -72,8 +72,7 @@ export class FindingLog {
     const isExpected = this.#faulty.some(isOwner)
     if (isExpected && (code === 'misbehaviour' || code === 'authorEquivocation')) return
     const kind = `${finding.code} ${finding.shard} ${shard}/${validator ?? ''}`
-    const known = this.#kinds.get(kind) ?? new Map<string, Finding>()
-    this.#kinds.set(kind, known)
+    const known = this.#kinds.getOrInsertComputed(kind, () => new Map<string, Finding>())
     known.set(`${finding.height ?? ''} ${finding.message}`, finding)
   }
 

@@ -132,11 +132,12 @@ export class EpochRecords {
   addProposal(proposal: Proposal, recordBytes: Uint8Array, validator: number): Hash {
     const blockHash = blockHashOf(proposal.header)
     const copyKey = hash('sha256', recordBytes)
-    let block = this.blocks.get(blockHash)
-    if (block === undefined) {
-      block = { hash: blockHash, header: proposal.header, body: proposal.body, copies: new Map() }
-      this.blocks.set(blockHash, block)
-    }
+    const block = this.blocks.getOrInsertComputed(blockHash, () => ({
+      hash: blockHash,
+      header: proposal.header,
+      body: proposal.body,
+      copies: new Map(),
+    }))
     if (block.copies.has(copyKey)) return blockHash
     const { parentCertificate, skipCertificates, commitCertificate, signature } = proposal
     const hasNamedBody = bodyRootOf(proposal.body) === proposal.header.bodyRoot

@@ -8,11 +8,7 @@ export class RecordReader {
 
   read(place: RecordLocation): Buffer {
     const bytes = Buffer.allocUnsafe(place.length)
-    let file = this.#files.get(place.file)
-    if (file === undefined) {
-      file = openSync(place.file, 'r')
-      this.#files.set(place.file, file)
-    }
+    const file = this.#files.getOrInsertComputed(place.file, () => openSync(place.file, 'r'))
     const count = readSync(file, bytes, 0, place.length, place.offset)
     mustHold(count === place.length, `${place.file} became shorter during the audit`)
     return bytes

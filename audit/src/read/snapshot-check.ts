@@ -48,8 +48,9 @@ export class SnapshotCheck {
   #check(file: string): SnapshotFile {
     const snapshot = loadSnapshot(file, this.#rules)
     const { link, digest } = snapshot
-    const own = this.#roots.get(digest) ?? new Replay(this.#rules, {}, snapshot).roots()
-    this.#roots.set(digest, own)
+    const own = this.#roots.getOrInsertComputed(digest, () =>
+      new Replay(this.#rules, {}, snapshot).roots(),
+    )
     for (const root of ['state', 'outbox'] as const) {
       const named = link.header.executed.roots[root]
       if (own[root] !== named)

@@ -87,8 +87,9 @@ export class CellState implements StateManagerInterface {
 
   async getCode(address: Address): Promise<Uint8Array> {
     const codeHash = Buffer.from((await this.getAccount(address))?.codeHash ?? NO_CODE_HASH)
-    const code = this.#codes.get(codeHash.toString('hex')) ?? this.#loadCode(codeHash)
-    this.#codes.set(codeHash.toString('hex'), code)
+    const code = this.#codes.getOrInsertComputed(codeHash.toString('hex'), () =>
+      this.#loadCode(codeHash),
+    )
     // ethereumjs relies on `slice` making a copy, which that of a Buffer does not.
     return new Uint8Array(code.buffer, code.byteOffset, code.length)
   }

@@ -343,9 +343,7 @@ export class Replay {
     const slot = transaction.subarray(payerSlot, payerSlot + 2)
     const key = transaction.subarray(payerKey, payerKey + keyBytes)
     const name = slot.toString('latin1') + key.toString('latin1')
-    const address = this.#addressOfPayer.get(name) ?? addressOfKey(slot, key)
-    this.#addressOfPayer.set(name, address)
-    return address
+    return this.#addressOfPayer.getOrInsertComputed(name, () => addressOfKey(slot, key))
   }
 }
 

@@ -27,7 +27,7 @@ export function buildRequestHeaders(
   own: HeaderValues = {},
 ): HeaderValues {
   const bytes = new TextEncoder().encode(`${percentDecode(username)}:${percentDecode(password)}`)
-  const basic = `Basic ${btoa(String.fromCodePoint(...bytes))}`
+  const basic = `Basic ${bytes.toBase64()}`
   return {
     ...(username === '' && password === '' ? {} : { authorization: basic }),
     ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name.toLowerCase(), value])),

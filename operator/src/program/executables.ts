@@ -103,8 +103,7 @@ async function hashFile(path: string): Promise<string> {
     await pipeline(createReadStream(path), hash)
     return hash.digest('hex')
   }
-  const known = hashes.get(key) ?? read()
-  hashes.set(key, known)
+  const known = hashes.getOrInsertComputed(key, read)
   known.catch(() => hashes.delete(key))
   return known
 }

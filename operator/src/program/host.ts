@@ -335,9 +335,10 @@ function computeLinkCondition(to: Instance, region: number, from?: Instance): Li
 }
 
 function ensureLink(from: Instance, to: Instance): Link {
-  const link = from.links.get(to) ?? new Link(computeLinkCondition(to, findRegionIndex(from), from))
-  from.links.set(to, link)
-  return link
+  return from.links.getOrInsertComputed(
+    to,
+    () => new Link(computeLinkCondition(to, findRegionIndex(from), from)),
+  )
 }
 
 async function relay(socket: Socket, to: Instance, port: number, [there, back]: [Link, Link]) {

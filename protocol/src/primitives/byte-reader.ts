@@ -13,7 +13,6 @@
  * seeded generator. crypto-port.ts and coder-port.ts declare the signatures and the erasure code
  * that a host supplies. memoize.ts and small-copy.ts only save time and memory.
  */
-import { hexOfPart } from './bytes.ts'
 import { HASH_BYTES, type Hash } from './hash.ts'
 import { copyToSlab } from './small-copy.ts'
 
@@ -61,7 +60,7 @@ export class ByteReader {
 
   hash(): Hash {
     const offset = this.#take(HASH_BYTES)
-    return hexOfPart(this.#bytes, offset, offset + HASH_BYTES) as Hash
+    return this.#bytes.subarray(offset, offset + HASH_BYTES).toHex() as Hash
   }
 
   /** A view (not a copy) of the next bytes. */

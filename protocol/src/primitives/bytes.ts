@@ -1,42 +1,12 @@
-const HEX_DIGITS = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0))
 /** Value of a hexadecimal digit by its character code; 255 for every other character. */
 const HEX_VALUES = Uint8Array.from({ length: 128 }, (_, code) => {
   const value = '0123456789abcdef'.indexOf(String.fromCharCode(code).toLowerCase())
   return value < 0 ? 255 : value
 })
-/**
- * The most bytes converted in one call of `String.fromCharCode`, whose arguments lie on the stack.
- */
-const HEX_BYTES_PER_CALL = 512
-/**
- * The length of a hash. Most conversions are of hashes, so their characters are gathered in one
- * reused array.
- */
-const SHARED_BYTES = 32
-const codesOfHash = Array.from({ length: 2 * SHARED_BYTES }, () => 0)
 
 /** Lower-case hexadecimal text of the bytes. */
 export function hexOf(bytes: Uint8Array): string {
-  return hexOfPart(bytes, 0, bytes.length)
-}
-
-/**
- * Returns the hexadecimal text of the bytes from `first` up to `end`. It is one flat string,
- * because concatenated strings are slow as map keys.
- */
-export function hexOfPart(bytes: Uint8Array, first: number, end: number): string {
-  const length = end - first
-  if (length > HEX_BYTES_PER_CALL) {
-    const middle = first + (length >>> 1)
-    return hexOfPart(bytes, first, middle) + hexOfPart(bytes, middle, end)
-  }
-  const codes = length === SHARED_BYTES ? codesOfHash : []
-  for (let i = 0; i < length; i++) {
-    const byte = bytes[first + i] ?? 0
-    codes[2 * i] = HEX_DIGITS[byte >> 4] ?? 0
-    codes[2 * i + 1] = HEX_DIGITS[byte & 15] ?? 0
-  }
-  return String.fromCharCode(...codes)
+  return bytes.toHex()
 }
 
 /**
@@ -50,7 +20,8 @@ export function bytesOfHex(text: string): Uint8Array {
 }
 
 /**
- * Decodes hexadecimal text of even length into `to`, from `offset` on.
+ * Decodes hexadecimal text of even length into `to`, from `offset` on. For a hash this loop is
+ * faster than `setFromHex`, and several times as fast as `Uint8Array.fromHex`.
  * @throws RangeError when the text is anything else.
  */
 export function writeHex(text: string, to: Uint8Array, offset: number): void {

@@ -154,12 +154,10 @@ export class ConfirmationTracker {
     this.claimed.set(validator, Math.max(this.claimed.get(validator) ?? 0, height))
     this.#highestClaimed = Math.max(this.#highestClaimed, height)
     if (height < this.#nextHeight || height >= this.#nextHeight + HEIGHTS_AHEAD_MAX) return null
-    let reports = this.#reports.get(height)
-    if (reports === undefined) {
-      reports = { digestOf: new Map(), events: new Map() }
-      this.#reports.set(height, reports)
-    }
-    return reports
+    return this.#reports.getOrInsertComputed(height, () => ({
+      digestOf: new Map(),
+      events: new Map(),
+    }))
   }
 }
 

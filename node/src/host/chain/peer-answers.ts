@@ -66,8 +66,7 @@ export class PeerAnswers {
     kind: keyof typeof READ_MS,
     read: () => Promise<PeerMessage | null>,
   ): Promise<void> {
-    const peer = this.#peers.get(to) ?? { underWay: 0 }
-    this.#peers.set(to, peer)
+    const peer = this.#peers.getOrInsertComputed(to, () => ({ underWay: 0 }))
     if (peer.underWay >= AT_ONCE_MAX) return
     peer.underWay++
     try {

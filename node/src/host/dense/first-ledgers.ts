@@ -22,8 +22,7 @@ export class FirstLedgers {
   async load(setup: NodeSetup): Promise<Ledger> {
     const { networkId, config, genesis } = setup
     const key = `${networkId} ${config.shard} ${config.accountsFile}`
-    const original = this.#originals.get(key) ?? { copies: null, taken: 0 }
-    this.#originals.set(key, original)
+    const original = this.#originals.getOrInsertComputed(key, () => ({ copies: null, taken: 0 }))
     // For a single restart an original is not worth its memory.
     if (original.taken++ >= genesis.validatorsPerShard)
       return withGenesisAccounts(setup, (...parts) => Ledger.genesis(...parts))

@@ -24,8 +24,7 @@ export function withHandshakeLimit<Components>(
   const awaitTurn = (connection: MessageStream): Promise<void> => {
     const name = deriveRateLimitKey(readRemoteHost(connection))
     if (hosts.size >= HOSTS_MAX) hosts.clear()
-    const host = hosts.get(name) ?? {}
-    hosts.set(name, host)
+    const host = hosts.getOrInsertComputed(name, () => ({}))
     // Connections that closed meanwhile cost nothing.
     const begin = (): void =>
       connection.status === 'open' ? turns.timed(host, () => undefined, HANDSHAKE_MS) : undefined

@@ -380,8 +380,9 @@ export class PeerNetwork {
       return
     }
     const key = `${seatName(seat)} ${purpose}`
-    const channel = this.#inbound.get(key) ?? this.#createInboundChannel(seat, purpose)
-    this.#inbound.set(key, channel)
+    const channel = this.#inbound.getOrInsertComputed(key, () =>
+      this.#createInboundChannel(seat, purpose),
+    )
     channel.attach(stream)
   }
 

@@ -57,8 +57,7 @@ export class RecordReader {
   }
 
   async #openCached(segment: number): Promise<OpenFile> {
-    const open = this.#files.get(segment) ?? this.#openFile(segment)
-    this.#files.set(segment, open)
+    const open = this.#files.getOrInsertComputed(segment, () => this.#openFile(segment))
     try {
       return await open
     } catch (error) {

@@ -35,8 +35,7 @@ export class HeldFrames {
   add(from: Seat, purpose: Purpose, frame: Uint8Array): void {
     const bytesMax = from.shard === this.#shard ? this.#memberBytesMax : this.#foreignBytesMax
     if (frame.length + FRAME_BYTES > bytesMax) return
-    const held = this.#held.get(seatName(from)) ?? { bytes: 0, frames: [] }
-    this.#held.set(seatName(from), held)
+    const held = this.#held.getOrInsertComputed(seatName(from), () => ({ bytes: 0, frames: [] }))
     // A copy: a short frame may be part of a long array.
     held.frames.push({ from, purpose, frame: new Uint8Array(frame) })
     held.bytes += frame.length + FRAME_BYTES

@@ -53,8 +53,10 @@ export class Pace {
    * including waits for a core, since those make blocks late too.
    */
   spend(member: number, ms: number): void {
-    const spending = this.#members.get(member) ?? { sinceBlockMs: 0, perBlockMs: 0 }
-    this.#members.set(member, spending)
+    const spending = this.#members.getOrInsertComputed(member, () => ({
+      sinceBlockMs: 0,
+      perBlockMs: 0,
+    }))
     spending.sinceBlockMs += ms
   }
 

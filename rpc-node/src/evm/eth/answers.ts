@@ -41,7 +41,7 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 
 /** Encodes bytes as JSON-RPC's DATA: hex with a `0x` prefix and two digits for each byte. */
 export function toHexData(bytes: Uint8Array): string {
-  return `0x${asBuffer(bytes).toString('hex')}`
+  return `0x${bytes.toHex()}`
 }
 
 /** Encodes a number as JSON-RPC's QUANTITY: hex with a `0x` prefix and no leading zeros. */

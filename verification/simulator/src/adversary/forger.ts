@@ -141,8 +141,7 @@ export class Forger implements Actor {
     const answer = this.#behaviour.answersWrongly ? falseAnswerTo(message) : null
     if (answer !== null) this.#attack(from, `false ${answer.kind}`, answer)
     this.#chunkForger.hear(message, this.#machine.process)
-    const heard = this.#heard.get(message.kind) ?? []
-    this.#heard.set(message.kind, heard)
+    const heard = this.#heard.getOrInsertComputed(message.kind, () => [])
     if (heard.length < HEARD_MAX) heard.push(message)
     else heard[this.#random.below(HEARD_MAX)] = message
   }

@@ -109,8 +109,7 @@ export class TableFiller {
     const { proposal } = message
     if (proposal.header.proposer !== this.#seat.validator) return message
     const hash = blockHashOf(proposal.header)
-    const known = this.#overfull.get(hash) ?? this.#overfill(proposal)
-    this.#overfull.set(hash, known)
+    const known = this.#overfull.getOrInsertComputed(hash, () => this.#overfill(proposal))
     return { kind: 'proposal', proposal: known }
   }
 

@@ -78,8 +78,7 @@ export class Draws {
   }
 
   #take(name: string, records: readonly LogRecord[]): LoggedShares {
-    const log = this.#logs.get(name) ?? new LoggedShares()
-    this.#logs.set(name, log)
+    const log = this.#logs.getOrInsertComputed(name, () => new LoggedShares())
     for (const record of records) {
       if (record.kind === 'epochStart') log.roots = new Map()
       if (record.kind === 'share') {

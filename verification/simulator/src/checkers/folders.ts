@@ -184,8 +184,9 @@ export class Folders {
   }
 
   #historyOf(machine: Machine): History {
-    const history = this.#histories.get(machine) ?? new History(machine.world.genesis.isSuccessor)
-    this.#histories.set(machine, history)
-    return history
+    return this.#histories.getOrInsertComputed(
+      machine,
+      () => new History(machine.world.genesis.isSuccessor),
+    )
   }
 }

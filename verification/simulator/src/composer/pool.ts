@@ -36,8 +36,7 @@ export class Pool {
   }
 
   hear(message: PeerMessage, random: Random): void {
-    const heard = this.#heard.get(message.kind) ?? []
-    this.#heard.set(message.kind, heard)
+    const heard = this.#heard.getOrInsertComputed(message.kind, () => [])
     if (heard.length < HEARD_MAX) heard.push(message)
     // The first half stays, so that the oldest epochs and the predecessor are never forgotten.
     else heard[HEARD_MAX / 2 + random.below(HEARD_MAX / 2)] = message

@@ -68,8 +68,10 @@ export class ParcelMeter {
     this.#add(slot, -bytes)
     if (verdict === 'unchecked') return null
     const { parameters, nowMs } = this.#replica
-    const bucket = this.#forged.get(from) ?? new Bucket(FORGED_PER_SECOND / parameters.size)
-    this.#forged.set(from, bucket)
+    const bucket = this.#forged.getOrInsertComputed(
+      from,
+      () => new Bucket(FORGED_PER_SECOND / parameters.size),
+    )
     const level = Math.round(bucket.add(count, nowMs))
     const limit = FORGED_BURST + (VIEWS_AT_ONCE * this.#share) / TRANSACTION_BYTES_MIN
     if (!this.#peaks.exceeds('parcels: invalid transactions', level, limit)) return null

@@ -79,8 +79,10 @@ export class WorkMeter {
     const { shard, size } = this.#replica.parameters
     const checks = this.#fillsSlot(message, step) ? 0 : step.checks - usefulChecksOf(step.effects)
     if (checks <= 0) return null
-    const bucket = this.#members.get(from) ?? new Bucket(MEMBERS_PER_SECOND / size)
-    this.#members.set(from, bucket)
+    const bucket = this.#members.getOrInsertComputed(
+      from,
+      () => new Bucket(MEMBERS_PER_SECOND / size),
+    )
     const level = Math.round(bucket.add(checks, this.#replica.nowMs))
     const isBeyond = this.#peaks.exceeds(MEMBER_METER, level, MEMBER_BURST)
     const kinds = isBeyond ? (this.#beyond.get(from) ?? []) : []

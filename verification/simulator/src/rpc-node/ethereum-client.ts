@@ -219,9 +219,10 @@ export class EthereumClient {
   }
 
   #memoryOf(chain: ChainTask): Memory {
-    const memory = this.#memories.get(chain) ?? { awaited: new Set<Call>(), filter: null }
-    this.#memories.set(chain, memory)
-    return memory
+    return this.#memories.getOrInsertComputed(chain, () => ({
+      awaited: new Set<Call>(),
+      filter: null,
+    }))
   }
 }
 

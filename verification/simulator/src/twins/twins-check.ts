@@ -185,9 +185,7 @@ export class TwinsCheck {
   }
 
   #durableOf({ name }: WatchedNode): Map<number, Hash> {
-    const known = this.#durable.get(name) ?? new Map<number, Hash>()
-    this.#durable.set(name, known)
-    return known
+    return this.#durable.getOrInsertComputed(name, () => new Map<number, Hash>())
   }
 }
 

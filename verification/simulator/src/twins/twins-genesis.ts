@@ -20,9 +20,7 @@ const known = new Map<number, SimulatedGenesis>()
  * matter, and making it is expensive.
  */
 export function twinsGenesisOf(size: number): SimulatedGenesis {
-  const made = known.get(size) ?? createTwinsGenesis(size)
-  known.set(size, made)
-  return made
+  return known.getOrInsertComputed(size, () => createTwinsGenesis(size))
 }
 
 function createTwinsGenesis(size: number): SimulatedGenesis {
