@@ -128,11 +128,11 @@ function transactionOf(network: FixtureNetwork, { ledger }: Twins, drawn: Action
   return transfer
 }
 
-test('through any drains, the replay and the ledger agree on every root', () => {
+test('through any drains, the replay and the ledger agree on every root', async () => {
   const networks = [1, 2, 3].map((shards) => new FixtureNetwork({ shards, accounts: ACCOUNTS }))
   const seen = new Set<string>()
   const turns = fc.array(turn, { minLength: 60, maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...networks.keys()), turns, (which, drawn) => {
       const network = must(networks[which], 'a network')
       const all = network.shards.map(({ index }) => new Twins(network, index))
@@ -152,7 +152,7 @@ test('through any drains, the replay and the ledger agree on every root', () => 
           seen.add('several attempts')
       }
     }),
-    { numRuns: 50, seed: 20260103, includeErrorInReport: true, endOnFailure: true },
+    { numRuns: 50, seed: 20260103, endOnFailure: true },
   )
   const rounds = [0, 1, 2, 3, 4].map((round) => `3 shards, round ${round}`)
   const wanted = [...rounds, 'no room', 'cancelled early', 'escrows time out', 'several attempts']

@@ -114,7 +114,7 @@ test('whatever is sent, the replay and the ledger agree on every root, and no mo
   const results = new Set<string>()
   let messages = 0
   await fc.assert(
-    fc.asyncProperty(fc.array(turn, { minLength: 6, maxLength: 14 }), async (turns) => {
+    fc.property(fc.array(turn, { minLength: 6, maxLength: 14 }), async (turns) => {
       const report = await run(buildNetwork(turns))
       assert.deepEqual(report.findings, [])
       assert.equal(report.supply.genesis, String(3 * ACCOUNTS * 1000))
@@ -128,7 +128,7 @@ test('whatever is sent, the replay and the ledger agree on every root, and no mo
       }
       messages += report.checked.messages
     }),
-    { numRuns: 16, seed: 20260101, includeErrorInReport: true, endOnFailure: true },
+    { numRuns: 16, seed: 20260101, endOnFailure: true },
   )
   assert.deepEqual([...results].toSorted(), [
     'AHEAD',
@@ -179,10 +179,10 @@ function crowdedBatches({ shard, batches }: Turn) {
 
 // The audit of files knows only the real limit of two million accounts, so this test calls its
 // replay directly.
-test('the replay and the ledger also agree when shards fill up, payers are unknown and the ledger restarts', () => {
+test('the replay and the ledger also agree when shards fill up, payers are unknown and the ledger restarts', async () => {
   const seen = new Set<string>()
   const storage = fc.constantFrom('nothing', 'checkpoint', 'restart')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(turn, storage), { minLength: 20, maxLength: 40 }), (turns) => {
       const shards = [0, 1, 2].map((at) => new ComparedShard(at, { ...CROWDED, spread: SLOTS }))
       for (const [drawn, afterwards] of turns) {
@@ -201,7 +201,7 @@ test('the replay and the ledger also agree when shards fill up, payers are unkno
         assert.equal(supply, BigInt(CROWDED.shards * CROWDED.count * CROWDED.balance))
       }
     }),
-    { numRuns: 60, seed: 20260103, includeErrorInReport: true, endOnFailure: true },
+    { numRuns: 60, seed: 20260103, endOnFailure: true },
   )
   assert.deepEqual(
     seen,
@@ -225,7 +225,7 @@ test('the replay and the ledger also agree when shards fill up, payers are unkno
 
 test('whichever header of a random network lies about whichever root, the audit says so', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(turn, { minLength: 3, maxLength: 6 }),
       fc.constantFrom('state', 'outbox', 'result'),
       fc.nat(2),
@@ -245,6 +245,6 @@ test('whichever header of a random network lies about whichever root, the audit 
         assert.deepEqual(codesOf(await run(network)), [`${root}RootWrong`])
       },
     ),
-    { numRuns: 6, seed: 20260102, includeErrorInReport: true, endOnFailure: true },
+    { numRuns: 6, seed: 20260102, endOnFailure: true },
   )
 })

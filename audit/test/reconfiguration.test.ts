@@ -278,9 +278,9 @@ test('misbehaviour is expected of a faulty validator, and not of whoever gets it
 const sizes = fc.integer({ min: 4, max: 70 })
 const hashes = fc.string().map(hashOf)
 
-test('the audit draws the seats that validators draw', () => {
+test('the audit draws the seats that validators draw', async () => {
   const keys = new ReconfiguredNetwork().chain.keysOf(LOST)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 6 }), sizes, hashes, (length, size, randomness) => {
       const rules = Array.from(
         { length },
@@ -300,8 +300,8 @@ test('the audit draws the seats that validators draw', () => {
   )
 })
 
-test('f + 1 shares prove that a contribution is void exactly if one share under its root is wrong', () => {
-  fc.assert(
+test('f + 1 shares prove that a contribution is void exactly if one share under its root is wrong', async () => {
+  await fc.assert(
     fc.property(sizes, hashes, fc.nat(), (size, seed, at) => {
       const sharing = { context: OTHER, contributor: at % size, size }
       const good = splitSeed(sharing, seed)

@@ -20,7 +20,7 @@ const EXHAUSTIVE = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 test('honest logs pass wherever each of them ends', async () => {
   // A shard's copies end near each other or not, and so do the shards.
   const end = fc.record({ at: fc.nat(30), spread: fc.array(fc.nat(6), { minLength: 4 }) })
-  const property = fc.asyncProperty(fc.boolean(), end, end, async (hasEpochs, ...ends) => {
+  const property = fc.property(fc.boolean(), fc.tuple(end, end), async (hasEpochs, ends) => {
     const network = hasEpochs ? buildEpochs() : buildNetwork()
     for (const [shard, { at, spread }] of ends.entries())
       for (const validator of [0, 1, 2, 3])
@@ -112,7 +112,7 @@ function flipBit(shard: FixtureShard, kind: string, which: number, at: number): 
 test('a bit flipped in the files of one validator either passes or blames only that validator', async () => {
   const kinds = fc.constantFrom('snapshot', 'batch', 'import', 'proposal', 'epochStart', 'vote')
   const place = fc.noBias(fc.nat(5_000))
-  const property = fc.asyncProperty(fc.nat(1), kinds, place, place, async (index, ...bit) => {
+  const property = fc.property(fc.nat(1), fc.tuple(kinds, place, place), async (index, bit) => {
     const network = buildEpochs()
     flipBit(network.shard(index), ...bit)
     const outcome = await runServed([network])

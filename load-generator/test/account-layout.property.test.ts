@@ -21,9 +21,9 @@ const network = fc.record({
   }),
 })
 
-test('on any successor, every planned payer and payee lies in the shard that the plan names', () => {
+test('on any successor, every planned payer and payee lies in the shard that the plan names', async () => {
   const fields = fc.constantFrom({}, { deals: '50%' }, { accounts: 'zipf' }, { profile: 'mix' })
-  fc.assert(
+  await fc.assert(
     fc.property(network, fields, ({ shards, accounts }, given) => {
       const layout = new AccountLayout({ shards, accounts })
       const shardOf = (account: number): number => {

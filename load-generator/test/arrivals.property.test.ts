@@ -67,8 +67,8 @@ function jumpsOf({ forMs: length, steps = 0, burst }: Phase): number {
   return 1 + steps + (burst === undefined ? 0 : 2 * Math.ceil(length / burst.everyMs))
 }
 
-test('arrivals come in order, inside the schedule, and do not depend on how often the pace is asked', () => {
-  fc.assert(
+test('arrivals come in order, inside the schedule, and do not depend on how often the pace is asked', async () => {
+  await fc.assert(
     fc.property(
       arrivalsArbitrary,
       fc.nat(),
@@ -98,8 +98,8 @@ test('arrivals come in order, inside the schedule, and do not depend on how ofte
   )
 })
 
-test('the curve is the integral of the rate, and timeOf is its inverse', () => {
-  fc.assert(
+test('the curve is the integral of the rate, and timeOf is its inverse', async () => {
+  await fc.assert(
     fc.property(phases, fc.double({ min: 0, max: 1, noNaN: true }), (schedule, share) => {
       const curve = buildRateCurve(schedule)
       const atMs = share * curve.totalMs
@@ -124,8 +124,8 @@ test('the curve is the integral of the rate, and timeOf is its inverse', () => {
   )
 })
 
-test('constant arrivals stand exactly where the schedule says, however long it is: nothing drifts', () => {
-  fc.assert(
+test('constant arrivals stand exactly where the schedule says, however long it is: nothing drifts', async () => {
+  await fc.assert(
     fc.property(phases, (schedule) => {
       const arrivals: Arrivals = { process: 'constant', schedule }
       const curve = buildRateCurve(schedule)
@@ -235,8 +235,8 @@ test('recorded times are given out as they are', () => {
   assert.equal(expectedArrivalCount(arrivals), 5)
 })
 
-test('a formatted duration parses to the same value, and malformed text is refused', () => {
-  fc.assert(
+test('a formatted duration parses to the same value, and malformed text is refused', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 2_592_000_000 }), (ms) =>
       assert.equal(parseDurationMs(formatDuration(ms)), ms),
     ),

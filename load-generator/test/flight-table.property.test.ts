@@ -20,8 +20,8 @@ const lengthArbitrary = fc.oneof(
   fc.integer({ min: BYTES_MIN, max: BYTES_MAX }),
 )
 
-test('the table finds exactly what is in flight, like a plain map would, bytes of any length included', () => {
-  fc.assert(
+test('the table finds exactly what is in flight, like a plain map would, bytes of any length included', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ tag: tagArbitrary, adds: fc.boolean(), length: lengthArbitrary }), {
         minLength: 50,

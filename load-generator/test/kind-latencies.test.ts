@@ -54,10 +54,10 @@ test('legs are means over the transactions of all generators, on a later stage t
   }
 })
 
-test('whatever the times of blocks, no leg is negative and the legs add up to the latency', () => {
+test('whatever the times of blocks, no leg is negative and the legs add up to the latency', async () => {
   const time = fc.integer({ min: -1_000, max: 2_000 })
   const ends = fc.record({ proposedMs: time, executedMs: time, relayedMs: time })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('inside', 'across'), ends, (kind, legEnds) => {
       const latencies = new KindLatencies()
       latencies.onCommitted(kind, 100, 900, legEnds)

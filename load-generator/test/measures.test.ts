@@ -12,8 +12,8 @@ const times = fc.array(fc.double({ min: 0, max: 100_000, noNaN: true }), {
   maxLength: 200,
 })
 
-test('a percentile is within a thousandth of the exact one', () => {
-  fc.assert(
+test('a percentile is within a thousandth of the exact one', async () => {
+  await fc.assert(
     fc.property(times, fc.constantFrom(50, 90, 99, 100), (values, percentile) => {
       const histogram = new LatencyHistogram()
       for (const value of values) histogram.recordMs(value)
@@ -38,8 +38,8 @@ test('a percentile is given only from the number of samples that it needs', () =
   assert.deepEqual(firstCounts, { 50: 5, 90: 29, 99: 299, 99.9: 2_995 })
 })
 
-test('merging two histograms is recording all values in one, also through the result file’s text', () => {
-  fc.assert(
+test('merging two histograms is recording all values in one, also through the result file’s text', async () => {
+  await fc.assert(
     fc.property(times, times, (first, second) => {
       const a = new LatencyHistogram()
       const b = new LatencyHistogram()

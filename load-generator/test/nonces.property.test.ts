@@ -21,8 +21,8 @@ class PlainAccount {
   }
 }
 
-test('every nonce that is taken is one that validators accept, whatever comes back in which order', () => {
-  fc.assert(
+test('every nonce that is taken is one that validators accept, whatever comes back in which order', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ action: fc.constantFrom('take', 'spend', 'return'), which: fc.nat() }), {
         maxLength: 400,

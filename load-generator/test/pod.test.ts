@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { encodeResultLines, decodeResultLines } from '../src/pod/index.ts'
 
-test('a result comes out of a log as it went in, whatever else was written there', () => {
-  fc.assert(
+test('a result comes out of a log as it went in, whatever else was written there', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.array(fc.string(), { maxLength: 20 }), (value, noise) => {
       const json = JSON.stringify(value)
       const around = noise.map((text) => `# ${text.replaceAll('\n', ' ')}`)

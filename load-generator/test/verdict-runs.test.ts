@@ -226,7 +226,7 @@ const fewTroubles = fc
     Object.fromEntries(Object.entries(script).filter((_, i) => kept[i])),
   )
 
-test('every verdict reports each problem of its run once, and no other', () => {
+test('every verdict reports each problem of its run once, and no other', async () => {
   const law = (script: RunScript): void => {
     const result = resultOf(script)
     const { counts, verdict, configuration } = result
@@ -263,7 +263,7 @@ test('every verdict reports each problem of its run once, and no other', () => {
     assert.equal(new Set([...reasons, ...notes]).size, reasons.length + notes.length)
     assert.doesNotMatch(formatVerdictMessage(verdict), /undefined|NaN|null|Infinity|\.\./)
   }
-  fc.assert(fc.property(fewTroubles, law), {
+  await fc.assert(fc.property(fewTroubles, law), {
     numRuns: process.env['SHARDNET_EXHAUSTIVE'] ? 10_000 : 100,
   })
 })

@@ -32,8 +32,8 @@ function draw(of: Workload, space = { shards: 4, accountsPerShard: 100 }, count 
 
 const profileArbitrary = fc.constantFrom(...profileNames.filter((name) => !isEvmProfile(name)))
 
-test('the same seed draws the same transactions, another seed draws others, whatever the profile', () => {
-  fc.assert(
+test('the same seed draws the same transactions, another seed draws others, whatever the profile', async () => {
+  await fc.assert(
     fc.property(
       profileArbitrary,
       fc.nat(),
@@ -49,8 +49,8 @@ test('the same seed draws the same transactions, another seed draws others, what
   )
 })
 
-test('every transaction has a payer and what its kind needs, inside the space and the bounds', () => {
-  fc.assert(
+test('every transaction has a payer and what its kind needs, inside the space and the bounds', async () => {
+  await fc.assert(
     fc.property(
       fc.record({
         profile: profileArbitrary,

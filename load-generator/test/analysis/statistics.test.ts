@@ -55,9 +55,9 @@ test('trends: a slope of one deviation in twenty observations is always found, a
   }
 })
 
-test('trends: reversing a series negates the slope and keeps the p-value', () => {
+test('trends: reversing a series negates the slope and keeps the p-value', async () => {
   const series = fc.array(fc.integer({ min: -50, max: 50 }), { minLength: 4, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(series, (values) => {
       const there = detectTrend(values)
       const back = detectTrend(values.toReversed())

@@ -58,9 +58,9 @@ test('a sender keeps its address, has another on another chain, and shows no sec
   assert.notEqual(new Key(SECRET, 2).derive(0).address, sender.address)
 })
 
-test('a formatted amount parses again, and is rounded up by at most a thousandth', () => {
+test('a formatted amount parses again, and is rounded up by at most a thousandth', async () => {
   assert.deepEqual([10n ** 19n, 1_500_000_000n, 0n].map(formatWei), ['10ether', '1.5gwei', '0wei'])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt(0n, 10n ** 9n), fc.bigInt(0n, 20n), (digits, zeros) => {
       const wei = digits * 10n ** zeros
       const typed = parseWei(Amount.parse(formatWei(wei)))
@@ -69,7 +69,7 @@ test('a formatted amount parses again, and is rounded up by at most a thousandth
   )
 })
 
-test('a budget pays for its load, and exceeds neither spendMax nor the balance', () => {
+test('a budget pays for its load, and exceeds neither spendMax nor the balance', async () => {
   const wei = fc.bigInt(0n, 10n ** 10n)
   const upTo = (max: number) => fc.integer({ min: 1, max })
   const volumes = fc.record({
@@ -88,7 +88,7 @@ test('a budget pays for its load, and exceeds neither spendMax nor the balance',
     extraFee: 500n,
   }
   const chain = { blockMs: 1_000, funder: '' }
-  fc.assert(
+  await fc.assert(
     fc.property(wei, wei, volumes, (balance, spendMax, volume) => {
       const prices = { ...fixed, profile: 'transfer', gasLimit: 3e7, balance } as const
       try {

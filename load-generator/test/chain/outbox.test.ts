@@ -59,11 +59,11 @@ test('what an endpoint accepts after its senders have left it goes to the next o
   assert.deepEqual(next, [['0/0'], []])
 })
 
-test('whatever a node drops, defers or leaves unanswered, all commit once it behaves', () => {
+test('whatever a node drops, defers or leaves unanswered, all commit once it behaves', async () => {
   const mishaps = fc.array(fc.constantFrom('drop', 'forget', 'full', 'other', 'silent', 'none'), {
     maxLength: 40,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(mishaps, (script) => {
       const outbox = outboxOf(3, 8)
       const pool = new Set<string>()

@@ -110,8 +110,8 @@ test('the table: every price positive, spot below on demand, sources dated, regi
   for (const { date } of Object.values(priceSources)) assert.match(date, /^\d{4}-\d{2}-\d{2}$/)
 })
 
-test('cost is linear: twice the bytes, with twice the time or the machines, cost twice', () => {
-  fc.assert(
+test('cost is linear: twice the bytes, with twice the time or the machines, cost twice', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 1_000 }),
       fc.integer({ min: 1, max: 1e9 }),

@@ -54,8 +54,8 @@ function tallyOf(some: readonly Sent[]): Tally {
   return tally
 }
 
-test('what several generators counted adds up to what one would have counted, through JSON', () => {
-  fc.assert(
+test('what several generators counted adds up to what one would have counted, through JSON', async () => {
+  await fc.assert(
     fc.property(fc.array(sent, { maxLength: 300 }), (all) => {
       const one = tallyOf(all)
       const parts = Array.from({ length: GENERATORS }, (_, generator) =>

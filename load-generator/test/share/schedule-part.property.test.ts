@@ -64,8 +64,8 @@ function part({ workload, arrivals, space, of }: Setting, index: number): Schedu
   return mine
 }
 
-test('the parts of several generators are one schedule: every transaction once, at its time, its payer with one of them', () => {
-  fc.assert(
+test('the parts of several generators are one schedule: every transaction once, at its time, its payer with one of them', async () => {
+  await fc.assert(
     fc.property(setting, (each) => {
       const parts = Array.from({ length: each.of }, (_, index) => part(each, index))
       for (const [index, mine] of parts.entries()) {
@@ -106,8 +106,8 @@ test('each account has one generator, and the shards’ popular accounts have di
   }
 })
 
-test('parts are paced at the times of the whole, and end with it', () => {
-  fc.assert(
+test('parts are paced at the times of the whole, and end with it', async () => {
+  await fc.assert(
     fc.property(setting, (each) => {
       const { arrivals, workload, space, of } = each
       const times = (pace: Pace): number[] => {

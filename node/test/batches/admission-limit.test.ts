@@ -69,11 +69,11 @@ test('low throughput under load lengthens the retry delay, up to 30 s', () => {
   assert.equal(limit.refuse(client, 1, 2_048, 30_000), 30_000)
 })
 
-test('the admission limit and the retry delay stay within their bounds for any traffic', () => {
+test('the admission limit and the retry delay stay within their bounds for any traffic', async () => {
   const steps = fc.array(fc.record({ count: fc.nat(10_000), gapMs: fc.nat(5_000) }), {
     maxLength: 100,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 20_000 }), (all, countMax) => {
       const limit = new AdmissionLimit(countMax)
       let nowMs = 0

@@ -14,12 +14,12 @@ import { findPeerAnswer } from '../../src/runtime/chain/log-lookup.ts'
 import { arbitraries } from '@shardnet/protocol/testing/wire'
 import { tableHash } from '../../src/host/crypto/table-hash.ts'
 
-const sampleOf = <Value>(arbitrary: fc.Arbitrary<Value>): Value =>
-  must(fc.sample(arbitrary, { seed: 1, numRuns: 1 })[0], 'a sample')
+const sampleOf = async <Value>(arbitrary: fc.Arbitrary<Value>): Promise<Value> =>
+  must((await fc.sample(arbitrary, { seed: 1, numRuns: 1 }))[0], 'a sample')
 
-test('long blocks without a commit certificate are served only as far as a frame holds them', () => {
-  const proposal = sampleOf(arbitraries.proposal)
-  const certificate = sampleOf(arbitraries.certificate)
+test('long blocks without a commit certificate are served only as far as a frame holds them', async () => {
+  const proposal = await sampleOf(arbitraries.proposal)
+  const certificate = await sampleOf(arbitraries.certificate)
   const path = Array.from({ length: 9 }, () => ZERO_HASH)
   const shares = Array.from({ length: 171 }, (_, member) => ({ member, value: ZERO_HASH, path }))
   const draw = { context: ZERO_HASH, kind: 'void', contributor: 0, shares } as const

@@ -10,13 +10,13 @@ const HASHES = Array.from({ length: 160 }, (_, at) =>
   hashOfBytes(new Uint8Array(32).with(at % 32, 1 + (at >> 5))),
 )
 
-test('property: a table answers as a map does, while it grows and forgets', () => {
+test('property: a table answers as a map does, while it grows and forgets', async () => {
   const step = fc.record({
     hash: fc.constantFrom(...HASHES),
     position: fc.nat(20).map((segment) => segment * 2 ** 32),
     isDrop: fc.nat(60).map((roll) => roll === 30),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
       const table = new PositionTable(tableHash)
       const map = new Map<string, number>()

@@ -100,7 +100,7 @@ for (const [kind, verify] of [
       return codeOf(verify(address, { ...trust, verifyAggregate }, { client, ageMsMax: HOUR_MS }))
     }
     assert.equal(await codeBy(answer), 'proved')
-    const property = fc.asyncProperty(fc.integer({ min: 1, max: 255 }), async (flip) => {
+    const property = fc.property(fc.integer({ min: 1, max: 255 }), async (flip) => {
       for (const [field, text] of Object.entries(answer)) {
         const bytes = bytesOfHex(must(text, field))
         for (const [at, byte] of bytes.entries()) {

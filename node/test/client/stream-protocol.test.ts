@@ -14,8 +14,8 @@ import { frameKinds } from '../wire/support/stream-arbitraries.ts'
 
 // The round trip of every frame is in ../wire/codec.property.test.ts.
 
-test('what decodes has exactly one encoding, and nothing throws', () => {
-  fc.assert(
+test('what decodes has exactly one encoding, and nothing throws', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 200 }),
       fc.constantFrom(1, 2, 3, 16, 17, 18, 19, 20, 21, 22, 99),
@@ -34,8 +34,8 @@ test('what decodes has exactly one encoding, and nothing throws', () => {
   )
 })
 
-test('a frame cut short or with a byte too many is malformed, except where the rest is content', () => {
-  fc.assert(
+test('a frame cut short or with a byte too many is malformed, except where the rest is content', async () => {
+  await fc.assert(
     fc.property(fc.oneof(...Object.values(frameKinds)), fc.nat(), (frame, at) => {
       if (frame.kind === 'event') return
       const bytes = encodeServerFrame(frame)

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { formatJsonExcerpt } from '../../src/config/excerpt.ts'
 
-test('an excerpt is the JSON of a value, truncated only if it exceeds the limit', () => {
-  fc.assert(
+test('an excerpt is the JSON of a value, truncated only if it exceeds the limit', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(value)
       const expected = text.length <= 60 ? text : `${text.slice(0, 59)}…`

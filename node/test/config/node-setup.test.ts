@@ -183,7 +183,7 @@ test('an address book names each seat once', () => {
   assert.throws(() => parseAddressBook('{"format":1}'), /peers: expected an array, got nothing/)
 })
 
-test('splitAddress returns host and port, or null for anything but host:port', () => {
+test('splitAddress returns host and port, or null for anything but host:port', async () => {
   assert.deepEqual(splitAddress('127.0.0.1:9000'), { host: '127.0.0.1', port: 9_000 })
   assert.deepEqual(splitAddress('[::1]:0'), { host: '::1', port: 0 })
   assert.deepEqual(splitAddress('shard-0.demo.svc:65535'), {
@@ -206,7 +206,7 @@ test('splitAddress returns host and port, or null for anything but host:port', (
   ]) {
     assert.equal(splitAddress(text), null, text)
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.domain(), fc.integer({ min: 0, max: 65_535 }), (host, port) => {
       assert.deepEqual(splitAddress(`${host}:${port}`), { host, port })
     }),

@@ -84,8 +84,8 @@ test('votes sign as the vectors of the Ethereum consensus tests say (same cipher
   }
 })
 
-test('signatures and aggregates are byte for byte those of a second implementation', () => {
-  fc.assert(
+test('signatures and aggregates are byte for byte those of a second implementation', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 200 }),
       fc.uniqueArray(fc.nat({ max: 6 }), { minLength: 1 }),
@@ -128,7 +128,7 @@ test('an aggregate holds for exactly its signers and its message', () => {
   )
 })
 
-test('bytes that are no signature are refused: random, short, uncompressed, zero, outside of the subgroup', () => {
+test('bytes that are no signature are refused: random, short, uncompressed, zero, outside of the subgroup', async () => {
   const good = aggregateOf([0, 1, 2])
   const invalid: [string, Uint8Array][] = [
     ['empty', new Uint8Array()],
@@ -146,7 +146,7 @@ test('bytes that are no signature are refused: random, short, uncompressed, zero
     assert.equal(port.aggregate([good, bytes]) !== null, isPoint, name)
   }
   assert.equal(port.aggregate([]), null)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 96, maxLength: 96 }), (bytes) => {
       assert.equal(port.verifyAggregate(keysOf([0]), preimage, bytes), false)
     }),
@@ -271,7 +271,7 @@ test('no vote is a proof of possession, and no proof is a vote', () => {
   assert.notEqual(hexOf(vote.subarray(0, 16)), hexOf(proven.subarray(0, 16)))
 })
 
-test('peer signatures follow RFC 8032 and hold for one key and one message', () => {
+test('peer signatures follow RFC 8032 and hold for one key and one message', async () => {
   // RFC 8032, section 7.1, tests 1 to 3.
   const vectors = [
     [
@@ -302,7 +302,7 @@ test('peer signatures follow RFC 8032 and hold for one key and one message', () 
     assert.equal(port.verifyPeer(key, bytesOfHex(`${message}00`), bytesOfHex(signature)), false)
     assert.equal(port.verifyPeer(seat.peerKey, bytesOfHex(message), bytesOfHex(signature)), false)
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uint8Array(),
       fc.uint8Array({ minLength: 32, maxLength: 32 }),

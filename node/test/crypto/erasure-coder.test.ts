@@ -7,7 +7,7 @@ import { erasureCoder } from '../../src/host/crypto/erasure-coder.ts'
 
 const INDICES = Array.from({ length: 256 }, (_, index) => index)
 
-test('the kernel gives the chunks that the definition gives, for any indices and lengths', () => {
+test('the kernel gives the chunks that the definition gives, for any indices and lengths', async () => {
   const indices = fc.shuffledSubarray(INDICES, { minLength: 2, maxLength: 14 })
   // Around the kernel's lanes of 16 bytes, and its stripes of 4,096.
   const length = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.integer({ min: 4_080, max: 4_120 }))
@@ -19,10 +19,10 @@ test('the kernel gives the chunks that the definition gives, for any indices and
     const chunk = random.bytes(bytes)
     assert.deepEqual(new Uint8Array(erasureCoder.hash(chunk)), plainCoder.hash(chunk))
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('any k of up to 256 chunks give all others back', () => {
+test('any k of up to 256 chunks give all others back', async () => {
   const count = fc.oneof(fc.integer({ min: 2, max: 256 }), fc.constant(256))
   const property = fc.property(count, fc.nat(), (n, seed) => {
     const random = new Random(seed, 'chunks')
@@ -34,7 +34,7 @@ test('any k of up to 256 chunks give all others back', () => {
     const expected = lost.map((index) => must(all[index], 'a chunk'))
     assert.deepEqual(erasureCoder.interpolate(left, lost), expected)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('the field is that of 0x11d: the line through (0, 0) and (1, 0x80) has 0x1d at 2', () => {

@@ -138,11 +138,11 @@ function sizesOf(files: FaultyFiles): number {
 test('any sectors of the unsynced write may be left, in any order', async () => {
   const choice = fc.record({
     dieAt: fc.integer({ min: 0, max: 45 }),
-    kept: fc.infiniteStream(fc.boolean()),
+    kept: fc.iterator(fc.boolean(), { minLength: Infinity }),
     sector: fc.constantFrom(1, 8, 64),
   })
   await fc.assert(
-    fc.asyncProperty(choice, async ({ dieAt, kept, sector }) => {
+    fc.property(choice, async ({ dieAt, kept, sector }) => {
       const run = await runProcess(new FaultyFiles(), dieAt, 0)
       const bits: boolean[] = []
       const left = run.files.crash(

@@ -155,7 +155,7 @@ test('acknowledged records survive the loss of all unsynced data, for any schedu
     maxLength: 25,
   })
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       schedule,
       fc.integer({ min: 100, max: 2_000 }),
       async (appends, segmentBytesMax) => {

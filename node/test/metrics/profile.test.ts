@@ -54,8 +54,8 @@ test('every metric of the catalogue is written somewhere: none is documented and
   assert.deepEqual(silent, [])
 })
 
-test('the age of an outbox is that of the oldest message without acknowledgement', () => {
-  fc.assert(
+test('the age of an outbox is that of the oldest message without acknowledgement', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ sent: fc.nat(3), acknowledged: fc.nat(4) }), { maxLength: 200 }),
       (blocks) => {

@@ -28,8 +28,8 @@ function readAll(reader: FrameReader, parts: Iterable<Uint8Array>): Uint8Array[]
   return got
 }
 
-test('what goes into a queue comes out of a reader, however it is cut', () => {
-  fc.assert(
+test('what goes into a queue comes out of a reader, however it is cut', async () => {
+  await fc.assert(
     fc.property(
       frames,
       fc.integer({ min: 1, max: 700 }),
@@ -53,8 +53,8 @@ test('what goes into a queue comes out of a reader, however it is cut', () => {
   )
 })
 
-test('a broken stream resends the frame that it had in part, and only that', () => {
-  fc.assert(
+test('a broken stream resends the frame that it had in part, and only that', async () => {
+  await fc.assert(
     fc.property(frames, fc.integer({ min: 1, max: 2000 }), (sent, taken) => {
       const queue = new FrameQueue(1_000_000, 'refuse')
       for (const frame of sent) queue.push(frame)
@@ -83,8 +83,8 @@ const manyFrames = fc
   .array(fc.integer({ min: 20, max: 300 }), { minLength: 10, maxLength: 40 })
   .map((lengths) => lengths.map((length, i) => new Uint8Array(length).fill(i)))
 
-test('a dropOldest queue stays within its byte limit, and drops only whole frames, oldest first', () => {
-  fc.assert(
+test('a dropOldest queue stays within its byte limit, and drops only whole frames, oldest first', async () => {
+  await fc.assert(
     fc.property(manyFrames, fc.nat({ max: 120 }), (sent, taken) => {
       // Space for a frame that is half sent and any other.
       const queue = new FrameQueue(620, 'dropOldest')
@@ -109,8 +109,8 @@ test('a dropOldest queue stays within its byte limit, and drops only whole frame
   )
 })
 
-test('a refuse queue stays within its byte limit, and delivers every frame that it accepted', () => {
-  fc.assert(
+test('a refuse queue stays within its byte limit, and delivers every frame that it accepted', async () => {
+  await fc.assert(
     fc.property(manyFrames, fc.nat({ max: 120 }), (sent, taken) => {
       const queue = new FrameQueue(500, 'refuse')
       const chunks: Uint8Array[] = []
@@ -176,10 +176,10 @@ test('the length and the pieces of a data frame are bounded, however its bytes a
   assert.throws(() => watch.inspect(inPieces(FRAME_PIECES_MAX + 1)), /too many pieces/)
 })
 
-test('window updates are batched, and never leave a sender blocked', () => {
+test('window updates are batched, and never leave a sender blocked', async () => {
   const window = 1_000
   const sizes = fc.array(fc.integer({ min: 1, max: 3 * window }), { maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, (messages) => {
       const updates = new WindowUpdates(window / 2)
       const stream = {}

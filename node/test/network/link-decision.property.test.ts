@@ -45,7 +45,7 @@ function run(rules: LinkCondition, frames: readonly DrawnFrame[], capacityBytes 
   })
 }
 
-test('frames of one channel never overtake each other, unless jitter is meant to reorder', () => {
+test('frames of one channel never overtake each other, unless jitter is meant to reorder', async () => {
   const property = fc.property(condition, fc.array(frame, { maxLength: 60 }), (rules, frames) => {
     const sent = run({ ...rules, reorders: false }, frames)
     for (const purpose of PURPOSES) {
@@ -58,7 +58,7 @@ test('frames of one channel never overtake each other, unless jitter is meant to
       )
     }
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('with reorders, jitter does let frames overtake each other', () => {
@@ -78,7 +78,7 @@ test('with reorders, jitter does let frames overtake each other', () => {
   assert(first && second && second.releaseMs < first.releaseMs)
 })
 
-test('no frame is early, and without a rate none is later than latency, jitter and those before it', () => {
+test('no frame is early, and without a rate none is later than latency, jitter and those before it', async () => {
   const property = fc.property(condition, fc.array(frame, { maxLength: 60 }), (rules, frames) => {
     const sent = run({ ...rules, bytesPerSecond: null }, frames)
     for (const [index, each] of sent.entries()) {
@@ -91,10 +91,10 @@ test('no frame is early, and without a rate none is later than latency, jitter a
       assert.equal(each.verdict === 'pass', each.releaseMs <= each.nowMs)
     }
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('over any stretch of time no more bytes pass than the rate and one burst allow', () => {
+test('over any stretch of time no more bytes pass than the rate and one burst allow', async () => {
   const property = fc.property(
     condition,
     fc.integer({ min: 100, max: 1_000_000 }),
@@ -112,10 +112,10 @@ test('over any stretch of time no more bytes pass than the rate and one burst al
       }
     },
   )
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('a frame above the capacity is refused, and does not change the state of the link', () => {
+test('a frame above the capacity is refused, and does not change the state of the link', async () => {
   const property = fc.property(
     condition,
     fc.array(frame, { maxLength: 30 }),
@@ -130,17 +130,17 @@ test('a frame above the capacity is refused, and does not change the state of th
       }
     },
   )
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('a frame is lost exactly when its draw lies below the loss, and always on a partitioned link', () => {
+test('a frame is lost exactly when its draw lies below the loss, and always on a partitioned link', async () => {
   const property = fc.property(condition, fc.array(frame, { maxLength: 30 }), (rules, frames) => {
     for (const each of run(rules, frames))
       assert.equal(each.verdict === 'drop', each.lossDraw < rules.loss)
     for (const each of run({ ...rules, isPartitioned: true }, frames))
       assert.equal(each.verdict, 'drop')
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('rules of one link add up, and a rule touches only its direction and its peers', () => {

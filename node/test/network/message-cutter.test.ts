@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { MessageCutter } from '../../src/host/network/lean-noise.ts'
 
-test('encrypted messages come out whole and in order, wherever the socket cuts them', () => {
+test('encrypted messages come out whole and in order, wherever the socket cuts them', async () => {
   const lengths = fc.array(fc.constantFrom(16, 17, 255, 256, 300, 65_535), { maxLength: 6 })
   const reads = fc.array(fc.constantFrom(1, 2, 3, 18, 257, 65_536), { maxLength: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, reads, (sizes, steps) => {
       const sent = sizes.map((size, index) => Buffer.alloc(size, `message ${index}`))
       let left = Buffer.concat(

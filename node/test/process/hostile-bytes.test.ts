@@ -54,7 +54,7 @@ after(async () => {
   await rm(parent, { recursive: true, force: true })
 })
 
-function sample<T>(arbitrary: fc.Arbitrary<T>, numRuns: number): readonly T[] {
+function sample<T>(arbitrary: fc.Arbitrary<T>, numRuns: number): Promise<readonly T[]> {
   return fc.sample(arbitrary, { seed: SEED, numRuns })
 }
 
@@ -116,19 +116,18 @@ test('a validator survives damaged and oversized HTTP requests, and bytes that a
     // `once` would fail at a reset, which is a fair answer to such bytes.
     await new Promise((resolve) => socket.once('close', resolve))
   }
-  await Promise.all([
-    ...sample(requests, 100).map(post),
-    ...sample(damage, 50).map((how) => connect(damaged(line, how))),
-  ])
+  const bodies = await sample(requests, 100)
+  const damages = await sample(damage, 50)
+  await Promise.all([...bodies.map(post), ...damages.map((how) => connect(damaged(line, how)))])
 })
 
 test('a validator survives damaged WebSocket messages, as text and as bytes', async () => {
-  const bytes = sample(requests, 100)
+  const bytes = await sample(requests, 100)
   await sendAll('/', [...bytes.map((message) => Buffer.from(message).toString('latin1')), ...bytes])
 })
 
 test('a validator survives damaged frames on the binary stream', async () => {
-  const frames = sample(fc.tuple(fc.oneof(...Object.values(clientKinds)), damage), 300)
+  const frames = await sample(fc.tuple(fc.oneof(...Object.values(clientKinds)), damage), 300)
   await sendAll(
     '/stream',
     frames.flatMap(([frame, how]) => {
@@ -146,7 +145,7 @@ test('a validator survives damaged peer messages from a committee member', async
   const { peers: book } = await loadAddressBook(join(testnet.folder, 'peers.json'))
   const { address = '' } = book.find(({ validator }) => validator === 0) ?? {}
   const connection = await dial(member, address)
-  const messages = sample(fc.tuple(arbitraries.peerMessage, damage, fc.boolean()), 500)
+  const messages = await sample(fc.tuple(arbitraries.peerMessage, damage, fc.boolean()), 500)
   let sent = 0
   for (const purpose of PURPOSES) {
     const stream = await connection.newStream(streamProtocolName(purpose))

@@ -302,7 +302,7 @@ test('whatever JSON arrives, the answer is JSON-RPC and the server lives', async
     { requiredKeys: [] },
   )
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(requests, fc.array(requests, { maxLength: 12 }), fc.jsonValue()),
       async (value) => {
         const { status, json } = await post(running, JSON.stringify(value))

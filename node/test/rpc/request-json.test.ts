@@ -25,7 +25,7 @@ function shapeOf(value: unknown): { depth: number; values: number } {
   }
 }
 
-test('parseRpcRequestJson reads JSON within its bounds unchanged, and refuses JSON that is nested too deeply', () => {
+test('parseRpcRequestJson reads JSON within its bounds unchanged, and refuses JSON that is nested too deeply', async () => {
   const strings = fc.string({
     unit: fc.constantFrom('[', ']', '{', '"', '\\', ',', 'a', 'é', '\n'),
   })
@@ -34,7 +34,7 @@ test('parseRpcRequestJson reads JSON within its bounds unchanged, and refuses JS
     list: fc.array(tie('tree'), { maxLength: 5 }),
     object: fc.dictionary(strings, tie('tree'), { maxKeys: 5 }),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(tree, (value) => {
       const parsed = parseRpcRequestJson(Buffer.from(JSON.stringify(value)))
       const { depth, values } = shapeOf(value)

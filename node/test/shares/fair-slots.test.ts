@@ -27,14 +27,14 @@ test('a new holder evicts the longest idle holder of the owner with the most slo
   assert.deepEqual(lost, ['y2', 'y3'], 'its own owner pays when it has most')
 })
 
-test('the slots never exceed their limit, and the newest holder always gets one', () => {
+test('the slots never exceed their limit, and the newest holder always gets one', async () => {
   const steps = fc.array(
     fc.record({
       owner: fc.constantFrom('a', 'b', 'c'),
       act: fc.constantFrom('take', 'touch', 'leave'),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 5 }), (all, countMax) => {
       const places = new FairSlots<Guest>(countMax, () => undefined)
       let latest: Guest = { name: '' }

@@ -109,23 +109,27 @@ test('the addon answers arguments of another type with undefined', withAddon, ()
   assert.equal(verify(detached, 0, 0, 0, 0), -1)
 })
 
-test('fuzz: whatever the input and the lengths are, the addon answers a number', withAddon, () => {
-  const addon = loadSignatureAddon()
-  const verifiers = [0, 1, 2, 3].flatMap((arithmetic) => addon.open(arithmetic) ?? [])
-  const count = fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 500 }), fc.nat({ max: 0xffff_ffff }))
-  const bytes = fc.uint8Array({ minLength: 1_024, maxLength: 1_024 })
-  const lengths = fc.tuple(fc.nat({ max: 1 }), count, count, count)
-  fc.assert(
-    fc.property(bytes, lengths, fc.boolean(), (noise, [all, rows, prefix, arena], isNear) => {
-      // Words of rows below 256 often lie within the arena.
-      const isHigh = (at: number) => at >= 32 && at < 32 + 16 * rows && at % 4 !== 0
-      const input = noise.map((byte, at) => (isNear && isHigh(at) ? 0 : byte))
-      const fits = 32 + rows * 17 + prefix + arena <= input.length
-      for (const verify of verifiers) {
-        const answer = verify(input, all, rows, prefix, arena) ?? Number.NaN
-        assert.ok(fits ? answer >= 0 || answer === -2 : answer === -1)
-      }
-    }),
-    { numRuns: 500 },
-  )
-})
+test(
+  'fuzz: whatever the input and the lengths are, the addon answers a number',
+  withAddon,
+  async () => {
+    const addon = loadSignatureAddon()
+    const verifiers = [0, 1, 2, 3].flatMap((arithmetic) => addon.open(arithmetic) ?? [])
+    const count = fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 500 }), fc.nat({ max: 0xffff_ffff }))
+    const bytes = fc.uint8Array({ minLength: 1_024, maxLength: 1_024 })
+    const lengths = fc.tuple(fc.nat({ max: 1 }), count, count, count)
+    await fc.assert(
+      fc.property(bytes, lengths, fc.boolean(), (noise, [all, rows, prefix, arena], isNear) => {
+        // Words of rows below 256 often lie within the arena.
+        const isHigh = (at: number) => at >= 32 && at < 32 + 16 * rows && at % 4 !== 0
+        const input = noise.map((byte, at) => (isNear && isHigh(at) ? 0 : byte))
+        const fits = 32 + rows * 17 + prefix + arena <= input.length
+        for (const verify of verifiers) {
+          const answer = verify(input, all, rows, prefix, arena) ?? Number.NaN
+          assert.ok(fits ? answer >= 0 || answer === -2 : answer === -1)
+        }
+      }),
+      { numRuns: 500 },
+    )
+  },
+)

@@ -133,11 +133,11 @@ test('what noble says, the kernel says: 64 rows of many kinds', () => {
   assert.deepEqual([...kernel.verifyRows(jobOf(rows))], truth)
 })
 
-test('property: a verdict depends neither on the other rows of the batch nor on their order', () => {
+test('property: a verdict depends neither on the other rows of the batch nor on their order', async () => {
   const rows = mixedRows()
   const truth = rows.map((row) => nobleVerdict(row))
   const pick = fc.array(fc.nat({ max: rows.length - 1 }), { minLength: 1, maxLength: 120 })
-  fc.assert(
+  await fc.assert(
     fc.property(pick, (picked) => {
       const batch = picked.flatMap((at) => rows[at] ?? [])
       const expected = picked.map((at) => truth[at])
@@ -147,9 +147,9 @@ test('property: a verdict depends neither on the other rows of the batch nor on 
   )
 })
 
-test('property: any turned bit gets the verdict that noble gives', () => {
+test('property: any turned bit gets the verdict that noble gives', async () => {
   const row = signedRow(3, new Uint8Array(40).fill(9))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...PARTS), fc.nat({ max: 2_047 }), (part, bit) => {
       const turned = tampered(row, part, bit)
       assert.deepEqual([...kernel.verifyRows(jobOf([turned]))], [nobleVerdict(turned)])

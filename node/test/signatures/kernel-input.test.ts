@@ -74,7 +74,7 @@ test('inputs up to the bound are taken, however large and small ones follow each
   }
 })
 
-test('fuzz: the kernel returns a status for any input bytes and lengths', () => {
+test('fuzz: the kernel returns a status for any input bytes and lengths', async () => {
   const instance = new WebAssembly.Instance(compileCryptoKernel()).exports as unknown as Kernel
   assert.equal(
     instance.reserve_input(KERNEL_INPUT_BYTES_MAX + 1),
@@ -83,7 +83,7 @@ test('fuzz: the kernel returns a status for any input bytes and lengths', () => 
   )
   const address = instance.reserve_input(INPUT_BYTES) >>> 0
   const count = fc.oneof(fc.nat({ max: 300 }), fc.integer({ min: 0, max: 0xffff_ffff }))
-  fc.assert(
+  await fc.assert(
     fc.property(
       count,
       count,

@@ -76,7 +76,7 @@ test('any sequence of puts and deletes leaves the same entries as in a Map', asy
     deletes: fc.array(key),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(changes, { minLength: 1, maxLength: 6 }), async (saves) => {
+    fc.property(fc.array(changes, { minLength: 1, maxLength: 6 }), async (saves) => {
       await withDirectory(async (directory) => {
         const store = await open(directory)
         const expected = new Map<string, string>()

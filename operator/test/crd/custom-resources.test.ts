@@ -131,7 +131,7 @@ test('what the API server has to refuse is refused by the file reader as well, a
   assert.ok(count > 350, `${count} wrong documents`)
 })
 
-test('a Testnet may ask of the protocol what validators take from their genesis, and nothing else', () => {
+test('a Testnet may ask of the protocol what validators take from their genesis, and nothing else', async () => {
   const protocol = fc.record({
     viewTimeoutMs: fc.integer({ min: 100, max: 4_000 }),
     idleBlockIntervalMs: fc.integer({ min: 10, max: 2_000 }),
@@ -139,7 +139,7 @@ test('a Testnet may ask of the protocol what validators take from their genesis,
     batchBytesMax: fc.integer({ min: 1_024, max: 100_000 }),
     payloadBytesMax: fc.integer({ min: 0, max: 65_536 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(protocol, (typed) => {
       const found = checkDocument({
         ...buildMinimalValidDocument('Testnet'),

@@ -339,9 +339,9 @@ test('address books hold whole shards, fit a ConfigMap each, and are mounted tog
   )
 })
 
-test('an object that came back from an API server has no drift, whatever was added to it', () => {
+test('an object that came back from an API server has no drift, whatever was added to it', async () => {
   const anyJson = fc.jsonValue()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...objects), anyJson, fc.string(), (object, extra, name) => {
       fc.pre(!(name in object) && name !== '__proto__')
       const served = { ...structuredClone(object), [name]: extra, status: { anything: true } }

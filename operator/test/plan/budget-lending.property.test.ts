@@ -141,8 +141,8 @@ const shape = fc.record({
   clusters: fc.integer({ min: 2, max: 6 }),
 })
 
-test('drains and rollouts together take no more than f of a spread shard away, whatever comes in which order', () => {
-  fc.assert(
+test('drains and rollouts together take no more than f of a spread shard away, whatever comes in which order', async () => {
+  await fc.assert(
     fc.property(
       shape,
       fc.array(step, { maxLength: 120 }),
@@ -160,8 +160,8 @@ test('drains and rollouts together take no more than f of a spread shard away, w
   )
 })
 
-test('a rollout reaches every part, also those without a budget of their own, and what was lent is given back', () => {
-  fc.assert(
+test('a rollout reaches every part, also those without a budget of their own, and what was lent is given back', async () => {
+  await fc.assert(
     fc.property(shape, fc.array(step, { maxLength: 60 }), ({ size, clusters }, steps) => {
       const shard = new SpreadShard(testnetOf('one', size, clusters))
       const rest = shard.places.map(({ budget }) => budget)
@@ -187,8 +187,8 @@ test('a rollout reaches every part, also those without a budget of their own, an
   )
 })
 
-test('a drain reaches every part too, one after another, and a rollout goes on while a machine stays cordoned', () => {
-  fc.assert(
+test('a drain reaches every part too, one after another, and a rollout goes on while a machine stays cordoned', async () => {
+  await fc.assert(
     // The hub looks again when it sees what it wrote itself, and that may be before a member has
     // heard of it.
     fc.property(shape, fc.integer({ min: 1, max: 3 }), ({ size, clusters }, polls) => {

@@ -82,14 +82,14 @@ function rulesOnTheWay(steps: readonly FaultStep[], from: string, to: string): n
     }).length
 }
 
-test('a fault hits exactly whom its selector and role name, each once', () => {
+test('a fault hits exactly whom its selector and role name, each once', async () => {
   const property = fc.property(fault, committees, (plan, all) => {
     assert.deepEqual(namesOf(planFault('f1', plan, all).steps), expectedTargets(plan, all))
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
-test('every way between two validators meets a link fault at most once, and as the fault says', () => {
+test('every way between two validators meets a link fault at most once, and as the fault says', async () => {
   const property = fc.property(fault, committees, (plan, all) => {
     const { steps } = planFault('f1', plan, all)
     const hit = new Set(namesOf(steps))
@@ -108,7 +108,7 @@ test('every way between two validators meets a link fault at most once, and as t
       }
     }
   })
-  fc.assert(property, { numRuns: 60 })
+  await fc.assert(property, { numRuns: 60 })
 })
 
 test('a one-way partition cuts one way only', () => {

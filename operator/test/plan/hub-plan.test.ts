@@ -41,8 +41,8 @@ function settleKilled(
   return assert.fail('the plan does not settle')
 }
 
-test('killed after every single action, the hub converges to what an undisturbed one does', () => {
-  fc.assert(
+test('killed after every single action, the hub converges to what an undisturbed one does', async () => {
+  await fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
       const clusters = clustersOfBoth(first, second)
       const before = settleKilled(first, NOTHING_OBSERVED, clusters)
@@ -63,8 +63,8 @@ function byPlace(one: { name: string; cluster: string | null }, other: typeof on
   return key(one).localeCompare(key(other))
 }
 
-test('an edit during another edit converges to the last spec', () => {
-  fc.assert(
+test('an edit during another edit converges to the last spec', async () => {
+  await fc.assert(
     fc.property(anyTestnet, anyTestnet, anyTestnet, fc.nat(6), (first, second, third, steps) => {
       const clusters = [...clustersOfBoth(first, second), ...clustersOf(third)].filter(
         ({ name }, index, all) => all.findIndex((each) => each.name === name) === index,
@@ -82,8 +82,8 @@ test('an edit during another edit converges to the last spec', () => {
   )
 })
 
-test('a deletion removes everything at any step, and waits for an unreachable cluster', () => {
-  fc.assert(
+test('a deletion removes everything at any step, and waits for an unreachable cluster', async () => {
+  await fc.assert(
     fc.property(anyTestnet, fc.nat(8), (testnet, steps) => {
       const clusters = clustersOf(testnet)
       let snapshot: ObservedTestnet = NOTHING_OBSERVED
@@ -211,8 +211,8 @@ test('an unknown cluster blocks its own part and no other', () => {
   assert.equal(blockers[0]?.reason, 'ClusterUnknown')
 })
 
-test('the disruption budgets of a shard add up to at most f, and it has enough exposed validators', () => {
-  fc.assert(
+test('the disruption budgets of a shard add up to at most f, and it has enough exposed validators', async () => {
+  await fc.assert(
     fc.property(anyTestnet, (testnet) => {
       const { shards } = planTestnet(testnet, NOTHING_OBSERVED)
       const f = faultyMax(testnet.spec.validatorsPerShard)

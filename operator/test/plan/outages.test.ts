@@ -442,7 +442,7 @@ const situations = fc.record({
   unreachable: rarely(fc.subarray([...CLUSTERS]), []),
 })
 
-test('STATUS and conditions always agree with each other, and eventually with the real state', () => {
+test('STATUS and conditions always agree with each other, and eventually with the real state', async () => {
   const spreads = fc.constantFrom('Shards', 'Validators')
   const histories = fc.array(situations, { minLength: 1, maxLength: 3 })
   const property = fc.property(spreads, histories, (spread, history) => {
@@ -458,5 +458,7 @@ test('STATUS and conditions always agree with each other, and eventually with th
         assert.ok(situation.blocked.includes(`${from}${to}`), 'said to be down, and it works')
     }
   })
-  fc.assert(property, { numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 60 : 3_000 })
+  await fc.assert(property, {
+    numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 60 : 3_000,
+  })
 })

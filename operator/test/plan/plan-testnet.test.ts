@@ -41,8 +41,8 @@ function testnetWith(spec: Readonly<Record<string, unknown>>): Testnet {
   })
 }
 
-test('a plan carried out leads to a plan without actions, whatever was wanted before', () => {
-  fc.assert(
+test('a plan carried out leads to a plan without actions, whatever was wanted before', async () => {
+  await fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
       const before = settle(first, NOTHING_OBSERVED)
       const after = settle(second, before.snapshot)
@@ -58,8 +58,8 @@ test('a plan carried out leads to a plan without actions, whatever was wanted be
   )
 })
 
-test('the plan is a pure function of the desired and the observed state', () => {
-  fc.assert(
+test('the plan is a pure function of the desired and the observed state', async () => {
+  await fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
       const { snapshot } = settle(first, NOTHING_OBSERVED)
       const copy = structuredClone(snapshot)
@@ -69,8 +69,8 @@ test('the plan is a pure function of the desired and the observed state', () => 
   )
 })
 
-test('every seat of every committee is placed exactly once', () => {
-  fc.assert(
+test('every seat of every committee is placed exactly once', async () => {
+  await fc.assert(
     fc.property(anyTestnet, (testnet) => {
       const { shards } = planTestnet(testnet, NOTHING_OBSERVED)
       const seats = shards
@@ -82,8 +82,8 @@ test('every seat of every committee is placed exactly once', () => {
   )
 })
 
-test('spread over validators, no cluster holds more than f of a shard where the numbers allow it', () => {
-  fc.assert(
+test('spread over validators, no cluster holds more than f of a shard where the numbers allow it', async () => {
+  await fc.assert(
     fc.property(anyTestnet, (testnet) => {
       const { placement, validatorsPerShard } = testnet.spec
       fc.pre(placement.spread === 'Validators' && placement.clusters.length > 0)

@@ -9,7 +9,7 @@ import {
 } from '../../src/plan/faults/fault-plan.ts'
 import { QUIET_MS, drawRandomFaults } from '../../src/plan/faults/random-faults.ts'
 
-test('random faults are valid, follow the seed, never overlap, and hit at most f validators', () => {
+test('random faults are valid, follow the seed, never overlap, and hit at most f validators', async () => {
   const draws = fc.record({
     seed: fc.nat(),
     everyMs: fc.integer({ min: 1, max: 30 }).map((seconds) => 1_000 * seconds),
@@ -40,7 +40,7 @@ test('random faults are valid, follow the seed, never overlap, and hit at most f
     }
     assert.ok(freeFromMs <= draw.loadMs - QUIET_MS.last)
   })
-  fc.assert(property, { numRuns: 30 })
+  await fc.assert(property, { numRuns: 30 })
 })
 
 test('another seed draws other faults, of every kind', () => {

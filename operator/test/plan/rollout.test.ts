@@ -24,8 +24,8 @@ function isServing(pod: ObservedPod, pods: readonly ObservedPod[]): boolean {
   return pod.isReady && !pod.isLeaving && (pod.height === null || pod.height >= tip - 30)
 }
 
-test('no step takes the number of validators that serve below what the budget leaves', () => {
-  fc.assert(
+test('no step takes the number of validators that serve below what the budget leaves', async () => {
+  await fc.assert(
     fc.property(anySet, fc.integer({ min: 1, max: 5 }), (pods, available) => {
       const replaced = planRollout(pods, pods.length, available)
       const serving = pods.filter((pod) => isServing(pod, pods))
@@ -37,8 +37,8 @@ test('no step takes the number of validators that serve below what the budget le
   )
 })
 
-test('a rollout ends with every pod updated, whatever the start', () => {
-  fc.assert(
+test('a rollout ends with every pod updated, whatever the start', async () => {
+  await fc.assert(
     fc.property(anySet, fc.integer({ min: 1, max: 5 }), (start, available) => {
       let pods = start
       for (let turn = 0; turn < 40; turn++) {

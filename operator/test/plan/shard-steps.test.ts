@@ -129,8 +129,8 @@ const anyStart = fc.record({
   defaultImage: fc.constantFrom('', 'image'),
 })
 
-test('whatever changes between its steps, a reconciliation ends, and reports a first activation after activations were closed', () => {
-  fc.assert(
+test('whatever changes between its steps, a reconciliation ends, and reports a first activation after activations were closed', async () => {
+  await fc.assert(
     fc.property(anyStart, fc.array(anyMove, { minLength: 9, maxLength: 9 }), (start, moves) => {
       const steps = stepsFrom(start, moves)
       const set = moves[steps.length - 1]?.set ?? null

@@ -64,7 +64,7 @@ test('a missing Shard makes the answer unknown', () => {
   assert.equal(judgeOutageSurvival(place({ shards: 2 }, FOUR).slice(1))?.machine, 'unknown')
 })
 
-test('the answer on zones agrees with a count of all validators, although lists are cut', () => {
+test('the answer on zones agrees with a count of all validators, although lists are cut', async () => {
   const zones = fc.array(fc.nat(14).map(String), { minLength: 4, maxLength: 31 })
   const property = fc.property(zones, fc.constantFrom('a', 'ab', 'abcd'), (names, clusters) => {
     const spec = { shards: 1, validatorsPerShard: names.length, ...spreadOver(clusters) }
@@ -73,5 +73,5 @@ test('the answer on zones agrees with a count of all validators, although lists 
     if (answer !== 'unknown') assert.equal(answer === 'yes', 3 * most < names.length)
     else assert.ok(clusters.length > 1 && new Set(names).size > 8)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

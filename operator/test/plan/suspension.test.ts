@@ -20,8 +20,8 @@ function reconciled(testnet: Testnet, observed: ObservedTestnet, of = testnet): 
   return carriedOut({ ...plan, actions }, observed, 0)
 }
 
-test('all sets stop at once and resume at once, and no edit meanwhile touches the ledger', () => {
-  fc.assert(
+test('all sets stop at once and resume at once, and no edit meanwhile touches the ledger', async () => {
+  await fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, other) => {
       const before = running(first)
       const stopped = reconciled(edited(first, { suspend: true }), before)

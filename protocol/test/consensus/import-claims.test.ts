@@ -67,8 +67,8 @@ const drawClaim = fc
   })
   .map(({ sender, first, count, acknowledged }) => claimOf(sender, first, count, acknowledged))
 
-test('whatever a few senders bring, the capacity is never exceeded', () => {
-  fc.assert(
+test('whatever a few senders bring, the capacity is never exceeded', async () => {
+  await fc.assert(
     fc.property(fc.array(drawClaim, { minLength: 100, maxLength: 200 }), (claims) => {
       const bytes = keptOf(claims).reduce((sum, { range }) => sum + estimateBundleBytes(range), 0)
       assert.ok(bytes <= CAPACITY_BYTES)

@@ -61,8 +61,8 @@ function isGapless(history: readonly BlockBody[], committeeSize: number, shards:
   return authorsOk && sourcesOk && sorted
 }
 
-test('a chain of bodies is accepted exactly when every author and every source is gapless', () => {
-  fc.assert(
+test('a chain of bodies is accepted exactly when every author and every source is gapless', async () => {
+  await fc.assert(
     fc.property(fc.array(bodies, { maxLength: 4 }), (history) => {
       let ordering: Ordering = createGenesisOrderingState(4, 3)
       let accepted = true

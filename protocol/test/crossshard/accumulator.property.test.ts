@@ -40,8 +40,8 @@ const steps = fc.array(
   { maxLength: 12 },
 )
 
-test('after any appends and acknowledgements the roots of every size at hand and all ranges are provable, also after a restart', () => {
-  fc.assert(
+test('after any appends and acknowledgements the roots of every size at hand and all ranges are provable, also after a restart', async () => {
+  await fc.assert(
     fc.property(steps, fc.nat(), fc.nat(), (draws, pickFirst, pickSize) => {
       let tree = new Accumulator()
       for (const draw of draws) {
@@ -72,8 +72,8 @@ test('after any appends and acknowledgements the roots of every size at hand and
   )
 })
 
-test('no byte of a range proof, no leaf, no position and no size can be changed', () => {
-  fc.assert(
+test('no byte of a range proof, no leaf, no position and no size can be changed', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 70 }),
       fc.nat(),

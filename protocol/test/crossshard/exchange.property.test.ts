@@ -156,8 +156,8 @@ const BOTH_LOST_SOMETHING: [Step[], number] = [
   2,
 ]
 
-test('over a network that loses, repeats and reorders bundles every message is taken exactly once, and the supply holds at every cut', () => {
-  fc.assert(
+test('over a network that loses, repeats and reorders bundles every message is taken exactly once, and the supply holds at every cut', async () => {
+  await fc.assert(
     fc.property(
       fc.array(drawStep, { minLength: 1, maxLength: 15 }),
       fc.nat(VALIDATORS - 1),

@@ -62,8 +62,8 @@ for (const edge of [31, 32, 33, 63]) {
   })
 }
 
-test('the nonce window matches a set of used nonces for any order of nonces', () => {
-  fc.assert(
+test('the nonce window matches a set of used nonces for any order of nonces', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(200), { maxLength: 300 }), (nonces) => {
       const table = new AccountTable(TABLE_HASH, 1)
       const row = table.findOrAdd(new DataView(new ArrayBuffer(32)), 0)
@@ -86,8 +86,8 @@ test('the nonce window matches a set of used nonces for any order of nonces', ()
   )
 })
 
-test('dense use in small steps keeps up over many windows', () => {
-  fc.assert(
+test('dense use in small steps keeps up over many windows', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 0, max: 63 }), { minLength: 400, maxLength: 600 }),
       (distances) => {

@@ -27,8 +27,8 @@ function readsOf(codes: Uint8Array): Uint8Array {
 const isUnder = (receipt: Parameters<typeof verifyReceipt>[0], root: typeof ZERO_HASH) =>
   verifyReceipt(receipt, receipt.digest, root)
 
-test('every batch of a block has a receipt, which proves its own results and place only', () => {
-  fc.assert(
+test('every batch of a block has a receipt, which proves its own results and place only', async () => {
+  await fc.assert(
     fc.property(batches, fc.nat(), (results, flip) => {
       const digests = results.map((_, i) => hashOfBytes(seeded(`batch ${i}`)))
       const leaves = results.map((codes, i) =>

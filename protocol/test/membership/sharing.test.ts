@@ -38,8 +38,8 @@ test('every element of the field but zero has an inverse', () => {
   assert.equal(multiplyFieldElements(0x8000, 2), 0x100b)
 })
 
-test('any f + 1 shares give the seed, and f do not', () => {
-  fc.assert(
+test('any f + 1 shares give the seed, and f do not', async () => {
+  await fc.assert(
     fc.property(cases, ({ sharing, seed, members }) => {
       const { root, shares } = pick(splitSeed(sharing, seed), members)
       assert(shares.every((share) => isValidShare(sharing, root, share)))
@@ -49,8 +49,8 @@ test('any f + 1 shares give the seed, and f do not', () => {
   )
 })
 
-test('a contribution with one false share is void, also for those who have only true ones', () => {
-  fc.assert(
+test('a contribution with one false share is void, also for those who have only true ones', async () => {
+  await fc.assert(
     fc.property(cases, ({ sharing, seed, members, victim }) => {
       const values = splitSeed(sharing, seed).map(({ value }) => value)
       const { root, shares } = pick(
@@ -63,8 +63,8 @@ test('a contribution with one false share is void, also for those who have only 
   )
 })
 
-test('nobody can prove an honest contribution void, with few, repeated or changed shares', () => {
-  fc.assert(
+test('nobody can prove an honest contribution void, with few, repeated or changed shares', async () => {
+  await fc.assert(
     fc.property(cases, ({ sharing, seed, members }) => {
       const { root, shares } = pick(splitSeed(sharing, seed), members)
       const first = must(shares[0], 'a share')

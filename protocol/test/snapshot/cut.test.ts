@@ -103,7 +103,7 @@ test('a missing, misplaced or changed file is refused, as is a shard without roo
   assert.throws(() => seeded(files, 1, 25), { code: 'overfull' })
 })
 
-test('snapshots from any moments are refused, or have exactly the supply; those of one moment fit', () => {
+test('snapshots from any moments are refused, or have exactly the supply; those of one moment fit', async () => {
   const shard = fc.nat(2)
   const action = fc.tuple(fc.constantFrom('pay', 'deal', 'deliver', 'deliver'), shard, fc.nat(1))
   const actions = fc.array(action, { minLength: 12, maxLength: 12 })
@@ -128,5 +128,7 @@ test('snapshots from any moments are refused, or have exactly the supply; those 
       if (!(error instanceof SnapshotError) || error.code !== 'inconsistent') throw error
     }
   })
-  fc.assert(property, { numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 15 : 1_000 })
+  await fc.assert(property, {
+    numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 15 : 1_000,
+  })
 })

@@ -11,7 +11,7 @@ import { bytesOf, change, fileOf, ledgerOf, snapshotContextOf, snapshotLinkOf } 
 const small = ledgerOf({ count: 3, cells: 2, sent: 5, escrows: 1 })
 const smallContext = snapshotContextOf(small, 192)
 
-test('a file gives a ledger with the same roots, file, checkpoint and further execution', () => {
+test('a file gives a ledger with the same roots, file, checkpoint and further execution', async () => {
   const shapes = fc.record({
     count: fc.integer({ min: 1, max: 80 }),
     spread: fc.constantFrom(1, 3, 80),
@@ -50,7 +50,9 @@ test('a file gives a ledger with the same roots, file, checkpoint and further ex
       )
     },
   )
-  fc.assert(property, { numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 25 : 2000 })
+  await fc.assert(property, {
+    numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 25 : 2000,
+  })
 })
 
 test('a single shard without accounts has a snapshot', () => {

@@ -5,7 +5,7 @@ import { ByteWriter } from '../../src/primitives/byte-writer.ts'
 
 const SIZES = [1, 100, 4_095, 4_096, 4_097, 9_000]
 
-test('interleaved and abandoned writers do not change the bytes of other writers', () => {
+test('interleaved and abandoned writers do not change the bytes of other writers', async () => {
   const act = fc.record({
     writer: fc.nat({ max: 7 }),
     kind: fc.constantFrom('write', 'write', 'write', 'finish', 'abandon'),
@@ -13,7 +13,7 @@ test('interleaved and abandoned writers do not change the bytes of other writers
     size: fc.constantFrom(...SIZES),
     capacity: fc.constantFrom(undefined, 1, 4_096, 4_097),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
       const open = new Map<number, { writer: ByteWriter; written: Uint8Array[] }>()
       const finished: { bytes: Uint8Array; expected: Uint8Array }[] = []

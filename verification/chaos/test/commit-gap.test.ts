@@ -43,7 +43,7 @@ test('for a validator that exits in its own view, the commit gap covers that vie
   assert.deepEqual(commitGapAfter(exit, polled), { turn: 14, gapMs: 2_300 })
 })
 
-test('the missed turn is within one round, the gap fits the polled period, and later polls change neither', () => {
+test('the missed turn is within one round, the gap fits the polled period, and later polls change neither', async () => {
   const steps = fc.array(
     fc.record({ afterMs: fc.integer({ min: 1, max: 3_000 }), views: fc.nat(3), blocks: fc.nat(3) }),
     { minLength: 1, maxLength: 40 },
@@ -68,5 +68,5 @@ test('the missed turn is within one round, the gap fits the polled period, and l
     const later = pollOf(atMs + 60_000, view + 40, height + 1, view + 40)
     assert.deepEqual(commitGapAfter({ ...exit, validator }, [...polled, later]), gap)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

@@ -165,7 +165,7 @@ const operation: fc.Arbitrary<RegisterOperation> = fc
     return { calledAt, returnedAt, input: drawn.input, output: wasLost ? null : drawn.output }
   })
 
-test('the search and the brute-force twin agree on every small history', () => {
+test('the search and the brute-force twin agree on every small history', async () => {
   let linearizable = 0
   let violations = 0
   const property = fc.property(fc.array(operation, { maxLength: 6 }), (history) => {
@@ -175,11 +175,11 @@ test('the search and the brute-force twin agree on every small history', () => {
     if (expected) linearizable++
     else violations++
   })
-  fc.assert(property, { numRuns: 4_000 })
+  await fc.assert(property, { numRuns: 4_000 })
   assert(linearizable > 400 && violations > 400, `${linearizable} and ${violations}`)
 })
 
-test('the order that is told explains the history, step by step and in real time', () => {
+test('the order that is told explains the history, step by step and in real time', async () => {
   const property = fc.property(fc.array(operation, { maxLength: 8 }), (history) => {
     const verdict = checkLinearizable(registerModel, history)
     if (verdict.kind !== 'linearizable') return
@@ -198,7 +198,7 @@ test('the order that is told explains the history, step by step and in real time
       state = after
     }
   })
-  fc.assert(property, { numRuns: 2_000 })
+  await fc.assert(property, { numRuns: 2_000 })
 })
 
 /**
@@ -233,9 +233,9 @@ const honestHistory = fc
       })
   })
 
-test('long histories of a true register are linearizable, and found so within the bound', () => {
+test('long histories of a true register are linearizable, and found so within the bound', async () => {
   const property = fc.property(honestHistory, (history) => {
     assert.equal(checkLinearizable(registerModel, history).kind, 'linearizable')
   })
-  fc.assert(property, { numRuns: 200 })
+  await fc.assert(property, { numRuns: 200 })
 })

@@ -18,25 +18,25 @@ function stepsIn(drawn: number, shard: number, count: number): readonly Step[] {
   return Array.from({ length: count }, () => steps.next().value)
 }
 
-test('the same seed gives the same steps, another one others', () => {
+test('the same seed gives the same steps, another one others', async () => {
   const property = fc.property(seed, (drawn) => {
     assert.deepEqual(stepsIn(drawn, 0, 40), stepsIn(drawn, 0, 40))
     assert.notDeepEqual(stepsIn(drawn, 0, 40), stepsIn(drawn + 1, 0, 40))
   })
-  fc.assert(property, { numRuns: 20 })
+  await fc.assert(property, { numRuns: 20 })
 })
 
-test('in two shards every class comes three times within two rounds of each', () => {
+test('in two shards every class comes three times within two rounds of each', async () => {
   const property = fc.property(seed, (drawn) => {
     const round = FAULT_CLASSES.length - 1
     const steps = [...stepsIn(drawn, 0, 2 * (round + 2)), ...stepsIn(drawn, 1, 2 * round)]
     for (const fault of FAULT_CLASSES)
       assert(steps.filter((step) => step.fault === fault).length >= 3, fault)
   })
-  fc.assert(property, { numRuns: 20 })
+  await fc.assert(property, { numRuns: 20 })
 })
 
-test('durable data is lost by one member of a shard only, however long the run', () => {
+test('durable data is lost by one member of a shard only, however long the run', async () => {
   const property = fc.property(seed, fc.nat(1), (drawn, shard) => {
     const losers = stepsIn(drawn, shard, 120)
       .filter(({ fault }) => fault === 'truncateTail')
@@ -44,10 +44,10 @@ test('durable data is lost by one member of a shard only, however long the run',
     assert(losers.length > 5)
     assert.deepEqual([...new Set(losers)], [amnesiacOf(drawn, shard, 4)])
   })
-  fc.assert(property, { numRuns: 20 })
+  await fc.assert(property, { numRuns: 20 })
 })
 
-test('truncateTail is scheduled for a shard only after every other class of fault', () => {
+test('truncateTail is scheduled for a shard only after every other class of fault', async () => {
   const property = fc.property(seed, fc.nat(1), (drawn, shard) => {
     const faults = stepsIn(drawn, shard, 40).map(({ fault }) => fault)
     const before = new Set(faults.slice(0, faults.indexOf('truncateTail')))
@@ -57,7 +57,7 @@ test('truncateTail is scheduled for a shard only after every other class of faul
       ['truncateTail'],
     )
   })
-  fc.assert(property, { numRuns: 20 })
+  await fc.assert(property, { numRuns: 20 })
 })
 
 test('a run counts only with every class and enough transactions, and says what is missing', () => {

@@ -29,8 +29,8 @@ export function testCodec<T>(
   arbitrary: Arbitrary<T>,
   hasOpenEnd = (_bytes: Uint8Array) => false,
 ): void {
-  void test(`${name}: what is written is read back`, () => {
-    fc.assert(
+  void test(`${name}: what is written is read back`, async () => {
+    await fc.assert(
       fc.property(arbitrary, (value) => {
         const decoded = codec.decode(codec.encode(value))
         assert.ok(decoded.kind === 'value', 'an encoding can be read')
@@ -40,8 +40,8 @@ export function testCodec<T>(
     )
   })
 
-  void test(`${name}: damaged bytes are refused or stand for exactly one value`, () => {
-    fc.assert(
+  void test(`${name}: damaged bytes are refused or stand for exactly one value`, async () => {
+    await fc.assert(
       fc.property(arbitrary, damage, (value, how) => {
         mustBeReadExactlyOrRefused(codec, damaged(codec.encode(value), how))
       }),
@@ -49,8 +49,8 @@ export function testCodec<T>(
     )
   })
 
-  void test(`${name}: every cut is refused`, () => {
-    fc.assert(
+  void test(`${name}: every cut is refused`, async () => {
+    await fc.assert(
       fc.property(arbitrary, (value) => {
         const bytes = codec.encode(value)
         if (hasOpenEnd(bytes)) return
@@ -61,8 +61,8 @@ export function testCodec<T>(
     )
   })
 
-  void test(`${name}: arbitrary bytes are refused or stand for exactly one value`, () => {
-    fc.assert(
+  void test(`${name}: arbitrary bytes are refused or stand for exactly one value`, async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) =>
         mustBeReadExactlyOrRefused(codec, bytes),
       ),
