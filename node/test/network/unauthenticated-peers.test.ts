@@ -69,7 +69,7 @@ test('another validator at the address of a seat does not get its frames', async
   a.network.send(B, 'consensus', Uint8Array.of(7))
   const statusOfB = () => a.network.peers().find(({ validator }) => validator === 1)
   await until('a failed dial', () => statusOfB()?.lastError !== null, { everyMs: 1 })
-  assert.match(statusOfB()?.lastError ?? '', /identity/i)
+  assert.match(statusOfB()?.lastError ?? '', /does not match expected remote peer id/)
   assert.equal(impostor.frames.length, 0)
   // The right validator at the right place gets what waited.
   const b = new TestPeer({ self: B, committees })

@@ -10,8 +10,8 @@ import { chooseClientSchedulingGroup, SocketReader } from './socket-reader.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 
 /**
- * Memory that a part (a WebSocket message, a ping, or the piece of a body in one socket read) and an
- * unsent write take besides their bytes. One socket read can have ten thousand parts.
+ * Memory that a part (a WebSocket message, a ping, or the piece of a body in one socket read) and
+ * an unsent write take besides their bytes. One socket read can have ten thousand parts.
  */
 const OVERHEAD_BYTES = { part: 1_024, write: 256 }
 /** Maximum queued parts per client. It fits a body of 2 MiB in reads of 512 bytes. */
@@ -155,8 +155,8 @@ export class Connections {
   }
 
   /**
-   * Counts a received WebSocket message, ping or piece of a body against the memory limits, which may
-   * disconnect this client or others. Returns whether this client is still connected.
+   * Counts a received WebSocket message, ping or piece of a body against the memory limits, which
+   * may disconnect this client or others. Returns whether this client is still connected.
    */
   admitPart(socket: Socket): boolean {
     const client = this.#clients.get(socket)
