@@ -93,5 +93,5 @@ test('without Go the bench ends with 2 and names what is missing', () => {
     env: { ...process.env, PATH: '/nowhere' },
   })
   assert.equal(status, 2, stderr)
-  assert.match(stderr, /CometBFT: expected Go 1\.26 or newer/)
+  assert.match(stderr, /CometBFT: expected Go 1\.27 or newer/)
 })

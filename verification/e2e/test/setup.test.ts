@@ -23,7 +23,7 @@ test('the setup names everything that the machine lacks at once, and installs no
   assert.match(packaged, /- root, .*\n {2}- micromamba .*\n {2}- Debian's packages .*containerd/)
   assert.doesNotMatch(packaged, /\bGo\b/)
   const newest = refusal(PODS, { SHARDNET_KUBERNETES: 'newest' })
-  assert.match(newest, /- Go 1\.26/)
+  assert.match(newest, /- Go 1\.27/)
   assert.doesNotMatch(newest, /micromamba/)
 })
 
