@@ -105,8 +105,9 @@ async function simulateEntries(entries: number, simulation: object = {}) {
 test('a validator that sends more than its machine sustains marks the figures, whatever the mean', async () => {
   // 10,000 x 6 x 168 bytes are 81 Mbit/s, give or take a batch at each end of the window.
   const { result, usage } = await simulateEntries(1)
-  assert.ok(usage.uplinkMbitMax > 75 && usage.uplinkMbitMax < 87, `${usage.uplinkMbitMax}`)
-  assert.ok(usage.uplinkMbit < 15 && usage.coresMax > usage.cores)
+  const { uplinkMbitMax = 0, coresMax = 0 } = usage
+  assert.ok(uplinkMbitMax > 75 && uplinkMbitMax < 87, `${uplinkMbitMax}`)
+  assert.ok(usage.uplinkMbit < 15 && coresMax > usage.cores)
   assert.equal(usage.uplinkMbitSustained, 64)
   assert.ok(listFigureCaveats(result).includes('uplink not sustained'))
   const note = /The busiest validator sent [\d.]+ Mbit\/s, but its machine sustains only 64/

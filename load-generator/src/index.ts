@@ -48,6 +48,12 @@ export {
   type SafetyCheck,
   seriesLengthMs,
 } from './result/result.ts'
+export {
+  describeResultRefusal,
+  parseStoredFigures,
+  parseStoredResult,
+  type ResultReading,
+} from './result/stored-result.ts'
 export type { TestnetEvent } from './result/event-shape.ts'
 export type { ResultFact } from './result/shapes.ts'
 export type { ProcessEnd, ProgramResult, Recovery } from './result/program-shape.ts'

@@ -1,6 +1,6 @@
 /** Resolves a REPORT argument to result files. */
 
-import { LoadResult } from '@shardnet/load-generator'
+import { describeResultRefusal, type LoadResult, parseStoredResult } from '@shardnet/load-generator'
 import type { NamedResult } from '@shardnet/load-generator/report'
 import { existsSync, globSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -10,7 +10,6 @@ import { isReportFolder, listReports } from '../results/stored-reports.ts'
 import { readFileArgument } from './typed-file.ts'
 
 const EXPECTED = 'the name, folder, page or result file of a report'
-const PROBLEMS_SHOWN = 3
 
 /**
  * Reads the result of a report, or of all reports that match a pattern. Each one that cannot be
@@ -87,16 +86,12 @@ function locateResultFile(path: string): string | null {
 
 function parseResultFile(label: string, file: string, problems: string[]): readonly NamedResult[] {
   try {
-    const checked = LoadResult.safeParse(JSON.parse(readFileArgument(file, label)))
-    if (checked.success) return [{ name: file, result: checked.data }]
-    const expected = `a result of format ${LoadResult.shape.format.value}`
-    for (const { path, message } of checked.error.issues.slice(0, PROBLEMS_SHOWN))
-      problems.push(`${label}: ${file}: ${path.join('.')}: expected ${expected}: ${message}`)
+    const reading = parseStoredResult(readFileArgument(file, label))
+    if (reading.kind === 'read') return [{ name: file, result: reading.result }]
+    problems.push(`${label}: ${file}: ${describeResultRefusal(reading)}`)
   } catch (error) {
-    if (error instanceof InputError) problems.push(...error.lines)
-    else if (error instanceof SyntaxError)
-      problems.push(`${label}: ${file}: expected JSON, got another file`)
-    else throw error
+    if (!(error instanceof InputError)) throw error
+    problems.push(...error.lines)
   }
   return []
 }

@@ -167,6 +167,8 @@ export interface ReportEntry {
   readonly name: string
   readonly bytes: number
   readonly result: LoadResult | null
+  /** Why the result cannot be read. */
+  readonly problem?: string
 }
 
 /** A backend whose testnets and results outlast a command: this machine, or a cluster. */

@@ -282,11 +282,12 @@ export class ClusterBackend implements PersistentBackend {
   async reports(names: readonly string[] = []) {
     const reports = []
     for (const { name, bytes } of await this.#storedResults(names)) {
-      const result = await readResult(this.#cluster, name).catch((error: unknown) => {
-        if (error instanceof ClusterError) return null
-        throw error
-      })
-      reports.push({ name, bytes, result })
+      try {
+        reports.push({ name, bytes, result: await readResult(this.#cluster, name) })
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error
+        reports.push({ name, bytes, result: null, problem: error.message })
+      }
     }
     return reports
   }

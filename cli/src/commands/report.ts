@@ -113,6 +113,7 @@ async function list(flags: ReportFlags): Promise<ExitCode> {
   process.stdout.write(
     `${formatColumns([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE', 'CAVEATS'], ...rows])}\n`,
   )
+  for (const { problem } of reports) if (problem) process.stderr.write(`shardnet: ${problem}\n`)
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
   const removal = formatCommand(['report', 'rm', '--all']) + backend.flagsText
   process.stdout.write(
@@ -148,9 +149,9 @@ async function fetchAll(names: readonly string[], flags: ReportFlags): Promise<E
     ])
   const backend = await openPersistentBackend(flags)
   const reports = await backend.reports(names)
-  for (const { name, result } of reports) {
+  for (const { name, result, problem } of reports) {
     if (result === null) {
-      process.stderr.write(`shardnet: ${name} holds no result that this version reads.\n`)
+      process.stderr.write(`shardnet: ${problem}\n`)
       continue
     }
     const files = await createReportFolder(join(flags.out ?? reportsHome(), name))

@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { systemCodeOf } from '@shardnet/node/config'
 import { measureFolderBytes } from '@shardnet/node/folder-size'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
@@ -6,12 +7,17 @@ import { join } from 'node:path'
 import { reportsHome } from '../process/place.ts'
 import { isReportFile } from './report-files.ts'
 
-/** A report on the disk; its result is null where it cannot be read. */
-export interface StoredReport {
+/** A stored result; null if it cannot be read, and then `problem` says why. */
+export interface StoredResult {
+  readonly result: LoadResult | null
+  readonly problem?: string
+}
+
+/** A report on the disk. */
+export interface StoredReport extends StoredResult {
   readonly name: string
   readonly folder: string
   readonly bytes: number
-  readonly result: LoadResult | null
 }
 
 /** Lists all reports in the reports folder with their results, oldest first. */
@@ -26,7 +32,7 @@ export async function listReports(): Promise<readonly StoredReport[]> {
         name,
         folder,
         bytes: measureFolderBytes(folder),
-        result: await readStoredResult(folder),
+        ...(await readStoredResult(folder)),
       }
     }),
   )
@@ -38,16 +44,17 @@ export function isReportFolder(folder: string): boolean {
   return existsSync(file) && isReportFile(file)
 }
 
-/** Reads a folder's `result.json`; null if it is missing or this version cannot parse it. */
-export async function readStoredResult(folder: string): Promise<LoadResult | null> {
-  const { LoadResult } = await import('@shardnet/load-generator')
+/** Reads a folder's `result.json`. */
+export async function readStoredResult(folder: string): Promise<StoredResult> {
+  const { describeResultRefusal, parseStoredResult } = await import('@shardnet/load-generator')
+  const file = join(folder, 'result.json')
   try {
-    const parsed = LoadResult.safeParse(
-      JSON.parse(await readFile(join(folder, 'result.json'), 'utf8')),
-    )
-    return parsed.success ? parsed.data : null
+    const reading = parseStoredResult(await readFile(file, 'utf8'))
+    if (reading.kind === 'read') return { result: reading.result }
+    return { result: null, problem: `${file}: ${describeResultRefusal(reading)}.` }
   } catch (error) {
-    if (error instanceof SyntaxError || (error instanceof Error && 'code' in error)) return null
-    throw error
+    const code = systemCodeOf(error)
+    if (code === '') throw error
+    return { result: null, problem: `${file}: expected a readable file, got ${code}.` }
   }
 }

@@ -99,7 +99,7 @@ export async function runSweep(job: SweepJob): Promise<ExitCode> {
   const outcomes = new Map<PlannedRun, RunOutcome>()
   try {
     for (const run of planned.filter(({ testnet }) => testnet.spec.program === undefined)) {
-      const result = await readStoredResult(join(folder, run.folder))
+      const { result } = await readStoredResult(join(folder, run.folder))
       if (result === null || !isValidResult(result)) continue
       if (job.retries && isDoubtfulRun(buildSweepRun(run, { result }), backend.kind)) continue
       outcomes.set(run, { result })

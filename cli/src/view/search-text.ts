@@ -52,7 +52,7 @@ export function formatSearchResult(search: Search): string {
   const kneeText =
     knee === null
       ? 'none found'
-      : `${least}${formatWholeNumber(knee.value)}/s committed: ${describeKnee(knee)}`
+      : `${least}${formatWholeNumber(knee.value)}/s${knee.estimate ? '' : ' committed'}: ${describeKnee(knee)}`
   const table =
     rows.length === 0 ? [] : [formatColumns([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']
   // The padding aligns these rows with those of the summary.

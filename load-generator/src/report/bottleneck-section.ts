@@ -85,7 +85,7 @@ function resourceDetails(resources: LoadResult['resources']): Markup {
     ['Syncs', `${formatCount(resources.fsyncs)} in ${seconds(resources.fsyncSeconds)}`],
     ['One sync, 99 %', formatMs(resources.fsyncP99Ms)],
     ['Refused as busy in the window', formatCount(resources.busyTransactions)],
-    ['Views skipped', formatCount(resources.skips)],
+    ['Views skipped', resources.skips === undefined ? '–' : formatCount(resources.skips)],
   ]
   return markup`<details>
     <summary>What the validators used</summary>

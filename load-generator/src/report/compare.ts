@@ -296,7 +296,10 @@ function readPairs({ of }: RunMetric, pairs: readonly RunPair[]): readonly Pair[
  */
 function findResolution({ name }: RunMetric, pairs: readonly RunPair[]): number {
   const knees = name === CARRIED ? pairs.flat().flatMap(({ search }) => search?.knee ?? []) : []
-  const steps = knees.map(({ carried, missed }) => (missed ?? carried) / carried - 1)
+  const steps = knees.map(
+    ({ value, estimate, carried = value, missed = estimate?.high }) =>
+      (missed ?? carried) / carried - 1,
+  )
   return steps.length === 0 ? 0 : meanOf(steps)
 }
 
@@ -427,6 +430,10 @@ function listWarnings(before: readonly NamedResult[], after: readonly NamedResul
     configuration.shards,
     configuration.validatorsPerShard,
   ])
+  warnIfDifferent(
+    'the format of their results, so not all figures were measured alike',
+    ({ measuredInFormat, format }) => measuredInFormat ?? format,
+  )
   warnIfDifferent('signature scheme', ({ configuration }) => configuration.certificates)
   warnIfDifferent('workload', ({ configuration: { workload } }) => {
     const { profile, settings, fee, validityHeights, sha256, placement } = workload

@@ -131,7 +131,9 @@ export const RUN_METRICS: readonly RunMetric[] = [
     better: 'higher',
     of: ({ search }) => search?.knee?.value ?? null,
     intervalOf: ({ search }) =>
-      search?.knee ? { low: search.knee.value, high: search.knee.missed ?? Infinity } : null,
+      search?.knee
+        ? (search.knee.estimate ?? { low: search.knee.value, high: search.knee.missed ?? Infinity })
+        : null,
   },
   {
     name: 'committedPerSecond',

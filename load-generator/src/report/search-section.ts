@@ -76,7 +76,14 @@ function kneeChart({ knee, trials: measured }: Search): Markup {
     rules:
       knee === null
         ? []
-        : [{ from: knee.carried, to: knee.missed ?? knee.carried, color: 'good', name }],
+        : [
+            {
+              from: knee.carried ?? knee.value,
+              to: knee.missed ?? knee.carried ?? knee.value,
+              color: 'good',
+              name,
+            },
+          ],
     dots,
   })
 }
@@ -95,7 +102,8 @@ function kneeSentence({ knee, limit, objective, trials, trialsMax }: Search): st
   const used = `${formatCount(trials.length)} of at most ${formatCount(trialsMax)} trials`
   if (knee === null) return `No rate met the objective (${limits}) in ${used}.`
   const least = isKneeLowerBound(limit) ? 'At least ' : ''
-  return `${least}${formatRate(knee.value)} committed per second, with ${limits}. In ${used}, ${describeKnee(knee)}.`
+  const counted = knee.estimate ? 'offered' : 'committed'
+  return `${least}${formatRate(knee.value)} ${counted} per second, with ${limits}. In ${used}, ${describeKnee(knee)}.`
 }
 
 function overloadPart({ overload, knee }: Search): Markup {

@@ -176,7 +176,10 @@ export const ChainResult = z
     ...counted,
     agreement: z.strictObject(agreement),
     program: ProgramResult.optional().describe('Set for a run of spec.program.'),
-    recovery: Recovery.optional().describe('Set for such a run that was not interrupted.'),
+    repeated: counted.repeated.optional(),
+    recovery: Recovery.partial({ withinMs: true, lagging: true, finality: true })
+      .optional()
+      .describe('Set for such a run that was not interrupted.'),
     gas: Gas.nullable().describe(
       'Gas use of the blocks after the warm-up, including the transactions of other senders.',
     ),

@@ -67,7 +67,7 @@ export const Configuration = z.strictObject({
   criteria: z.strictObject({
     committedPerSecondMin: z.number().nullable(),
     p99MaxMs: z.number().nullable(),
-    blockGapMaxMs: z.number().nullable().describe('Null for the default.'),
+    blockGapMaxMs: z.number().nullable().describe('Null unless the run set it.'),
     lostMax: count,
     failedShareMax: z.number().min(0).max(1).describe('failedMax, from 0 to 1.'),
     steady: z.boolean().describe('The run must be steady, and the generator fast enough.'),

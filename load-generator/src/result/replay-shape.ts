@@ -32,7 +32,7 @@ export const ReplayFacts = z.strictObject({
     .strictObject({
       noAddress: count,
       contractCall: count,
-      failed: count,
+      failed: count.optional(),
       noValue: count,
       toItself: count,
     })

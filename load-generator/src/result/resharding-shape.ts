@@ -17,8 +17,8 @@ const Stage = z
     latencyByKind: z
       .array(KindSummary)
       .describe('Latency of the transactions scheduled in the window.'),
-    latencySummary: Summary.nullable().describe('The latency of all kinds together.'),
-    blockGaps: BlockGaps,
+    latencySummary: Summary.nullish().describe('The latency of all kinds together.'),
+    blockGaps: BlockGaps.optional(),
     steadyState: SteadyState,
     resources: Resources.nullable(),
     bottleneck: Bottleneck,

@@ -44,7 +44,7 @@ export const Resources = z
     fsyncSeconds: amount,
     fsyncP99Ms: ms.nullable(),
     busyTransactions: count.describe('Transactions that full admission queues refused.'),
-    skips: count.describe('Views that were skipped in all shards, each counted once.'),
+    skips: count.optional().describe('Views that were skipped in all shards, each counted once.'),
   })
   .describe('Resources used by the validators.')
 export type Resources = z.infer<typeof Resources>

@@ -2,7 +2,8 @@
  * The schema of `result.json`, from which its TypeScript type and its JSON Schema in the reference
  * both come. The descriptions of the fields are therefore documentation for users. Results are
  * stored and read again by other programs, so `RESULT_FORMAT` has to grow when an older reader
- * would misread a new one.
+ * would misread a new one. `stored-result.ts` reads the earlier formats, so a figure that one of them
+ * lacks is optional here.
  *
  * `LoadFigures` describes a run before it is judged, and `LoadResult` adds the verdict, the
  * deviations and the safety check. The larger parts have their schemas in the files `…-shape.ts`,
@@ -77,7 +78,9 @@ export const Overdue = z
       shards: z
         .array(count.nullable())
         .max(2)
-        .describe('The shards of payer and payee, with null for an unknown one; empty if mixed.'),
+        .describe(
+          'The shards of payer and payee, with null for an unknown one; empty if mixed or not recorded.',
+        ),
       scheduledMs: ms.describe('The latest scheduled time in the group.'),
       endedMs: ms.describe('The earliest time at which a transaction of the group ended.'),
     }),
@@ -170,6 +173,11 @@ const Generator = z
 /** Schema of `result.json`: the configuration, figures and verdict of one run. */
 export const LoadResult = z.strictObject({
   format: z.literal(RESULT_FORMAT),
+  measuredInFormat: count
+    .optional()
+    .describe(
+      'Set if the result was migrated from this earlier format. Figures that it lacked are absent.',
+    ),
   name: z.string().describe('Name of the testnet.'),
   startedAt: z.iso.datetime(),
   elapsedMs: ms.describe('Time from the first scheduled arrival to the last final status.'),
@@ -228,7 +236,7 @@ export const LoadResult = z.strictObject({
   epochs: PlacedEpochs.optional().describe(
     'Set for a replay and with accountPlacement, unless the testnet was resharded.',
   ),
-  blockGaps: BlockGaps,
+  blockGaps: BlockGaps.optional(),
   series: Series,
   validatorHeights: ValidatorHeights.optional(),
   events: z.array(RunEvent).describe('The timeline of the run, in the order of the starts.'),

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { KindPercentiles, latencyKinds } from './latency-shape.ts'
-import { formatCount, formatMs } from './number-text.ts'
+import { formatCount, formatInterval, formatMs } from './number-text.ts'
 import type { SeriesColumns } from './series-shape.ts'
-import { count, ms } from './shapes.ts'
+import { count, Estimate, ms } from './shapes.ts'
 
 const perSecond = z.number().min(0)
 
@@ -75,7 +75,11 @@ export const Overload = z.strictObject({
     .describe(
       'Time from the end of the overload until the backlog was at most about twice its level before; null if the load ended first.',
     ),
-  backlogAfter: count.describe('The backlog when the load ended.'),
+  backlogAfter: count
+    .optional()
+    .describe(
+      'The backlog when the load ended. Without it, recoveredAfterMs is the time until 95 % of the offered rate committed again.',
+    ),
   waited: count.describe('Transactions that waited in the generator until a validator had room.'),
   busy: count.describe('Times that a full admission queue refused a transaction.'),
   resent: count.describe('Times that the generator sent the same bytes again.'),
@@ -100,10 +104,15 @@ export const Search = z
     knee: z
       .strictObject({
         value: perSecond.describe('The lowest rate that a trial at the carried rate committed.'),
-        carried: perSecond.describe('The highest scheduled rate that met the objective.'),
+        carried: perSecond
+          .optional()
+          .describe('The highest scheduled rate that met the objective.'),
         missed: perSecond
-          .nullable()
+          .nullish()
           .describe('The lowest scheduled rate above it that missed; null if none did.'),
+        estimate: Estimate.optional().describe(
+          'Set in place of carried and missed if the value is an estimate from all trials.',
+        ),
       })
       .nullable()
       .describe('The highest rate, per second. Another search may end elsewhere.'),
@@ -134,7 +143,13 @@ export function isKneeLowerBound(limit: Search['limit']): boolean {
 }
 
 /** Describes the rates around a knee, such as `6,000/s were carried, and 6,300/s missed`. */
-export function describeKnee({ carried, missed }: NonNullable<Search['knee']>): string {
+export function describeKnee({
+  carried,
+  missed = null,
+  estimate,
+}: NonNullable<Search['knee']>): string {
+  if (carried === undefined)
+    return `the estimate was ${estimate ? formatInterval(estimate, formatCount) : '–'}`
   const above = missed === null ? 'no higher rate' : `${formatCount(missed)}/s`
   return `${formatCount(carried)}/s were carried, and ${above} missed`
 }
@@ -142,7 +157,9 @@ export function describeKnee({ carried, missed }: NonNullable<Search['knee']>): 
 /** Describes the backlog after an overload, such as `the backlog was gone after 12.0 s`. */
 export function describeOverloadRecovery(overload: Overload): string {
   const { recoveredAfterMs, backlogAfter, goodputAfterPerSecond, afterOfferedPerSecond } = overload
-  if (recoveredAfterMs !== null) return `the backlog was gone after ${formatMs(recoveredAfterMs)}`
+  const recovered = backlogAfter === undefined ? 'the rate was back' : 'the backlog was gone'
+  if (recoveredAfterMs !== null) return `${recovered} after ${formatMs(recoveredAfterMs)}`
+  if (backlogAfter === undefined) return 'not recovered'
   const shrinking = goodputAfterPerSecond - afterOfferedPerSecond
   const trend = `${shrinking > 0 ? 'shrinking' : 'growing'} by ${formatCount(Math.abs(shrinking))}/s`
   return `not recovered: a backlog of ${formatCount(backlogAfter)} was left, ${trend}`

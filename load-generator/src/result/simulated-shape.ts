@@ -19,10 +19,12 @@ export const Simulated = z
       .strictObject({
         threadShareMax: amount.describe('Share of the time that the busiest main thread worked.'),
         cores: amount.describe('Cores that a validator used, on average.'),
-        coresMax: amount.describe('Cores that the busiest validator used.'),
+        coresMax: amount.optional().describe('Cores that the busiest validator used.'),
         uplinkMbit: amount.describe('Mbit/s that a validator sent, on average.'),
-        uplinkMbitMax: amount.describe('Mbit/s that the busiest validator sent.'),
-        uplinkMbitSustained: amount.describe('Mbit/s that a machine can send without bursting.'),
+        uplinkMbitMax: amount.optional().describe('Mbit/s that the busiest validator sent.'),
+        uplinkMbitSustained: amount
+          .optional()
+          .describe('Mbit/s that a machine can send without bursting.'),
       })
       .describe('The work of the modelled machines after the warm-up.'),
   })
@@ -38,14 +40,15 @@ export function describeShardSample(simulated: Simulated | undefined): string | 
   return `${sampledShards} of ${shards} shards were simulated. Offered and committed rates, also those of a search, are scaled up to the whole network; counts, heights, backlogs and plots over time are those of the sample.`
 }
 
-const formatAmount = (value: number) => Number(value.toPrecision(3)).toLocaleString('en')
+const formatAmount = (value: number | undefined) =>
+  value === undefined ? '–' : Number(value.toPrecision(3)).toLocaleString('en')
 
 /**
  * Describes the resource use of the mean and the busiest simulated validator, in one line for CPU
  * and one for the uplink.
  */
 export function describeSimulatedUsage({ usage }: Simulated): readonly string[] {
-  const formatMeanAndMax = (mean: number, max: number, unit: string) =>
+  const formatMeanAndMax = (mean: number, max: number | undefined, unit: string) =>
     `${formatAmount(mean)} ${unit} on average, ${formatAmount(max)} at the busiest validator`
   const cores = formatMeanAndMax(usage.cores, usage.coresMax, 'cores')
   const uplink = formatMeanAndMax(usage.uplinkMbit, usage.uplinkMbitMax, 'Mbit/s')
@@ -59,6 +62,7 @@ export function describeSimulatedUsage({ usage }: Simulated): readonly string[] 
 export function describeUplinkBurst(simulated: Simulated | undefined): string | null {
   if (simulated === undefined) return null
   const { uplinkMbitMax, uplinkMbitSustained } = simulated.usage
+  if (uplinkMbitMax === undefined || uplinkMbitSustained === undefined) return null
   if (uplinkMbitMax <= uplinkMbitSustained) return null
   return (
     `The busiest validator sent ${formatAmount(uplinkMbitMax)} Mbit/s, but its machine sustains ` +

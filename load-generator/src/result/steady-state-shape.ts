@@ -58,9 +58,11 @@ export const SteadyState = z
     latencyTrend: Trend.nullable().describe(
       'Trend of the median latency over the window, as a fraction of that median; of the kind of transaction with the clearest trend.',
     ),
-    latencyRiseMs: ms.describe(
-      'How far the median latency of the window’s last fifth lies above that of the quickest fifth; 0 if by less than a quarter.',
-    ),
+    latencyRiseMs: ms
+      .optional()
+      .describe(
+        'How far the median latency of the window’s last fifth lies above that of the quickest fifth; 0 if by less than a quarter.',
+      ),
     batches: z
       .strictObject({
         count,

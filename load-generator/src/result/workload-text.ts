@@ -84,7 +84,7 @@ export function describeSkippedRows({ skipped, rowsRead }: ReplayFacts): string 
     'that failed': skipped.failed,
     'without value': skipped.noValue,
     'to the payer itself': skipped.toItself,
-  }).flatMap(([reason, count]) => (count > 0 ? [`${formatCount(count)} ${reason}`] : []))
+  }).flatMap(([reason, count]) => (count ? [`${formatCount(count)} ${reason}`] : []))
   return `${reasons.join(', ') || 'none'} of ${formatCount(rowsRead)} rows read`
 }
 

@@ -165,7 +165,7 @@ export function planSearchStep(state: SearchState): SearchStep {
       'floor',
       `Even ${bound.rate}/s missed the objective twice: ${explain(bound.rate)}.${explainFloor(state)}`,
     )
-  if (knee === null || knee.missed === null)
+  if (typeof knee?.missed !== 'number')
     return end('generator', `The generator could not offer ${bound.rate}/s: the knee lies higher.`)
   return end('testnet', `At ${formatCount(knee.missed)}/s: ${explain(knee.missed)}.`)
 }

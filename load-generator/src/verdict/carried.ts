@@ -62,7 +62,10 @@ export function measureCommittedShare(
  * Shortens the period for which an outage excuses a shard, so that it ends `RESUMED_MS` after the
  * shard has made a block again.
  */
-function endWithResumption(excuse: ExcusedDowntime, { blockGaps }: Pick<Stage, 'blockGaps'>): Span {
+function endWithResumption(
+  excuse: ExcusedDowntime,
+  { blockGaps = [] }: Pick<Stage, 'blockGaps'>,
+): Span {
   if (excuse.cause === 'pause') return excuse
   const endsMs = blockGaps.filter((gap) => overlaps(gap, excuse)).map(({ untilMs }) => untilMs)
   const resumedMs = Math.max(excuse.untilMs - RECOVERY_MS, ...endsMs)
@@ -84,7 +87,7 @@ function judgeWindow(
   if (whole?.outcome !== 'missed') return whole
   const { fromMs, toMs } = stage.window
   const blockMs = stage.steadyState.blockIntervalMs ?? 0
-  const last = stage.blockGaps.find(
+  const last = stage.blockGaps?.find(
     (gap) => lengthMs(gap) <= STALL_MS && overlaps(gap, { fromMs: toMs - blockMs, untilMs: toMs }),
   )
   if (last === undefined) return whole

@@ -37,7 +37,10 @@ export function listVerdictCaveats(result: LoadResult): readonly string[] {
   const { verdict, safety } = result
   const check = isOtherChain(result) ? 'agreement' : 'safety'
   const outcome = verdict.criteria.find(({ name }) => name === check)?.outcome ?? 'unknown'
-  const gap = describeLongestBlockGap(result)
+  const gap =
+    result.blockGaps === undefined
+      ? 'gaps between blocks not recorded'
+      : describeLongestBlockGap(result)
   return [
     ...(outcome === 'unknown'
       ? [result.simulated ? 'agreement not modelled' : `${check} not checked`]

@@ -43,7 +43,7 @@ export function decideChainVerdict(
     notes: [
       ...(money === null || money.problem === null ? [] : [describeFunderMoney(money)]),
       ...describeNoOpUpgrades(chain.program),
-      ...(repeated === 0
+      ...(!repeated
         ? []
         : [
             `${formatCount(repeated)} of the transactions ran more than once, and count once. ${cause}`,

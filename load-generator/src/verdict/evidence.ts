@@ -255,7 +255,7 @@ function findWorstFigures(result: LoadFigures, excuses: readonly ExcusedDowntime
 }
 
 function findP99({ latencyByKind, latencySummary }: JudgedStage): JudgedLatency | null {
-  return findHighestPercentile(pickPercentiles(latencyByKind), latencySummary, 'p99Ms')
+  return findHighestPercentile(pickPercentiles(latencyByKind), latencySummary ?? null, 'p99Ms')
 }
 
 /**
@@ -279,7 +279,7 @@ function describeWorsening(
     const behind = `shards without a fault were behind by ${formatPercent(1 - share)} of their load`
     return share < KEPT_UP_SHARE_MIN ? [`${prefix}${behind}`] : []
   }
-  const { causes, reasons, latencyRiseMs } = steadyState
+  const { causes, reasons, latencyRiseMs = 0 } = steadyState
   const growing = reasons.filter((_, i) => GROWING.has(causes[i] ?? ''))
   const nextP99Ms = (findP99(stage)?.ms ?? 0) + latencyRiseMs
   const rising = `the latency has risen by ${formatMs(latencyRiseMs)}, and as much again would cross the limit`

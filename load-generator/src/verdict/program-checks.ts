@@ -8,7 +8,7 @@ import {
   isCrash,
   type ProcessEnd,
   type ProgramResult,
-  type Recovery,
+  Recovery,
 } from '../result/program-shape.ts'
 import { type Check, truncateSentences } from './checks.ts'
 
@@ -21,10 +21,12 @@ const ROUNDS_REPORTED_MIN = 3
  */
 export function checkChainProgramCriteria({
   program,
-  recovery,
+  recovery: recorded,
   agreement,
 }: ChainResult): readonly Check[] {
   if (program === undefined) return []
+  // Only results that were stored without `program` lack a part of it.
+  const recovery = Recovery.optional().parse(recorded)
   // After a fork there is no common block to reach.
   const isJudged = recovery !== undefined && agreement.findings.length === 0
   const ends = checkEnds(program.ends)
@@ -199,7 +201,12 @@ export function describeUpgrades(program: ProgramResult | undefined): string | n
  * Describes how many validators of a program have recovered after the load. It calls them nodes if
  * their votes were not checked.
  */
-export function describeProgramRecovery({ reached, clients, height, silent }: Recovery): string {
+export function describeProgramRecovery({
+  reached,
+  clients,
+  height,
+  silent,
+}: NonNullable<ChainResult['recovery']>): string {
   const count = `${reached} of ${clients.length}`
   const block = `have the same block ${height} after the load`
   if (silent === null) return `${count} nodes ${block}; votes were not checked`

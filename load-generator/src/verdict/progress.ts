@@ -125,7 +125,7 @@ function listShards(figures: LoadFigures): readonly WatchedShard[] {
     const hasDrained = resharding?.pauses.some(
       (pause) => pause.stage === index && pause.drainedMs !== null,
     )
-    const gapsByShard = Map.groupBy(stage.blockGaps, ({ shard }) => shard)
+    const gapsByShard = Map.groupBy(stage.blockGaps ?? [], ({ shard }) => shard)
     return stage.shards.map((shard): WatchedShard => {
       const gaps = gapsByShard.get(shard.shard) ?? []
       return {

@@ -123,7 +123,7 @@ function applyDisturbances<Figures extends StageFigures>(
  * Returns a stage's steady-state result, changed to not steady if its window has an unusually long
  * gap between blocks.
  */
-function withGap({ window, blockGaps, steadyState }: StageFigures, result: LoadFigures) {
+function withGap({ window, blockGaps = [], steadyState }: StageFigures, result: LoadFigures) {
   if (steadyState.kind === 'notSteady') return steadyState
   const excuses = findExcusedDowntimes(result)
   const outside = [

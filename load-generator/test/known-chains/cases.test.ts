@@ -269,7 +269,7 @@ test('a queue that still holds an overload has not recovered', async (t) => {
   useSimulatedTime(t)
   const { overload } = await search(CHAIN, { overload: true })
   assert.equal(overload?.recoveredAfterMs, null)
-  assert.ok(overload.backlogAfter > 14_000)
+  assert.ok((overload.backlogAfter ?? 0) > 14_000)
   assert.match(describeOverloadRecovery(overload), /^not recovered: .* shrinking by [3-6]\d\/s$/)
 })
 

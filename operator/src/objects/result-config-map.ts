@@ -87,16 +87,13 @@ export function readLoadResultMetadata({
   }
 }
 
-/**
- * Decompresses and parses the `result.json` in a result ConfigMap; null if it is missing or
- * unreadable.
- */
-export function decodeResultConfigMap(object: Readonly<Record<string, unknown>>): unknown {
+/** Decompresses the `result.json` in a result ConfigMap; empty if it is missing or no gzip. */
+export function decodeResultConfigMap(object: Readonly<Record<string, unknown>>): string {
   const { binaryData = {} } = object as Pick<V1ConfigMap, 'binaryData'>
   const bytes = Buffer.from(binaryData[RESULT_KEY] ?? '', 'base64')
   try {
-    return JSON.parse(gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX }).toString())
+    return gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX }).toString()
   } catch {
-    return null
+    return ''
   }
 }

@@ -1,4 +1,4 @@
-import { LoadResult } from '@shardnet/load-generator'
+import { describeResultRefusal, type LoadResult, parseStoredResult } from '@shardnet/load-generator'
 import { parseServedStatus } from '../api/cluster-object.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
 import {
@@ -59,11 +59,9 @@ export async function findStoredLoadResult(
 export async function readResult(cluster: UserCluster, name: string): Promise<LoadResult> {
   const map = await cluster.find(RESOURCES.configMaps, name)
   if (map === null) throw new ClusterError(`The result ${name} is no longer in ${cluster.place}.`)
-  const parsed = LoadResult.safeParse(decodeResultConfigMap(map))
-  if (parsed.success) return parsed.data
-  throw new ClusterError(
-    `The ConfigMap ${name} holds no result that this version reads: use the version of the operator that stored it.`,
-  )
+  const reading = parseStoredResult(decodeResultConfigMap(map))
+  if (reading.kind === 'read') return reading.result
+  throw new ClusterError(`The ConfigMap ${name}: ${describeResultRefusal(reading)}.`)
 }
 
 /** Deletes the ConfigMap of a stored load test result. */

@@ -1,4 +1,10 @@
-import { LoadFigures, type LoadResult, judgeRun } from '@shardnet/load-generator'
+import {
+  describeResultRefusal,
+  judgeRun,
+  type LoadFigures,
+  type LoadResult,
+  parseStoredFigures,
+} from '@shardnet/load-generator'
 import { isOwnedBy, type Manifest } from '../../api/kubernetes-object.ts'
 import { buildResultConfigMap } from '../../objects/result-config-map.ts'
 import { type Cause, formatApiTimestamp } from '../../plan/kubernetes/conditions.ts'
@@ -31,20 +37,23 @@ export async function collectLoadTestResult(
 ): Promise<number | null> {
   const { status } = test
   const text = await readMeasured(host, test)
-  const parsed = text === null ? null : LoadFigures.safeParse(JSON.parse(text))
+  const reading = text === null ? null : parseStoredFigures(text)
   if (text === null && step === 'pollResult') {
     await writeLoadTestProgress(host, test, RUNNING)
     return POLL_FAST_MS
   }
-  if (text === null || parsed?.success !== true) {
-    const why = 'The load generator exited without a complete result in its log.'
+  if (reading?.kind !== 'read') {
+    const why =
+      reading === null
+        ? 'The load generator exited without a complete result in its log.'
+        : `The load generator's figures cannot be judged: ${describeResultRefusal(reading)}.`
     return endLoadTestWithoutResult(
       host,
       test,
       endByEviction(host, test) ?? { verdict: 'Error', why },
     )
   }
-  const figures = withEviction(parsed.data, host.evictions.find(test.job))
+  const figures = withEviction(reading.result, host.evictions.find(test.job))
   const result = await judgeEndedLoad(host, test, figures)
   if ('reason' in result) {
     const isNew = status.loadEndTime === undefined
