@@ -3,7 +3,7 @@ import { LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { hasSuspendedSet } from '../plan/network/shard-plan.ts'
-import { isStatusStale } from '../plan/status/testnet-health.ts'
+import { isStatusStale } from '../plan/status/staleness.ts'
 import {
   type FoundShard,
   type HubSources,

@@ -331,6 +331,10 @@ export class ShardController {
       defaultImage,
       resharding,
       seats,
+      // Only a Shard in the hub's own cluster can have its Testnet as owner.
+      remoteCluster: object.metadata.ownerReferences?.some(({ kind }) => kind === 'Testnet')
+        ? undefined
+        : (shard.spec.cluster ?? undefined),
       podProblem:
         problem ??
         polling.podProblem ??

@@ -50,7 +50,7 @@ export type ValidatorState = keyof typeof VALIDATOR_STATES
 export interface Situation {
   readonly validators?: readonly ValidatorState[]
   readonly podProblem?: PodProblem['reason'] | undefined
-  readonly podMessage?: string
+  readonly podCommand?: string
   readonly recovery?: RecoveryPhase['reason'] | undefined
   readonly isRollingOut?: boolean
   /** The StatefulSet was changed, and its status is still that of before. */
@@ -214,7 +214,8 @@ export class OutageWorld {
 
   #observe(plan: ShardPlan, situation: Situation): void {
     const { podProblem, recovery, isRollingOut = false, isSetUnseen = false } = situation
-    const message = situation.podMessage ?? 'Why.'
+    const { podCommand: command } = situation
+    const details = command === undefined ? { message: 'Why.' } : { message: '', command }
     const here = listShardValidators(plan)
     const ready = here.filter(({ validator }) => stateOf(situation, validator).isReady).length
     const members = here.map(({ name, validator }) => {
@@ -237,7 +238,8 @@ export class OutageWorld {
       isDraining: false,
       defaultImage: 'image',
       set: { ready, updated, isCurrent: !isSetUnseen, revision: isRollingOut ? 'new' : 'old' },
-      podProblem: podProblem === undefined ? null : { reason: podProblem, message },
+      podProblem: podProblem === undefined ? null : { reason: podProblem, ...details },
+      remoteCluster: plan.cluster === 'a' ? undefined : (plan.cluster ?? undefined),
       recovery: recovery === undefined ? null : { reason: recovery, note: 'Who.' },
       figures: { ...NO_FIGURES, height: 600, epochStartHeight: 0, committedPerSecond: 5 },
     }

@@ -8,7 +8,7 @@ import type { Blocker } from '../../src/plan/testnet/hub-plan.ts'
 import type { PodProblem } from '../../src/plan/kubernetes/pod-problem.ts'
 import type { RecoveryPhase } from '../../src/plan/shard/recovery.ts'
 import type { Resharding } from '../../src/plan/resharding/resharding-state.ts'
-import { markStatusIfStale } from '../../src/plan/status/testnet-health.ts'
+import { markStatusIfStale } from '../../src/plan/status/staleness.ts'
 import {
   CLUSTERS,
   commits,
@@ -239,8 +239,8 @@ test('a message counts a shard once, however many of its parts are affected', ()
 
 test('a kubectl command for an object in a member cluster asks for that context', () => {
   const readMessage = (spread: 'Shards' | 'Validators') => {
-    const podMessage = 'See: kubectl describe node n'
-    const situation: Situation = { validators: ['down'], podProblem: 'NodeNotReady', podMessage }
+    const podCommand = 'describe node n'
+    const situation: Situation = { validators: ['down'], podProblem: 'NodeNotReady', podCommand }
     return conditionOf(new OutageWorld(spread).live({}).live(situation).status, 'Degraded').message
   }
   assert.equal(

@@ -9,7 +9,11 @@ import {
   findChangedConditions,
   type ConditionUpdate,
 } from '../../src/plan/kubernetes/conditions.ts'
-import { type PodReport, findWorstPodProblem } from '../../src/plan/kubernetes/pod-problem.ts'
+import {
+  describePodProblem,
+  type PodReport,
+  findWorstPodProblem,
+} from '../../src/plan/kubernetes/pod-problem.ts'
 import { computeShardFigures, type ShardReading } from '../../src/plan/shard/shard-figures.ts'
 import { isActivated } from '../../src/plan/shard/shard-health.ts'
 import {
@@ -301,7 +305,7 @@ test('what keeps validators from starting is told with the next step', () => {
     'an image that cannot be had is one all the same',
   )
   assert.match(
-    findWorstPodProblem([crashed], now)?.message ?? '',
+    describePodProblem(findWorstPodProblem([crashed], now) ?? assert.fail('no problem')).message,
     /code 3: the folder is of another network\. See: kubectl logs/,
   )
   assert.equal(findWorstPodProblem([pod(undefined), waiting('ContainerCreating', '')], now), null)

@@ -31,6 +31,8 @@ export {
   describeActiveFault,
   describeMemberProblem,
   prefixShardName,
+  countOtherShards,
+  type OtherShards,
   describeMissingQuorum,
   formatWholeSeconds,
   describeShardHealth,

@@ -38,7 +38,7 @@ export function describeTestnetHealth(shards: readonly ShardVerdict[]): string {
   const worst = out[0]
   const specific = troubled[0]?.each
   const describeWithCount = (shard: ShardVerdict, all: readonly { readonly reason: string }[]) =>
-    prefixShardName(`Shard ${shard.shard}`, all, describeShardHealth(shard))
+    prefixShardName(`Shard ${shard.shard}`, countOtherShards(all), describeShardHealth(shard))
   return [
     worst === undefined ? EVERY_SHARD_COMMITS : describeWithCount(worst, out),
     ...(specific === undefined || specific === worst
@@ -47,19 +47,27 @@ export function describeTestnetHealth(shards: readonly ShardVerdict[]): string {
   ].join(' ')
 }
 
-/**
- * Puts a shard's name before the description of its problem, and counts the other affected shards.
- * @param affected the reasons of all affected shards, this one's first.
- */
+/** The numbers of further shards with the same problem as one shard, and with another. */
+export interface OtherShards {
+  readonly alike: number
+  readonly unlike: number
+}
+
+/** Counts the affected shards after the first, by whether they share its reason. */
+export function countOtherShards([first, ...others]: readonly { reason: string }[]): OtherShards {
+  const alike = others.filter(({ reason }) => reason === first?.reason).length
+  return { alike, unlike: others.length - alike }
+}
+
+/** Puts a shard's name, and the numbers of other affected shards, before a description. */
 export function prefixShardName(
   name: string,
-  [first, ...others]: readonly { readonly reason: string }[],
+  { alike, unlike }: OtherShards,
   text: string,
 ): string {
-  const alike = others.filter(({ reason }) => reason === first?.reason).length
   const counts = [
     ...(alike > 0 ? [`and ${alike} more`] : []),
-    ...(alike < others.length ? [`and ${others.length - alike} for another reason`] : []),
+    ...(unlike > 0 ? [`and ${unlike} for another reason`] : []),
   ]
   return `${name}${counts.length === 0 ? '' : ` (${counts.join(', ')})`}: ${text}`
 }

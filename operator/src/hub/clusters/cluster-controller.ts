@@ -8,7 +8,7 @@ import {
   findChangedConditions,
   type ConditionUpdate,
 } from '../../plan/kubernetes/conditions.ts'
-import { isStatusStale } from '../../plan/status/testnet-health.ts'
+import { isStatusStale } from '../../plan/status/staleness.ts'
 import { errorMessage } from '../../common/error-message.ts'
 import {
   ABANDON_CLUSTER,

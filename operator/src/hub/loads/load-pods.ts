@@ -9,7 +9,11 @@ import { LABEL } from '../../objects/labels.ts'
 import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { COMPLETION_INDEX } from '../../plan/loads/generator-end.ts'
 import type { ObservedJob } from '../../plan/loads/load-test-plan.ts'
-import { findWorstPodProblem, podsNotCreatedProblem } from '../../plan/kubernetes/pod-problem.ts'
+import {
+  describePodProblem,
+  findWorstPodProblem,
+  podsNotCreatedProblem,
+} from '../../plan/kubernetes/pod-problem.ts'
 import type { ApiClient } from '../../client/api-client.ts'
 import type { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import { objectPath, RESOURCES } from '../../client/resource.ts'
@@ -51,7 +55,8 @@ export async function diagnoseJobStartProblem(
 ): Promise<Cause | null> {
   const pods = await listJobPods(client, job.metadata)
   const podProblem = findWorstPodProblem(pods, Date.now())
-  if (podProblem !== null || pods.length >= readCompletions(job)) return podProblem
+  if (podProblem !== null) return describePodProblem(podProblem)
+  if (pods.length >= readCompletions(job)) return null
   const refusal = await failedCreates.findLatest(job.metadata)
   return refusal === null ? null : podsNotCreatedProblem(refusal, field)
 }

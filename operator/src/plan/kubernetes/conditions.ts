@@ -140,7 +140,8 @@ export function listConditionEvents(
     const isNew = reason !== problem?.reason
     const isBad = update === problem || (type === 'Available' && isOutage(update) && isNew)
     const isResumed = type === 'Available' && status === 'True' && wasOut
-    const isEcho = note === available?.message && reason !== SUSPENDED.reason
+    // Ready only repeats Available, under the reason `Starting` while it waits for a first block.
+    const isEcho = [available?.reason, 'Starting'].includes(reason) && reason !== SUSPENDED.reason
     const isReadiness = type === 'Ready' && isNew && !isEcho
     if (!isBad && !isResumed && !isReadiness) return []
     return [{ type: isBad ? 'Warning' : 'Normal', reason, action: 'Reconcile', note } as const]
@@ -150,6 +151,14 @@ export function listConditionEvents(
 /** Formats a time as the API server does: RFC 3339 in whole seconds. */
 export function formatApiTimestamp(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`
+}
+
+/** Joins the texts that are given. One that ends with a command gets a full stop before the next. */
+export function joinSentences(...texts: readonly (string | null | undefined)[]): string {
+  const given = texts.filter((text) => typeof text === 'string')
+  return given
+    .map((text, at) => (at === given.length - 1 || /[.!?…]$/.test(text) ? text : `${text}.`))
+    .join(' ')
 }
 
 /** Truncates a text to fit the message of a condition. */

@@ -1,5 +1,6 @@
 import { formatValidatorNames } from '@shardnet/node/observe'
 import type { Shard } from '../../api/shard.ts'
+import type { Cause } from './conditions.ts'
 
 /** The fields of a pod from which its start-up problems are diagnosed. */
 export interface PodReport {
@@ -52,6 +53,23 @@ export interface PodProblem {
     | 'NodePortsExhausted'
     | 'DisksCannotGrow'
   readonly message: string
+  /** The arguments of a kubectl command that shows more, in the cluster of the pods. */
+  readonly command?: string
+}
+
+/**
+ * Words a problem of pods, with its command.
+ * @param remoteCluster the Cluster of the pods, unless it is the hub's own. The message is read in
+ * the hub, which may have another node or pod of the same name. So the command asks for a context,
+ * whose name only the reader's kubeconfig has.
+ */
+export function describePodProblem(
+  { reason, message, command }: PodProblem,
+  remoteCluster?: string,
+): Cause {
+  if (command === undefined) return { reason, message }
+  const context = remoteCluster === undefined ? '' : `--context CONTEXT-OF-${remoteCluster} `
+  return { reason, message: `${message} See: kubectl ${context}${command}`.trim() }
 }
 
 const IMAGE_REASONS = new Set([
@@ -109,7 +127,8 @@ function describeLostNodes(pods: readonly PodReport[]): PodProblem {
       : ''
   return {
     reason: 'NodeNotReady',
-    message: `Node ${first}, which has ${formatValidatorNames(there)}, is not ready.${more} See: kubectl describe node ${first}`,
+    message: `Node ${first}, which has ${formatValidatorNames(there)}, is not ready.${more}`,
+    command: `describe node ${first}`,
   }
 }
 
@@ -137,7 +156,8 @@ function unscheduled(pod: string, message: string): PodProblem {
   if (/PersistentVolumeClaim/i.test(message)) {
     return {
       reason: 'VolumeUnbound',
-      message: `The volume of ${pod} is not bound: ${shortenMessage(message)} Check spec.storage.className and \`kubectl get storageclass\`.`,
+      message: `The volume of ${pod} is not bound: ${shortenMessage(message)} Check spec.storage.className.`,
+      command: 'get storageclass',
     }
   }
   const advice = /volume('s)? node affinity/i.test(message)
@@ -173,7 +193,8 @@ function diagnoseContainer(
   const words = shortenMessage(last.message ?? last.reason ?? '')
   return {
     reason: 'ValidatorFails',
-    message: `${subject} exited with code ${last.exitCode ?? 0}: ${words} See: kubectl logs ${pod} --previous`,
+    message: `${subject} exited with code ${last.exitCode ?? 0}: ${words}`,
+    command: `logs ${pod} --previous`,
   }
 }
 

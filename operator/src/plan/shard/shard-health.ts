@@ -10,6 +10,7 @@ import {
 } from '@shardnet/node/observe'
 import { faultyMaxOf, quorumOf } from '@shardnet/protocol/wire'
 import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
+import { describePodProblem } from '../kubernetes/pod-problem.ts'
 import { hasValidatorMoves, type NetworkPlan } from '../network/network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
 
@@ -65,7 +66,10 @@ export function assessShardHealth(snapshot: ShardSnapshot, isRollOut: boolean) {
   const available: ConditionUpdate = { type: 'Available', status, reason, message }
   const judged =
     problem === null ? null : { reason: problem, message: describeShardHealth(verdict) }
-  const cause = snapshot.podProblem ?? recoveryProblem(snapshot, available)
+  const { podProblem, remoteCluster } = snapshot
+  const cause = podProblem
+    ? describePodProblem(podProblem, remoteCluster)
+    : recoveryProblem(snapshot, available)
   return { available, problem: cause ?? judged, cause, starvation }
 }
 

@@ -67,6 +67,8 @@ export interface ShardSnapshot {
   /** The StatefulSet's summary; null while there is no StatefulSet. */
   readonly set: SetReport | null
   readonly podProblem: PodProblem | null
+  /** The name of the Shard's Cluster; undefined if the hub runs there too. */
+  readonly remoteCluster?: string | undefined
   readonly figures: Figures
   /** The latest round of status polls of a Shard's validators; null until a validator was asked. */
   readonly polls: Polls | null

@@ -13,7 +13,8 @@ import { type LinkProblem, UNREACHABLE_MAX } from '@shardnet/node/observe'
 import { type BrokenLink, STATUS_NAMES_MAX } from '../../api/testnet-status.ts'
 import { hasDrawnSeats } from '../network/network-plan.ts'
 import { PARTITION_WITNESSES } from '../shard/shard-links.ts'
-import type { ReportedShard } from './status-snapshot.ts'
+import { findStaleStatusCause } from './staleness.ts'
+import { listKeptShards, type ReportedShard, type StatusSnapshot } from './status-snapshot.ts'
 
 /**
  * A validator set or the RPC node as the source of network links, with the addresses that it cannot
@@ -47,6 +48,22 @@ interface Failure {
    * was tried fails.
    */
   readonly isWholeShard: boolean
+}
+
+/**
+ * Finds a testnet's broken network links, from the Shards whose status is current and from the RPC
+ * node's report.
+ */
+export function findBrokenLinks(snapshot: StatusSnapshot): LinkVerdict {
+  const { desired, hub, rpcReport, hubCluster = null } = snapshot
+  const { generation } = hub.plan.serving
+  const pod = `${desired.metadata.name}-rpc-0`
+  const failures = rpcReport?.serving === generation ? rpcReport.unreachable : undefined
+  const unreachable = (failures ?? []).map((failure) => ({ ...failure, pod }))
+  const parts = listKeptShards(snapshot).filter(
+    (part) => findStaleStatusCause(snapshot, part) === null,
+  )
+  return judgeLinks(parts, { cluster: hubCluster, generation, unreachable })
 }
 
 /**

@@ -64,3 +64,31 @@ export function servingShards({
   const { generation } = hub.plan.serving
   return [...shards, ...older].filter(({ plan }) => plan.network.generation === generation)
 }
+
+/** The numbers of the generations that serve or are wanted. */
+export function listKeptGenerations({ hub }: StatusSnapshot): ReadonlySet<number> {
+  const networks = [hub.plan.serving, ...hub.plan.sets.map(({ network }) => network)]
+  return new Set(networks.map(({ generation }) => generation))
+}
+
+/** The Shards of the generations that serve or are wanted. */
+export function listKeptShards(snapshot: StatusSnapshot): readonly ReportedShard[] {
+  const { shards, older = [] } = snapshot
+  const kept = listKeptGenerations(snapshot)
+  return [...shards, ...older.filter(({ plan }) => kept.has(plan.network.generation))]
+}
+
+/**
+ * A member's findings about its Shard. The hub decides by their reasons, and only quotes their
+ * messages. They travel as conditions, which operators of every version can read: one that meets an
+ * unknown field in a status discards the whole status.
+ */
+export function readMemberReport({ status: { conditions = [] } }: ReportedShard): {
+  readonly availability: Cause | undefined
+  readonly problem: Cause | undefined
+} {
+  return {
+    availability: conditions.find(({ type }) => type === 'Available'),
+    problem: conditions.find(({ type, status }) => type === 'Degraded' && status === 'True'),
+  }
+}

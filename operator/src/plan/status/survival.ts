@@ -100,3 +100,8 @@ export function warnOfFatalMachineLoss(parts: readonly ReportedShard[]): string 
       : `would stop shard ${machine.shard}: it has ${machine.validators} of its validators`
   return `The loss of node ${machine.name} ${effect}, and at most ${f} may fail.`
 }
+
+/** The advice on what a testnet survives: a fatal machine, and how to learn about its zones. */
+export function adviseOnSurvival(parts: readonly ReportedShard[]): readonly string[] {
+  return [warnOfFatalMachineLoss(parts)].filter((each) => each !== null)
+}

@@ -1,4 +1,9 @@
-import { EVERY_SHARD_COMMITS, formatStateSummary } from '@shardnet/node/observe'
+/**
+ * Derives a Testnet's conditions, its column `STATUS` and its message from the hub's plan and the
+ * list of `problems.ts`. Each condition has one function, in which the first rule that applies
+ * decides.
+ */
+import { type Availability, AVAILABILITIES, formatStateSummary } from '@shardnet/node/observe'
 import { must } from '@shardnet/protocol/primitives'
 import {
   type Cause,
@@ -6,68 +11,44 @@ import {
   buildDegradedCondition,
   buildKstatusConditions,
   combineReadyAndAvailable,
+  joinSentences,
   truncateConditionMessage,
   SUSPENDED,
   SUSPENDING,
 } from '../kubernetes/conditions.ts'
-import { chainlessShardsText } from '../network/evm-chains.ts'
-import type { Blocker } from '../testnet/hub-plan.ts'
-import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import { describeRpcNodeGaps } from '../network/rpc-node.ts'
 import { placementKey } from '../network/shard-plan.ts'
+import { describeAvailability, describeProblems, describeTestnet } from './messages.ts'
+import { isStalled, judgeHealth, type TestnetHealth } from './problems.ts'
+import { findStaleStatusCause } from './staleness.ts'
 import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
-import { warnOfFatalMachineLoss } from './survival.ts'
-import {
-  findBrokenLinks,
-  judgeHealth,
-  findRpcNodeCause,
-  findStaleStatusCause,
-} from './testnet-health.ts'
 
 const STEADY_AFTER_MS = 60_000
-const SUSPENSION_WAITS =
-  'The suspension waits until one generation, no fault and no deleted volume claim is left, and while spec.paused is set'
-
-/** Reasons that waiting does not cure; they set the condition `Stalled`. */
-const STALLED_REASONS: ReadonlySet<string> = new Set([
-  'ClusterUnknown',
-  'DisksTooSmall',
-  'MemoryTooSmall',
-  'ImageCannotStart',
-  'ImageMissing',
-  'KeyRefused',
-  'NoMember',
-  'NodePortsExhausted',
-  'PodsForbidden',
-  'ValidatorFails',
-] satisfies (Blocker['reason'] | PodProblem['reason'] | 'NoMember' | 'KeyRefused')[])
 
 /**
  * Computes a Testnet's conditions: Ready, Available, Progressing, Degraded, Steady, and kstatus'
  * Reconciling and Stalled.
  */
 export function computeTestnetConditions(snapshot: StatusSnapshot): readonly ConditionUpdate[] {
-  const { hub } = snapshot
-  if (hub.plan.ending !== null) return endedConditions(snapshot, hub.plan.ending)
-  if (hub.plan.isSuspended) return suspendedConditions(snapshot)
-  const { available, obstacle } = judgeHealth(snapshot)
-  const degraded = buildDegradedCondition(obstacle)
-  const rpcNode = findRpcNodeCause(snapshot)
-  const ofValidators = progressingCondition(snapshot)
-  const isAwaited = ofValidators.status === 'False' && rpcNode?.reason === 'StartingRpcNode'
-  const moving = isAwaited
-    ? ({ type: 'Progressing', status: 'True', ...rpcNode } as const)
-    : ofValidators
-  const progressing =
-    obstacle === null ? withAwaited(snapshot, moving) : attachObstacle(moving, obstacle)
-  const ready = withRpcNode(
-    snapshot,
-    attachObstacle(readyCondition(snapshot, progressing, available), obstacle),
-  )
-  const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
+  const health = judgeHealth(snapshot)
+  const problem = describeProblems(snapshot, health)
+  const stop = findStop(snapshot)
+  if (stop !== null) return stoppedConditions(stop, problem)
+  const { availability: reason } = health.verdict
+  const message = describeAvailability(snapshot, health)
+  const available = { type: 'Available', status: AVAILABILITIES[reason].status, reason, message }
+  const activity = findActivity(snapshot, health)
+  const ready = readyCondition(snapshot, health, available)
+  const upToDate = { reason: 'UpToDate', message: findPlanned(snapshot, 'Progressing').message }
+  const progressing = {
+    type: 'Progressing',
+    status: activity ? 'True' : 'False',
+    ...(activity ?? upToDate),
+  } as const
+  const degraded = buildDegradedCondition(problem)
   // Without this, a testnet whose pods are all ready would count as healthy while it commits
   // nothing.
-  const out = available.status !== 'True' && obstacle !== null ? available : rpcNode
+  const out = health.outage !== null && problem !== null ? available : health.rpcNode
   return [
     ready,
     available,
@@ -75,150 +56,180 @@ export function computeTestnetConditions(snapshot: StatusSnapshot): readonly Con
     degraded,
     steadyCondition(snapshot, [ready, progressing, degraded]),
     ...buildKstatusConditions({
-      moving: progressing.status === 'True' ? progressing : out,
-      stuck: isStuck ? obstacle : null,
+      moving: activity ?? out,
+      stuck: health.problems.slice(0, 1).some(isStalled) ? problem : null,
     }),
   ]
 }
 
-/**
- * Makes `Ready` wait for the RPC node once the validators are ready, and adds the node's gaps to
- * the message.
- */
-function withRpcNode(snapshot: StatusSnapshot, ready: ConditionUpdate): ConditionUpdate {
-  if (ready.status !== 'True') return ready
-  const cause = findRpcNodeCause(snapshot)
-  if (cause !== null) return { ...ready, status: 'False', ...cause }
-  if (findBrokenLinks(snapshot).isRpcNodeCutOff) {
-    const message = 'The RPC node cannot reach every shard; see status.brokenLinks.'
-    return { ...ready, status: 'False', reason: 'LinkDown', message }
-  }
-  const lacking = describeRpcNodeGaps(snapshot.rpcReport)
-  return { ...ready, message: [ready.message, lacking.join(' ') || []].flat().join('. ') }
-}
-
-/** Replaces the reason `StartingValidators` by the obstacle that keeps validators from starting. */
-function attachObstacle(condition: ConditionUpdate, obstacle: Cause | null): ConditionUpdate {
-  if (obstacle === null || condition.reason !== 'StartingValidators') return condition
-  const message = `${condition.message}. ${obstacle.message}`
-  return { ...condition, reason: obstacle.reason, message }
-}
-
-/**
- * Adds to `Progressing` the reason why new validators take time. They report no CPU figures before
- * they answer, so a lack of CPU can only be named as a likely cause.
- */
-function withAwaited(
-  { hub, desired }: StatusSnapshot,
-  progressing: ConditionUpdate,
-): ConditionUpdate {
-  const { resharding } = hub.plan
-  const isStandingBy = progressing.reason === 'Resharding' && resharding?.phase === 'standby'
-  const isAwaited = isStandingBy
-    ? resharding.done < resharding.total
-    : progressing.status === 'True' && progressing.reason === 'StartingValidators'
-  if (!isAwaited) return progressing
-  const peers = isStandingBy ? 'the old network' : 'a quorum of their shard'
-  const awaited = `New validators have to start and connect to ${peers}, which can take minutes if they are short of CPU. See: kubectl shardnet logs ${desired.metadata.name}`
-  return { ...progressing, message: `${progressing.message.replace(/\.?$/, '.')} ${awaited}` }
+function findPlanned({ hub }: StatusSnapshot, wanted: 'Ready' | 'Progressing'): ConditionUpdate {
+  return must(
+    hub.plan.conditions.find(({ type }) => type === wanted),
+    wanted,
+  )
 }
 
 function readyCondition(
   snapshot: StatusSnapshot,
-  progressing: ConditionUpdate,
+  health: TestnetHealth,
   available: ConditionUpdate,
 ): ConditionUpdate {
-  const { conditions } = snapshot.hub.plan
-  const planned = must(
-    conditions.find(({ type }) => type === 'Ready'),
-    'Ready',
-  )
+  const planned = findPlanned(snapshot, 'Ready')
+  const notReady = ({ reason, message }: Cause) =>
+    ({ type: 'Ready', status: 'False', reason, message }) as const
+  if (planned.reason === 'StartingValidators') {
+    if (listRollingShards(snapshot).length > 0) return { ...planned, reason: 'RollingOut' }
+    return notReady(explainUnreadyValidators(snapshot, health, planned) ?? planned)
+  }
+  if (planned.status !== 'True') return planned
   const [unseen] = snapshot.shards.flatMap((shard) => findStaleStatusCause(snapshot, shard) ?? [])
-  if (planned.status === 'True' && unseen !== undefined)
-    return { type: 'Ready', status: 'Unknown', ...unseen }
-  const was = snapshot.before.conditions?.find(({ type }) => type === 'Ready')
-  // Validators that answer will soon show a block or a stall, so Ready waits for that.
-  // A member that has reached any validator can reach the others in its cluster too.
-  const reached = [...snapshot.shards, ...(snapshot.older ?? [])].flatMap(({ plan, status }) =>
-    status.observedTime === undefined ? [] : [plan.cluster],
-  )
-  const clusters = new Set(reached)
-  const isWatched = servingShards(snapshot).every(({ plan }) => clusters.has(plan.cluster))
-  const isEarly = available.reason === 'NotObserved' && isWatched && was?.status === 'False'
-  if (planned.status === 'True' && isEarly)
-    return { ...planned, status: 'False', reason: 'Starting', message: available.message }
-  const isRollOut = planned.reason === 'StartingValidators' && progressing.reason === 'RollingOut'
-  return isRollOut
-    ? { ...planned, reason: 'RollingOut' }
-    : combineReadyAndAvailable(planned, available)
+  if (unseen !== undefined) return { type: 'Ready', status: 'Unknown', ...unseen }
+  if (available.reason === 'NotObserved' && isAboutToBeObserved(snapshot))
+    return notReady({ reason: 'Starting', message: available.message })
+  const combined = combineReadyAndAvailable(planned, available)
+  if (combined.status !== 'True') return combined
+  if (health.rpcNode !== null) return notReady(health.rpcNode)
+  if (health.isRpcNodeCutOff) {
+    const message = 'The RPC node cannot reach every shard; see status.brokenLinks.'
+    return notReady({ reason: 'LinkDown', message })
+  }
+  return {
+    ...planned,
+    message: joinSentences(planned.message, ...describeRpcNodeGaps(snapshot.rpcReport)),
+  }
 }
 
 /**
- * The STATUS column of a Testnet and the sentences behind it, both read from its conditions. If
- * something is wrong, the first word says whether every shard commits, and the current activity
- * follows in brackets.
+ * Whether the validators of a testnet that was not ready will soon show a block or a stall. A member
+ * that has reached any validator can reach the others in its cluster too.
+ */
+function isAboutToBeObserved(snapshot: StatusSnapshot): boolean {
+  const { shards, older = [], before } = snapshot
+  if (before.conditions?.find(({ type }) => type === 'Ready')?.status !== 'False') return false
+  const reached = [...shards, ...older].filter(({ status }) => status.observedTime !== undefined)
+  const clusters = new Set(reached.map(({ plan }) => plan.cluster))
+  return servingShards(snapshot).every(({ plan }) => clusters.has(plan.cluster))
+}
+
+/** The count of ready validators with the problem that keeps the others away; null if none does. */
+function explainUnreadyValidators(
+  snapshot: StatusSnapshot,
+  health: TestnetHealth,
+  count: Cause,
+): Cause | null {
+  const problem = describeProblems(snapshot, health)
+  return problem && { ...problem, message: joinSentences(count.message, problem.message) }
+}
+
+/**
+ * The cause of the condition `Progressing`; null if nothing is under way. A rollout counts even
+ * while all validators are ready.
+ */
+function findActivity(snapshot: StatusSnapshot, health: TestnetHealth): Cause | null {
+  const { actions, plan } = snapshot.hub
+  const creation = actions.find((action) => action.kind === 'createNetwork')
+  if (creation !== undefined) {
+    const { generation, shards, validatorsPerShard, keys } = creation.network
+    const what = keys === undefined ? 'Keys and genesis' : 'The parameters'
+    const message = `${what} of generation ${generation} are being generated, for ${shards * validatorsPerShard} validators.`
+    return { reason: 'CreatingGenesis', message }
+  }
+  const { status, reason, message } = findPlanned(snapshot, 'Progressing')
+  const planned = { reason, message }
+  const { phase, done = 0, total = 0 } = plan.resharding ?? {}
+  if (
+    reason === 'Resharding' &&
+    phase === 'standby' &&
+    done < total &&
+    health.problems.length === 0
+  )
+    return explainSlowStart(snapshot, planned, 'the old network')
+  if (status === 'True' && reason !== 'StartingValidators') return planned
+  const [rolling, ...others] = listRollingShards(snapshot)
+  if (rolling !== undefined) {
+    const shards = `shard ${rolling.plan.shard}${others.length > 0 ? ` and ${others.length} more` : ''}`
+    return {
+      reason: 'RollingOut',
+      message: `Validators of ${shards} are being replaced, a few at a time.`,
+    }
+  }
+  if (status === 'True')
+    return (
+      explainUnreadyValidators(snapshot, health, planned) ??
+      explainSlowStart(snapshot, planned, 'a quorum of their shard')
+    )
+  const { rpcNode } = health
+  return rpcNode?.reason === 'StartingRpcNode'
+    ? { reason: rpcNode.reason, message: rpcNode.message }
+    : null
+}
+
+/**
+ * Says why new validators take time. They report no CPU figures before they answer, so a lack of
+ * CPU can only be named as a likely cause.
+ */
+function explainSlowStart(
+  { desired }: StatusSnapshot,
+  { reason, message }: Cause,
+  peers: string,
+): Cause {
+  const why = `New validators have to start and connect to ${peers}, which can take minutes if they are short of CPU. See: kubectl shardnet logs ${desired.metadata.name}`
+  return { reason, message: joinSentences(message, why) }
+}
+
+function listRollingShards(snapshot: StatusSnapshot): readonly ReportedShard[] {
+  const outdated = outdatedShards(snapshot)
+  return snapshot.shards.filter((shard) => {
+    const { plan, status } = shard
+    if (status.activated !== true || status.suspended === true) return false
+    if (outdated.has(shard)) return true
+    if (status.conditions?.some(({ reason }) => reason === 'RollingOut')) return true
+    // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
+    return status.updatedValidators !== plan.ordinals.count && status.revision === undefined
+  })
+}
+
+/**
+ * The STATUS column of a Testnet and the sentences behind it. If something is wrong, the first word
+ * says whether every shard commits, and the current activity follows in brackets.
  */
 export function summariseTestnetState(snapshot: StatusSnapshot): {
   state: string
   message: string
 } {
-  const conditions = computeTestnetConditions(snapshot)
-  const of = (wanted: string) =>
-    must(
-      conditions.find(({ type }) => type === wanted),
-      wanted,
-    )
-  const available = of('Available')
-  const progressing = of('Progressing')
-  const degraded = of('Degraded')
-  const { isSuspended, ending } = snapshot.hub.plan
-  const problems = degraded.status === 'True' ? [degraded] : []
-  // If `Degraded` already has the advice about CPU, the copy in `Available` is left out.
-  const isRepeated = available.status === 'True' && degraded.reason === 'CpuStarved'
-  const commits = isRepeated ? { message: EVERY_SHARD_COMMITS } : available
-  // Beside a problem, `Progressing` may only count the ready validators again and quote it.
-  const isQuoting = problems.some(({ message }) => progressing.message.endsWith(message))
-  const activities = progressing.status === 'True' && !isQuoting ? [progressing] : []
-  const parts = [commits, ...activities, ...problems]
-  const messages = [
-    ...parts.map(({ message }) => message),
-    chainlessShardsText(snapshot.hub.plan.serving) ?? [],
-    (available.status === 'True' ? findRpcNodeCause(snapshot)?.message : null) ?? [],
-    describeRpcNodeGaps(snapshot.rpcReport),
-    (available.status === 'True' ? warnOfFatalMachineLoss(servingShards(snapshot)) : null) ?? [],
-    snapshot.desired.spec.suspend === true && !isSuspended ? SUSPENSION_WAITS : [],
-  ].flat()
-  const sentences = [...new Set(messages.map((each) => each.replace(/\.?$/, '.')))]
-  const message = truncateConditionMessage(
-    sentences
-      .filter((one) => !sentences.some((other) => other !== one && other.includes(one)))
-      .join(' '),
-  )
-  const why = problems.map(({ reason }) => `: ${reason}`).join('')
-  if (ending !== null)
-    return { state: `${isTestnetGone(snapshot) ? 'Ended' : 'Ending'}${why}`, message }
-  if (isSuspended) return { state: `${available.reason}${why}`, message }
-  const { text: activity = null, mayPause = false } = describeActivity(
-    snapshot,
-    progressing,
-    available,
-  )
+  const health = judgeHealth(snapshot)
+  const stop = findStop(snapshot)
+  if (stop !== null) {
+    const problem = describeProblems(snapshot, health)
+    const state = formatStateSummary({
+      state: stop.state,
+      reasons: problem ? [problem.reason] : [],
+    })
+    return {
+      state,
+      message: truncateConditionMessage(joinSentences(stop.cause.message, problem?.message)),
+    }
+  }
+  const activity = findActivity(snapshot, health)
+  const message = truncateConditionMessage(describeTestnet(snapshot, health, activity))
+  const { verdict, outage, problems } = health
+  const { text, mayPause = false } = nameActivity(snapshot, activity?.reason, verdict.availability)
   const isExpected =
-    mayPause && ['Starting', 'Resharding', 'NotObserved'].includes(available.reason)
-  if (problems.length === 0 && (available.status === 'True' || isExpected))
-    return { state: activity ?? 'Available', message }
-  const summary = formatStateSummary(judgeHealth(snapshot).verdict)
-  return { state: activity === null ? summary : `${summary} (${activity})`, message }
+    mayPause && ['Starting', 'Resharding', 'NotObserved'].includes(verdict.availability)
+  if (problems.length === 0 && (outage === null || isExpected))
+    return { state: text ?? 'Available', message }
+  const summary = formatStateSummary(verdict)
+  return { state: text === undefined ? summary : `${summary} (${text})`, message }
 }
 
 /**
- * Describes the operator's current activity on a testnet, if any, and whether blocks may pause for
+ * Names the operator's current activity on a testnet, if any, and whether blocks may pause for
  * it.
  */
-function describeActivity(
+function nameActivity(
   snapshot: StatusSnapshot,
-  progressing: ConditionUpdate,
-  available: ConditionUpdate,
+  activity: string | undefined,
+  availability: Availability,
 ): { readonly text?: string; readonly mayPause?: boolean } {
   const { hub, shards, desired } = snapshot
   const { network, serving, endsInMs, resharding, cutCheck, rpcNodeWait } = hub.plan
@@ -235,18 +246,18 @@ function describeActivity(
   if (serving.generation !== network.generation) return { text: `Replacing ${ready}` }
   const isHeld = cutCheck?.held ? cutCheck.result !== 'Failed' : rpcNodeWait !== null
   if (isHeld) return pausing('Resharding: checking')
-  if (progressing.reason === 'HoldingCeremony') return pausing('Starting: ceremony')
+  if (activity === 'HoldingCeremony') return pausing('Starting: ceremony')
   const activated = servingShards(snapshot).filter(
     ({ status }) => status.activated === true && status.suspended !== true,
   )
   if (activated.length < hub.plan.shards.length) return pausing(`Starting ${ready}`)
-  if (progressing.reason === 'RollingOut') {
+  if (activity === 'RollingOut') {
     const outdated = outdatedShards(snapshot)
     const current = shards.filter((shard) => !outdated.has(shard))
     return { text: `Updating ${formatProgress(current, 'updatedValidators')}` }
   }
-  if (progressing.reason === 'StartingRpcNode') return pausing('Starting: RPC node')
-  if (available.reason === 'Starting') return pausing(`Starting ${ready}`)
+  if (activity === 'StartingRpcNode') return pausing('Starting: RPC node')
+  if (availability === 'Starting') return pausing(`Starting ${ready}`)
   return endsInMs === null ? {} : { text: `Ends in ${Math.ceil(endsInMs / 60_000)}m` }
 }
 
@@ -287,79 +298,50 @@ function steadyCondition(
   return { ...steady, reason: 'Changing', message }
 }
 
-/**
- * The condition `Progressing`, which is also True in a rollout that leaves all validators ready.
- */
-function progressingCondition(snapshot: StatusSnapshot): ConditionUpdate {
-  const { hub, shards } = snapshot
-  const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
-  const creation = hub.actions.find((action) => action.kind === 'createNetwork')
-  if (creation !== undefined) {
-    const { generation, shards: count, validatorsPerShard } = creation.network
-    const what = creation.network.keys === undefined ? 'Keys and genesis' : 'The parameters'
-    const message = `${what} of generation ${generation} are being generated, for ${count * validatorsPerShard} validators.`
-    return { type: 'Progressing', status: 'True', reason: 'CreatingGenesis', message }
-  }
-  if (planned?.status === 'True' && planned.reason !== 'StartingValidators') return planned
-  const outdated = outdatedShards(snapshot)
-  const rolling = shards.filter((shard) => {
-    const { plan, status } = shard
-    // Until Kubernetes has seen the changed StatefulSet, its Shard has the old revision.
-    const isRolling =
-      status.conditions?.some(({ reason }) => reason === 'RollingOut') === true ||
-      (status.updatedValidators !== plan.ordinals.count && status.revision === undefined)
-    const hasPods = status.activated === true && status.suspended !== true
-    return hasPods && (outdated.has(shard) || isRolling)
-  })
-  if (rolling.length === 0) {
-    if (planned?.status === 'True') return planned
-    const message = planned?.message ?? 'The object matches its specification.'
-    return { type: 'Progressing', status: 'False', reason: 'UpToDate', message }
-  }
-  const [first] = rolling
-  const more = rolling.length > 1 ? ` and ${rolling.length - 1} more` : ''
-  const message = `Validators of shard ${first?.plan.shard}${more} are being replaced, a few at a time.`
-  return { type: 'Progressing', status: 'True', reason: 'RollingOut', message }
-}
-
 /** Whether a testnet is being taken down and has no Shards left. */
 export function isTestnetGone({ hub, shards, older = [] }: StatusSnapshot): boolean {
   return hub.plan.ending !== null && shards.length + older.length === 0
 }
 
-/**
- * Builds the conditions of a suspended testnet. It matches its spec, so no tool should wait for it
- * or fail.
- */
-function suspendedConditions({ hub, shards }: StatusSnapshot): readonly ConditionUpdate[] {
-  const stopped = shards.filter(({ status }) => status.phase === 'Suspended')
-  const isDone = stopped.length >= hub.plan.shards.length
-  const cause = isDone ? SUSPENDED : SUSPENDING
+/** A wanted stop of all validators, which is under way or done. */
+interface Stop {
+  readonly state: 'Suspending' | 'Suspended' | 'Ending' | 'Ended'
+  readonly cause: Cause
+}
+
+function findStop(snapshot: StatusSnapshot): Stop | null {
+  const { ending, isSuspended, shards } = snapshot.hub.plan
+  if (ending !== null) {
+    const message = `The testnet is taken down because ${ending}.`
+    return {
+      state: isTestnetGone(snapshot) ? 'Ended' : 'Ending',
+      cause: { reason: 'TakenDown', message },
+    }
+  }
+  if (!isSuspended) return null
+  const stopped = snapshot.shards.filter(({ status }) => status.phase === 'Suspended')
+  if (stopped.length < shards.length) return { state: 'Suspending', cause: SUSPENDING }
+  return { state: 'Suspended', cause: SUSPENDED }
+}
+
+/** A suspended testnet matches its spec, so no tool should wait for it or fail. One that ended does not. */
+function stoppedConditions(
+  { state, cause }: Stop,
+  problem: Cause | null,
+): readonly ConditionUpdate[] {
+  const moving = {
+    Suspending: cause,
+    Suspended: null,
+    Ending: { ...cause, reason: 'TakingDown' },
+    Ended: null,
+  }[state]
+  const isGoing = state === 'Ending' || state === 'Ended'
   return [
     { type: 'Ready', status: 'False', ...cause },
     { type: 'Available', status: 'False', ...cause },
-    { type: 'Progressing', status: isDone ? 'False' : 'True', ...cause },
-    buildDegradedCondition(hub.blockers[0] ?? null),
+    { type: 'Progressing', status: moving ? 'True' : 'False', ...(moving ?? cause) },
+    { ...buildDegradedCondition(problem), ...(isGoing && problem === null && cause) },
     { type: 'Steady', status: 'False', ...cause },
-    ...buildKstatusConditions({ moving: isDone ? null : cause, stuck: null }),
-  ]
-}
-
-function endedConditions(snapshot: StatusSnapshot, ending: string): readonly ConditionUpdate[] {
-  const message = `The testnet is taken down because ${ending}.`
-  const cause = { reason: isTestnetGone(snapshot) ? 'TakenDown' : 'TakingDown', message }
-  const [blocker] = snapshot.hub.blockers
-  const takenDown = { reason: 'TakenDown', message }
-  return [
-    { type: 'Ready', status: 'False', ...takenDown },
-    { type: 'Available', status: 'False', ...takenDown },
-    { type: 'Progressing', status: isTestnetGone(snapshot) ? 'False' : 'True', ...cause },
-    blocker === undefined
-      ? { type: 'Degraded', status: 'False', ...takenDown }
-      : { type: 'Degraded', status: 'True', reason: blocker.reason, message: blocker.message },
-    { type: 'Steady', status: 'False', ...takenDown },
-    ...buildKstatusConditions(
-      isTestnetGone(snapshot) ? { moving: null, stuck: cause } : { moving: cause, stuck: null },
-    ),
+    ...buildKstatusConditions({ moving, stuck: state === 'Ended' ? cause : null }),
   ]
 }

@@ -4,11 +4,10 @@
  * commits is observed by the members, and the hub only combines their reports.
  *
  * A Shard's status stays as it is when its operator or its cluster is away, so it cannot simply be
- * believed. `testnet-health.ts` says whether a status is current, and takes only a current one as
- * proof that a shard commits. It combines the parts of each shard in all clusters, and passes them
- * with the broken links (`links.ts`) and the hub's own problems to the judge of
- * `@shardnet/node/observe`. `testnet-conditions.ts` makes the conditions and the column `STATUS`
- * from that verdict.
+ * believed (`staleness.ts`). `availability.ts` combines the parts of each shard in all clusters.
+ * `problems.ts` collects one list of typed problems from that, from the broken links (`links.ts`)
+ * and from the hub's own findings. `testnet-conditions.ts` derives the conditions and the column
+ * `STATUS` from the list, and `messages.ts` the sentences.
  *
  * This file adds the counts and figures, and says which changes are written at once.
  * `resharding-status.ts` adds the fields about the current and the last resharding, and
@@ -25,7 +24,9 @@ import { buildReshardingStatus } from './resharding-status.ts'
 import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
 import { isTestnetGone, summariseTestnetState } from './testnet-conditions.ts'
 import { judgeOutageSurvival, summariseOutageSurvival } from './survival.ts'
-import { findBrokenLinks, judgeEachShard, findStaleStatusCause } from './testnet-health.ts'
+import { judgeEachShard } from './availability.ts'
+import { findBrokenLinks } from './links.ts'
+import { findStaleStatusCause } from './staleness.ts'
 
 /** The validators' image: `spec.image`, else the default that their Shards have pinned. */
 export function resolveValidatorImage(
@@ -204,7 +205,7 @@ export function pickUrgentTestnetFields(status: TestnetStatus): TestnetStatus {
     ...rest,
     ...(lacksQuorum(conditions) ? { ready } : {}),
     // People watch a resharding, which is over before the next write would be due.
-    state: rest.resharding === undefined ? state.replaceAll(/\d+/g, '') : state,
+    ...(rest.resharding && { state }),
     clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),
     conditions: conditions.map((each) => ({
       ...each,

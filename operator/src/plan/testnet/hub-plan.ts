@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Action } from '../network/action.ts'
 import {
@@ -48,6 +49,8 @@ export interface Blocker {
     | 'RollingOut'
     | 'StepFailed'
   readonly message: string
+  /** The Cluster that is missing or does not answer. */
+  readonly cluster?: string | null
 }
 
 /**
@@ -81,7 +84,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const actions = wanted.filter((action) => {
     const turn = { creationBlocker, hasTurns, started, sets: plan.sets }
     const blocker = findBlocker(action, desired, snapshot, turn)
-    if (blocker !== null && !blockers.some(({ message }) => message === blocker.message))
+    if (blocker !== null && !blockers.some((known) => isDeepStrictEqual(known, blocker)))
       blockers.push(blocker)
     return blocker === null
   })
@@ -189,7 +192,7 @@ function removalBlocker(
   const message =
     `${why} Cluster "${name ?? ''}"${away}. Deletion continues when the cluster is back. To leave behind what is there: ` +
     `kubectl annotate testnet ${desired.metadata.name} shardnet.dev/abandon-clusters=${name ?? ''}`
-  return { reason, message }
+  return { reason, message, cluster: name }
 }
 
 const NO_CAPACITY: Blocker = {
@@ -231,11 +234,11 @@ function clusterBlocker(name: string | null, { clusters }: HubSnapshot): Blocker
   const found = clusters.find((cluster) => cluster.name === name)
   if (found === undefined) {
     const message = `There is no Cluster "${name ?? ''}": make one, or change placement.clusters.`
-    return { reason: 'ClusterUnknown', message }
+    return { reason: 'ClusterUnknown', message, cluster: name }
   }
   if (found.isReachable) return null
   const message =
     `Cluster "${name ?? ''}" cannot be reached: changes there wait, and the other clusters ` +
     'continue.'
-  return { reason: 'ClusterUnreachable', message }
+  return { reason: 'ClusterUnreachable', message, cluster: name }
 }

@@ -22,7 +22,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Action, PlannedCondition } from '../network/action.ts'
-import type { Cause } from '../kubernetes/conditions.ts'
+import { type Cause, joinSentences } from '../kubernetes/conditions.ts'
 import { type CutCheck, planCutCheck } from '../resharding/cut-check.ts'
 import type { Backend } from '../network/disk-budget.ts'
 import {
@@ -336,8 +336,8 @@ function planConditions(
     resharding?.message ??
     found?.ceremony ??
     (serving.generation === network.generation
-      ? `${count} are ready`
-      : `${count} of generation ${network.generation} are ready; until all are, generation ${serving.generation} serves`)
+      ? `${count} are ready.`
+      : `${count} of generation ${network.generation} are ready; until all are, generation ${serving.generation} serves.`)
   const isAll =
     resharding === null && found?.ceremony === undefined && ready >= countNetworkValidators(network)
   const replaced = observed.generations.some((each) => each !== found)
@@ -365,5 +365,5 @@ function planConditions(
  */
 function whileHeld({ reason, message }: Cause, why: string): Cause {
   if (reason === 'ReplacingGeneration') return { reason: 'KeepingPredecessor', message: why }
-  return { reason, message: `${message.replace(/\.?$/, '.')} ${why}` }
+  return { reason, message: joinSentences(message, why) }
 }
