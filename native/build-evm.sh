@@ -1,19 +1,16 @@
 #!/bin/sh
-# Builds evm.wasm and evm-rpc.wasm with Rust 1.96.0 of conda-forge, on Linux x86-64 (see README.md).
+# Builds evm.wasm and evm-rpc.wasm with the Rust of toolchain.sh, on Linux x86-64 (see README.md).
 #   build-evm.sh             writes the artefacts beside this file
 #   build-evm.sh FOLDER      writes them into FOLDER
 #   build-evm.sh --install   gets the toolchain first (needs micromamba); may stand before FOLDER
 set -eu
 
 native=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
-version=1.96.0
 target=wasm32-unknown-unknown
 crate=evm
-. "$native/conda-rust.sh"
+. "$native/toolchain.sh"
 
-# Paths of this machine are replaced, so that every checkout gives the same bytes.
-CARGO_ENCODED_RUSTFLAGS=$(printf %s "--remap-path-prefix=$native=/native|--remap-path-prefix=$vendor=/vendor" | tr '|' '\037')
-export CARGO_ENCODED_RUSTFLAGS
+set_flags
 folder=${1:-$native}
 
 build() {

@@ -54,12 +54,12 @@ jobs:
         with:
           init-shell: none
       - run: sudo modprobe br_netfilter
-      - if: matrix.suite != 'native:kernel' && matrix.suite != 'proof' && matrix.suite != 'release:files'
+      - if: matrix.suite != 'proof' && matrix.suite != 'release:files'
         run: |
           read -ra words <<<"$SUITE"
           sudo env "PATH=$PATH" .ci/run --exhaustive "${words[@]}"
-      # These need Debian 12: its versions of Rust and Coq, and its libraries for arm64.
-      - if: matrix.suite == 'native:kernel' || matrix.suite == 'proof' || matrix.suite == 'release:files'
+      # These need Debian 12: its version of Coq, and its libraries for arm64.
+      - if: matrix.suite == 'proof' || matrix.suite == 'release:files'
         run: |
           docker run --rm --init --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
             --workdir /shardnet node:26-bookworm \

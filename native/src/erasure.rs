@@ -92,7 +92,7 @@ fn lagrange_matrix(known: &[u8], wanted: &[u8]) -> Vec<u8> {
 /// its first, slow code only between calls.
 #[inline(never)]
 fn add_products(sum: &mut [u8], terms: [(u8, &[u8]); 4]) {
-    assert!(sum.len() % LANE_BYTES == 0 && terms.iter().all(|(_, bytes)| bytes.len() == sum.len()));
+    assert!(sum.len().is_multiple_of(LANE_BYTES) && terms.iter().all(|(_, bytes)| bytes.len() == sum.len()));
     // SAFETY: each table has 16 bytes, all slices have the length that `at` stays below, and loads need no alignment.
     unsafe {
         let load = |bytes: *const u8| v128_load(bytes as *const v128);

@@ -6,6 +6,9 @@
 //!
 //! Arguments of another type get `undefined`. The host passes no shared memory.
 
+// Nearly every line calls Node-API, on one condition: `env` and the values are those of the running call.
+#![allow(unsafe_op_in_unsafe_fn)]
+
 use crate::{derivation, Verifier};
 use alloc::boxed::Box;
 use core::ffi::{c_char, c_void, CStr};
@@ -31,7 +34,7 @@ unsafe extern "C" {
 }
 
 /// Node calls this each time that a thread loads the file.
-#[no_mangle]
+#[unsafe(no_mangle)]
 unsafe extern "C" fn napi_register_module_v1(env: Env, exports: Value) -> Value {
     for (name, run) in [(c"open", open as Callback), (c"derivePublicKeys", derive_public_keys)] {
         if let Some(function) = function(env, name, run, null_mut()) {

@@ -4,7 +4,7 @@ use core::alloc::{GlobalAlloc, Layout};
 use core::ffi::c_void;
 
 unsafe extern "C" {
-    fn abort() -> !;
+    safe fn abort() -> !;
     fn free(memory: *mut c_void);
     fn posix_memalign(memory: *mut *mut c_void, alignment: usize, bytes: usize) -> i32;
     fn write(file: i32, bytes: *const c_void, length: usize) -> isize;
@@ -19,14 +19,16 @@ static MALLOC: Malloc = Malloc;
 unsafe impl GlobalAlloc for Malloc {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let mut memory = core::ptr::null_mut();
-        match posix_memalign(&mut memory, layout.align().max(size_of::<usize>()), layout.size()) {
+        // SAFETY: the alignment is a power of two, and at least that of a pointer.
+        match unsafe { posix_memalign(&mut memory, layout.align().max(size_of::<usize>()), layout.size()) } {
             0 => memory.cast(),
             _ => core::ptr::null_mut(),
         }
     }
 
     unsafe fn dealloc(&self, memory: *mut u8, _: Layout) {
-        free(memory.cast())
+        // SAFETY: the memory is from `alloc`.
+        unsafe { free(memory.cast()) }
     }
 }
 
@@ -37,6 +39,5 @@ fn stop(panic: &core::panic::PanicInfo) -> ! {
         // SAFETY: the text is that long.
         unsafe { write(2, text.as_ptr().cast(), text.len()) };
     }
-    // SAFETY: it takes nothing.
-    unsafe { abort() }
+    abort()
 }

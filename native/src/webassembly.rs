@@ -43,13 +43,13 @@ fn instance() -> &'static mut Instance {
 }
 
 /// Version of this door: the binding refuses another.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn door_version() -> u32 {
     1
 }
 
 /// Grows the input buffer to at least `bytes` and returns its address, or 0 when that is above the bound or memory ran out.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn reserve_input(bytes: u32) -> u32 {
     let instance = instance();
     let bytes = bytes as usize;
@@ -68,7 +68,7 @@ pub extern "C" fn reserve_input(bytes: u32) -> u32 {
 }
 
 /// Checks rows; the input is that of `input::read_job`. Returns a status.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn verify_rows(all_or_none: u32, row_count: u32, prefix_bytes: u32, arena_bytes: u32) -> u32 {
     let instance = instance();
     let kernel = instance.kernel.get_or_insert_with(Kernel::new);
@@ -80,13 +80,13 @@ pub extern "C" fn verify_rows(all_or_none: u32, row_count: u32, prefix_bytes: u3
 }
 
 /// Rows that were checked alone since the start, modulo 2^32.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn single_checks() -> u32 {
     instance().kernel.as_ref().map_or(0, |kernel| kernel.single_checks)
 }
 
 /// Derives public keys. Input: seeds (32 each), each overwritten by its public key. Returns a status.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn derive_public_keys(key_count: u32) -> u32 {
     let instance = instance();
     match instance.input.get_mut(..(key_count as usize).saturating_mul(32)) {
@@ -99,7 +99,7 @@ pub extern "C" fn derive_public_keys(key_count: u32) -> u32 {
 }
 
 /// Computes chunks of the erasure code from others; `erasure::interpolate` has the layout. Returns a status.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn interpolate_chunks(known: u32, wanted: u32, stride: u32) -> u32 {
     match erasure::interpolate(&mut instance().input, known as usize, wanted as usize, stride as usize) {
         Some(()) => 0,

@@ -3,7 +3,7 @@ use crate::cells::{Key, VALUE_BYTES_MAX};
 use std::cell::{Cell, RefCell};
 
 #[link(wasm_import_module = "host")]
-extern "C" {
+unsafe extern "C" {
     /// Writes the value of a cell and returns its length. The name is what the key is a hash of.
     fn read_cell(key: *const u8, value: *mut u8, name: *const u8, name_length: usize) -> usize;
     /// Announces that the coming trap is a panic. The candidate is -1 if none was running.
@@ -27,7 +27,7 @@ pub fn read(key: &Key, name: &[u8]) -> Vec<u8> {
 
 /// Seeds the hash tables, whose order reaches no result, and installs the panic hook. Lack of
 /// memory or stack traps without calling the hook.
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn start(first_seed: u64, second_seed: u64) {
     foldhash::seed(first_seed, second_seed);
     std::panic::set_hook(Box::new(|panic| {
@@ -39,7 +39,7 @@ extern "C" fn start(first_seed: u64, second_seed: u64) {
 }
 
 /// Gives the buffer this length and returns its address.
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn resize_buffer(length: usize) -> *mut u8 {
     BUFFER.with_borrow_mut(|buffer| {
         buffer.resize(length, 0);
@@ -48,7 +48,7 @@ extern "C" fn resize_buffer(length: usize) -> *mut u8 {
 }
 
 /// Replaces the request in the buffer by its answer, and returns the answer's length.
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn run() -> usize {
     BUFFER.with_borrow_mut(|buffer| {
         *buffer = crate::answer(buffer);

@@ -117,10 +117,13 @@ macro_rules! product_of_low_halves {
         #[target_feature(enable = $feature)]
         #[inline]
         unsafe fn $name(a: $vector, b: $vector) -> $vector {
-            let product;
-            asm!("vpmuludq {}, {}, {}", lateout($register) product, in($register) a, in($register) b,
-                options(pure, nomem, nostack, preserves_flags));
-            product
+            // SAFETY: it touches only its registers.
+            unsafe {
+                let product;
+                asm!("vpmuludq {}, {}, {}", lateout($register) product, in($register) a, in($register) b,
+                    options(pure, nomem, nostack, preserves_flags));
+                product
+            }
         }
     };
 }
@@ -130,12 +133,14 @@ product_of_low_halves!(mul32_512, "avx512f", __m512i, zmm_reg);
 
 #[inline(always)]
 unsafe fn read(row: *const u64, at: usize) -> __m128i {
-    _mm_loadu_si128(row.add(at).cast())
+    // SAFETY: the caller vouches for two words at `at`.
+    unsafe { _mm_loadu_si128(row.add(at).cast()) }
 }
 
 #[inline(always)]
 unsafe fn write(row: *mut u64, at: usize, pair: __m128i) {
-    _mm_storeu_si128(row.add(at).cast(), pair)
+    // SAFETY: the caller vouches for two words at `at`.
+    unsafe { _mm_storeu_si128(row.add(at).cast(), pair) }
 }
 
 #[derive(Clone, Copy)]
@@ -178,16 +183,22 @@ impl Vector for Avx2 {
 
     #[inline(always)]
     unsafe fn load_pair(rows: &[*const u64; LANES_MAX], at: usize) -> [Self; 2] {
-        let even = _mm256_setr_m128i(read(rows[0], at), read(rows[2], at));
-        let odd = _mm256_setr_m128i(read(rows[1], at), read(rows[3], at));
-        [Self(_mm256_unpacklo_epi64(even, odd)), Self(_mm256_unpackhi_epi64(even, odd))]
+        // SAFETY: the caller vouches for the rows, and `run` has enabled the instructions.
+        unsafe {
+            let even = _mm256_setr_m128i(read(rows[0], at), read(rows[2], at));
+            let odd = _mm256_setr_m128i(read(rows[1], at), read(rows[3], at));
+            [Self(_mm256_unpacklo_epi64(even, odd)), Self(_mm256_unpackhi_epi64(even, odd))]
+        }
     }
 
     #[inline(always)]
     unsafe fn store_pair([a, b]: [Self; 2], rows: &[*mut u64; LANES_MAX], at: usize) {
-        for (lane, pairs) in [(0, _mm256_unpacklo_epi64(a.0, b.0)), (1, _mm256_unpackhi_epi64(a.0, b.0))] {
-            write(rows[lane], at, _mm256_castsi256_si128(pairs));
-            write(rows[lane + 2], at, _mm256_extracti128_si256::<1>(pairs));
+        // SAFETY: the caller vouches for the rows, and `run` has enabled the instructions.
+        unsafe {
+            for (lane, pairs) in [(0, _mm256_unpacklo_epi64(a.0, b.0)), (1, _mm256_unpackhi_epi64(a.0, b.0))] {
+                write(rows[lane], at, _mm256_castsi256_si128(pairs));
+                write(rows[lane + 2], at, _mm256_extracti128_si256::<1>(pairs));
+            }
         }
     }
 }
@@ -224,24 +235,30 @@ impl<const HAS_IFMA: bool> Vector for Avx512<HAS_IFMA> {
 
     #[inline(always)]
     unsafe fn load_pair(rows: &[*const u64; LANES_MAX], at: usize) -> [Self; 2] {
-        let mut halves = [Self::splat(0).0; 2];
-        for lane in 0..2 {
-            let pairs = _mm512_castsi128_si512(read(rows[lane], at));
-            let pairs = _mm512_inserti32x4::<1>(pairs, read(rows[lane + 2], at));
-            let pairs = _mm512_inserti32x4::<2>(pairs, read(rows[lane + 4], at));
-            halves[lane] = _mm512_inserti32x4::<3>(pairs, read(rows[lane + 6], at));
+        // SAFETY: the caller vouches for the rows, and `run` has enabled the instructions.
+        unsafe {
+            let mut halves = [Self::splat(0).0; 2];
+            for lane in 0..2 {
+                let pairs = _mm512_castsi128_si512(read(rows[lane], at));
+                let pairs = _mm512_inserti32x4::<1>(pairs, read(rows[lane + 2], at));
+                let pairs = _mm512_inserti32x4::<2>(pairs, read(rows[lane + 4], at));
+                halves[lane] = _mm512_inserti32x4::<3>(pairs, read(rows[lane + 6], at));
+            }
+            let [even, odd] = halves;
+            [Self(_mm512_unpacklo_epi64(even, odd)), Self(_mm512_unpackhi_epi64(even, odd))]
         }
-        let [even, odd] = halves;
-        [Self(_mm512_unpacklo_epi64(even, odd)), Self(_mm512_unpackhi_epi64(even, odd))]
     }
 
     #[inline(always)]
     unsafe fn store_pair([a, b]: [Self; 2], rows: &[*mut u64; LANES_MAX], at: usize) {
-        for (lane, pairs) in [(0, _mm512_unpacklo_epi64(a.0, b.0)), (1, _mm512_unpackhi_epi64(a.0, b.0))] {
-            write(rows[lane], at, _mm512_castsi512_si128(pairs));
-            write(rows[lane + 2], at, _mm512_extracti32x4_epi32::<1>(pairs));
-            write(rows[lane + 4], at, _mm512_extracti32x4_epi32::<2>(pairs));
-            write(rows[lane + 6], at, _mm512_extracti32x4_epi32::<3>(pairs));
+        // SAFETY: the caller vouches for the rows, and `run` has enabled the instructions.
+        unsafe {
+            for (lane, pairs) in [(0, _mm512_unpacklo_epi64(a.0, b.0)), (1, _mm512_unpackhi_epi64(a.0, b.0))] {
+                write(rows[lane], at, _mm512_castsi512_si128(pairs));
+                write(rows[lane + 2], at, _mm512_extracti32x4_epi32::<1>(pairs));
+                write(rows[lane + 4], at, _mm512_extracti32x4_epi32::<2>(pairs));
+                write(rows[lane + 6], at, _mm512_extracti32x4_epi32::<3>(pairs));
+            }
         }
     }
 }
