@@ -139,7 +139,8 @@ function describeUpgrade(
   const height = atHeight === undefined ? '' : ` at block ${atHeight}`
   const names = Object.keys(env).join(', ')
   const text = `upgrade of ${stopped.join(', ')}${height}${names && ` with another ${names}`}`
-  const fromMs = Math.min(...begun.map((step) => step.fromMs ?? Infinity))
+  // A validator is away from the moment at which it halts.
+  const fromMs = Math.min(...begun.flatMap((step) => [step.fromMs ?? Infinity, step.reachedMs ?? Infinity]))
   const untilMs = Math.max(fromMs, ...begun.map((step) => step.untilMs ?? 0))
   if (untilMs < Date.parse(startedAt))
     return [

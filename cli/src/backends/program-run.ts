@@ -127,6 +127,7 @@ export class ProgramRun {
     const program: ProgramResult = {
       ends: listProcessExits(runs, started.upgrades, this.#program.twins ?? [], beganMs),
       upgrades: listUpgradedExecutables(runs),
+      stops: started.upgrades.listStops(runs),
       votingPowers: started.watch.listPowers(startedAtMs),
       ...(this.#program.check !== undefined && { check }),
     }

@@ -2,23 +2,27 @@
  * Carries out the upgrades of a program, and so knows which ends of its processes were asked for.
  *
  * An upgrade at a time stops its validators then. One at a height treats each validator by itself.
- * A process may stay up at that height, and is then stopped, or it may end there with any exit
- * code. Only the height tells such an end from a crash. A process can end sooner than its last
- * block is seen. So one that was seen just below is upgraded too, and so is one that may have
- * synced up to there. Its first answer afterwards has to show the height. Until that answer its
- * links are cut, so that it shows what it had stored.
+ * A node shows a block before its application has run it, and a release may have work to do at its
+ * halt. So a process at that height is left alone until it ends by itself, goes on to another
+ * block, or has stood there for `HALT_MS`.
+ *
+ * A process may end with any exit code, and only the height tells such an end from a crash. It can
+ * end sooner than its last block is seen. So one that was seen just below is upgraded too, and so is
+ * one that may have synced up to there. Its first answer afterwards has to show the height. Until
+ * that answer its links are cut, so that it shows what it had stored.
  */
+import type { ProgramResult } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { Program } from '@shardnet/operator/api'
 import type { ProgramHost, ScriptRun } from '@shardnet/operator/program'
+import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 
 const TICK_MS = 100
-/**
- * The time that a validator's process gets to exit by itself once it has reached the height of its
- * upgrade.
- */
-const OWN_END_MS = 500
+/** The time for which a process stands at the height of its upgrade before it counts as halted. */
+const HALT_MS = 10_000
+/** The most by which a block is seen later than a node had it. */
+const SEEN_LATE_MS = 500
 /**
  * The longest time for which an upgraded validator of another chain stays cut off from its peers
  * while its first reported height is awaited.
@@ -42,6 +46,8 @@ export interface UpgradeStep {
   fromMs?: number
   /** The time at which the validator was running again after its upgrade. */
   untilMs?: number
+  /** The last block of the process that the upgrade replaced. */
+  lastBlock?: number
   /**
    * The validator process that may exit by itself at its upgrade's height, identified by its start
    * time. Its field `hadReached` is absent until it is known whether it reached that height.
@@ -88,8 +94,9 @@ export class Upgrades {
       if (step.validator !== validator) continue
       if (hasReached) step.reachedMs ??= Date.now()
       // A node shows no block until it has loaded its files.
-      if (step.ownEnd !== undefined && askedMs >= (step.fromMs ?? 0) && head > 0)
-        step.ownEnd.hadReached ??= hasReached
+      if (!isInDoubt(step) || askedMs < (step.fromMs ?? 0) || head === 0) continue
+      must(step.ownEnd, 'a doubt is about a process').hadReached = hasReached
+      step.lastBlock = head
     }
   }
 
@@ -119,6 +126,17 @@ export class Upgrades {
     return this.#runs.filter(
       (run) => run.exit !== null && run.stop === null && !this.isAtHeight(run),
     )
+  }
+
+  /** Lists where and how the processes have stopped whose upgrades were planned at a height. */
+  listStops(runs: readonly ScriptRun[]): NonNullable<ProgramResult['stops']> {
+    return this.steps.flatMap(({ upgrade: { atHeight }, validator, ownEnd, lastBlock }) => {
+      if (atHeight === undefined || lastBlock === undefined) return []
+      const run = runs.find(
+        ({ name, startedMs }) => name === String(validator) && startedMs === ownEnd?.startedMs,
+      )
+      return { validator, atHeight, lastBlock, hasEnded: run?.stop === null }
+    })
   }
 
   /** Whether the latest process of a validator has exited unexpectedly. */
@@ -167,8 +185,8 @@ export class Upgrades {
     const { head = 0, rise = 0 } = this.#heads.get(validator) ?? {}
     const run = this.#findRun(validator)
     if (run?.exit && run.stop === null)
-      return head + rise >= atHeight || chainReachedMs <= run.exit.atMs + OWN_END_MS
-    return head > atHeight || Date.now() >= reachedMs + OWN_END_MS
+      return head + rise >= atHeight || chainReachedMs <= run.exit.atMs + SEEN_LATE_MS
+    return head > atHeight || Date.now() >= reachedMs + HALT_MS
   }
 
   #begin(step: UpgradeStep): void {
@@ -181,14 +199,19 @@ export class Upgrades {
   }
 
   async #carryOut(step: UpgradeStep): Promise<void> {
-    const { upgrade, validator, ownEnd } = step
-    const isInDoubt = () => ownEnd !== undefined && ownEnd.hadReached === undefined
-    const isCut = isInDoubt()
+    const { upgrade, validator } = step
+    const isCut = isInDoubt(step)
     if (isCut) await this.#host.call('cut', { validator, isCut })
     await this.#host.call('upgrade', { validator, env: upgrade.env })
+    step.lastBlock ??= this.findHead(validator)
     const untilMs = Date.now() + CUT_MS_MAX
-    while (isInDoubt() && !this.#isClosed && Date.now() < untilMs) await delay(TICK_MS)
+    while (isInDoubt(step) && !this.#isClosed && Date.now() < untilMs) await delay(TICK_MS)
     if (isCut) await this.#host.call('cut', { validator, isCut: false })
     step.untilMs = Date.now()
   }
+}
+
+/** Whether a process has ended, and it is not yet known whether it had reached its upgrade. */
+function isInDoubt({ ownEnd }: UpgradeStep): boolean {
+  return ownEnd !== undefined && ownEnd.hadReached === undefined
 }

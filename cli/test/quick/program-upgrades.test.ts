@@ -1,11 +1,12 @@
+import { describeUpgradeStops } from '@shardnet/load-generator/schema'
 import { until } from '@shardnet/node/until'
 import type { ProgramHost, ScriptRun } from '@shardnet/operator/program'
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import { Upgrades } from '../../src/backends/program-upgrades.ts'
 
-/** One validator with an upgrade at block 8, whose process ends by itself after these heads. */
-async function endAfter(context: TestContext, heads: readonly number[], othersHead = 0) {
+/** One validator with an upgrade at block 8, whose process runs. */
+function start(context: TestContext) {
   const run: ScriptRun = {
     name: '0',
     validator: 0,
@@ -15,19 +16,72 @@ async function endAfter(context: TestContext, heads: readonly number[], othersHe
     upgrades: 0,
     executables: [],
     stop: null,
-    exit: { end: 0, atMs: Date.now(), atByte: 0 },
+    exit: null,
   }
   const calls: string[] = []
-  const call = async (method: string) => (calls.push(method), { runs: [run] })
+  const call = async (method: string) => {
+    calls.push(method)
+    if (method === 'upgrade' && run.exit === null) run.stop = { cause: 'upgrade', atByte: 0 }
+    return { runs: [run] }
+  }
   const upgrades = new Upgrades([{ validators: [0], atHeight: 8, env: {} }], {
     call: call as unknown as ProgramHost['call'],
   })
   context.after(() => upgrades.close())
-  for (const head of heads) upgrades.onHead(0, head, 0)
-  upgrades.onHead(1, othersHead, 0)
-  await until('two looks', () => calls.filter((method) => method === 'state').length > 1)
-  return { upgrades, calls, wasUpgraded: calls.includes('upgrade') }
+  const countLooks = () => calls.filter((method) => method === 'state').length
+  return {
+    upgrades,
+    calls,
+    end: () => void (run.exit = { end: 0, atMs: Date.now(), atByte: 0 }),
+    isUpgraded: async () => {
+      const before = countLooks()
+      await until('two looks', () => countLooks() > before + 1)
+      return calls.includes('upgrade')
+    },
+    describe: () => describeUpgradeStops(upgrades.listStops([run])),
+  }
 }
+
+/** The process ends by itself after these heads. */
+async function endAfter(context: TestContext, heads: readonly number[], othersHead = 0) {
+  const node = start(context)
+  node.end()
+  for (const head of heads) node.upgrades.onHead(0, head, 0)
+  node.upgrades.onHead(1, othersHead, 0)
+  return { ...node, wasUpgraded: await node.isUpgraded() }
+}
+
+/** The process has stood at the height of its upgrade for 9 s, and is still left alone. */
+async function standAtHeight(context: TestContext) {
+  context.mock.timers.enable({ apis: ['Date'], now: Date.now() })
+  const node = start(context)
+  node.upgrades.onHead(0, 8, 0)
+  context.mock.timers.tick(9_000)
+  assert.equal(await node.isUpgraded(), false)
+  return node
+}
+
+test('a process that works for seconds at the height is upgraded when it ends', async (context) => {
+  const node = await standAtHeight(context)
+  node.end()
+  assert.equal(await node.isUpgraded(), true)
+  assert.deepEqual(node.describe(), ['Validator 0 ended at block 8, for the upgrade at block 8'])
+})
+
+test('a process that stays at the height is stopped in the end', async (context) => {
+  const node = await standAtHeight(context)
+  context.mock.timers.tick(1_000)
+  assert.equal(await node.isUpgraded(), true)
+  assert.deepEqual(node.describe(), ['Validator 0 stayed at block 8 until the upgrade sent SIGTERM'])
+})
+
+test('a process that goes beyond the height is stopped at once, and its block is told', async (context) => {
+  const node = await standAtHeight(context)
+  node.upgrades.onHead(0, 11, Date.now())
+  assert.equal(await node.isUpgraded(), true)
+  node.upgrades.onHead(0, 12, Date.now())
+  assert.match(node.describe().join(), /did not halt .* block 8, and ran on to block 11$/)
+})
 
 test('an end at the height of an upgrade is asked for, and one well below it is not', async (context) => {
   const there = await endAfter(context, [6, 7, 8])
@@ -38,9 +92,10 @@ test('an end at the height of an upgrade is asked for, and one well below it is 
 
 test('after an end just below that height, the first block that the node shows decides', async (context) => {
   for (const first of [7, 8]) {
-    const { upgrades, wasUpgraded } = await endAfter(context, [6, 7])
+    const { upgrades, wasUpgraded, describe } = await endAfter(context, [6, 7])
     for (const head of [0, first, 9]) upgrades.onHead(0, head, Date.now())
     assert.deepEqual([wasUpgraded, upgrades.listUnexpectedExits().length], [true, 8 - first])
+    assert.match(describe().join(), new RegExp(`ended at block ${first},`))
   }
 })
 

@@ -36,6 +36,17 @@ export type VotingPowers = z.infer<typeof VotingPowers>
 export const ProgramResult = z.strictObject({
   ends: z.array(ProcessEnd).describe('Every end of a process, in order.'),
   upgrades: z.array(z.strictObject({ validator: count, before: Executables, after: Executables })),
+  stops: z
+    .array(
+      z.strictObject({
+        validator: count,
+        atHeight: count.describe('The block at which it was to stop.'),
+        lastBlock: count.describe('The last block that it was seen to have.'),
+        hasEnded: z.boolean().describe('Whether its process ended by itself.'),
+      }),
+    )
+    .optional()
+    .describe('How the processes stopped that an upgrade at a height replaced.'),
   votingPowers: z
     .array(VotingPowers)
     .describe('At the start, and after each change; empty if the chain does not tell.'),

@@ -75,6 +75,7 @@ export {
 } from '../result/simulated-shape.ts'
 export { formatInvariantResult } from '../result/scenario-shape.ts'
 export { formatExitStatus, isCrash } from '../result/program-shape.ts'
+export { describeUpgradeStops } from '../verdict/observations.ts'
 export { describeProcessExit } from '../verdict/program-checks.ts'
 export { findVotingPowers } from '../verdict/tolerance.ts'
 export { describeQuoteSource, formatVerdictMessage } from '../result/verdict-shape.ts'

@@ -4,6 +4,7 @@ import { formatCount, formatRate, formatMs } from '../result/number-text.ts'
 import type { ChainResult, Finalized, Money } from '../result/chain-shape.ts'
 import { SAFETY_NOTE, decideVerdict } from './decision.ts'
 import type { RunEvidence } from './evidence.ts'
+import { describeUpgradeStops } from './observations.ts'
 import {
   checkChainProgramCriteria,
   describeProgramRecovery,
@@ -43,6 +44,7 @@ export function decideChainVerdict(
     notes: [
       ...(money === null || money.problem === null ? [] : [describeFunderMoney(money)]),
       ...describeNoOpUpgrades(chain.program),
+      ...describeUpgradeStops(chain.program?.stops),
       ...(!repeated
         ? []
         : [

@@ -1,6 +1,7 @@
-/** Words what the drivers observed about transactions that did not commit. */
+/** Words what was observed of transactions that did not commit, and of upgraded nodes. */
 import { DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
+import type { ProgramResult } from '../result/program-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 
 /** The share of the sent transactions that other clients may displace in a valid run. */
@@ -45,4 +46,19 @@ export function describeLastAnswers(
       const text = `The last answer to ${formatCount(count)} of the lost transactions was “${answer}”`
       return meaning === undefined ? text : `${text} (${meaning})`
     })
+}
+
+/** Describes at which block and how the validators stopped for their upgrades at a height. */
+export function describeUpgradeStops(stops: ProgramResult['stops'] = []): readonly string[] {
+  return [...Map.groupBy(stops, describeStop)].map(([text, group]) => {
+    const names = group.map(({ validator }) => validator).join(', ')
+    return `${group.length === 1 ? 'Validator' : 'Validators'} ${names} ${text}`
+  })
+}
+
+function describeStop(stop: NonNullable<ProgramResult['stops']>[number]): string {
+  const { atHeight, lastBlock, hasEnded } = stop
+  if (hasEnded) return `ended at block ${lastBlock}, for the upgrade at block ${atHeight}`
+  if (lastBlock === atHeight) return `stayed at block ${atHeight} until the upgrade sent SIGTERM`
+  return `did not halt for the upgrade at block ${atHeight}, and ran on to block ${lastBlock}`
 }
