@@ -9,6 +9,7 @@ import {
   runInterruptibly,
   type Network,
   buildChainNetwork,
+  chooseQuorum,
   measureBlockTiming,
   waitUntilSynced,
 } from '../drivers/chain/network.ts'
@@ -50,7 +51,7 @@ export async function withConnectedChain<Result>(
     const hasFunder = inputs.funder !== undefined
     const network = await runInterruptibly(access, signal, async () => {
       const identities = await identifyEndpoints(access, spec, say, inputs.isOneNetwork)
-      await waitUntilSynced(access, spec, say)
+      await waitUntilSynced(access, say)
       if (chain === cometbftChain) await mustKeepResults(endpoints)
       if (spec.kind === 'evm')
         await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
@@ -84,7 +85,7 @@ export function openChainEndpoints(
     return new Endpoint(url, chain.callsMax, { name: inputs.names?.[index], headers, say })
   })
   const { finality: tag = 'latest', confirmations = 0 } = spec
-  return { chain, endpoints, tag, confirmations }
+  return { chain, endpoints, quorum: chooseQuorum(endpoints, spec), tag, confirmations }
 }
 
 /** Describes a chain's block interval, or that it makes blocks on demand, in one sentence. */

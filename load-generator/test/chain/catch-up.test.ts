@@ -29,7 +29,7 @@ function follow(chains: readonly (string | null)[], next: () => boolean, height?
       }),
   }
   const options = { heightFor: (highest: number) => height ?? highest, isFinal: true }
-  const access = { chain, endpoints, tag: 'latest', confirmations: 0 } as const
+  const access = { chain, endpoints, quorum: 1, tag: 'latest', confirmations: 0 } as const
   return awaitEndpointAgreement(access, { ...options, mayWait: async () => next() })
 }
 

@@ -149,7 +149,7 @@ test('the user hears once that an endpoint is lost or behind, and once that it i
 test('a closed endpoint is not asked again, so that a load that failed ends at once', async () => {
   const endpoint = new Endpoint(new URL('http://127.0.0.1:1'), 1)
   let tries = 0
-  const asking = askAnyEndpoint({ chain: evmChain, endpoints: [endpoint] }, (each) => {
+  const asking = askAnyEndpoint({ chain: evmChain, endpoints: [endpoint], quorum: 1 }, (each) => {
     if (++tries === 2) each.close()
     return each.read(z.string(), 'eth_chainId', [])
   })

@@ -71,10 +71,17 @@ export class FeeNode {
     const access = {
       chain: evmChain,
       endpoints: [endpoint],
+      quorum: 1,
       tag: 'latest',
       confirmations: 0,
     } as const
     return buildChainNetwork({ ...access, ...timing, identities }, { kind: 'evm' })
+  }
+
+  /** Forgets all transactions, and has only this account's money. */
+  rollBack(address: string, balance: bigint): void {
+    for (const each of [this.balances, this.#nonces]) each.clear()
+    this.balances.set(address, balance)
   }
 
   balanceOf(address: string): bigint {

@@ -4,7 +4,7 @@ import type { ChainSpec } from '../../src/workload/profiles/chain-spec.ts'
 import { deliverTransactions } from '../../src/drivers/evm/delivery.ts'
 import { chooseNextFeeOffer } from '../../src/drivers/evm/fees.ts'
 import { Funder } from '../../src/drivers/evm/funder.ts'
-import { readGasPrices } from '../../src/drivers/evm/plan.ts'
+import { type Budget, readGasPrices } from '../../src/drivers/evm/plan.ts'
 import { sweepBalances } from '../../src/drivers/evm/refund.ts'
 import { Key, parsePrivateKey } from '../../src/drivers/evm/signing.ts'
 import { type Charges, FeeNode, GWEI } from './fee-node.ts'
@@ -116,6 +116,24 @@ test('a refund offers no more than the fee cap, and says what the node wants', a
   const problem = await sweepBalances(await node.listen(context), [SENDER], FUNDER.address, terms)
   assert.match(problem ?? '', /refused a transaction .*tip cap 10000000000, .* 30000000000/)
 })
+
+for (const [problem, befall] of [
+  [null, () => undefined],
+  ['the endpoints show a chain without the payments to the senders', (node: FeeNode) => node.rollBack(FUNDER.address, ETHER)],
+  ['the funding of 1 of the senders is not accounted for', (node: FeeNode) => node.balances.delete(SENDER.address)],
+] as const)
+  test(`a refund says if ${problem ?? 'it has accounted for everything'}`, async (context) => {
+    const node = new FeeNode({})
+    const spec = { kind: 'evm' } as const
+    node.balances.set(FUNDER.address, ETHER)
+    const network = await node.listen(context)
+    const funder = new Funder(network, FUNDER, spec, () => undefined)
+    await funder.findSenders(context.signal)
+    const budget = { accounts: 2, perSender: ETHER / 10n } as Budget
+    await funder.fund(await readGasPrices(network, FUNDER, spec), budget, context.signal)
+    befall(node)
+    assert.equal((await funder.refund())?.problem, problem)
+  })
 
 async function prepare(context: TestContext, charges: Charges, settings: Partial<ChainSpec> = {}) {
   const node = new FeeNode(charges)

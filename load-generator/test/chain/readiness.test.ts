@@ -7,9 +7,6 @@ import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { describe, test, type TestContext } from 'node:test'
 import { resolveCriteria, CriteriaSpec } from '../../src/analysis/criteria.ts'
-import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
-import { askAnyEndpoint } from '../../src/drivers/chain/network.ts'
-import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
 import { runChainLoad } from '../../src/runs/chain-load.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 
@@ -140,21 +137,4 @@ describe('one node of CometBFT', { concurrency: true }, () => {
     assert.deepEqual([counts.committed, chain?.repeated], [counts.sent, 3])
     assert.match(verdict.notes.join(), /3 of the transactions ran more than once/)
   })
-})
-
-test('a question never goes to an endpoint that is behind, wherever it is in the list', async () => {
-  for (const heads of [
-    [5, 40, 41],
-    [41, 5, 40],
-    [40, 41, 5],
-  ]) {
-    const url = new URL('http://127.0.0.1:1')
-    const endpoints = heads.map((head) => new Endpoint(url, 1, { name: String(head) }))
-    const chain = { ...evmChain, head: async ({ name }: Endpoint) => Number(name) }
-    const asked: string[] = []
-    await askAnyEndpoint({ chain, endpoints }, async (endpoint) => {
-      if (asked.push(endpoint.name) < 4) await endpoint.send([['refused', []]])
-    })
-    assert.deepEqual(asked, ['41', '40', '41', '40'])
-  }
 })

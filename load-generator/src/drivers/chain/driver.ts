@@ -20,6 +20,9 @@
  * ones follow. `submitter.ts` carries the requests, and moves senders away from an endpoint that is
  * not ready.
  *
+ * Reads of state and refunds go only to endpoints that agree with a quorum
+ * (`current-endpoints.ts`).
+ *
  * `endpoint.ts` speaks HTTP to one node and keeps the secrets of its URL out of messages. It
  * recognises a provider's limits (`response.ts`), and answers them with pauses and smaller batches
  * (`throttle.ts`). `time-line.ts` records stalls, outages and gas for the result.

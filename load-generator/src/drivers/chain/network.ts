@@ -2,7 +2,8 @@ import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ChainInputError, type ChainSpec } from '../../workload/profiles/chain-spec.ts'
 import { LoadError } from '../../common/network.ts'
-import type { Answer, Chain, Encoded, FinalityTag, Identity } from './chain.ts'
+import type { Answer, Encoded, FinalityTag, Identity } from './chain.ts'
+import { type ComparedEndpoints, listCurrentEndpoints } from './current-endpoints.ts'
 import { type Endpoint, LIMIT_WAIT_MS, RpcError, catchRpcError } from './endpoint.ts'
 
 const ASK_MS = 15_000
@@ -15,10 +16,6 @@ const RETRY = { tries: 5, ms: 5_000 }
 /** The time after which the wait for an endpoint's first answer is mentioned. */
 const WAIT_SHOWN_MS = 3_000
 const WATCH_EVERY_MS = 20
-/** Endpoints are ranked by their heads at most this often, and get this long to answer. */
-const RANKING_MS = { every: 250, answer: 1_000 }
-/** The most blocks by which an endpoint may trail the highest one and still be asked. */
-const BEHIND_BLOCKS = 2
 /** The longest wait for nodes that are syncing. */
 const SYNC_MS_MAX = 300_000
 /** The longest interval between blocks that is waited for on a chain that is not timed yet. */
@@ -46,9 +43,7 @@ const POLLS_PER_BLOCK = 40
 const POLL_MS = { min: 10, max: 250, ofTag: 100 }
 
 /** A chain's RPC and endpoints, with the finality rule by which a block counts. */
-export interface ChainEndpoints {
-  readonly chain: Chain
-  readonly endpoints: readonly Endpoint[]
+export interface ChainEndpoints extends ComparedEndpoints {
   readonly tag: 'latest' | FinalityTag
   /** The number of blocks that must follow a block before it counts. */
   readonly confirmations: number
@@ -75,7 +70,6 @@ export interface Network extends ChainEndpoints, BlockTiming {
   /** The identity that each endpoint reported. */
   readonly identities: readonly Identity[]
   readonly chainId: string
-  readonly quorum: number
   /**
    * Whether the blocks that a run counts as committed are final, so that a change of one is
    * reported as a violation.
@@ -128,62 +122,19 @@ export async function runInterruptibly<Result>(
   return result
 }
 
-/** The heads of a list of endpoints, as they last answered. */
-interface Ranking {
-  /**
-   * The endpoints, sorted by their heads with the highest first. Equal ones keep their previous
-   * order.
-   */
-  readonly nodes: { readonly endpoint: Endpoint; head: number; isAsked: boolean }[]
-  atMs: number
-}
-
-const rankings = new WeakMap<readonly Endpoint[], Ranking>()
-
 /**
- * Lists the endpoints that are not behind, the highest first. A node without its consensus client
- * answers everything from an old state, so only the heads of the others reveal that it is behind.
- */
-async function listCurrent({ chain, endpoints }: Asked): Promise<readonly Endpoint[]> {
-  if (endpoints.length === 1) return endpoints
-  const ranking = rankings.get(endpoints) ?? {
-    nodes: endpoints.map((endpoint) => ({ endpoint, head: -1, isAsked: false })),
-    atMs: -Infinity,
-  }
-  rankings.set(endpoints, ranking)
-  const { nodes } = ranking
-  if (performance.now() - ranking.atMs > RANKING_MS.every) {
-    // An endpoint that hangs is waited for only once.
-    const reads = nodes
-      .filter(({ isAsked }) => !isAsked)
-      .map(async (node) => {
-        node.isAsked = true
-        node.head = await chain.head(node.endpoint).catch(() => -1)
-        node.isAsked = false
-      })
-    await Promise.race([Promise.all(reads), delay(RANKING_MS.answer, null, { ref: false })])
-    ranking.atMs = performance.now()
-  }
-  nodes.sort((a, b) => b.head - a.head || Number(a.isAsked) - Number(b.isAsked))
-  const highest = nodes[0]?.head ?? -1
-  return nodes.filter(({ head }) => head >= highest - BEHIND_BLOCKS).map((each) => each.endpoint)
-}
-
-type Asked = Pick<ChainEndpoints, 'chain' | 'endpoints'>
-
-/**
- * Asks the endpoints that are not behind, one after the other, until one answers.
- * @throws {LoadError} after 15 seconds of errors, or at once for a missing method, a lasting limit
- * or a closed endpoint.
+ * Asks the endpoints that agree with a quorum, one after the other, until one answers.
+ * @throws {LoadError} after 15 seconds of errors or without a quorum, or at once for a missing
+ * method, a lasting limit or a closed endpoint.
  */
 export async function askAnyEndpoint<Result>(
-  access: Asked,
+  access: ComparedEndpoints,
   question: (endpoint: Endpoint) => Promise<Result>,
 ): Promise<Result> {
   let untilMs = Infinity
   const failed = new Set<Endpoint>()
   for (;;) {
-    const current = await listCurrent(access)
+    const current = await awaitCurrentEndpoints(access)
     if (current.every((each) => failed.has(each))) failed.clear()
     const endpoint = must(
       current.find((each) => !failed.has(each)),
@@ -195,8 +146,7 @@ export async function askAnyEndpoint<Result>(
       const failure = catchRpcError(error)
       failed.add(endpoint)
       untilMs = Math.min(untilMs, performance.now() + ASK_MS)
-      const isLasting = endpoint.isClosed || failure.code === 'limited' || isMissingMethod(failure)
-      const isOver = isLasting || performance.now() > untilMs
+      const isOver = isLasting(endpoint, failure) || performance.now() > untilMs
       if (isOver && current.every((each) => failed.has(each)))
         throw createUnreachableError(endpoint, failure)
       await delay(ASK_AGAIN_MS)
@@ -205,13 +155,30 @@ export async function askAnyEndpoint<Result>(
 }
 
 /**
+ * Lists the endpoints that agree with a quorum, once there are any.
+ * @throws {LoadError} after 15 seconds, or at once if an endpoint's failure will last.
+ */
+export async function awaitCurrentEndpoints(access: ComparedEndpoints): Promise<readonly Endpoint[]> {
+  for (const untilMs = performance.now() + ASK_MS; ; await delay(ASK_AGAIN_MS)) {
+    const { endpoints, failure } = await listCurrentEndpoints(access)
+    if (endpoints.length > 0) return endpoints
+    if (performance.now() <= untilMs && !(failure && isLasting(...failure))) continue
+    if (failure !== undefined) throw createUnreachableError(...failure)
+    throw new LoadError('unreachable', `No ${access.quorum} endpoints have the same recent block.`)
+  }
+}
+
+function isLasting(endpoint: Endpoint, failure: RpcError): boolean {
+  return endpoint.isClosed || failure.code === 'limited' || isMissingMethod(failure)
+}
+
+/**
  * Waits until a quorum of the endpoints is not syncing, since the pace of such a node is not the
  * chain's.
  * @throws {LoadError} after five minutes.
  */
 export async function waitUntilSynced(
-  { chain, endpoints }: ChainEndpoints,
-  spec: ChainSpec,
+  { chain, endpoints, quorum }: ChainEndpoints,
   say: (text: string) => void,
 ): Promise<void> {
   const untilMs = performance.now() + SYNC_MS_MAX
@@ -223,7 +190,7 @@ export async function waitUntilSynced(
     const syncing = endpoints.filter((_, i) =>
       hasSaid ? answers[i] !== false : answers[i] === true,
     )
-    if (endpoints.length - syncing.length >= chooseQuorum(endpoints, spec)) return
+    if (endpoints.length - syncing.length >= quorum) return
     const names = syncing.map(({ name }) => name).join(', ')
     if (performance.now() > untilMs)
       throw new LoadError('unreachable', `${names} did not finish syncing in five minutes.`)
@@ -421,22 +388,21 @@ function hasFinality({ tag, confirmations }: ChainEndpoints, { kind }: ChainSpec
  * Returns the number of endpoints that must show a block for it to count: by default f + 1 of 3f +
  * 1.
  */
-function chooseQuorum(endpoints: readonly Endpoint[], { quorum }: ChainSpec): number {
+export function chooseQuorum(endpoints: readonly Endpoint[], { quorum }: ChainSpec): number {
   return quorum ?? Math.floor((endpoints.length - 1) / 3) + 1
 }
 
-/** Builds the description of a running chain, adding its id, quorum, finality and poll interval. */
+/** Builds the description of a running chain, adding its id, finality and poll interval. */
 export function buildChainNetwork(
   found: ChainEndpoints & BlockTiming & Pick<Network, 'identities' | 'finalityTag'>,
   spec: ChainSpec,
 ): Network {
-  const { endpoints, identities, tag, blockMs } = found
+  const { identities, tag, blockMs } = found
   // The answer for a tag is a whole block.
   const pollMsMin = tag === 'latest' ? POLL_MS.min : POLL_MS.ofTag
   return {
     ...found,
     chainId: must(identities[0], 'a chain has endpoints').chainId,
-    quorum: chooseQuorum(endpoints, spec),
     isFinal: hasFinality(found, spec),
     pollMs: Math.round(Math.min(POLL_MS.max, Math.max(pollMsMin, blockMs / POLLS_PER_BLOCK))),
   }

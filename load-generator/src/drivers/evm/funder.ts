@@ -30,8 +30,8 @@ import {
 } from '../../workload/profiles/chain-spec.ts'
 import { LoadError } from '../../common/network.ts'
 import type { Money } from '../../result/chain-shape.ts'
-import { RpcError, catchRpcError } from '../chain/endpoint.ts'
-import { askAnyEndpoint, type Network, buildChainNetwork } from '../chain/network.ts'
+import { type Endpoint, RpcError, catchRpcError } from '../chain/endpoint.ts'
+import { askAnyEndpoint, awaitCurrentEndpoints, type Network, buildChainNetwork } from '../chain/network.ts'
 import {
   readBalances,
   estimateGas,
@@ -86,6 +86,8 @@ export class Funder {
   #before: bigint | null = null
   /** The problem to report while a payment of the funder may still be in a pool; otherwise null. */
   #unsettled: string | null = null
+  /** The senders that blocks have funded, and the funder's nonce after that; null before. */
+  #funded: { readonly senders: readonly Key[]; readonly nonce: number } | null = null
 
   constructor(network: Network, key: Key, spec: ChainSpec, say: (text: string) => void) {
     const settings = parseFeeSettings(spec)
@@ -159,7 +161,8 @@ export class Funder {
       const value = perSender - (balances[index] ?? 0n)
       return value > 0n ? { to, value, gas, fee: draft.fee } : []
     })
-    await this.#pay(payments, signal)
+    const nonce = (await this.#pay(payments, signal)) + payments.length
+    this.#funded = { senders, nonce }
     const token = profile === 'erc20' ? await this.#issueToken(prices, senders, signal) : {}
     await this.#awaitEndpoints()
     return { profile, accounts, perSender, draft: { ...draft, ...token } }
@@ -177,11 +180,10 @@ export class Funder {
       await settle?.()
       // Payments that wait in a pool would reach the senders after their refunds.
       const paying = await replacePooledTransactions(this.#network, [this.#key], this.#terms)
+      const unaccounted = await this.#findUnaccounted()
       const [had = 0n] = await readBalances(this.#network, [this.#key])
-      const problem =
-        (await sweepBalances(this.#network, this.#senders, funder, this.#terms)) ??
-        paying ??
-        this.#unsettled
+      const sweeping = await sweepBalances(this.#network, this.#senders, funder, this.#terms)
+      const problem = unaccounted ?? sweeping ?? paying ?? this.#unsettled
       const [has = 0n, ...left] = await readBalances(this.#network, [this.#key, ...this.#senders])
       const spent = String(this.#before - has - sumAmounts(left))
       return {
@@ -193,6 +195,20 @@ export class Funder {
       if (!(error instanceof LoadError)) throw error
       return { funder, problem: error.message.replace(/\.$/, ''), wei: null }
     }
+  }
+
+  /**
+   * Checks that the state from which a refund starts has the money that was funded, since empty
+   * accounts look like a finished refund. Returns the problem, or null.
+   */
+  async #findUnaccounted(): Promise<string | null> {
+    if (this.#funded === null) return null
+    const { senders, nonce: paid } = this.#funded
+    const [nonce = 0] = await readNonces(this.#network, [this.#key])
+    if (nonce < paid) return 'the endpoints show a chain without the payments to the senders'
+    // A budget has one transaction to spare, so the load empties no sender.
+    const { length } = (await readBalances(this.#network, senders)).filter((each) => each === 0n)
+    return length === 0 ? null : `the funding of ${length} of the senders is not accounted for`
   }
 
   #derive(first: number, length: number): readonly Key[] {
@@ -297,15 +313,15 @@ export class Funder {
   /** Waits until all endpoints have the funding blocks, without which they would refuse senders. */
   async #awaitEndpoints(): Promise<void> {
     const { chain, endpoints } = this.#network
-    const heads = async () => {
-      const looks = endpoints.flatMap((each) =>
+    const readHeads = async (asked: readonly Endpoint[]) => {
+      const looks = asked.flatMap((each) =>
         Array.from({ length: HEAD_READS }, () => chain.head(each).catch(catchRpcError)),
       )
       return (await Promise.all(looks)).flatMap((head) => (head instanceof RpcError ? [] : head))
     }
-    const height = Math.max(...(await heads()))
+    const height = Math.max(...(await readHeads(await awaitCurrentEndpoints(this.#network))))
     await waitForCondition(this.#network, async () =>
-      (await heads()).every((head) => head >= height),
+      (await readHeads(endpoints)).every((head) => head >= height),
     )
   }
 }
