@@ -71,6 +71,15 @@ export function estimateSaturationRate(run: {
 }
 
 /**
+ * Estimates the rate that a testnet would carry if its shards were loaded evenly, and had no work
+ * but their own transfers.
+ */
+export function estimateIdealRate(plan: LargeScalePlan): number {
+  const idle = { processor: 0, thread: 0, signatures: 0, uplink: 0, disk: 0, blockCapacity: 0 }
+  return plan.shards * estimateSpareRate(plan, idle, 0)
+}
+
+/**
  * Estimates the additional transfers per second that a shard can take, given the cross-shard
  * credits it receives per transfer.
  */

@@ -110,6 +110,8 @@ export interface Backend {
   place(modes: readonly Mode[]): string
   /** Throws a bad-input error if a run's manifests show that this backend cannot execute it. */
   check(run: Run): void
+  /** Estimates the most transfers a second that a run's testnet can carry, if that is known. */
+  estimateCapacity?(run: Run): number
   /** Submits the run as a dry run, which changes nothing, and throws if the backend refuses it. */
   dryRun?(run: Run): Promise<void>
   /** Creates a testnet, and returns the name that it got without waiting for its validators. */

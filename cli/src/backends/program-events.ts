@@ -140,7 +140,9 @@ function describeUpgrade(
   const names = Object.keys(env).join(', ')
   const text = `upgrade of ${stopped.join(', ')}${height}${names && ` with another ${names}`}`
   // A validator is away from the moment at which it halts.
-  const fromMs = Math.min(...begun.flatMap((step) => [step.fromMs ?? Infinity, step.reachedMs ?? Infinity]))
+  const fromMs = Math.min(
+    ...begun.flatMap((step) => [step.fromMs ?? Infinity, step.reachedMs ?? Infinity]),
+  )
   const untilMs = Math.max(fromMs, ...begun.map((step) => step.untilMs ?? 0))
   if (untilMs < Date.parse(startedAt))
     return [

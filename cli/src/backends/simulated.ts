@@ -1,4 +1,4 @@
-import { describePlan, planSimulation, simulate } from '@shardnet/large-scale'
+import { describePlan, estimateIdealRate, planSimulation, simulate } from '@shardnet/large-scale'
 import type { LoadResult } from '@shardnet/load-generator'
 import { resolveSearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest, Testnet } from '@shardnet/operator/api'
@@ -26,6 +26,10 @@ export class SimulatedBackend implements Backend {
 
   check({ testnet, load: { loadTest } }: Run): void {
     planSimulation(withInput(testnet, loadTest))
+  }
+
+  estimateCapacity({ testnet, load: { loadTest } }: Run): number {
+    return estimateIdealRate(planSimulation(withInput(testnet, loadTest)))
   }
 
   async create({ testnet }: Launch) {

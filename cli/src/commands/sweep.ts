@@ -100,6 +100,7 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
     vary: flags.vary ?? [],
     repeats,
     baseline: flags.baseline,
+    judged: options.judged,
     backend,
     onPoint,
   })

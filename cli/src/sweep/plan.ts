@@ -6,7 +6,6 @@ import {
   hashWorkloadFiles,
   isEvmWorkload,
   isPlacementFile,
-  type SearchRequest,
   resolveSearchRequest,
 } from '@shardnet/load-generator/schema'
 import { suggestSimilarNames, type RunDocuments } from '@shardnet/operator/api'
@@ -25,6 +24,7 @@ import { listManifestFieldPaths, findManifestField, parseSettings } from '../arg
 import type { Backend, Run } from '../backends/backend.ts'
 import { type BackendFlags, checkBackendFlags } from '../backends/open-backend.ts'
 import { chooseBackend } from '../backends/program.ts'
+import { checkJudgedMetrics, checkSearchedTrace, type PointFacts } from './decidable.ts'
 import type { Axis, Baseline } from './sweep.ts'
 
 /** The flags that describe one run of a sweep, as unparsed text. */
@@ -109,6 +109,8 @@ export interface SweepRequest {
   readonly repeats: number
   /** The argument of `--baseline`: the value with which a sweep's other values are compared. */
   readonly baseline?: string | undefined
+  /** The metrics that `--judge` names. */
+  readonly judged?: readonly string[] | undefined
   readonly backend: Backend
   /**
    * Called before the documents of each point of the sweep are read, which takes a while with a
@@ -141,16 +143,13 @@ interface ParsedAxis extends Axis {
   readonly texts: readonly string[]
 }
 
-interface Point {
+interface Point extends PointFacts {
   /**
    * For each axis of a sweep, the number of earlier values with the same text as this point's
    * value. It is above 0 for a control, which repeats a value.
    */
   readonly copies: readonly number[]
   readonly values: readonly string[]
-  readonly label: string
-  readonly documents: RunDocuments
-  readonly search: SearchRequest | null
   readonly typedMode: Mode | 'bySize'
   readonly hasRecordedTimes: boolean
   /** Whether the load sends Ethereum transactions, or that is unknown on this machine. */
@@ -175,7 +174,10 @@ export function planSweep(request: SweepRequest): {
   const baseline = findBaseline(request.baseline, axes)
   clearLoadInputCache()
   const points = readPoints(request, axes, () => [])
-  throwIfProblems(axes.flatMap((axis) => checkAxisEffect(axis, points)))
+  throwIfProblems([
+    ...axes.flatMap((axis) => checkAxisEffect(axis, points)),
+    ...checkJudgedMetrics(request.judged ?? [], points),
+  ])
   // All points run in one mode, or the plot would also show the effect of changing the mode.
   const isDense = points.some(({ documents }) => chooseDefaultMode(documents.testnet) === 'dense')
   const runs = Array.from({ length: request.repeats }, (_, index) => {
@@ -395,6 +397,11 @@ function readPoint(
   const isLocal = hasLocalFiles(documents.loadTest, flags)
   if (isLocal) refusePipes(spec.workload)
   const input = isLocal ? readLoadInput(loadTest, testnet.spec.shards) : null
+  const workload = input?.workload ?? null
+  if (search !== null)
+    throwIfProblems(
+      checkSearchedTrace({ search, workload }, request.backend.estimateCapacity?.(run)),
+    )
   const arrivals = input?.arrivals ?? resolveArrivals(spec.arrivals)
   const hasRecordedTimes = arrivals.process === 'recorded'
   const content = input && hashWorkloadFiles(input.workload)
@@ -404,6 +411,8 @@ function readPoint(
     copies,
     documents,
     search,
+    workload,
+    isSimulated: request.backend.kind === 'simulated',
     typedMode,
     hasRecordedTimes,
     mayUseEvm: input === null || isEvmWorkload(input.workload),

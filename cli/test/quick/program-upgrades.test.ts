@@ -72,7 +72,9 @@ test('a process that stays at the height is stopped in the end', async (context)
   const node = await standAtHeight(context)
   context.mock.timers.tick(1_000)
   assert.equal(await node.isUpgraded(), true)
-  assert.deepEqual(node.describe(), ['Validator 0 stayed at block 8 until the upgrade sent SIGTERM'])
+  assert.deepEqual(node.describe(), [
+    'Validator 0 stayed at block 8 until the upgrade sent SIGTERM',
+  ])
 })
 
 test('a process that goes beyond the height is stopped at once, and its block is told', async (context) => {

@@ -285,3 +285,46 @@ test('a field that both manifests have may be set in one and varied in the other
     [4, 2],
   ])
 })
+
+test('a judged metric that some runs will not have is refused, with the reason', (context) => {
+  const simulated = { backend: new SimulatedBackend() }
+  for (const [name, reason, request] of [
+    ['blockGapMs', 'without a fault or an upgrade', {}],
+    ['carriedPerSecond', 'without --search', {}],
+    ['cpuUsPerTransaction', 'in a simulation', simulated],
+    ['crossShareWithMoves', 'without a replay or accountPlacement', {}],
+    ['acrossP99Ms', 'with one shard (at shards=1)', {}],
+    [
+      'insideP50Ms',
+      'with a cross-shard share of 100% (at shards=2)',
+      { flags: { crossShard: '100%' } },
+    ],
+    ['dealP50Ms', 'without deals', {}],
+  ] as const)
+    assert.deepEqual(problemsOf('shards=1,2', { ...request, judged: ['meanMs', name] }), [
+      `--judge: expected metrics that every run has, got ${name}, which is not measured in a run ${reason}`,
+    ])
+  const judged = ['blockGapMs', 'acrossP99Ms', 'insideP50Ms', 'cpuUsPerTransaction']
+  assert.equal(plan('shards=2,4', { file: fileWithFault(context), judged }).length, 2)
+})
+
+test('a search on a trace that is too short for its moves is refused, and its advice works', (context) => {
+  const request = (rows: number, ...set: string[]) => {
+    const lines = Array.from(
+      { length: rows },
+      (_, at) => `a${at % 500},b${(at * at + (at >> 10)) % 499}\n`,
+    )
+    const replay = [tempFile(context, 'trace.csv', `from,to\n${lines.join('')}`)]
+    const flags = { replay, search: true, set: ['cores=0.05', 'epoch=1000', ...set] }
+    return { backend: new SimulatedBackend(), flags }
+  }
+  const vary = 'accountPlacement=hash,clpa'
+  const [problem = '', ...others] = problemsOf(vary, request(6_000))
+  assert.deepEqual(others, [])
+  const [, rows = '', rate] =
+    /about ([\d,]+) transfers.*rateMax=(\d+).*got 6,000,.*\(at accountPlacement=clpa\)$/.exec(
+      problem,
+    ) ?? assert.fail(problem)
+  assert.equal(plan(vary, request(Number(rows.replaceAll(',', '')))).length, 2)
+  assert.equal(plan(vary, request(6_000, `search.rateMax=${rate}`)).length, 2)
+})

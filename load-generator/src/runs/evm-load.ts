@@ -225,7 +225,13 @@ export async function connectTestnetChain(
 ): Promise<Network> {
   // `rpc-node-watch.ts` tells when the RPC node is behind.
   const chain = { ...evmChain, keepsAccepted: true, isSyncing: () => Promise.resolve(false) }
-  const access = { chain, endpoints: [endpoint], quorum: 1, tag: 'latest', confirmations: 0 } as const
+  const access = {
+    chain,
+    endpoints: [endpoint],
+    quorum: 1,
+    tag: 'latest',
+    confirmations: 0,
+  } as const
   const identities = await identifyEndpoints(access, spec, say).catch((error: unknown) => {
     if (!(error instanceof ChainInputError)) throw error
     throw new LoadError('unreachable', `A chain is not served: ${error.problems[0]?.got}.`)

@@ -89,11 +89,13 @@ export {
 export { WorkloadError } from '../common/workload-error.ts'
 export {
   listSearchDefaults,
+  planSearch,
   type SearchRequest,
   resolveSearchRequest,
   SearchSpec,
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
+export { limitSearchToTrace } from '../search/search.ts'
 export { splitCsvLine } from '../workload/replay/csv-rows.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
 export { PACKED_LOAD_KEY, packWorkloadFiles } from '../workload/packed-load.ts'
@@ -106,6 +108,7 @@ export {
   findWorkloadMismatches,
 } from '../workload/planned-load.ts'
 export {
+  maxDealShare,
   profileNames,
   profileSummary,
   isEvmWorkload,

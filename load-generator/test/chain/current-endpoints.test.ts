@@ -30,7 +30,7 @@ const CASES: Record<string, readonly [endpoints: string, asked: string]> = {
   'has only just left for a higher fork': ['40 2000@41 41 39', '41 40 39'],
   'is on a fork of the same height': ['42@30 40 41 39', '41 40 39'],
   'is outvoted, although it is a quorum by itself': ['2000@30 40 41', '41 40'],
-  'hangs': ['hung 40 41 39', '41 40 39'],
+  hangs: ['hung 40 41 39', '41 40 39'],
 }
 
 for (const [name, [endpoints, expected]] of Object.entries(CASES))

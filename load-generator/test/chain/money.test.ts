@@ -119,8 +119,14 @@ test('a refund offers no more than the fee cap, and says what the node wants', a
 
 for (const [problem, befall] of [
   [null, () => undefined],
-  ['the endpoints show a chain without the payments to the senders', (node: FeeNode) => node.rollBack(FUNDER.address, ETHER)],
-  ['the funding of 1 of the senders is not accounted for', (node: FeeNode) => node.balances.delete(SENDER.address)],
+  [
+    'the endpoints show a chain without the payments to the senders',
+    (node: FeeNode) => node.rollBack(FUNDER.address, ETHER),
+  ],
+  [
+    'the funding of 1 of the senders is not accounted for',
+    (node: FeeNode) => node.balances.delete(SENDER.address),
+  ],
 ] as const)
   test(`a refund says if ${problem ?? 'it has accounted for everything'}`, async (context) => {
     const node = new FeeNode({})

@@ -95,7 +95,9 @@ function selectAgreeing(nodes: readonly Sighted[], quorum: number): readonly End
 }
 
 const askPatiently: Ask = async (endpoints, question) => {
-  const all = endpoints.map(async (each) => [each, await question(each).catch(catchRpcError)] as const)
+  const all = endpoints.map(
+    async (each) => [each, await question(each).catch(catchRpcError)] as const,
+  )
   return new Map(await Promise.all(all))
 }
 

@@ -158,7 +158,9 @@ export async function askAnyEndpoint<Result>(
  * Lists the endpoints that agree with a quorum, once there are any.
  * @throws {LoadError} after 15 seconds, or at once if an endpoint's failure will last.
  */
-export async function awaitCurrentEndpoints(access: ComparedEndpoints): Promise<readonly Endpoint[]> {
+export async function awaitCurrentEndpoints(
+  access: ComparedEndpoints,
+): Promise<readonly Endpoint[]> {
   for (const untilMs = performance.now() + ASK_MS; ; await delay(ASK_AGAIN_MS)) {
     const { endpoints, failure } = await listCurrentEndpoints(access)
     if (endpoints.length > 0) return endpoints

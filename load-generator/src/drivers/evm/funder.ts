@@ -31,7 +31,12 @@ import {
 import { LoadError } from '../../common/network.ts'
 import type { Money } from '../../result/chain-shape.ts'
 import { type Endpoint, RpcError, catchRpcError } from '../chain/endpoint.ts'
-import { askAnyEndpoint, awaitCurrentEndpoints, type Network, buildChainNetwork } from '../chain/network.ts'
+import {
+  askAnyEndpoint,
+  awaitCurrentEndpoints,
+  type Network,
+  buildChainNetwork,
+} from '../chain/network.ts'
 import {
   readBalances,
   estimateGas,
