@@ -128,6 +128,15 @@ export interface Source {
   next(): Signed | null
   /** Frees the nonce of a transaction that no node holds. */
   giveBack(transaction: Signed): void
+  /**
+   * Reads the senders' next nonces after a block. Absent if the source does not know their accounts.
+   * @throws {RpcError}
+   */
+  readNonces?(
+    endpoint: Endpoint,
+    senders: readonly number[],
+    height: number,
+  ): Promise<readonly number[]>
   /** Gets the transactions that nodes may still hold after a run into blocks. */
   settle?(): Promise<unknown>
   /**

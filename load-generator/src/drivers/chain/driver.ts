@@ -18,7 +18,7 @@
  * The outbox keeps each sender's transactions in the order of their nonces, and sends the oldest
  * one again when blocks with room keep leaving it out. If the node had lost that one, the later
  * ones follow. `submitter.ts` carries the requests, and moves senders away from an endpoint that is
- * not ready.
+ * not ready. `used-nonces.ts` finds the transactions whose nonces another client has used.
  *
  * Reads of state and refunds go only to endpoints that agree with a quorum
  * (`current-endpoints.ts`).
@@ -29,7 +29,7 @@
  */
 import { must } from '@shardnet/protocol/primitives'
 import { isBlockFull } from '../../analysis/chain-limit.ts'
-import type { FinalStatus } from '../../counting/final-status.ts'
+import { DISPLACED, type FinalStatus } from '../../counting/final-status.ts'
 import { KindLatencies } from '../../counting/kind-latencies.ts'
 import {
   type BlockGas,
@@ -51,6 +51,7 @@ import type { Network } from './network.ts'
 import { type Flight, Outbox } from './outbox.ts'
 import { Submitter } from './submitter.ts'
 import { TimeLine } from './time-line.ts'
+import { UsedNonces } from './used-nonces.ts'
 
 /** The longest time spent signing in one tick, so that answers and blocks are still read. */
 const SIGN_MS_MAX = 20
@@ -106,6 +107,7 @@ export class ChainDriver implements Driver {
   readonly #outbox: Outbox
   readonly #submitter: Submitter
   readonly #timeLine: TimeLine
+  readonly #usedNonces: UsedNonces
   readonly #included: Included[] = []
   /**
    * The ids of the transactions that have executed, kept to detect a repeat, in two sets: the
@@ -130,12 +132,13 @@ export class ChainDriver implements Driver {
   #gathersUntilMs = 0
 
   constructor(options: ChainDriverOptions, context: DriverContext) {
-    const { network } = options
+    const { network, source } = options
     this.#options = options
     this.#context = context
     context.tally.isOnlyWatching = options.setting.profile === 'none'
     const patience = network.chain.keepsAccepted ? KEEPING_ROUNDS : 0
-    this.#outbox = new Outbox(network.endpoints.length, patience)
+    this.#outbox = new Outbox(network.endpoints.length, patience, source.readNonces !== undefined)
+    this.#usedNonces = new UsedNonces(network, source, this.#outbox.flights)
     this.#submitter = new Submitter(network, context, this.#outbox, (each) => this.#refuse(each))
     this.#timeLine = new TimeLine(network, options.say)
   }
@@ -211,6 +214,10 @@ export class ChainDriver implements Driver {
       (endpoint) => outages[endpoint] === null && !follower.isStarting(endpoint),
       (endpoint) => follower.isStarting(endpoint),
     )
+    for (const flight of this.#usedNonces.poll(follower.height, nowMs)) {
+      this.#outbox.remove(flight.signed.id)
+      this.#count(flight, { kind: 'failed', code: DISPLACED })
+    }
     // A chain that makes blocks on demand makes none for transactions that it has dropped.
     if (nowMs - this.#roundMs > this.#timeLine.stallMs) this.#endRound(follower.height, true)
     if (nowMs - this.#wokenMs > Math.max(WAIT_MS_MIN, this.#options.network.blockMs / 2)) {
@@ -327,6 +334,7 @@ export class ChainDriver implements Driver {
       this.provisional.committed += 1
       if (!isFinal) this.provisional.latency.onCommitted('inside', flight.scheduledMs, seenMs)
     }
+    this.#usedNonces.byOthers += transactions - entries.length
     this.#included.push({ height, seenMs, entries })
     if (!isFinal) this.#countIncluded((this.#follower?.agreement.floor ?? 0) - 1)
     this.#timeLine.onBlock(block)
@@ -412,7 +420,9 @@ export class ChainDriver implements Driver {
     }
     for (const flight of this.#outbox.flights.values()) {
       const isLost = flight.queuedMs <= sentByMs
-      const isRefused = ['other', 'invalid', 'early'].includes(flight.answer?.kind ?? '')
+      const isRefused = ['other', 'invalid', 'early', 'nonceUsed'].includes(
+        flight.answer?.kind ?? '',
+      )
       if (isLost && !flight.mayBeHeld && isRefused) {
         this.#refuse(flight)
         continue
@@ -438,7 +448,7 @@ export class ChainDriver implements Driver {
     const nowMs = Math.max(atMs, scheduledMs)
     const completion = { status, payerShard, crossShard: false, scheduledMs, nowMs, finalMs }
     if (source.application !== undefined) return source.application.onEnd(signed.id, completion)
-    if (status.kind === 'failed') this.#firstFailure ??= signed.id
+    if (status.kind === 'failed' && status.code !== DISPLACED) this.#firstFailure ??= signed.id
     this.#context.tally.onFinalStatus(completion)
   }
 }

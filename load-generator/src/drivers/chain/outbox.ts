@@ -79,9 +79,13 @@ export class Outbox {
    */
   readonly #resting = new Set<Sender>()
   readonly #extraRounds: number
+  /** The answers that end a transaction which no node may hold. */
+  readonly #endingKinds: readonly Answer['kind'][]
   #round = 0
 
-  constructor(endpoints: number, extraRounds: number) {
+  /** @param keepsUsed whether a transaction stays although its nonce is said to be used. */
+  constructor(endpoints: number, extraRounds: number, keepsUsed = false) {
+    this.#endingKinds = keepsUsed ? ['invalid'] : ['invalid', 'nonceUsed']
     this.#ready = Array.from({ length: endpoints }, () => new Set())
     this.#extraRounds = extraRounds
   }
@@ -228,7 +232,7 @@ export class Outbox {
     if (answer === undefined || this.flights.get(flight.signed.id) !== flight) return true
     // After a rate limit the endpoint's throttle delays the retry, so the sender need not wait.
     if (answer.kind === 'limited') return true
-    if (!wasHeld && (answer.kind === 'invalid' || answer.kind === 'nonceUsed')) return false
+    if (!wasHeld && this.#endingKinds.includes(answer.kind)) return false
     const sender = this.#senderOf(flight)
     flight.round = this.#round
     if (isDeferred(answer)) {

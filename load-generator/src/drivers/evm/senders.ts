@@ -5,9 +5,11 @@ import { LoadError } from '../../common/network.ts'
 import type { ChainSetting } from '../../result/chain-shape.ts'
 import type { Share } from '../../workload/share.ts'
 import type { Signed, Source } from '../chain/chain.ts'
+import type { Endpoint } from '../chain/endpoint.ts'
 import type { Network } from '../chain/network.ts'
 import { readBalances, readFeeMarket, readNonces, waitForCondition } from './accounts.ts'
 import { deliverTransactions, describeUndelivered } from './delivery.ts'
+import { Count, encodeQuantity } from './evm-chain.ts'
 import { computeMaxCost } from './fees.ts'
 import { type Draft, type Hex, type Key, signerName } from './signing.ts'
 
@@ -151,6 +153,11 @@ export class Senders implements Source {
     const stop = { signal, completes: false }
     const stuck = describeUndelivered(await deliverTransactions(this.#network, deliveries, stop))
     if (stuck !== null) throw new LoadError('accounts', `The application cannot go on: ${stuck}.`)
+  }
+
+  readNonces(endpoint: Endpoint, senders: readonly number[], height: number) {
+    const params = senders.map((sender) => [this.addresses[sender], encodeQuantity(height)])
+    return endpoint.readAll(Count, 'eth_getTransactionCount', params)
   }
 
   giveBack({ sender, nonce }: Signed): void {
