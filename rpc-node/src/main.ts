@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { ConfigError } from '@shardnet/node/config'
 import { RpcError } from '@shardnet/node/rpc'
 import { StoreError } from './ports.ts'
 import { RpcNode } from './rpc-node.ts'
@@ -45,6 +46,7 @@ process.on('uncaughtException', (error) => {
   const isInUse =
     error instanceof RpcError || (error instanceof StoreError && error.code === 'inUse')
   if (isInUse) fail(error.message, EXIT_CODE.inUse)
+  else if (error instanceof ConfigError) fail(error.message, EXIT_CODE.badInput)
   else fail(error.stack ?? error.message, EXIT_CODE.defect)
 })
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { assertFolderFormat, markFolderFormat } from '@shardnet/node/config'
 import { LinkSurvey, UNREACHABLE_AFTER_MS, excludeLoopback } from '@shardnet/node/observe'
 import type { Seat } from '@shardnet/protocol/wire'
 import { Archive } from './archive.ts'
@@ -27,6 +28,9 @@ export interface RpcNodeOptions {
   readonly port: number
   readonly log: (line: string) => void
 }
+
+/** The format of the data folder: of the index, the archive and the histories of the chains. */
+const FOLDER_FORMAT = 1
 
 type Machine = Pick<Ports, 'clock' | 'disk'>
 
@@ -76,11 +80,15 @@ export class RpcNode {
   /**
    * Opens the data folder and binds the port.
    * @throws RpcError or StoreError if another process has one of them.
+   * @throws ConfigError if the data folder has an unknown format.
    */
   static async start(options: RpcNodeOptions): Promise<RpcNode> {
-    const disk = createLevelDisk(options.dataFolder, { compression: false, cacheSize: 2 ** 20 })
+    const { dataFolder, log } = options
+    await assertFolderFormat(dataFolder, FOLDER_FORMAT)
+    await markFolderFormat(dataFolder, FOLDER_FORMAT, log)
+    const disk = createLevelDisk(dataFolder, { compression: false, cacheSize: 2 ** 20 })
     const machine = { clock: processClock, disk }
-    const node = new RpcNode(options, machine, await Segments.open(machine))
+    const node = new RpcNode(options, machine, await Segments.open({ ...machine, log }))
     await node.#server.listen(options.host, options.port)
     node.#tick()
     node.#timer = setInterval(node.#tick, TICK_MS)

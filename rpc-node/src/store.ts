@@ -114,6 +114,20 @@ export class Store {
     await database?.close()
   }
 
+  /**
+   * Closes the database and renames it, so that the next `open` creates one. It may hold the only
+   * copy of old blocks, so it is never replaced by one that is set aside later.
+   * @returns its new path, which ends with the given Unix time.
+   * @throws StoreError
+   */
+  async setAside(wallMs: number): Promise<string> {
+    const time = new Date(wallMs).toISOString().replaceAll(/[-:]/g, '')
+    const path = `${this.path}-set-aside-${time}`
+    await this.close()
+    this.#disk.rename(this.path, path)
+    return path
+  }
+
   #usable(): Database {
     if (this.problem === null && this.#database !== null) return this.#database
     throw this.problem ?? new StoreError('unavailable', `${this.path} is closed`)

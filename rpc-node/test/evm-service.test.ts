@@ -157,7 +157,7 @@ test('a contradiction while a chain is served leaves none of the old blocks', as
     filter ??= await ask('eth_newBlockFilter')
   }
   assert.equal(await ask('eth_getFilterChanges', filter), '-32000 filter not found')
-  assert.equal(readdirSync(folder).length, 2, 'only the last history is kept aside')
+  assert.equal(readdirSync(folder).length, 3, 'both earlier histories are kept aside')
 })
 
 test('a history without its file CURRENT is set aside and fetched again', async (t) => {

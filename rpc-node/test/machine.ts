@@ -20,7 +20,10 @@ export function machineFor(context: TestContext) {
   /** Closes every database, as the end of a process does. */
   const closeAll = () => Promise.all(opened.splice(0).map((database) => database.close()))
   context.after(() => closeAll().then(() => rmSync(folder, { recursive: true })))
-  return { folder, disk, closeAll, clock: processClock, validators: createValidatorsPort() }
+  const logged: string[] = []
+  const log = (line: string) => void logged.push(line)
+  const validators = createValidatorsPort()
+  return { folder, disk, closeAll, clock: processClock, validators, log, logged }
 }
 
 /** Opens or creates a chain's history. */

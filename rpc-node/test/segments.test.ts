@@ -22,7 +22,7 @@ test('the store drops its oldest entries at its bound, and keeps the rest over a
   await second.close()
 })
 
-test('a damaged store is replaced, and no longer claims the time before', async (context) => {
+test('a damaged store is set aside whole, and no longer claims the time before', async (context) => {
   const machine = machineFor(context)
   const folder = join(machine.folder, 'index')
   const first = await Segments.open(machine)
@@ -34,6 +34,9 @@ test('a damaged store is replaced, and no longer claims the time before', async 
   const second = await Segments.open(machine)
   assert.equal(second.get('key'), undefined)
   assert.ok(second.fromMs >= openedAtMs)
+  const kept = /set aside as (index\/\S+), because/.exec(machine.logged.join())?.[1] ?? ''
+  assert.equal(readFileSync(join(machine.folder, kept, 'CURRENT'), 'utf8'), 'damaged')
+  assert.match(readFileSync(join(machine.folder, kept, '000003.log'), 'latin1'), /key/)
   await second.close()
 })
 

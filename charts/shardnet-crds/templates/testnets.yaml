@@ -2039,6 +2039,10 @@ spec:
                       description: "URL template of one validator: replace {shard} and {validator} by those of its id. Absent if no validator
                         runs in this cluster."
                       maxLength: 256
+                rpcVolume:
+                  type: string
+                  description: UID of the volume claim that has the RPC node’s history.
+                  maxLength: 64
                 chains:
                   type: array
                   description: The Ethereum chains; absent without spec.genesis.evm.

@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path'
 import { z } from 'zod'
 import { DISK_BYTES_MIN } from './disk-budget.ts'
 import { readText } from './files.ts'
+import { assertFolderFormat, VALIDATOR_FOLDER_FORMAT } from './folder-format.ts'
 import { ConfigError, parseJson, parseWithSchema } from './problems.ts'
 import { Address } from './address.ts'
 import { SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from '@shardnet/client/genesis'
@@ -115,15 +116,17 @@ export type NodeConfigInput = z.input<typeof NodeConfig>
 
 /**
  * Reads a validator's configuration and makes its paths absolute.
- * @throws ConfigError with all problems at once.
+ * @throws ConfigError with all problems at once, or if its data folder has an unknown format.
  */
 export async function loadNodeConfig(file: string): Promise<NodeConfig> {
   const config = parseWithSchema(file, NodeConfig, parseJson(file, await readText(file)))
   const folder = dirname(resolve(file))
   const { ceremonyFile, accountsFile, predecessorFile, originDirectory } = config
+  const dataDirectory = resolve(folder, config.dataDirectory)
+  await assertFolderFormat(dataDirectory, VALIDATOR_FOLDER_FORMAT)
   return {
     ...config,
-    dataDirectory: resolve(folder, config.dataDirectory),
+    dataDirectory,
     genesisFile: resolve(folder, config.genesisFile),
     ...(ceremonyFile === undefined ? {} : { ceremonyFile: resolve(folder, ceremonyFile) }),
     ...(accountsFile === undefined ? {} : { accountsFile: resolve(folder, accountsFile) }),

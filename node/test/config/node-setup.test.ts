@@ -212,3 +212,13 @@ test('splitAddress returns host and port, or null for anything but host:port', a
     }),
   )
 })
+
+test('a data folder of a later format is refused before anything in it is read', async () => {
+  await withValidator({ dataDirectory: '.' }, async (file, folder) => {
+    await writeFile(join(folder, 'format'), '1\n')
+    await loadNodeSetup(file)
+    await writeFile(join(folder, 'format'), '2\n')
+    const message = /format: expected format 1, got "2": nothing in the folder was changed/
+    await assert.rejects(loadNodeSetup(file), { name: 'ConfigError', message })
+  })
+})

@@ -119,6 +119,11 @@ export const TestnetStatus = z.strictObject({
   endpoints: Endpoints.optional().describe(
     'In-cluster RPC addresses. Absent if another Service has the testnet’s name.',
   ),
+  rpcVolume: z
+    .string()
+    .max(64)
+    .optional()
+    .describe('UID of the volume claim that has the RPC node’s history.'),
   chains: z
     .array(Chain)
     .max(EVM_CHAINS_MAX)

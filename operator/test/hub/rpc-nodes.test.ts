@@ -3,8 +3,10 @@ import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { TestnetDescription } from '@shardnet/rpc-node/description'
 import { TestnetStatus } from '../../src/api/testnet-status.ts'
+import { EventRecorder } from '../../src/client/event-recorder.ts'
 import { readClaimTemplates } from '../../src/objects/disk-claims.ts'
 import { buildExampleKubernetesObjects } from '../../src/objects/golden.ts'
+import { COMPONENT } from '../../src/objects/labels.ts'
 import { COMMITTING } from '../plan/hub-snapshot.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { MAPS, OWN, playRpcNode, setStatus, startHub, TESTNET } from './hub-fixture.ts'
@@ -209,6 +211,33 @@ test('the RPC node is evicted when its claim is deleted, and not before', async 
   assert.ok(!isEvicted())
   hub.put(path, { ...claim, metadata: { ...metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } })
   await until('the eviction', isEvicted)
+})
+
+test('a new claim of the RPC node raises a warning, and the first one does not', async (context) => {
+  const reports = context.mock.method(EventRecorder.prototype, 'report')
+  const { hub } = await startHub(context, OWN_CLUSTER)
+  const [template] = readClaimTemplates(await until('the set', () => hub.get(SET)))
+  const name = `${template?.metadata.name}-demo-rpc-0`
+  const labels = { 'shardnet.dev/testnet': 'demo', 'app.kubernetes.io/component': COMPONENT.rpc }
+  const path = `/api/v1/namespaces/default/persistentvolumeclaims/${name}`
+  const readVolume = () => TestnetStatus.parse(hub.get(TESTNET)?.['status'] ?? {}).rpcVolume
+  const provide = (uid: string) => {
+    const metadata = { name, namespace: 'default', labels, uid }
+    hub.put(path, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata })
+    return until('the claim in the status', () => readVolume() === uid)
+  }
+  const listWarnings = () =>
+    reports.mock.calls
+      .map(({ arguments: [, event] }) => event)
+      .filter(({ type, reason }) => type === 'Warning' && reason === 'HistoryLost')
+  await provide('first')
+  hub.remove(path)
+  edit(hub, { image: 'second' })
+  await until('a reconcile', () => JSON.stringify(hub.get(SET)).includes('second'))
+  assert.deepEqual(listWarnings(), [])
+  await provide('next')
+  const warning = await until('the warning', () => listWarnings()[0])
+  assert.match(warning.note, /UID next/)
 })
 
 test('Ready waits for the first answers of the RPC node, and the status names its failures and gaps', async (context) => {

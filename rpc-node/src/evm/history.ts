@@ -125,35 +125,27 @@ export class History implements ChainHistory {
   }
 
   /**
-   * Closes the database and renames it, so that the next `open` creates one. It may hold the only
-   * copy of old blocks, so it is kept until the next one is set aside.
-   * @returns its new path, which ends with the given Unix time.
+   * Begins the history anew, and keeps its database under another name.
+   * @returns that path.
    * @throws StoreError
    */
   async setAside(wallMs: number): Promise<string> {
-    const time = new Date(wallMs).toISOString().replaceAll(/[-:]/g, '')
-    const path = `${this.#store.path}-set-aside-${time}`
-    await this.#store.close()
-    this.#removeSetAside()
-    this.#disk.rename(this.#store.path, path)
+    const path = await this.#store.setAside(wallMs)
     this.#extent = createEmptyExtent(this.#options)
     return path
   }
 
   /**
-   * Closes the database, and deletes it with the one that was set aside.
+   * Closes the database of a ledger that the user has discarded, and deletes it with those that
+   * were set aside.
    * @throws StoreError
    */
   async discard(): Promise<void> {
     await this.#store.close()
-    this.#removeSetAside()
-    this.#disk.remove(this.#store.path)
-    this.#extent = createEmptyExtent(this.#options)
-  }
-
-  #removeSetAside(): void {
     for (const name of this.#disk.list('evm'))
       if (name.startsWith(`${this.#options.chain}-set-aside-`)) this.#disk.remove(`evm/${name}`)
+    this.#disk.remove(this.#store.path)
+    this.#extent = createEmptyExtent(this.#options)
   }
 
   get networkId(): Hash {

@@ -50,7 +50,7 @@ export function createLevelDisk(root: string, options: LevelOptions): Disk {
         const problem = toStoreError(level.location, error)
         // A new database that a full disk left incomplete would count as damaged at the next
         // attempt.
-        if (isNew && problem.code !== 'inUse') remove(path)
+        if (names.length === 0 && problem.code !== 'inUse') remove(path)
         throw problem
       })
       return wrapDatabase(level)

@@ -6,6 +6,8 @@ import { Store } from '../store.ts'
 /** A key with its value. */
 export type Entry = readonly [key: string, value: Buffer]
 
+type SegmentPorts = Pick<Ports, 'clock' | 'disk' | 'log'>
+
 interface Segment {
   /**
    * The time at which this database of the index was begun, in Unix milliseconds. This is the name
@@ -29,15 +31,15 @@ const PREVIOUS = Buffer.from('<')
 /**
  * A key-value store of bounded size. It writes to the newest of a few databases, and deletes the
  * oldest one as a whole, so that nothing has to find and delete single keys. A database that proves
- * damaged is deleted with all older ones, so no read fails and `fromMs` stays true.
+ * damaged is set aside with all older ones, so no read fails and `fromMs` stays true.
  */
 export class Segments {
-  readonly #ports: Pick<Ports, 'clock' | 'disk'>
+  readonly #ports: SegmentPorts
   readonly #bytesMax: number
   /** The databases (segments) that make up the index, newest first. */
   #segments: readonly Segment[] = []
 
-  private constructor(ports: Pick<Ports, 'clock' | 'disk'>, bytesMax: number) {
+  private constructor(ports: SegmentPorts, bytesMax: number) {
     this.#ports = ports
     this.#bytesMax = bytesMax
   }
@@ -47,10 +49,7 @@ export class Segments {
    * tries again.
    * @throws StoreError `inUse`.
    */
-  static async open(
-    ports: Pick<Ports, 'clock' | 'disk'>,
-    segmentBytesMax = SEGMENT_BYTES_MAX,
-  ): Promise<Segments> {
+  static async open(ports: SegmentPorts, segmentBytesMax = SEGMENT_BYTES_MAX): Promise<Segments> {
     const segments = new Segments(ports, segmentBytesMax)
     const times = ports.disk.list(FOLDER).filter((name) => /^\d+$/.test(name))
     const newestFirst = times.map(Number).sort((a, b) => b - a)
@@ -124,7 +123,7 @@ export class Segments {
   }
 
   /**
-   * Opens the index's databases that are closed or have failed, and deletes those that are damaged.
+   * Opens the index's databases that are closed or have failed, and sets aside damaged ones.
    */
   async #repair(): Promise<void> {
     for (const [at, segment] of this.#segments.entries()) {
@@ -132,7 +131,7 @@ export class Segments {
         if (segment.store.problem !== null) await this.#open(segment, this.#segments[at - 1])
       } catch (error) {
         if (!(error instanceof StoreError) || error.code !== 'damaged') throw error
-        return this.#dropFrom(at)
+        return this.#setAsideFrom(at, error)
       }
     }
   }
@@ -152,6 +151,20 @@ export class Segments {
     await newest.store.open()
     this.#segments = [newest, ...this.#segments]
     await this.#dropFrom(SEGMENTS_MAX)
+  }
+
+  /** Sets aside one of the index's databases and all older ones, the oldest first. */
+  async #setAsideFrom(at: number, damage: StoreError): Promise<void> {
+    const { clock, disk, log } = this.#ports
+    const unused = this.#segments.slice(at)
+    this.#segments = this.#segments.slice(0, at)
+    await Promise.all(unused.map(({ store }) => store.close()))
+    const names = disk.list(FOLDER)
+    for (const { store, fromMs } of unused.toReversed()) {
+      if (!names.includes(String(fromMs))) continue
+      const path = await store.setAside(clock.wallMs())
+      log(`A part of the index is set aside as ${path}, because ${damage.message}.`)
+    }
   }
 
   /** Deletes one of the index's databases and all older ones, the oldest first. */

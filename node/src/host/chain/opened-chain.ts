@@ -42,6 +42,7 @@ import {
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
+import { markFolderFormat, VALIDATOR_FOLDER_FORMAT } from '../../config/folder-format.ts'
 import { rowHashing } from '../crypto/row-hashing.ts'
 import { resolveDataPaths } from '../storage/data-folders.ts'
 import { measureFreeBytes } from '../storage/disk-capacity.ts'
@@ -121,6 +122,7 @@ export async function restoreReplicaAndLedger(
   // In the dense mode the process outlives a failure, and the next start needs the locks.
   await using onFailure = new AsyncDisposableStack()
   onFailure.defer(() => opened.log.close().catch(() => {}))
+  await markFolderFormat(config.dataDirectory, VALIDATOR_FOLDER_FORMAT, warn)
   const first = funded ?? (await loadInheritedState(setup, warn))
   const scheme = resolveCertificateScheme(setup.genesis)
   const crypto = shareChecks(createCrypto(setup.keys, scheme), scheme)

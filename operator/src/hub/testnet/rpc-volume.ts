@@ -1,10 +1,14 @@
 import type { V1Pod } from '@kubernetes/client-node'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
 import type { Wire } from '../../api/schema/wire.ts'
+import type { TestnetStatus } from '../../api/testnet-status.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
 import { RESOURCES } from '../../client/resource.ts'
 import { readClaimTemplates } from '../../objects/disk-claims.ts'
+import { rpcNodeName } from '../../objects/names.ts'
 import { readVolumeClaimState, planRecovery } from '../../plan/shard/recovery.ts'
+import type { Plan } from '../../plan/testnet/plan-testnet.ts'
+import type { HubInformers, TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 
 /**
@@ -19,7 +23,7 @@ export async function replaceLostRpcNodeVolume(
 ): Promise<void> {
   const { namespace = '' } = set.metadata
   const name = `${set.metadata.name}-0`
-  const claimName = `${readClaimTemplates(set)[0]?.metadata.name ?? ''}-${name}`
+  const claimName = formatClaimName(set)
   const readClaim = () => readVolumeClaimState(claims.get(`${namespace}/${claimName}`))
   if (readClaim() === 'there') return
   const query = { fieldSelector: `metadata.name=${name}` }
@@ -36,4 +40,25 @@ export async function replaceLostRpcNodeVolume(
     isVoting: false,
   }
   for (const { uid } of planRecovery([onDisk], 1, 1)) await writer.evict({ name, namespace, uid })
+}
+
+/**
+ * Builds the `rpcVolume` field of a Testnet's status. It names the last claim until there is a new
+ * one, and none once the ledger is being removed.
+ */
+export function buildStatusRpcVolume(
+  { object, before }: TestnetSnapshot,
+  plan: Plan,
+  { rpcSets, rpcClaims }: HubInformers,
+): Pick<TestnetStatus, 'rpcVolume'> {
+  if (plan.ending !== null) return {}
+  const { namespace = '', name } = object.metadata
+  const set = rpcSets.get(`${namespace}/${rpcNodeName(name)}`)
+  const claim = set && rpcClaims.get(`${namespace}/${formatClaimName(set)}`)
+  const rpcVolume = claim?.metadata.uid ?? before.rpcVolume
+  return rpcVolume === undefined ? {} : { rpcVolume }
+}
+
+function formatClaimName(set: KubernetesObject): string {
+  return `${readClaimTemplates(set)[0]?.metadata.name ?? ''}-${set.metadata.name}-0`
 }

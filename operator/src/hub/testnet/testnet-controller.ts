@@ -63,6 +63,7 @@ import { KeyCoordinators } from '../keys/key-coordinators.ts'
 import type { MemberCluster, MemberClusters } from '../clusters/member-clusters.ts'
 import { NetworkReconciler } from './network-reconciler.ts'
 import { readRootSecret } from '../keys/root-secret.ts'
+import { buildStatusRpcVolume } from './rpc-volume.ts'
 import type { RpcNodeReports } from './rpc-node-reports.ts'
 import {
   buildStatusEndpoints,
@@ -345,6 +346,7 @@ export class TestnetController {
       observedGeneration: generation,
       ...computeTestnetStatus(statusSnapshot),
       ...buildStatusEndpoints(snapshot, hub.plan, this.#options),
+      ...buildStatusRpcVolume(snapshot, hub.plan, this.#options.informers),
       conditions: [...conditions],
     }
     const waitMs = await this.#write(object, snapshot.before, status)

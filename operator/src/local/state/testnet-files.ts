@@ -14,16 +14,16 @@ const LEVEL_DB = {
 
 /** Patterns of the files that shardnet writes in the RPC node's data folder. */
 export const RPC_NODE_FILES: OwnFiles = {
+  files: withTemporaryNames(/format/),
   folders: [
-    [/^index$/, { folders: [[/^\d+$/, LEVEL_DB]] }],
+    [/^(?:index|evm)$/, { folders: [[/^\d+(?:-set-aside-[\w.-]+)?$/, LEVEL_DB]] }],
     [/^networks$/, { files: withTemporaryNames(/[0-9a-f]{64}\.json/) }],
-    [/^evm$/, { folders: [[/^\d+(?:-set-aside-[\w.-]+)?$/, LEVEL_DB]] }],
   ],
 }
 
 const CHAIN = {
   files: withTemporaryNames(
-    /join|configurations|halted|inheritance|inherited\.json|link-rules\.json|validator\.key/,
+    /format|join|configurations|halted|inheritance|inherited\.json|link-rules\.json|validator\.key/,
   ),
   folders: [
     [
@@ -97,6 +97,7 @@ const MONITOR: OwnFiles = {
 export const LEDGER_FILES = {
   folders: [
     [/^generation-\d+(?:\.kept-\d+)?$/, GENERATION_FILES],
+    [/^accounts$/, { files: withTemporaryNames(/for-\d+-shards\.bin/) }],
     [/^origin$/, { files: withTemporaryNames(/shard-\d+\.snapshot/) }],
     [/^rpc-node$/, RPC_NODE_FILES],
     [/^logs$/, { files: /^(?:generation-\d+-shard-\d+-validator-\d+|rpc-node)\.log$/ }],

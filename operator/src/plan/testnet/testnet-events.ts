@@ -27,6 +27,7 @@ export function listTestnetEvents(
     ...reshardingEvents(change),
     ...reshardedEvents(change),
     ...cutEvents(change),
+    ...historyEvents(change),
     ...endEvents(desired, observed),
   ]
 }
@@ -92,6 +93,18 @@ function cutEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   )
   const type = result === 'Passed' ? 'Normal' : 'Warning'
   return isTold === true ? [] : [{ type, reason, action: 'Reshard', note }]
+}
+
+/** The warning that the RPC node has another volume than before. */
+function historyEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
+  const { rpcVolume: from } = before
+  const { rpcVolume: to } = after
+  if (from === undefined || to === undefined || from === to) return []
+  const note =
+    `The RPC node's volume claim was replaced by a new one (UID ${to}). Unless that is a copy, ` +
+    'the transactions, Ethereum blocks and receipts that the validators have pruned are lost. ' +
+    'Balances and contracts are not affected.'
+  return [{ type: 'Warning', reason: 'HistoryLost', action: 'ReplaceVolume', note }]
 }
 
 const WARNING_MS = 600_000

@@ -22,6 +22,8 @@ export class RpcDisk {
   isFull = false
   readonly #random: Random
   readonly #databases = new Map<string, Files>()
+  /** The number of times that a database was damaged. */
+  damages = 0
 
   constructor(random: Random) {
     this.#random = random
@@ -71,6 +73,7 @@ export class RpcDisk {
     const paths = this.#pathsInUse()
     const files = paths.length > 0 ? this.#databases.get(random.pick(paths)) : undefined
     if (files === undefined || files.writes.length === 0) return
+    this.damages++
     const at = random.below(files.writes.length)
     const [, value] = random.pick(files.writes[at] ?? [])
     const isOpen = files.owner?.hasEnded === false

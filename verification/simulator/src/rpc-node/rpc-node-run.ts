@@ -206,9 +206,8 @@ class RpcNodeRun implements RpcMachine {
     for (const { gap } of rpcNode.core?.chains.rows() ?? []) if (gap !== null) this.#count('gap')
     world.counts.add('RPC node: history set aside', disk.setAside)
     // Without the genesis of a generation, it cannot know whether an older ledger was discarded.
-    const hasMissed = this.#generations.some((generation) => !this.archived.has(generation))
-    const mayKeep = hasMissed || plan.faults.includes('RPC node has a damaged file')
-    const setAsideMax = mayKeep ? heads.length : 0
+    const missed = this.#generations.filter((generation) => !this.archived.has(generation))
+    const setAsideMax = disk.damages + missed.length * heads.length
     verdict.check(disk.setAside <= setAsideMax, 'I25 disk', () => {
       return `the RPC node keeps ${disk.setAside} old histories, and may keep ${setAsideMax}`
     })
