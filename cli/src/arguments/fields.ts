@@ -6,7 +6,9 @@
 
 import {
   checkDocument,
+  checkEditedTestnet,
   type Document,
+  type Testnet,
   hasProblems,
   buildJsonSchema,
   suggestSimilarNames,
@@ -178,19 +180,24 @@ export function parseFieldValue(text: string, schema: Schema): unknown {
 /**
  * Applies the settings of a document's kind in order, and checks the result. After a problem it
  * returns null; the problem names the user's flag, or else the `--set` for its field.
+ * @param stored the existing testnet that is edited, whose unchanged values need not meet a rule.
  */
 export function applySettings<K extends Kind>(
   document: { readonly kind: K },
   settings: readonly Setting[],
   problems: string[],
+  stored?: Testnet,
 ): Extract<Document, { kind: K }> | null {
   const own = settings.filter(({ field }) => field.kind === document.kind)
-  const found = checkDocument(
-    own.reduce<unknown>(
-      (edited, { field, value }) => replaceNestedValue(edited, ['spec', ...field.keys], value),
-      document,
-    ),
+  const edited = own.reduce<unknown>(
+    (before, { field, value }) => replaceNestedValue(before, ['spec', ...field.keys], value),
+    document,
   )
+  // A field that a setting removes gets today's default.
+  const found =
+    stored === undefined
+      ? checkDocument(edited)
+      : checkEditedTestnet(edited, { document: stored, defaulted: [] })
   if (!hasProblems(found)) return found as Extract<Document, { kind: K }>
   for (const problem of found) {
     // An entry of a list of values is named like the list.

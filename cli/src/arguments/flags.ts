@@ -31,6 +31,7 @@ import {
   defaultTestnet,
   type Document,
   DocumentError,
+  type FindKeptTestnet,
   type LoadTest,
   parseDocuments,
   parseRunDocuments,
@@ -116,7 +117,7 @@ export function readRunDocuments(
   const problems = [...otherProblems]
   const base = readFileOrDefault(file, problems)
   const settings = parseSettings(flags.set, ['Testnet', 'LoadTest'], problems)
-  let testnet = applyTestnetFlags(base.testnet, flags, settings, problems)
+  let testnet = applyTestnetFlags({ base: base.testnet }, flags, settings, problems)
   let loadTest = applyLoadTestFlags(base.loadTest, flags, settings, problems)
   if (loadTest && testnet) loadTest = addRandomFaults(loadTest, testnet, flags, problems)
   if (testnet?.spec.program !== undefined && loadTest !== null) {
@@ -237,19 +238,20 @@ function addReplayAccounts(
 /**
  * Reads the Testnet of a file, or takes the default one, and applies the flags. Returns null if the
  * result is invalid, which it reports in `problems`.
+ * @param findKept finds the existing testnet that the file is an edit of.
  */
 export function readTestnet(
   file: string | undefined,
   flags: DocumentFlags,
   problems: string[],
+  findKept?: FindKeptTestnet,
 ): Testnet | null {
-  const { testnet } = readFileOrDefault(file, problems)
-  return applyTestnetFlags(
-    testnet,
-    flags,
-    parseSettings(flags.set, ['Testnet'], problems),
-    problems,
-  )
+  const { name: typed } = resolveNameFlag(resolveLocalPaths(), flags)
+  const findEdited = (name: string) => findKept?.(typed ?? name) ?? null
+  const { testnet: base } = readFileOrDefault(file, problems, findEdited)
+  const stored = findEdited(base.metadata.name)?.document
+  const settings = parseSettings(flags.set, ['Testnet'], problems)
+  return applyTestnetFlags({ base, stored }, flags, settings, problems)
 }
 
 /**
@@ -263,7 +265,7 @@ export function applyTestnetChangeFlags(
   problems: string[],
 ): Testnet | null {
   const settings = parseSettings(flags.set, ['Testnet'], problems)
-  const changed = applyTestnetFlags(known, flags, settings, problems)
+  const changed = applyTestnetFlags({ base: known, stored: known }, flags, settings, problems)
   const isAsked = settings.some(({ field }) => field.keys[0] === 'reshard')
   if (changed?.spec.reshard !== 'Recreate' || isAsked) return changed
   const spec = { ...changed.spec, reshard: 'Live' } as const
@@ -295,12 +297,16 @@ export function applyLoadFlags(
   return loadTest
 }
 
-function readFileOrDefault(file: string | undefined, problems: string[]): RunDocuments {
+function readFileOrDefault(
+  file: string | undefined,
+  problems: string[],
+  findKept?: FindKeptTestnet,
+): RunDocuments {
   const testnet = defaultTestnet()
   const byDefault = { testnet, loadTest: defaultLoadTest(testnet.metadata.name) }
   if (file === undefined) return byDefault
   try {
-    return parseRunDocuments(readFileArgument(file), file)
+    return parseRunDocuments(readFileArgument(file), file, findKept)
   } catch (error) {
     if (error instanceof DocumentError) problems.push(...error.problems.map(formatDocumentProblem))
     else if (error instanceof InputError) problems.push(...error.lines)
@@ -326,7 +332,7 @@ function flag(label: string, path: string, given: string | object | undefined): 
 }
 
 function applyTestnetFlags(
-  base: Testnet,
+  { base, stored }: { readonly base: Testnet; readonly stored?: Testnet | undefined },
   flags: DocumentFlags,
   settings: readonly Setting[],
   problems: string[],
@@ -346,7 +352,7 @@ function applyTestnetFlags(
     ...flag('--evm-chains', 'genesis.evm.chains', flags.evmChains),
     ...flag('--simulate', 'simulation', flags.simulate ? { ...base.spec.simulation } : undefined),
   ]
-  return applySettings(document, [...ofFlags, ...settings], problems)
+  return applySettings(document, [...ofFlags, ...settings], problems, stored)
 }
 
 function applyPlacementFlags(

@@ -7,7 +7,7 @@ import { printWaits } from '@shardnet/node/waits'
 import {
   clearFaults,
   buildSuggestedCommands,
-  loadLocalDocument,
+  loadKeptTestnet,
   listLocalFaults,
   createNotRunningError,
   type ObservedStatus,
@@ -191,7 +191,7 @@ export class LocalBackend implements PersistentBackend {
   }
 
   async document(name: string): Promise<Testnet | null> {
-    return loadLocalDocument(this.#place, name)
+    return loadKeptTestnet(this.#place, name)?.document ?? null
   }
 
   async change(testnet: Testnet, change: ChangeOptions) {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
-import { loadLocalDocument, isSupervised, listTestnets } from '@shardnet/operator/local'
+import { loadKeptTestnet, isSupervised, listTestnets } from '@shardnet/operator/local'
 import {
   jsonOption,
   withListenFlag,
@@ -94,12 +94,12 @@ function resolveTestnetDocument(
   const { file, flags } = resolveFileOrTestnet(place, argument, typed)
   const known =
     file === undefined
-      ? loadLocalDocument(place, flags.name ?? chooseDefaultTestnet(listTestnets(place)))
+      ? loadKeptTestnet(place, flags.name ?? chooseDefaultTestnet(listTestnets(place)))
       : null
   const testnet =
     known === null
-      ? readTestnet(file, flags, problems)
-      : applyTestnetChangeFlags(known, flags, problems)
+      ? readTestnet(file, flags, problems, (name) => loadKeptTestnet(place, name))
+      : applyTestnetChangeFlags(known.document, flags, problems)
   if (testnet === null || problems.length > 0) throw new InputError(problems)
   return testnet
 }

@@ -1,11 +1,10 @@
 import type { AuditInput } from '@shardnet/audit'
-import { ensureAccountTable, computeNetworkId, parseGenesis } from '@shardnet/node/config'
-import { SignatureKernel } from '@shardnet/node/signatures'
+import { computeNetworkId, parseGenesis } from '@shardnet/node/config'
 import { parseVolumeClaimSeat } from '@shardnet/operator/disk-claims'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { InputError } from '../process/input-error.ts'
-import { resolveLocalPaths } from '../process/place.ts'
+import { ensureCachedAccountTable } from './account-table.ts'
 
 /**
  * Reads a folder that was copied from a cluster as in docs/how-to/runbooks.md, as input for the
@@ -29,11 +28,8 @@ export async function readCopiedTestnet(folder: string): Promise<AuditInput> {
     const found = others.find(({ networkId }) => networkId === genesis.predecessor)
     return found === undefined ? [] : [...listPredecessors(found), found]
   }
-  const { seed, accounts } = newest.genesis
-  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
-  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
-  const { file } = await ensureAccountTable(resolveLocalPaths().cacheFolder, plan, deriveKeys)
-  return { ...newest, accountsFile: file, predecessors: listPredecessors(newest) }
+  const accountsFile = await ensureCachedAccountTable(newest.genesis)
+  return { ...newest, accountsFile, predecessors: listPredecessors(newest) }
 }
 
 async function readCopiedGeneration(folder: string, genesisName: string, names: readonly string[]) {

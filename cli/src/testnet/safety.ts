@@ -13,6 +13,7 @@ import {
 } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { existsSync } from 'node:fs'
+import { ensureCachedAccountTable } from './account-table.ts'
 import { requireRunningNetwork } from './load-network.ts'
 
 /**
@@ -20,8 +21,10 @@ import { requireRunningNetwork } from './load-network.ts'
  * its predecessors and its successor.
  * @throws ConfigError when genesis or account table cannot be used.
  */
-export function auditStoppedTestnet(status: TestnetStatus): Promise<SafetyCheck> {
-  return auditValidatorFiles(buildAuditInput(status))
+export async function auditStoppedTestnet(status: TestnetStatus): Promise<SafetyCheck> {
+  // Only a launch restores the table in the testnet's folder.
+  const accountsFile = await ensureCachedAccountTable(requireRunningNetwork(status).network)
+  return auditValidatorFiles({ ...buildAuditInput(status), accountsFile })
 }
 
 /**

@@ -1,6 +1,7 @@
 import { formatExpectedGot } from '@shardnet/node/config'
 import type { z } from 'zod'
-import { checkDocument, type Document, hasProblems } from './document.ts'
+import { valueAt } from './schema/problem.ts'
+import { type Checked, checkServedDocument, type Document, hasProblems } from './document.ts'
 
 /** A Kubernetes object as an API server returns it. */
 export interface ServedObject {
@@ -20,7 +21,7 @@ const documents = new WeakMap<ServedObject, Document | null>()
 
 /**
  * Parses an API server's object into a document, without the fields that Kubernetes adds. Returns
- * null if it is not valid, such as an object that was stored under an older schema.
+ * null if it is not valid, such as an object of a later version.
  */
 export function parseServedDocument(object: ServedObject): Document | null {
   const known = documents.get(object)
@@ -38,7 +39,7 @@ export function listObjectProblems(object: ServedObject): readonly string[] {
   return found.map((problem) => `${problem.path}: ${formatExpectedGot(problem)}`)
 }
 
-function checkServed(object: ServedObject): ReturnType<typeof checkDocument> {
+function checkServed(object: ServedObject): Checked {
   const { apiVersion, kind, metadata } = object
   const { name, labels, annotations } = metadata
   const document = {
@@ -51,7 +52,17 @@ function checkServed(object: ServedObject): ReturnType<typeof checkDocument> {
     },
     spec: object['spec'],
   }
-  return checkDocument(document, true)
+  return checkServedDocument(document, isInUse(object))
+}
+
+/**
+ * Whether an operator has accepted a lasting object, perhaps under earlier rules. The API server
+ * judges its edits. A Shard has only values that the hub took from such an object.
+ */
+function isInUse(object: ServedObject): boolean {
+  if (object.kind === 'Shard') return true
+  const isLasting = object.kind === 'Testnet' || object.kind === 'Cluster'
+  return isLasting && valueAt(object, ['status', 'conditions', 0]) !== undefined
 }
 
 /**

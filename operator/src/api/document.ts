@@ -11,10 +11,14 @@
  *
  * `parse-documents.ts` reads YAML manifests and gives each problem its line, and `run-documents.ts`
  * picks the Testnet, LoadTest and Faults of one run from a file. `cluster-object.ts` parses stored
- * objects for the controllers. It does not evaluate the CEL rules again, because an object may be
- * older than a rule. The schemas of the statuses are in `testnet-status.ts` and `fault-status.ts`.
+ * objects for the controllers. The schemas of the statuses are in `testnet-status.ts` and
+ * `fault-status.ts`.
+ *
+ * A stored document may be older than a rule or a default, so those apply only to what the user
+ * edits. `schema/without-rules.ts` reads it, and `kept-defaults.ts` keeps its defaults.
  */
 import { resolveArrivals, findImpossibleCriteria } from '@shardnet/load-generator/schema'
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import {
   toStructuralSchema,
@@ -27,6 +31,8 @@ import { Cluster } from './cluster.ts'
 import { trimEvmAlloc } from './evm.ts'
 import { Fault } from './fault.ts'
 import { API_VERSION } from './schema/field.ts'
+import { withoutRules } from './schema/without-rules.ts'
+import { addKeptDefaults, type KeptTestnet } from './kept-defaults.ts'
 import { Arrivals, LoadTest } from './load-test.ts'
 import {
   type FieldProblem,
@@ -41,6 +47,9 @@ import { Testnet } from './testnet.ts'
 
 /** A validated object of any kind in `shardnet.dev/v1alpha1`, with its defaults filled in. */
 export type Document = Testnet | LoadTest | Fault | Cluster | Shard
+
+/** A valid document with its defaults, or else all of its problems. */
+export type Checked = Document | readonly FieldProblem[]
 
 /** The schema of each kind. */
 export const schemaOfKind: Readonly<Record<Document['kind'], z.ZodType<Document>>> = {
@@ -65,15 +74,44 @@ export function hasProblems(
 
 /**
  * Validates a value against the schema and the CEL rules of its `kind`.
- * @param isServed true for an object read from an API server, which has evaluated the rules already
- * and may hold objects that are older than a rule.
  * @returns the document with its defaults, or all of its problems.
  * @example const found = checkDocument(JSON.parse(text)); if (!hasProblems(found)) use(found)
  */
-export function checkDocument(
-  value: unknown,
-  isServed = false,
-): Document | readonly FieldProblem[] {
+export function checkDocument(value: unknown): Checked {
+  return checkWithRules(value, { isServed: false, isTolerated: () => false })
+}
+
+/**
+ * Validates an object that was read from an API server, which has evaluated the CEL rules already.
+ * @param isAccepted whether it is in use, so that only its fields and their types are checked.
+ */
+export function checkServedDocument(value: unknown, isAccepted: boolean): Checked {
+  return checkWithRules(value, { isServed: true, isTolerated: () => isAccepted })
+}
+
+/**
+ * Validates a new version of a stored Testnet. A field that it leaves out keeps its earlier
+ * default, and a value that it does not change may go on breaking a rule.
+ */
+export function checkEditedTestnet(value: unknown, stored: KeptTestnet): Checked {
+  const known: FieldProblem[] = []
+  const note = (problem: FieldProblem): boolean => known.push(problem) > 0
+  checkWithRules(stored.document, { isServed: false, isTolerated: note })
+  const isTolerated = (problem: FieldProblem, edited: unknown): boolean =>
+    known.some((each) => isDeepStrictEqual(each, problem)) &&
+    isDeepStrictEqual(valueAt(edited, problem.keys), valueAt(stored.document, problem.keys))
+  const fillDefaults = (manifest: unknown) => fillSchemaDefaults(servedSchema('Testnet'), manifest)
+  const kept = addKeptDefaults(value, stored, fillDefaults)
+  return checkWithRules(kept, { isServed: false, isTolerated })
+}
+
+interface RuleChoice {
+  readonly isServed: boolean
+  /** Whether a document may have this problem, provided that its fields have the right types. */
+  readonly isTolerated: (problem: FieldProblem, document: unknown) => boolean
+}
+
+function checkWithRules(value: unknown, { isServed, isTolerated }: RuleChoice): Checked {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return [
       createFieldProblem(
@@ -92,22 +130,46 @@ export function checkDocument(
     ]
   }
   const written = kind === 'Testnet' ? replaceField(value, ALLOC_PATH, trimEvmAlloc) : value
+  const { data, whole, wrong } = parseFields(kind, written, isTolerated)
+  const isRefused = (problem: FieldProblem): boolean => !isTolerated(problem, whole)
+  const problems = [
+    ...wrong,
+    ...(isServed ? [] : findBrokenRules(rulesOfKind[kind], whole, wrong).filter(isRefused)),
+    ...(kind === 'LoadTest' ? findUnmeetableCriteria(whole as LoadTest, wrong) : []),
+  ]
+  if (data === undefined || problems.length > 0) return problems
+  const ofRegions =
+    data.kind === 'Testnet' && !isServed ? findRegionProblems(data.spec).filter(isRefused) : []
+  return ofRegions.length === 0 ? data : ofRegions
+}
+
+interface ParsedFields {
+  /** The document, unless a field is wrong. */
+  readonly data?: Document
+  /** The value with its defaults, even if a field is wrong. */
+  readonly whole: unknown
+  readonly wrong: readonly FieldProblem[]
+}
+
+/** Checks a document against the zod schema of its kind. */
+function parseFields(
+  kind: Document['kind'],
+  written: unknown,
+  isTolerated: RuleChoice['isTolerated'],
+): ParsedFields {
   const asWritten = schemaOfKind[kind].safeParse(written)
   // Most documents have no null, and need not wait for the structural schema.
   const given = asWritten.success ? written : dropNullFields(servedSchema(kind), written)
   const { success, data, error } = asWritten.success
     ? asWritten
     : schemaOfKind[kind].safeParse(given)
-  const wrong = success ? [] : convertZodError(error, given)
-  const whole = success ? data : fillSchemaDefaults(servedSchema(kind), given)
-  const problems = [
-    ...wrong,
-    ...(isServed ? [] : findBrokenRules(rulesOfKind[kind], whole, wrong)),
-    ...(kind === 'LoadTest' ? findUnmeetableCriteria(whole as LoadTest, wrong) : []),
-  ]
-  if (!success || problems.length > 0) return problems
-  const ofRegions = data.kind === 'Testnet' && !isServed ? findRegionProblems(data.spec) : []
-  return ofRegions.length === 0 ? data : ofRegions
+  if (success) return { data, whole: data, wrong: [] }
+  const whole = fillSchemaDefaults(servedSchema(kind), given)
+  const all = convertZodError(error, given)
+  const refused = all.filter((problem) => !isTolerated(problem, whole))
+  if (refused.length > 0) return { whole, wrong: refused }
+  const typed = withoutRules(schemaOfKind[kind]).safeParse(given).data
+  return typed === undefined ? { whole, wrong: all } : { data: typed, whole: typed, wrong: [] }
 }
 
 const ALLOC_PATH = ['spec', 'genesis', 'evm', 'alloc']

@@ -1,5 +1,5 @@
 export { Cluster } from './cluster.ts'
-export { checkDocument, type Document, hasProblems } from './document.ts'
+export { checkDocument, checkEditedTestnet, type Document, hasProblems } from './document.ts'
 export { buildEvmParameters, fundsTestAccount, TEST_ACCOUNT, TEST_MNEMONIC } from './evm.ts'
 export { API_VERSION } from './schema/field.ts'
 export { Fault, FaultPlan } from './fault.ts'
@@ -10,6 +10,7 @@ export { LoadTest } from './load-test.ts'
 export {
   DocumentError,
   type DocumentProblem,
+  type FindKeptTestnet,
   parseDocuments,
   formatDocumentProblem,
   type Sourced,

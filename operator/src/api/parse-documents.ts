@@ -10,7 +10,14 @@ import {
 } from 'yaml'
 import { errorMessage } from '../common/error-message.ts'
 import { isObject } from '../common/is-object.ts'
-import { checkDocument, type Document, hasProblems, isKind } from './document.ts'
+import {
+  checkDocument,
+  checkEditedTestnet,
+  type Document,
+  hasProblems,
+  isKind,
+} from './document.ts'
+import type { KeptTestnet } from './kept-defaults.ts'
 import { kubectlTags, findLateMergeKeys } from './schema/kubectl-yaml.ts'
 import { valueAt } from './schema/problem.ts'
 
@@ -48,6 +55,9 @@ export interface Sourced {
   readonly lineOf: (path: readonly PropertyKey[]) => number
 }
 
+/** Finds the stored testnet that a manifest of this name is an edit of; null if it is a new one. */
+export type FindKeptTestnet = (name: string) => KeptTestnet | null
+
 const FILE_CHARACTERS_MAX = 1_000_000
 
 /** YAML options that read scalars as kubectl does. */
@@ -60,7 +70,11 @@ const YAML = { schema: 'failsafe', customTags: kubectlTags, prettyErrors: false 
  * @throws {DocumentError} with all problems of all documents.
  * @example const documents = parseDocuments(await readFile(file, 'utf8'), file)
  */
-export function parseDocuments(text: string, source: string): readonly Sourced[] {
+export function parseDocuments(
+  text: string,
+  source: string,
+  findKept: FindKeptTestnet = () => null,
+): readonly Sourced[] {
   const file = { source, line: 1, document: '', path: '' }
   if (text.length > FILE_CHARACTERS_MAX) {
     const expected = `a file of at most ${FILE_CHARACTERS_MAX} characters`
@@ -74,7 +88,7 @@ export function parseDocuments(text: string, source: string): readonly Sourced[]
     const syntax = findSyntaxProblems(yaml, lines).map((problem) => ({ ...file, ...problem }))
     problems.push(...syntax)
     for (const object of syntax.length > 0 ? [] : listObjects(yaml)) {
-      const result = parseObject(yaml, object, { source, lines })
+      const result = parseObject(yaml, object, { source, lines, findKept })
       if ('document' in result) parsed.push(result)
       else problems.push(...result.problems)
     }
@@ -161,16 +175,25 @@ function stripServerFields(object: Readonly<Record<string, unknown>>): unknown {
   return { ...Object.fromEntries(own), metadata: { ...prefix, ...Object.fromEntries(ours) } }
 }
 
+interface FileContext {
+  readonly source: string
+  readonly lines: LineCounter
+  readonly findKept: FindKeptTestnet
+}
+
 type Parsed = Sourced | { readonly problems: readonly DocumentProblem[] }
 
 function parseObject(
   yaml: YamlDocument.Parsed,
   { keys: place, value }: LocatedObject,
-  { source, lines }: { readonly source: string; readonly lines: LineCounter },
+  { source, lines, findKept }: FileContext,
 ): Parsed {
   const lineOf = (path: readonly PropertyKey[]) =>
     lines.linePos(findNearestNode(yaml, [...place, ...path]).offset).line
-  const found = checkDocument(value)
+  const name = valueAt(value, ['metadata', 'name'])
+  const isTestnet = valueAt(value, ['kind']) === 'Testnet' && typeof name === 'string'
+  const kept = isTestnet ? findKept(name) : null
+  const found = kept === null ? checkDocument(value) : checkEditedTestnet(value, kept)
   if (!hasProblems(found)) return { document: found, source, lineOf }
   const document = kindAndName(value)
   const problems = found.map(({ keys, path, expected, got }) => {

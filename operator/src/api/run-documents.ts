@@ -1,6 +1,7 @@
 import {
   DocumentError,
   type DocumentProblem,
+  type FindKeptTestnet,
   parseDocuments,
   type Sourced,
 } from './parse-documents.ts'
@@ -43,8 +44,12 @@ export function defaultLoadTest(testnet: string): LoadTest {
  * the load.
  * @throws {DocumentError} with all problems.
  */
-export function parseRunDocuments(text: string, source: string): RunDocuments {
-  const documents = parseDocuments(text, source)
+export function parseRunDocuments(
+  text: string,
+  source: string,
+  findKept?: FindKeptTestnet,
+): RunDocuments {
+  const documents = parseDocuments(text, source, findKept)
   const problems: DocumentProblem[] = []
   const testnets = documents.flatMap((each) =>
     each.document.kind === 'Testnet' ? [each.document] : [],

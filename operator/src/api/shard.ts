@@ -8,12 +8,13 @@ import {
   patternTextSchema,
   wholeNumberSchema,
 } from './schema/field.ts'
+import { withoutRules } from './schema/without-rules.ts'
 import { Metadata } from './metadata.ts'
 import { DrainOrder } from './resharding.ts'
 import { ValidatorPod } from './testnet.ts'
 
 /** The schema of a Shard's `spec.network`: the parameters from which the genesis is built. */
-export const NetworkOfShard = z.strictObject({
+const NetworkOfShard = z.strictObject({
   generation: wholeNumberSchema(1, 2_147_483_647).describe(
     'Generation of the network; each resharding or recreation increments it.',
   ),
@@ -46,6 +47,9 @@ export const NetworkOfShard = z.strictObject({
     })
     .describe('State at height 0.'),
 })
+
+/** The schema of a network that exists, and may be older than a rule. */
+export const StoredNetwork = withoutRules(NetworkOfShard)
 
 const Spec = z.strictObject({
   testnet: resourceNameSchema().describe('Name of the owning Testnet.'),

@@ -17,6 +17,7 @@ import {
   patternTextSchema,
   wholeNumberSchema,
 } from './schema/field.ts'
+import { withoutRules } from './schema/without-rules.ts'
 import { Metadata } from './metadata.ts'
 import { objectNameSchema, PodFields, Resources } from './pod.ts'
 import { Program } from './program.ts'
@@ -103,6 +104,9 @@ export const Placement = z.strictObject({
     ),
 })
 
+/** The schema of a placement that was stored, and may be older than a rule. */
+export const StoredPlacement = withoutRules(Placement)
+
 /** The schema of a validator's disk settings. */
 const Storage = z.strictObject({
   size: quantity()
@@ -142,6 +146,13 @@ export const ValidatorPod = z.object({
   storage: Storage.prefault({}).describe('Disk of each validator.'),
 })
 export type ValidatorPod = z.infer<typeof ValidatorPod>
+
+const StoredValidatorPod = withoutRules(ValidatorPod)
+
+/** Picks the settings for validator pods from a checked spec or plan. */
+export function pickValidatorPod(spec: ValidatorPod): ValidatorPod {
+  return StoredValidatorPod.parse(spec)
+}
 
 const OCTET = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])'
 const CIDR = new RegExp(`^(${OCTET}[.]){3}${OCTET}([/](3[0-2]|[12]?[0-9]))?$`)
@@ -281,3 +292,6 @@ export const Testnet = z.strictObject({
 
 /** A validated `Testnet` document: the desired sharded network, local or on Kubernetes. */
 export type Testnet = z.infer<typeof Testnet>
+
+/** The schema of a Testnet that was accepted earlier, and may be older than a rule. */
+export const StoredTestnet = withoutRules(Testnet)

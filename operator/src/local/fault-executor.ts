@@ -90,13 +90,6 @@ export class FaultExecutor implements FaultPorts {
     const { AdminClient } = await import('@shardnet/node/client')
     const set = this.#findSet(step)
     const address = set.adminAddressOf(step.target.validator)
-    if (address === null) {
-      const name = this.nameOf(step.target)
-      throw new LocalError(
-        'unsupported',
-        `${name} has no admin API: its testnet was made by an earlier version.`,
-      )
-    }
     const holder = { ...step.target, generation: set.plan.network.generation }
     return new AdminClient(address, deriveBearerToken(loadTokenSecrets(this.#folder).admin, holder))
   }

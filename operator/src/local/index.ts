@@ -38,7 +38,7 @@ export { replaceValidators } from './replace-validator.ts'
 export { findListenProblem } from './state/rpc-address.ts'
 export {
   applyLocalDocument,
-  loadLocalDocument,
+  loadKeptTestnet,
   isSupervised,
   listTestnets,
   assertTestnetRunning,

@@ -1,7 +1,7 @@
 import { originSnapshotPath, resolveProgramPath } from '@shardnet/node/config'
 import { printWaits } from '@shardnet/node/waits'
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
@@ -30,7 +30,6 @@ import {
 import {
   assertTestnetChangeAllowed,
   assertNoConflictingFiles,
-  assertCurrentGenesisFormat,
   assertModeSuitsKeys,
   assertEpochsLongEnough,
   assertOnlyLocalFields,
@@ -44,7 +43,7 @@ import {
   loadTestnetState,
   createTestnetState,
   type Origin,
-  computeNextRevision,
+  buildDocumentEdit,
   saveTestnetState,
   type TestnetState,
 } from './state/testnet-state.ts'
@@ -97,8 +96,10 @@ const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() 
  */
 export function launchTestnet(place: LocalPlace, options: LaunchOptions): LaunchedTestnet {
   const folder = testnetFolder(place.home, options.document.metadata.name)
-  // A document that suits no new network suits no existing one, and must not leave a folder behind.
-  assertRunnableLocally(options.document, options.mode, options.origin)
+  // A refused document must not leave a folder behind. A stored network has its own disk needs.
+  if (options.isEphemeral || !existsSync(folder.stateFile))
+    assertRunnableLocally(options.document, options.mode, options.origin)
+  else assertStartable(options.document, options.mode)
   assertNoConflictingFiles(folder)
   const holder = lockTestnetFolder(folder.root)
   if (holder !== null) {
@@ -122,7 +123,7 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
 }
 
 /**
- * Checks that a Testnet can run on this machine in the given mode.
+ * Checks that a new Testnet can run on this machine in the given mode.
  * @throws {LocalError} `unsupported` if it cannot.
  */
 export function assertRunnableLocally(
@@ -130,8 +131,12 @@ export function assertRunnableLocally(
   mode: LaunchOptions['mode'],
   origin?: LaunchOptions['origin'],
 ): void {
-  assertOnlyLocalFields(document)
+  assertStartable(document, mode)
   assertDisksLargeEnough(document, [], origin)
+}
+
+function assertStartable(document: Testnet, mode: LaunchOptions['mode']): void {
+  assertOnlyLocalFields(document)
   assertModeSuitsKeys(document, mode)
   if (document.spec.paused)
     throw new LocalError(
@@ -160,7 +165,7 @@ function chooseMode(known: TestnetState | null, options: LaunchOptions): Mode {
     : chooseDefaultMode(document)
 }
 
-/** Removes the ledger of an earlier ephemeral testnet, whichever version of shardnet wrote it. */
+/** Removes the ledger of an earlier ephemeral testnet. */
 function removeEarlierRun(folder: TestnetFolder): void {
   const isEphemeral = loadIsEphemeralTestnet(folder.stateFile)
   if (isEphemeral === false) {
@@ -183,14 +188,13 @@ function prepareState(
   }
   if (known === null)
     return { ...createTestnetState(document, isEphemeral), origin: saveOrigin(folder, options) }
-  assertCurrentGenesisFormat(folder, known.generations)
   assertTestnetChangeAllowed(known.document, document)
   assertEpochsLongEnough(document, known.generations)
   assertDisksLargeEnough(document, known.generations)
   // The testnet's age counts from this launch: for its ttl, and for an attempt that is running.
   for (const { attempt } of known.generations) if (attempt !== undefined) attempt.atAgeMs = 0
-  const revision = computeNextRevision(known, document)
-  return { ...known, createdAtMs: Date.now(), document, revision, isEphemeral: false }
+  const edit = buildDocumentEdit(known, document)
+  return { ...known, ...edit, createdAtMs: Date.now(), isEphemeral: false }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import { checkSuccessorEpochs } from '@shardnet/node/config'
 import { formatSetFlag } from '../api/schema/problem.ts'
@@ -15,7 +15,7 @@ import type { Mode } from './state/mode.ts'
 import { listShardnetFiles } from './state/own-files.ts'
 import { formatProblemLine } from './state/problem-text.ts'
 import { TESTNET_FILES } from './state/testnet-files.ts'
-import { generationFiles, type TestnetFolder } from './state/testnet-folder.ts'
+import type { TestnetFolder } from './state/testnet-folder.ts'
 import type { GenerationState, Origin } from './state/testnet-state.ts'
 
 /**
@@ -115,25 +115,10 @@ function buildObservedTestnet(
 ): ObservedTestnet {
   const generations = known.map(({ networkId, isEnding, attempt, ceremony, regions, ...state }) => {
     const network = { testnet: metadata.name, ...state.network }
-    return { network, networkId, shards: [], isEnding, attempt, ceremony, regions }
+    const { overridden } = state
+    return { network, networkId, shards: [], isEnding, attempt, ceremony, regions, overridden }
   })
   return { ...NOTHING_OBSERVED, generations }
-}
-
-/**
- * Checks that no stored genesis has one of the old formats 1 to 3. Validators report a damaged one.
- * @throws {LocalError} if one has.
- */
-export function assertCurrentGenesisFormat(
-  folder: TestnetFolder,
-  known: readonly GenerationState[],
-): void {
-  const isOld = known
-    .map(({ network }) => generationFiles(folder, network).genesisFile)
-    .some((file) => existsSync(file) && /"format":\s*[1-3]\b/.test(readFileSync(file, 'utf8')))
-  if (!isOld) return
-  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, or choose another name.`
-  throw new LocalError('unsupported', message)
 }
 
 /**

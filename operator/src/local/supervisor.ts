@@ -59,7 +59,7 @@ import { PROBE_EVERY_MS } from './processes/status-probe.ts'
 import type { TestnetFolder } from './state/testnet-folder.ts'
 import {
   listRecordedProcesses,
-  computeNextRevision,
+  buildDocumentEdit,
   saveTestnetState,
   type TestnetState,
 } from './state/testnet-state.ts'
@@ -126,6 +126,7 @@ export class Supervisor {
   async start(): Promise<void> {
     await endProcesses(listRecordedProcesses(this.#state), ORPHAN_GRACE_MS)
     await this.#backend.replaceTakenPorts()
+    await this.#backend.rebuildDerivedFiles()
     await this.#rpcNode.reserveAddress()
     // An earlier supervisor's faults could be neither shown nor cleared, so they end here.
     for (const set of this.#backend.generations.flatMap(({ sets }) => sets))
@@ -145,7 +146,7 @@ export class Supervisor {
     assertModeSuitsKeys(document, this.#state.mode)
     assertEpochsLongEnough(document, this.#state.generations)
     assertDisksLargeEnough(document, this.#state.generations)
-    const edit = { document, drainTimeoutMs, revision: computeNextRevision(this.#state, document) }
+    const edit = { ...buildDocumentEdit(this.#state, document), drainTimeoutMs }
     saveTestnetState(this.#options.folder.stateFile, { ...this.#state, ...edit })
     Object.assign(this.#state, edit)
     this.#problem = null

@@ -22,6 +22,7 @@ import {
 } from './state/testnet-folder.ts'
 import { loadTestnetState, listRecordedProcesses } from './state/testnet-state.ts'
 import type { TestnetStatus } from './state/testnet-status.ts'
+import type { KeptTestnet } from '../api/kept-defaults.ts'
 import type { Testnet } from '../api/testnet.ts'
 
 const END_TIMEOUT_MS = 30_000
@@ -115,12 +116,13 @@ export async function fetchLocalStatus(
 }
 
 /**
- * The stored Testnet document of a local testnet; null when there is none of that name.
+ * The stored Testnet document of a local testnet, with the origin of its values; null when there is
+ * none of that name.
  * @throws {LocalError} when its state is damaged.
  */
-export function loadLocalDocument(place: LocalPlace, name: string): Testnet | null {
+export function loadKeptTestnet(place: LocalPlace, name: string): KeptTestnet | null {
   if (!listLocalTestnetNames(place.home).includes(name)) return null
-  return loadTestnetState(testnetFolder(place.home, name).stateFile)?.document ?? null
+  return loadTestnetState(testnetFolder(place.home, name).stateFile)
 }
 
 /** Whether a running process, its supervisor or launcher, holds the testnet's folder. */

@@ -41,6 +41,11 @@ export const OWNER_KEY_ANNOTATION = 'shardnet.dev/owner-key'
  * The annotation with a generation's `spec.placement`, on its first genesis ConfigMap in the hub.
  */
 export const PLACEMENT_ANNOTATION = 'shardnet.dev/placement'
+/**
+ * The annotation with a generation's overridden fields, separated by commas, on its first genesis
+ * ConfigMap in the hub.
+ */
+export const OVERRIDDEN_ANNOTATION = 'shardnet.dev/overridden'
 /** The annotation with a successor's `AttemptRecord`, on its first genesis ConfigMap in the hub. */
 export const ATTEMPT_ANNOTATION = 'shardnet.dev/attempt'
 /**

@@ -22,7 +22,7 @@
  * their security contexts. Shared names and labels are in `names.ts` and `labels.ts`.
  */
 import type { Shard } from '../api/shard.ts'
-import { ValidatorPod } from '../api/testnet.ts'
+import { pickValidatorPod } from '../api/testnet.ts'
 import type { BuildContext } from './build-context.ts'
 import { resolveClaimTemplates, withDiskSize } from './disk-claims.ts'
 import { disruptionBudgetOwnerName, buildDisruptionBudget } from './disruption-budget.ts'
@@ -61,7 +61,7 @@ export function buildShardChildren(
     ...(disruptionBudgetOwnerName(plan) === plan.name
       ? [buildDisruptionBudget(plan, resolveMaxUnavailable(shard), context)]
       : []),
-    withRecordedPodTemplate(built, { ...ValidatorPod.parse(plan), image }, set),
+    withRecordedPodTemplate(built, { ...pickValidatorPod(plan), image }, set),
   ]
 }
 

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { existsSync } from 'node:fs'
 import { test } from 'node:test'
 import { launchTestnet } from '../../src/local/index.ts'
-import { generationFiles, testnetFolder } from '../../src/local/state/testnet-folder.ts'
-import { createTestnetState } from '../../src/local/state/testnet-state.ts'
 import { findDiskSizeProblem } from '../../src/plan/network/disk-budget.ts'
 import { planSuccessorNetwork } from '../../src/plan/network/network-plan.ts'
 import { planHub } from '../../src/plan/testnet/hub-plan.ts'
@@ -75,21 +72,4 @@ test('a local testnet with too small disks is refused before a folder is made', 
   const refusal = { code: 'unsupported', message: /^spec.storage.size.*batchBytesMax/ }
   assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
   assert.equal(existsSync(place.home), false)
-})
-
-test('a testnet from before epochs is refused, and its state stays as it was', async (context) => {
-  const place = await createPlace(context)
-  const document = sized('10Gi')
-  const { testnet, ...network } = planFreshNetwork(document, 1)
-  const folder = testnetFolder(place.home, testnet)
-  const { genesisFile } = generationFiles(folder, network)
-  const generations = [{ network, networkId: '', accountsFile: '', sets: [] }]
-  const state = { ...createTestnetState(document, false), generations }
-  const text = JSON.stringify(state).replaceAll(/,"epoch\w+":\d+/g, '')
-  mkdirSync(dirname(genesisFile), { recursive: true })
-  writeFileSync(genesisFile, '{\n  "format": 1\n}')
-  writeFileSync(folder.stateFile, text)
-  const refusal = { code: 'unsupported', message: /older genesis format/ }
-  assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
-  assert.equal(readFileSync(folder.stateFile, 'utf8'), text)
 })

@@ -29,13 +29,14 @@ import { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import { FaultStatus } from '../../api/fault-status.ts'
 import { AttemptRecord, CutRecord } from '../../api/resharding.ts'
 import type { Shard } from '../../api/shard.ts'
-import { Placement, type Testnet } from '../../api/testnet.ts'
+import { StoredPlacement, type Testnet } from '../../api/testnet.ts'
 import {
   ATTEMPT_ANNOTATION,
   CUT_ANNOTATION,
   ENDING_ANNOTATION,
   NETWORK_ANNOTATION,
   NETWORK_ID_ANNOTATION,
+  OVERRIDDEN_ANNOTATION,
   PLACEMENT_ANNOTATION,
 } from '../../objects/genesis-config-map.ts'
 import type { KubernetesObject, ObjectMetadata } from '../../api/kubernetes-object.ts'
@@ -318,7 +319,8 @@ function observedGenerations(
         networkId,
         ceremony: isInCeremony ? 'The ceremony waits for the validators to answer.' : undefined,
         shards: own.map(observedShard),
-        placement: Placement.optional().parse(placement),
+        placement: StoredPlacement.optional().parse(placement),
+        overridden: annotations[OVERRIDDEN_ANNOTATION]?.split(','),
         attempt: AttemptRecord.optional().parse(attempt),
         cut: readCutRecord(records.get(network.generation)),
         isEnding: annotations[ENDING_ANNOTATION] !== undefined,

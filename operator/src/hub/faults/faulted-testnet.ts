@@ -1,6 +1,6 @@
 import { RpcClient } from '@shardnet/client/rpc'
 import { parseServedDocument, parseServedStatus } from '../../api/cluster-object.ts'
-import { Placement } from '../../api/testnet.ts'
+import { StoredPlacement } from '../../api/testnet.ts'
 import { TestnetStatus } from '../../api/testnet-status.ts'
 import { PLACEMENT_ANNOTATION } from '../../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
@@ -37,7 +37,7 @@ export function observeFaultedTestnet(
   const record = sources.members.own.networks.configMaps.get(`${namespace}/${name}`)
   const recorded = record?.metadata.annotations?.[PLACEMENT_ANNOTATION]
   const placement =
-    recorded === undefined ? desired.spec.placement : Placement.parse(JSON.parse(recorded))
+    recorded === undefined ? desired.spec.placement : StoredPlacement.parse(JSON.parse(recorded))
   const createdMs = Date.parse(creationTimestamp)
   return {
     uid,

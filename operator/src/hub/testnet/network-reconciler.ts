@@ -17,6 +17,7 @@ import {
   countGenesisParts,
   NETWORK_ID_ANNOTATION,
   type NetworkGenesis,
+  OVERRIDDEN_ANNOTATION,
   PLACEMENT_ANNOTATION,
 } from '../../objects/genesis-config-map.ts'
 import {
@@ -28,7 +29,7 @@ import { LABEL, TESTNET_UID } from '../../objects/labels.ts'
 import { addressBookName, genesisName, networkName } from '../../objects/names.ts'
 import { readAdmittedMachines, buildValidatorNetworkPolicy } from '../../objects/network-policy.ts'
 import { buildAddressBook } from '../../plan/network/address-book.ts'
-import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import { listOverriddenFields, type NetworkPlan } from '../../plan/network/network-plan.ts'
 import type { ShardPlan } from '../../plan/network/shard-plan.ts'
 import { listUsedClusters } from '../../plan/network/used-clusters.ts'
 import type { Attempts } from '../clusters/attempts.ts'
@@ -86,7 +87,14 @@ export class NetworkReconciler {
     const { metadata, ...map } = must(first, 'a genesis has a first part')
     const placement =
       found?.annotations?.[PLACEMENT_ANNOTATION] ?? JSON.stringify(snapshot.desired.spec.placement)
-    const annotations = { ...metadata.annotations, [PLACEMENT_ANNOTATION]: placement }
+    const overridden =
+      found?.annotations?.[OVERRIDDEN_ANNOTATION] ??
+      listOverriddenFields(snapshot.desired, built.network).join()
+    const annotations = {
+      ...metadata.annotations,
+      [PLACEMENT_ANNOTATION]: placement,
+      [OVERRIDDEN_ANNOTATION]: overridden,
+    }
     const record = { ...map, metadata: { ...metadata, annotations } }
     own.networks.configMaps.note(await own.writer.apply(record, found))
   }

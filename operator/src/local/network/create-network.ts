@@ -13,8 +13,9 @@ import {
   writeFileDurably,
 } from '@shardnet/node/config'
 import type { Seat } from '@shardnet/protocol/wire'
-import { existsSync } from 'node:fs'
-import { dirname, relative } from 'node:path'
+import { existsSync, globSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { dirname, join, relative } from 'node:path'
 import type { Alloc } from '../../api/evm.ts'
 import { oneWayMs, regionOf, type Regions } from '../../api/regions.ts'
 import { loadGenesisInputs } from '../../keys/genesis-inputs.ts'
@@ -25,14 +26,19 @@ import { saveGenesisFile } from './ceremony-driver.ts'
 import { ensureAdminSecret, loadTokenSecrets } from '../state/admin-secret.ts'
 import { LOCAL_HOST } from '../state/ports.ts'
 import { ensureRootSecret, hasSecretOfOwnerKey } from '../state/root-secret.ts'
-import { generationFiles, type TestnetFolder, validatorFiles } from '../state/testnet-folder.ts'
+import {
+  accountTableFile,
+  generationFiles,
+  generationFolder,
+  type TestnetFolder,
+  validatorFiles,
+} from '../state/testnet-folder.ts'
 import type { GenerationState, Origin, SetState } from '../state/testnet-state.ts'
 
-/** The identity of a newly created generation: its network id, owner key and account table file. */
+/** The identity of a newly created generation: its network id and owner key. */
 export interface CreatedNetwork {
   readonly networkId: string
   readonly ownerKey: string
-  readonly accountsFile: string
   readonly ceremony?: string
 }
 
@@ -47,6 +53,7 @@ export async function createNetwork(
   { origin, alloc }: { readonly origin: Origin | undefined; readonly alloc: Alloc | undefined },
 ): Promise<CreatedNetwork> {
   const { table, stated } = await loadGenesisInputs(network, alloc, cacheFolder)
+  await writeIfChanged(accountTableFile(folder, network), table.table)
   const options = {
     ...stated,
     ...(origin && { predecessor: origin.networkId, snapshots: origin.blocks }),
@@ -60,7 +67,6 @@ export async function createNetwork(
     return {
       networkId: computeCeremonyId(draft),
       ownerKey: draft.ownerKey,
-      accountsFile: table.file,
       ceremony,
     }
   }
@@ -73,18 +79,40 @@ export async function createNetwork(
   return {
     networkId: computeNetworkId(genesis),
     ownerKey: genesis.ownerKey,
-    accountsFile: table.file,
+  }
+}
+
+/** Writes a network's table of accounts again, if it is missing or damaged. */
+export async function restoreAccountTable(
+  folder: TestnetFolder,
+  cacheFolder: string,
+  network: NetworkPlan,
+): Promise<void> {
+  const { table } = await loadGenesisInputs(network, undefined, cacheFolder)
+  await writeIfChanged(accountTableFile(folder, network), table.table)
+}
+
+/**
+ * Points the configurations of a removed generation at the testnet's own table of accounts. Those
+ * of state format 1 have an absolute path, and the ports to write them anew are no longer known.
+ */
+export async function relinkAccountTable(
+  folder: TestnetFolder,
+  network: GenerationState['network'],
+): Promise<void> {
+  const cwd = generationFolder(folder, network)
+  for (const name of globSync('shard-*/validator-*/node.json', { cwd })) {
+    const file = join(cwd, name)
+    const path = JSON.stringify(relative(dirname(file), accountTableFile(folder, network)))
+    const text = await readFile(file, 'utf8')
+    await writeText(file, text.replace(/(?<="accountsFile": )".*"/, path))
   }
 }
 
 /** Writes the configuration file of every validator of one shard of a local testnet. */
 export async function writeValidatorConfigFiles(
   folder: TestnetFolder,
-  {
-    accountsFile,
-    origin,
-    regions,
-  }: Pick<GenerationState, 'accountsFile' | 'regions'> & { readonly origin?: Origin | undefined },
+  { origin, regions }: Pick<GenerationState, 'regions'> & { readonly origin?: Origin | undefined },
   plan: ShardPlan,
   set: Pick<SetState, 'validators'>,
 ): Promise<void> {
@@ -95,7 +123,8 @@ export async function writeValidatorConfigFiles(
   const shared = generationFiles(folder, plan.network)
   const locateFirstState = (here: string) => {
     if (origin !== undefined) return { originDirectory: relative(here, folder.originDirectory) }
-    if (plan.network.predecessor === undefined) return { accountsFile }
+    if (plan.network.predecessor === undefined)
+      return { accountsFile: relative(here, accountTableFile(folder, plan.network)) }
     return { predecessorFile: relative(here, shared.predecessorFile) }
   }
   await Promise.all(
@@ -113,18 +142,10 @@ export async function writeValidatorConfigFiles(
         keyFile: relative(here, hasDealer ? files.keyFile : files.ownKeyFile),
         peersFile: relative(here, shared.peersFile),
         listen: { p2p: `${LOCAL_HOST}:${seat.p2pPort}`, http: `${LOCAL_HOST}:${seat.httpPort}` },
-        ...(seat.adminPort === null
-          ? {}
-          : {
-              admin: {
-                listen: `${LOCAL_HOST}:${seat.adminPort}`,
-                tokenHashes: computeTokenHashes(secrets, {
-                  ...seat,
-                  generation,
-                  shard: plan.shard,
-                }),
-              },
-            }),
+        admin: {
+          listen: `${LOCAL_HOST}:${seat.adminPort}`,
+          tokenHashes: computeTokenHashes(secrets, { ...seat, generation, shard: plan.shard }),
+        },
         linkDelays: regions && computeLinkDelays(regions, { ...seat, shard: plan.shard }),
         corsOrigins: plan.corsOrigins,
         diskBytesMax: computeDiskBytesMax(plan.storage.size, 'local'),
@@ -201,5 +222,10 @@ function listValidators(sets: readonly SetState[]) {
 }
 
 function writeText(file: string, text: string): Promise<void> {
-  return writeFileDurably(file, new TextEncoder().encode(text))
+  return writeIfChanged(file, new TextEncoder().encode(text))
+}
+
+async function writeIfChanged(file: string, bytes: Uint8Array): Promise<void> {
+  if (existsSync(file) && (await readFile(file)).equals(bytes)) return
+  await writeFileDurably(file, bytes)
 }

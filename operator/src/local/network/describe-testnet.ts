@@ -2,7 +2,12 @@ import { type Plan, planTestnet } from '../../plan/testnet/plan-testnet.ts'
 import { planShardSets, listShardValidators } from '../../plan/network/shard-plan.ts'
 import type { Generation } from './generation.ts'
 import { LocalBackend } from './local-backend.ts'
-import { generationFiles, type TestnetFolder, validatorFiles } from '../state/testnet-folder.ts'
+import {
+  accountTableFile,
+  generationFiles,
+  type TestnetFolder,
+  validatorFiles,
+} from '../state/testnet-folder.ts'
 import type { TestnetState } from '../state/testnet-state.ts'
 import type { ReshardingStatus, TestnetStatus } from '../state/testnet-status.ts'
 
@@ -47,7 +52,7 @@ export function buildCommonTestnetStatus(testnet: PlannedTestnet) {
     ...(serving?.state.regions && { regions: serving.state.regions }),
     ...(ceremony === undefined ? {} : { ceremony }),
     genesisFile: hasGenesis ? generationFiles(folder, plan.serving).genesisFile : null,
-    accountsFile: serving?.state.accountsFile ?? null,
+    accountsFile: serving === undefined ? null : accountTableFile(folder, serving.state.network),
     ...(state.origin && {
       origin: { networkId: state.origin.networkId, directory: folder.originDirectory },
     }),

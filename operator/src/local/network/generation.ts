@@ -75,6 +75,7 @@ export class Generation {
       networkId,
       ceremony,
       regions,
+      overridden: this.state.overridden,
       shards: this.sets.map((set) => this.#observeSet(set, isInResharding)),
       isEnding,
       attempt,

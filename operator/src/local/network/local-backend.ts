@@ -27,13 +27,15 @@ import type { AttemptRecord, DrainRequest } from '../../api/resharding.ts'
 import { resolveRegions } from '../../api/regions.ts'
 import { errorMessage } from '../../common/error-message.ts'
 import type { Action } from '../../plan/network/action.ts'
-import type { NetworkPlan } from '../../plan/network/network-plan.ts'
+import { listOverriddenFields, type NetworkPlan } from '../../plan/network/network-plan.ts'
 import type { ObservedTestnet } from '../../plan/network/observed.ts'
 import type { Resharding } from '../../plan/resharding/resharding-state.ts'
 import { toShardObject } from '../../plan/network/shard-object.ts'
 import { placementKey, type ShardPlan } from '../../plan/network/shard-plan.ts'
 import {
   createNetwork,
+  relinkAccountTable,
+  restoreAccountTable,
   restoreValidatorFiles,
   writeAddressBook,
   writeValidatorConfigFiles,
@@ -218,22 +220,30 @@ export class LocalBackend {
 
   /**
    * Replaces each port of a validator that another program has bound while the testnet was stopped.
-   * It must be called before any validator starts.
+   * It must be called before `rebuildDerivedFiles`, which writes the new ports.
    */
   async replaceTakenPorts(): Promise<void> {
-    const moved = []
-    for (const set of this.generations.flatMap(({ sets }) => sets)) {
-      const before = JSON.stringify(set.state.validators)
+    for (const set of this.generations.flatMap(({ sets }) => sets))
       for (const seat of set.state.validators) await this.#replaceSeatPorts(seat)
-      if (JSON.stringify(set.state.validators) !== before) moved.push(set)
-    }
-    if (moved.length === 0) return
-    for (const { state } of this.generations) {
+  }
+
+  /**
+   * Brings the files that follow from the state up to date: the table of accounts, configurations
+   * and address books. It must be called before any validator starts.
+   */
+  async rebuildDerivedFiles(): Promise<void> {
+    const { folder, cacheFolder } = this.#options
+    const testnet = this.#state.document.metadata.name
+    for (const { network } of this.#state.predecessors) await relinkAccountTable(folder, network)
+    for (const { state, sets } of this.generations) {
+      await restoreAccountTable(folder, cacheFolder, { testnet, ...state.network })
       const predecessor = this.find(state.network.predecessor)?.state
       if (predecessor !== undefined)
-        await writePredecessorAddressBook(this.#options.folder, state.network, predecessor.sets)
+        await writePredecessorAddressBook(folder, state.network, predecessor.sets)
+      for (const set of sets) await this.#writeConfigFiles(set.plan, set.state)
+      await this.#writeAddressBook(state.network, state.sets)
     }
-    for (const set of moved) await this.#applyShard(set.plan)
+    this.#save()
   }
 
   /** Stops all validators. None is started afterwards. */
@@ -260,6 +270,7 @@ export class LocalBackend {
     const { testnet: _, ...shared } = network
     this.#state.generations.push({
       network: shared,
+      overridden: listOverriddenFields(this.#state.document, network),
       ...(regions && { regions }),
       ...created,
       sets: [],
@@ -277,18 +288,27 @@ export class LocalBackend {
     const set = { object, validators }
     const all = [...generation.sets.filter((each) => each !== known), set]
     // The files come first: a set that is saved in the state is started, and not applied again.
-    const first = { ...generation, origin: this.#originOf(shard.network) }
-    await writeValidatorConfigFiles(this.#options.folder, first, shard, set)
-    const successor = this.#state.generations.findLast(
-      ({ network }) => network.predecessor?.generation === shard.network.generation,
-    )
-    await writeAddressBook(this.#options.folder, shard.network, all, successor?.sets ?? [])
+    await this.#writeConfigFiles(shard, set)
+    await this.#writeAddressBook(shard.network, all)
     const before = this.find(shard.network.predecessor)?.state
     if (before !== undefined)
       await writeAddressBook(this.#options.folder, before.network, before.sets, all)
     if (known === undefined) generation.sets.push(set)
     else known.object = object
     this.#save()
+  }
+
+  #writeConfigFiles(shard: ShardPlan, set: SetState): Promise<void> {
+    const { regions } = this.#requireGeneration(shard.network).state
+    const origin = this.#originOf(shard.network)
+    return writeValidatorConfigFiles(this.#options.folder, { regions, origin }, shard, set)
+  }
+
+  #writeAddressBook(own: GenerationState['network'], sets: readonly SetState[]): Promise<void> {
+    const successor = this.#state.generations.findLast(
+      ({ network }) => network.predecessor?.generation === own.generation,
+    )
+    return writeAddressBook(this.#options.folder, own, sets, successor?.sets ?? [])
   }
 
   #recordAttempt(network: NetworkPlan, record: AttemptRecord): void {
@@ -331,8 +351,7 @@ export class LocalBackend {
 
   async #replaceSeatPorts(seat: SetState['validators'][number]): Promise<void> {
     for (const kind of ['p2pPort', 'httpPort', 'adminPort'] as const) {
-      const port = seat[kind]
-      if (port === null || (await isPortFree(port))) continue
+      if (await isPortFree(seat[kind])) continue
       seat[kind] = must((await this.#newPorts(1))[0], 'one port was asked for')
     }
   }
@@ -438,9 +457,5 @@ export class LocalBackend {
 /** Lists the ports of all validators of a testnet, running or not. */
 function listPorts(state: TestnetState): readonly number[] {
   const seats = state.generations.flatMap((each) => each.sets).flatMap((set) => set.validators)
-  return seats.flatMap(({ p2pPort, httpPort, adminPort }) => [
-    p2pPort,
-    httpPort,
-    ...(adminPort === null ? [] : [adminPort]),
-  ])
+  return seats.flatMap(({ p2pPort, httpPort, adminPort }) => [p2pPort, httpPort, adminPort])
 }

@@ -293,10 +293,9 @@ export class ValidatorSet {
     )
   }
 
-  /** The `host:port` of a validator's admin API; null if it has none. */
-  adminAddressOf(validator: number): string | null {
-    const { adminPort } = this.#requireSeat(validator).state
-    return adminPort === null ? null : `${LOCAL_HOST}:${adminPort}`
+  /** The `host:port` of a validator's admin API. */
+  adminAddressOf(validator: number): string {
+    return `${LOCAL_HOST}:${this.#requireSeat(validator).state.adminPort}`
   }
 
   /**

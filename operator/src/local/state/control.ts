@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { deserialize } from 'node:v8'
 import { z } from 'zod'
 import { FaultPlan } from '../../api/fault.ts'
-import { Testnet } from '../../api/testnet.ts'
+import { StoredTestnet } from '../../api/testnet.ts'
 import { errorMessage } from '../../common/error-message.ts'
 import { FAULTS_MAX, FaultStatus } from './fault-status.ts'
 import { LocalError } from './local-error.ts'
@@ -16,10 +16,10 @@ export const ControlRequest = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('status') }),
   /** Asks the supervisor to poll the validators, and to answer with their poll histories. */
   z.strictObject({ kind: z.literal('poll') }),
-  /** Asks the supervisor to reconcile the testnet with a new Testnet document. */
+  /** Asks the supervisor to reconcile the testnet with a document that the command checked. */
   z.strictObject({
     kind: z.literal('apply'),
-    document: Testnet,
+    document: StoredTestnet,
     drainTimeoutMs: z.number().positive().nullable(),
   }),
   /** Asks the supervisor to inject faults, now or later; each ends by itself. */

@@ -89,6 +89,17 @@ export function generationFiles(folder: TestnetFolder, network: Pick<NetworkPlan
   }
 }
 
+/**
+ * The path of a network's table of funded accounts. The generations of a testnet differ only in the
+ * number of shards for which accounts were funded.
+ */
+export function accountTableFile(
+  folder: TestnetFolder,
+  { accounts, shards }: Pick<NetworkPlan, 'accounts' | 'shards'>,
+): string {
+  return join(folder.root, 'accounts', `for-${accounts.shards ?? shards}-shards.bin`)
+}
+
 /** The paths of one validator's configuration, keys, data folder and log. */
 export function validatorFiles(
   folder: TestnetFolder,

@@ -3,6 +3,7 @@
  * and the ways to reach its processes. This file stores `testnet.json`: the wanted document, the
  * generations with their ports and processes, and how far a resharding has come. It is written to a
  * temporary file, synced and renamed, so a reader or a crash sees the old state or the new one.
+ * It holds no path, so the folder can move. `state-migration.ts` reads its earlier formats.
  *
  * Only the holder of the folder's lock (`claim.ts`) writes it: the launcher, which then passes the
  * lock to the supervisor. A lock names its process and is taken over when that has ended, never
@@ -25,14 +26,19 @@ import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { AttemptRecord, DrainRequest, ProvedDrain } from '../../api/resharding.ts'
-import { NetworkOfShard, Shard } from '../../api/shard.ts'
-import { Testnet } from '../../api/testnet.ts'
+import { listDefaultedFields } from '../../api/kept-defaults.ts'
+import { withoutRules } from '../../api/schema/without-rules.ts'
+import { Shard, StoredNetwork } from '../../api/shard.ts'
+import { StoredTestnet, type Testnet } from '../../api/testnet.ts'
 import { isAttemptUnsettled } from '../../plan/resharding/drain.ts'
 import { LocalError } from './local-error.ts'
 import { Mode } from './mode.ts'
 import { hasErrorCode } from './own-files.ts'
 import { ProcessIdentity } from './process-identity.ts'
 import { DEFAULT_LISTEN } from './rpc-address.ts'
+import { migrateTestnetState } from './state-migration.ts'
+
+const FORMAT = 2
 
 const Port = z.int().min(1).max(65_535)
 
@@ -40,8 +46,7 @@ const ValidatorState = z.strictObject({
   validator: z.int().min(0),
   p2pPort: Port,
   httpPort: Port,
-  /** The admin API's port; null for a validator that has none. */
-  adminPort: Port.nullable().default(null),
+  adminPort: Port,
   /**
    * Whether the validator's folder has its activation record. It is saved before the first start,
    * so that the validator never starts with two activations. Always true without a dealer: a
@@ -58,7 +63,10 @@ const ValidatorState = z.strictObject({
  */
 export type ValidatorState = z.infer<typeof ValidatorState>
 
-const SetState = z.strictObject({ object: Shard, validators: z.array(ValidatorState) })
+const SetState = z.strictObject({
+  object: withoutRules(Shard),
+  validators: z.array(ValidatorState),
+})
 /**
  * The stored state of one shard's validators in a local testnet: their Shard object and the state
  * of each.
@@ -94,7 +102,9 @@ export const StoredRegions = z.strictObject({
 })
 
 const GenerationState = z.strictObject({
-  network: NetworkOfShard,
+  network: StoredNetwork,
+  /** The fields in which the document overrode a derived default when this was created. */
+  overridden: z.array(z.string()),
   /** The regions that the generation was created with; the document may have changed since. */
   regions: StoredRegions.optional(),
   networkId: z.string(),
@@ -108,7 +118,6 @@ const GenerationState = z.strictObject({
    * resharding.
    */
   ownerKey: z.string().optional(),
-  accountsFile: z.string(),
   sets: z.array(SetState),
   /**
    * Whether the generation's removal has begun. None of it is then recreated, whatever is wanted
@@ -153,9 +162,11 @@ const RpcNodeState = z.strictObject({
 })
 
 const TestnetState = z.strictObject({
-  format: z.literal(1),
+  format: z.literal(FORMAT),
   /** The Testnet document with the desired state. */
-  document: Testnet,
+  document: StoredTestnet,
+  /** The paths of the document's fields that got their value as a default. */
+  defaulted: z.array(z.string()),
   origin: Origin.optional(),
   /**
    * Whether `shardnet start` made the testnet, so that the next run of that name may discard its
@@ -182,31 +193,37 @@ export type TestnetState = z.infer<typeof TestnetState>
 
 /** Creates the initial state of a new local testnet, without any generation. */
 export function createTestnetState(document: Testnet, isEphemeral: boolean): TestnetState {
-  const asked = { format: 1, document, isEphemeral }
+  const asked = { format: FORMAT, document, defaulted: listDefaultedFields(document), isEphemeral }
   return TestnetState.parse({ ...asked, createdAtMs: Date.now(), generations: [] })
 }
 
 /**
- * Computes a testnet's revision after a document is applied. Even an unchanged document raises it,
- * which retries a stalled resharding, except while an attempt is running, whose outcome that would
- * hide.
+ * Builds the fields of a testnet's state that change when a document is applied. Even an unchanged
+ * document raises the revision, which retries a stalled resharding, except while an attempt is
+ * running, whose outcome that would hide.
  */
-export function computeNextRevision(state: TestnetState, document: Testnet): number {
+export function buildDocumentEdit(
+  state: TestnetState,
+  document: Testnet,
+): Pick<TestnetState, 'document' | 'defaulted' | 'revision'> {
   const isRunning = state.generations.some(({ attempt }) => isAttemptUnsettled(attempt))
-  return state.revision + (isRunning && isDeepStrictEqual(state.document, document) ? 0 : 1)
+  const isSame = isRunning && isDeepStrictEqual(state.document, document)
+  const revision = state.revision + (isSame ? 0 : 1)
+  return { document, defaulted: listDefaultedFields(document, state), revision }
 }
 
 /**
- * Reads a state file; null when there is none.
- * @throws {LocalError} when it is damaged or of another version of shardnet.
+ * Reads a state file of this format or an earlier one; null when there is none.
+ * @throws {LocalError} when it is damaged or of a later format.
  */
 export function loadTestnetState(file: string): TestnetState | null {
-  return loadFields(file, TestnetState)
+  return loadFields(file, z.preprocess(migrateTestnetState, TestnetState))
 }
 
 /**
- * Reads whether a state file of any version is that of an ephemeral testnet; null if there is none.
- * @throws {LocalError} when it is damaged.
+ * Reads whether a state file is that of an ephemeral testnet, even if its other fields are damaged;
+ * null if there is none.
+ * @throws {LocalError} when that field is damaged, or the file is of a later format.
  */
 export function loadIsEphemeralTestnet(file: string): boolean | null {
   return loadFields(file, z.object({ isEphemeral: z.boolean() }))?.isEphemeral ?? null
@@ -220,7 +237,13 @@ function loadFields<Fields>(file: string, schema: z.ZodType<Fields>): Fields | n
     if (hasErrorCode(error, 'ENOENT')) return null
     throw error
   }
-  const parsed = schema.safeParse(parseJson(text))
+  const stored = parseJson(text)
+  const format = z.object({ format: z.number() }).safeParse(stored).data?.format ?? FORMAT
+  if (format > FORMAT) {
+    const message = `${file} has format ${format}, and this version of shardnet reads up to ${FORMAT}: nothing was changed. Use the version that wrote it, or choose another name.`
+    throw new LocalError('damagedState', message)
+  }
+  const parsed = schema.safeParse(stored)
   if (parsed.success) return parsed.data
   const message = `${file} is damaged, or was written by another version of shardnet: nothing was changed. Move its folder away, or choose another name.`
   throw new LocalError('damagedState', message, { cause: parsed.error })

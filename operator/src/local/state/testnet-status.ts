@@ -1,7 +1,7 @@
 import { RpcNodeReport } from '@shardnet/rpc-node/description'
 import { z } from 'zod'
-import { Testnet } from '../../api/testnet.ts'
-import { NetworkOfShard } from '../../api/shard.ts'
+import { StoredTestnet } from '../../api/testnet.ts'
+import { StoredNetwork } from '../../api/shard.ts'
 import { FaultStatus } from './fault-status.ts'
 import { Mode } from './mode.ts'
 import { ProcessIdentity } from './process-identity.ts'
@@ -104,7 +104,7 @@ const RpcNodeStatus = z.strictObject({
 })
 
 const GenerationFiles = z.strictObject({
-  network: NetworkOfShard,
+  network: StoredNetwork,
   networkId: z.string(),
   genesisFile: z.string(),
   validators: z.array(
@@ -143,12 +143,12 @@ export const TestnetStatus = z.strictObject({
   url: z.string().nullable(),
   /** The status of a local testnet's RPC node; null while the testnet is stopped. */
   rpcNode: RpcNodeStatus.nullable(),
-  document: Testnet,
+  document: StoredTestnet,
   /**
    * The generation that serves; null before its genesis exists. In a resharding it is the
    * predecessor, until each new shard has a quorum of ready validators.
    */
-  network: NetworkOfShard.nullable(),
+  network: StoredNetwork.nullable(),
   networkId: z.string().nullable(),
   /** The regions that the serving generation emulates; absent without any. */
   regions: StoredRegions.optional(),

@@ -1,9 +1,9 @@
 /**
  * The terms in which a testnet is planned. A testnet is a series of generations, and each
  * generation is a network with a genesis of its own. A {@link NetworkPlan} holds the parameters of
- * that genesis, and never changes. An `epochBytes` or a chain id that the operator chose for it
- * does not count as a difference when it is compared with the Testnet later, so larger disks do not
- * start another network.
+ * that genesis, and never changes. A value that was chosen for it, because the Testnet left the
+ * field out, does not count as a difference when the two are compared later. So neither larger
+ * disks nor a release with other defaults start another network.
  *
  * `placement.ts` assigns the validators to clusters from the specification alone. The validators of
  * one shard in one cluster are a set (`shard-plan.ts`), which on Kubernetes travels to its member
@@ -142,19 +142,58 @@ export function computeDiskFactors(network: NetworkPlan, accounts: number): Disk
   return { shards, validatorsPerShard, protocol, evm, accounts: { perShard } }
 }
 
+/** The fields of `spec.protocol` whose defaults follow from other fields of the genesis. */
+const DERIVED_FIELDS = ['viewTimeoutMs', 'networkDelayMs', 'outboxWindow'] as const
+
+/** The name by which {@link listOverriddenFields} lists a table of round trips. */
+export const ROUND_TRIPS_FIELD = 'roundTrips'
+
+/**
+ * Lists the fields in which a Testnet gave a network another value than the derived default. It is
+ * recorded with a new network, because leaving out such a field later is an edit.
+ */
+export function listOverriddenFields(
+  { spec }: Testnet,
+  network: Pick<NetworkPlan, 'protocol'>,
+): string[] {
+  const overridden = DERIVED_FIELDS.filter((field) => {
+    if (spec.protocol[field] !== network.protocol[field]) return false
+    const unset = { ...spec, protocol: { ...spec.protocol, [field]: undefined } }
+    return resolveDerivedFields(unset)[field] !== network.protocol[field]
+  })
+  return spec.placement.roundTrips === undefined ? overridden : [...overridden, ROUND_TRIPS_FIELD]
+}
+
 /**
  * Whether a Testnet describes the genesis of an existing network. The network's predecessor, and
- * an `epochBytes` or chain id that was chosen for it, do not count as differences.
+ * the values that were chosen for it, do not count as differences.
+ * @param overridden the result of {@link listOverriddenFields} when the network was created.
  */
-export function describesNetwork(testnet: Testnet, found: NetworkPlan): boolean {
+export function describesNetwork(
+  testnet: Testnet,
+  found: NetworkPlan,
+  overridden: readonly string[],
+): boolean {
+  const protocol = { ...testnet.spec.protocol }
+  for (const field of DERIVED_FIELDS) {
+    if (protocol[field] !== undefined) continue
+    if (overridden.includes(field)) return false
+    protocol[field] = found.protocol[field]
+  }
   const asked = buildNetworkPlan(
-    testnet,
+    { ...testnet, spec: { ...testnet.spec, protocol } },
     found.generation,
     found.protocol.epochBytes,
     found.evm?.chainId,
   )
   const accounts = { ...found.accounts, ...asked.accounts }
   return isDeepStrictEqual(found, { ...found, ...asked, accounts })
+}
+
+function resolveDerivedFields(
+  spec: Testnet['spec'],
+): Pick<ProtocolParameters, (typeof DERIVED_FIELDS)[number]> {
+  return { ...resolveTimeouts(spec), outboxWindow: resolveOutboxWindow(spec) }
 }
 
 function buildNetworkPlan(
@@ -174,8 +213,7 @@ function buildNetworkPlan(
     validatorsPerShard,
     protocol: {
       ...protocol,
-      ...resolveTimeouts(testnet.spec),
-      outboxWindow: resolveOutboxWindow(testnet.spec),
+      ...resolveDerivedFields(testnet.spec),
       epochBytes: protocol.epochBytes ?? chosenEpochBytes,
       reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
     },

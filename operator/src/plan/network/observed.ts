@@ -52,6 +52,11 @@ export interface ObservedGeneration {
   readonly placement?: Testnet['spec']['placement'] | undefined
   /** The regions that the generation emulates. Only a local testnet has any. */
   readonly regions?: Regions | undefined
+  /**
+   * The fields in which the Testnet overrode a derived default when the generation was created
+   * (`listOverriddenFields`). Left out, every field that the Testnet does not set keeps its value.
+   */
+  readonly overridden?: readonly string[] | undefined
   /** A successor's latest attempt to take over the ledger, as `recordAttempt` stored it. */
   readonly attempt?: AttemptRecord | undefined
   /**

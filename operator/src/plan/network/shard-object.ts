@@ -1,6 +1,6 @@
 import { API_VERSION } from '../../api/schema/field.ts'
 import type { Shard } from '../../api/shard.ts'
-import { ValidatorPod } from '../../api/testnet.ts'
+import { pickValidatorPod } from '../../api/testnet.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
 /** Converts the plan of one set of validators to its Shard object. */
@@ -42,7 +42,7 @@ export function toShardPlan(object: Shard): ShardPlan {
   const known = plans.get(object)
   if (known !== undefined) return known
   const { testnet, shard, cluster = null, ordinals, network, suspend } = object.spec
-  const pod = { ...ValidatorPod.parse(object.spec), ...(suspend === true && { suspend }) }
+  const pod = { ...pickValidatorPod(object.spec), ...(suspend === true && { suspend }) }
   const { name } = object.metadata
   const plan = { ...pod, name, shard, cluster, ordinals, network: { testnet, ...network } }
   plans.set(object, plan)

@@ -1,4 +1,4 @@
-import { type Testnet, ValidatorPod } from '../../api/testnet.ts'
+import { pickValidatorPod, type Testnet, type ValidatorPod } from '../../api/testnet.ts'
 import { hasDrawnSeats, type NetworkPlan } from './network-plan.ts'
 import { type Part, computePlacement } from './placement.ts'
 
@@ -40,7 +40,7 @@ export function planShardSets(
   network: NetworkPlan,
   parts: readonly Part[] = computePlacement(testnet),
 ): readonly ShardPlan[] {
-  const pod = ValidatorPod.parse(testnet.spec)
+  const pod = pickValidatorPod(testnet.spec)
   return parts.map((part) => {
     return { ...pod, ...part, name: formatShardSetName(network, part.shard), network }
   })

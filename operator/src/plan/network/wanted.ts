@@ -1,8 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
-import { resolveRegions } from '../../api/regions.ts'
+import { type Regions, resolveRegions } from '../../api/regions.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { Backend } from './disk-budget.ts'
-import { describesNetwork, type NetworkPlan, planFreshNetwork } from './network-plan.ts'
+import {
+  describesNetwork,
+  type NetworkPlan,
+  planFreshNetwork,
+  ROUND_TRIPS_FIELD,
+} from './network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { type Part, computePlacement } from './placement.ts'
 import { placementKey } from './shard-plan.ts'
@@ -44,9 +49,8 @@ export function deriveWantedNetwork(
   for (const found of observed.generations) {
     const placed = placedParts(desired, found)
     const isInPlace =
-      placed.every((part) => places.has(placementKey(part))) &&
-      isDeepStrictEqual(found.regions, regions)
-    if (!isInPlace || !describesNetwork(desired, found.network))
+      placed.every((part) => places.has(placementKey(part))) && isInRegions(desired, regions, found)
+    if (!isInPlace || !describesNetwork(desired, found.network, found.overridden ?? []))
       outdated.set(found.network.generation, placed)
   }
   const newest = observed.generations.at(-1)?.network.generation ?? 0
@@ -61,6 +65,21 @@ export function isGenerationWanted(
   { network }: ObservedGeneration,
 ): boolean {
   return !outdated.has(network.generation)
+}
+
+/**
+ * Whether a generation emulates the Testnet's regions. It keeps the round trips that the bundled
+ * table had when it was created.
+ */
+function isInRegions(
+  { spec }: Testnet,
+  asked: Regions | undefined,
+  { regions, overridden = [] }: ObservedGeneration,
+): boolean {
+  if (asked === undefined || regions === undefined) return asked === regions
+  if (asked.by !== regions.by || !isDeepStrictEqual(asked.names, regions.names)) return false
+  if (spec.placement.roundTrips === undefined) return !overridden.includes(ROUND_TRIPS_FIELD)
+  return isDeepStrictEqual(asked.roundTripsMs, regions.roundTripsMs)
 }
 
 /** The placement that a generation was created with, which the Testnet may no longer describe. */

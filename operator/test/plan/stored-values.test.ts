@@ -1,0 +1,81 @@
+/**
+ * An earlier release is played by its stored data: a network whose chosen values are not today's
+ * defaults, and a document with a value that today's rules refuse.
+ */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseServedDocument } from '../../src/api/cluster-object.ts'
+import { resolveRegions, type Testnet } from '../../src/api/index.ts'
+import { NOTHING_OBSERVED, type ObservedTestnet, planTestnet } from '../../src/plan/index.ts'
+import { listOverriddenFields } from '../../src/plan/network/network-plan.ts'
+import { carriedOut, testnetWith } from './model.ts'
+
+const EARLIER_DEFAULTS = { outboxWindow: 4_096, viewTimeoutMs: 3_000, networkDelayMs: 150 }
+
+/** Runs a Testnet's first network, which gets the record that a backend writes for `stated`. */
+function create(made: Testnet, stated = made): ObservedTestnet {
+  const observed = carriedOut(planTestnet(made, NOTHING_OBSERVED), NOTHING_OBSERVED)
+  const generations = observed.generations.map((each) => {
+    const overridden = listOverriddenFields(stated, each.network)
+    return { ...each, overridden, regions: resolveRegions(made.spec.placement) }
+  })
+  return { ...observed, generations }
+}
+
+function listCreated(desired: Testnet, observed: ObservedTestnet) {
+  const { actions } = planTestnet(desired, observed)
+  return actions.flatMap((action) => (action.kind === 'createNetwork' ? [action.network] : []))
+}
+
+for (const reshard of ['Live', 'Recreate'])
+  test(`a network keeps the defaults that it was created with, under ${reshard}`, () => {
+    const desired = testnetWith({ reshard })
+    const observed = create(testnetWith({ reshard, protocol: EARLIER_DEFAULTS }), desired)
+    const unrecorded = observed.generations.map((each) => ({ ...each, overridden: undefined }))
+    for (const backend of ['pods', 'local'] as const)
+      for (const found of [observed, { ...observed, generations: unrecorded }])
+        assert.deepEqual(planTestnet(desired, found, backend).actions, [])
+
+    const edited = testnetWith({ reshard, shards: 4 })
+    const [next] = listCreated(edited, observed)
+    assert.deepEqual(next?.protocol, listCreated(edited, NOTHING_OBSERVED)[0]?.protocol)
+  })
+
+for (const [field, value] of Object.entries(EARLIER_DEFAULTS))
+  test(`setting ${field} is an edit, and so is removing it again`, () => {
+    const plain = testnetWith({})
+    const stated = testnetWith({ protocol: { [field]: value } })
+    assert.equal(listCreated(stated, create(plain)).length, 1)
+    assert.equal(listCreated(stated, create(stated)).length, 0)
+    assert.equal(listCreated(plain, create(stated)).length, 1)
+  })
+
+test('removing a field that was set to its default is no edit', () => {
+  const stated = testnetWith({ protocol: { viewTimeoutMs: 2_000 } })
+  assert.deepEqual(listCreated(testnetWith({}), create(stated)), [])
+})
+
+test('a network keeps the round trips of an earlier bundled table, but not of a removed one', () => {
+  const regions = ['aws-us-east-1', 'aws-eu-west-1']
+  const bundled = testnetWith({ placement: { regions } })
+  const roundTrips = `a,b,roundTripMs\n${regions.join()},300`
+  const own = testnetWith({ placement: { regions, roundTrips } })
+  assert.equal(listCreated(bundled, create(own, bundled)).length, 0)
+  assert.equal(listCreated(bundled, create(own)).length, 1)
+  assert.equal(listCreated(own, create(bundled)).length, 1)
+})
+
+test('the operator goes on with a Testnet that breaks a later rule, and refuses a new one', () => {
+  const { spec, ...header } = testnetWith({})
+  const evm = { alloc: { ['ab'.repeat(20)]: { storage: { 10: 'not hexadecimal' } } } }
+  const changed = { genesis: { ...spec.genesis, evm }, corsOrigins: ['no origin'] }
+  const object = { ...header, metadata: { name: 'demo' }, spec: { ...spec, ...changed } }
+  assert.equal(parseServedDocument(object), null)
+
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] }
+  const stored = parseServedDocument({ ...object, status })
+  assert.ok(stored?.kind === 'Testnet')
+  assert.partialDeepStrictEqual(stored.spec, changed)
+  assert.deepEqual(planTestnet(stored, create(stored)).actions, [])
+  assert.equal(parseServedDocument({ ...object, status, spec: { shards: 'two' } }), null)
+})
