@@ -152,7 +152,7 @@ export function newChainId(launchedAtMs: number, generation: number): number {
 }
 
 /**
- * Builds the `evm` section of a genesis. `alloc` has passed the schema, or is absent for the
+ * Builds the `evm` section of a genesis. `alloc` was accepted once, or is absent for the
  * default accounts.
  */
 export function buildEvmParameters(settings: EvmSettings, alloc: Alloc | undefined): EvmParameters {
@@ -167,9 +167,8 @@ export function fundsTestAccount(alloc: Alloc | undefined): boolean {
 
 function normaliseAlloc(alloc: Alloc | undefined): EvmParameters['alloc'] {
   const funded = TEST_ADDRESSES.map((address) => [address, { balance: TEST_BALANCE }] as const)
-  return readAlloc(alloc ?? Object.fromEntries(funded), (path, expected) => {
-    throw new RangeError(`${['alloc', ...path].join('.')}: expected ${expected}`)
-  })
+  // An earlier release may have accepted what a rule refuses now, and its genesis has to stay.
+  return readAlloc(alloc ?? Object.fromEntries(funded), () => undefined)
 }
 
 /** Converts an `alloc` to the one form that a genesis has, ordered by address. */
@@ -219,11 +218,11 @@ function readStorage(storage: Readonly<Record<string, string>>, refuse: Refuse) 
     )
     if (slot === undefined || value === undefined)
       refuse(['storage', entry[0]], `a slot and a value of ${WORD}`)
-    // YAML turns the key 0x10 without quotes into 16, which would be read as the slot 0x16.
-    else if (/^[1-9]\d{1,20}$/.test(entry[0]))
-      refuse(['storage', entry[0]], 'a slot in quotes that begins with 0x')
     else if (words.has(`0x${slot}`)) refuse(['storage', entry[0]], 'each slot once')
     else words.set(`0x${slot}`, `0x${value}`)
+    // YAML turns the key 0x10 without quotes into 16, which would be read as the slot 0x16.
+    if (/^[1-9]\d{1,20}$/.test(entry[0]))
+      refuse(['storage', entry[0]], 'a slot in quotes that begins with 0x')
   }
   return new Map([...words].filter(([, value]) => BigInt(value) !== 0n))
 }

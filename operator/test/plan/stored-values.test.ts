@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseServedDocument } from '../../src/api/cluster-object.ts'
-import { resolveRegions, type Testnet } from '../../src/api/index.ts'
+import { buildEvmParameters, resolveRegions, type Testnet } from '../../src/api/index.ts'
 import { NOTHING_OBSERVED, type ObservedTestnet, planTestnet } from '../../src/plan/index.ts'
 import { listOverriddenFields } from '../../src/plan/network/network-plan.ts'
 import { carriedOut, testnetWith } from './model.ts'
@@ -67,7 +67,9 @@ test('a network keeps the round trips of an earlier bundled table, but not of a 
 
 test('the operator goes on with a Testnet that breaks a later rule, and refuses a new one', () => {
   const { spec, ...header } = testnetWith({})
-  const evm = { alloc: { ['ab'.repeat(20)]: { storage: { 10: 'not hexadecimal' } } } }
+  // Release 0.4.0 read this slot as 0x10.
+  const address = `0x${'ab'.repeat(20)}`
+  const evm = { alloc: { [address]: { nonce: 1, storage: { 10: '07' } } } }
   const changed = { genesis: { ...spec.genesis, evm }, corsOrigins: ['no origin'] }
   const object = { ...header, metadata: { name: 'demo' }, spec: { ...spec, ...changed } }
   assert.equal(parseServedDocument(object), null)
@@ -77,5 +79,9 @@ test('the operator goes on with a Testnet that breaks a later rule, and refuses 
   assert.ok(stored?.kind === 'Testnet')
   assert.partialDeepStrictEqual(stored.spec, changed)
   assert.deepEqual(planTestnet(stored, create(stored)).actions, [])
+  const settings = { chains: 1, chainId: 1, gasLimit: 20_000_000, cellsMax: 1_024 }
+  const { alloc } = buildEvmParameters(settings, stored.spec.genesis.evm?.alloc)
+  const word = (digits: string) => `0x${digits.padStart(64, '0')}`
+  assert.deepEqual(alloc[address]?.storage, { [word('10')]: word('07') })
   assert.equal(parseServedDocument({ ...object, status, spec: { shards: 'two' } }), null)
 })
