@@ -1,6 +1,6 @@
 module shardnet.dev/e2e/cluster/cosmos
 
-go 1.26.0
+go 1.27.0
 
 require (
 	cosmossdk.io/depinject v1.2.1
