@@ -94,7 +94,10 @@ export async function runCliArguments(
   end: (code: ExitCode) => void,
 ): Promise<void> {
   const program = createCliProgram(end)
+  const isRun = ['start', 'load', 'sweep'].includes(words[0] ?? '')
+  const outputs = isRun ? await import('./commands/outputs.ts') : null
   try {
+    await outputs?.setEarlierOutputsAside(words)
     refuseUnknownOptions(program, words)
     if (words.length === 0) program.outputHelp()
     else await program.parseAsync(words, { from: 'user' })
@@ -108,9 +111,8 @@ export async function runCliArguments(
       process.stderr.write(`See: ${formatHelpCommand(program, words)}\n`)
     end(code)
     if (text === '') return
-    const { writeErrorReport } = await import('./results/results.ts')
     // The folder may be what the error is about.
-    await writeErrorReport(words, text).catch(() => undefined)
+    await outputs?.writeErrorOutputs(words, text).catch(() => undefined)
   }
 }
 

@@ -251,6 +251,30 @@ test('a run in a cluster, and its report afterwards, end with the exit code of i
   })
 })
 
+test('a sweep deletes its Testnets, but only suspends one that failed its safety check', async (context) => {
+  const { state, run } = await startClusters(context)
+  const testnet = { metadata: { name: 'one' } }
+  for (const kind of ['passed', 'failed'] as const) {
+    const text = JSON.stringify({ ...exampleResult(), safety: { kind, findings: [], facts: [] } })
+    const usual = clusterWith(() => ({ verdict: 'Any', result: 'stored' }), kind)
+    state.requests.length = 0
+    state.answer = (method, path) => {
+      if (path.endsWith('/testnets')) return [200, { ...testnet, items: [testnet] }]
+      if (path.endsWith('/testnets/one')) return method === 'PATCH' ? [200, testnet] : [404]
+      if (!path.endsWith('/stored')) return usual(method, path)
+      return [200, { binaryData: { 'result.json.gz': gzipSync(text).toString('base64') } }]
+    }
+    const { output, errors } = await run(`sweep --cluster --vary rate=20,30 --out ${kind}`)
+    const changes = state.requests.flatMap(
+      (each) => /(DELETE|PATCH) .*\/testnets\/one/.exec(each)?.[1] ?? [],
+    )
+    const verb = kind === 'failed' ? 'PATCH' : 'DELETE'
+    assert.doesNotMatch(output, /no result/)
+    assert.deepEqual(changes, [verb, verb], output + errors)
+  }
+  assert.deepEqual(state.created.at(-1), { spec: { suspend: true, ttl: null, idleAfter: null } })
+})
+
 test('load --cluster sends a local file in a ConfigMap that goes with its LoadTest', async (context) => {
   const { local, state, run } = await startClusters(context)
   await writeFile(join(local.home, 'day.csv'), 'from,to\na,b\n')

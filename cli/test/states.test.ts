@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict'
-import { globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { type ObservedStatus, observeLocalTestnet } from '@shardnet/operator/local'
@@ -177,4 +185,18 @@ test('with several testnets, resuming or removing needs a name, and ls lists a d
   await testnet.expect('up', /^2 .*--name: expected one of a, b/)
   await testnet.expect('down --remove-data', /^2 .*TESTNET: expected the testnet/)
   await testnet.expect('ls', /^0 .*\na +Unknown: Unreadable.*\nb +Unknown: Unreadable/)
+})
+
+test('the data of a failed safety check stays until the user removes it', async (context) => {
+  const testnet = LocalTestnet.forTest(context, { name: 'st' })
+  const start = 'start --name st --shards 1 --mode dense --rate 20 --duration 2s --out run'
+  await testnet.expect(start, /the next start replaces it/)
+  const [log = ''] = globSync(join(testnet.home, 'testnets/st/**/validator-0/data/log/*.log'))
+  const damaged = readFileSync(log).fill(0xff, 2_000, 2_100)
+  writeFileSync(log, damaged)
+  await testnet.expect('down st --check', /^1 /)
+  await testnet.expect(start, /^2 .*a new run would discard.*--remove-data/s)
+  assert.deepEqual(readFileSync(log), damaged)
+  await testnet.expect('down st --remove-data', /^0 /)
+  await testnet.expect(start, /the next start replaces it/)
 })

@@ -184,3 +184,16 @@ test('a sweep overwrites no file that it did not write', async (context) => {
   )
   assert.deepEqual(readdirSync(join(user.home, 'out')), ['sweep.csv'])
 })
+
+test('a sweep makes the runs of another build again, in the same folders', async (context) => {
+  const user = LocalTestnet.forTest(context)
+  const line = 'sweep --simulate --shards 1 --duration 3s --vary rate=20,30 --out out'
+  await user.expect(line, /^0 /)
+  const folder = join('out', rowsIn(user, 'out')[0]?.['folder'] ?? '')
+  const other = { ...user.resultIn(folder), build: 'another' }
+  writeFileSync(join(user.home, folder, 'result.json'), JSON.stringify(other))
+  await user.expect(line, /Results of 1 are in its folder[^]*2 of 2: rate=20/)
+  assert.notEqual(user.resultIn(folder).build, 'another')
+  assert.deepEqual(user.resultIn(join(folder, '.earlier')), other)
+  assert.equal(readdirSync(join(user.home, 'out/runs')).length, 2)
+})

@@ -1,8 +1,9 @@
+import { describeResultRefusal, parseStoredResult } from '@shardnet/load-generator/schema'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { resolveUserPath } from '../process/place.ts'
-import { checkOverwritesUserFiles } from '../results/report-files.ts'
+import { checkOverwritesUserFiles, followLinks, isResultFile } from '../results/report-files.ts'
 import {
   checkNoGzipSuffix,
   isStream,
@@ -39,7 +40,8 @@ export function checkOutputPaths({
   else if (json !== undefined && json !== '-' && !holdsOnlyOutput(resolveUserPath(json))) {
     const got = `${JSON.stringify(json)}, which exists and has other content`
     problems.push(formatFlagProblem('--json', 'a new file, one that --json wrote, or -', got))
-  }
+  } else if (json !== undefined && json !== '-')
+    problems.push(...checkUnreadableResult(resolveUserPath(json)))
   if (out === '-' || (out !== undefined && !isWritableFolder(resolveUserPath(out, '--out'))))
     problems.push(formatFlagProblem('--out', 'a folder that can be written', JSON.stringify(out)))
   else if (out !== undefined) {
@@ -47,6 +49,14 @@ export function checkOutputPaths({
     problems.push(...checkOverwritesUserFiles(files))
   }
   return problems
+}
+
+/** Returns an error line if `--json` would overwrite a result that this build cannot read. */
+function checkUnreadableResult(file: string): readonly string[] {
+  if (isStream(file) || !isResultFile(followLinks(file))) return []
+  const reading = parseStoredResult(readFileArgument(file))
+  if (reading.kind === 'read') return []
+  return [`--json: ${file} is not overwritten: ${describeResultRefusal(reading)}`]
 }
 
 /**

@@ -16,6 +16,7 @@ import { dirname } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { formatFlagProblem, InputError } from '../process/input-error.ts'
 import { locateInputFile, mayWrite, resolveUserPath } from '../process/place.ts'
+import { followLinks, replaceFile } from '../results/report-files.ts'
 
 const UNREADABLE: ReadonlySet<unknown> = new Set(['ENOENT', 'EISDIR', 'EACCES', 'ENOTDIR'])
 const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_BUFFER_TOO_LARGE', 'ERR_FS_FILE_TOO_LARGE'])
@@ -130,8 +131,9 @@ export function writeFileArgument(
     return
   }
   const path = resolveUserPath(file)
+  if (mayReplace && !isStream(path)) return replaceFile(path, content)
   mkdirSync(dirname(path), { recursive: true })
-  const flag = mayReplace || isStream(path) ? 'w' : 'wx'
+  const flag = isStream(path) ? 'w' : 'wx'
   // A new file may be the only copy of its data, such as a snapshot.
   const flush = flag === 'wx'
   writeFileSync(path, content, { flag, flush })
@@ -170,7 +172,9 @@ export function isStream(path: string): boolean {
 /** Whether the file can be written or created. */
 export function isWritableFile(file: string): boolean {
   if (!existsSync(file)) return isWritableFolder(dirname(file))
-  return !statSync(file).isDirectory() && mayWrite(file)
+  if (statSync(file).isDirectory() || !mayWrite(file)) return false
+  // A plain file is replaced by a rename in its folder.
+  return isStream(file) || mayWrite(dirname(followLinks(file)))
 }
 
 /** Whether the folder can be written to or created. */

@@ -25,6 +25,7 @@ import {
   listValidatorPods,
   deleteTestnet,
   followLoadTest,
+  keepTestnetSuspended,
   readResult,
   UserCluster,
 } from '@shardnet/operator/user'
@@ -70,6 +71,8 @@ export class ClusterBackend implements PersistentBackend {
   readonly #cluster: UserCluster
   /** The Testnets that were created for a single load. Their LoadTests are deleted after it. */
   readonly #singleLoadTestnets = new Set<string>()
+  /** Those of them whose safety check failed, and whose volumes are the evidence. */
+  readonly #unsafeTestnets = new Set<string>()
 
   /**
    * Opens the cluster and namespace that the flags choose.
@@ -124,7 +127,9 @@ export class ClusterBackend implements PersistentBackend {
     context.steps.say(`LoadTest ${name} was created.`)
     let isKept = !this.#singleLoadTestnets.has(loadTest.spec.testnet)
     try {
-      return await this.#awaitResult(name, context)
+      const result = await this.#awaitResult(name, context)
+      if (!isKept && result.safety.kind === 'failed') this.#unsafeTestnets.add(testnet)
+      return result
     } catch (error) {
       if (isInterruption(error, context.signal)) {
         isKept = false
@@ -137,6 +142,13 @@ export class ClusterBackend implements PersistentBackend {
   }
 
   async stop(name: string, { view, signal }: RunContext) {
+    if (this.#unsafeTestnets.delete(name)) {
+      await keepTestnetSuspended(this.#cluster, name)
+      view.say(
+        `Testnet ${name} failed its safety check. It is suspended, and keeps its volumes until you delete it.`,
+      )
+      return null
+    }
     view.flash(`Deleting Testnet ${name}`)
     if (!(await deleteTestnet(this.#cluster, name, signal)))
       view.say(`Testnet ${name} is deleted, but its pods have not ended yet.`)

@@ -256,7 +256,7 @@ export class LocalBackend implements PersistentBackend {
       steps.phase('Stopping the validators')
       await launched.stop()
       steps.phase('Checking the files of all validators')
-      return auditStoppedTestnet(await fetchLocalStatus(this.#place, launched.name))
+      return auditStoppedTestnet(this.#place, launched.name)
     }
     return {
       access: await readLocalTestnetAccess(status),

@@ -41,7 +41,7 @@ import {
   startProgramHost,
 } from '@shardnet/operator/program'
 import { must } from '@shardnet/protocol/primitives'
-import { mkdirSync } from 'node:fs'
+import { renameSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readTransactionsFile } from '../arguments/typed-file.ts'
@@ -80,6 +80,7 @@ export class ProgramRun {
   readonly #host: ProgramHost
   readonly #isIsolated = findMissingNamespaceSupport() === null
   #started: StartedNetwork | undefined
+  #hasDisagreed = false
 
   /**
    * Claims the program's folder and starts its host process.
@@ -142,6 +143,7 @@ export class ProgramRun {
       counting: { ...figures.counting, perCoreSecondUsed },
       chain: { ...chain, ...(found && noteRecovery(chain, found)), program },
     }
+    this.#hasDisagreed = (whole.chain?.agreement.findings.length ?? 0) > 0
     const events = listProgramEvents(whole, load.loadTest, {
       ended,
       upgrades: started.upgrades,
@@ -156,10 +158,12 @@ export class ProgramRun {
   }
 
   async stop(): Promise<TestnetData> {
-    const folder = this.#folder
     this.#started?.watch.close()
     this.#started?.upgrades.close()
     await this.#host.stop()
+    // The data of validators that disagree is evidence, which the next run would replace.
+    const folder = this.#hasDisagreed ? `${this.#folder}.disagreed-${Date.now()}` : this.#folder
+    renameSync(this.#folder, folder)
     releaseFolderLock(folder)
     const remove = async () => (removeScriptsFolder(folder), [])
     return { name: this.#testnet.metadata.name, folder, remove }

@@ -17,7 +17,7 @@ import {
   writeFaultsFile,
   writeReport,
 } from '../results/results.ts'
-import { removeStaleRunFiles } from '../results/report-files.ts'
+import { clearReportFolder, readsFaultsFile } from '../results/earlier-outputs.ts'
 import { openRunView } from '../view/run-view.ts'
 import { formatResultSummary } from '../view/summary.ts'
 import type { Backend, Load, Run, RunContext, TestnetData } from './backend.ts'
@@ -131,7 +131,7 @@ export async function measureAndReport(
   measure: (context: RunContext, folder: string) => Promise<LoadResult | null>,
 ): Promise<ExitCode> {
   const files = await createReportFolder(session.out)
-  removeStaleRunFiles(files.folder)
+  clearReportFolder(files.folder, readsFaultsFile([session.command]))
   if (session.drawn !== undefined)
     chooseTextOutputStream(session.json).write(
       `Faults ${await writeFaultsFile(files, session.drawn)}\n`,

@@ -1,11 +1,6 @@
 import type { Command } from 'commander'
 import { measureFolderBytes } from '@shardnet/node/folder-size'
-import {
-  buildSuggestedCommands,
-  listTestnets,
-  LocalError,
-  fetchLocalStatus,
-} from '@shardnet/operator/local'
+import { buildSuggestedCommands, listTestnets, LocalError } from '@shardnet/operator/local'
 import { withTestnetArgument } from '../arguments/command.ts'
 import { resolveTestnetName } from '../arguments/testnet-name.ts'
 import { type ExitCode, exitCode, SAFETY_EXIT_CODES } from '../process/exit-code.ts'
@@ -83,7 +78,7 @@ async function stopTestnet(name: string, flags: DownFlags): Promise<ExitCode> {
 
 async function checkStopped(name: string): Promise<ExitCode> {
   const { auditStoppedTestnet } = await import('../testnet/safety.ts')
-  const safety = await auditStoppedTestnet(await fetchLocalStatus(resolveLocalPaths(), name))
+  const safety = await auditStoppedTestnet(resolveLocalPaths(), name)
   process.stdout.write(formatSafetyCheck(safety))
   return SAFETY_EXIT_CODES[safety.kind]
 }

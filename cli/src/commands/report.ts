@@ -123,14 +123,12 @@ async function list(flags: ReportFlags): Promise<ExitCode> {
 }
 
 async function show(typed: string | undefined, flags: ReportFlags): Promise<ExitCode> {
-  const { computeRunExitCode, createReportFolder, writeReport } =
-    await import('../results/results.ts')
+  const { computeRunExitCode, restoreReport } = await import('../results/results.ts')
   const { formatResultSummary } = await import('../view/summary.ts')
   const { page, result } = await (await openPersistentBackend(flags)).report(typed)
   const stream = chooseTextOutputStream(flags.json)
   stream.write(`${result.name}, ${result.startedAt}\n${formatResultSummary(result, stream)}\n`)
-  const files = flags.out === undefined ? null : await createReportFolder(flags.out)
-  if (files !== null) await writeReport(files, result)
+  const files = flags.out === undefined ? null : await restoreReport(flags.out, result)
   const link = files?.reportFile ?? page
   stream.write(link === null ? '\nFor its page, add: --out DIR\n' : `\n${link}\n`)
   if (flags.json !== undefined) writeJson(flags.json, result)
@@ -142,7 +140,7 @@ async function show(typed: string | undefined, flags: ReportFlags): Promise<Exit
  * one.
  */
 async function fetchAll(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
-  const { createReportFolder, writeReport } = await import('../results/results.ts')
+  const { restoreReport } = await import('../results/results.ts')
   if (flags.cluster !== true)
     throwIfProblems([
       formatFlagProblem('--cluster', 'this flag: local reports need no fetching', 'none'),
@@ -154,8 +152,7 @@ async function fetchAll(names: readonly string[], flags: ReportFlags): Promise<E
       process.stderr.write(`shardnet: ${problem}\n`)
       continue
     }
-    const files = await createReportFolder(join(flags.out ?? reportsHome(), name))
-    await writeReport(files, result)
+    const files = await restoreReport(join(flags.out ?? reportsHome(), name), result)
     process.stdout.write(`${files.reportFile}\n`)
   }
   if (reports.length === 0) process.stdout.write(`No reports in ${backend.reportsPlace}.\n`)

@@ -114,7 +114,9 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
       if (result === null || data === null) return result
       const logs = join(reportFolder, LOGS_FOLDER)
       if (program || result.verdict.kind === 'failed') afterword = `Logs   ${logs}\n`
-      if (!program) afterword += describeTestnetData(data)
+      if (!program) afterword += describeTestnetData(data, result.safety.kind === 'failed')
+      else if (result.chain?.agreement.findings.length)
+        afterword += `Data   ${data.folder} (${KEPT})\n`
       return result
     },
   )
@@ -142,10 +144,13 @@ function withWarmUp(loadTest: LoadTest): LoadTest {
   return { ...loadTest, spec: { ...loadTest.spec, arrivals: { ...arrivals, schedule } } }
 }
 
-function describeTestnetData({ name, folder }: TestnetData): string {
+const KEPT = 'it stays until you remove it'
+
+function describeTestnetData({ name, folder }: TestnetData, isKept: boolean): string {
+  const fate = isKept ? KEPT : 'the next start replaces it'
   const { up, removeData } = buildSuggestedCommands(name)
   return [
-    `Data   ${folder} (${formatByteSize(measureFolderBytes(folder))}; the next start replaces it)`,
+    `Data   ${folder} (${formatByteSize(measureFolderBytes(folder))}; ${fate})`,
     `       To resume the testnet and keep its data: ${up}`,
     `       To remove it: ${removeData}\n`,
   ].join('\n')

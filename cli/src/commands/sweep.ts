@@ -108,7 +108,8 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
   for (const point of points) await backend.dryRun?.(point)
   // A sweep of a program does not resume, and should not replace the results of an earlier build.
   const ids = points.map(({ id, testnet }) => (testnet.spec.program ? Date.now() : id))
-  const name = `sweep-${hash('sha256', ids.join(), 'hex').slice(0, 8)}`
+  const build = (await import('../sweep/build-hash.ts')).hashBuild()
+  const name = `sweep-${hash('sha256', [build, ...ids].join(), 'hex').slice(0, 8)}`
   const folder = resolveUserPath(flags.out ?? join(reportsHome(), name), '--out')
   const command = formatCommand(process.argv.slice(2))
   const isSearch = runs.some(({ load }) => load.loadTest.spec.search !== undefined)
@@ -121,5 +122,12 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
     repeats,
     baseline: baseline && { ...baseline, ...options },
   }
-  return runSweep({ sweep: planned, planned: runs, folder, backend, retries: flags.retry === true })
+  return runSweep({
+    sweep: planned,
+    planned: runs,
+    folder,
+    backend,
+    build,
+    retries: flags.retry === true,
+  })
 }

@@ -1,8 +1,21 @@
-import { type OwnFiles, listShardnetFiles, removeShardnetFiles } from '@shardnet/operator/local'
+import { type OwnFiles, removeShardnetFiles } from '@shardnet/operator/local'
 import { LOG_MARK } from '@shardnet/operator/program'
-import { closeSync, globSync, lstatSync, mkdirSync, openSync, readSync, unlinkSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
-import { basename, extname, join } from 'node:path'
+import { randomUUID } from 'node:crypto'
+import {
+  closeSync,
+  globSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { basename, dirname, extname, join, resolve } from 'node:path'
 import { formatFlagProblem, throwIfProblems } from '../process/input-error.ts'
 
 const HEAD_BYTES = 2_048
@@ -15,6 +28,8 @@ const CI_HEAD = /^(?:<\?xml.*\n)?<!-- shardnet report -->/
 
 /** The name of the subfolder of a report that holds its validators' logs. */
 export const LOGS_FOLDER = 'logs'
+/** The name of the subfolder that holds the outputs of the run before. */
+export const EARLIER = '.earlier'
 const PROGRAM_LOGS = '{setup,check,validator-*}.log'
 
 /** The first line of `faults.yaml`, by which it is recognised as shardnet's file. */
@@ -40,7 +55,13 @@ const isReportHead: HeadTest = (name, head) => {
   return (extension === '.json' ? RESULT_HEAD : PAGE_TITLE).test(head)
 }
 
-function hasHead(file: string, isOwn: HeadTest): boolean {
+/** Whether a file of any name is a result of any format. */
+export function isResultFile(file: string): boolean {
+  return hasHead(file, (_, head) => RESULT_HEAD.test(head))
+}
+
+/** Whether a path is a plain file whose first bytes pass a test. */
+export function hasHead(file: string, isOwn: HeadTest): boolean {
   if (lstatSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false
   const descriptor = openSync(file, 'r')
   try {
@@ -52,23 +73,11 @@ function hasHead(file: string, isOwn: HeadTest): boolean {
 }
 
 const LOG_FILES: OwnFiles = { files: /\.log$/, isOwn: isReportFile }
-const REPORT_FILES: OwnFiles = {
+/** The files of a report that shardnet wrote. */
+export const REPORT_FILES: OwnFiles = {
   files: /^(?:result\.json|report\.html|summary\.md|junit\.xml|faults\.yaml)$/,
   isOwn: isReportFile,
   folders: [[new RegExp(`^${LOGS_FOLDER}$`), LOG_FILES]],
-}
-
-/**
- * Removes the logs that an earlier run has left in the folder of a report, and the files that a CI
- * job would show as the verdict of a run that ends without one.
- */
-export function removeStaleRunFiles(folder: string): void {
-  for (const name of ['summary.md', 'junit.xml'])
-    if (isReportFile(join(folder, name))) unlinkSync(join(folder, name))
-  const logs = join(folder, LOGS_FOLDER)
-  const isFolder = lstatSync(logs, { throwIfNoEntry: false })?.isDirectory() === true
-  if (isFolder && listShardnetFiles(logs, LOG_FILES).length > 0)
-    removeShardnetFiles(logs, LOG_FILES)
 }
 
 /**
@@ -95,9 +104,16 @@ export async function writeLogFile(folder: string, name: string, text: string): 
   return file
 }
 
-/** Removes a report, and its folder if that is empty then. Returns the paths that stay. */
+/**
+ * Removes a report with the one before it, and its folder if that is empty then. Returns the paths
+ * that stay.
+ */
 export function removeReport(folder: string): readonly string[] {
-  return removeShardnetFiles(folder, REPORT_FILES)
+  const { folders = [] } = REPORT_FILES
+  return removeShardnetFiles(folder, {
+    ...REPORT_FILES,
+    folders: [...folders, [/^\.earlier$/, REPORT_FILES]],
+  })
 }
 
 /**
@@ -125,8 +141,8 @@ export function checkOverwritesUserFiles(
  * Checks that writing these files would overwrite none of the user's.
  * @throws {InputError} with the lines of {@link checkOverwritesUserFiles}.
  */
-export function requireReplaceableFiles(files: readonly string[]): void {
-  throwIfProblems(checkOverwritesUserFiles(files))
+export function requireReplaceableFiles(files: readonly string[], isOwn = isReportHead): void {
+  throwIfProblems(checkOverwritesUserFiles(files, isOwn))
 }
 
 /**
@@ -135,5 +151,30 @@ export function requireReplaceableFiles(files: readonly string[]): void {
  */
 export async function writeReportFile(file: string, text: string | Uint8Array): Promise<void> {
   requireReplaceableFiles([file])
-  await writeFile(file, text)
+  replaceFile(file, text)
+}
+
+/**
+ * Writes a file under another name and renames it, so that a full disk or a kill leaves it whole or
+ * as it was. It creates the folder, and keeps the permissions of the file that it replaces.
+ */
+export function replaceFile(path: string, content: string | Uint8Array): void {
+  const file = followLinks(path)
+  const temporary = join(dirname(file), `.shardnet-${randomUUID()}.new`)
+  const mode = lstatSync(file, { throwIfNoEntry: false })?.mode ?? 0o666
+  mkdirSync(dirname(file), { recursive: true })
+  try {
+    writeFileSync(temporary, content, { flag: 'wx', mode, flush: true })
+    renameSync(temporary, file)
+  } finally {
+    rmSync(temporary, { force: true })
+  }
+}
+
+/** Returns the file that a path leads to, which need not exist. A rename would replace a link. */
+export function followLinks(path: string): string {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path
+  // This throws for a loop of links.
+  statSync(path, { throwIfNoEntry: false })
+  return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)))
 }

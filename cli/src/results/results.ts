@@ -6,19 +6,22 @@
  *
  * `--out` may name a folder in which the user has files of the same names. So `report-files.ts`
  * tells by a file's first bytes whether shardnet wrote it, and refuses to replace or remove one
- * with other content. `stored-reports.ts` lists and reads the reports that are kept.
+ * with other content. `earlier-outputs.ts` moves an earlier report aside before a run, and
+ * `stored-reports.ts` lists and reads the reports that are kept.
  */
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { FaultPlan } from '@shardnet/operator/api'
-import { existsSync, rmdirSync } from 'node:fs'
+import { rmdirSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
+import { isDeepStrictEqual } from 'node:util'
 import { stringify } from 'yaml'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { reportsHome, resolveUserPath } from '../process/place.ts'
+import { setReportAside } from './earlier-outputs.ts'
 import { FAULTS_HEAD, requireReplaceableFiles, writeReportFile } from './report-files.ts'
+import { readStoredResult } from './stored-reports.ts'
 
 /** The paths of a report's folder and files. */
 export interface ReportFiles {
@@ -86,32 +89,41 @@ async function createTimestampedFolder(): Promise<string> {
 
 /** Writes a result, its page and its files for CI. */
 export async function writeReport(files: ReportFiles, result: LoadResult): Promise<void> {
+  await writeReportFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
+  await writeRenderedFiles(files, result)
+}
+
+async function writeRenderedFiles(files: ReportFiles, result: LoadResult): Promise<void> {
   const { renderJunit, renderReport, renderMarkdownSummary } =
     await import('@shardnet/load-generator')
-  await writeReportFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
   await writeReportFile(files.reportFile, renderReport(result))
   await writeReportFile(files.summaryFile, renderMarkdownSummary(result))
   await writeReportFile(files.junitFile, renderJunit(result))
 }
 
 /**
- * Writes the error of `start` or `load` as the files for CI, if the folder of `--out` exists. A job
- * would otherwise show no cause, or the verdict of an earlier run.
- * @param words the command line, which may be invalid.
+ * Writes a stored result as a report. A folder that holds this result keeps its `result.json`, which
+ * may be of an earlier format, and its logs. Any other report in it is moved aside.
  */
-export async function writeErrorReport(words: readonly string[], text: string): Promise<void> {
-  if (words[0] !== 'start' && words[0] !== 'load') return
-  const options = { out: { type: 'string' } } as const
-  const { out } = parseArgs({ args: [...words], options, strict: false }).values
-  if (typeof out !== 'string' || !existsSync(resolveUserPath(out))) return
-  const files = resolveReportFiles(resolveUserPath(out))
+export async function restoreReport(out: string, result: LoadResult): Promise<ReportFiles> {
+  const files = await createReportFolder(out)
+  const { result: present } = await readStoredResult(files.folder)
+  if (isDeepStrictEqual(present, result)) await writeRenderedFiles(files, result)
+  else {
+    setReportAside(files.folder)
+    await writeReport(files, result)
+  }
+  return files
+}
+
+/** Writes the error of a command as the files for CI, in which a job would else show no cause. */
+export async function writeErrorReport(folder: string, text: string): Promise<void> {
   const { renderErrorFiles } = await import('@shardnet/load-generator')
-  const stale = existsSync(files.resultFile)
-    ? '\nresult.json and report.html are of an earlier run.'
-    : ''
-  const { summary, junit } = renderErrorFiles(`${text}${stale}`)
-  await writeReportFile(files.summaryFile, summary)
-  await writeReportFile(files.junitFile, junit)
+  const { summary, junit } = renderErrorFiles(text)
+  const files = [join(folder, 'summary.md'), join(folder, 'junit.xml')] as const
+  requireReplaceableFiles(files)
+  await writeReportFile(files[0], summary)
+  await writeReportFile(files[1], junit)
 }
 
 /** Writes faults.yaml, with a line for each fault, and returns its path. */

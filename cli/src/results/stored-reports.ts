@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { reportsHome } from '../process/place.ts'
-import { isReportFile } from './report-files.ts'
+import { EARLIER, isReportFile } from './report-files.ts'
 
 /** A stored result; null if it cannot be read, and then `problem` says why. */
 export interface StoredResult {
@@ -24,7 +24,9 @@ export interface StoredReport extends StoredResult {
 export async function listReports(): Promise<readonly StoredReport[]> {
   const home = reportsHome()
   if (!existsSync(home)) return []
-  const names = (await readdir(home)).filter((name) => isReportFolder(join(home, name))).toSorted()
+  const names = (await readdir(home))
+    .filter((name) => !name.startsWith(EARLIER) && isReportFolder(join(home, name)))
+    .toSorted()
   return Promise.all(
     names.map(async (name) => {
       const folder = join(home, name)

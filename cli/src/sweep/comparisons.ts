@@ -191,3 +191,8 @@ export function renderSweepMarkdown(sweep: Sweep): string {
   )
   return `${[MARKDOWN_HEAD, ...troubles, ...parts, escapeMarkdown(origin.join(' '))].join('\n\n')}\n`
 }
+
+/** Renders `sweep.md` for a sweep that ended with an error. */
+export function renderSweepError(text: string): string {
+  return `${MARKDOWN_HEAD}\n\n## No result\n\n${text.replaceAll(/^/gm, '    ')}\n`
+}

@@ -7,9 +7,9 @@
  * A sweep has to survive an interruption, and keeps no list of its progress for that. The name of
  * each run's folder has a hash of the run's inputs: its specs, the content of the workload's local
  * files, the place where it runs and the version of shardnet. A run whose folder has a valid result
- * is not made again, unless `--retry` is given and its figures are doubtful, as after a failure or
- * on a full processor. So a sweep resumes from the results in its folder. The hash does not cover
- * shardnet's own code. Nothing tells that a `spec.program` was built anew, so its runs are always
+ * of this build (`build-hash.ts`) is not made again, unless `--retry` is given and its figures are
+ * doubtful, as after a failure or on a full processor. So a sweep resumes from the results in its
+ * folder, and moves the others aside. Nothing tells that a `spec.program` was built anew, so its runs are always
  * made again. In a comparison with a baseline, a round is kept only as a whole, since its runs have
  * to follow each other. A lock keeps a second sweep out of the folder. A run that the backend fails
  * to make becomes a row with its error.
@@ -27,7 +27,6 @@ import { resolveArrivals, scheduleMs } from '@shardnet/load-generator/schema'
 import { lockTestnetFolder, releaseFolderLock } from '@shardnet/operator/claim'
 import { buildSuggestedCommands, removeShardnetFiles } from '@shardnet/operator/local'
 import { existsSync, readdirSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { Backend, RunContext } from '../backends/backend.ts'
 import { chooseBackend } from '../backends/program.ts'
@@ -35,7 +34,8 @@ import { type FinishedRun, runInterruptibly, runOnNewTestnet } from '../backends
 import { describeError } from '../process/error-report.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
-import { checkOverwritesUserFiles, removeStaleRunFiles } from '../results/report-files.ts'
+import { clearReportFolder } from '../results/earlier-outputs.ts'
+import { checkOverwritesUserFiles, replaceFile } from '../results/report-files.ts'
 import {
   computeRunExitCode,
   createReportFolder,
@@ -60,6 +60,8 @@ export interface SweepJob {
   /** The absolute path of the sweep's output folder. */
   readonly folder: string
   readonly backend: Backend
+  /** The hash of shardnet's code. A sweep reuses only the runs that the same build made. */
+  readonly build: string
   /** Whether a sweep repeats the runs whose results are in doubt, as `--retry` asks. */
   readonly retries: boolean
 }
@@ -100,13 +102,14 @@ export async function runSweep(job: SweepJob): Promise<ExitCode> {
   try {
     for (const run of planned.filter(({ testnet }) => testnet.spec.program === undefined)) {
       const { result } = await readStoredResult(join(folder, run.folder))
-      if (result === null || !isValidResult(result)) continue
+      if (result?.build !== job.build || !isValidResult(result)) continue
       if (job.retries && isDoubtfulRun(buildSweepRun(run, { result }), backend.kind)) continue
       outcomes.set(run, { result })
       const files = resolveReportFiles(join(folder, run.folder))
       if (!existsSync(files.reportFile)) await writeReport(files, result)
     }
     dropBrokenRounds(job, outcomes)
+    for (const run of planned) if (!outcomes.has(run)) clearReportFolder(join(folder, run.folder))
     stream.write(`${formatSweepHeader(job, outcomes.size)}\n`)
     const others = countOtherRuns(job)
     if (others > 0)
@@ -220,7 +223,7 @@ async function runMissing(
  * Ctrl-C.
  */
 async function executeRun(
-  { backend, folder }: SweepJob,
+  { backend, folder, build }: SweepJob,
   run: PlannedRun,
   round: string,
   context: RunContext,
@@ -229,10 +232,10 @@ async function executeRun(
   const command = `${context.command}   # ${run.label}, round ${run.repeat}`
   const steps = { say: () => undefined, phase: view.flash }
   const files = await createReportFolder(join(folder, run.folder))
-  removeStaleRunFiles(files.folder)
   let finished: FinishedRun
   try {
-    const own = { ...run, reportFolder: files.folder }
+    // The data of a failed safety check may still have the name of this run's testnet.
+    const own = { ...run, mayRename: true, reportFolder: files.folder }
     finished = await runOnNewTestnet(chooseBackend(backend, run), own, {
       ...context,
       command,
@@ -242,7 +245,7 @@ async function executeRun(
     return signal.aborted ? null : { error: describeError(error).text }
   }
   const { data } = finished
-  const result = finished.result && { ...finished.result, round }
+  const result = finished.result && { ...finished.result, round, build }
   const isEvidence = result?.safety.kind === 'failed' || result?.safety.reason !== undefined
   if (
     run.testnet.spec.program &&
@@ -298,7 +301,7 @@ function buildCurrentSweep(
 async function writeSweep(job: SweepJob, outcomes: Map<PlannedRun, RunOutcome>): Promise<void> {
   const files = await renderSweep(buildCurrentSweep(job, outcomes))
   refuseForeignFiles(job.folder)
-  for (const { name, content } of files) await writeFile(join(job.folder, name), content)
+  for (const { name, content } of files) replaceFile(join(job.folder, name), content)
   // An earlier sweep in this folder may have left a plot for which this one has no data.
   const stale = new Set(SWEEP_FILES).difference(new Set(files.map(({ name }) => name)))
   removeShardnetFiles(job.folder, { files: /./, isOwn: (path) => stale.has(basename(path)) })

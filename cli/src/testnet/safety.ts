@@ -7,6 +7,8 @@ import {
   createScratchFolder,
   loadTokenSecrets,
   LocalError,
+  fetchLocalStatus,
+  keepTestnetData,
   type LocalPlace,
   testnetFolder,
   type TestnetStatus,
@@ -21,10 +23,14 @@ import { requireRunningNetwork } from './load-network.ts'
  * its predecessors and its successor.
  * @throws ConfigError when genesis or account table cannot be used.
  */
-export async function auditStoppedTestnet(status: TestnetStatus): Promise<SafetyCheck> {
+export async function auditStoppedTestnet(place: LocalPlace, name: string): Promise<SafetyCheck> {
+  const status = await fetchLocalStatus(place, name)
   // Only a launch restores the table in the testnet's folder.
   const accountsFile = await ensureCachedAccountTable(requireRunningNetwork(status).network)
-  return auditValidatorFiles({ ...buildAuditInput(status), accountsFile })
+  const safety = await auditValidatorFiles({ ...buildAuditInput(status), accountsFile })
+  // The files are the evidence, which the next `start` would replace.
+  if (safety.kind === 'failed') keepTestnetData(place, name)
+  return safety
 }
 
 /**

@@ -21,7 +21,6 @@ import { reportsHome } from '../../src/process/place.ts'
 import { removeReport, writeReportFile } from '../../src/results/report-files.ts'
 import { createReportFolder, writeReport } from '../../src/results/results.ts'
 import { findRemovableReport } from '../../src/arguments/typed-report.ts'
-import { runHere } from '../run-here.ts'
 import { sourcesIn } from './sources.ts'
 
 function folderWith(context: TestContext, files: Readonly<Record<string, string>>): string {
@@ -52,7 +51,8 @@ const WRITERS = {
   'cli/src/testnet/monitor.ts': 'fixed names in the folder of a testnet',
   'cli/src/results/report-files.ts': 'looks at what a result or page holds',
   'cli/src/results/results.ts': 'removes only a folder that it made and that is still empty',
-  'cli/src/sweep/run-sweep.ts': 'the files of a sweep, unless a user has files of their names',
+  'cli/src/results/earlier-outputs.ts': 'moves and removes only what is a report by its content',
+  'cli/src/backends/program-run.ts': 'moves the data of a program aside, to a new name',
   'cli/src/arguments/typed-file.ts':
     'writes new files, and that of --json after a look at what it holds',
   'operator/src/local/state/admin-secret.ts': 'a fixed name in the folder of a testnet',
@@ -150,17 +150,4 @@ test('a run that writes no report leaves no folder, and keeps one that the user 
     ;(await import('node:fs')).writeFileSync('written/result.json', '')`
   execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: folder, env: {} })
   assert.deepEqual(readdirSync(folder), ['mine', 'written'])
-})
-
-test('an error takes the place of an earlier verdict in the files for CI, but not of a user’s file', async (context) => {
-  const files = await createReportFolder(folderWith(context, {}))
-  await writeReport(files, exampleResult())
-  const mine = folderWith(context, { 'summary.md': 'mine' })
-  for (const folder of [files.folder, mine, join(mine, 'new')])
-    assert.equal((await runHere(context, ['start', '--rate', 'x', '--out', folder])).code, 2)
-  assert.match(readFileSync(files.summaryFile, 'utf8'), /## No result\n\n {4}--rate.*earlier run/s)
-  assert.match(readFileSync(files.junitFile, 'utf8'), /errors="1".*No result: --rate/s)
-  assert.ok(existsSync(files.resultFile))
-  assert.deepEqual(readdirSync(mine), ['summary.md'])
-  assert.equal(readFileSync(join(mine, 'summary.md'), 'utf8'), 'mine')
 })

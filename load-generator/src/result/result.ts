@@ -173,11 +173,6 @@ const Generator = z
 /** Schema of `result.json`: the configuration, figures and verdict of one run. */
 export const LoadResult = z.strictObject({
   format: z.literal(RESULT_FORMAT),
-  measuredInFormat: count
-    .optional()
-    .describe(
-      'Set if the result was migrated from this earlier format. Figures that it lacked are absent.',
-    ),
   name: z.string().describe('Name of the testnet.'),
   startedAt: z.iso.datetime(),
   elapsedMs: ms.describe('Time from the first scheduled arrival to the last final status.'),
@@ -190,6 +185,15 @@ export const LoadResult = z.strictObject({
     .string()
     .optional()
     .describe('In a sweep: the same for runs that followed each other in one round.'),
+  build: z
+    .string()
+    .optional()
+    .describe('In a sweep: a hash of the code of the shardnet that made the run.'),
+  measuredInFormat: count
+    .optional()
+    .describe(
+      'Set if the result was migrated from this earlier format. Figures that it lacked are absent.',
+    ),
   simulated: Simulated.optional(),
   chain: ChainResult.optional(),
   verdict: Verdict,

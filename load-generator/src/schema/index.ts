@@ -116,3 +116,4 @@ export {
   resolveWorkload,
 } from '../workload/workload.ts'
 export { isWatchOnlyRun } from '../result/chain-shape.ts'
+export { describeResultRefusal, parseStoredResult } from '../result/stored-result.ts'

@@ -10,6 +10,7 @@ export { isHealthUnrecoverable, PAUSED_PHASES, describeRpcNodeProblem } from './
 export {
   type LaunchedTestnet,
   type LaunchOptions,
+  keepTestnetData,
   launchTestnet,
   chooseDefaultMode,
   assertRunnableLocally,

@@ -169,11 +169,26 @@ function chooseMode(known: TestnetState | null, options: LaunchOptions): Mode {
 function removeEarlierRun(folder: TestnetFolder): void {
   const isEphemeral = loadIsEphemeralTestnet(folder.stateFile)
   if (isEphemeral === false) {
-    const { up, load } = buildSuggestedCommands(folder.name)
-    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}).`
+    const { up, load, removeData } = buildSuggestedCommands(folder.name)
+    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}), or remove it (${removeData}).`
     throw new LocalError('alreadyRunning', message)
   }
   if (isEphemeral) removeShardnetFiles(folder.root, LEDGER_FILES)
+}
+
+/**
+ * Keeps the data of a stopped testnet until it is removed by name: no later launch replaces it. A
+ * testnet that runs again is left as it is.
+ */
+export function keepTestnetData(place: LocalPlace, name: string): void {
+  const { root, stateFile } = testnetFolder(place.home, name)
+  if (lockTestnetFolder(root) !== null) return
+  try {
+    const state = loadTestnetState(stateFile)
+    if (state?.isEphemeral) saveTestnetState(stateFile, { ...state, isEphemeral: false })
+  } finally {
+    releaseFolderLock(root)
+  }
 }
 
 function prepareState(

@@ -101,6 +101,12 @@ export async function deleteTestnet(
   return true
 }
 
+/** Ends the pods of a Testnet, and keeps its volumes until somebody deletes it. */
+export function keepTestnetSuspended(cluster: UserCluster, name: string): Promise<void> {
+  const spec = { suspend: true, ttl: null, idleAfter: null }
+  return cluster.patch(RESOURCES.testnets, name, { spec })
+}
+
 /** Deletes a LoadTest, which stops its pods and undoes its Faults. */
 export function deleteLoadTest(cluster: UserCluster, name: string): Promise<void> {
   return cluster.remove(RESOURCES.loadTests, name)

@@ -14,6 +14,7 @@ export {
   deleteLoadTest,
   deleteTestnet,
   followLoadTest,
+  keepTestnetSuspended,
   listTestnetNames,
 } from './cluster-load.ts'
 export { createPackedLoadTest } from './packed-load-test.ts'

@@ -1,6 +1,8 @@
 /** The shipped examples of `spec.program`, on real CometBFT and geth, by a user other than root. */
 import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { listProcesses, type Scenario, start } from './program.ts'
 import { WAIT_MS } from './user.ts'
@@ -96,6 +98,8 @@ test('a fork from before the load fails the run', async (context) => {
   })
   const { code, output } = await report()
   assert.match(`${code} ${output}`, /^1 .*FAILED: .*block [12] is \w{64} at validator \d and/s)
+  const [, kept = ''] = /^Data +(.*\.disagreed-\d+) /m.exec(output) ?? []
+  assert.ok(existsSync(join(kept, 'net')), output)
 })
 
 test('without a load, the blocks alone are judged', async (context) => {

@@ -1,0 +1,99 @@
+/**
+ * Moves the outputs of an earlier run out of the way, so that none is taken for this run's. Those
+ * in a folder go to `.earlier` in it, and the file of `--json` to `.NAME.earlier` beside it. A
+ * pattern such as `before-*` matches no name with a leading dot.
+ *
+ * Each move replaces the one before it, so a folder does not grow. The exception is a result that
+ * this build cannot read: it gets a name of its own, which nothing replaces.
+ */
+
+import { parseStoredResult } from '@shardnet/load-generator/schema'
+import { listShardnetFiles, type OwnFiles, removeShardnetFiles } from '@shardnet/operator/local'
+import { hash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, unlinkSync } from 'node:fs'
+import { basename, dirname, join, relative } from 'node:path'
+import {
+  EARLIER,
+  followLinks,
+  isReportFile,
+  isResultFile,
+  REPORT_FILES,
+  requireReplaceableFiles,
+} from './report-files.ts'
+
+const CI_FILES = ['summary.md', 'junit.xml']
+
+/** Whether a command line repeats the faults of a run, which `--set faults=@faults.yaml` does. */
+export function readsFaultsFile(words: readonly string[]): boolean {
+  return words.some((word) => word.includes('faults.yaml'))
+}
+
+/**
+ * Moves a folder's report aside, if it has one. Its files for CI are removed, since a job may
+ * collect them from any depth; `report show` writes them again.
+ * @param keepsFaults whether `faults.yaml` stays, as the input of this run.
+ */
+export function setReportAside(folder: string, keepsFaults = false): void {
+  // This comes first, because it makes room for a folder on a full disk.
+  for (const name of CI_FILES) if (isReportFile(join(folder, name))) unlinkSync(join(folder, name))
+  if (!['result.json', 'report.html'].some((name) => isReportFile(join(folder, name)))) return
+  const earlier = join(folder, EARLIER)
+  keepIfUnreadable(earlier, join(earlier, 'result.json'))
+  setFilesAside(folder, REPORT_FILES, listEarlierFiles(folder, keepsFaults))
+}
+
+/**
+ * Empties a folder for a run that starts: moves its report aside, and removes what a run without a
+ * result has left.
+ */
+export function clearReportFolder(folder: string, keepsFaults = false): void {
+  setReportAside(folder, keepsFaults)
+  const files = listEarlierFiles(folder, keepsFaults)
+  for (const file of files) rmSync(file)
+  removeEmptiedSubfolders(folder, files)
+}
+
+function listEarlierFiles(folder: string, keepsFaults: boolean): readonly string[] {
+  const files = listShardnetFiles(folder, REPORT_FILES)
+  return files.filter((file) => !keepsFaults || basename(file) !== 'faults.yaml')
+}
+
+/**
+ * Moves files of a folder to its `.earlier`, in place of the `own` files that are there.
+ * @throws {InputError} when that would replace a file of the user's.
+ */
+export function setFilesAside(folder: string, own: OwnFiles, files: readonly string[]): void {
+  const earlier = join(folder, EARLIER)
+  const locate = (file: string) => join(earlier, relative(folder, file))
+  removeShardnetFiles(earlier, own)
+  requireReplaceableFiles(files.map(locate))
+  for (const file of files) {
+    mkdirSync(dirname(locate(file)), { recursive: true })
+    renameSync(file, locate(file))
+  }
+  removeEmptiedSubfolders(folder, files)
+}
+
+function removeEmptiedSubfolders(folder: string, gone: readonly string[]): void {
+  for (const each of new Set(gone.map(dirname))) if (each !== folder) removeShardnetFiles(each, {})
+}
+
+/** Moves the file of `--json` aside if it holds a result. */
+export function setResultFileAside(path: string): void {
+  const file = followLinks(path)
+  if (!isResultFile(file)) return
+  const earlier = join(dirname(file), `.${basename(file)}${EARLIER}`)
+  keepIfUnreadable(earlier, earlier)
+  requireReplaceableFiles([earlier], () => isResultFile(earlier))
+  renameSync(file, earlier)
+}
+
+/** Renames a file or folder after the content of its result, if this build cannot read that. */
+function keepIfUnreadable(path: string, resultFile: string): void {
+  if (!isResultFile(resultFile)) return
+  const text = readFileSync(resultFile, 'utf8')
+  if (parseStoredResult(text).kind === 'read') return
+  const kept = `${path}-${hash('sha256', text, 'hex').slice(0, 8)}`
+  // The same result may have been put back, and is then kept already.
+  if (!existsSync(kept)) renameSync(path, kept)
+}
