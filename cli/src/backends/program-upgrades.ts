@@ -7,9 +7,9 @@
  * block, or has stood there for `HALT_MS`.
  *
  * A process may end with any exit code, and only the height tells such an end from a crash. It can
- * end sooner than its last block is seen. So one that was seen just below is upgraded too, and so is
- * one that may have synced up to there. Its first answer afterwards has to show the height. Until
- * that answer its links are cut, so that it shows what it had stored.
+ * end sooner than its last block is seen. So one that was seen just below is upgraded too, and so
+ * is one that may have synced up to there. Its first answer afterwards has to show the height.
+ * Until that answer its links are cut, so that it shows what it had stored.
  */
 import type { ProgramResult } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'

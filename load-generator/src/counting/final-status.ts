@@ -21,7 +21,7 @@ export type FinalStatus =
   | { readonly kind: 'lost'; readonly answer?: string }
   | { readonly kind: 'unobserved' }
 
-/** The code of a transaction that failed because the blocks show that another client used its nonce. */
+/** The code of a transaction that failed because another client used its nonce. */
 export const DISPLACED = 'DISPLACED'
 
 /** A transaction at the moment, `nowMs`, at which its final status became known. */

@@ -19,8 +19,8 @@ export interface Failure {
   readonly count: number
   /**
    * `planned`: the workload causes the failure, or a shard has an excuse. `unclear`: a gap in the
-   * generator's observation may have caused it. `foreign`: another client caused it. Only `unplanned` failures count against
-   * `failedMax`.
+   * generator's observation may have caused it. `foreign`: another client caused it. Only
+   * `unplanned` failures count against `failedMax`.
    */
   readonly kind: 'planned' | 'unclear' | 'foreign' | 'unplanned'
   /** The likely cause, in plain words. */

@@ -129,7 +129,7 @@ export interface Source {
   /** Frees the nonce of a transaction that no node holds. */
   giveBack(transaction: Signed): void
   /**
-   * Reads the senders' next nonces after a block. Absent if the source does not know their accounts.
+   * Reads the senders' next nonces after a block. Absent if their accounts are unknown.
    * @throws {RpcError}
    */
   readNonces?(

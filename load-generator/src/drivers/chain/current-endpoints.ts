@@ -21,7 +21,7 @@ export interface ComparedEndpoints {
   readonly quorum: number
 }
 
-/** The endpoints that may be asked; if there are none, `failure` is that of one which gave no head. */
+/** The endpoints that may be asked, and the failure of one that gave no head. */
 export interface Current {
   readonly endpoints: readonly Endpoint[]
   readonly failure?: readonly [Endpoint, RpcError] | undefined

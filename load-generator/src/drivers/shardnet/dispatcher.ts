@@ -338,7 +338,7 @@ export class Dispatcher {
     if (!this.#isHeldBy(link, row)) return
     if (PERMANENT_REFUSALS.has(name) || needsWitness) return this.#retryAfter(row, 0)
     if (name === 'OUTBOX_FULL') tally.busy += 1
-    // With these two, the validator may have an earlier copy or have executed it, so the row stays held.
+    // With these two, the validator may hold or have executed a copy, so the row stays held.
     if (name !== 'NONCE_TAKEN' && name !== 'NONCE_USED') this.backOff(row)
   }
 
