@@ -15,7 +15,7 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
     '--namespaces <NAMES>',
     'namespaces that the operator watches, separated by commas (default: all)',
   ],
-  ['--image <REF>', 'validator image for Testnets that specify none'],
+  ['--image <REF>', 'image for LoadTests, and for Testnets that specify none'],
   ['--other-chains', 'run LoadTests with spec.chain, which may use Secrets and reach any address'],
   ['--own-profiles', 'run LoadTests with the profile module, which is code of their authors'],
 ]

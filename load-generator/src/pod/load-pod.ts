@@ -39,7 +39,6 @@ export const loadExitCode = {
 /** The configuration of a load generator's pod, in the variable `SHARDNET_LOAD`. */
 export const LoadPod = z
   .strictObject({
-    format: z.literal(2).describe('Version of this document.'),
     run: z.string().max(64).describe('Distinguishes this run from others.'),
     generators: z.int().min(1).max(GENERATORS_MAX).describe('Pods that share the load.'),
     coordinator: z.string().max(253).describe('Host and port of the first of them.'),
@@ -49,7 +48,7 @@ export const LoadPod = z
       .string()
       .max(253)
       .describe('Host and port of a validator, with {shard} and {validator} in it.'),
-    rpcNodeUrl: z.string().max(253).default('').describe('URL of the testnet’s RPC node.'),
+    rpcNodeUrl: z.string().max(253).describe('URL of the testnet’s RPC node.'),
     chain: ChainSpec.extend({ endpoints: z.array(z.string()) })
       .optional()
       .describe('Loaded in place of a testnet, so there is no genesis and no host.'),

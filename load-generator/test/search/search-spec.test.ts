@@ -88,7 +88,7 @@ describe('a search that a document asks for', () => {
   test('reaches the pod unchanged', () => {
     const search = SearchSpec.parse({ rateMax: 400 })
     const pod = {
-      format: 2,
+      rpcNodeUrl: '',
       run: 'a',
       generators: 1,
       coordinator: 'a:1',

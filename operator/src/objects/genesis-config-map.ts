@@ -35,7 +35,7 @@ export const KEYS_ANNOTATION = 'shardnet.dev/keys'
  */
 export const NETWORK_ANNOTATION = 'shardnet.dev/network'
 export const NETWORK_ID_ANNOTATION = 'shardnet.dev/network-id'
-/** Annotation with the public key that may ask for a resharding. An older genesis has none. */
+/** Annotation with the public key that may ask for a resharding. */
 export const OWNER_KEY_ANNOTATION = 'shardnet.dev/owner-key'
 /**
  * The annotation with a generation's `spec.placement`, on its first genesis ConfigMap in the hub.

@@ -282,7 +282,6 @@ function loadPodConfig(
 ): LoadPod {
   const job = loadJobName(metadata.name)
   return {
-    format: 2,
     run: context.owner?.uid ?? '',
     testnet: network?.testnet ?? spec.testnet,
     genesisParts: network ? countGenesisParts(network) : 0,

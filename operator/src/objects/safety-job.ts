@@ -173,5 +173,5 @@ function safetyPodConfig({ networks, serving, budget }: SafetyJobPlan): SafetyPo
     genesisParts: countGenesisParts(network),
     httpHost: httpHostPattern(network),
   }))
-  return { format: 1, generations, serving, bytesMax: budget.diskBytesMax }
+  return { generations, serving, bytesMax: budget.diskBytesMax }
 }

@@ -25,7 +25,6 @@ export const SAFETY_PATHS = {
 
 /** The schema of the configuration of a safety check's pod, in the variable `SHARDNET_SAFETY`. */
 export const SafetyPod = z.strictObject({
-  format: z.literal(1),
   /** The generations that had validators when the safety check began, oldest first. */
   generations: z.array(
     z.strictObject({

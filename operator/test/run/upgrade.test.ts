@@ -75,7 +75,7 @@ test('after an upgrade a ledger keeps its image through a resharding, and a new 
   assert.equal(await imageAt(server, `${SETS}/other-g1-shard-0`), 'new')
 })
 
-test('after an upgrade a load and its safety check run the image of their testnet', async (context) => {
+test('after an upgrade a load and its safety check run the operator’s image', async (context) => {
   const { server, operate } = await startTestnet(context)
   // Without a member the test says what no validator is there to show: that the shard commits.
   await operate('hub', 'new')
@@ -87,7 +87,7 @@ test('after an upgrade a load and its safety check run the image of their testne
   ] as ShardStatus
   setStatus(server, shard, { ...reported, conditions })
   put(server, 'LoadTest', 'run', { testnet: 'demo' })
-  assert.equal(await imageAt(server, `${JOBS}/run-load`), 'old')
+  assert.equal(await imageAt(server, `${JOBS}/run-load`), 'new')
   const { apiVersion, kind, metadata } = await found(server, `${JOBS}/run-load`)
   const { name, uid = '' } = metadata
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }]
@@ -103,7 +103,17 @@ test('after an upgrade a load and its safety check run the image of their testne
     metadata: { name, namespace: 'default', labels, ownerReferences },
   })
   setStatus(server, `${JOBS}/${name}`, { conditions: [{ type: 'Complete', status: 'True' }] })
-  assert.equal(await imageAt(server, `${JOBS}/run-safety`), 'old')
+  assert.equal(await imageAt(server, `${JOBS}/run-safety`), 'new')
+  assert.equal(await imageAt(server, `${SETS}/demo-rpc`), 'old')
+})
+
+test('a load waits, and says why, under an operator that names no image', async (context) => {
+  const { server, operate } = await startTestnet(context)
+  await operate('hub', '')
+  put(server, 'LoadTest', 'run', { testnet: 'demo' })
+  const status = () => JSON.stringify(server.get(`${OWN}/loadtests/run`)?.['status'] ?? {})
+  await until('the reason', () => status().includes('"reason":"ImageMissing"'))
+  assert.equal(server.get(`${JOBS}/run-load`), undefined)
 })
 
 /** The fake server keeps the last Event, under the name that a real one would generate. */

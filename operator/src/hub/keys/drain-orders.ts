@@ -22,7 +22,6 @@ export function findOwnerKeyProblem(
   const record = records.get(generation)
   if (record === undefined) return undefined
   const ownerKey = record.annotations?.[OWNER_KEY_ANNOTATION]
-  if (ownerKey === undefined) return 'its genesis has an older format, without an owner'
   if (root !== null && hexOf(peerKeyOfSeed(deriveOwnerSeed(root).reveal())) === ownerKey)
     return undefined
   const name = rootSecretName(object.metadata.name)

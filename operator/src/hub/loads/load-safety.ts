@@ -35,7 +35,6 @@ function describeJob({ object, loadTest, testnet, loaded }: RunningTest, figures
     return null
   return {
     testnet,
-    image: loaded.image,
     labels: { [LABEL.loadTest]: object.metadata.name },
     pod: { imagePullSecrets: desired.spec.imagePullSecrets, ...loadTest.spec },
     auxiliaryResources: desired.spec.auxiliaryResources,

@@ -29,12 +29,14 @@ import {
   pickNextLoadTest,
   type LoadTestStep,
   createOtherChainPlaceholder,
+  NO_OPERATOR_IMAGE,
   OWN_PROFILES_OFF,
   type ObservedJob,
   type OpenLoadTest,
   planLoadTest,
   RUNNING,
 } from '../../plan/loads/load-test-plan.ts'
+import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import { hasJobEnded, toObservedJob, listJobPods, diagnoseJobStartProblem } from './load-pods.ts'
 import {
@@ -77,13 +79,13 @@ export class LoadTestController {
     const isSeen = testnet !== undefined && status.verdict === undefined
     const loaded = isSeen ? observeLoadedTestnet(testnet, this.#host) : null
     const job = jobs.get(`${namespace}/${loadJobName(name)}`)
-    const isRefused = loadTest.spec.workload.profile === 'module' && this.#host.ownProfiles !== true
+    const obstacle = this.#findOwnObstacle(loadTest)
     const observed = chain
       ? createOtherChainPlaceholder(this.#host.otherChains === true)
       : (loaded?.observed ?? null)
     const step = planLoadTest({
       status,
-      testnet: isRefused && observed ? { ...observed, obstacle: OWN_PROFILES_OFF } : observed,
+      testnet: obstacle && observed ? { ...observed, obstacle } : observed,
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#findTestAhead(object, loadTest),
     })
@@ -98,6 +100,13 @@ export class LoadTestController {
     const againMs = await this.#carryOut(step, test)
     if (againMs === null) this.#forget(key)
     return againMs === null || (await this.#tellSuccessors(key, test)) ? againMs : POLL_FAST_MS
+  }
+
+  /** The reason why this operator's settings keep a LoadTest from starting; null if none do. */
+  #findOwnObstacle({ spec }: LoadTest): Cause | null {
+    const { ownProfiles, defaultImage } = this.#host
+    if (spec.workload.profile === 'module' && ownProfiles !== true) return OWN_PROFILES_OFF
+    return defaultImage === '' ? NO_OPERATOR_IMAGE : null
   }
 
   #forget(key: string): void {

@@ -4,7 +4,6 @@ import { buildLoadTestFaults } from '../../objects/load-faults.ts'
 import { buildLoadObjects } from '../../objects/load-job.ts'
 import { describeCommittees } from '../../plan/faults/fault-order.ts'
 import { findFaultProblems, findLateFaultProblems } from '../../plan/faults/fault-plan.ts'
-import { resolveClusterImage } from '../../plan/kubernetes/cluster-image.ts'
 import { formatApiTimestamp } from '../../plan/kubernetes/conditions.ts'
 import { RUNNING, STARTING } from '../../plan/loads/load-test-plan.ts'
 import {
@@ -38,8 +37,8 @@ export async function createLoadJob(host: LoadTestHost, test: RunningTest): Prom
     await writeLoadTestVerdict(host, test, { verdict: 'Error', message }, 'Invalid')
     return null
   }
-  const image = resolveClusterImage(loaded?.image ?? host.defaultImage, host.defaultImage)
-  // A testnet with a private image also names the Secrets for its registry.
+  const image = host.defaultImage
+  // A testnet's Secrets for a private registry usually serve for the operator's image too.
   const imagePullSecrets = spec?.imagePullSecrets
   const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
   for (const each of buildLoadObjects(pulled, serving, image, buildContextForOwner(object))) {

@@ -22,12 +22,6 @@ export interface LoadedTestnet {
   readonly observed: NonNullable<LoadTestSnapshot['testnet']>
   /** A testnet's network that takes transactions; null if its Testnet object is invalid. */
   readonly serving: LoadedNetwork | null
-  /**
-   * The container image for a testnet's load and safety check Jobs: that of its validators in the
-   * Jobs' cluster, whose formats they read. Null if the testnet names none and has no validator
-   * there; another cluster's registry may be out of reach.
-   */
-  readonly image: string | null
   /** The serving network with the generations before it and its successors, oldest first. */
   ledger(): readonly LoadedNetwork[]
   /** Lists the testnet's generations with the records of their cut checks, oldest first. */
@@ -76,12 +70,7 @@ export function observeLoadedTestnet(
   const { name, generation: revision = 0 } = object.metadata
   // While a new, empty network is created, the serving one is about to be removed.
   const hasStarted = shards.length > 0 && shards.every((each) => each.status.activated === true)
-  const [pinned = null] = shards
-    .filter(({ member }) => member.session === sources.session)
-    .filter(({ plan }) => plan.network.generation === generation)
-    .flatMap((each) => each.status.defaultImage ?? [])
   return {
-    image: desired?.spec.image ?? pinned,
     observed: {
       obstacle: findLoadObstacle({ name, status, revision, hasStarted }, Date.now()),
       generation,

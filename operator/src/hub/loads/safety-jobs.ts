@@ -4,7 +4,6 @@ import { deriveDataSecret } from '@shardnet/node/config'
 import type { Wire } from '../../api/schema/wire.ts'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
 import { type SafetyJobPlan, buildSafetyObjects } from '../../objects/safety-job.ts'
-import { resolveClusterImage } from '../../plan/kubernetes/cluster-image.ts'
 import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { AUXILIARY_FIELD } from '../../plan/kubernetes/pod-problem.ts'
 import { listPodFailures } from '../../plan/loads/generator-end.ts'
@@ -37,11 +36,6 @@ interface WantedCheck extends Omit<SafetySnapshot, 'job'> {
 
 interface JobDescription extends Omit<SafetyJobPlan, 'name' | 'testnet' | 'dataSecret' | 'image'> {
   readonly testnet: KubernetesObject
-  /**
-   * The container image of a safety check's Job, which is that of the validators; null for the
-   * default.
-   */
-  readonly image: string | null
 }
 
 /**
@@ -101,7 +95,7 @@ async function createSafetyJob(
 ): Promise<SafetyOutcome | Cause> {
   const wanted = describe()
   if (wanted === null) return notCheckedOutcome('the testnet is gone')
-  const { testnet, image } = wanted
+  const { testnet } = wanted
   const root = await readRootSecret(host.session.client, testnet)
   if (root === null) return notCheckedOutcome('the root Secret of the testnet is gone')
   const plan = {
@@ -109,7 +103,7 @@ async function createSafetyJob(
     name,
     testnet: testnet.metadata.name,
     dataSecret: deriveDataSecret(root.secret.reveal()),
-    image: resolveClusterImage(image ?? host.defaultImage, host.defaultImage),
+    image: host.defaultImage,
   }
   try {
     for (const each of buildSafetyObjects(plan, buildContextForOwner(owner))) {

@@ -85,7 +85,6 @@ export class CutChecker {
       const sets = own.map(({ plan, status }) => ({ ...plan, height: status.height ?? 0 }))
       return {
         testnet: object,
-        image: loaded.image,
         serving,
         labels: { [LABEL.cut]: String(serving) },
         pod: nonValidatorPodFields(desired.spec, isHere),

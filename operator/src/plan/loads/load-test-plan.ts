@@ -57,6 +57,13 @@ export const OWN_PROFILES_OFF: Cause = {
     'The profile module is turned off, because it runs code of the author of a LoadTest in pods that reach the validators. The chart value ownProfiles=true of the operator turns it on.',
 }
 
+/** The reason shown for a LoadTest that waits because the operator was started without an image. */
+export const NO_OPERATOR_IMAGE: Cause = {
+  reason: 'ImageMissing',
+  message:
+    'Load generators run the image of the operator, and it names none. Start it with --image.',
+}
+
 /** A load test of one testnet that has no verdict yet. */
 export interface OpenLoadTest {
   readonly name: string

@@ -94,7 +94,7 @@ describe('a release on real pods, from its files alone', () => {
     assert.equal(await fixture.kubectl(...VALIDATORS), validators)
     assert.equal(await field('testnet/demo', '.status.image'), first.image)
     for (const job of ['job/after-load', 'job/after-safety'])
-      assert.equal(await field(job, '.spec.template.spec.containers[0].image'), first.image)
+      assert.equal(await field(job, '.spec.template.spec.containers[0].image'), higher.image)
     assert.equal(await field('loadtest/before', '.status.verdict'), 'Passed')
   })
 
