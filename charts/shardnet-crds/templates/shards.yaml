@@ -1412,7 +1412,8 @@ spec:
                           message: the name of a StorageClass
                     retention:
                       type: string
-                      description: Whether the volumes are deleted with the testnet.
+                      description: Retain keeps the volumes, the root Secret and the genesis when the testnet ends, for a Testnet of the same
+                        name to take over.
                       default: Delete
                       enum:
                         - Delete

@@ -119,7 +119,9 @@ const Storage = z.strictObject({
     .describe('StorageClass of the volumes; by default that of the cluster.'),
   retention: stringEnumSchema(['Delete', 'Retain'])
     .default('Delete')
-    .describe('Whether the volumes are deleted with the testnet.'),
+    .describe(
+      'Retain keeps the volumes, the root Secret and the genesis when the testnet ends, for a Testnet of the same name to take over.',
+    ),
 })
 
 /**

@@ -64,6 +64,7 @@ const hubEverywhere: readonly Permission[] = [
   right('hubRemote', 'shardnet.dev/faults', ['delete'], 'takes back what it handed over'),
   right(EVERYWHERE, '/configmaps', [...FOLLOW, ...APPLY, 'delete'], 'genesis and address books'),
   right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys, and tokens of safety checks'),
+  right(EVERYWHERE, '/persistentvolumeclaims', ['list'], 'the volumes that a Testnet takes over'),
   right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
   {
     ...right(

@@ -154,6 +154,22 @@ export class Writer {
     })
   }
 
+  /**
+   * Merges fields into an object whoever manages them, if it is unchanged since it was read. A list
+   * replaces the one that is there. Returns the object as it is then.
+   */
+  async merge(
+    found: Found,
+    patch: { readonly metadata: Partial<ObjectMetadata>; readonly data?: object },
+  ): Promise<KubernetesObject> {
+    return (await this.#send(found, {
+      verb: 'patch',
+      path: objectPath(findApiResource(found), found.metadata),
+      contentType: 'application/merge-patch+json',
+      body: { ...patch, metadata: { ...patch.metadata, ...buildPreconditions(found.metadata) } },
+    })) as KubernetesObject
+  }
+
   /** Deletes an object, its dependents first if `isForeground`. A missing object is no error. */
   async remove(found: Found, isForeground = false): Promise<void> {
     await this.#ignoringGone(found, {

@@ -14,7 +14,7 @@ import {
   type KubernetesObject,
   buildOwnerReference,
 } from '../api/kubernetes-object.ts'
-import { LABEL } from '../objects/labels.ts'
+import { ADOPTED, LABEL } from '../objects/labels.ts'
 import { resolveMaxUnavailable, buildShardChildren } from '../objects/shard-children.ts'
 import {
   nodePortsExhaustedProblem,
@@ -67,7 +67,13 @@ export class ShardChildren {
   defaultImage(object: KubernetesObject, shard: Shard, before: ShardStatus): string {
     const set = this.setReport(object)
     const inherited = before.defaultImage ?? this.#predecessorImage(object, shard)
-    return resolveDefaultImage({ shard, set, before }, this.#options.defaultImage, inherited)
+    const isAdopted = object.metadata.annotations?.[ADOPTED] !== undefined
+    return resolveDefaultImage(
+      { shard, set, before },
+      this.#options.defaultImage,
+      inherited,
+      isAdopted,
+    )
   }
 
   #predecessorImage({ metadata }: KubernetesObject, { spec }: Shard): string | undefined {

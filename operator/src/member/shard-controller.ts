@@ -32,6 +32,7 @@ import type { OperatorMetrics } from '../client/operator-metrics.ts'
 import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
 import { objectKey, type KubernetesObject } from '../api/kubernetes-object.ts'
+import { TESTNET_UID } from '../objects/labels.ts'
 import { resolveMaxUnavailable } from '../objects/shard-children.ts'
 import { listConditionEvents } from '../plan/kubernetes/conditions.ts'
 import {
@@ -124,6 +125,7 @@ export class ShardController {
     const shard = parseServedDocument(object)
     if (shard === null) await this.#options.events.report(object, buildSpecRefusedEvent(object))
     if (shard?.kind !== 'Shard') return null
+    if (awaitsAdoption(object, shard)) return null
     if (shard.spec.suspend === true) return this.#suspend(object, shard)
     const run = await this.#begin(object, shard)
     for (;;) {
@@ -379,6 +381,15 @@ export class ShardController {
     }
     return againMs
   }
+}
+
+/**
+ * Whether a Shard of the hub's own cluster has lost its owner, as one that was restored has. Nothing
+ * is started or replaced for it until a Testnet has checked the volumes and adopted it.
+ */
+function awaitsAdoption({ metadata }: KubernetesObject, { spec }: Shard): boolean {
+  const isFromHub = metadata.annotations?.[TESTNET_UID] !== undefined
+  return isFromHub && spec.cluster === undefined && metadata.ownerReferences === undefined
 }
 
 /** Whether a pod has had the time to become ready, and nothing keeps its container from running. */

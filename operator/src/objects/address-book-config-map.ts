@@ -5,7 +5,7 @@ import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { type BuildContext, buildMetadata } from './build-context.ts'
 import { READ_BY_GROUP } from './genesis-volume.ts'
 import type { Manifest } from '../api/kubernetes-object.ts'
-import { LABEL, networkLabels } from './labels.ts'
+import { LABEL, networkLabels, NOT_BACKED_UP } from './labels.ts'
 import { addressBookName, predecessorAddressBookName } from './names.ts'
 
 /** The key of an address book in its ConfigMap. */
@@ -63,7 +63,7 @@ export function buildAddressBookConfigMaps(
       kind: 'ConfigMap',
       metadata: buildMetadata(
         nameOf(book),
-        { ...networkLabels(network), [LABEL.part]: 'peers' },
+        { ...networkLabels(network), [LABEL.part]: 'peers', ...NOT_BACKED_UP },
         context,
       ),
       data: { [ADDRESS_BOOK_KEY]: text },

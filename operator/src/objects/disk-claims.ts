@@ -9,7 +9,8 @@ import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import { toShardPlan } from '../plan/network/shard-object.ts'
 import { listShardValidators } from '../plan/network/shard-plan.ts'
 import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
-import { shardSelector, TESTNET_UID } from './labels.ts'
+import { shardSelector } from './labels.ts'
+import { readShardIdentity } from './ledger-holder.ts'
 import { deriveGenesisInstance } from './names.ts'
 
 /** An entry of a StatefulSet's `volumeClaimTemplates`. */
@@ -22,7 +23,7 @@ const NETWORK_CHARACTERS = 8
 
 /**
  * The claim templates of a Shard's StatefulSet. An existing set keeps its own, which are immutable.
- * A new template's name includes a prefix of the network id, so that a later testnet of the same
+ * A new template's name includes a prefix of the network id, so that another ledger of the same
  * name never mounts a retained volume. A ceremony needs disks before there is such an id, so they
  * take the `instance` of its genesis.
  */
@@ -33,14 +34,16 @@ export function resolveClaimTemplates(
   const made = readClaimTemplates(set)
   if (made.length > 0) return made
   const { networkId = '', network, storage } = shard.spec
-  const uid = shard.metadata.annotations?.[TESTNET_UID] ?? ''
+  const identity = readShardIdentity(shard.metadata)
   const { size, className } = storage
   const template: ClaimTemplate = {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: {
       name: claimTemplateName(
-        network.keys === undefined ? networkId : deriveGenesisInstance(uid, network.generation),
+        network.keys === undefined
+          ? networkId
+          : deriveGenesisInstance(identity, network.generation),
       ),
       labels: shardSelector(toShardPlan(shard)),
     },
@@ -55,7 +58,7 @@ export function resolveClaimTemplates(
 
 /**
  * The name of a StatefulSet's volume claim template. It includes the start of an id, such as the
- * network id, that no later testnet has.
+ * network id, that no other ledger has.
  */
 export function claimTemplateName(id: string): string {
   return ['data', id.slice(0, NETWORK_CHARACTERS)].filter(Boolean).join('-')

@@ -4,7 +4,7 @@ import { type Genesis, computeNetworkId } from '@shardnet/node/config'
 import { gzipSync } from 'node:zlib'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { type BuildContext, buildMetadata } from './build-context.ts'
-import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import { LABEL, networkLabels } from './labels.ts'
 import { genesisName } from './names.ts'
 
@@ -58,6 +58,23 @@ export const CUT_ANNOTATION = 'shardnet.dev/cut-check'
  * before anything is deleted.
  */
 export const ENDING_ANNOTATION = 'shardnet.dev/ending'
+
+/**
+ * The annotation with the sets of a generation whose validators have run, on its first genesis
+ * ConfigMap in the hub: their `placementKey`s, separated by spaces.
+ */
+export const STARTED_ANNOTATION = 'shardnet.dev/started-sets'
+
+/** Reads the {@link STARTED_ANNOTATION} of a generation's record; undefined if it has none. */
+export function readStartedSets(record: ObjectMetadata | undefined): Set<string> | undefined {
+  const text = record?.annotations?.[STARTED_ANNOTATION]
+  return text === undefined ? undefined : new Set(text.split(' ').filter(Boolean))
+}
+
+/** Formats the value of a {@link STARTED_ANNOTATION}. */
+export function formatStartedSets(sets: ReadonlySet<string>): string {
+  return [...sets].sort().join(' ')
+}
 
 /**
  * Counts the ConfigMaps over which a genesis is split. The count depends only on the network's

@@ -62,7 +62,11 @@ export function buildExampleKubernetesObjects(spec: object = {}): readonly Kuber
     ...buildShardChildren(object, image, CONTEXT),
     buildRpcService(testnet, CONTEXT),
     buildRpcNetworkPolicy(testnet, true, CONTEXT),
-    buildRpcStatefulSet(testnet, { image, hasValidatorsHere: true }, CONTEXT),
+    buildRpcStatefulSet(
+      testnet,
+      { image, identity: CONTEXT.owner?.uid ?? '', hasValidatorsHere: true },
+      CONTEXT,
+    ),
   ]
 }
 

@@ -24,6 +24,21 @@ export const LABEL = {
  */
 export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 
+/**
+ * Annotation of a Shard whose Testnet took over the ledger of another: the identity in the root
+ * Secret, which is then not that Testnet's UID.
+ */
+export const IDENTITY = 'shardnet.dev/identity'
+
+/** Annotation of a Shard that a Testnet found and adopted, and whose validators may have run. */
+export const ADOPTED = 'shardnet.dev/adopted'
+
+/**
+ * The label that keeps Velero from copying an object. Objects with addresses in other clusters have
+ * it, because restored pods start before the operator could rewrite them.
+ */
+export const NOT_BACKED_UP = { 'velero.io/exclude-from-backup': 'true' } as const
+
 /** Annotation of a Fault that a hub has replicated to a member: the UID of the hub's Fault. */
 export const FAULT_UID = 'shardnet.dev/fault-uid'
 

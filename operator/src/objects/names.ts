@@ -15,9 +15,9 @@ export function networkName({
 
 const INSTANCE_CHARACTERS = 32
 
-/** The `instance` of a genesis: a hash that is unique to a Testnet's UID and a generation. */
-export function deriveGenesisInstance(testnetUid: string, generation: number): string {
-  const words = `${testnetUid}/${generation}`
+/** The `instance` of a genesis: a hash that is unique to a testnet's identity and a generation. */
+export function deriveGenesisInstance(identity: string, generation: number): string {
+  const words = `${identity}/${generation}`
   return createHash('sha256').update(words).digest('hex').slice(0, INSTANCE_CHARACTERS)
 }
 

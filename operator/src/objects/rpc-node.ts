@@ -19,7 +19,7 @@ import { READ_BY_GROUP } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import { hashSettings } from './kept-template.ts'
-import { COMPONENT, LABEL, testnetLabels } from './labels.ts'
+import { COMPONENT, LABEL, NOT_BACKED_UP, testnetLabels } from './labels.ts'
 import { deriveGenesisInstance, PORTS, rpcNodeName } from './names.ts'
 import {
   listClientPolicyPeers,
@@ -87,7 +87,11 @@ export function buildRpcConfigMap(
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: rpcMetadata(description.name, context),
+    metadata: buildMetadata(
+      rpcNodeName(description.name),
+      { ...rpcLabels(description.name), ...NOT_BACKED_UP },
+      context,
+    ),
     data: { [DESCRIPTION_KEY]: JSON.stringify(description) },
   }
 }
@@ -134,6 +138,8 @@ const POD_SETTINGS = 'shardnet.dev/pod-settings'
 
 interface RpcSetOptions {
   readonly image: string
+  /** The identity in the testnet's root Secret. */
+  readonly identity: string
   readonly hasValidatorsHere: boolean
   readonly isSuspended?: boolean
   /** The RPC node's existing StatefulSet, if any, whose claim template is immutable. */
@@ -146,14 +152,14 @@ interface RpcSetOptions {
  */
 export function buildRpcStatefulSet(
   { metadata: { name }, spec }: Testnet,
-  { image, hasValidatorsHere, isSuspended = false, found }: RpcSetOptions,
+  { image, identity, hasValidatorsHere, isSuspended = false, found }: RpcSetOptions,
   context: BuildContext,
 ): Manifest<V1StatefulSet> {
   const pod = nonValidatorPodFields(spec, hasValidatorsHere)
   const resources = rpcResources(spec)
   const annotations = { [POD_SETTINGS]: hashSettings({ ...pod, resources }) }
   const description = { name: rpcNodeName(name), defaultMode: READ_BY_GROUP }
-  const [claim = claimTemplate(spec, context)] = readClaimTemplates(found)
+  const [claim = claimTemplate(spec, identity)] = readClaimTemplates(found)
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -186,17 +192,14 @@ export function buildRpcStatefulSet(
 }
 
 /**
- * Builds the RPC node's claim template. It is named after the Testnet's UID, so that a later
- * testnet never mounts a retained volume.
+ * Builds the RPC node's claim template. It is named after the testnet's identity, so that
+ * another ledger never mounts a retained volume.
  */
-function claimTemplate(
-  { storage, genesis }: Testnet['spec'],
-  { owner }: BuildContext,
-): ClaimTemplate {
+function claimTemplate({ storage, genesis }: Testnet['spec'], identity: string): ClaimTemplate {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
-    metadata: { name: claimTemplateName(deriveGenesisInstance(owner?.uid ?? '', 0)) },
+    metadata: { name: claimTemplateName(deriveGenesisInstance(identity, 0)) },
     spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
       accessModes: ['ReadWriteOnce'],
       storageClassName: storage.className,

@@ -35,7 +35,10 @@ export const OperatorConfig = z.strictObject({
     .default(15)
     .describe('How long the Lease lasts; longer where API servers may be slow.'),
   identity: z.string().min(1).default(hostname()).describe('Identifies this replica.'),
-  image: z.string().default('').describe('Image of load generators, safety checks, and validators whose Testnet names none.'),
+  image: z
+    .string()
+    .default('')
+    .describe('Image of load generators, safety checks, and validators whose Testnet names none.'),
   workers: z.coerce
     .number()
     .int()

@@ -98,6 +98,11 @@ export class FakeApiServer {
     return this.#objects.get(path)
   }
 
+  /** All objects, by their addresses. */
+  get objects(): ReadonlyMap<string, KubernetesObject> {
+    return new Map(this.#objects)
+  }
+
   /** Ends all watches, in the middle of whatever they were saying. */
   cutWatches(): void {
     for (const { response } of this.#watchers) response.destroy()
@@ -220,7 +225,8 @@ function patched(found: KubernetesObject, sent: KubernetesObject): KubernetesObj
   const data = { ...(found['data'] as object), ...(sent['data'] as object) }
   // Each mark on a genesis has a field manager of its own.
   const annotations = { ...found.metadata.annotations, ...sent.metadata.annotations }
-  const isMarked = found.kind === 'ConfigMap' && Object.keys(annotations).length > 0
+  const isMerged = found.kind === 'ConfigMap' || sent.kind === undefined
+  const isMarked = isMerged && Object.keys(annotations).length > 0
   const metadata = { ...found.metadata, ...sent.metadata, ...(isMarked && { annotations }) }
   // A Fault's status has two writers, each with fields of its own.
   const isShared = found.kind === 'Fault' && sent['status'] !== undefined

@@ -58,7 +58,7 @@ async function started(context: TestContext, spec: object = {}, testnet: object 
   const run = new Run(hub)
   run.create('run', spec)
   await until('its start', () => run.status().generators === 1)
-  return { run, west }
+  return { hub, run, west }
 }
 
 async function checking(context: TestContext) {
@@ -204,11 +204,13 @@ test('a LoadTest that turns the check off passes without a Job, and says so', as
   assert.equal(run.hub.get(`${JOBS}/run-safety`), undefined)
 })
 
-test('a digest alone goes to the members as it is, and the Jobs pull it from the hub’s repository', async (context) => {
+test('a digest alone goes to the members as it is, and the RPC node pulls it from the hub’s repository', async (context) => {
   const image = `sha256:${'a'.repeat(64)}`
-  const { run, west } = await started(context, {}, { image })
+  const { hub, run, west } = await started(context, {}, { image })
   assert.ok(JSON.stringify(west.get(`${OWN}/shards/demo-g1-shard-1`)).includes(`"${image}"`))
   await run.complete('run-load', passingFigures())
   for (const name of ['run-load', 'run-safety'])
-    assert.ok(JSON.stringify(await run.job(name)).includes(`"image":"image@${image}"`), name)
+    assert.ok(JSON.stringify(await run.job(name)).includes('"image":"image"'), name)
+  const rpcNode = hub.get('/apis/apps/v1/namespaces/default/statefulsets/demo-rpc')
+  assert.ok(JSON.stringify(rpcNode).includes(`"image":"image@${image}"`))
 })

@@ -53,7 +53,7 @@ test('the RPC node is told of the next network before the old one goes, and keep
   })
   assert.equal(
     descriptionIn(hub)?.networks[0]?.addresses[1],
-    'demo-g1-shard-1-{validator}.demo-g1-shard-1.default.svc:8080',
+    'demo-g1-shard-1-{validator}.demo-g1-shard-1:8080',
   )
   assert.doesNotMatch(JSON.stringify(hub.get(POLICY)), /0\.0\.0\.0\/0/)
   hub.remove(SERVICE)

@@ -23,10 +23,16 @@ export async function startMember(context: TestContext, more: object = {}) {
   const labels = { 'app.kubernetes.io/managed-by': MANAGED_BY, [LABEL.testnet]: 'demo' }
   const creationTimestamp = new Date().toISOString()
   const metadata = { name: NAME, namespace: 'default', uid: 'one', labels, creationTimestamp }
+  const ownerReferences = [{ apiVersion, kind: 'Testnet', name: 'demo', uid: 'demo' }]
   server.put(SHARD, {
     apiVersion,
     kind,
-    metadata: { ...metadata, annotations: { [TESTNET_UID]: 'demo' }, generation: 1 },
+    metadata: {
+      ...metadata,
+      annotations: { [TESTNET_UID]: 'demo' },
+      ownerReferences,
+      generation: 1,
+    },
     spec,
   })
   server.put(SECRET, {

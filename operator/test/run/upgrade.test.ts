@@ -5,13 +5,11 @@ import { exampleFigures } from '@shardnet/load-generator/testing'
 import { until } from '@shardnet/node/until'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
 import { MANAGED_SELECTOR } from '../../src/client/cluster-session.ts'
-import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { COMPLETION_INDEX } from '../../src/plan/loads/generator-end.ts'
-import { FakeApiServer } from '../client/fake-api-server.ts'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { OWN, setStatus, TESTNET, trueConditions } from '../hub/hub-fixture.ts'
-import { startRole } from './role-fixture.ts'
+import { found, SETS, startCluster } from './played-cluster.ts'
 
-const SETS = '/apis/apps/v1/namespaces/default/statefulsets'
 const JOBS = '/apis/batch/v1/namespaces/default/jobs'
 const FIRST = `${SETS}/demo-g1-shard-0`
 const SPEC = { shards: 1, validatorsPerShard: 4, genesis: { accountsPerShard: 10 } }
@@ -27,28 +25,8 @@ function put(server: FakeApiServer, kind: string, name: string, spec: object): v
   server.put(path, { ...server.get(path), ...object, metadata: { ...metadata, labels } })
 }
 
-async function found(server: FakeApiServer, path: string): Promise<KubernetesObject> {
-  await until(path, () => server.get(path) !== undefined)
-  return server.get(path) ?? assert.fail()
-}
-
 async function imageAt(server: FakeApiServer, path: string): Promise<string | undefined> {
   return /"image":"([^"]*)"/.exec(JSON.stringify((await found(server, path))['spec']))?.[1]
-}
-
-/** A server, and a function that replaces its operator by one of that role and image. */
-async function startCluster(context: TestContext) {
-  const server = await FakeApiServer.start()
-  let stop: (() => Promise<void>) | undefined
-  context.after(async () => {
-    await stop?.()
-    await server.stop()
-  })
-  const operate = async (role: string, image: string): Promise<void> => {
-    await stop?.()
-    stop = await startRole(server, role, image)
-  }
-  return { server, operate }
 }
 
 /** A testnet whose validators became ready under an operator with the image `old`. */

@@ -41,6 +41,7 @@ import {
 } from '../../objects/genesis-config-map.ts'
 import type { KubernetesObject, ObjectMetadata } from '../../api/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../../objects/labels.ts'
+import { isHeldBy, readShardIdentity } from '../../objects/ledger-holder.ts'
 import { genesisName } from '../../objects/names.ts'
 import type { PartFound } from '../../plan/network/address-book.ts'
 import { DISCARD_ANNOTATION } from '../../plan/resharding/cut-check.ts'
@@ -98,6 +99,8 @@ export interface FoundShard {
 export interface TestnetSnapshot {
   readonly object: KubernetesObject
   readonly desired: Testnet
+  /** The identity of its ledger as its Shards name it, until the root Secret was asked. */
+  readonly identity: string
   readonly before: TestnetStatus
   readonly clusters: readonly KnownCluster[]
   readonly shards: readonly FoundShard[]
@@ -161,6 +164,7 @@ export function takeTestnetSnapshot(
   return {
     object,
     desired,
+    identity: shards[0] === undefined ? uid : readShardIdentity(shards[0].object.metadata),
     before,
     clusters,
     shards,
@@ -298,7 +302,7 @@ function findShards(
 /**
  * Builds the observed generations. A generation exists while its genesis or any of its Shards does.
  */
-function observedGenerations(
+export function observedGenerations(
   networks: readonly NetworkPlan[],
   shards: readonly FoundShard[],
   records: TestnetSnapshot['records'],
@@ -374,21 +378,25 @@ type Recorded = readonly [NetworkPlan, ObjectMetadata]
  * genesis ConfigMap.
  */
 export function listRecordedNetworks(
-  { name, namespace, uid }: KubernetesObject['metadata'],
+  testnet: ObjectMetadata,
   configMaps: KindInformers,
 ): readonly Recorded[] {
   return configMaps.all().flatMap((map): readonly Recorded[] => {
-    const { annotations, ownerReferences } = map.metadata
-    const text = annotations?.[NETWORK_ANNOTATION]
-    if (text === undefined || map.metadata.namespace !== namespace) return []
-    if (!ownerReferences?.some((owner) => owner.uid === uid)) return []
-    const recorded = JSON.parse(text) as NetworkPlan
-    // Its Testnet and Shards get the defaults of parameters that are newer than the record. Without
-    // them here it would count as another network, and be replaced.
-    const network = { ...recorded, protocol: { ...DEFAULT_PROTOCOL, ...recorded.protocol } }
-    const isFirst = map.metadata.name === genesisName(network, 0)
-    return isFirst && network.testnet === name ? [[network, map.metadata]] : []
+    if (map.metadata.namespace !== testnet.namespace || !isHeldBy(map, testnet)) return []
+    const network = readRecordedNetwork(map)
+    return network?.testnet === testnet.name ? [[network, map.metadata]] : []
   })
+}
+
+/** Reads the plan of a generation from its first genesis ConfigMap; null for any other. */
+export function readRecordedNetwork({ metadata }: KubernetesObject): NetworkPlan | null {
+  const text = metadata.annotations?.[NETWORK_ANNOTATION]
+  if (text === undefined) return null
+  const recorded = JSON.parse(text) as NetworkPlan
+  // Its Testnet and Shards get the defaults of parameters that are newer than the record. Without
+  // them here it would count as another network, and be replaced.
+  const network = { ...recorded, protocol: { ...DEFAULT_PROTOCOL, ...recorded.protocol } }
+  return metadata.name === genesisName(network, 0) ? network : null
 }
 
 /** Reads a network's id from its first genesis ConfigMap; null until the genesis is built. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { findDrift } from '../../objects/drift.ts'
 import { KEYS_ANNOTATION } from '../../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
 import { type ClusterSession, MANAGED_SELECTOR } from '../../client/cluster-session.ts'
@@ -21,9 +22,10 @@ export function createNetworkInformers(session: ClusterSession): NetworkInformer
   }
 }
 
-/** Whether a cached ConfigMap has the wanted `data`, compared by digest. */
-export function hasSameConfigMapData(wanted: KubernetesObject, cached: KubernetesObject): boolean {
-  return configMapDigest(wanted) === cached['dataDigest']
+/** Whether a cached ConfigMap has the wanted metadata, and the wanted `data` by its digest. */
+export function isConfigMapAsWanted(wanted: KubernetesObject, cached: KubernetesObject): boolean {
+  const hasData = configMapDigest(wanted) === cached['dataDigest']
+  return hasData && findDrift(wanted.metadata, cached.metadata) === null
 }
 
 /**

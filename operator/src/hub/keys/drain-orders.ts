@@ -9,6 +9,11 @@ import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 
 type Known = Pick<TestnetSnapshot, 'object' | 'records'>
 
+/** The public key of a testnet's owner, as its geneses name it. */
+export function deriveOwnerKey(root: Secret): string {
+  return hexOf(peerKeyOfSeed(deriveOwnerSeed(root).reveal()))
+}
+
 /**
  * Returns a clause that says why a root secret cannot sign for a generation; undefined if it can,
  * or if the generation's genesis is being restored.
@@ -22,8 +27,7 @@ export function findOwnerKeyProblem(
   const record = records.get(generation)
   if (record === undefined) return undefined
   const ownerKey = record.annotations?.[OWNER_KEY_ANNOTATION]
-  if (root !== null && hexOf(peerKeyOfSeed(deriveOwnerSeed(root).reveal())) === ownerKey)
-    return undefined
+  if (root !== null && deriveOwnerKey(root) === ownerKey) return undefined
   const name = rootSecretName(object.metadata.name)
   return `the Secret ${name} with its owner's key was ${root === null ? 'deleted' : 'replaced'}, and has to be restored from a backup`
 }

@@ -1,11 +1,11 @@
-import type { NetworkGenesis } from '../../objects/genesis-config-map.ts'
+import { NETWORK_ID_ANNOTATION, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
 import { genesisName, deriveGenesisInstance } from '../../objects/names.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import { buildGenesisInWorker } from './genesis.ts'
 import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { KeyCoordinators } from './key-coordinators.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
-import { ensureRootSecret } from './root-secret.ts'
+import { ensureRootKey } from './root-secret.ts'
 
 const CACHED_MAX = 4
 
@@ -28,7 +28,7 @@ export class GenesisCache {
 
   /**
    * The published or cached genesis of a network, or else a newly built one.
-   * @throws RangeError if the genesis of a ceremony is lost.
+   * @throws RangeError if the genesis of a ceremony is lost, or another than the recorded one results.
    */
   async get(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
     const published = this.#keys.findPublished(network, snapshot)
@@ -42,18 +42,20 @@ export class GenesisCache {
     const key = genesisCacheKey(network, snapshot)
     const known = this.#cached.get(key)
     if (known !== undefined) return known
-    const { secret } = await ensureRootSecret(
-      this.#own.session.client,
-      this.#own.writer,
-      snapshot.object,
-    )
+    const secret = await ensureRootKey(this.#own.session.client, this.#own.writer, snapshot)
     const built = await buildGenesisInWorker({
       network,
       alloc: snapshot.desired.spec.genesis.evm?.alloc,
       rootSecret: Buffer.from(secret.reveal()).toString('hex'),
-      instance: deriveGenesisInstance(snapshot.object.metadata.uid ?? '', network.generation),
+      instance: deriveGenesisInstance(snapshot.identity, network.generation),
       cacheFolder: this.#cacheFolder,
     })
+    const recorded = snapshot.records.get(network.generation)?.annotations?.[NETWORK_ID_ANNOTATION]
+    if (recorded !== undefined && recorded !== built.networkId) {
+      throw new RangeError(
+        `the genesis of generation ${network.generation} cannot be built again, because the root Secret or spec.genesis is not the one that it was made with`,
+      )
+    }
     const [oldest] = this.#cached.keys()
     if (this.#cached.size >= CACHED_MAX && oldest !== undefined) this.#cached.delete(oldest)
     this.#cached.set(key, built)

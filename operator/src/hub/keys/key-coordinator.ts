@@ -27,7 +27,7 @@ import { Registrar } from '../../keys/registrar.ts'
 import { findOwnerKeyProblem } from './drain-orders.ts'
 import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
-import { readRootSecret } from './root-secret.ts'
+import { readRootKey } from './root-secret.ts'
 import { admitNewValidatorKey, refreshPodMounts } from '../clusters/validator-marks.ts'
 
 export interface KeyCoordinatorOptions {
@@ -148,15 +148,14 @@ export class KeyCoordinator {
     const reports = await this.#fetchReports(round, ids)
     const unaware = ids.filter((id) => reports.has(seatName(id)))
     await this.#refresh(round, unaware)
-    const root = await readRootSecret(own.session.client, round.snapshot.object)
+    const root = await readRootKey(own.session.client, round.snapshot.object)
     const { generation } = round.published.network
-    const isOwner =
-      findOwnerKeyProblem(round.snapshot, generation, root?.secret ?? null) === undefined
+    const isOwner = findOwnerKeyProblem(round.snapshot, generation, root) === undefined
     this.#registrar ??= new Registrar(parseUnprovenGenesis(publishedGenesisText(round)))
     const claims = await this.#registrar.step({
       ids,
       addressOf: (id) => this.#resolveAddress(round, id),
-      ownerSeed: root && isOwner ? deriveOwnerSeed(root.secret).reveal() : null,
+      ownerSeed: root && isOwner ? deriveOwnerSeed(root).reveal() : null,
       admit: (id, peerKey) => admitNewValidatorKey(own, validatorPodName(round, id), peerKey),
     })
     const claim = claims.find(({ isRefused }) => isRefused) ?? claims[0]

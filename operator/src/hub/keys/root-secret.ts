@@ -1,12 +1,8 @@
 import type { V1Secret } from '@kubernetes/client-node'
 import { createRootSecret, Secret } from '@shardnet/node/config'
-import {
-  type KubernetesObject,
-  type Manifest,
-  type ObjectMetadata,
-  buildOwnerReference,
-} from '../../api/kubernetes-object.ts'
+import type { KubernetesObject, Manifest } from '../../api/kubernetes-object.ts'
 import { LABEL, testnetLabels } from '../../objects/labels.ts'
+import { buildHolderMarks, type Holder } from '../../objects/ledger-holder.ts'
 import { rootSecretName } from '../../objects/names.ts'
 import type { ApiClient } from '../../client/api-client.ts'
 import { RESOURCES } from '../../client/resource.ts'
@@ -14,8 +10,14 @@ import type { Writer } from '../../client/writer.ts'
 
 /** The root Secret of a testnet as it was found. */
 export interface RootSecret {
-  readonly secret: Secret
-  readonly metadata: ObjectMetadata
+  readonly object: KubernetesObject
+  /** Null if the Secret has no valid key, as when it is somebody else's of the same name. */
+  readonly secret: Secret | null
+  /**
+   * The text from which the testnet's network ids and the names of its claims derive: the UID of
+   * the Testnet that began it. A Secret of 0.5.0 has none until its first reconcile.
+   */
+  readonly identity: string | undefined
   /**
    * The highest generation whose network was removed. Its number is never reused, because its
    * validators have voted.
@@ -23,25 +25,38 @@ export interface RootSecret {
   readonly retired: number
 }
 
+/** A Testnet with the identity of its ledger. */
+interface Identified extends Holder {
+  readonly identity: string
+}
+
 const KEY = 'root'
+const IDENTITY_KEY = 'identity'
 const RETIRED = 'shardnet.dev/retired-generation'
 
 /**
- * Reads a testnet's root Secret, and creates it if it is missing. Concurrent callers get the same
- * secret.
+ * Reads the key of a testnet's root Secret, and creates the Secret if it is missing. Concurrent
+ * callers get the same key.
  */
-export async function ensureRootSecret(
+export async function ensureRootKey(
   client: ApiClient,
   writer: Writer,
-  testnet: KubernetesObject,
-): Promise<RootSecret> {
-  const found = await readRootSecret(client, testnet)
+  testnet: Identified,
+): Promise<Secret> {
+  const found = await readRootKey(client, testnet.object)
   if (found !== null) return found
   await writer.create(buildRootSecret(testnet, createRootSecret()))
-  const made = await readRootSecret(client, testnet)
-  if (made === null)
-    throw new RangeError(`Secret ${rootSecretName(testnet.metadata.name)} was deleted`)
-  return made
+  const made = await readRootKey(client, testnet.object)
+  if (made !== null) return made
+  throw new RangeError(`Secret ${rootSecretName(testnet.object.metadata.name)} has no valid key`)
+}
+
+/** Reads the key of a testnet's root Secret; null when there is none. */
+export async function readRootKey(
+  client: ApiClient,
+  testnet: KubernetesObject,
+): Promise<Secret | null> {
+  return (await readRootSecret(client, testnet))?.secret ?? null
 }
 
 /** Reads a testnet's root Secret; null when there is none. */
@@ -53,39 +68,43 @@ export async function readRootSecret(
   const named = { namespace, name: rootSecretName(name) }
   const object = await client.find<Manifest<V1Secret>>(RESOURCES.secrets, named)
   if (object === null) return null
-  const owner = object.metadata.ownerReferences?.[0]?.uid
-  // The Secret of a deleted testnet: it is garbage-collected soon, and its keys are not ours.
-  if (owner !== metadata.uid)
-    throw new RangeError(`Secret ${rootSecretName(name)} belongs to another Testnet`)
-  const hex = Buffer.from(object.data?.[KEY] ?? '', 'base64').toString()
-  const retired = Number(object.metadata.annotations?.[RETIRED] ?? 0)
-  const secret = new Secret(new Uint8Array(Buffer.from(hex, 'hex')))
-  return { secret, metadata: object.metadata, retired }
-}
-
-/**
- * Builds the patch of the root Secret that records a generation as retired before it is removed, so
- * that its number is never reused.
- */
-export function buildRetirementPatch(
-  testnet: KubernetesObject,
-  generation: number,
-): Manifest<V1Secret> {
-  const { name, namespace = '' } = testnet.metadata
+  const hex = atob(object.data?.[KEY] ?? '').trim()
   return {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: {
-      name: rootSecretName(name),
-      namespace,
-      annotations: { [RETIRED]: String(generation) },
-    },
+    object,
+    secret: /^[0-9a-f]{64}$/.test(hex) ? new Secret(Uint8Array.fromHex(hex)) : null,
+    identity: atob(object.data?.[IDENTITY_KEY] ?? '').trim() || undefined,
+    retired: Number(object.metadata.annotations?.[RETIRED] ?? 0),
   }
 }
 
-function buildRootSecret(testnet: KubernetesObject, secret: Secret): Manifest<V1Secret> {
-  const { name, namespace = '' } = testnet.metadata
-  const hex = Buffer.from(secret.reveal()).toString('hex')
+/**
+ * Makes a Testnet the holder of a root Secret, and writes the identity into it, unless the Secret
+ * has changed since it was read.
+ */
+export async function holdRootSecret(
+  writer: Writer,
+  { object }: RootSecret,
+  testnet: Identified,
+): Promise<void> {
+  const data = { [IDENTITY_KEY]: btoa(testnet.identity) }
+  await writer.merge(object, { metadata: buildHolderMarks(testnet), data })
+}
+
+/**
+ * Records a generation as retired before it is removed, so that its number is never reused. Returns
+ * whether it wrote.
+ */
+export async function retireGeneration(
+  writer: Writer,
+  root: RootSecret | null,
+  generation: number,
+): Promise<boolean> {
+  if (root === null || root.retired >= generation) return false
+  return writer.annotate(root.object, { [RETIRED]: String(generation) })
+}
+
+function buildRootSecret(testnet: Identified, secret: Secret): Manifest<V1Secret> {
+  const { name, namespace = '' } = testnet.object.metadata
   return {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -93,9 +112,9 @@ function buildRootSecret(testnet: KubernetesObject, secret: Secret): Manifest<V1
       name: rootSecretName(name),
       namespace,
       labels: { ...testnetLabels(name), [LABEL.part]: 'root' },
-      ownerReferences: [buildOwnerReference(testnet)],
+      ...buildHolderMarks(testnet),
     },
     type: 'Opaque',
-    data: { [KEY]: Buffer.from(hex).toString('base64') },
+    data: { [KEY]: btoa(secret.reveal().toHex()), [IDENTITY_KEY]: btoa(testnet.identity) },
   }
 }

@@ -15,7 +15,7 @@ import { isApiError } from '../../client/api-error.ts'
 import { objectPath, RESOURCES } from '../../client/resource.ts'
 import { hasJobEnded, toObservedJob, listJobPods, diagnoseJobStartProblem } from './load-pods.ts'
 import { buildContextForOwner, type LoadTestHost } from './load-test-run.ts'
-import { readRootSecret } from '../keys/root-secret.ts'
+import { readRootKey } from '../keys/root-secret.ts'
 
 /** The clients, caches and default image needed to run the Job of a safety check. */
 export type SafetyHost = Pick<
@@ -96,13 +96,13 @@ async function createSafetyJob(
   const wanted = describe()
   if (wanted === null) return notCheckedOutcome('the testnet is gone')
   const { testnet } = wanted
-  const root = await readRootSecret(host.session.client, testnet)
+  const root = await readRootKey(host.session.client, testnet)
   if (root === null) return notCheckedOutcome('the root Secret of the testnet is gone')
   const plan = {
     ...wanted,
     name,
     testnet: testnet.metadata.name,
-    dataSecret: deriveDataSecret(root.secret.reveal()),
+    dataSecret: deriveDataSecret(root.reveal()),
     image: host.defaultImage,
   }
   try {

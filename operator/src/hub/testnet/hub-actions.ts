@@ -3,21 +3,26 @@ import { deriveShardSecret } from '@shardnet/node/config'
 import type { DrainOrder, DrainRequest } from '../../api/resharding.ts'
 import type { Shard } from '../../api/shard.ts'
 import { withoutUndefined } from '../../api/schema/wire.ts'
-import { NETWORK_ID_ANNOTATION } from '../../objects/genesis-config-map.ts'
+import {
+  ENDING_ANNOTATION,
+  NETWORK_ID_ANNOTATION,
+  readStartedSets,
+} from '../../objects/genesis-config-map.ts'
 import {
   type KubernetesObject,
   type Manifest,
   type ObjectMetadata,
   buildOwnerReference,
 } from '../../api/kubernetes-object.ts'
-import { TESTNET_UID } from '../../objects/labels.ts'
+import { IDENTITY, TESTNET_UID } from '../../objects/labels.ts'
 import { buildShardSecret, withActivations } from '../../objects/shard-secret.ts'
 import type { Action } from '../../plan/network/action.ts'
 import type { ApplyShard } from '../../plan/testnet/budget-lending.ts'
 import { buildHubShard } from '../../plan/network/hub-shard.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import { toShardObject } from '../../plan/network/shard-object.ts'
-import type { ShardPlan } from '../../plan/network/shard-plan.ts'
+import { placementKey, type ShardPlan } from '../../plan/network/shard-plan.ts'
+import type { Plan } from '../../plan/testnet/plan-testnet.ts'
 import { isApiError } from '../../client/api-error.ts'
 import type { Attempts } from '../clusters/attempts.ts'
 import { findOwnerKeyProblem, signDrainOrder } from '../keys/drain-orders.ts'
@@ -30,7 +35,12 @@ import {
 } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 import type { NetworkReconciler } from './network-reconciler.ts'
-import { ensureRootSecret, readRootSecret, buildRetirementPatch } from '../keys/root-secret.ts'
+import {
+  ensureRootKey,
+  readRootKey,
+  readRootSecret,
+  retireGeneration,
+} from '../keys/root-secret.ts'
 
 export interface HubActionsOptions {
   readonly own: MemberCluster
@@ -76,22 +86,22 @@ export class HubActions {
   async carryOut(
     action: Action,
     snapshot: TestnetSnapshot,
-    parts: readonly ShardPlan[],
+    plan: Plan,
     attempts: Attempts,
   ): Promise<void> {
     switch (action.kind) {
       case 'createNetwork':
         return this.#networks.record(action.network, snapshot)
       case 'applyShard':
-        return this.#applyShard(action, snapshot, parts)
+        return this.#applyShard(action, snapshot, plan.sets)
       case 'recordAttempt':
         return this.#networks.recordAttempt(action.network, action.record, snapshot)
       case 'requestDrain':
         return this.#requestDrain(action.shard, action.request, snapshot)
       case 'removeShard':
-        return this.#removeShard(action.shard, snapshot)
+        return this.#removeShard(action.shard, snapshot, plan)
       case 'removeNetwork':
-        return this.#removeNetwork(action.network, snapshot, attempts)
+        return this.#removeNetwork(action.network, snapshot, plan, attempts)
     }
   }
 
@@ -157,7 +167,7 @@ export class HubActions {
     const { spec } = buildHubShard(shard, { networkId, parts, isRemote, maxUnavailable })
     const drain = found?.spec.drain
     const applied = await this.#writeShard({ shard, member }, { ...spec, drain }, snapshot)
-    if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)
+    if (found === undefined) await this.giveKeys(shard, member, applied, snapshot)
   }
 
   async #requestDrain(
@@ -187,8 +197,7 @@ export class HubActions {
       .find(({ successor }) => successor.networkId === request.successor.networkId)
     if (signed !== undefined) return { ...signed, ...request }
     const { generation } = plan.network
-    const root =
-      (await readRootSecret(this.#options.own.session.client, snapshot.object))?.secret ?? null
+    const root = await readRootKey(this.#options.own.session.client, snapshot.object)
     const problem = findOwnerKeyProblem(snapshot, generation, root)
     if (root !== null && problem === undefined)
       return signDrainOrder(request, spec.networkId ?? '', root)
@@ -203,6 +212,7 @@ export class HubActions {
     snapshot: TestnetSnapshot,
   ): Promise<KubernetesObject> {
     const { metadata } = snapshot.object
+    const { identity } = snapshot
     const wanted = toShardObject(shard)
     const object: KubernetesObject = {
       ...wanted,
@@ -211,7 +221,10 @@ export class HubActions {
         name: wanted.metadata.name,
         labels: wanted.metadata.labels ?? {},
         namespace: metadata.namespace ?? '',
-        annotations: { [TESTNET_UID]: metadata.uid ?? '' },
+        annotations: {
+          [TESTNET_UID]: metadata.uid ?? '',
+          ...(identity !== metadata.uid && { [IDENTITY]: identity }),
+        },
         ownerReferences: this.#isOwn(member) ? [buildOwnerReference(snapshot.object)] : undefined,
       }),
     }
@@ -229,7 +242,8 @@ export class HubActions {
     const givenMs = this.#keysGivenMs.get(object.metadata.uid ?? '') ?? Number.NEGATIVE_INFINITY
     if (performance.now() - givenMs < KEYS_READ_WITHIN_MS) return
     const writer = member.session.writer(KEYS_MANAGER)
-    await writer.apply(await this.#buildKeySecret(plan, object, snapshot))
+    const keys = await this.#buildKeySecret(plan, object, snapshot)
+    await writer.apply(hasSetRun(plan, snapshot) ? withActivations(keys, 'closed') : keys)
     this.#noteKeys(object)
   }
 
@@ -241,8 +255,11 @@ export class HubActions {
     this.#keysGivenMs.set(metadata.uid ?? '', nowMs)
   }
 
-  /** Writes the key Secret of a newly created Shard, with its activations open. */
-  async #giveKeys(
+  /**
+   * Writes the key Secret of a Shard that was just created or found. Its activations are open,
+   * unless its validators have run before.
+   */
+  async giveKeys(
     shard: ShardPlan,
     member: MemberCluster,
     owner: KubernetesObject,
@@ -250,7 +267,8 @@ export class HubActions {
   ): Promise<void> {
     const keys = await this.#buildKeySecret(shard, owner, snapshot)
     try {
-      await member.writer.apply(withActivations(keys, 'open'), null)
+      if (hasSetRun(shard, snapshot)) await member.writer.apply(withActivations(keys, 'closed'))
+      else await member.writer.apply(withActivations(keys, 'open'), null)
     } catch (error) {
       if (!isApiError(error, 409)) throw error
       // A Secret of this name exists already. Its activations are left for the member to decide.
@@ -264,10 +282,10 @@ export class HubActions {
     owner: KubernetesObject,
     snapshot: TestnetSnapshot,
   ): Promise<Manifest<V1Secret>> {
-    const { secret } = await ensureRootSecret(
+    const secret = await ensureRootKey(
       this.#options.own.session.client,
       this.#options.own.writer,
-      snapshot.object,
+      snapshot,
     )
     const keys = {
       secret: shard.network.keys === undefined ? deriveShardSecret(secret, shard.shard) : null,
@@ -279,11 +297,11 @@ export class HubActions {
     return buildShardSecret(shard, keys, context)
   }
 
-  async #removeShard(shard: ShardPlan, snapshot: TestnetSnapshot): Promise<void> {
+  async #removeShard(shard: ShardPlan, snapshot: TestnetSnapshot, plan: Plan): Promise<void> {
     const found = findShard(snapshot, shard)
     if (found === undefined) return
     // A testnet that was deleted does not come back.
-    if (snapshot.hub.observed.isDeleted !== true)
+    if (snapshot.hub.observed.isDeleted !== true && !isRetained(shard.network, snapshot, plan))
       await this.#networks.markEnding(shard.network, snapshot)
     if (found.object.metadata.deletionTimestamp !== undefined && !this.#isOverdue(found.object))
       return
@@ -306,23 +324,37 @@ export class HubActions {
   async #removeNetwork(
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
+    plan: Plan,
     attempts: Attempts,
   ): Promise<void> {
     const { own } = this.#options
+    if (isRetained(network, snapshot, plan))
+      return this.#networks.remove(network, snapshot, attempts, 'release')
     if (snapshot.hub.observed.isDeleted !== true) await this.#networks.markEnding(network, snapshot)
     const root = await readRootSecret(own.session.client, snapshot.object)
-    if (root !== null && root.retired < network.generation) {
-      await own.writer.apply(
-        buildRetirementPatch(snapshot.object, network.generation),
-        root.metadata,
-      )
-    }
-    await this.#networks.remove(network, snapshot, attempts)
+    await retireGeneration(own.writer, root, network.generation)
+    await this.#networks.remove(network, snapshot, attempts, 'delete')
   }
 
   #isOwn(member: MemberCluster): boolean {
     return member.session === this.#options.own.session
   }
+}
+
+/** Whether the validators of a set have run, and so must not vote from an empty disk. */
+function hasSetRun(set: ShardPlan, { records }: TestnetSnapshot): boolean {
+  return readStartedSets(records.get(set.network.generation))?.has(placementKey(set)) === true
+}
+
+/**
+ * Whether a generation is taken down so that it can run again: its testnet ends under
+ * `retention: Retain`, and its own removal had not begun before.
+ */
+function isRetained(network: NetworkPlan, snapshot: TestnetSnapshot, { ending }: Plan): boolean {
+  const mark = snapshot.records.get(network.generation)?.annotations?.[ENDING_ANNOTATION]
+  return (
+    ending !== null && snapshot.desired.spec.storage.retention === 'Retain' && mark === undefined
+  )
 }
 
 function findMember({ clusters }: TestnetSnapshot, name: string | null): MemberCluster | null {

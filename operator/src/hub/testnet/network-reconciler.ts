@@ -19,6 +19,7 @@ import {
   type NetworkGenesis,
   OVERRIDDEN_ANNOTATION,
   PLACEMENT_ANNOTATION,
+  STARTED_ANNOTATION,
 } from '../../objects/genesis-config-map.ts'
 import {
   objectKey,
@@ -26,6 +27,7 @@ import {
   buildOwnerReference,
 } from '../../api/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../../objects/labels.ts'
+import { buildHolderMarks, RELEASED } from '../../objects/ledger-holder.ts'
 import { addressBookName, genesisName, networkName } from '../../objects/names.ts'
 import { readAdmittedMachines, buildValidatorNetworkPolicy } from '../../objects/network-policy.ts'
 import { buildAddressBook } from '../../plan/network/address-book.ts'
@@ -43,7 +45,7 @@ import {
 import type { KindInformers } from '../../client/kind-informers.ts'
 import { MachineAddresses } from '../clusters/machine-addresses.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
-import { hasSameConfigMapData } from '../clusters/network-informers.ts'
+import { isConfigMapAsWanted } from '../clusters/network-informers.ts'
 import { refreshJobMounts } from '../clusters/validator-marks.ts'
 import { RESOURCES } from '../../client/resource.ts'
 
@@ -83,7 +85,7 @@ export class NetworkReconciler {
   async publish(built: NetworkGenesis, snapshot: TestnetSnapshot): Promise<void> {
     const { own } = this.#options
     const found = snapshot.records.get(built.network.generation) ?? null
-    const [first] = buildGenesisConfigMaps(built, this.#buildContext(own, snapshot))
+    const [first] = this.#buildGenesisMaps(own, built, snapshot)
     const { metadata, ...map } = must(first, 'a genesis has a first part')
     const placement =
       found?.annotations?.[PLACEMENT_ANNOTATION] ?? JSON.stringify(snapshot.desired.spec.placement)
@@ -94,6 +96,7 @@ export class NetworkReconciler {
       ...metadata.annotations,
       [PLACEMENT_ANNOTATION]: placement,
       [OVERRIDDEN_ANNOTATION]: overridden,
+      [STARTED_ANNOTATION]: found?.annotations?.[STARTED_ANNOTATION] ?? '',
     }
     const record = { ...map, metadata: { ...metadata, annotations } }
     own.networks.configMaps.note(await own.writer.apply(record, found))
@@ -146,7 +149,8 @@ export class NetworkReconciler {
     snapshot: TestnetSnapshot,
   ): Promise<void> {
     const { own } = this.#options
-    const mark = buildGenesisAnnotationPatch(network, marks, this.#buildContext(own, snapshot))
+    const patch = buildGenesisAnnotationPatch(network, marks, this.#buildContext(own, snapshot))
+    const mark = withHolder(patch, snapshot)
     const observed = snapshot.records.get(network.generation) ?? null
     own.networks.configMaps.note(await own.session.writer(manager).apply(mark, observed))
   }
@@ -230,16 +234,19 @@ export class NetworkReconciler {
     )
     const missing = new Set(names.filter((name) => !isThere(name)))
     if (missing.size === 0) return
-    const maps = buildGenesisConfigMaps(
-      await genesisCache.get(network, snapshot),
-      this.#buildContext(member, snapshot),
-    )
+    const maps = this.#buildGenesisMaps(member, await genesisCache.get(network, snapshot), snapshot)
     for (const map of maps.filter(({ metadata }) => missing.has(metadata.name))) {
       // A genesis is immutable, so an existing one of this name belongs to a removed network.
       const found = configMaps.get(objectKey(map))
       if (found !== undefined) await member.writer.remove(found)
-      configMaps.note(await member.writer.apply(this.#annotateOwner(member, map, snapshot), null))
+      configMaps.note(await member.writer.apply(map, null))
     }
+  }
+
+  #buildGenesisMaps(member: MemberCluster, built: NetworkGenesis, snapshot: TestnetSnapshot) {
+    return buildGenesisConfigMaps(built, this.#buildContext(member, snapshot)).map((map) =>
+      this.#isOwn(member) ? withHolder(map, snapshot) : this.#annotateOwner(member, map, snapshot),
+    )
   }
 
   /**
@@ -272,7 +279,7 @@ export class NetworkReconciler {
     }
     const changed = maps.filter((map) => {
       const found = configMaps.get(objectKey(map))
-      return found === undefined || !hasSameConfigMapData(map, found)
+      return found === undefined || !isConfigMapAsWanted(map, found)
     })
     for (const map of changed)
       await applyAtCachedVersion(configMaps, member, this.#annotateOwner(member, map, snapshot))
@@ -283,8 +290,14 @@ export class NetworkReconciler {
   /**
    * Deletes a network's objects from all clusters. The hub's own cluster is last, because it holds
    * the generation's record.
+   * @param genesis `release` leaves the hub's genesis for a Testnet that takes the ledger over.
    */
-  async remove(network: NetworkPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
+  async remove(
+    network: NetworkPlan,
+    snapshot: TestnetSnapshot,
+    attempts: Attempts,
+    genesis: 'delete' | 'release',
+  ): Promise<void> {
     const { own, genesisCache } = this.#options
     const used = listUsedClusters(snapshot.desired, snapshot.hub.placed)
     const members = new Map(
@@ -295,11 +308,20 @@ export class NetworkReconciler {
     members.delete(own.session)
     let isGone = true
     for (const member of members.values()) {
-      const step = (): Promise<void> => this.#removeNetworkObjects(member, network, snapshot)
+      const step = async (): Promise<void> => {
+        await this.#removeNetworkObjects(member, network, snapshot)
+        await this.#removeGenesis(member, network, snapshot)
+      }
       if (!(await attempts.run(member.name, step))) isGone = false
     }
     if (!isGone) return
     await this.#removeNetworkObjects(own, network, snapshot)
+    const record = snapshot.records.get(network.generation)
+    if (genesis === 'delete') await this.#removeGenesis(own, network, snapshot)
+    else if (record !== undefined) {
+      const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: record }
+      own.networks.configMaps.note(await own.writer.merge(map, { metadata: RELEASED }))
+    }
     genesisCache.forget(network, snapshot)
   }
 
@@ -318,6 +340,14 @@ export class NetworkReconciler {
       for (let book = 0; book < countAddressBooks(books.network); book++)
         await writer.removeNamed(RESOURCES.configMaps, namespace, books.nameOf(book))
     }
+  }
+
+  async #removeGenesis(
+    { writer }: MemberCluster,
+    network: NetworkPlan,
+    { object }: TestnetSnapshot,
+  ): Promise<void> {
+    const { namespace = '' } = object.metadata
     for (let part = countGenesisParts(network) - 1; part >= 0; part--) {
       await writer.removeNamed(RESOURCES.configMaps, namespace, genesisName(network, part))
     }
@@ -398,6 +428,13 @@ export class NetworkReconciler {
   #isOwn(member: MemberCluster): boolean {
     return member.session === this.#options.own.session
   }
+}
+
+/** Ties a genesis ConfigMap of the hub's cluster to its Testnet, as `storage.retention` asks. */
+function withHolder(map: KubernetesObject, snapshot: TestnetSnapshot): KubernetesObject {
+  const marks = buildHolderMarks(snapshot)
+  const annotations = { ...map.metadata.annotations, ...marks.annotations }
+  return { ...map, metadata: { ...map.metadata, ...marks, annotations } }
 }
 
 /** Applies an object at its cached version. A conflict leads to another reconcile. */

@@ -7,7 +7,7 @@ import { parseServedDocument, parseServedStatus } from '../../api/cluster-object
 import { FaultStatus } from '../../api/fault-status.ts'
 import { formatFault } from '../../api/fault-text.ts'
 import type { KubernetesObject, ObjectMetadata } from '../../api/kubernetes-object.ts'
-import { validatorAddressPattern } from '../../objects/names.ts'
+import { PORTS, validatorHostPattern } from '../../objects/names.ts'
 import { type AddressBook, buildAddressBook } from '../../plan/network/address-book.ts'
 import { parseTimestampMs } from '../../plan/faults/fault-order.ts'
 import { parseTargetNames, parseFaultWindow } from '../../plan/faults/fault-plan.ts'
@@ -43,7 +43,7 @@ export function describeTestnetForRpcNode(
     .map(({ network, networkId }): NetworkDescription => {
       const { generation, shards: count, validatorsPerShard } = network
       const book = buildAddressBook(listGenerationShardParts(own, generation, shards), 'http')
-      const addresses = listShardAddresses(network, book, metadata.namespace ?? '')
+      const addresses = listShardAddresses(network, book)
       return { generation, networkId, shards: count, validatorsPerShard, addresses }
     })
   const hasGenesis = networks.some(({ generation }) => generation === serving.generation)
@@ -71,12 +71,12 @@ export function describeTestnetForRpcNode(
 
 /**
  * Lists each shard's RPC addresses: a template if the shard lies wholly in this cluster, or else
- * one address for each validator.
+ * one address for each validator. The names have no namespace, so that a copy of the description in
+ * another namespace does not lead to the original's validators.
  */
 function listShardAddresses(
   network: NetworkPlan,
   { local, exposedValidators }: AddressBook,
-  namespace: string,
 ): NetworkDescription['addresses'] {
   const { shards, validatorsPerShard } = network
   const length = Math.min(validatorsPerShard, Math.ceil(ADDRESSES_MAX / shards))
@@ -85,7 +85,10 @@ function listShardAddresses(
     exposedValidators.map((each) => [`${each.shard}/${each.validator}`, each.address]),
   )
   return Array.from({ length: shards }, (_, shard) => {
-    const template = validatorAddressPattern(network, namespace).replaceAll('{shard}', `${shard}`)
+    const template = `${validatorHostPattern(network)}:${PORTS.http}`.replaceAll(
+      '{shard}',
+      `${shard}`,
+    )
     const parts = partsByShard.get(shard) ?? []
     if (parts.some(({ count }) => count === validatorsPerShard)) return template
     return Array.from({ length }, (_each, validator) =>

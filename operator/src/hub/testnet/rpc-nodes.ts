@@ -34,7 +34,7 @@ import type {
   TestnetSnapshot,
 } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
-import { hasSameConfigMapData } from '../clusters/network-informers.ts'
+import { isConfigMapAsWanted } from '../clusters/network-informers.ts'
 import { describeTestnetForRpcNode } from './rpc-description.ts'
 import type { RpcNodeReports } from './rpc-node-reports.ts'
 import { replaceLostRpcNodeVolume } from './rpc-volume.ts'
@@ -74,7 +74,7 @@ export async function reconcileRpcNode(
   plan: Plan,
   { informers, members: { own }, defaultImage }: RpcNodeHost,
 ): Promise<void> {
-  const { object, desired } = snapshot
+  const { object, desired, identity } = snapshot
   const { name, namespace = '' } = object.metadata
   const { configMaps, networkPolicies } = own.networks
   const key = `${namespace}/${rpcNodeName(name)}`
@@ -115,7 +115,7 @@ export async function reconcileRpcNode(
   const found = informers.rpcSets.get(key)
   const set = buildRpcStatefulSet(
     desired,
-    { image, hasValidatorsHere: local.length > 0, isSuspended: plan.isSuspended, found },
+    { image, identity, hasValidatorsHere: local.length > 0, isSuspended: plan.isSuspended, found },
     context,
   )
   await keep(set, informers.rpcSets)
@@ -153,7 +153,7 @@ async function applyUnlessForeign(
 }
 
 function isAsWanted(wanted: KubernetesObject, found: KubernetesObject): boolean {
-  if (wanted.kind === 'ConfigMap') return hasSameConfigMapData(wanted, found)
+  if (wanted.kind === 'ConfigMap') return isConfigMapAsWanted(wanted, found)
   return findDrift(wanted, found) === null
 }
 

@@ -4,6 +4,7 @@
  * actions usually leaves the status to the next one, which sees their effect. An action that an API
  * server refuses does not stop those that do not depend on it.
  *
+ * `ledger-keeper.ts` comes first, and takes over a ledger that was retained or copied.
  * `hub-actions.ts` executes the actions, such as writing a Shard with its key Secret.
  * `network-reconciler.ts` keeps the objects that a whole network needs in each cluster: its
  * genesis, NetworkPolicy and address books. A generation is recorded in its first genesis ConfigMap
@@ -24,12 +25,17 @@ import { parseServedDocument } from '../../api/cluster-object.ts'
 import type { TestnetStatus } from '../../api/testnet-status.ts'
 import { objectKey, type KubernetesObject } from '../../api/kubernetes-object.ts'
 import { LABEL } from '../../objects/labels.ts'
-import { listConditionEvents, mergeConditions } from '../../plan/kubernetes/conditions.ts'
+import {
+  listConditionEvents,
+  mergeConditions,
+  truncateConditionMessage,
+} from '../../plan/kubernetes/conditions.ts'
 import { type HubPlan, planHub } from '../../plan/testnet/hub-plan.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import type { ObservedTestnet } from '../../plan/network/observed.ts'
 import type { ShardPlan } from '../../plan/network/shard-plan.ts'
 import { computeTestnetConditions } from '../../plan/status/testnet-conditions.ts'
+import { describeStandstill, type Standstill } from '../../plan/testnet/takeover.ts'
 import { listTestnetEvents } from '../../plan/testnet/testnet-events.ts'
 import {
   resolveValidatorImage,
@@ -50,6 +56,7 @@ import type { JobEvictions } from '../loads/job-evictions.ts'
 import { CutChecker } from './cut-checker.ts'
 import { GenesisCache } from '../keys/genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
+import { LedgerKeeper } from './ledger-keeper.ts'
 import { hasPodsOfEarlierTestnet } from './older-validators.ts'
 import {
   type HubInformers,
@@ -91,6 +98,14 @@ export interface TestnetControllerOptions {
 /** The finalizer that keeps a Testnet until nothing of it is left in other clusters. */
 const FINALIZER = 'shardnet.dev/testnet'
 const SOON_MS = 2_000
+/** The poll interval while a Testnet waits for a Secret or claims, which the hub does not watch. */
+const LOOK_AGAIN_MS = 5_000
+const TOOK_OVER = {
+  type: 'Normal',
+  reason: 'TookOver',
+  action: 'Restore',
+  note: 'The ledger that was found under this name goes on, with its keys and volumes.',
+} as const
 
 export class TestnetController {
   readonly #options: TestnetControllerOptions
@@ -98,6 +113,7 @@ export class TestnetController {
   readonly #networks: NetworkReconciler
   readonly #keys: KeyCoordinators
   readonly #cuts: CutChecker
+  readonly #ledger: LedgerKeeper
   readonly #refusedSets: FailedCreateEvents
   readonly #throttle = new StatusThrottle()
   readonly #idle = new IdleWatch()
@@ -115,6 +131,7 @@ export class TestnetController {
     const genesisCache = new GenesisCache(own, cacheFolder, this.#keys)
     this.#networks = new NetworkReconciler({ own, genesisCache })
     this.#actions = new HubActions({ own, genesisCache, networks: this.#networks })
+    this.#ledger = new LedgerKeeper({ own, jobs: options.jobs, actions: this.#actions })
     const { session } = own
     const failedCreates = new FailedCreateEvents(session.client, 'Job')
     this.#refusedSets = new FailedCreateEvents(session.client, 'StatefulSet')
@@ -122,12 +139,13 @@ export class TestnetController {
   }
 
   async reconcile(key: string): Promise<number | null> {
-    const { informers, members, writer } = this.#options
+    const { informers, members } = this.#options
     const object = informers.testnets.get(key)
     if (object === undefined) {
       this.#throttle.forget(key)
       this.#capacity.forget(key)
       this.#keys.forget(key)
+      this.#ledger.forget(key)
       this.#options.rpcReports.forget(key)
       await this.#networks.removeOrphansOfRemoved(this.#listMembers(key), splitObjectKey(key))
       return null
@@ -140,8 +158,20 @@ export class TestnetController {
     if (desired?.kind !== 'Testnet') return null
     if (!areAllClustersProbed(object, this.#options)) return SOON_MS
     const sources = { informers, members, idle: this.#idle }
-    const cached = this.#keys.observe(takeTestnetSnapshot(object, desired, sources, Date.now()))
-    const snapshot = withRpcReport(cached, this.#options)
+    const cached = takeTestnetSnapshot(object, desired, sources, Date.now())
+    const settlement = await this.#ledger.settle(cached)
+    if (settlement.kind === 'wait') return this.#standStill(cached, settlement.standstill)
+    if (settlement.kind === 'tookOver') await this.#options.events.report(object, TOOK_OVER)
+    if (settlement.kind !== 'settled') return SOON_MS
+    const settled = this.#keys.observe({ ...cached, identity: settlement.identity })
+    return this.#advance(withRpcReport(settled, this.#options))
+  }
+
+  /** Plans a Testnet that is tied to its ledger, carries out the actions, and reports. */
+  async #advance(snapshot: TestnetSnapshot): Promise<number | null> {
+    const { object } = snapshot
+    const { members } = this.#options
+    const isDeleted = snapshot.hub.observed.isDeleted === true
     if (!isDeleted && (await this.#setFinalizer(snapshot))) return SOON_MS
     if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
     if (await hasPodsOfEarlierTestnet(members.own.session.client, snapshot)) return SOON_MS
@@ -157,6 +187,7 @@ export class TestnetController {
     if (hub.plan.ending === null) await this.#restore(hub, snapshot, attempts)
     const keysMs = await this.#keys.advance(snapshot, hub.plan, attempts)
     const cutMs = await this.#cuts.advance(snapshot, hub.plan, attempts)
+    await attempts.run(null, () => this.#ledger.recordStartedSets(snapshot))
     if (attempts.blockers.length > 0) {
       await this.#report(object, snapshot, {
         ...hub,
@@ -165,10 +196,7 @@ export class TestnetController {
     }
     attempts.throwFirst()
     if (isDeleted && snapshot.hub.observed.generations.length === 0) {
-      await writer.setFinalizers(
-        object,
-        finalizers.filter((each) => each !== FINALIZER),
-      )
+      await this.#removeFinalizer(object)
       this.#networks.noteRemoved(object)
       return null
     }
@@ -177,6 +205,34 @@ export class TestnetController {
       return Math.min(keysMs, cutMs, await this.#report(object, snapshot, hub))
     if (isWaitingForRemovals(hub, snapshot)) await this.#report(object, snapshot, hub)
     return SOON_MS
+  }
+
+  /**
+   * Reports why a Testnet does nothing. A deleted one has nothing to clean up, and must not touch
+   * what it found.
+   */
+  async #standStill(snapshot: TestnetSnapshot, standstill: Standstill): Promise<number | null> {
+    const { object, before } = snapshot
+    const { generation = 0, deletionTimestamp } = object.metadata
+    await this.#ledger.removeCopiedAddresses(snapshot)
+    if (deletionTimestamp !== undefined) {
+      await this.#removeFinalizer(object)
+      return null
+    }
+    const { state, conditions: updates } = describeStandstill(standstill)
+    const old = before.conditions ?? []
+    const conditions = [...mergeConditions(old, updates, generation, Date.now())]
+    const message = truncateConditionMessage(standstill.message)
+    const status = { ...before, observedGeneration: generation, state, message, conditions }
+    const waitMs = await this.#write(object, before, status)
+    for (const event of listConditionEvents(old, updates))
+      await this.#options.events.report(object, event)
+    return Math.min(waitMs, standstill.isStalled ? LOOK_AGAIN_MS : SOON_MS)
+  }
+
+  async #removeFinalizer(object: KubernetesObject): Promise<void> {
+    const others = (object.metadata.finalizers ?? []).filter((each) => each !== FINALIZER)
+    await this.#options.writer.setFinalizers(object, others)
   }
 
   /**
@@ -202,8 +258,7 @@ export class TestnetController {
       if (action.kind === 'createNetwork' && action.network.predecessor === undefined)
         await this.#announce(snapshot, action.network)
       const cluster = 'shard' in action ? action.shard.cluster : null
-      const step = (): Promise<void> =>
-        this.#actions.carryOut(action, snapshot, hub.plan.sets, attempts)
+      const step = (): Promise<void> => this.#actions.carryOut(action, snapshot, hub.plan, attempts)
       const isDone = await attempts.run(cluster, step)
       if (action.kind === 'createNetwork' && !isDone) unrecorded = action.network.generation
     }

@@ -19,15 +19,17 @@ import type { ShardSnapshot } from './shard-snapshot.ts'
  * an upgrade of the operator restarts none of them; until then a wrong image can be put right in
  * the operator's chart. A ledger keeps its image through a resharding.
  * @param inherited that of the predecessor's Shards in this cluster
+ * @param isAdopted whether the Shard was restored, and so has lost the status that says so
  */
 export function resolveDefaultImage(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   operatorImage: string,
   inherited?: string,
+  isAdopted = false,
 ): string {
   const hasWorked =
     before.activated === true || before.lastCommitTime !== undefined || (set?.ready ?? 0) > 0
-  if (!hasWorked && shard.spec.network.predecessor === undefined) return operatorImage
+  if (!hasWorked && !isAdopted && shard.spec.network.predecessor === undefined) return operatorImage
   // If no operator has reported the image yet, it is only in the StatefulSet.
   const found = shard.spec.image === undefined ? set?.image : undefined
   return before.defaultImage ?? found ?? inherited ?? operatorImage

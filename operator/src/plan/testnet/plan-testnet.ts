@@ -16,6 +16,7 @@
  * unreachable or full (`capacity.ts`), or another part of the same shard is being rolled out.
  * `budget-lending.ts` moves disruption budget between those parts. `failed-step.ts` words a step
  * that failed, and `testnet-events.ts` words Events, such as those of a resharding.
+ * `takeover.ts` decides whether a new Testnet continues a ledger that it finds.
  */
 import type { DiskFactors } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'

@@ -82,6 +82,7 @@ metadata:
     shardnet.dev/testnet: demo
     shardnet.dev/generation: "1"
     shardnet.dev/part: peers
+    velero.io/exclude-from-backup: "true"
   ownerReferences:
     - apiVersion: shardnet.dev/v1alpha1
       kind: Shard
