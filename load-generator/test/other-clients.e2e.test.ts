@@ -117,7 +117,7 @@ test('a nonce that the load’s own copy has used is not put down to another cli
   const hasRun = (bytes: Uint8Array) => executed.has(hexOf(bytes.subarray(-64, -56)))
   const conduct: Conduct = (offer) => {
     payBeside(offer)
-    // The first validator lies and lets it run, and its copies are refused before the load sees that.
+    // The first validator lies and lets it run. Its copies are refused before its block is seen.
     if (offer.isFirst) offer.validator.pool(offer.bytes)
     return offer.isFirst || hasRun(offer.bytes) ? refusalCode.NONCE_USED : refusalCode.NONCE_TAKEN
   }
