@@ -58,6 +58,18 @@ describe('every dashboard', () => {
         [],
       ))
 
+  test('tells testnets of one name in two namespaces apart in its legends', () => {
+    const named = boards
+      .flatMap(listBoardQueries)
+      .filter(({ legend }) => legend?.includes('{{testnet}}'))
+    assert.ok(named.length > 0)
+    for (const { where, legend = '', expression } of named) {
+      assert.match(legend, /\{\{namespace\}\}/, where)
+      for (const grouping of expression.match(/\bby \([^)]*\btestnet\b[^)]*\)/g) ?? [])
+        assert.match(grouping, /\bnamespace\b/, where)
+    }
+  })
+
   test('has an address of its own that no other board has', () => {
     assert.equal(new Set(boards.map(({ uid }) => uid)).size, boards.length)
   })

@@ -51,7 +51,7 @@ groups:
       - record: shard:shardnet_outbox_in_flight:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_outbox_in_flight)
       - record: shard:shardnet_outbox_lag:seconds
-        expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_outbox_lag_heights) / on (namespace, testnet, generation, job, shard) clamp_min(shard:shardnet_height:rate, 0.2)
+        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_crossshard_outbox_lag_seconds) or max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_outbox_lag_heights) / on (namespace, testnet, generation, job, shard) clamp_min(shard:shardnet_height:rate, 0.2)
       - record: shard:shardnet_imported:rate
         expr: quantile by (namespace, testnet, generation, job, shard) (0.5, rate(shardnet_crossshard_imported_messages_total{id=""}[2m]) or (irate(shardnet_crossshard_imported_messages_total{id!=""}[2m]) and shardnet_crossshard_imported_messages_total{id!=""}))
       - record: shard:shardnet_sent_amount:max

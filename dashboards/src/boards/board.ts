@@ -163,7 +163,7 @@ function annotations(): readonly Builder<AnnotationQuery>[] {
       name: 'Resharding pauses',
       colour: 'yellow',
       expression: `${selectRecordedSeries(recorded.testnet.phase)} > 1`,
-      text: '{{testnet}} refuses transactions: it drains, or its successor starts',
+      text: '{{namespace}} {{testnet}} refuses transactions: it drains, or its successor starts',
       step: '5s',
     }),
     // A pause may fall between two scrapes; its outcome is seen in any case.
@@ -171,13 +171,13 @@ function annotations(): readonly Builder<AnnotationQuery>[] {
       name: 'New generations',
       colour: 'blue',
       expression: `${isCurrent} == 1 and changes(${isCurrent}[$__rate_interval]) > 0`,
-      text: 'generation {{generation}} of {{testnet}} took over',
+      text: 'generation {{generation}} of {{namespace}} {{testnet}} took over',
     }),
     annotation({
       name: 'Faults',
       colour: 'dark-purple',
       expression: selectMetric(state.faultActive),
-      text: 'fault {{fault}} ({{action}}) is injected into {{testnet}}',
+      text: 'fault {{fault}} ({{action}}) is injected into {{namespace}} {{testnet}}',
       step: '5s',
     }),
     annotation({

@@ -7,7 +7,7 @@ import { inCurrentGeneration, rate, selectMetric, buildSelector } from './select
 
 const LABELS = ['namespace', 'testnet', 'cluster']
 const BY = `by (${LABELS.join(', ')})`
-const CLUSTER = '{{testnet}} {{cluster}}'
+const CLUSTER = '{{namespace}} {{testnet}} {{cluster}}'
 const up = buildSelector('up', levelLabels.instance, ['job="shardnet-validator"'])
 const seenLately = `last_over_time(${up}[$__rate_interval])`
 const ownSkips = rate(selectMetric(validator.skips, 'proposer="self"'))
@@ -60,7 +60,10 @@ export const clustersRow: Board['rows'][number] = {
         unit: countUnit('views/s'),
       },
       { expression: `sum ${BY} (${ownSkips})`, legend: CLUSTER },
-      { expression: `sum by (namespace, testnet) (${shardSkips})`, legend: '{{testnet}} all' },
+      {
+        expression: `sum by (namespace, testnet) (${shardSkips})`,
+        legend: '{{namespace}} {{testnet}} all',
+      },
     ),
   ],
 }

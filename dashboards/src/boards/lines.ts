@@ -53,13 +53,13 @@ const inFlightAge = `max by (namespace, testnet) (${selectMetric(load.inFlightAg
 export const clientLatency: readonly Query[] = [
   {
     expression: buildLoadPercentilePromql(load.latency, 0.5, 'kind'),
-    legend: '{{testnet}} {{kind}} p50',
+    legend: '{{namespace}} {{testnet}} {{kind}} p50',
   },
   {
     expression: buildLoadPercentilePromql(load.latency, 0.99, 'kind'),
-    legend: '{{testnet}} {{kind}} p99',
+    legend: '{{namespace}} {{testnet}} {{kind}} p99',
   },
-  { expression: inFlightAge, legend: '{{testnet}} in flight' },
+  { expression: inFlightAge, legend: '{{namespace}} {{testnet}} in flight' },
 ]
 
 /** The description of a panel that plots the clients' latency. */

@@ -46,7 +46,7 @@ export const loadTest: Board = {
           },
           {
             expression: `max by (namespace, testnet) (${selectMetric(load.running)})`,
-            legend: '{{testnet}}',
+            legend: '{{namespace}} {{testnet}}',
           },
         ),
         statPanel(
@@ -58,7 +58,7 @@ export const loadTest: Board = {
           },
           {
             expression: `max by (namespace, testnet) (${selectMetric(load.limited)})`,
-            legend: '{{testnet}}',
+            legend: '{{namespace}} {{testnet}}',
           },
           [[1, 'red']],
         ),
@@ -71,7 +71,10 @@ export const loadTest: Board = {
             absent: 'No verdict',
             names: VERDICTS.map((name) => [name, VERDICT_COLOURS[name] ?? 'yellow']),
           },
-          { expression: selectRecordedSeries(recorded.state.verdict), legend: '{{testnet}}' },
+          {
+            expression: selectRecordedSeries(recorded.state.verdict),
+            legend: '{{namespace}} {{testnet}}',
+          },
         ),
         statPanel(
           {
@@ -109,15 +112,15 @@ export const loadTest: Board = {
           },
           {
             expression: selectRecordedSeries(recorded.load.offered),
-            legend: '{{testnet}} offered',
+            legend: '{{namespace}} {{testnet}} offered',
           },
           {
             expression: selectRecordedSeries(recorded.load.committed),
-            legend: '{{testnet}} committed',
+            legend: '{{namespace}} {{testnet}} committed',
           },
           {
             expression: selectRecordedSeries(testnet.committed),
-            legend: '{{testnet}} executed by validators',
+            legend: '{{namespace}} {{testnet}} executed by validators',
           },
         ),
         plotPanel(
@@ -135,10 +138,13 @@ export const loadTest: Board = {
             description: recorded.load.unsuccessful.help,
             unit: countUnit('tx/s'),
           },
-          { expression: selectRecordedSeries(recorded.load.unsuccessful), legend: '{{testnet}}' },
+          {
+            expression: selectRecordedSeries(recorded.load.unsuccessful),
+            legend: '{{namespace}} {{testnet}}',
+          },
           {
             expression: rate(selectMetric(load.failedDeals)),
-            legend: '{{testnet}} deals {{decision}}',
+            legend: '{{namespace}} {{testnet}} deals {{decision}}',
           },
         ),
         plotPanel(
@@ -147,10 +153,13 @@ export const loadTest: Board = {
             description: `${load.inFlight.help} Between shards: ${load.receiptsInFlight.help}`,
             unit: countUnit('tx'),
           },
-          { expression: overGenerators(load.inFlight), legend: '{{testnet}} in flight' },
+          {
+            expression: overGenerators(load.inFlight),
+            legend: '{{namespace}} {{testnet}} in flight',
+          },
           {
             expression: overGenerators(load.receiptsInFlight),
-            legend: '{{testnet}} between shards',
+            legend: '{{namespace}} {{testnet}} between shards',
           },
         ),
         plotPanel(
@@ -160,7 +169,10 @@ export const loadTest: Board = {
             unit: 's',
             histogram: load.lateness,
           },
-          { expression: buildLoadPercentilePromql(load.lateness, 0.99), legend: '{{testnet}}' },
+          {
+            expression: buildLoadPercentilePromql(load.lateness, 0.99),
+            legend: '{{namespace}} {{testnet}}',
+          },
         ),
       ],
     },
@@ -170,8 +182,14 @@ export const loadTest: Board = {
       panels: [
         plotPanel(
           { title: 'Gas of a block', description: load.gasUsed.help, unit: countUnit('gas') },
-          { expression: ofEvmChain(selectMetric(load.gasUsed)), legend: '{{testnet}} used' },
-          { expression: ofEvmChain(selectMetric(load.gasLimit)), legend: '{{testnet}} limit' },
+          {
+            expression: ofEvmChain(selectMetric(load.gasUsed)),
+            legend: '{{namespace}} {{testnet}} used',
+          },
+          {
+            expression: ofEvmChain(selectMetric(load.gasLimit)),
+            legend: '{{namespace}} {{testnet}} limit',
+          },
         ),
         plotPanel(
           {
@@ -179,7 +197,10 @@ export const loadTest: Board = {
             description: `${load.baseFee.help} While it rises, the rate cannot be sustained.`,
             unit: 'sishort',
           },
-          { expression: ofEvmChain(selectMetric(load.baseFee)), legend: '{{testnet}}' },
+          {
+            expression: ofEvmChain(selectMetric(load.baseFee)),
+            legend: '{{namespace}} {{testnet}}',
+          },
         ),
       ],
     },

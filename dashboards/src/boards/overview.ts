@@ -104,10 +104,13 @@ export const overview: Board = {
             description: testnet.committed.help,
             unit: countUnit('tx/s'),
           },
-          { expression: selectRecordedSeries(testnet.committed), legend: '{{testnet}} committed' },
+          {
+            expression: selectRecordedSeries(testnet.committed),
+            legend: '{{namespace}} {{testnet}} committed',
+          },
           {
             expression: selectRecordedSeries(recorded.load.offered),
-            legend: '{{testnet}} offered',
+            legend: '{{namespace}} {{testnet}} offered',
           },
         ),
         plotPanel(
@@ -120,7 +123,7 @@ export const overview: Board = {
           ...clientLatency,
           {
             expression: buildMeanOrderLatencyPromql('namespace', 'testnet'),
-            legend: '{{testnet}} ordering',
+            legend: '{{namespace}} {{testnet}} ordering',
           },
         ),
         timeline,
@@ -136,14 +139,17 @@ export const overview: Board = {
               'How many are wanted, are ready as the operator knows, and answer Prometheus.',
             unit: 'short',
           },
-          { expression: selectRecordedSeries(testnet.validators), legend: '{{testnet}} wanted' },
+          {
+            expression: selectRecordedSeries(testnet.validators),
+            legend: '{{namespace}} {{testnet}} wanted',
+          },
           {
             expression: `sum by (namespace, testnet) (${selectRecordedSeries(recorded.state.ready)})`,
-            legend: '{{testnet}} ready',
+            legend: '{{namespace}} {{testnet}} ready',
           },
           {
             expression: `sum by (namespace, testnet) (${inCurrentGeneration(selectRecordedSeries(shard.validatorsUp))})`,
-            legend: '{{testnet}} up',
+            legend: '{{namespace}} {{testnet}} up',
           },
         ),
         plotPanel(
@@ -154,7 +160,7 @@ export const overview: Board = {
           },
           {
             expression: selectRecordedSeries(shard.committed),
-            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
         plotPanel(
@@ -166,14 +172,14 @@ export const overview: Board = {
           },
           {
             expression: `irate(${selectRecordedSeries(shard.height)}[$__rate_interval])`,
-            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
         plotPanel(
           { title: 'Cross-shard message lag', description: shard.outboxLag.help, unit: 's' },
           {
             expression: selectRecordedSeries(shard.outboxLag),
-            legend: '{{testnet}} g{{generation}} from shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} from shard {{shard}}',
           },
         ),
       ],
@@ -191,7 +197,7 @@ export const overview: Board = {
           },
           {
             expression: `group by (namespace, testnet, type, status, reason) (${selectMetric(state.testnetCondition)})`,
-            legend: '{{testnet}}',
+            legend: '{{namespace}} {{testnet}}',
           },
         ),
       ],
@@ -209,13 +215,13 @@ export const overview: Board = {
             unit: 'none',
           },
           PHASES.map((name, value) => [name, ['green', 'blue'][value] ?? 'yellow']),
-          { expression: selectRecordedSeries(testnet.phase), legend: '{{testnet}}' },
+          { expression: selectRecordedSeries(testnet.phase), legend: '{{namespace}} {{testnet}}' },
         ),
         plotPanel(
           { title: 'Drain round by shard', description: shard.drainRound.help, unit: 'none' },
           {
             expression: selectRecordedSeries(shard.drainRound),
-            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
       ],
@@ -263,7 +269,7 @@ export const overview: Board = {
           { title: 'CPU by shard', description: instance.cpu.help, unit: countUnit('cores') },
           {
             expression: `sum by (namespace, testnet, generation, shard) (${selectRecordedSeries(instance.cpu)})`,
-            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
         plotPanel(
@@ -274,7 +280,7 @@ export const overview: Board = {
           },
           {
             expression: `max by (namespace, testnet, generation, shard) (${selectRecordedSeries(instance.logFull)})`,
-            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+            legend: '{{namespace}} {{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
       ],

@@ -3,7 +3,7 @@ import type { Board } from './board.ts'
 import { countUnit, plotPanel } from './panel.ts'
 import { rate, selectMetric } from './select.ts'
 
-const CHAIN = '{{testnet}} chain {{chain}}'
+const CHAIN = '{{namespace}} {{testnet}} chain {{chain}}'
 
 /** The Overview's row about the RPC node. */
 export const rpcNodeRow: Board['rows'][number] = {
@@ -32,11 +32,11 @@ export const rpcNodeRow: Board['rows'][number] = {
         description: rpcNode.missed.help,
         unit: countUnit('tx/s'),
       },
-      { expression: rate(selectMetric(rpcNode.missed)), legend: '{{testnet}}' },
+      { expression: rate(selectMetric(rpcNode.missed)), legend: '{{namespace}} {{testnet}}' },
     ),
     plotPanel(
       { title: 'Memory of the RPC node', description: rpcNode.residentBytes.help, unit: 'bytes' },
-      { expression: selectMetric(rpcNode.residentBytes), legend: '{{testnet}}' },
+      { expression: selectMetric(rpcNode.residentBytes), legend: '{{namespace}} {{testnet}}' },
     ),
     plotPanel(
       {
@@ -44,7 +44,7 @@ export const rpcNodeRow: Board['rows'][number] = {
         description: rpcNode.cpuSeconds.help,
         unit: countUnit('cores'),
       },
-      { expression: rate(selectMetric(rpcNode.cpuSeconds)), legend: '{{testnet}}' },
+      { expression: rate(selectMetric(rpcNode.cpuSeconds)), legend: '{{namespace}} {{testnet}}' },
     ),
   ],
 }

@@ -27,7 +27,7 @@ function row(
   const place = labels.includes('shard') ? ' g{{generation}} shard {{shard}}' : ''
   return {
     expression: `${Object.keys(COLOURS).indexOf(kind)} * group by (${labels.join(', ')}) (${condition})`,
-    legend: `{{testnet}}${place}: ${text}`,
+    legend: `{{namespace}} {{testnet}}${place}: ${text}`,
   }
 }
 

@@ -189,8 +189,10 @@ function safetyRules() {
 }
 
 function outboxRules({ now }: RuleWindows) {
-  const { outboxInFlight, outboxLagHeights, importedMessages, sentAmount, receivedAmount } =
+  const { outboxInFlight, outboxLagSeconds, importedMessages, sentAmount, receivedAmount } =
     validator
+  // A testnet keeps its image through upgrades, and validators of 0.5 count only heights.
+  const estimatedLag = `max ${byShard} (${validator.outboxLagHeights.name}) / ${onShard} clamp_min(shard:shardnet_height:rate, 0.2)`
   return {
     outboxInFlight: {
       record: 'shard:shardnet_outbox_in_flight:max',
@@ -199,8 +201,9 @@ function outboxRules({ now }: RuleWindows) {
     },
     outboxLag: {
       record: 'shard:shardnet_outbox_lag:seconds',
-      help: 'Age of the oldest message of a shard that is not acknowledged.',
-      expression: `max ${byShard} (${outboxLagHeights.name}) / ${onShard} clamp_min(shard:shardnet_height:rate, 0.2)`,
+      help: 'Seconds for which the oldest unacknowledged message of a shard has waited. For validators of 0.5 it is estimated from heights.',
+      // A validator that is cut off never sees the acknowledgement, so the median decides.
+      expression: `${median(byShard, outboxLagSeconds.name)} or ${estimatedLag}`,
     },
     imported: {
       record: 'shard:shardnet_imported:rate',

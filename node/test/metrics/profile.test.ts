@@ -12,12 +12,12 @@ import { chooseMetricsProfile } from '../../src/host/metrics/profile.ts'
 const seriesIn = (text: string) =>
   text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
 
-test('the lean profile has at most 52 series, each also in the full one, and other handles keep nothing', async () => {
+test('the lean profile has at most 53 series, each also in the full one, and other handles keep nothing', async () => {
   const lean = createMetrics(selectMetricCatalogue({}), { profile: 'lean' })
   lean.handles.certificateSeconds.observe(0.1, { certificate: 'commit' })
   lean.handles.busy.inc()
   const series = seriesIn(await lean.render())
-  assert.ok(series.length <= 52, `${series.length} series`)
+  assert.ok(series.length <= 53, `${series.length} series`)
   const full = new Set(seriesIn(await createMetrics(catalogue).render()).map(nameOf))
   for (const line of series) assert.ok(full.has(nameOf(line)), line)
   assert.ok(series.includes('shardnet_rpc_busy_transactions_total 1'))
@@ -65,11 +65,15 @@ test('the age of an outbox is that of the oldest message without acknowledgement
         for (const [index, block] of blocks.entries()) {
           const height = index + 1
           for (let i = 0; i < block.sent; i++) sentAt.push(height)
-          ages.note(1, height, sentAt.length)
+          const now = { height, ms: 250 * height }
+          ages.note(1, now, sentAt.length)
           acknowledged = Math.min(sentAt.length, acknowledged + block.acknowledged)
           const oldest = sentAt[acknowledged]
           const expected = oldest === undefined ? 0 : height - oldest
-          assert.equal(ages.ageOf(1, height, acknowledged), expected)
+          assert.deepEqual(ages.ageOf(1, now, acknowledged), {
+            height: expected,
+            ms: 250 * expected,
+          })
         }
       },
     ),
@@ -78,8 +82,17 @@ test('the age of an outbox is that of the oldest message without acknowledgement
 
 test('an outbox that nobody acknowledges keeps its age', () => {
   const ages = new OutboxAges(2)
-  for (let height = 1; height <= 100_000; height++) ages.note(1, height, height)
-  assert.equal(ages.ageOf(1, 100_000, 0), 99_999)
+  for (let height = 1; height <= 100_000; height++) ages.note(1, { height, ms: height }, height)
+  assert.deepEqual(ages.ageOf(1, { height: 100_000, ms: 100_000 }, 0), {
+    height: 99_999,
+    ms: 99_999,
+  })
+})
+
+test('a message grows older while its own shard makes no block', () => {
+  const ages = new OutboxAges(2)
+  ages.note(1, { height: 7, ms: 1_000 }, 1)
+  assert.deepEqual(ages.ageOf(1, { height: 7, ms: 99_000 }, 0), { height: 0, ms: 98_000 })
 })
 
 test('the median forgets what is older than its window and is not moved by one outlier', () => {

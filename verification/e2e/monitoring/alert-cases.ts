@@ -163,7 +163,32 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: 'ShardnetOutboxStuck',
-    title: 'the oldest message waits for two minutes, then it is taken',
+    title: 'a message grows old in a shard that makes no block, then it is taken',
+    series: {
+      ...fourUp,
+      ...shardOf(height, four('100x70')),
+      ...shardOf('shardnet_crossshard_outbox_lag_heights', four('0x70')),
+      ...shardOf('shardnet_crossshard_outbox_lag_seconds', four('0+15x30 0x40')),
+    },
+    expected: [
+      ['30s', 0],
+      ['6m', 1],
+      ['12m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetOutboxStuck',
+    title: 'only a validator that is cut off misses the acknowledgement',
+    series: {
+      ...fourUp,
+      ...fourSteady,
+      ...shardOf('shardnet_crossshard_outbox_lag_seconds', ['0+15x70', '1x70', '1x70', '1x70']),
+    },
+    expected: [['6m', 0]],
+  },
+  {
+    alert: 'ShardnetOutboxStuck',
+    title: 'validators of 0.5 count the heights for which a message waits, then it is taken',
     series: {
       ...fourUp,
       ...fourSteady,

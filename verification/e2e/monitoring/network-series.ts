@@ -146,8 +146,8 @@ function metricsOf(network: Network, shard: number): Readonly<Record<string, Met
     shardnet_ledger_supply_amount: reported(SUPPLY / shards),
     shardnet_ledger_compared_height: reported(256),
     shardnet_ledger_compared_fingerprint: reported(100 * generation + shard),
-    shardnet_crossshard_outbox_lag_heights: (second) =>
-      second < last ? height(second) : BLOCKS_PER_SECOND,
+    shardnet_crossshard_outbox_lag_seconds: (second) =>
+      second < last ? Math.max(0, second - first) : 1,
     shardnet_log_used_bytes: withState(100),
     shardnet_log_budget_bytes: withState(1_000),
   }

@@ -1,17 +1,22 @@
-interface Mark {
-  readonly end: number
+/** A moment of a shard, or the distance between two: in heights, and in monotonic milliseconds. */
+interface Moment {
   readonly height: number
+  readonly ms: number
+}
+
+interface Mark extends Moment {
+  readonly end: number
 }
 
 /**
- * Maximum marks (a height with the total of messages sent by then) per destination shard. Beyond it
+ * Maximum marks (a moment with the total of messages sent by then) per destination shard. Beyond it
  * every second mark is dropped, which makes the ages of outbox messages less precise.
  */
 const MARKS_MAX = 1024
 
 /**
- * Tracks the age of the oldest unacknowledged message to each shard, in heights of this shard. Ages
- * restart with the process.
+ * Tracks the age of the oldest unacknowledged message to each shard, in heights of this shard and
+ * in time, which goes on while the shard stalls. Ages restart with the process.
  */
 export class OutboxAges {
   readonly #marks: Mark[][]
@@ -22,24 +27,22 @@ export class OutboxAges {
 
   /**
    * Records the total of outbox messages sent to a destination shard, up to and including the block
-   * at `height`.
+   * that was executed `now`.
    */
-  note(destination: number, height: number, end: number): void {
+  note(destination: number, now: Moment, end: number): void {
     const marks = this.#marks[destination] ?? []
     if (end === 0 || marks.at(-1)?.end === end) return
-    marks.push({ end, height })
+    marks.push({ end, ...now })
     if (marks.length > MARKS_MAX)
       // The first mark stays: it is the one that an age is read from.
       this.#marks[destination] = marks.filter((_, index) => index % 2 === 0)
   }
 
-  /**
-   * Heights since the oldest outbox message at or above `acknowledged` was sent; 0 when there is
-   * none.
-   */
-  ageOf(destination: number, height: number, acknowledged: number): number {
+  /** The age of the oldest outbox message at or above `acknowledged`; 0 when there is none. */
+  ageOf(destination: number, now: Moment, acknowledged: number): Moment {
     const marks = this.#marks[destination] ?? []
     while (marks[0] !== undefined && marks[0].end <= acknowledged) marks.shift()
-    return marks[0] === undefined ? 0 : height - marks[0].height
+    const [sent = now] = marks
+    return { height: now.height - sent.height, ms: now.ms - sent.ms }
   }
 }

@@ -316,6 +316,12 @@ const crossShard = {
     isLean: true,
     help: 'Age in heights of the oldest message that is not acknowledged.',
   },
+  outboxLagSeconds: {
+    kind: 'gauge',
+    name: 'shardnet_crossshard_outbox_lag_seconds',
+    isLean: true,
+    help: 'Time since this process executed the block with the oldest message that is not acknowledged.',
+  },
   imports: {
     kind: 'counter',
     name: 'shardnet_crossshard_imports_total',

@@ -142,18 +142,25 @@ export class ValidatorMetrics {
       handles.standby.set(watched.isStandby() ? 1 : 0)
       this.#readDisk(watched)
       this.#readChains(chain)
-      const { shard, shards } = ledger.parameters
-      let inFlight = 0
-      let oldest = 0
-      for (let other = 0; other < shards; other++) {
-        if (other === shard) continue
-        inFlight += ledger.unacknowledgedOf(other)
-        const acknowledged = ledger.acknowledgedOf(other)
-        oldest = Math.max(oldest, this.#outboxAges.ageOf(other, ledger.height, acknowledged))
-      }
-      handles.outboxInFlight.set(inFlight)
-      handles.outboxLagHeights.set(oldest)
+      this.#readOutboxes(chain)
     })
+  }
+
+  #readOutboxes({ ledger }: OpenedChain): void {
+    const { handles } = this.metrics
+    const { shard, shards } = ledger.parameters
+    const now = { height: ledger.height, ms: performance.now() }
+    const others = Array.from({ length: shards }, (_, other) => other).filter(
+      (other) => other !== shard,
+    )
+    const ages = others.map((other) =>
+      this.#outboxAges.ageOf(other, now, ledger.acknowledgedOf(other)),
+    )
+    handles.outboxInFlight.set(
+      others.reduce((sum, other) => sum + ledger.unacknowledgedOf(other), 0),
+    )
+    handles.outboxLagHeights.set(Math.max(0, ...ages.map(({ height }) => height)))
+    handles.outboxLagSeconds.set(Math.max(0, ...ages.map(({ ms }) => ms)) / 1000)
   }
 
   #readChains({ ledger }: OpenedChain): void {
@@ -318,8 +325,9 @@ export class ValidatorMetrics {
   #afterBlock({ height }: Execution['executed']): void {
     const chain = this.#watched?.chain
     if (chain === undefined) return
+    const now = { height, ms: performance.now() }
     for (const [other, pair] of (chain.ledger.pairsAt(height) ?? []).entries())
-      if (pair !== null) this.#outboxAges.note(other, height, pair.outSequence)
+      if (pair !== null) this.#outboxAges.note(other, now, pair.outSequence)
     if (chain.roots.compared?.height === height) this.#reportCompared(chain)
   }
 
