@@ -19,6 +19,7 @@ export interface NodeAddress {
   /** The host at which other clusters reach a Kubernetes node. */
   readonly host: string | undefined
   readonly zone: string | undefined
+  readonly isGone: boolean
 }
 
 /**
@@ -60,7 +61,11 @@ export class NodeAddresses {
       const addresses = node?.status?.addresses ?? []
       const [best] = ADDRESS_TYPES.flatMap((type) => addresses.filter((each) => each.type === type))
       const host = best?.address.includes(':') ? `[${best.address}]` : best?.address
-      return { host, zone: node?.metadata?.labels?.[ZONE_LABEL] || undefined }
+      return {
+        host,
+        zone: node?.metadata?.labels?.[ZONE_LABEL] || undefined,
+        isGone: node === null,
+      }
     } catch (error) {
       // A refusal lasts, but another failure may be over at the next try.
       if (!isApiError(error, 403)) this.#nodes.delete(name)

@@ -69,6 +69,7 @@ import { type ChildInformers, ShardChildren } from './shard-children.ts'
 import { resolveExposedValidators } from './exposed-validators.ts'
 import { countByMachineAndZone } from './shard-places.ts'
 import { mapPodsToNodes, type Pod, listShardPods } from './shard-pods.ts'
+import { addVolumeNode } from './shard-disks.ts'
 import { ShardRecovery } from './shard-recovery.ts'
 import { replaceOutdatedPods } from './shard-rollout.ts'
 import { ShardSampler } from './shard-sampler.ts'
@@ -289,7 +290,11 @@ export class ShardController {
 
   async #podProblem({ object, polling, pods }: Run): Promise<PodProblem | null> {
     const count = pods.length
-    const problem = findWorstPodProblem(pods, Date.now(), polling.calmMs)
+    const { claims } = this.#options.informers
+    const reports = await Promise.all(
+      pods.map((pod) => addVolumeNode(pod, claims, this.#nodeAddresses)),
+    )
+    const problem = findWorstPodProblem(reports, Date.now(), polling.calmMs)
     const set = this.#children.set(object)
     if (set === undefined) return problem
     const { replicas = 0 } = (set['spec'] ?? {}) as { replicas?: number }

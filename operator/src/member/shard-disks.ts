@@ -12,8 +12,13 @@ import {
 } from '../objects/disk-claims.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { shardSelector } from '../objects/labels.ts'
-import { disksCannotGrowProblem, type PodProblem } from '../plan/kubernetes/pod-problem.ts'
+import {
+  disksCannotGrowProblem,
+  type PodProblem,
+  type PodReport,
+} from '../plan/kubernetes/pod-problem.ts'
 import { toShardPlan } from '../plan/network/shard-object.ts'
+import type { NodeAddresses } from './node-addresses.ts'
 
 interface Claim extends KubernetesObject {
   readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } }
@@ -92,7 +97,25 @@ export function summariseVolumeClaim(claim: KubernetesObject): KubernetesObject 
   if (metadata.deletionTimestamp !== undefined) return { apiVersion, kind, metadata }
   const { name, namespace = '', uid = '', resourceVersion = '' } = metadata
   const boundSize = status?.phase === 'Bound' ? spec.resources.requests.storage : null
-  return { apiVersion, kind, metadata: { name, namespace, uid, resourceVersion }, boundSize }
+  const node = metadata.annotations?.['volume.kubernetes.io/selected-node']
+  return { apiVersion, kind, metadata: { name, namespace, uid, resourceVersion }, boundSize, node }
+}
+
+/** Adds to a pod that is not scheduled the node for which its volume was made, if that is known. */
+export async function addVolumeNode(
+  pod: PodReport & KubernetesObject,
+  claims: KindInformers,
+  nodes: NodeAddresses,
+): Promise<PodReport> {
+  const name = claims.get(`${pod.metadata.namespace ?? ''}/${pod.claims?.[0] ?? ''}`)?.['node']
+  if (typeof name !== 'string') return pod
+  try {
+    const { isGone } = await nodes.find(name)
+    return { ...pod, volumeNode: { name, isGone } }
+  } catch (error) {
+    if (!isApiError(error, 403)) throw error
+    return { ...pod, volumeNode: { name, isGone: false } }
+  }
 }
 
 /** Lists the volume claims of a StatefulSet; null until all of them are bound. */

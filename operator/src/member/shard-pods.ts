@@ -7,7 +7,8 @@ import type { ObservedPod } from '../plan/shard/rollout.ts'
 import { type ShardPlan, listShardValidators } from '../plan/network/shard-plan.ts'
 
 /** The cached summary of a validator's pod. It takes a few hundred bytes for a healthy pod. */
-export interface Pod extends KubernetesObject, Pick<PodReport, 'status' | 'isOnLostNode'> {
+export interface Pod
+  extends KubernetesObject, Pick<PodReport, 'status' | 'isOnLostNode' | 'claims'> {
   /** The revision of the StatefulSet from which the pod was created. */
   readonly revision: string | undefined
   /** The name of the pod's node; undefined until the pod is scheduled. */
@@ -32,6 +33,9 @@ export function summarisePod(pod: KubernetesObject): Pod {
     state?.waiting === undefined ? [] : [{ state, lastState }],
   )
   const isSuspect = deletionTimestamp === undefined && unscheduled.length + waiting.length > 0
+  const claims = (spec?.volumes ?? []).flatMap(
+    (each) => each.persistentVolumeClaim?.claimName ?? [],
+  )
   const times = { creationTimestamp, deletionTimestamp }
   const areContainersReady =
     containerStatuses.length > 0 && containerStatuses.every(({ ready }) => ready)
@@ -48,6 +52,7 @@ export function summarisePod(pod: KubernetesObject): Pod {
     areContainersReady,
     ...(areContainersReady && isMarkedUnready && { isOnLostNode: true }),
     isUnscheduled: unscheduled.length > 0,
+    ...(unscheduled.length > 0 && { claims }),
     ...(isSuspect && { status: { conditions: unscheduled, containerStatuses: waiting } }),
   }
 }

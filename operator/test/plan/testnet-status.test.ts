@@ -386,3 +386,28 @@ test('a testnet says what its new validators wait for, at its start and in stand
   assert.equal(standby.state, 'Resharding: standby 0/12')
   assert.match(standby.message ?? '', awaited)
 })
+
+test('a testnet whose zones are unknown says what the operator needs to see them', () => {
+  const places = ['a', 'b', 'c', 'd'].map((name) => ({ name, validators: 1 }))
+  const statusWith = (report: Report) => computeTestnetStatus(snapshotOf([report, report], {}, 0))
+  const blind = statusWith({ ...running, machines: places })
+  assert.match(blind.survives ?? '', /zone: unknown/)
+  assert.match(blind.message ?? '', /loss of a zone, .* exposeValidators=true/)
+  assert.equal(
+    statusWith({ ...running, machines: places, zones: places }).message,
+    'Every shard commits blocks.',
+  )
+})
+
+test('a member’s words are only quoted: they decide nothing, and are not edited', () => {
+  const statusWith = (message: string) => {
+    const problem = { type: 'Degraded', status: 'True', reason: 'ValidatorFails', message } as const
+    const conditions = [...COMMITTING, ...mergeConditions([], [problem], 1, 0)]
+    return computeTestnetStatus(snapshotOf([{ ...running, conditions }], {}, 0))
+  }
+  for (const words of ['Every shard commits blocks.', 'It printed: kubectl is missing.'])
+    assert.partialDeepStrictEqual(statusWith(words), {
+      state: 'Degraded: ValidatorFails',
+      message: `Every shard commits blocks. Shard 0: ${words}`,
+    })
+})

@@ -12,6 +12,10 @@ export interface PodReport {
    * its node causes.
    */
   readonly isOnLostNode?: boolean
+  /** The volume claims of a pod that is not scheduled. */
+  readonly claims?: readonly string[]
+  /** The node for which such a pod's volume was made, and whether it is known to be deleted. */
+  readonly volumeNode?: { readonly name: string; readonly isGone: boolean } | undefined
   readonly status?: {
     readonly conditions?: readonly {
       readonly type: string
@@ -85,6 +89,8 @@ const START_REASONS = new Set([
   'RunContainerError',
 ])
 const WORDS_MAX = 300
+/** The most volume claims that a message names. */
+const CLAIMS_MAX = 6
 
 /** How long a pod may be unscheduled before that is reported, since its volume takes time. */
 const SCHEDULED_WITHIN_MS = 15_000
@@ -103,9 +109,13 @@ export function findWorstPodProblem(
 ): PodProblem | null {
   const lost = pods.filter(({ isOnLostNode }) => isOnLostNode === true)
   if (lost.length > 0) return describeLostNodes(lost)
-  const problems = pods.flatMap((pod) => {
-    return waitingPod(pod, nowMs, calmMs) ?? diagnosePod(pod) ?? []
-  })
+  const waiting =
+    calmMs < OTHERS_WITHIN_MS ? [] : pods.flatMap((pod) => readRefusal(pod, nowMs) ?? [])
+  const problems = [
+    ...pods.flatMap((pod) => diagnosePod(pod) ?? []),
+    ...describeStrandedVolumes(waiting.filter(isStranded)),
+    ...waiting.map(describeRefusal),
+  ]
   const order: readonly PodProblem['reason'][] = [
     'ImageCannotStart',
     'ValidatorFails',
@@ -132,16 +142,66 @@ function describeLostNodes(pods: readonly PodReport[]): PodProblem {
   }
 }
 
-function waitingPod(
-  { metadata, status }: PodReport,
-  nowMs: number,
-  calmMs: number,
-): PodProblem | null {
-  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled')
+/** A pod for which the scheduler finds no node, with the scheduler's message. */
+interface Refusal extends PodReport {
+  readonly words: string
+}
+
+function readRefusal(pod: PodReport, nowMs: number): Refusal | null {
+  const scheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return null
-  const sinceMs = nowMs - Date.parse(scheduled.lastTransitionTime ?? '')
-  if (sinceMs < SCHEDULED_WITHIN_MS || calmMs < OTHERS_WITHIN_MS) return null
-  return unscheduled(metadata.name, scheduled.message ?? '')
+  if (nowMs - Date.parse(scheduled.lastTransitionTime ?? '') < SCHEDULED_WITHIN_MS) return null
+  return { ...pod, words: scheduled.message ?? '' }
+}
+
+/** Matches the scheduler's count of the nodes that cannot mount a pod's volume. */
+const VOLUME_CONFLICTS = /(\d+) node\(s\) [^,.]*volume(?:'s)? node affinity/i
+
+/**
+ * Whether a pod waits for a volume whose node is gone. Where the operator may not read nodes, that
+ * shows only if the scheduler says of every node that it cannot mount the volume.
+ */
+function isStranded({ words, volumeNode }: Refusal): boolean {
+  const conflicts = VOLUME_CONFLICTS.exec(words)?.[1]
+  if (conflicts === undefined) return false
+  return volumeNode?.isGone === true || conflicts === /^0\/(\d+) nodes/.exec(words)?.[1]
+}
+
+function describeStrandedVolumes(pods: readonly Refusal[]): readonly PodProblem[] {
+  const [first] = pods
+  if (first === undefined) return []
+  const node = first.volumeNode?.name
+  const there = pods.filter(({ volumeNode }) => volumeNode?.name === node)
+  const names = formatValidatorNames(there.map(({ metadata }) => metadata.name))
+  const gone = `${node === undefined ? 'The node' : `Node ${node}`}, which had the volumes of ${names}, is gone.`
+  return [
+    {
+      reason: 'Unschedulable',
+      message: `${gone} Add a node that can mount them, or ${adviseOnLostDisks(there)}`,
+    },
+  ]
+}
+
+function adviseOnLostDisks(pods: readonly PodReport[]): string {
+  const all = pods.flatMap(({ claims = [] }) => claims)
+  const more = all.length > CLAIMS_MAX ? ` and ${all.length - CLAIMS_MAX} more` : ''
+  const claims = all.length === 0 ? '' : ` (${all.slice(0, CLAIMS_MAX).join(', ')}${more})`
+  return `delete the volume claims${claims} to get empty disks. A shard that loses more than f disks in one epoch stops for good.`
+}
+
+function describeRefusal(pod: Refusal): PodProblem {
+  const { name } = pod.metadata
+  const words = shortenMessage(pod.words)
+  if (/PersistentVolumeClaim/i.test(pod.words)) {
+    const message = `The volume of ${name} is not bound: ${words} Check spec.storage.className.`
+    return { reason: 'VolumeUnbound', message, command: 'get storageclass' }
+  }
+  const node =
+    pod.volumeNode === undefined ? 'a node or zone' : `node ${pod.volumeNode.name} or its zone`
+  const advice = VOLUME_CONFLICTS.test(pod.words)
+    ? `Its volume is tied to ${node}: uncordon that node, or make room there. If the node is gone, ${adviseOnLostDisks([pod])}`
+    : 'Add nodes, or ask for less in spec.resources.'
+  return { reason: 'Unschedulable', message: `${name} cannot be scheduled: ${words} ${advice}` }
 }
 
 function diagnosePod({ metadata, machine, status }: PodReport): PodProblem | null {
@@ -150,23 +210,6 @@ function diagnosePod({ metadata, machine, status }: PodReport): PodProblem | nul
     if (podProblem !== null) return podProblem
   }
   return null
-}
-
-function unscheduled(pod: string, message: string): PodProblem {
-  if (/PersistentVolumeClaim/i.test(message)) {
-    return {
-      reason: 'VolumeUnbound',
-      message: `The volume of ${pod} is not bound: ${shortenMessage(message)} Check spec.storage.className.`,
-      command: 'get storageclass',
-    }
-  }
-  const advice = /volume('s)? node affinity/i.test(message)
-    ? 'Its volume is tied to a node or zone: uncordon that node, or make room there.'
-    : 'Add nodes, or ask for less in spec.resources.'
-  return {
-    reason: 'Unschedulable',
-    message: `${pod} cannot be scheduled: ${shortenMessage(message)} ${advice}`,
-  }
 }
 
 function diagnoseContainer(

@@ -9,6 +9,8 @@ import { faultyMax } from '../network/placement.ts'
 import type { ReportedShard } from './status-snapshot.ts'
 
 const KINDS = ['machine', 'zone', 'cluster'] as const
+const ZONES_UNKNOWN =
+  'To tell whether it survives the loss of a zone, the operator needs the chart value exposeValidators=true, and nodes need the label topology.kubernetes.io/zone.'
 type Kind = (typeof KINDS)[number]
 type Place = NonNullable<ShardStatus['machines']>[number]
 
@@ -103,5 +105,7 @@ export function warnOfFatalMachineLoss(parts: readonly ReportedShard[]): string 
 
 /** The advice on what a testnet survives: a fatal machine, and how to learn about its zones. */
 export function adviseOnSurvival(parts: readonly ReportedShard[]): readonly string[] {
-  return [warnOfFatalMachineLoss(parts)].filter((each) => each !== null)
+  const lacksZones = parts.some(({ status }) => status.machines && !status.zones)
+  const zones = lacksZones && judgeOutageSurvival(parts)?.zone === 'unknown' ? ZONES_UNKNOWN : null
+  return [warnOfFatalMachineLoss(parts), zones].filter((each) => each !== null)
 }
