@@ -2238,7 +2238,7 @@ spec:
                             maxLength: 64
                     events:
                       type: array
-                      description: The observed events.
+                      description: The observed events, other than those of validators.
                       maxItems: 100
                       x-kubernetes-list-type: atomic
                       items:
@@ -2286,11 +2286,107 @@ spec:
                             description: Whether it is a Fault of somebody else.
                           fault:
                             type: string
-                            description: The Fault that caused an outage.
+                            description: The Fault that caused an outage; only 0.5 wrote it.
                             maxLength: 253
+                    transitions:
+                      type: array
+                      description: The changes of the validators’ states, in their order for each validator.
+                      maxItems: 240
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - shard
+                          - validator
+                          - kind
+                          - at
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the validator.
+                            maxLength: 128
+                          shard:
+                            type: integer
+                            description: Shard of its id.
+                            minimum: 0
+                            maximum: 1000000
+                            format: int32
+                          validator:
+                            type: integer
+                            description: Index of its id.
+                            minimum: 0
+                            maximum: 1000000
+                            format: int32
+                          kind:
+                            type: string
+                            description: "outage: it is not ready. eviction: it lost its pod. restart: it ended unasked. recovery: it is ready, or
+                              no longer needed."
+                            enum:
+                              - outage
+                              - eviction
+                              - restart
+                              - recovery
+                          at:
+                            type: string
+                            description: When the transition happened.
+                            format: date-time
+                            maxLength: 40
+                          text:
+                            type: string
+                            description: The transition, in words.
+                            maxLength: 512
+                    faults:
+                      type: array
+                      description: The last Faults that hit the testnet.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - name
+                          - kills
+                          - from
+                          - targets
+                        properties:
+                          id:
+                            type: string
+                            description: Its uid.
+                            maxLength: 128
+                          name:
+                            type: string
+                            description: Its name.
+                            maxLength: 253
+                          kills:
+                            type: boolean
+                            description: Whether it kills validators.
+                          from:
+                            type: string
+                            description: When it began.
+                            format: date-time
+                            maxLength: 40
+                          until:
+                            type: string
+                            description: When it ended; absent while it lasts.
+                            format: date-time
+                            maxLength: 40
+                          targets:
+                            type: array
+                            description: The first validators that it hit, as shard/validator.
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 16
                     fullSince:
                       type: string
-                      description: The time from which events were dropped, because the list was full.
+                      description: The time from which events were dropped, because a list was full.
+                      format: date-time
+                      maxLength: 40
+                    lossDroppedSince:
+                      type: string
+                      description: The time from which even restarts or evictions were dropped. The run cannot pass.
                       format: date-time
                       maxLength: 40
                 conditions:

@@ -197,11 +197,12 @@ export function buildTimelineObservation(
           ]
         : []
   const validators = [...status.validators, ...status.otherValidators].map(
-    ({ name, upAtMs, exitedAtMs, lastEnd, wasKilled }) => {
-      if (exitedAtMs === undefined) return { name, isReady: true, changedMs: null, exits: [] }
+    ({ name, shard, validator, upAtMs, exitedAtMs, lastEnd, wasKilled }) => {
+      const id = { name, shard, validator }
+      if (exitedAtMs === undefined) return { ...id, isReady: true, changedMs: null, exits: [] }
       const kind = wasKilled === true ? 'outage' : 'restart'
       const exits = [{ kind, atMs: exitedAtMs, text: `exited (${lastEnd})` } as const]
-      return { name, isReady: upAtMs !== null, changedMs: upAtMs ?? exitedAtMs, exits }
+      return { ...id, isReady: upAtMs !== null, changedMs: upAtMs ?? exitedAtMs, exits }
     },
   )
   const { spec } = status.document

@@ -14,6 +14,7 @@ import {
 const FIGURES = exampleFigures({ events: [] })
 const at = (seconds: number): number => Date.parse(FIGURES.startedAt) + seconds * 1_000
 const VICTIM = 'my-net-g1-shard-1-3'
+const VICTIM_ID = { name: VICTIM, shard: 1, validator: 3 }
 const document = defaultTestnet()
 const FIRST = {
   document,
@@ -54,7 +55,7 @@ function resultWith(change: object, faults: readonly FaultStatus[] = []) {
 }
 
 test('an exit is a restart, unless a fault killed the validator', () => {
-  const back = { name: VICTIM, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
+  const back = { ...VICTIM_ID, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
   const text = `${VICTIM} exited (signal SIGKILL)`
   assert.partialDeepStrictEqual(resultWith({ validators: [back] }).events, [
     { kind: 'restart', atMs: 5_000, untilMs: 11_000, text },
@@ -82,11 +83,12 @@ test('a validator that came back from a kill and exits soon after the fault has 
     const faults = [buildTimelineFault(KILL, ['f1'])]
     return extendLoadTimeline(before, buildTimelineObservation(FIRST, status, faults, at(seconds)))
   }
-  const killed = { name: VICTIM, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
-  const crashed = { name: VICTIM, lastEnd: 'exit code 1', exitedAtMs: at(15), upAtMs: at(17) }
-  const { events } = look(look(look(undefined, -1, []), 12, [{ ...killed, wasKilled: true }]), 20, [
+  const killed = { ...VICTIM_ID, lastEnd: 'signal SIGKILL', exitedAtMs: at(5), upAtMs: at(11) }
+  const crashed = { ...VICTIM_ID, lastEnd: 'exit code 1', exitedAtMs: at(15), upAtMs: at(17) }
+  const timeline = look(look(look(undefined, -1, []), 12, [{ ...killed, wasKilled: true }]), 20, [
     crashed,
   ])
+  const events = collectLoadRunEvents(timeline, { planned: [], seen: [] }, FIGURES)
   assert.deepEqual(
     events.map(({ kind, fault }) => [kind, fault]),
     [
@@ -99,7 +101,7 @@ test('a validator that came back from a kill and exits soon after the fault has 
 test('a validator that crashes before it is back from a kill fails the run', () => {
   const look = (before: Timeline, seconds: number, exitedAt: number) => {
     const wasKilled = exitedAt === 5
-    const down = { name: VICTIM, lastEnd: 'any', exitedAtMs: at(exitedAt), upAtMs: null, wasKilled }
+    const down = { ...VICTIM_ID, lastEnd: 'any', exitedAtMs: at(exitedAt), upAtMs: null, wasKilled }
     const status = { ...FIRST, validators: [down] } as unknown as TestnetStatus
     return extendLoadTimeline(before, buildTimelineObservation(FIRST, status, seen, at(seconds)))
   }

@@ -4,10 +4,18 @@ import { timestampSchema, observedGeneration } from './condition.ts'
 import { stringEnumSchema, wholeNumberSchema } from './schema/field.ts'
 
 /**
- * The most events and facts, and the longest texts, in the {@link Observations} of a LoadTest's
+ * The longest lists, and the longest texts, in the {@link Observations} of a LoadTest's
  * status. They keep it small whatever happens to a testnet.
  */
-export const OBSERVED_MAX = { events: 100, facts: 128, text: 512, value: 1_024 } as const
+export const OBSERVED_MAX = {
+  events: 100,
+  transitions: 240,
+  faults: 64,
+  targets: 64,
+  facts: 128,
+  text: 512,
+  value: 1_024,
+} as const
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' } as const
 const name = z.string().max(64)
@@ -24,9 +32,43 @@ const ObservedEvent = z.strictObject({
   text: z.string().max(OBSERVED_MAX.text).describe('The event, in words.'),
   deviation: z.boolean().optional().describe('Whether it makes the run invalid.'),
   unplanned: z.boolean().optional().describe('Whether it is a Fault of somebody else.'),
-  fault: z.string().max(253).optional().describe('The Fault that caused an outage.'),
+  fault: z
+    .string()
+    .max(253)
+    .optional()
+    .describe('The Fault that caused an outage; only 0.5 wrote it.'),
 })
 export type ObservedEvent = z.infer<typeof ObservedEvent>
+
+const index = wholeNumberSchema(0, 1_000_000)
+
+const Transition = z.strictObject({
+  name: z.string().max(128).describe('Name of the validator.'),
+  shard: index.describe('Shard of its id.'),
+  validator: index.describe('Index of its id.'),
+  kind: stringEnumSchema(['outage', 'eviction', 'restart', 'recovery']).describe(
+    'outage: it is not ready. eviction: it lost its pod. restart: it ended unasked. recovery: it is ready, or no longer needed.',
+  ),
+  at: timestampSchema().describe('When the transition happened.'),
+  text: z.string().max(OBSERVED_MAX.text).optional().describe('The transition, in words.'),
+})
+/** A change of one validator's state, without a cause. */
+export type Transition = z.infer<typeof Transition>
+
+const ObservedFault = z.strictObject({
+  id: z.string().max(128).describe('Its uid.'),
+  name: z.string().max(253).describe('Its name.'),
+  kills: z.boolean().describe('Whether it kills validators.'),
+  from: timestampSchema().describe('When it began.'),
+  until: timestampSchema().optional().describe('When it ended; absent while it lasts.'),
+  targets: z
+    .array(z.string().max(16))
+    .max(OBSERVED_MAX.targets)
+    .meta(atomic)
+    .describe('The first validators that it hit, as shard/validator.'),
+})
+/** A Fault as a possible cause of outages, which is remembered beyond its deletion. */
+export type ObservedFault = z.infer<typeof ObservedFault>
 
 const ObservedFact = z.strictObject({
   name: name.describe('Name of the fact.'),
@@ -70,9 +112,24 @@ export const Observations = z.strictObject({
     .array(ObservedEvent)
     .max(OBSERVED_MAX.events)
     .meta(atomic)
-    .describe('The observed events.'),
+    .describe('The observed events, other than those of validators.'),
+  transitions: z
+    .array(Transition)
+    .max(OBSERVED_MAX.transitions)
+    .optional()
+    .meta(atomic)
+    .describe('The changes of the validators’ states, in their order for each validator.'),
+  faults: z
+    .array(ObservedFault)
+    .max(OBSERVED_MAX.faults)
+    .optional()
+    .meta(atomic)
+    .describe('The last Faults that hit the testnet.'),
   fullSince: timestampSchema()
     .optional()
-    .describe('The time from which events were dropped, because the list was full.'),
+    .describe('The time from which events were dropped, because a list was full.'),
+  lossDroppedSince: timestampSchema()
+    .optional()
+    .describe('The time from which even restarts or evictions were dropped. The run cannot pass.'),
 })
 export type Observations = z.infer<typeof Observations>

@@ -18,7 +18,7 @@ import { createControllerQueue } from '../client/controller-queue.ts'
 import { HubFaultController, type HubFaultControllerOptions } from './faults/fault-controller.ts'
 import { LoadTestController } from './loads/load-test-controller.ts'
 import { collectHubMetricFacts } from './hub-facts.ts'
-import { JobEvictions } from './loads/job-evictions.ts'
+import { PodEvictions } from './loads/pod-evictions.ts'
 import { LoadObserver } from './loads/load-observer.ts'
 import type { HubInformers } from './clusters/hub-snapshot.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -71,7 +71,7 @@ export class HubRole implements Role {
       manager: MANAGER,
     })
     const jobs = session.follow(RESOURCES.jobs, { labelSelector: MANAGED_SELECTOR })
-    const evictions = new JobEvictions(session)
+    const evictions = new PodEvictions(session)
     this.#testnets = this.#controlTestnets(options, informers, { jobs, evictions })
     this.#clusters = this.#controlClusters(options, informers)
     const runs = {
@@ -177,7 +177,7 @@ function controlLoadTests(
   { jobs, evictions }: JobSources,
 ): QueuedController {
   const { loadTests, informers } = sources
-  const observer = new LoadObserver({ ...sources, logger: options.logger })
+  const observer = new LoadObserver({ ...sources, evictions, logger: options.logger })
   const controller = new LoadTestController({ ...options, ...sources, jobs, evictions, observer })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = createControllerQueue({ ...options, name: 'loadtest', reconcile })

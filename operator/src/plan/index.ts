@@ -32,10 +32,10 @@ export {
 export {
   collectLoadRunEvents,
   type Observation,
-  type SeenFault,
   type Timeline,
   extendLoadTimeline,
 } from './loads/timeline.ts'
+export type { SeenFault } from './loads/outages.ts'
 export {
   hasDrawnSeats,
   hasValidatorMoves,

@@ -5,7 +5,7 @@ import type { Fault } from '../api/fault.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { LoadTestStatus } from '../api/testnet-status.ts'
-import { AWAY_MS } from '../plan/loads/timeline.ts'
+import { AWAY_MS, listTimelineEvents } from '../plan/loads/timeline.ts'
 import { isApiError } from '../client/api-error.ts'
 import { findApiResource, RESOURCES } from '../client/resource.ts'
 import { explainMissingOperator } from './operator-search.ts'
@@ -159,8 +159,8 @@ export async function followLoadTest(
           `deleted. ${advice}`,
       }
     }
-    const { events = [], seenUntil = '' } = status.observations ?? {}
-    for (const { from, text } of events) {
+    const { seenUntil = '' } = status.observations ?? {}
+    for (const { from, text } of listTimelineEvents(status.observations)) {
       if (!told.has(from + text)) onEvent(text)
       told.add(from + text)
     }

@@ -336,3 +336,124 @@ test('a search is not unobserved after its end, although it shows a late trial',
   }
   assert.deepEqual([gapsAfter(31), gapsAfter(-60)], [[], ['gap']])
 })
+
+/** The look at which the pods of the second cluster come with this knowledge of their past. */
+function withPast(
+  look: Look,
+  past: Pick<Extract<Census, { pods: unknown }>, 'evictions' | 'formerNodes'>,
+): Look {
+  const census = sightAt(0, look).censuses?.get('two') ?? assert.fail('no census')
+  return { ...look, second: { ...census, ...past } }
+}
+
+test('a drained validator is told with its eviction and its node', () => {
+  const evictions = new Map([[VICTIM, { node: 'n4', cause: 'EvictionByEvictionAPI', atMs: at(8) }]])
+  const drained = resultAfter(
+    [-5],
+    [10, withPast({ victim: null }, { evictions })],
+    [31, withPast(replaced, { evictions })],
+  )
+  assert.deepEqual(lines(drained), [
+    `eviction 8-15 ${VICTIM} lost its pod by an eviction from node n4 (EvictionByEvictionAPI)`,
+  ])
+  const unwatched = resultAfter(
+    [-5],
+    [31, withPast(replaced, { formerNodes: new Map([[VICTIM, 'n4']]) })],
+  )
+  assert.deepEqual(lines(unwatched), [
+    `eviction 12-15 ${VICTIM} lost its pod and got a new one (it ran on node n4)`,
+  ])
+})
+
+test('a pod that is lost while a pause holds its validator is an eviction of its own', () => {
+  const paused = faultAt(9, 'pause', true)
+  const result = resultAfter(
+    [-5],
+    [11, { ...paused, victim: { isReady: false, changedMs: at(10) } }],
+    [31, { ...paused, ...replaced }],
+  )
+  assert.deepEqual(lines(result), [
+    `outage 10-12 ${VICTIM} was not ready, under Fault f`,
+    `eviction 12-15 ${VICTIM} lost its pod and got a new one`,
+  ])
+})
+
+test('a Fault of somebody else explains an outage, although it is deleted before the end', () => {
+  const result = resultAfter([-5], [12, faultAt(11, 'kill', false)], [20, replaced], [31, replaced])
+  assert.equal(
+    lines(result).at(-1),
+    `outage 12-15 ${VICTIM} lost its pod and got a new one, under Fault f`,
+  )
+})
+
+/** Looks at which every validator has had another outage, between two seconds of the run. */
+function floodOf(
+  fromSeconds: number,
+  count: number,
+  podsAt: (ms: number) => Partial<SeenPod>,
+): Looks {
+  return Array.from({ length: count }, (_, step) => {
+    const seconds = fromSeconds + step / 10
+    return [seconds, { pods: podsAt(at(seconds)) }] as const
+  })
+}
+
+test('a full timeline hides no crash, and leaves no outage without its end', () => {
+  const crash = (ms: number) => ({ changedMs: ms, lastEnd: { atMs: ms - 10, reason: 'Error' } })
+  const flaps = floodOf(1, 40, (changedMs) => ({ changedMs }))
+  const afterFlaps = resultAfter([-5], ...flaps, [20, { victim: crash(at(19)) }], [31])
+  assert.equal(afterFlaps.verdict.kind, 'failed')
+  const unfinished = afterFlaps.events.filter(
+    ({ kind, untilMs = 0 }) => kind !== 'gap' && untilMs > 20_000,
+  )
+  assert.deepEqual(unfinished, [])
+  const afterCrashes = resultAfter(
+    [-20],
+    ...floodOf(-15, 20, crash),
+    [20, { victim: crash(at(19)) }],
+    [31],
+  )
+  assert.match(afterCrashes.deviations.join(), /More validators crashed .* than could be recorded/)
+})
+
+test('a run that the operator of 0.5.0 began ends with the events that it would have had', () => {
+  const {
+    transitions: _transitions,
+    faults: _faults,
+    ...begun
+  } = recordClusterObservation(undefined, sightAt(-5))
+  const time = (seconds: number) => formatTimestampMs(at(seconds))
+  const other = 'demo-g1-shard-0-1'
+  const killed = `${VICTIM} lost its pod or its machine, under Fault f`
+  const stored = Observations.parse({
+    ...begun,
+    seenUntil: time(12),
+    events: [
+      { kind: 'eviction', subject: other, from: time(1), until: time(3), text: 'Evicted' },
+      { kind: 'restart', subject: other, from: time(5), until: time(6), text: 'Crashed' },
+      { kind: 'outage', subject: VICTIM, from: time(12), text: killed, fault: 'f' },
+    ],
+  })
+  const kill = faultAt(11, 'kill', true)
+  const sight = sightAt(31, { ...kill, victim: { createdMs: at(13), changedMs: at(15) } })
+  const eventsOf = (seen: Observations) =>
+    collectLoadRunEvents(seen, { planned: [], seen: sight.faults }, FIGURES).map(
+      ({ kind, from, until, stopped, text }) => [kind, from, until, stopped, text],
+    )
+  const closed = [
+    ['eviction', time(1), time(3), ['0/1'], 'Evicted'],
+    ['restart', time(5), time(6), undefined, 'Crashed'],
+  ]
+  assert.deepEqual(eventsOf(Observations.parse(recordClusterObservation(stored, sight))), [
+    ...closed,
+    ['outage', time(12), time(13), ['1/2'], killed],
+    [
+      'outage',
+      time(13),
+      time(15),
+      ['1/2'],
+      `${VICTIM} lost its pod and got a new one, under Fault f`,
+    ],
+  ])
+  assert.deepEqual(eventsOf(stored).slice(0, 2), closed, 'also without another observation')
+})

@@ -17,11 +17,8 @@ import {
   recordClusterObservation,
   addSetupFactsAndCost,
 } from '../../plan/loads/cluster-observation.ts'
-import {
-  collectLoadRunEvents,
-  formatManifestValue,
-  type SeenFault,
-} from '../../plan/loads/timeline.ts'
+import { collectLoadRunEvents, formatManifestValue } from '../../plan/loads/timeline.ts'
+import type { SeenFault } from '../../plan/loads/outages.ts'
 import type { ClusterSession } from '../../client/cluster-session.ts'
 import {
   type FoundShard,
@@ -30,10 +27,12 @@ import {
 } from '../clusters/hub-snapshot.ts'
 import type { MemberClusters } from '../clusters/member-clusters.ts'
 import { PodCensus } from './pod-census.ts'
+import type { PodEvictions } from './pod-evictions.ts'
 
 interface ObserverSources {
   readonly informers: HubInformers
   readonly members: MemberClusters
+  readonly evictions: PodEvictions
   readonly logger: Logger
 }
 
@@ -195,8 +194,12 @@ export class LoadObserver {
         if (!member.isReachable) return [name, away]
         const census = known.get(member.session) ?? new PodCensus(member.session.client, onRefused)
         known.set(member.session, census)
-        const found = await census.take(object.metadata.namespace ?? '', plan.network)
-        return [name, found]
+        const { namespace = '' } = object.metadata
+        const found = await census.take(namespace, plan.network)
+        const { members, evictions } = this.#sources
+        if ('problem' in found || member.session !== members.own.session) return [name, found]
+        const watched = evictions.listOfValidators(namespace)
+        return [name, { ...found, evictions: new Map([...watched, ...(found.evictions ?? [])]) }]
       },
     )
     // A hub that starts while a cluster is away does not even know the Shards there.

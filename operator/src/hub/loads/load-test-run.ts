@@ -8,7 +8,7 @@ import type { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
 import type { Writer } from '../../client/writer.ts'
 import type { HubInformers } from '../clusters/hub-snapshot.ts'
-import type { JobEvictions } from './job-evictions.ts'
+import type { PodEvictions } from './pod-evictions.ts'
 import type { LoadObserver } from './load-observer.ts'
 import type { LoadedTestnet } from './loaded-testnet.ts'
 import type { MemberClusters } from '../clusters/member-clusters.ts'
@@ -21,7 +21,7 @@ export interface LoadTestHost {
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers
-  readonly evictions: JobEvictions
+  readonly evictions: PodEvictions
   readonly events: EventRecorder
   readonly observer: LoadObserver
   readonly failedCreates: FailedCreateEvents

@@ -6,6 +6,8 @@ import type { Census, Machine, SeenPod } from '../../plan/loads/cluster-observat
 import type { ApiClient } from '../../client/api-client.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { collectionPath, objectPath, RESOURCES } from '../../client/resource.ts'
+import type { Eviction } from '../../plan/loads/generator-end.ts'
+import { readValidatorEviction } from './pod-evictions.ts'
 
 /**
  * The timeout of each API request for the validators' pods and nodes, which also delays a load
@@ -21,6 +23,8 @@ export class PodCensus {
   readonly #client: ApiClient
   readonly #onRefused: (message: string) => void
   readonly #machines = new Map<string, Machine | null>()
+  /** The node on which each validator's pod was last seen. */
+  readonly #nodeOfPod = new Map<string, string>()
   #mayReadNodes = true
 
   constructor(client: ApiClient, onRefused: (message: string) => void) {
@@ -35,14 +39,21 @@ export class PodCensus {
     try {
       const pods = new Map<string, SeenPod>()
       const nodes = new Set<string>()
+      const evictions = new Map<string, Eviction>()
+      const formerNodes = new Map(this.#nodeOfPod)
       for await (const pod of this.#pods(namespace, network)) {
-        pods.set(pod.metadata?.name ?? '', seenPod(pod))
-        if (pod.spec?.nodeName !== undefined) nodes.add(pod.spec.nodeName)
+        const name = pod.metadata?.name ?? ''
+        pods.set(name, seenPod(pod))
+        const eviction = readValidatorEviction(pod)
+        if (eviction !== null) evictions.set(name, eviction)
+        if (pod.spec?.nodeName === undefined) continue
+        nodes.add(pod.spec.nodeName)
+        this.#nodeOfPod.set(name, pod.spec.nodeName)
       }
       const machines: (Machine | null)[] = []
       for (const name of nodes) machines.push(await this.#machine(name))
       const version = await this.#get<{ readonly gitVersion?: string }>('/version')
-      return { pods, machines, version: version?.gitVersion ?? null }
+      return { pods, evictions, formerNodes, machines, version: version?.gitVersion ?? null }
     } catch (error) {
       if (!isApiError(error)) throw error
       if (error.isForbidden) this.#onRefused(error.message)

@@ -52,7 +52,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import { buildSpecRefusedEvent } from '../../client/refusal-events.ts'
 import { FailedCreateEvents } from '../../client/failed-create-events.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
-import type { JobEvictions } from '../loads/job-evictions.ts'
+import type { PodEvictions } from '../loads/pod-evictions.ts'
 import { CutChecker } from './cut-checker.ts'
 import { GenesisCache } from '../keys/genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
@@ -86,7 +86,7 @@ export interface TestnetControllerOptions {
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers
-  readonly evictions: JobEvictions
+  readonly evictions: PodEvictions
   readonly writer: Writer
   readonly events: EventRecorder
   readonly defaultImage: string

@@ -153,7 +153,7 @@ export function formatApiTimestamp(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`
 }
 
-/** Joins the texts that are given. One that ends with a command gets a full stop before the next. */
+/** Joins the given texts. One that ends with a command gets a full stop before the next. */
 export function joinSentences(...texts: readonly (string | null | undefined)[]): string {
   const given = texts.filter((text) => typeof text === 'string')
   return given

@@ -27,9 +27,10 @@ import {
   truncateWithHash,
   formatManifestValue,
   type Observation,
-  type SeenValidator,
   extendLoadTimeline,
 } from './timeline.ts'
+import type { Eviction } from './generator-end.ts'
+import type { SeenValidator } from './transitions.ts'
 
 /** One observation of a testnet by the hub. `revision` is the Testnet's `metadata.generation`. */
 export interface ClusterObservation extends Omit<
@@ -56,6 +57,10 @@ export type Census =
   | {
       readonly version: string | null
       readonly pods: ReadonlyMap<string, SeenPod>
+      /** The last eviction that was seen of each validator, by its name. */
+      readonly evictions?: ReadonlyMap<string, Eviction>
+      /** The node on which each validator's pod was when the pods were listed before. */
+      readonly formerNodes?: ReadonlyMap<string, string>
       /**
        * The machines of the nodes that have a validator's pod; an entry is null where nodes cannot
        * be read.
@@ -154,23 +159,40 @@ function listSeenValidators({ sets, censuses }: ClusterObservation): readonly Se
   const open = sets.filter(({ status }) => (status.drain?.round ?? 'open') === 'open')
   return open.flatMap(({ plan }) => {
     const census = censuses?.get(plan.cluster ?? '')
-    const pods = census === undefined || 'problem' in census ? null : census.pods
-    return listShardValidators(plan).map(({ name }): SeenValidator => {
-      const pod = pods?.get(name)
-      if (pods === null) return { name, isReady: null, changedMs: null, exits: [] }
-      if (pod === undefined)
-        return { name, isReady: false, isDisplaced: true, changedMs: null, exits: [] }
-      const { isReady, isDisplaced = false, changedMs } = pod
-      return { name, isReady, isDisplaced, changedMs, exits: listExits(pod) }
+    return listShardValidators(plan).map((id): SeenValidator => {
+      if (census === undefined || 'problem' in census)
+        return { ...id, isReady: null, changedMs: null, exits: [] }
+      const pod = census.pods.get(id.name)
+      const node = census.formerNodes?.get(id.name)
+      const where = node === undefined ? '' : ` (it ran on node ${node})`
+      const isDisplaced = pod === undefined || pod.isDisplaced === true
+      return {
+        ...id,
+        isReady: pod?.isReady ?? false,
+        changedMs: pod?.changedMs ?? null,
+        displacement: isDisplaced ? `lost its pod or its machine${where}` : undefined,
+        exits: [
+          ...listEviction(census.evictions?.get(id.name)),
+          ...(pod ? listExits(pod, where) : []),
+        ],
+      }
     })
   })
 }
 
-function listExits({ createdMs, lastEnd }: SeenPod): SeenValidator['exits'] {
+function listEviction(eviction: Eviction | undefined): SeenValidator['exits'] {
+  if (eviction === undefined) return []
+  const { atMs, node, cause } = eviction
+  return [
+    { kind: 'eviction', atMs, text: `lost its pod by an eviction from node ${node} (${cause})` },
+  ]
+}
+
+function listExits({ createdMs, lastEnd }: SeenPod, where: string): SeenValidator['exits'] {
   const replaced = {
     kind: 'eviction',
     atMs: createdMs,
-    text: 'lost its pod and got a new one',
+    text: `lost its pod and got a new one${where}`,
   } as const
   if (lastEnd === null) return [replaced]
   const { atMs, reason, isByMachine } = lastEnd

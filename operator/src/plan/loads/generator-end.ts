@@ -42,12 +42,15 @@ export function listPodFailures(pods: readonly KubernetesObject[]): readonly Gen
   })
 }
 
-/**
- * The eviction of a pod, with its node and Kubernetes' reason, as a sentence without a full stop.
- * Null if it was not evicted, or only after it had ended.
- */
-export function describeEviction(pod: KubernetesObject): string | null {
-  const { spec, status } = pod as Wire<V1Pod>
+/** The eviction of a pod: from which node, Kubernetes' reason, and when in Unix milliseconds. */
+export interface Eviction {
+  readonly node: string
+  readonly cause: string
+  readonly atMs: number
+}
+
+/** Reads the eviction of a pod. Null if it was not evicted, or only after it had ended. */
+export function readEviction({ spec, status }: Wire<V1Pod>): Eviction | null {
   const target = status?.conditions?.find(
     (each) => each.type === 'DisruptionTarget' && each.status === 'True',
   )
@@ -58,7 +61,17 @@ export function describeEviction(pod: KubernetesObject): string | null {
   if (!isByKubelet && (target === undefined || hadEnded)) return null
   const why = isByKubelet ? lastMessage(status.message ?? '') : (target?.reason ?? '')
   const cause = why.trim().replace(/\.$/, '') || 'no reason given'
-  return `Pod ${pod.metadata.name} was evicted from node ${spec?.nodeName ?? 'unknown'} (${cause})`
+  const atMs = Date.parse(target?.lastTransitionTime ?? finishedAt ?? '')
+  return { node: spec?.nodeName ?? 'unknown', cause, atMs }
+}
+
+/** The eviction of a pod as a sentence without a full stop; null if there was none. */
+export function describeEviction(pod: KubernetesObject): string | null {
+  const eviction = readEviction(pod)
+  return (
+    eviction &&
+    `Pod ${pod.metadata.name} was evicted from node ${eviction.node} (${eviction.cause})`
+  )
 }
 
 /**

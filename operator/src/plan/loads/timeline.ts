@@ -1,9 +1,10 @@
 /**
  * The timeline of a testnet under load, on this machine and in a cluster. The CLI or the hub looks
  * at the testnet now and then, and describes its state as an `Observation`. `extendLoadTimeline`
- * compares that with the timeline so far, and adds events such as an edit of the Testnet, the
- * restart of a validator, or a long gap between two looks. When the load has ended,
- * `collectLoadRunEvents` adds the LoadTest's own faults, and `judgeRun` takes the events.
+ * compares that with the timeline so far. It adds events, such as an edit of the Testnet or a long
+ * gap between two looks, and the validators' transitions (`transitions.ts`). When the load has
+ * ended, `collectLoadRunEvents` attributes the transitions (`outages.ts`) and adds the LoadTest's
+ * own faults, and `judgeRun` takes the events.
  *
  * A timeline is bounded and is plain JSON. The hub keeps it in the LoadTest's status, so the next
  * operator goes on from it.
@@ -15,8 +16,16 @@ import { formatFault } from '../../api/fault-text.ts'
 import { type Observations, OBSERVED_MAX, type ObservedEvent } from '../../api/observations.ts'
 import { formatQuantity } from '../../api/schema/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { type FaultCourse, listPlannedFaultEvents } from '../faults/fault-account.ts'
+import { listPlannedFaultEvents } from '../faults/fault-account.ts'
 import { formatTimestampMs } from '../faults/fault-order.ts'
+import {
+  type KnownFaults,
+  listOutageEvents,
+  recordFaults,
+  type SeenFault,
+  selectSurplusOutages,
+} from './outages.ts'
+import { findTransitions, readStoredEvents, type SeenValidator } from './transitions.ts'
 
 /** The record of a testnet's events since its load was started. */
 export type Timeline = Omit<Observations, 'facts' | 'clusters' | 'podsSeenAt'>
@@ -45,43 +54,6 @@ export interface Observation {
    * time of an observation. One without `until` lasts until an observation lacks its `subject`.
    */
   readonly current: readonly ObservedEvent[]
-}
-
-/**
- * One validator in an observation. It has its last exits, so a restart between two observations is
- * found.
- */
-export interface SeenValidator {
-  /** The validator's name, which ends with its shard and index, such as `demo-g1-shard-0-2`. */
-  readonly name: string
-  /** Whether the validator is ready; null if it could not be seen. */
-  readonly isReady: boolean | null
-  /**
-   * Whether a validator's pod is deleted or being deleted, or its machine has stopped answering.
-   */
-  readonly isDisplaced?: boolean
-  /** The time at which a validator's readiness last changed; null if that is not known. */
-  readonly changedMs: number | null
-  /**
-   * A validator's last exits, oldest first. The kind `outage` marks a deliberate one, and `text`
-   * follows the validator's name in a sentence.
-   */
-  readonly exits: readonly {
-    readonly kind: 'restart' | 'eviction' | 'outage'
-    readonly atMs: number
-    readonly text: string
-  }[]
-}
-
-/** A fault of the testnet, whoever injected it. */
-export interface SeenFault {
-  readonly name: string
-  /** A fault's unique id, which even an earlier fault of the same name does not have. */
-  readonly id: string
-  readonly plan: FaultPlan
-  /** A fault's index in the LoadTest's `faults`; null if it is none of them. */
-  readonly index: number | null
-  readonly course: FaultCourse
 }
 
 /**
@@ -127,21 +99,7 @@ const NOT_OBSERVED = 'The testnet was not observed in this period'
  * one keeps the run from passing, so more would only take up room.
  */
 const DEVIATIONS_MAX = 24
-/**
- * The number of validators' restarts that take precedence over other events when a load test's
- * timeline is full. A single restart fails the run.
- */
-const RESTARTS_MAX = 8
 const VALUE_CHARACTERS_MAX = 200
-/** The tolerance for Kubernetes' times, which are whole seconds from several machines' clocks. */
-const CLOCKS_MS = 2_000
-/**
- * The time within which a fault's effect shows on a pod: its probes have to fail, or its
- * replacement has to be created.
- */
-const FAULT_SHOWS_WITHIN_MS = 30_000
-/** The time that a killed validator may take to come back. */
-const RESTART_MS_MAX = 30_000
 
 /**
  * Adds one observation of a testnet under load to the timeline of its events, such as faults,
@@ -153,16 +111,13 @@ export function extendLoadTimeline(before: Timeline | undefined, seen: Observati
   const spec = specFieldTexts(seen.spec)
   const since = before?.since ?? now
   const generationSince = before?.generation === generation ? before.generationSince : now
-  const known =
-    before === undefined ? [] : [...before.events, ...listEditsAndGaps(before, seen, spec)]
-  const lasting = withLasting(known, [...unplannedFaults(seen, since), ...seen.current], now)
-  const events = withOutages(lasting, seen, Date.parse(generationSince))
-  const attributed = events.map((event) => attributeOutage(event, seen.faults, events))
-  const surplus = selectSurplusEvents(attributed)
-  const kept = attributed
-    .filter((event) => !surplus.has(event))
-    .map((event) => ({ ...event, text: truncateWithHash(event.text, OBSERVED_MAX.text) }))
-  const [fullSince] = [before?.fullSince ?? [], [...surplus].map(({ from }) => from)].flat().sort()
+  const stored = readStoredEvents(before ?? { events: [] })
+  const known = [...stored.events, ...(before ? listEditsAndGaps(before, seen, spec) : [])]
+  const events = withLasting(known, [...unplannedFaults(seen, since), ...seen.current], now)
+  const times = { sinceMs: Date.parse(generationSince), nowMs: seen.nowMs }
+  const news = seen.validators && findTransitions(stored.transitions, seen.validators, times)
+  const transitions = [...stored.transitions, ...(news ?? [])]
+  const faults = { recorded: before?.faults ?? [], seen: seen.faults }
   return {
     observer,
     since,
@@ -171,9 +126,46 @@ export function extendLoadTimeline(before: Timeline | undefined, seen: Observati
     generation,
     generationSince,
     spec,
-    events: kept,
-    ...(fullSince === undefined ? {} : { fullSince }),
+    faults: recordFaults(faults, now),
+    ...limitRecords({ events, transitions }, faults, before),
   }
+}
+
+/** Cuts a timeline's lists and texts to their limits, and notes since when it is incomplete. */
+function limitRecords(
+  { events, transitions }: ReturnType<typeof readStoredEvents>,
+  faults: KnownFaults,
+  before: Timeline | undefined,
+): Pick<Timeline, 'events' | 'transitions' | 'fullSince' | 'lossDroppedSince'> {
+  const surplus = selectSurplusEvents(events)
+  const outages = selectSurplusOutages(transitions, faults)
+  const dropped = new Set(outages.flatMap(({ outage }) => outage))
+  const starts = [...[...surplus].map(({ from }) => from), ...[...dropped].map(({ at }) => at)]
+  const [fullSince] = starts.concat(before?.fullSince ?? []).sort()
+  const losses = outages.filter(({ isLoss }) => isLoss).map(({ outage }) => outage[0].at)
+  const [lossDroppedSince] = losses.concat(before?.lossDroppedSince ?? []).sort()
+  const shorten = <Entry extends { readonly text?: string | undefined }>(entry: Entry): Entry =>
+    entry.text === undefined
+      ? entry
+      : { ...entry, text: truncateWithHash(entry.text, OBSERVED_MAX.text) }
+  return {
+    events: events.filter((each) => !surplus.has(each)).map(shorten),
+    transitions: transitions.filter((each) => !dropped.has(each)).map(shorten),
+    ...(fullSince !== undefined && { fullSince }),
+    ...(lossDroppedSince !== undefined && { lossDroppedSince }),
+  }
+}
+
+/**
+ * The events of a timeline, with those of its validators. Pure.
+ * @param seen the faults of the last observation, which tell more than the timeline has of them.
+ */
+export function listTimelineEvents(
+  timeline: Timeline | undefined,
+  seen: readonly SeenFault[] = [],
+): readonly TestnetEvent[] {
+  const { events, transitions } = readStoredEvents(timeline ?? { events: [] })
+  return [...events, ...listOutageEvents(transitions, { recorded: timeline?.faults ?? [], seen })]
 }
 
 /**
@@ -191,28 +183,8 @@ export function collectLoadRunEvents(
   )
   return [
     ...listPlannedFaultEvents(faults.planned, courses, load),
-    ...(timeline?.events ?? []).flatMap((event) => withStopped(event, faults.seen)),
+    ...listTimelineEvents(timeline, faults.seen),
     ...listGaps(timeline, load),
-  ]
-}
-
-/**
- * Marks a load test's event as a time in which its validator was down, if it is an eviction or the
- * restart after one of the LoadTest's kills. A restart counts for a limited time, since one that
- * never ends is a defect.
- */
-function withStopped(event: ObservedEvent, faults: readonly SeenFault[]): readonly TestnetEvent[] {
-  const stopped = [event.subject.split('-').slice(-2).join('/')]
-  if (event.kind === 'eviction') return [{ ...event, stopped }]
-  const cause = faults.find(({ name, index }) => name === event.fault && index !== null)
-  if (cause?.plan.action !== 'kill') return [event]
-  const { startMs = 0, endMs = startMs } = cause.course
-  const limitMs = Math.max(Date.parse(event.from), endMs + RESTART_MS_MAX)
-  if (Date.parse(event.until ?? '') <= limitMs) return [{ ...event, stopped }]
-  const limit = formatTimestampMs(limitMs)
-  return [
-    { ...event, until: limit, stopped },
-    { ...event, from: limit },
   ]
 }
 
@@ -221,13 +193,19 @@ function listGaps(timeline: Timeline | undefined, load: LoadFigures): readonly T
   const elapsedMs = seriesLengthMs(load)
   const gap = { kind: 'gap', from: startedAt, text: NOT_OBSERVED } as const
   if (timeline === undefined) return [gap]
-  const { since, seenUntil, fullSince } = timeline
+  const { since, seenUntil, fullSince, lossDroppedSince } = timeline
   const startMs = Date.parse(startedAt)
   const text = 'More happened to the testnet from here on than could be recorded'
+  const loss = {
+    ...gap,
+    text: 'More validators crashed or lost their pods than could be recorded',
+    deviation: true,
+  }
   return [
     ...(Date.parse(since) > startMs ? [{ ...gap, until: since }] : []),
     ...(Date.parse(seenUntil) < startMs + elapsedMs - AWAY_MS ? [{ ...gap, from: seenUntil }] : []),
     ...(fullSince === undefined ? [] : [{ ...gap, from: fullSince, text }]),
+    ...(lossDroppedSince === undefined ? [] : [{ ...loss, from: lossDroppedSince }]),
   ]
 }
 
@@ -325,7 +303,7 @@ function withLasting(
   const isSame = (one: ObservedEvent, other: ObservedEvent): boolean =>
     one.subject === other.subject && (isOpen(one) || one.kind === 'fault')
   const kept = known.map((event) => {
-    if (isOfValidator(event) || !isOpen(event)) return event
+    if (!isOpen(event)) return event
     const found = current.find((each) => isSame(event, each))
     return found === undefined ? { ...event, until: now } : { ...found, from: event.from }
   })
@@ -333,135 +311,16 @@ function withLasting(
 }
 
 const isOpen = ({ until }: ObservedEvent): boolean => until === undefined
-const isOfValidator = ({ kind }: ObservedEvent): boolean =>
-  kind === 'restart' || kind === 'eviction' || kind === 'outage'
-
-/**
- * Adds and ends the validators' outages in a load test's timeline.
- * @param sinceMs the first observation of this network; outages that ended earlier are ignored.
- */
-function withOutages(
-  known: readonly ObservedEvent[],
-  { validators, nowMs }: Observation,
-  sinceMs: number,
-): readonly ObservedEvent[] {
-  if (validators === null) return known
-  const events = [...known]
-  const lastOf = new Map(
-    events.flatMap((event, at) => (isOfValidator(event) ? [[event.subject, at] as const] : [])),
-  )
-  for (const validator of validators) {
-    const at = lastOf.get(validator.name) ?? -1
-    lastOf.delete(validator.name)
-    const last = events[at]
-    const outage = findOutage(validator, last, { sinceMs, nowMs })
-    if (outage === null) continue
-    const [first, ...later] = splitAtCrash(outage, validator)
-    events[last !== undefined && isOpen(last) ? at : events.length] = first
-    events.push(...later)
-  }
-  const left = new Set(lastOf.values())
-  return events.map((event, at) =>
-    left.has(at) && isOpen(event) ? { ...event, until: formatTimestampMs(nowMs) } : event,
-  )
-}
-
-/**
- * Returns the timeline event for a validator's outage: the unfinished one, updated, or a new one;
- * null where there is neither.
- */
-function findOutage(
-  validator: SeenValidator,
-  last: ObservedEvent | undefined,
-  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
-): ObservedEvent | null {
-  const { name: subject, isReady, exits } = validator
-  const open = last !== undefined && isOpen(last) ? last : null
-  const afterMs = Math.max(sinceMs, Date.parse(last?.until ?? '') || 0)
-  if (isReady === null || (open === null && isReady && (validator.changedMs ?? 0) <= afterMs))
-    return null
-  const changedMs = validator.changedMs ?? nowMs
-  const exit = exits.find(({ atMs }) => atMs > afterMs)
-  const fromMs = Math.max(afterMs, Math.min(changedMs, exit?.atMs ?? changedMs))
-  const from = open?.from ?? formatTimestampMs(fromMs)
-  const until = isReady ? { until: formatTimestampMs(Math.max(changedMs, Date.parse(from))) } : {}
-  if (open !== null && (open.kind !== 'outage' || open.fault !== undefined))
-    return { ...open, ...until }
-  if (exit !== undefined)
-    return { kind: exit.kind, subject, from, ...until, text: `${subject} ${exit.text}` }
-  if (validator.isDisplaced === true)
-    return {
-      kind: 'eviction',
-      subject,
-      from,
-      ...until,
-      text: `${subject} lost its pod or its machine`,
-    }
-  return { kind: 'outage', subject, from, ...until, text: `${subject} was not ready` }
-}
-
-/**
- * Splits a validator's outage in a load test's timeline at a crash that happened during it, so that
- * the crash is an event of its own.
- */
-function splitAtCrash(
-  outage: ObservedEvent,
-  { name: subject, exits }: SeenValidator,
-): readonly [ObservedEvent, ...ObservedEvent[]] {
-  const crash = exits.findLast(({ kind }) => kind === 'restart')
-  if (crash === undefined || outage.kind === 'restart' || crash.atMs <= Date.parse(outage.from))
-    return [outage]
-  const from = formatTimestampMs(crash.atMs)
-  const until =
-    outage.until === undefined ? {} : { until: outage.until > from ? outage.until : from }
-  return [
-    { ...outage, until: from },
-    { kind: 'restart', subject, from, ...until, text: `${subject} ${crash.text}` },
-  ]
-}
-
-/**
- * Attributes a validator's outage to the fault that caused it, which may name its targets only
- * later.
- */
-function attributeOutage(
-  event: ObservedEvent,
-  faults: readonly SeenFault[],
-  all: readonly ObservedEvent[],
-): ObservedEvent {
-  // A kill is known as such, or replaces the pod, so no fault explains a crash.
-  if (!isOfValidator(event) || event.kind === 'restart' || event.fault !== undefined) return event
-  const [shard = -1, validator = -1] = event.subject.split('-').slice(-2).map(Number)
-  const fromMs = Date.parse(event.from)
-  const cause = faults.find(({ name, plan: { action, selector }, course }) => {
-    const { startMs = Infinity, endMs = Infinity, targets, hit } = course
-    const isChosen =
-      (selector.shards?.includes(shard) ?? true) &&
-      (selector.validators?.includes(validator) ?? true)
-    const isHit = targets.includes(`${shard}/${validator}`) || (hit > targets.length && isChosen)
-    // Once a fault has shown on a validator, an exit after its end is the validator's own.
-    const hasShown = all.some(({ subject, fault }) => subject === event.subject && fault === name)
-    const lateMs = hasShown && event.kind !== 'outage' ? CLOCKS_MS : FAULT_SHOWS_WITHIN_MS
-    const isThen = fromMs >= startMs - CLOCKS_MS && fromMs <= endMs + lateMs
-    return isHit && isThen && (action === 'kill' || event.kind === 'outage')
-  })
-  if (cause === undefined) return event
-  const text = `${event.text}, under Fault ${cause.name}`
-  return { ...event, kind: 'outage', fault: cause.name, text }
-}
 
 /**
  * Selects the events that a timeline has no room for. It keeps those that matter most to the
- * verdict, and the earliest among equals, so that a flood of minor events cannot hide a deviation,
- * a restart or an eviction.
+ * verdict, and the earliest among equals, so that a flood of minor events cannot hide a deviation.
  */
 function selectSurplusEvents(events: readonly ObservedEvent[]): ReadonlySet<ObservedEvent> {
   const deviations = events.filter(({ deviation }) => deviation)
   const others = events.filter(({ deviation }) => !deviation)
   const byImportance = new Set([
     ...deviations.slice(0, DEVIATIONS_MAX),
-    ...others.filter(({ kind }) => kind === 'restart').slice(0, RESTARTS_MAX),
-    ...others.filter(({ kind }) => kind === 'eviction'),
     ...others.filter(({ kind }) => kind !== 'note' && kind !== 'gap'),
     ...others,
   ])

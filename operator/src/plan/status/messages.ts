@@ -67,7 +67,7 @@ export function describeAvailability(snapshot: StatusSnapshot, { outage }: Testn
 }
 
 /**
- * The message of a running testnet: whether it commits, what is under way, what is wrong, and notes.
+ * A running testnet's message: whether it commits, what is under way, what is wrong, and notes.
  * @param activity the cause of the condition `Progressing`; null if that is false.
  */
 export function describeTestnet(

@@ -100,8 +100,8 @@ function readyCondition(
 }
 
 /**
- * Whether the validators of a testnet that was not ready will soon show a block or a stall. A member
- * that has reached any validator can reach the others in its cluster too.
+ * Whether the validators of a testnet that was not ready will soon show a block or a stall. A
+ * member that has reached any validator can reach the others in its cluster too.
  */
 function isAboutToBeObserved(snapshot: StatusSnapshot): boolean {
   const { shards, older = [], before } = snapshot
@@ -324,7 +324,7 @@ function findStop(snapshot: StatusSnapshot): Stop | null {
   return { state: 'Suspended', cause: SUSPENDED }
 }
 
-/** A suspended testnet matches its spec, so no tool should wait for it or fail. One that ended does not. */
+/** A suspended testnet matches its spec, unlike an ended one, so no tool should fail for it. */
 function stoppedConditions(
   { state, cause }: Stop,
   problem: Cause | null,
