@@ -375,7 +375,17 @@ test('the how-to lists every condition, and every reason that is no state of a s
   const others = ['NoMember']
   const ofKeys = ['CeremonyWaiting', 'CeremonyRefused', 'KeyRegistering', 'KeyRefused']
   const ofCuts = ['CutNotChecked', 'CutCheckFailed']
-  const reasons = [...Object.keys(CAUSES), ...ofKeys, ...ofCuts, ...others]
+  const ofTakeovers = [
+    'SecretMissing',
+    'SecretUnusable',
+    'GenesisMissing',
+    'ClaimsMissing',
+    'ClaimsUnusable',
+    'LedgerInUse',
+    'SpecDiffers',
+    'RemainsKept',
+  ]
+  const reasons = [...Object.keys(CAUSES), ...ofKeys, ...ofCuts, ...ofTakeovers, ...others]
   assert.deepEqual(new Set(documented('Reason')), new Set(reasons))
 })
 
