@@ -51,6 +51,7 @@ const COMPUTING = [
   'cli/src/backends/machine-checks.ts',
   'cli/src/index.ts',
   'cli/src/process/place.ts',
+  'cli/src/sweep/build-hash.ts',
   'node/src/config/program-file.ts',
   'operator/src/api/schema/broken-rules.ts',
 ]

@@ -102,8 +102,8 @@ async function writeRenderedFiles(files: ReportFiles, result: LoadResult): Promi
 }
 
 /**
- * Writes a stored result as a report. A folder that holds this result keeps its `result.json`, which
- * may be of an earlier format, and its logs. Any other report in it is moved aside.
+ * Writes a stored result as a report. A folder that holds this result keeps its `result.json`,
+ * which may be of an earlier format, and its logs. Any other report in it is moved aside.
  */
 export async function restoreReport(out: string, result: LoadResult): Promise<ReportFiles> {
   const files = await createReportFolder(out)

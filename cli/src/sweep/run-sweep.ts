@@ -9,10 +9,10 @@
  * files, the place where it runs and the version of shardnet. A run whose folder has a valid result
  * of this build (`build-hash.ts`) is not made again, unless `--retry` is given and its figures are
  * doubtful, as after a failure or on a full processor. So a sweep resumes from the results in its
- * folder, and moves the others aside. Nothing tells that a `spec.program` was built anew, so its runs are always
- * made again. In a comparison with a baseline, a round is kept only as a whole, since its runs have
- * to follow each other. A lock keeps a second sweep out of the folder. A run that the backend fails
- * to make becomes a row with its error.
+ * folder, and moves the others aside. Nothing tells that a `spec.program` was built anew, so its
+ * runs are always made again. In a comparison with a baseline, a round is kept only as a whole,
+ * since its runs have to follow each other. A lock keeps a second sweep out of the folder. A run
+ * that the backend fails to make becomes a row with its error.
  *
  * After each run the CSV, the plots and the page are written anew from the runs so far, which
  * `sweep.ts` describes. `points.ts` groups them into points, takes the means, and decides which

@@ -2,8 +2,8 @@
  * The schema of `result.json`, from which its TypeScript type and its JSON Schema in the reference
  * both come. The descriptions of the fields are therefore documentation for users. Results are
  * stored and read again by other programs, so `RESULT_FORMAT` has to grow when an older reader
- * would misread a new one. `stored-result.ts` reads the earlier formats, so a figure that one of them
- * lacks is optional here.
+ * would misread a new one. `stored-result.ts` reads the earlier formats, so a figure that one of
+ * them lacks is optional here.
  *
  * `LoadFigures` describes a run before it is judged, and `LoadResult` adds the verdict, the
  * deviations and the safety check. The larger parts have their schemas in the files `…-shape.ts`,
