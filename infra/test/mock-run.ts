@@ -10,6 +10,8 @@ import type { Accounts } from './recorded-quotas.ts'
 export interface Asked {
   readonly type: string
   readonly name: string
+  /** The name (type::name) of its parent. */
+  readonly parent: string | null
   readonly isCustom: boolean
   readonly inputs: Readonly<Record<string, unknown>>
   /** Names (type::name) of resources that must be there first, and go away after. */
@@ -167,6 +169,7 @@ class RecordingMonitor extends MockMonitor {
     this.#asked.push({
       type: request.getType(),
       name: request.getName(),
+      parent: parent === '' ? null : placeOfUrn(parent),
       isCustom: request.getCustom(),
       inputs: request.getObject()?.toJavaScript() ?? {},
       after: [...request.getDependenciesList(), parent, request.getProvider()]

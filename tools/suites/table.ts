@@ -211,6 +211,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     tutorial: { files: ['verification/e2e/test/tutorial.test.ts'] },
     soak: { files: ['cli/test/soak'] },
   },
+  corpus: { archives: { files: ['verification/e2e/test/corpus.test.ts'], short: {} } },
   membership: {
     reshard: { files: ['cli/test/reshard'] },
     'full-window': { files: ['audit/test/slow/full-window.test.ts'] },
