@@ -241,7 +241,7 @@ function loadFields<Fields>(file: string, schema: z.ZodType<Fields>): Fields | n
   const format = z.object({ format: z.number() }).safeParse(stored).data?.format ?? FORMAT
   if (format > FORMAT) {
     const message = `${file} has format ${format}, and this version of shardnet reads up to ${FORMAT}: nothing was changed. Use the version that wrote it, or choose another name.`
-    throw new LocalError('damagedState', message)
+    throw new LocalError('unsupported', message)
   }
   const parsed = schema.safeParse(stored)
   if (parsed.success) return parsed.data
