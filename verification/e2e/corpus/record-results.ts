@@ -24,8 +24,8 @@ const Figures = z.object({
 const RUNS = {
   measured: '--rate 50 --duration 15s',
   simulated: '--simulate --rate 100 --duration 15s',
-  failed: '--simulate --shards 1 --rate 60 --duration 20s --slo p50=1ms',
-  search: '--simulate --shards 1 --search --set simulation.cores=1',
+  failed: '--simulate --shards 1 --rate 60 --duration 20s --slo p99=1ms',
+  search: '--simulate --shards 1 --set search={} --rate 50 --set simulation.uplinkMbit=1',
 }
 
 /** Records the reports of a real run, and of simulated ones that pass, fail and search. */
