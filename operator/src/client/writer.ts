@@ -3,6 +3,7 @@ import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
 import type { ApiClient, ApiRequest } from './api-client.ts'
 import { type ApiError, isApiError } from './api-error.ts'
+import { type ManagedFields, transferSpecFields } from './managed-fields.ts'
 import { objectPath, type Resource, findApiResource, RESOURCES } from './resource.ts'
 
 /** The error for a write that was not made because another operator may have taken over. */
@@ -44,6 +45,10 @@ export interface Named {
 export interface Found extends Named {
   readonly apiVersion: string
   readonly metadata: ObjectMetadata
+}
+
+type WithManagedFields = Partial<ObjectMetadata> & {
+  readonly managedFields?: readonly ManagedFields[]
 }
 
 const APPLY = 'application/apply-patch+yaml'
@@ -89,10 +94,14 @@ export class Writer {
   /**
    * Server-side apply. With `found`, the write succeeds only if the object still has that version,
    * or with null if it does not exist; a late write based on stale state changes nothing. Omit
-   * `found` only for objects that every writer would build identically.
+   * `found` only for objects that every writer would build identically. An object that gets its
+   * first owner was restored, and its `spec` is taken over first.
    */
   async apply(object: KubernetesObject, found?: ObjectMetadata | null): Promise<KubernetesObject> {
-    const body = { ...object, metadata: { ...object.metadata, ...buildPreconditions(found) } }
+    const isOwned = object.metadata.ownerReferences !== undefined
+    const isAdopted = found && found.ownerReferences === undefined && isOwned && 'spec' in object
+    const version = isAdopted ? await this.takeOverSpec({ ...object, metadata: found }) : found
+    const body = { ...object, metadata: { ...object.metadata, ...buildPreconditions(version) } }
     return (await this.#send(object, {
       verb: 'patch',
       path: objectPath(findApiResource(object), object.metadata),
@@ -100,6 +109,19 @@ export class Writer {
       contentType: APPLY,
       body,
     })) as KubernetesObject
+  }
+
+  /**
+   * Becomes the manager of the `spec` of an object that somebody else created, if it is unchanged
+   * since it was read. Returns its metadata as it is then.
+   */
+  async takeOverSpec(found: Found): Promise<ObjectMetadata> {
+    // The caches drop `managedFields`, and an empty patch reads them without the right to get.
+    const read = await this.merge(found, { metadata: {} })
+    const { managedFields: entries = [] } = read.metadata as WithManagedFields
+    const managedFields = transferSpecFields(entries, this.#options.manager)
+    if (managedFields === null) return read.metadata
+    return (await this.merge(read, { metadata: { managedFields } })).metadata
   }
 
   /** Applies the status of an object, and nothing else of it. Returns the object as it is then. */
@@ -160,7 +182,7 @@ export class Writer {
    */
   async merge(
     found: Found,
-    patch: { readonly metadata: Partial<ObjectMetadata>; readonly data?: object },
+    patch: { readonly metadata: WithManagedFields; readonly data?: object },
   ): Promise<KubernetesObject> {
     return (await this.#send(found, {
       verb: 'patch',

@@ -223,7 +223,8 @@ export class LedgerKeeper {
     const uid = object.metadata.uid ?? ''
     const annotations = { [TESTNET_UID]: uid, [IDENTITY]: identity, [ADOPTED]: 'true' }
     const metadata = { annotations, ownerReferences: [buildOwnerReference(object)] }
-    shards.note(await writer.merge(shard.object, { metadata }))
+    const found = { ...shard.object, metadata: await writer.takeOverSpec(shard.object) }
+    shards.note(await writer.merge(found, { metadata }))
   }
 
   /** Gives the geneses of a testnet's generations an owner, or takes it away. */
