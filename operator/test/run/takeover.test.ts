@@ -186,6 +186,10 @@ test('a copy of all objects is adopted as it is, and keeps its image', async (co
   const { server, operate } = await startCluster(context)
   restoreObjects(original.server.objects, server)
   const set = server.get(`${SETS}/${FIRST}`)
+  await operate('hub', 'new')
+  const rpcNode = () => server.get(`${SETS}/demo-rpc`)
+  await until('the RPC node’s owner', () => rpcNode()?.metadata.ownerReferences)
+  assert.match(JSON.stringify(rpcNode()?.['spec']), /"image":"old"/)
   await operate('both', 'new')
   const report = () => server.get(`${OWN}/shards/${FIRST}`)?.['status']
   await until('its member', () => report() !== undefined)

@@ -1,4 +1,4 @@
-import type { V1StatefulSetStatus } from '@kubernetes/client-node'
+import type { V1StatefulSetSpec, V1StatefulSetStatus } from '@kubernetes/client-node'
 import type { TestnetStatus } from '../../api/testnet-status.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { isInCluster } from '../../client/cluster-access.ts'
@@ -107,12 +107,10 @@ export async function reconcileRpcNode(
   const sets = [...plan.sets, ...snapshot.shards.map((each) => each.plan)]
   const local = sets.filter(({ cluster }) => here.some((each) => each.name === cluster))
   await keep(buildRpcNetworkPolicy(desired, local.length < sets.length, context), networkPolicies)
-  const [pinned] = servingHere(snapshot, plan, own).flatMap(
-    (each) => each.status.defaultImage ?? [],
-  )
+  const found = informers.rpcSets.get(key)
+  const pinned = findPinnedImage(servingHere(snapshot, plan, own), found)
   const image = resolveClusterImage(desired.spec.image ?? pinned ?? defaultImage, defaultImage)
   if (image === '') return
-  const found = informers.rpcSets.get(key)
   const set = buildRpcStatefulSet(
     desired,
     { image, identity, hasValidatorsHere: local.length > 0, isSuspended: plan.isSuspended, found },
@@ -155,6 +153,20 @@ async function applyUnlessForeign(
 function isAsWanted(wanted: KubernetesObject, found: KubernetesObject): boolean {
   if (wanted.kind === 'ConfigMap') return isConfigMapAsWanted(wanted, found)
   return findDrift(wanted, found) === null
+}
+
+/**
+ * The default image of a testnet's validators in the hub's cluster. Restored Shards have no status
+ * at first, and the RPC node keeps its image meanwhile: a newer one might migrate its stores.
+ */
+function findPinnedImage(
+  shards: readonly FoundShard[],
+  set?: KubernetesObject,
+): string | undefined {
+  if (shards.length === 0) return undefined
+  const [reported] = shards.flatMap(({ status }) => status.defaultImage ?? [])
+  const { template } = (set?.['spec'] ?? {}) as Partial<V1StatefulSetSpec>
+  return reported ?? template?.spec?.containers[0]?.image
 }
 
 function servingHere(
