@@ -43,6 +43,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # pods:release builds the previous release
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version

@@ -4,9 +4,13 @@
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { buildRelease } from '../release/release-files.ts'
 import { CORPUS_FOLDER } from './archive.ts'
+import { recordOperatorObjects } from './record-objects.ts'
 import { ARCHIVES, recordArchive } from './record.ts'
 import { CLONE } from './workplace.ts'
 
@@ -19,6 +23,10 @@ for (const name of Object.keys(ARCHIVES) as (keyof typeof ARCHIVES)[])
 await recordUnlessThere('pulumi-urns.json', (file) => {
   runNode('cli/launch.cjs', 'test:infra', '--install-only')
   runNode('infra/test/record-urns.ts', file)
+})
+await recordUnlessThere('operator-objects.json.zst', async (file) => {
+  await using scratch = await mkdtempDisposable(join(tmpdir(), 'shardnet-release-'))
+  await recordOperatorObjects(await buildRelease(scratch.path), file)
 })
 runNode('cli/launch.cjs', 'fmt')
 

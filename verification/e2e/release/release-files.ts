@@ -1,7 +1,8 @@
 /**
  * Gives suites the files of a release, built by the programs that the release workflow runs. If
  * `SHARDNET_RELEASE` names a folder, `releaseIn` copies that instead, so that the workflow can test
- * the very files that it publishes. `kubernetes-files.ts` writes the charts and manifests
+ * the very files that it publishes. `previous-release.ts` builds the release that an upgrade begins
+ * with. `kubernetes-files.ts` writes the charts and manifests
  * alone, for suites that need no image archive or packages. `documented.ts` installs and upgrades a
  * release by running the commands of the documentation, which it finds by page and heading.
  */
@@ -14,7 +15,7 @@ import { E2eError } from '../cluster/e2e-error.ts'
 import { mustCapture } from '../cluster/process/capture.ts'
 import { RELEASE_VARIABLE } from '../packages/packed-files.ts'
 
-const ROOT = join(import.meta.dirname, '..', '..', '..')
+export const ROOT = join(import.meta.dirname, '..', '..', '..')
 const { version: VERSION } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
   readonly version: string
 }
@@ -54,7 +55,7 @@ export async function releaseIn(folder: string, build: () => Promise<unknown>): 
   return readRelease(folder)
 }
 
-async function readRelease(folder: string): Promise<Release> {
+export async function readRelease(folder: string): Promise<Release> {
   const checksums = await readFile(join(folder, 'SHA256SUMS'), 'utf8')
   const [name, version] = /shardnet-image-(\S+)\.tar$/m.exec(checksums) ?? []
   if (name === undefined || version === undefined) throw new E2eError(`${folder} has no release`)
@@ -64,7 +65,7 @@ async function readRelease(folder: string): Promise<Release> {
   return { folder, version, archive, image }
 }
 
-async function withHelm(): Promise<NodeJS.ProcessEnv> {
+export async function withHelm(): Promise<NodeJS.ProcessEnv> {
   const tools = await ensureTools(kubernetesTools())
   return { ...process.env, PATH: `${tools}:${process.env['PATH'] ?? ''}` }
 }

@@ -16,10 +16,10 @@ export interface Running extends Disposable {
 
 /** Starts a `kubectl` that does not end by itself, such as one with `--watch`. */
 export function runningKubectl(
-  { cluster }: Pick<PodFixture, 'cluster'>,
+  { cluster, namespace = NAMESPACE }: Pick<PodFixture, 'cluster'> & { readonly namespace?: string },
   ...words: readonly string[]
 ): Running {
-  const child = spawn(join(cluster.tools, 'kubectl'), ['--namespace', NAMESPACE, ...words], {
+  const child = spawn(join(cluster.tools, 'kubectl'), ['--namespace', namespace, ...words], {
     env: cluster.environment(),
     stdio: ['ignore', 'pipe', 'pipe'],
   })

@@ -45,14 +45,17 @@ export interface PodSeen extends WithConditions {
 export class PodFixture {
   readonly cluster: Cluster
   readonly folder: string
+  /** Of its testnets. The operator is in {@link NAMESPACE}. */
+  readonly namespace: string
   readonly contents: NamespaceReader
   #release: string | undefined
 
   /** Of a cluster without the charts. @param folder is removed by `stop` */
-  constructor(cluster: Cluster, folder: string) {
+  constructor(cluster: Cluster, folder: string, namespace = NAMESPACE) {
+    this.namespace = namespace
     this.cluster = cluster
     this.folder = folder
-    this.contents = new NamespaceReader(cluster.api, NAMESPACE)
+    this.contents = new NamespaceReader(cluster.api, namespace)
   }
 
   /** @param values of the operator's chart */
@@ -71,14 +74,14 @@ export class PodFixture {
   }
 
   kubectl(...words: readonly string[]): Promise<string> {
-    return this.cluster.mustRun('kubectl', ['--namespace', NAMESPACE, ...words])
+    return this.cluster.mustRun('kubectl', ['--namespace', this.namespace, ...words])
   }
 
   /** A line as somebody types it in the folder of a release, with kubectl set to our namespace. */
   async typed(command: string): Promise<string> {
     const kubeconfig = join(this.folder, 'kubeconfig')
     await copyFile(this.cluster.kubeconfig, kubeconfig)
-    const ours = ['config', 'set-context', '--current', `--namespace=${NAMESPACE}`]
+    const ours = ['config', 'set-context', '--current', `--namespace=${this.namespace}`]
     await this.cluster.mustRun('kubectl', [...ours, `--kubeconfig=${kubeconfig}`])
     const PATH = `${this.cluster.tools}:${process.env['PATH'] ?? ''}`
     const env = { ...this.cluster.environment(), PATH, KUBECONFIG: kubeconfig }
@@ -106,7 +109,7 @@ export class PodFixture {
       spec,
     }
     await writeFile(join(this.folder, `${name}.yaml`), JSON.stringify(object))
-    const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name, ...flags]
+    const words = ['--cluster', `${name}.yaml`, '-n', this.namespace, '--out', name, ...flags]
     const { code, text } = await this.shardnet('load', ...words)
     const created = /^LoadTest (\S+) was created/m.exec(text)?.[1] ?? ''
     return { code, text: unwrapped(text), name: created, result: await this.#resultIn(name, text) }
@@ -115,7 +118,7 @@ export class PodFixture {
   /** Fetches the report of a LoadTest, which need not be there any more. */
   async report(loadTest: string): Promise<LoadResult> {
     await rm(join(this.folder, loadTest), { recursive: true, force: true })
-    const words = ['show', loadTest, '--cluster', '--namespace', NAMESPACE, '--out', loadTest]
+    const words = ['show', loadTest, '--cluster', '--namespace', this.namespace, '--out', loadTest]
     const { code, text } = await this.shardnet('report', ...words)
     const result = await this.#resultIn(loadTest, text)
     assert.equal(code, verdictExitCode(result.verdict), text)
@@ -130,7 +133,7 @@ export class PodFixture {
 
   async apply(kind: string, name: string, spec: object): Promise<void> {
     const object = { apiVersion: 'shardnet.dev/v1alpha1', kind, metadata: { name }, spec }
-    const words = ['-n', NAMESPACE, 'apply', '-f', '-']
+    const words = ['-n', this.namespace, 'apply', '-f', '-']
     await this.cluster.mustRun('kubectl', words, JSON.stringify(object))
   }
 
@@ -147,7 +150,12 @@ export class PodFixture {
   async account(): Promise<string> {
     const state = await this.kubectl('get', 'tn,shards,loadtests,faults,pods,jobs', '-o', 'wide')
     const events = await this.kubectl('get', 'events', '--sort-by=.lastTimestamp')
-    const log = await this.kubectl('logs', 'deployment/shardnet-operator', '--tail=30')
+    const log = await this.kubectl(
+      'logs',
+      'deployment/shardnet-operator',
+      '--tail=30',
+      `-n=${NAMESPACE}`,
+    )
     return `${state}\n${events.slice(-3_000)}\n${log}`
   }
 
@@ -171,7 +179,7 @@ export class PodFixture {
   }
 
   async podsOf(selector: string): Promise<readonly PodSeen[]> {
-    const path = `/api/v1/namespaces/${NAMESPACE}/pods?labelSelector=${encodeURIComponent(selector)}`
+    const path = `/api/v1/namespaces/${this.namespace}/pods?labelSelector=${encodeURIComponent(selector)}`
     return this.cluster.api.list<PodSeen>(path)
   }
 }
