@@ -4,11 +4,10 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"os"
 
 	"cosmossdk.io/depinject"
-	"cosmossdk.io/log"
+	"cosmossdk.io/log/v2"
 	cometconfig "github.com/cometbft/cometbft/config"
 	dbm "github.com/cosmos/cosmos-db"
 	"github.com/cosmos/cosmos-sdk/client"
@@ -53,12 +52,10 @@ func configure(logger log.Logger) depinject.Config {
 	return depinject.Configs(modules, depinject.Supply(logger, basics))
 }
 
-func newApp(
-	logger log.Logger, db dbm.DB, trace io.Writer, options servertypes.AppOptions,
-) servertypes.Application {
+func newApp(logger log.Logger, db dbm.DB, options servertypes.AppOptions) servertypes.Application {
 	var builder *runtime.AppBuilder
 	check(depinject.Inject(configure(logger), &builder))
-	app := builder.Build(db, trace, server.DefaultBaseappOptions(options)...)
+	app := builder.Build(db, server.DefaultBaseappOptions(options)...)
 	check(app.Load(true))
 	return app
 }
