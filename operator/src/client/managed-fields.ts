@@ -7,9 +7,9 @@ export type ManagedFields = Wire<V1ManagedFieldsEntry>
 const SPEC = 'f:spec'
 
 /**
- * Hands the `spec` of an object from the tool that created it to a manager that applies it. An apply
- * removes only fields that nobody else manages, so a restored Shard could never lose its `suspend`.
- * Returns the new entries, or null if the manager has applied the object before.
+ * Hands the `spec` of an object from the tool that created it to a manager that applies it. An
+ * apply removes only fields that nobody else manages, so a restored Shard could never lose its
+ * `suspend`. Returns the new entries, or null if the manager has applied the object before.
  */
 export function transferSpecFields(
   entries: readonly ManagedFields[],

@@ -389,8 +389,8 @@ export class ShardController {
 }
 
 /**
- * Whether a Shard of the hub's own cluster has lost its owner, as one that was restored has. Nothing
- * is started or replaced for it until a Testnet has checked the volumes and adopted it.
+ * Whether a Shard of the hub's own cluster has lost its owner, as one that was restored has.
+ * Nothing is started or replaced for it until a Testnet has checked the volumes and adopted it.
  */
 function awaitsAdoption({ metadata }: KubernetesObject, { spec }: Shard): boolean {
   const isFromHub = metadata.annotations?.[TESTNET_UID] !== undefined

@@ -51,7 +51,9 @@ export function isGoingAway({ metadata }: KubernetesObject, testnet: ObjectMetad
   return metadata.deletionTimestamp !== undefined || (owner ?? testnet).uid !== testnet.uid
 }
 
-/** The identity of the testnet that a Shard is part of: unless it names another, its Testnet's UID. */
+/**
+ * The identity of the testnet that a Shard is part of: unless it names another, its Testnet's UID.
+ */
 export function readShardIdentity({ annotations }: Partial<Metadata>): string {
   return annotations?.[IDENTITY] ?? annotations?.[TESTNET_UID] ?? ''
 }

@@ -1,4 +1,7 @@
-/** A fake API server with an operator, where the test plays Kubernetes' controllers and a backup tool. */
+/**
+ * A fake API server with an operator, where the test plays Kubernetes' controllers and a backup
+ * tool.
+ */
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { until } from '@shardnet/node/until'
@@ -10,7 +13,7 @@ import { setStatus, TESTNET } from '../hub/hub-fixture.ts'
 import { startRole } from './role-fixture.ts'
 
 export const CORE = '/api/v1/namespaces/default'
-export const CLAIMS = `${CORE}/persistentvolumeclaims`
+const CLAIMS = `${CORE}/persistentvolumeclaims`
 export const SETS = '/apis/apps/v1/namespaces/default/statefulsets'
 
 /** A server, and a function that replaces its operator by one of that role and image. */

@@ -59,7 +59,8 @@ async function untilReconciled(server: FakeApiServer): Promise<void> {
       )
       .filter(([, { metadata }]) => metadata.labels?.[LABEL.loadTest] === undefined)
       .map(([path]) => path)
-    // One Service is the hub's, and one the member's. A second round begins after the first has ended.
+    // One Service is the hub's, and one the member's. A second round begins after the first has
+    // ended.
     for (let round = 0; round < 2; round++) {
       for (const path of paths) server.remove(path)
       await until(`the Services of ${name}`, () => paths.every((path) => server.get(path)))

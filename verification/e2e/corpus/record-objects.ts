@@ -12,8 +12,8 @@ const SMALL = { shards: 1, protocol: SLOW, storage: { size: '10Gi' } }
 
 /**
  * Runs a release's operator on real pods, and writes all objects that it has stored by then into a
- * file, as a JSON array compressed with zstd. There are two testnets: `demo` is retained, resharded,
- * loaded and hit by a fault, and `ceremony` has no dealer.
+ * file, as a JSON array compressed with zstd. There are two testnets: `demo` is retained,
+ * resharded, loaded and hit by a fault, and `ceremony` has no dealer.
  */
 export async function recordOperatorObjects(release: Release, file: string): Promise<void> {
   const cluster = await startCluster({ name: 'record', realNodes: { count: 1 } })

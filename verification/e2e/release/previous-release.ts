@@ -23,7 +23,8 @@ export async function ensurePreviousRelease(): Promise<Release> {
     await mustCapture('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, clone])
     await mustCapture('git', ['checkout', '--quiet', COMMIT], { cwd: clone })
     await mustCapture('npm', ['ci'], { cwd: clone })
-    // That release runs on the Node that it installs, and copies libraries from where it finds them.
+    // That release runs on the Node that it installs, and copies libraries from where it finds
+    // them.
     const node = join(clone, 'node_modules', '.bin', 'node')
     const env = { ...(await withHelm()), LD_LIBRARY_PATH: `/usr/lib/${machine()}-linux-gnu` }
     const words = ['tools/release.ts', `--platform=linux/${ARCHITECTURE}`]

@@ -28,7 +28,8 @@ export class GenesisCache {
 
   /**
    * The published or cached genesis of a network, or else a newly built one.
-   * @throws RangeError if the genesis of a ceremony is lost, or another than the recorded one results.
+   * @throws RangeError if the genesis of a ceremony is lost, or another than the recorded one
+   * results.
    */
   async get(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
     const published = this.#keys.findPublished(network, snapshot)

@@ -29,10 +29,14 @@ export interface FoundLedger {
   readonly maps: readonly KubernetesObject[]
 }
 
-/** The time in which the garbage collector reaches the claims of a Testnet that was just deleted. */
+/**
+ * The time in which the garbage collector reaches the claims of a Testnet that was just deleted.
+ */
 const COLLECTED_WITHIN_MS = 30_000
 
-/** Collects the input of `planTakeover`. It lists the claims of every cluster that may have some. */
+/**
+ * Collects the input of `planTakeover`. It lists the claims of every cluster that may have some.
+ */
 export async function findRemains(snapshot: TestnetSnapshot, found: FoundLedger): Promise<Remains> {
   const { object, desired, clusters, orphans } = snapshot
   const { root, identity, maps } = found

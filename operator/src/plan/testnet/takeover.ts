@@ -117,7 +117,9 @@ export function describeOriginal({ metadata }: Testnet, cluster: string): Stands
   return { reason: 'LedgerInUse', message, isStalled: true }
 }
 
-/** The standstill of a Testnet that is paused or past its time limit, and leaves the remains alone. */
+/**
+ * The standstill of a Testnet that is paused or past its time limit, and leaves the remains alone.
+ */
 export function describeInactive(why: string): Standstill {
   const message = `An earlier Testnet of this name has left objects. This one leaves them alone, because ${why}.`
   return { reason: 'RemainsKept', message, isStalled: true }
