@@ -5,8 +5,7 @@
  * a missed rate, it narrows the gap between them.
  *
  * The load generator's code judges each trial, but none is repeated, since the same plan gives the
- * same figures. The count of open transfers rises and falls with every block, so a slow growth of
- * the backlog is read from the trend of latency instead.
+ * same figures.
  */
 import {
   describeSearchCeiling,
@@ -14,12 +13,10 @@ import {
   findSearchRateBounds,
   findHighestSustainedRate,
   findRateAboveLatencyMiss,
-  hasAccountMoves,
   type Search,
   type SearchOptions,
   summarizeSearch,
   startSearch,
-  detectTrend,
   type Trial,
   type TrialFigures,
   extractTrialFigures,
@@ -27,13 +24,10 @@ import {
 } from '@shardnet/load-generator/counting'
 import { must } from '@shardnet/protocol/primitives'
 import { findModelBottleneck, estimateSaturationRate } from './bottleneck.ts'
-import { type LargeScalePlan, computeExtrapolationFactor, chooseWarmUpMs } from './plan.ts'
+import { type LargeScalePlan, chooseWarmUpMs } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
 import { type RunOptions, simulateOnThreads } from './run.ts'
 import { Threads } from './threads.ts'
-
-/** The backlog growth, as a fraction of the offered rate, that is too fast to be chance. */
-const FAST_GROWTH_SHARE = 0.1
 
 /**
  * The factor by which a rate search first steps away from the estimated rate. One bisection narrows
@@ -140,33 +134,10 @@ function planTrial(
 function buildModelTrialFigures(run: LargeScaleResult): TrialFigures {
   return {
     ...extractTrialFigures(run.load),
-    backlogPerSecond: estimateBacklogGrowth(run),
     // A block interval would make a trial of few blocks `unclear`, and this search repeats none.
     blockIntervalMs: null,
     overflowed: run.load.counts.failed,
   }
-}
-
-/**
- * The growth of a run's backlog, in transfers per second of the whole network. The count of
- * unfinished transfers fluctuates with blocks and arrivals, so its trend is used only if it is
- * steep or significant. Other growth is derived from latency: if that rises by g seconds per
- * second, the fraction g / (1 + g) of the offered transfers is left over.
- */
-function estimateBacklogGrowth({ plan, load }: LargeScaleResult): number {
-  const { series, window, offeredPerSecond, steadyState } = load
-  const counted = computeExtrapolationFactor(plan) * (steadyState.backlogTrend?.perSecond ?? 0)
-  const isSignificant = steadyState.backlogTrend?.isSignificant === true
-  if (isSignificant || counted > FAST_GROWTH_SHARE * offeredPerSecond) return counted
-  const { latencyByKind, intervalMs } = series
-  // The last kind is the slowest: a transfer across shards waits wherever one inside does.
-  // With moves, the p99 rises and falls with the transfers that wait for them.
-  const percentile = hasAccountMoves(plan.workload.replay) ? 'p50Ms' : 'p99Ms'
-  const latenciesMs = latencyByKind.at(-1)?.[percentile] ?? []
-  const measured = latenciesMs.slice(window.fromMs / intervalMs, window.toMs / intervalMs)
-  const trend = detectTrend(measured.filter((ms) => ms !== null))
-  const gain = Math.max(0, trend?.low ?? 0) / intervalMs
-  return (offeredPerSecond * gain) / (1 + gain)
 }
 
 /**

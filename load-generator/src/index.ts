@@ -77,4 +77,4 @@ export {
 } from './search/search-spec.ts'
 export { verdictExitCode, judgeRun } from './verdict/verdict.ts'
 export { WorkloadSpec, resolveWorkload, type Workload } from './workload/workload.ts'
-export { listFigureCaveats } from './verdict/caveats.ts'
+export { listRunDoubts } from './verdict/caveats.ts'

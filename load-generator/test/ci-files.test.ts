@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { renderJunit, renderMarkdownSummary } from '../src/report/ci-files.ts'
+import { renderReport } from '../src/report/render-report.ts'
 import { verdictExitCode } from '../src/verdict/verdict.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
@@ -38,4 +39,16 @@ test('the words of a node stay text in both files', () => {
   const outsideCode = renderMarkdownSummary(quoted).replaceAll(/^ {4}.*$/gm, '')
   assert.doesNotMatch(outsideCode, /(?<!\\)(?:<img|\[a|@team)|^# /m)
   assert.match(outsideCode, /^## Invalid/m)
+})
+
+test('the dense mode and the error of the model are caveats in every file', () => {
+  const result = resultOf({})
+  const dense = { ...result, configuration: { ...result.configuration, mode: 'dense' as const } }
+  const usage = { threadShareMax: 0, cores: 0, uplinkMbit: 0, uplinkMbitSustained: 1 }
+  const modelled = { ...result, simulated: { shards: 2, sampledShards: 2, usage } }
+  for (const render of [renderJunit, renderMarkdownSummary, renderReport]) {
+    assert.match(render(dense), /, dense mode|Caveats: dense mode/)
+    assert.match(render(modelled), /model: latency up to 87 % low/)
+    assert.doesNotMatch(render(result), /, dense mode|model: latency/)
+  }
 })

@@ -6,7 +6,8 @@ import {
   summariseReconfigurations,
   describeReconfigurations,
 } from '../src/result/reconfiguration-text.ts'
-import { exampleResult, exampleSearchResult } from './example-result.ts'
+import { findOutages } from '../src/verdict/tolerance.ts'
+import { exampleFigures, exampleResult, exampleSearchResult } from './example-result.ts'
 
 const EXAMPLE = exampleResult()
 const NONE = new Uint8Array(0)
@@ -92,4 +93,26 @@ test('the other trials of a search are no time without a reconfiguration', () =>
 
 test('two faulty validators of eight share a committee of four with probability 3/7', () => {
   assert.match(describeCaptureRisk(2, 4), /^If 2 of 8 .*more than 1 of 4.* at most 0\.429$/)
+})
+
+test('a fault takes validators from the shards in which they have their seats', () => {
+  const swapped = [
+    [0, 1, 6, 3],
+    [4, 5, 2, 7],
+  ]
+  const log = new ReconfigurationLog(2, {
+    ...SEATING,
+    membersOf: (shard, configuration) =>
+      configuration < 5 ? [0, 1, 2, 3].map((seat) => 4 * shard + seat) : (swapped[shard] ?? null),
+  })
+  log.onEvent({ shard: 0, view: 3, configuration: 4, batches: [] }, 100)
+  for (const shard of [0, 1]) log.onEvent({ shard, view: 4, configuration: 5, batches: [] }, 5_000)
+  const shardsOut = (atMs: number, ...stopped: string[]) => {
+    const events = [{ kind: 'fault' as const, atMs, untilMs: atMs + 2_000, text: '', stopped }]
+    return findOutages(exampleFigures({ seats: log.seats, events })).map(({ shard }) => shard)
+  }
+  assert.deepEqual(shardsOut(1_000, '0/1', '0/2'), [0])
+  assert.deepEqual(shardsOut(9_000, '0/1', '0/2'), [])
+  assert.deepEqual(shardsOut(9_000, '1/1', '0/2'), [1])
+  assert.deepEqual(shardsOut(4_000, '1/1', '0/2'), [1], 'the seats change during the fault')
 })

@@ -117,7 +117,8 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     const unmet = verdict.criteria.filter(({ outcome }) => outcome !== 'met')
     assert.deepEqual(
       unmet.map(({ name }) => name),
-      ['safety'],
+      // The load is too short to tell whether it was carried.
+      ['safety', 'carried'],
       formatVerdictMessage(verdict),
     )
     assert.equal(counts.committed, testnet.executedOk.size)

@@ -8,7 +8,8 @@ import { renderReport } from '../src/report/render-report.ts'
 import { extractValidatorReading, type Reading } from '../src/resources/reading.ts'
 import { assembleFigures } from '../src/analysis/assemble.ts'
 import type { Criteria } from '../src/analysis/criteria.ts'
-import { judgeBlockProgress } from '../src/verdict/progress.ts'
+import { prepareRun } from '../src/verdict/judged-run.ts'
+import { hasStalled } from '../src/verdict/progress.ts'
 import { listStageCaveats } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { listWorkloadRows } from '../src/result/workload-text.ts'
@@ -28,7 +29,6 @@ function reading(stage: number, atMs: number): Reading {
 function reshardedResult(
   criteria: Partial<Criteria> = {},
   lastShardMs = 0,
-  standbyStartsMs: readonly number[] = [],
   expiringFromMs = Infinity,
 ): LoadResult {
   const tally = new Tally(2, { fromMs: 0, toMs: 30_000 })
@@ -64,7 +64,7 @@ function reshardedResult(
   }
   return judgeRun(
     assembleFigures(
-      { ...REQUEST, standbyStartsMs, criteria: asked },
+      { ...REQUEST, criteria: asked },
       tally,
       { ...END, heightsLast: [9, 9, 9, 9] },
       { readings, cores: 8, substitutions: 0 },
@@ -129,7 +129,7 @@ test('every stage has to meet the criteria, and the verdict tells of the pause',
 })
 
 test('a run does not pass by its first stage when the second commits nothing', () => {
-  const { verdict } = reshardedResult({}, 0, [], 12_000)
+  const { verdict } = reshardedResult({ failedShareMax: 1 }, 0, 12_000)
   assert.equal(verdict.kind, 'undecided')
   assert.match(verdict.notes.join('\n'), /^Nothing was measured in stage 2/m)
 })
@@ -154,16 +154,11 @@ test('report and comparison name the stage of each figure', () => {
   )
 })
 
-test('a window ends where a successor starts, unless too little is left', () => {
-  const endsOf = (...startsMs: number[]) =>
-    reshardedResult({}, 0, startsMs).resharding?.stages.map(({ window }) => window.toMs)
-  const [whole, second] = must(endsOf(), 'stages')
-  assert.deepEqual(endsOf(10_000, 11_000), [10_000, second])
-  assert.deepEqual(endsOf(3_000), [whole, second])
-  assert.equal(whole, 12_000)
+test('a window lasts until the pause, so that it includes a standby', () => {
+  assert.equal(reshardedResult().resharding?.stages[0]?.window.toMs, 12_000)
 })
 
-test('the stalls of all stages add up, and only a pause and the 30 s after it excuse them', () => {
+test('the stalls of all stages add up, and only a pause and the time to resume excuse them', () => {
   const result = reshardedResult()
   const { stages, ...resharding } = must(result.resharding, 'stages')
   /** Shard 1 stands for 11 s of the first stage, and in some seconds of a second until 90 s. */
@@ -176,12 +171,12 @@ test('the stalls of all stages add up, and only a pause and the 30 s after it ex
       const window = index === 0 ? stage.window : { ...stage.window, toMs: 90_000 }
       return { ...stage, window, blockGaps: gaps.slice(index, index + 1) }
     })
-    return judgeBlockProgress({ ...result, resharding: { ...resharding, stages: parts } })[0]
-      ?.outcome
+    return hasStalled(prepareRun({ ...result, resharding: { ...resharding, stages: parts } }))
   }
-  assert.equal(judge(16, 45), 'met')
-  assert.equal(judge(50, 65), 'met')
-  assert.equal(judge(50, 70), 'missed')
+  assert.equal(judge(16, 40), false)
+  assert.equal(judge(20, 40), true)
+  assert.equal(judge(50, 65), false)
+  assert.equal(judge(50, 70), true)
 })
 
 test('a report says when its stages compare no capacity', () => {

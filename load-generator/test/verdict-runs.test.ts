@@ -6,11 +6,12 @@ import type { LoadFigures } from '../src/result/result.ts'
 import { judgeRun } from '../src/verdict/verdict.ts'
 import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
 import type { FinalStatus } from '../src/counting/final-status.ts'
-import { groupFailures, FAULT_CAUSE } from '../src/verdict/failures.ts'
+import { groupFailures } from '../src/verdict/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
 import type { RunEvent } from '../src/result/event-shape.ts'
 import { formatVerdictMessage } from '../src/result/verdict-shape.ts'
-import { judgeBlockProgress } from '../src/verdict/progress.ts'
+import { prepareRun } from '../src/verdict/judged-run.ts'
+import { hasStalled } from '../src/verdict/progress.ts'
 import { exampleSearchResult } from './example-result.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
@@ -162,10 +163,10 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     /no block for 41\.0 s .* Meanwhile/,
   ],
   'blocks are 10 s apart': [{ blockSeconds: 10 }, 'passed', /is met\. Note: Safety/],
-  'the generator is late, and no figure is asked for': [
+  'the generator is always late, and no figure is asked for': [
     { isLate: true },
-    'passed',
-    /Note: The load generator fell behind .* No criterion asks for rate or latency\./,
+    'generatorLimited',
+    /^The load generator fell behind/,
   ],
   'an interruption with transactions in flight': [
     { ends: [{ kind: 'unobserved' }], interrupted: true },
@@ -248,7 +249,7 @@ test('every verdict reports each problem of its run once, and no other', async (
     if (hasCrash) assert.equal(kind, 'failed')
     if (!isLoss && !hasCrash && ended === 0 && !isSlow && !isSeenStanding)
       assert.notEqual(kind, 'failed')
-    if (failures.some(({ why }) => why === FAULT_CAUSE))
+    if (failures.some(({ isExcused }) => isExcused))
       assert.match(notes.join(), /more validators than it tolerates/)
     if (counts.unobserved > 0) assert.ok(kind !== 'passed' && named('lost') !== 'met')
     if (script.deviations) assert.ok(kind === 'failed' || kind === 'invalid')
@@ -289,8 +290,9 @@ test('a full processor is the bottleneck only of a run that it limited, and a fu
   }
   assert.equal(kindOf({}), 'none')
   assert.equal(kindOf({ seconds: 300, criteria: { p99MaxMs: 100 } }), 'cpu')
-  const steadyState = { ...resultOf({}).steadyState, kind: 'unknown' } as const
-  assert.equal(kindOf({}, { steadyState, committedPerSecond: 0.91 }), 'cpu')
+  const { series } = resultOf({})
+  const backlog = series.backlog.map((_, second) => second / 5)
+  assert.equal(kindOf({}, { series: { ...series, backlog } }), 'cpu')
   const refused = { kind: 'failed', code: 'REFUSED', foundNoRoom: true } as const
   assert.equal(resultOf({ ends: [refused] }).bottleneck.kind, 'outbox')
   assert.match(resultOf({ ends: [failed('BUSY')] }).bottleneck.text, /^Full: an outbox; 1 /)
@@ -299,8 +301,5 @@ test('a full processor is the bottleneck only of a run that it limited, and a fu
 test("a stall in the trial that a search shows is held against that trial's length", () => {
   const { search } = exampleSearchResult()
   const searched = { ...resultOf(STANDS), search, elapsedMs: 600_000 }
-  assert.deepEqual(
-    judgeBlockProgress(searched).map(({ outcome }) => outcome),
-    ['missed'],
-  )
+  assert.ok(hasStalled(prepareRun(searched)))
 })

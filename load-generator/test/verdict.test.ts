@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RunEvidence } from '../src/verdict/evidence.ts'
-import { TESTNET_TERMS } from '../src/result/terms.ts'
-import { LoadResult, resultJsonSchema, type SafetyCheck } from '../src/result/result.ts'
-import { decideVerdict } from '../src/verdict/decision.ts'
+import type { Criteria } from '../src/analysis/criteria.ts'
+import {
+  type LoadFigures,
+  LoadResult,
+  resultJsonSchema,
+  type SafetyCheck,
+} from '../src/result/result.ts'
 import { verdictExitCode, judgeRun } from '../src/verdict/verdict.ts'
 import { verdictKinds, type Verdict } from '../src/result/verdict-shape.ts'
 import { exampleFigures, exampleResult, exampleSearchResult } from './example-result.ts'
-import { notSteadySection } from './example-sections.ts'
+import { notSteadySection, searchSection } from './example-sections.ts'
 
 function exampleOverload() {
   const overload = exampleSearchResult().search?.overload
@@ -22,100 +25,79 @@ const UNSAFE: SafetyCheck = {
   facts: [],
 }
 
-const p99Of = (ms: number) => ({ ms, kindWords: '' })
+const FIGURES = exampleFigures({ events: [] })
+const { counts, generator, latency, series, steadyState } = FIGURES
 
-const GOOD: RunEvidence = {
-  terms: TESTNET_TERMS,
-  criteria: {
-    committedPerSecondMin: 400,
-    p99MaxMs: 2_000,
-    blockGapMaxMs: null,
-    lostMax: 0,
-    failedShareMax: 0,
-    steady: true,
-  },
-  safety: SAFE,
-  committedPerSecond: 500,
-  carried: { share: 1, outcome: 'met' },
-  latency: { count: 100, maxMs: 1_000 },
-  worsening: [],
-  warmUpPeakMs: null,
-  p99: p99Of(900),
-  scenario: null,
-  sent: 100,
-  failures: [],
-  lost: 0,
-  unobserved: 0,
-  unseen: [],
-  isWindowUnseen: false,
-  progress: [],
-  progressLimit: '',
-  contradictions: 0,
-  deviations: [],
-  events: [],
-  generatorReasons: [],
-  clockJumps: [],
-  steadyState: { kind: 'steady', causes: [], reasons: [], isDisturbed: false },
-  search: null,
-  budgetEndedTheRun: false,
-  interrupted: false,
+/** Changes to a run of 500/s that meets limits of 400/s and 2 s, and is steady as it has to be. */
+type Change = Partial<Omit<LoadFigures, 'search'>> & {
+  readonly search?: Partial<NonNullable<LoadFigures['search']>>
+  readonly criteria?: Partial<Criteria>
+  readonly safety?: SafetyCheck
+  readonly lost?: number
+  readonly p99Ms?: number | null
 }
-const drifting: RunEvidence['steadyState'] = {
-  kind: 'notSteady',
-  causes: ['backlogGrows'],
-  reasons: ['the backlog grows'],
-  isDisturbed: false,
+
+function judge({ criteria, safety = SAFE, lost = 0, p99Ms = 900, search, ...change }: Change) {
+  const { configuration } = FIGURES
+  const summary = latency.summary && { ...latency.summary, p99Ms }
+  const byKind = latency.byKind.map((each) => ({ ...each, summary: { ...each.summary, p99Ms } }))
+  const figures = {
+    ...FIGURES,
+    counts: { ...counts, lost },
+    latency: { ...latency, byKind, summary },
+    search: search === undefined ? null : { ...searchSection, ...search },
+    configuration: {
+      ...configuration,
+      criteria: { ...configuration.criteria, p99MaxMs: 2_000, ...criteria },
+    },
+    ...change,
+  }
+  return judgeRun(figures, [], safety).verdict
 }
-const short: RunEvidence['steadyState'] = {
+
+const drifting = notSteadySection
+const short: LoadFigures['steadyState'] = {
+  ...steadyState,
   kind: 'unknown',
   causes: ['tooShort'],
   reasons: ['too short'],
-  isDisturbed: false,
 }
-const disturbed = { ...drifting, isDisturbed: true }
-const found = {
-  limit: 'testnet',
-  knee: { value: 9, carried: 9, missed: 10 },
-  endedBecause: '',
-  overload: null,
-} as const
+const outage = [
+  { kind: 'fault' as const, atMs: 10_000, untilMs: 11_000, text: '', stopped: ['0/0', '0/1'] },
+]
+const found = { limit: 'testnet', overload: null } as const
 const overload = { ...exampleOverload(), goodputDuringShare: 0.81, goodputAfterShare: 0.96 }
 const jump = [{ atMs: 5_000, byMs: 60_000 }]
-const noRate = {
-  committedPerSecondMin: null,
-  p99MaxMs: null,
-  blockGapMaxMs: null,
-  lostMax: 0,
-  failedShareMax: 0,
-  steady: false,
-}
-const late = ['late']
-const limits = { ...GOOD.criteria, steady: false }
-const half = { share: 0.5, outcome: 'missed' } as const
-const stuck = [{ outcome: 'missed', text: 'Shard 0 made no block' }] as const
+const noRate = { committedPerSecondMin: null, p99MaxMs: null, steady: false }
+const limits = { steady: false }
+const late = { ...generator, wasLimit: true, reasons: ['late'] }
+const deviation = [{ kind: 'note', atMs: 0, text: 'A fault hit nobody', deviation: true } as const]
+const unseen = [{ shard: 0, fromMs: 20_000, untilMs: 22_000, given: 4, answered: 1, needed: 2 }]
+const stuck = FIGURES.shards.map((shard) => ({ ...shard, heightLast: shard.heightFirst }))
 
-const table: readonly (readonly [string, Partial<RunEvidence>, Verdict['kind']])[] = [
+/** The series of a run that commits this share of its load. */
+function carrying(share: number): LoadFigures['series'] {
+  return { ...series, backlog: series.timeMs.map((ms) => ((1 - share) * ms) / 2) }
+}
+
+const table: readonly (readonly [string, Change, Verdict['kind']])[] = [
   ['all criteria met', {}, 'passed'],
-  ['exactly at the limits', { committedPerSecond: 400, p99: p99Of(2_000) }, 'passed'],
+  ['exactly at the limits', { committedPerSecond: 400, p99Ms: 2_000 }, 'passed'],
   ['too little committed', { committedPerSecond: 399.9 }, 'failed'],
-  ['too slow', { p99: p99Of(2_000.1) }, 'failed'],
+  ['too slow', { p99Ms: 2_000.1 }, 'failed'],
   ['one lost', { lost: 1 }, 'failed'],
   ['as many lost as allowed', { lost: 1, criteria: { ...noRate, lostMax: 1 } }, 'passed'],
   ['a safety finding', { safety: UNSAFE }, 'failed'],
   ['safety not checked', { safety: { ...SAFE, kind: 'notChecked' } }, 'passed'],
-  ['a shard without a block', { progress: stuck }, 'failed'],
+  ['a shard without a block', { shards: stuck }, 'failed'],
   [
     'a safety check without an answer',
     { safety: { ...SAFE, kind: 'notChecked', reason: 'no disk' } },
     'undecided',
   ],
-  ['a deviation', { deviations: ['A fault hit nobody'] }, 'invalid'],
-  ['a deviation, and one is lost', { deviations: ['A fault hit nobody'], lost: 1 }, 'failed'],
-  [
-    'too slow while a shard was not observed',
-    { isWindowUnseen: true, p99: p99Of(9_000) },
-    'undecided',
-  ],
+  ['a deviation', { events: deviation }, 'invalid'],
+  ['a deviation, and one is lost', { events: deviation, lost: 1 }, 'failed'],
+  ['too slow while a shard was not observed', { unseen, p99Ms: 9_000 }, 'undecided'],
   [
     'a search that no rate satisfies',
     { search: { ...found, limit: 'floor', knee: null } },
@@ -126,61 +108,69 @@ const table: readonly (readonly [string, Partial<RunEvidence>, Verdict['kind']])
     { search: { ...found, limit: 'trials', knee: null } },
     'undecided',
   ],
-  ['the generator was the limit', { generatorReasons: late }, 'generatorLimited'],
+  ['the generator was the limit', { generator: late }, 'generatorLimited'],
   ['a crash', { events: [{ kind: 'restart', atMs: 0, text: 'exited' }] }, 'failed'],
-  ['overloaded, without criteria', { carried: half, criteria: noRate }, 'overloaded'],
-  ['overloaded, and too slow', { carried: half, p99: p99Of(9_000) }, 'overloaded'],
-  ['overloaded, and one is lost', { carried: half, lost: 1 }, 'failed'],
+  ['overloaded, without criteria', { series: carrying(0.5), criteria: noRate }, 'overloaded'],
+  ['overloaded, and too slow', { series: carrying(0.5), p99Ms: 9_000 }, 'overloaded'],
+  ['overloaded, and one is lost', { series: carrying(0.5), lost: 1 }, 'failed'],
   [
     'half was committed, because the generator was late',
-    { carried: half, criteria: noRate, generatorReasons: late },
+    { series: carrying(0.5), criteria: noRate, generator: late },
     'generatorLimited',
   ],
   ['a drift under limits alone', { steadyState: drifting, criteria: limits }, 'passed'],
-  ['limits that would not hold', { worsening: ['it grows'], criteria: limits }, 'notSteady'],
+  ['limits that would not hold', { series: carrying(0.9), criteria: limits }, 'notSteady'],
   [
     'the generator was the limit and the rate is missed',
-    { generatorReasons: late, committedPerSecond: 1 },
+    { generator: late, committedPerSecond: 1 },
     'generatorLimited',
   ],
   [
-    'the generator was the limit, nothing depends on rate',
-    { generatorReasons: late, criteria: noRate },
+    'the generator had a hiccup, nothing depends on rate',
+    { generator: late, criteria: noRate },
     'passed',
   ],
-  ['the generator was the limit and one is lost', { generatorReasons: late, lost: 1 }, 'failed'],
+  ['the generator was the limit and one is lost', { generator: late, lost: 1 }, 'failed'],
+  ['the generator was the limit and safety failed', { generator: late, safety: UNSAFE }, 'failed'],
   [
-    'the generator was the limit and safety failed',
-    { generatorReasons: late, safety: UNSAFE },
-    'failed',
+    'a growing backlog, without criteria',
+    { series: carrying(0.85), criteria: noRate },
+    'notSteady',
   ],
   ['interrupted', { interrupted: true }, 'aborted'],
   ['interrupted, and the rate is missed', { interrupted: true, committedPerSecond: 1 }, 'aborted'],
-  ['out of budget', { budgetEndedTheRun: true, interrupted: true }, 'aborted'],
   ['not steady', { steadyState: drifting }, 'notSteady'],
-  ['not steady and too slow', { steadyState: drifting, p99: p99Of(9_000) }, 'failed'],
+  ['not steady and too slow', { steadyState: drifting, p99Ms: 9_000 }, 'failed'],
   ['not steady, nothing depends on rate', { steadyState: drifting, criteria: noRate }, 'passed'],
   ['not steady, and one is lost', { steadyState: drifting, lost: 1 }, 'failed'],
   [
     'not steady because the generator was late',
-    { steadyState: drifting, generatorReasons: late },
+    { steadyState: drifting, generator: late },
     'generatorLimited',
   ],
-  ['disturbed by a fault, criteria met', { steadyState: disturbed }, 'passed'],
-  ['disturbed by a fault, too slow', { steadyState: disturbed, p99: p99Of(9_000) }, 'failed'],
+  ['disturbed by a fault, criteria met', { steadyState: drifting, events: outage }, 'passed'],
+  [
+    'disturbed by a fault, too slow',
+    { steadyState: drifting, events: outage, p99Ms: 9_000 },
+    'failed',
+  ],
   ['too short to tell', { steadyState: short }, 'undecided'],
-  ['a fault hides the trend', { steadyState: { ...short, isDisturbed: true } }, 'passed'],
-  ['too short to tell, but too slow', { steadyState: short, p99: p99Of(9_000) }, 'failed'],
+  ['a fault hides the trend', { steadyState: short, events: outage }, 'passed'],
+  ['too short to tell, but too slow', { steadyState: short, p99Ms: 9_000 }, 'failed'],
   [
     'too short to tell, nothing depends on rate',
     { steadyState: short, criteria: noRate },
     'passed',
   ],
-  ['the clock jumped', { clockJumps: jump }, 'clockJumped'],
-  ['the clock jumped, nothing depends on it', { clockJumps: jump, criteria: noRate }, 'passed'],
+  ['the clock jumped', { generator: { ...generator, clockJumps: jump } }, 'clockJumped'],
+  [
+    'the clock jumped, nothing depends on it',
+    { generator: { ...generator, clockJumps: jump }, criteria: noRate },
+    'clockJumped',
+  ],
   [
     'the clock jumped and the generator was late',
-    { clockJumps: jump, generatorReasons: late },
+    { generator: { ...late, clockJumps: jump } },
     'clockJumped',
   ],
   ['a search that found its knee', { search: found, steadyState: short }, 'passed'],
@@ -201,10 +191,10 @@ const table: readonly (readonly [string, Partial<RunEvidence>, Verdict['kind']])
     'failed',
   ],
   ['interrupted and unsafe', { interrupted: true, safety: UNSAFE }, 'failed'],
-  ['nothing was measured for p99', { p99: null }, 'undecided'],
+  ['nothing was measured for p99', { p99Ms: null }, 'undecided'],
   [
     'nothing was sent',
-    { sent: 0, committedPerSecond: 0, p99: null, latency: null, criteria: noRate },
+    { counts: { ...counts, sent: 0, failedByCode: {} }, committedPerSecond: 0, criteria: noRate },
     'undecided',
   ],
   ['nothing committed in the window', { committedPerSecond: 0, criteria: noRate }, 'undecided'],
@@ -217,8 +207,8 @@ const table: readonly (readonly [string, Partial<RunEvidence>, Verdict['kind']])
 
 for (const [name, change, expected] of table) {
   test(`verdict: ${name} is ${expected}`, () => {
-    const verdict = decideVerdict({ ...GOOD, ...change })
-    assert.equal(verdict.kind, expected)
+    const verdict = judge(change)
+    assert.equal(verdict.kind, expected, verdict.reasons.join())
     if (expected !== 'passed') assert.ok(verdict.reasons.length > 0, 'it says why')
   })
 }
@@ -264,7 +254,10 @@ test('a produced result is what the schema says, and comes back from its text un
 
 test('the JSON Schema describes every field of the result', () => {
   const schema = resultJsonSchema() as { properties: object; required: string[]; $schema: string }
-  assert.deepEqual(schema.required.toSorted(), Object.keys(exampleResult()).toSorted())
+  assert.deepEqual(
+    [...schema.required, 'blockGaps'].toSorted(),
+    Object.keys(exampleResult()).toSorted(),
+  )
   assert.deepEqual(
     Object.keys(schema.properties).toSorted(),
     [
@@ -278,6 +271,9 @@ test('the JSON Schema describes every field of the result', () => {
       'chain',
       'reconfigurations',
       'regions',
+      'seats',
+      'build',
+      'measuredInFormat',
     ].toSorted(),
   )
 })
@@ -303,12 +299,21 @@ test('a validator restart inside the window makes the bottleneck unknown', () =>
 })
 
 test('commits that all missed the window are not called nothing, and the advice is a longer load', () => {
-  const late = {
-    ...GOOD,
-    criteria: noRate,
-    committedPerSecond: 0,
-    latency: { count: 9, maxMs: 18_272 },
+  const reasonsWith = (summary: LoadFigures['latency']['summary']) =>
+    judge({ criteria: noRate, committedPerSecond: 0, latency: { ...latency, summary } }).reasons
+  const slow = latency.summary && { ...latency.summary, maxMs: 18_272 }
+  assert.match(reasonsWith(slow).join(), /^No rate was measured: .*latency.*18\.3 s/)
+  assert.match(reasonsWith(null).join(), /^Nothing was measured/)
+})
+
+test('a run whose budget was used up is aborted', () => {
+  const cost = FIGURES.cost?.budget && {
+    ...FIGURES.cost,
+    budget: { ...FIGURES.cost.budget, endedTheRun: true },
   }
-  assert.match(decideVerdict(late).reasons.join(), /^No rate was measured: .*latency.*18\.3 s/)
-  assert.match(decideVerdict({ ...late, latency: null }).reasons.join(), /^Nothing was measured/)
+  const { kind, reasons } = judge({ cost: cost ?? null })
+  assert.deepEqual(
+    [kind, reasons],
+    ['aborted', ['The budget was used up before the schedule ended']],
+  )
 })

@@ -208,14 +208,13 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
         ...(status && {
           findSuccessor: createSuccessorNetworkFinder(resolveLocalPaths(), status.name),
         }),
-        standbyStartsMs: () => watch?.standbyStartsMs() ?? [],
         onProgress: (progress) => {
           watch?.onElapsed(progress.elapsedMs)
           meter?.onProgress(progress)
           common.onProgress(progress)
         },
       }))
-  const events = (await watch?.events(figures)) ?? []
+  const events = await watch?.events(figures)
   await meter?.showEnd()
   return { figures: { ...figures, ...regions.result }, events }
 }

@@ -40,12 +40,10 @@ export class RunWatch implements Disposable {
   readonly #faults: readonly FaultPlan[]
   readonly #readStatus: () => Promise<TestnetStatus>
   readonly #timer: NodeJS.Timeout
-  /**
-   * The time at which each successor network was first seen, in milliseconds since the load began.
-   */
-  readonly #successorsSeenMs = new Map<number, number>()
+  /** The ends of the RPC node, which the supervisor's status shows as a change of its process. */
+  readonly #rpcNodeEnds: TestnetEvent[] = []
+  #rpcNodePid: number | null
   #timeline: Timeline
-  #elapsedMs = 0
   #injection: Promise<readonly FaultStatus[]> | null = null
   #polling: Promise<unknown> | null = null
 
@@ -62,6 +60,7 @@ export class RunWatch implements Disposable {
       checkFaultTargets(faults, status.network ?? { shards: 0, validatorsPerShard: 0 }),
     )
     this.#first = status
+    this.#rpcNodePid = status.rpcNode?.pid ?? null
     this.#faults = faults
     this.#readStatus = readStatus
     this.#timeline = extendLoadTimeline(
@@ -76,15 +75,8 @@ export class RunWatch implements Disposable {
     }, POLL_EVERY_MS)
   }
 
-  /**
-   * Returns the times at which the validators of each successor network were started, on the run's
-   * clock.
-   */
-  readonly standbyStartsMs = (): readonly number[] => [...this.#successorsSeenMs.values()]
-
-  /** Records the load's elapsed time. The first call has the supervisor schedule all faults. */
+  /** Takes the load's elapsed time. The first call has the supervisor schedule all faults. */
   onElapsed(elapsedMs: number): void {
-    this.#elapsedMs = elapsedMs
     if (this.#faults.length === 0 || this.#injection !== null) return
     const due = rebaseFaultTimes(this.#faults, elapsedMs)
     this.#injection = scheduleLocalFaults(resolveLocalPaths(), this.#first.name, due)
@@ -118,7 +110,11 @@ export class RunWatch implements Disposable {
     const events = this.#timeline.events.filter(
       ({ subject }) => subject !== SUPERVISOR || !load.interrupted,
     )
-    return [...collectLoadRunEvents({ ...this.#timeline, events }, faults, load), ...failures]
+    return [
+      ...collectLoadRunEvents({ ...this.#timeline, events }, faults, load),
+      ...this.#rpcNodeEnds,
+      ...failures,
+    ]
   }
 
   [Symbol.dispose](): void {
@@ -135,12 +131,8 @@ export class RunWatch implements Disposable {
     // A slow answer is dated at the time of the request, which may still be in the run.
     const nowMs = Date.now()
     const status = await this.#readStatus()
-    for (const { generation } of status.otherValidators) {
-      const isNew = generation > (status.network?.generation ?? 0)
-      if (isNew && !this.#successorsSeenMs.has(generation))
-        this.#successorsSeenMs.set(generation, this.#elapsedMs)
-    }
     const isRunning = isDeepStrictEqual(status.supervisor, this.#first.supervisor)
+    if (isRunning) this.#observeRpcNode(status, nowMs)
     const known = isRunning && allFaults ? await allFaults() : status.faults
     const ids = (await this.#injection?.catch(() => []))?.map(({ id }) => id) ?? []
     const faults = known.map((fault) => buildTimelineFault(fault, ids))
@@ -149,6 +141,16 @@ export class RunWatch implements Disposable {
       buildTimelineObservation(this.#first, status, faults, nowMs),
     )
     return isRunning ? faults : null
+  }
+
+  #observeRpcNode({ rpcNode }: TestnetStatus, nowMs: number): void {
+    const pid = this.#rpcNodePid
+    this.#rpcNodePid = rpcNode?.pid ?? null
+    // A supervisor that stops its RPC node gives no reason.
+    if (pid === null || pid === this.#rpcNodePid || !rpcNode?.lastEnd) return
+    const from = new Date(nowMs).toISOString()
+    const text = `it exited (${rpcNode.lastEnd})`
+    this.#rpcNodeEnds.push({ kind: 'restart', process: 'rpcNode', from, until: from, text })
   }
 }
 

@@ -7,6 +7,7 @@ import {
   describeSimulatedUsage,
   groupFailures,
   describeFailureGroup,
+  describeFigures,
   listFigureCaveats,
   isWatchOnlyRun,
   formatStageSize,
@@ -94,8 +95,7 @@ function buildFigureRows(result: LoadResult): readonly (readonly string[])[] {
   const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
   const offered = `${offeredPerSecond.toFixed(1)}/s offered for ${formatClockTime(window.toMs - window.fromMs)}`
   const marks = listFigureCaveats(result)
-  const words = marks.length === 0 && steadyState.kind === 'steady' ? ['steady'] : marks
-  const rate = [`${committedPerSecond.toFixed(1)}/s${half}`, ...words]
+  const rate = [`${committedPerSecond.toFixed(1)}/s${half}`, ...describeFigures(result)]
   const isOutside = committedPerSecond === 0 && result.counts.committed > 0
   const outside = isOutside ? 'all commits came before or after that time' : []
   const beside = [offered, outside, describeResentShare(result) ?? []].flat().join('; ')

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { judgeRun } from '@shardnet/load-generator'
 import { exampleFigures } from '@shardnet/load-generator/testing'
 import { defaultTestnet } from '@shardnet/operator/api'
@@ -147,4 +148,29 @@ test('a slow supervisor is asked only once', (context) => {
   using _ = new RunWatch(FIRST, [], readStatus)
   context.mock.timers.tick(20_000)
   assert.equal(readStatus.mock.callCount(), 1)
+})
+
+test('an RPC node that ends unasked fails the run', async (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] })
+  const withRpcNode = (pid: number | null, lastEnd: string | null, change = {}) =>
+    ({ ...FIRST, rpcNode: { pid, lastEnd }, ...change }) as TestnetStatus
+  const first = withRpcNode(7, 'an end before the load')
+  const judge = async (...statuses: TestnetStatus[]) => {
+    // Without a supervisor, the last observation asks for no faults.
+    const gone = withRpcNode(null, null, { supervisor: null })
+    using watch = new RunWatch(first, [], async () => statuses.shift() ?? gone)
+    while (statuses.length > 0) {
+      context.mock.timers.tick(500)
+      await setImmediate()
+    }
+    return judgeRun(FIGURES, await watch.events(FIGURES)).verdict
+  }
+  const { kind, reasons } = await judge(
+    first,
+    withRpcNode(null, 'SIGKILL'),
+    withRpcNode(8, 'SIGKILL'),
+  )
+  assert.equal(kind, 'failed')
+  assert.match(reasons.join('\n'), /^The RPC node ended unasked at .*: it exited \(SIGKILL\)$/m)
+  assert.notEqual((await judge(first, first)).kind, 'failed')
 })

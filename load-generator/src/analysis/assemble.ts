@@ -7,8 +7,8 @@
  * A resharding can divide a run into stages, one for each network, and an average over two layouts
  * would describe neither. So `stages.ts` analyses each stage by itself, and the rates and latency
  * at the top of the result are those of the last stage whose measured window has a commit. `counts`
- * and `series` cover the whole run. A stage's window may end as early as the start of its
- * successor's validators, since they may compete for the same cores.
+ * and `series` cover the whole run. A stage's window lasts until its pause, so it includes the
+ * standby of its successor.
  *
  * Within a stage, `steady-state.ts` tests for trends after the warm-up, `kind-latency.ts` gives the
  * percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into the
@@ -63,8 +63,6 @@ export interface RunRequest {
   readonly arrivals: Arrivals
   readonly criteria: Criteria
   readonly mode: 'open' | 'saturation'
-  /** When the validators of each successor network were started, in ms since the run began. */
-  readonly standbyStartsMs?: readonly number[]
   /** The number of entry validators in a shard; by default that of `chooseEntrySeats`. */
   readonly entries?: number | undefined
   readonly facts: readonly ResultFact[]
@@ -116,7 +114,7 @@ export function assembleFigures(
   const earlyEnd = end.earlyEnd ?? null
   const resharding = pauses.length === 0 ? null : { stages, pauses, mainStage, earlyEnd }
   const { reconfigurations = [] } = end
-  const series = tally.series.columns()
+  const series = { ...tally.series.columns(), ...listShardQueues(tally) }
   const result: LoadFigures = {
     format: RESULT_FORMAT,
     name: request.network.name,
@@ -126,6 +124,7 @@ export function assembleFigures(
     scenario,
     resharding,
     ...(reconfigurations.length > 0 && { reconfigurations }),
+    ...(end.seats && { seats: end.seats }),
     window,
     offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,
@@ -160,6 +159,16 @@ export function assembleFigures(
     configuration: { ...describeConfiguration(request, stage), ...detectValidatorMode(readings) },
   }
   return addDerivedEvents(addChainObservation(result, end.chain))
+}
+
+/** Lists the queue of each shard, unless the run's own series is that of its only shard. */
+function listShardQueues({ insideByShard }: Tally): Pick<LoadFigures['series'], 'byShard'> {
+  if (insideByShard.length < 2) return {}
+  const byShard = insideByShard.map((series) => {
+    const { intervalMs, offered, backlog } = series.columns()
+    return { intervalMs, offered, backlog }
+  })
+  return { byShard }
 }
 
 function addDerivedEvents(figures: LoadFigures): LoadFigures {
@@ -241,6 +250,7 @@ function summariseGenerator(
     lateness: tally.lateness.summary(),
     substitutions,
     clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
+    ...(end.suspensions?.length && { suspensions: [...end.suspensions] }),
   }
 }
 

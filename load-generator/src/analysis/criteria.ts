@@ -35,29 +35,39 @@ export const CriteriaSpec = z.strictObject({
 })
 export type CriteriaSpec = z.infer<typeof CriteriaSpec>
 
-/** The pass criteria of a run. A null limit is not checked, unless its field has a default. */
-export interface Criteria {
+/**
+ * The pass criteria of a run. A null limit is not checked, unless its field has a default. A field
+ * of `CriteriaSpec` that is not converted here stays as it is.
+ */
+export type Criteria = Omit<
+  CriteriaSpec,
+  keyof Converted | 'p99Max' | 'blockGapMax' | 'failedMax'
+> &
+  Converted
+
+type Converted = {
   readonly committedPerSecondMin: number | null
   readonly p99MaxMs: number | null
-  /**
-   * The longest allowed gap between blocks; null for the default, which depends on the block
-   * interval.
-   */
+  /** The longest allowed gap; null for the default, which depends on the block interval. */
   readonly blockGapMaxMs: number | null
-  readonly lostMax: number
   /** The largest fraction of sent transactions that may fail, from 0 to 1. */
   readonly failedShareMax: number
   readonly steady: boolean
 }
 
 /** Converts validated `spec.criteria` to {@link Criteria}, in milliseconds and with defaults. */
-export function resolveCriteria(spec: CriteriaSpec): Criteria {
+export function resolveCriteria({
+  p99Max,
+  blockGapMax,
+  failedMax,
+  ...spec
+}: CriteriaSpec): Criteria {
   return {
+    ...spec,
     committedPerSecondMin: spec.committedPerSecondMin ?? null,
-    p99MaxMs: spec.p99Max === undefined ? null : checkedDurationMs(spec.p99Max),
-    blockGapMaxMs: spec.blockGapMax === undefined ? null : checkedDurationMs(spec.blockGapMax),
-    lostMax: spec.lostMax,
-    failedShareMax: percentToShare(spec.failedMax ?? '0%'),
+    p99MaxMs: p99Max === undefined ? null : checkedDurationMs(p99Max),
+    blockGapMaxMs: blockGapMax === undefined ? null : checkedDurationMs(blockGapMax),
+    failedShareMax: percentToShare(failedMax ?? '0%'),
     steady: spec.steady ?? false,
   }
 }

@@ -1,5 +1,5 @@
-import type { LoadFigures } from '../result/result.ts'
-import { movingAverage } from './block-average.ts'
+import { findLoadEndMs, type LoadFigures } from '../result/result.ts'
+import { measureLags } from './lag.ts'
 import { medianOf } from './moments.ts'
 
 /** The longest delay from the end of a disturbance to its first effect on the backlog. */
@@ -20,35 +20,22 @@ export interface Disturbance {
   readonly nextCauseMs?: number
 }
 
-/** The end of a run's schedule, after which the backlog drains whatever the chain can carry. */
-export function findLoadEndMs(figures: LoadFigures): number {
-  return (figures.resharding?.stages.at(-1) ?? figures).window.toMs
-}
-
 /**
- * Finds when the backlog, averaged over a block interval, was back at about twice its level before
- * a disturbance. The committed rate cannot tell that, since it is highest while a backlog drains.
- * @returns that time in ms; `atMs` if the backlog never was higher; null if the load ended first.
+ * Finds when the lag was back at about twice its level before a disturbance.
+ * The committed rate cannot tell that, since it is highest while a backlog drains.
+ * @returns that time in ms; `atMs` if the lag never was higher; null if the load ended first.
  */
 export function findRecoveryMs(
   figures: LoadFigures,
   { atMs, untilMs, nextCauseMs = Infinity }: Disturbance,
 ): number | null {
-  const { intervalMs, offered } = figures.series
-  const rows = Math.floor(findLoadEndMs(figures) / intervalMs)
-  const rowsPerBlock = (figures.steadyState.blockIntervalMs ?? 0) / intervalMs
-  const backlog = movingAverage(figures.series.backlog, rowsPerBlock).slice(0, rows)
+  const { intervalMs } = figures.series
+  const blockMs = figures.steadyState.blockIntervalMs ?? 0
+  const lags = measureLags(figures.series, blockMs).slice(0, findLoadEndMs(figures) / intervalMs)
   const first = Math.floor(atMs / intervalMs)
-  const usual = (values: readonly number[]): number =>
-    medianOf(values.slice(0, first).slice(-Math.ceil(Math.max(USUAL_INTERVALS, rowsPerBlock)))) || 0
-  const usualBacklog = usual(backlog)
-  const usualRate = Math.max(1, usual(offered))
-  const isHigh = backlog.map((open, row) => {
-    // The usual backlog grows with a schedule's rate.
-    const scale = Math.max(1, medianOf(offered.slice(row, Math.min(row + 5, rows))) / usualRate)
-    // The constant keeps random arrivals at a low rate from counting as an effect.
-    return open > 2 * usualBacklog * scale + 5
-  })
+  const before = lags.slice(0, first).slice(-Math.max(USUAL_INTERVALS, blockMs / intervalMs))
+  const usualMs = medianOf(before.map(({ lagMs }) => lagMs)) || 0
+  const isHigh = lags.map(({ lagMs, errorMs }) => lagMs > 2 * usualMs + errorMs)
   const showsByMs = untilMs + EFFECT_DELAY_MS
   const lastHigh = isHigh.findLastIndex((high, row) => {
     const isOwn = row * intervalMs <= showsByMs && (row + 1) * intervalMs <= nextCauseMs

@@ -18,6 +18,7 @@ import type { ClockJump } from './clock-watch.ts'
 import type { ChainObservation } from '../result/chain-shape.ts'
 import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
 import type { Unseen } from '../result/unseen-shape.ts'
+import type { Span } from '../common/spans.ts'
 import type { NetworkFacts } from '../common/network.ts'
 import { selectStageReadings, type Reading } from '../resources/reading.ts'
 import { detectValidatorMode } from './mode.ts'
@@ -49,6 +50,8 @@ export interface LoadRunEnd {
   readonly unseen?: readonly Unseen[]
   readonly reconfigurations?: Reconfiguration[] | undefined
   readonly clockJumps: readonly ClockJump[]
+  readonly suspensions?: readonly Span[]
+  readonly seats?: LoadResult['seats']
 }
 
 /** A finished run's settings, tally and readings, as the input of `analyseStage`. */
@@ -56,7 +59,6 @@ export interface CountedRun {
   readonly network: NetworkFacts
   readonly arrivals: Arrivals
   readonly criteria: Criteria
-  readonly standbyStartsMs?: readonly number[]
   readonly tally: Tally
   readonly end: LoadRunEnd
   readonly readings: readonly Reading[]
@@ -89,7 +91,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const counted = must(tally.stages[index], 'a stage of the run')
   const { fromMs } = counted
   const last = tally.pauses.all.findLast((pause) => pause.stage === index && !isCancelled(pause))
-  const untilMs = Math.min(tally.window.toMs, findWindowEndMs(run, fromMs, last))
+  const untilMs = Math.min(tally.window.toMs, last?.stoppedMs ?? Infinity)
   const { blockIntervalMs } = counted
   const isSlow = blockIntervalMs !== null && areBlocksSlow(blockIntervalMs)
   const observed = counted.slices.columns(Math.max(0, untilMs - fromMs))
@@ -104,7 +106,6 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     columns,
     warmUpMs,
     blockIntervalMs,
-    hasGap: blockGaps.length > 0,
     generatorReasons,
   })
   const sliced = measureSlicedWindow(columns, warmUpMs, fromMs)
@@ -143,23 +144,6 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     }),
   }
   return { stage, columns, firstSlice, latency }
-}
-
-/**
- * The shortest measured window that may remain when a stage of a run is cut off at the start of the
- * successor network's validators.
- */
-const UNDISTURBED_MS_MIN = 10_000
-
-/**
- * Finds the end of a stage's measured window: the start of the successor network's validators, or
- * else the resharding pause.
- */
-function findWindowEndMs(run: CountedRun, fromMs: number, last?: PauseRecord): number {
-  if (last === undefined) return Number.POSITIVE_INFINITY
-  const startsMs = (run.standbyStartsMs ?? []).filter((ms) => ms >= fromMs)
-  const untilMs = Math.min(last.stoppedMs, ...startsMs)
-  return untilMs - fromMs >= UNDISTURBED_MS_MIN ? untilMs : last.stoppedMs
 }
 
 /** Lists the resharding pauses of a run, in the form of its result. */

@@ -4,8 +4,8 @@
  * `counting/slices.ts`.
  *
  * Rate, backlog and median latency are tested for a trend (`trend-test.ts`). A long run makes tiny
- * trends significant, so a trend must also be large enough to matter. `growth.ts` tells whether
- * backlog and latency were rising at the end, which matters when a criterion limits the figures.
+ * trends significant, so a trend must also be large enough to matter. `lag.ts` and `growth.ts` tell
+ * whether backlog and latency were still rising at the end.
  * Neighbouring slices are correlated, so the rate's interval comes from batch means
  * (`batch-means.ts`).
  *
@@ -22,12 +22,8 @@ import { formatDuration } from '../common/duration.ts'
 import { chooseBatchMeansSize, estimateRateInterval, type Batching } from './batch-means.ts'
 import { areBlocksSlow } from './block-average.ts'
 import { normalQuantile } from './distributions.ts'
-import {
-  BACKLOG_SHARE_MAX,
-  LATENCY_CHANGE_MAX,
-  measureBacklogGrowth,
-  measureLatencyRiseMs,
-} from './growth.ts'
+import { LATENCY_CHANGE_MAX, measureLatencyRiseMs } from './growth.ts'
+import { chooseRiseMsMin, GROWTH_MIN, measureLagGrowth, measureLags } from './lag.ts'
 import { groupMeans, meanOf, medianOf } from './moments.ts'
 import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { latencyKinds } from '../result/latency-shape.ts'
@@ -43,7 +39,7 @@ const STEP_DEVIATIONS = 2
 /** The smallest change of the rate over the window that matters, as a fraction of the rate. */
 const RATE_CHANGE_MAX = 0.05
 /** The number of standard deviations that a change exceeds by chance with a probability of 1 %. */
-export const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
+const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
 /**
  * The largest half-width of a confidence interval, as a fraction of its figure. More means too
  * short a run.
@@ -72,8 +68,6 @@ export interface SteadyStateRequest {
    * over it.
    */
   readonly blockIntervalMs?: number | null
-  /** Whether the stage has an unusual gap between blocks, in its warm-up or after it. */
-  readonly hasGap?: boolean
   /** The reasons why the generator limited the run; empty if it did not. */
   readonly generatorReasons: readonly string[]
 }
@@ -142,12 +136,7 @@ export function assessSteadyState(request: SteadyStateRequest): SteadyState {
   const batches = batching === null ? null : summariseBatches(columns, settled, batching)
   const committedPerSecond =
     batches === null ? null : estimateRateInterval(batches.committedPerSecond)
-  const growthPerSecond = measureBacklogGrowth(columns, settled.firstSlice, {
-    blockMs,
-    slackMs,
-    hasRisingTrend: backlogTrend?.isSignificant === true && backlogTrend.perSecond > 0,
-    hasGap: request.hasGap === true,
-  })
+  const growthPerSecond = measureGrowthPerSecond(columns, settled, blockMs)
   const findings = listUnsteadyFindings({ settled, ...trends, growthPerSecond, generatorReasons })
   const doubts = hasFewBlocks
     ? [reportTooFewBlocks(blockMs)]
@@ -172,6 +161,16 @@ export function assessSteadyState(request: SteadyStateRequest): SteadyState {
     batches,
     committedPerSecond,
   }
+}
+
+/** Measures the growth of the backlog at the end of the window; 0 if there is none that matters. */
+function measureGrowthPerSecond(columns: SliceColumns, settled: SettledSeries, blockMs: number) {
+  const queue = { ...columns, intervalMs: columns.sliceMs / STEPS_PER_SLICE }
+  // Averages over a block interval take some blocks to fill.
+  const fromMs = Math.max(settled.firstSlice * columns.sliceMs, 3 * blockMs)
+  const lags = measureLags(queue, blockMs).slice(fromMs / queue.intervalMs)
+  const growth = measureLagGrowth(lags, blockMs, chooseRiseMsMin(1_000 * settled.seconds))
+  return growth > 0 ? growth * meanOf(settled.offered) : 0
 }
 
 interface Finding {
@@ -303,7 +302,7 @@ function findBacklogTrend(
   { backlog, offered, seconds }: SettledSeries,
   slackMs: number,
 ): Trend | null {
-  const shareMax = Math.max(BACKLOG_SHARE_MAX, slackMs / 1_000 / seconds)
+  const shareMax = Math.max(GROWTH_MIN, slackMs / 1_000 / seconds)
   return measureTrend(
     backlog,
     seconds,

@@ -64,6 +64,9 @@ type Counter = (typeof counters)[number]
  */
 export const CODE_LENGTH_MAX = 256
 
+/** The most rows that the series of all shards have together during the schedule. */
+const SHARD_ROWS_MAX = 16_384
+
 export const codeCounters = [
   'failedByCode',
   'refusedByCode',
@@ -79,6 +82,7 @@ export interface TallyRecord {
   readonly latency: KindLatenciesRecord
   readonly lateness: HistogramRecord
   readonly series: SeriesRecord
+  readonly insideByShard: readonly SeriesRecord[]
   readonly stages: readonly StageRecord[]
   readonly pauses: readonly PauseRecord[]
   readonly overdue: readonly OverdueGroup[]
@@ -90,6 +94,8 @@ export interface TallyRecord {
  */
 export class Tally {
   readonly series = new Series()
+  /** By shard, the arrivals and ends of the transactions that no other shard can delay. */
+  readonly insideByShard: Series[] = []
   /** The counts of each stage. A run has one stage for each network that it has sent to. */
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
@@ -143,6 +149,7 @@ export class Tally {
     this.#window = window
     this.overdue = new OverdueLog(window.toMs)
     this.stages = [new StageTally(shards, 0, window.toMs)]
+    this.#addShardSeries(shards)
   }
 
   /** The tally of the run's latest stage, which is that of the network it sends to now. */
@@ -153,6 +160,13 @@ export class Tally {
   beginStage({ networkId, shards, validatorsPerShard }: Successor, fromMs: number): void {
     const successor = { networkId, shards, validatorsPerShard }
     this.stages.push(new StageTally(successor, fromMs, this.#window.toMs))
+    this.#addShardSeries(shards)
+  }
+
+  #addShardSeries(shards: number): void {
+    const rows = (shards * this.#window.toMs) / 1_000
+    const intervalMs = 1_000 * 2 ** Math.max(0, Math.ceil(Math.log2(rows / SHARD_ROWS_MAX)))
+    while (this.insideByShard.length < shards) this.insideByShard.push(new Series(intervalMs))
   }
 
   get window(): MeasuredWindow {
@@ -173,6 +187,7 @@ export class Tally {
       latency: this.latency.record(),
       lateness: this.lateness.record(),
       series: this.series.record(),
+      insideByShard: this.insideByShard.map((series) => series.record()),
       stages: this.stages.map((stage) => stage.record()),
       pauses: structuredClone(this.pauses.all),
       overdue: this.overdue.groups,
@@ -198,6 +213,8 @@ export class Tally {
         this.beginStage(stage.successor, stage.fromMs)
       this.stages[index]?.add(stage)
     }
+    for (const [shard, series] of record.insideByShard.entries())
+      this.insideByShard[shard]?.add(series)
     this.pauses.add(record.pauses)
     for (const group of record.overdue) this.overdue.add(group)
   }
@@ -270,6 +287,7 @@ export class Tally {
   onFinalStatus(completion: Completion): void {
     const { status } = completion
     if (completion.nowMs >= this.#window.toMs) this.#onOpenAtEnd(completion)
+    if (!completion.crossShard) this.#onInside(completion)
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       this.pauses.onUnsuccessful(status)
@@ -329,6 +347,13 @@ export class Tally {
     this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)
     this.series.latency(kind, scheduledMs, untilMs)
+  }
+
+  #onInside({ status, payerShard, scheduledMs, nowMs }: Completion): void {
+    const series = this.insideByShard[payerShard]
+    series?.count('offered', scheduledMs)
+    if (status.kind === 'lost' || status.kind === 'unobserved') return
+    series?.count(status.kind === 'committed' ? 'committed' : 'failed', nowMs)
   }
 
   #onOpenAtEnd({ payerShard, payeeShard, crossShard }: Completion): void {

@@ -4,6 +4,7 @@ import type { Tally } from '../counting/tally.ts'
 import type { NetworkFacts } from '../common/network.ts'
 import type { Reconfiguration } from '../result/reconfiguration-shape.ts'
 import type { ChainObservation } from '../result/chain-shape.ts'
+import type { LoadFigures } from '../result/result.ts'
 import type { ScenarioResult } from '../result/scenario-shape.ts'
 import type { Unseen } from '../result/unseen-shape.ts'
 import type { Arrivals } from '../workload/arrivals/arrivals.ts'
@@ -184,6 +185,8 @@ export interface DriverEnd {
   readonly unseen?: readonly Unseen[]
   /** The changes of the committees; none if left out. */
   readonly reconfigurations?: Reconfiguration[]
+  /** The seats that others held than the validators of their ids; left out if that is unknown. */
+  readonly seats?: LoadFigures['seats']
   /** The number of transactions whose payer was replaced because it had too many in flight. */
   readonly substitutions: number
   /** The result of an application's invariant check; null for any other workload. */

@@ -77,7 +77,7 @@ export async function measureRun(
   options: MeasureOptions,
   { demand, pace: planned, warmUpMs, endMs, onPrepared }: RunPlan,
 ): Promise<Measurement> {
-  const { network, targets, workload, signal, onProgress = () => undefined } = options
+  const { network, targets, workload, signal, onProgress } = options
   const {
     inFlightMax = IN_FLIGHT_MAX,
     drainMsMax = DRAIN_MS_MAX,

@@ -21,12 +21,6 @@ export interface EngineOptions extends MeasureOptions {
   readonly facts?: readonly ResultFact[]
   /** The command that repeats the run, for the report. */
   readonly command?: string
-  /**
-   * Called after the run. Returns the times, on its clock, at which each successor's validators
-   * were started. A stage's window ends there, because their start may take from the cores of the
-   * loaded network.
-   */
-  readonly standbyStartsMs?: () => readonly number[]
 }
 
 /** The options of a run that follows a schedule. */
@@ -104,9 +98,8 @@ export function buildRunConfiguration(options: EngineOptions, plan: RunPlan): Ru
   const { network, workload, criteria, entries, facts = [], command = null } = options
   const { demand } = plan
   const arrivals = extractArrivals(plan)
-  const standbyStartsMs = options.standbyStartsMs?.() ?? []
   const { mode } = demand
-  return { network, workload, arrivals, criteria, entries, mode, standbyStartsMs, facts, command }
+  return { network, workload, arrivals, criteria, entries, mode, facts, command }
 }
 
 function extractArrivals({ demand }: RunPlan): Arrivals {

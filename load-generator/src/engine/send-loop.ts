@@ -108,7 +108,7 @@ export interface SendLoopParts {
   readonly drainMsMax: number
   /** The limit to which `drainMsMax` is extended on a chain with slow blocks. */
   readonly slowDrainMsMax: number
-  readonly onProgress: (progress: LoadProgress) => void
+  readonly onProgress: ((progress: LoadProgress) => void) | undefined
   readonly signal: AbortSignal
 }
 
@@ -122,7 +122,8 @@ export class SendLoop {
 
   constructor(parts: SendLoopParts) {
     this.#parts = parts
-    const { driver, tally } = parts
+    const { driver, tally, onProgress } = parts
+    if (onProgress === undefined) return
     const sources = driver.provisional
       ? [driver.provisional.latency]
       : [tally.latency, tally.warmUpLatency]
@@ -162,17 +163,20 @@ export class SendLoop {
       heightsLast: driver.heights(),
       validatorHeights: this.#heightLog.columns(),
       clockJumps: this.#clockWatch.jumps,
+      suspensions: this.#clockWatch.suspensions,
     }
   }
 
   /**
-   * Waits for final statuses after the last send, up to a time limit that resharding pauses do not
-   * use up. An interruption cuts that short. Returns the latest send time of the transactions that
-   * were awaited for the full limit.
+   * Waits for final statuses after the last send, up to a time limit that resharding pauses and
+   * suspensions do not use up. An interruption cuts that short. Returns the latest send time of the
+   * transactions that were awaited for the full limit.
    */
   async #drain(): Promise<{ readonly sentByMs: number; readonly isCut: boolean }> {
     const { driver, clock, tally, pace, signal, drainMsMax, slowDrainMsMax } = this.#parts
-    const moment = (atMs: number) => ({ atMs, openMs: atMs - pace.pausedMs(atMs) })
+    const moment = (atMs: number) => {
+      return { atMs, openMs: atMs - pace.pausedMs(atMs) - this.#clockWatch.suspendedMs }
+    }
     const stopped = moment(clock.nowMs())
     let last = { ...stopped, sent: tally.sent }
     let cutMs = Number.POSITIVE_INFINITY
@@ -204,6 +208,7 @@ export class SendLoop {
     let shortestMs = TICK_MS
     for (;;) {
       const tickMs = clock.nowMs()
+      this.#clockWatch.observe(tickMs, Date.now())
       const isOver = step()
       if (tickMs - sweptMs >= SWEEP_MS || isOver) {
         const inFlight = this.#sweep()
@@ -224,7 +229,6 @@ export class SendLoop {
   #sweep(): InFlight {
     const { driver, clock, tally, pace, onProgress } = this.#parts
     const now = clock.nowMs()
-    this.#clockWatch.observe(now, Date.now())
     driver.sweep()
     pace.check(now, () => driver.waitsFor?.() ?? 'the cause is unknown')
     const heights = driver.heights()
@@ -236,7 +240,7 @@ export class SendLoop {
       tally.heldBackSweeps += 1
     if (now - this.#progressMs < PROGRESS_MS) return inFlight
     this.#progressMs = now
-    onProgress(this.#progress(now, inFlight, heights))
+    onProgress?.(this.#progress(now, inFlight, heights))
     return inFlight
   }
 

@@ -8,7 +8,6 @@
 export { assembleFigures, type RunRequest } from '../analysis/assemble.ts'
 export type { LoadFigures, LoadResult } from '../result/result.ts'
 export { Tally, type TallyRecord, sumCountsByCode } from '../counting/tally.ts'
-export { detectTrend } from '../analysis/trend-test.ts'
 export type { Search, Trial } from '../result/search-shape.ts'
 export {
   describeSearchCeiling,

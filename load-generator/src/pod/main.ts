@@ -99,7 +99,6 @@ async function main(): Promise<void> {
     facts: [{ name: 'place', value: place }],
     findSuccessor: server.findSuccessor,
     listTargets: server.listTargets,
-    standbyStartsMs: server.standbyStartsMs,
     signal,
     onProgress: (progress) => {
       meter.onProgress(progress)
@@ -124,13 +123,7 @@ async function main(): Promise<void> {
 /** The options that a pod adds to a load of any kind. */
 type Host = Pick<
   LoadOptions,
-  | 'facts'
-  | 'findSuccessor'
-  | 'listTargets'
-  | 'standbyStartsMs'
-  | 'signal'
-  | 'onProgress'
-  | 'beforeStart'
+  'facts' | 'findSuccessor' | 'listTargets' | 'signal' | 'onProgress' | 'beforeStart'
 >
 
 async function runOnTestnet(

@@ -23,9 +23,6 @@ export class PodServer {
    * predecessor.
    */
   readonly #predecessors = new Map<string, string>()
-  #startedMs = 0
-  /** When each successor network was first announced, keyed by its host pattern. */
-  readonly #heardMs = new Map<string, number>()
 
   /**
    * Creates the HTTP server of a generator pod.
@@ -62,10 +59,6 @@ export class PodServer {
   readonly listTargets: ListTargets = (successor) =>
     this.#successors.get(this.#predecessors.get(successor) ?? '') ?? []
 
-  /** When the operator first announced each successor, in milliseconds since `started`. */
-  readonly standbyStartsMs = (): readonly number[] =>
-    [...this.#heardMs.values()].map((ms) => ms - this.#startedMs)
-
   /** Starts listening, and resolves with the port that was bound. */
   async listen(port: number, host?: string): Promise<number> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
@@ -78,7 +71,6 @@ export class PodServer {
 
   started(): void {
     this.#isStarted = true
-    this.#startedMs = performance.now()
   }
 
   /** Marks the load as finished, so that `GET /started` answers 503 again. */
@@ -99,8 +91,6 @@ export class PodServer {
     this.#successors = new Map(
       parsed.data.map((each) => [each.predecessor, listSuccessorTargets(each)]),
     )
-    for (const { httpHost } of parsed.data)
-      if (!this.#heardMs.has(httpHost)) this.#heardMs.set(httpHost, performance.now())
     return true
   }
 }

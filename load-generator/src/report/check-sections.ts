@@ -1,43 +1,15 @@
 import type { LoadResult } from '../result/result.ts'
-import type { CriterionOutcome } from '../result/verdict-shape.ts'
+import { labelOf } from '../verdict/table.ts'
 import { markup, type Markup } from './markup.ts'
 import { renderFigureTable, renderCollapsible, renderKeyValueTable, type Row } from './tables.ts'
 
-/** The display name of each criterion. */
-export const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
-  safety: 'Safety check',
-  agreement: 'Agreement of the endpoints',
-  failed: 'Unplanned failures',
-  lost: 'Lost transactions',
-  progress: 'Progress',
-  crashes: 'Crashes of validators',
-  recovery: 'Recovery of the validators',
-  votes: 'Votes of the validators',
-  finality: 'Finality',
-  check: 'The script program.check',
-  deviations: 'Deviations from the specified run',
-  moves: 'Moves of accounts',
-  carried: 'Committed share of the load',
-  invariant: 'Invariant of the application',
-  committedPerSecond: 'Committed per second',
-  p99: 'Latency, 99th percentile',
-  generator: 'Load generator',
-  steady: 'Steady state',
-  knee: 'Search',
-  goodputOverload: 'Goodput during overload',
-  goodputAfter: 'Goodput after overload',
-}
-
-/** The criteria that may stay undecided in a run that passes. */
-const OPTIONAL = new Set(['safety', 'agreement', 'votes'])
-
 /**
- * Renders the report's table of criteria, with expected and measured values; expanded if one is
- * missed, or a required one is undecided.
+ * Renders the report's table of criteria, with expected and measured values; expanded unless the
+ * run passed.
  */
-export function renderCriteriaSection({ verdict: { criteria } }: LoadResult): Markup {
+export function renderCriteriaSection({ verdict: { kind, criteria } }: LoadResult): Markup {
   const rows = criteria.map(({ name, expected, measured, outcome }) => [
-    CRITERION_WORDS[name],
+    labelOf(name),
     markup`<span class="outcome ${outcome}">${outcome}</span>`,
     expected,
     measured,
@@ -46,9 +18,7 @@ export function renderCriteriaSection({ verdict: { criteria } }: LoadResult): Ma
   const met = criteria.filter(({ outcome }) => outcome === 'met').length
   return renderCollapsible(
     { id: 'criteria', title: 'Criteria', gist: `${met} of ${criteria.length} are met.` },
-    criteria.some(
-      ({ name, outcome }) => outcome === 'missed' || (outcome !== 'met' && !OPTIONAL.has(name)),
-    ),
+    kind !== 'passed',
     renderFigureTable('Criteria', heads, rows),
   )
 }

@@ -2,10 +2,10 @@
 import { formatRate, formatCount, formatMs } from '../result/number-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { type CriterionOutcome, describeQuoteSource } from '../result/verdict-shape.ts'
-import { listFigureCaveats, listVerdictCaveats } from '../verdict/caveats.ts'
+import { listFigureCaveats, listResultCaveats, listVerdictCaveats } from '../verdict/caveats.ts'
 import { listChainSummaryRows } from '../verdict/chain-text.ts'
 import { appendKindLabel } from '../result/latency-shape.ts'
-import { CRITERION_WORDS } from './check-sections.ts'
+import { labelOf } from '../verdict/table.ts'
 import { formatRunTitle } from './first-screen.ts'
 import { escapeMarkdown, formatTable } from './markdown.ts'
 import { markup, type Markup } from './markup.ts'
@@ -52,7 +52,7 @@ export function renderMarkdownSummary(result: LoadResult): string {
   const marks = [...(result.simulated ? ['simulated'] : []), ...listVerdictCaveats(result)]
   const caveats = marks.length === 0 ? '' : ` (${marks.join(', ')})`
   const rows = criteria.map(({ name, outcome, expected, measured }) => [
-    CRITERION_WORDS[name],
+    labelOf(name),
     OUTCOME_WORDS[outcome],
     escapeMarkdown(expected),
     escapeMarkdown(measured),
@@ -91,7 +91,7 @@ export function renderJunit(result: LoadResult): string {
   const toCase = ({ name, outcome, expected, measured }: CriterionOutcome): TestCase => {
     const elements = { met: null, missed: trouble, unknown: 'skipped' } as const
     const message = `expected ${expected}, measured ${measured}`
-    return { name: CRITERION_WORDS[name], element: elements[outcome], message }
+    return { name: labelOf(name), element: elements[outcome], message }
   }
   const message = `${VERDICT_WORDS[kind]}: ${problem}`
   const verdict = {
@@ -104,7 +104,7 @@ export function renderJunit(result: LoadResult): string {
     ...reasons,
     ...quotes.map((each) => `${describeQuoteSource(each)}: ${each.text}`),
   ]
-  return renderSuite(result, cases, details)
+  return renderSuite(result, cases, details, listResultCaveats(result))
 }
 
 /** Renders `summary.md` and `junit.xml` for a command that ended with an error and no result. */
@@ -127,14 +127,19 @@ function renderSuite(
   result: Pick<LoadResult, 'name' | 'startedAt' | 'elapsedMs'>,
   cases: readonly TestCase[],
   details: readonly string[],
+  caveats: readonly string[] = [],
 ): string {
+  const output =
+    caveats.length === 0
+      ? ''
+      : markup`    <system-out>Caveats: ${caveats.join(', ')}</system-out>\n`
   const count = (wanted: TestCase['element']) =>
     cases.filter(({ element }) => element === wanted).length
   const seconds = (result.elapsedMs / 1_000).toFixed(3)
   const sums = markup`tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" time="${seconds}"`
   const { text } = markup`<testsuites ${sums}>
   <testsuite name="${result.name}" ${sums} skipped="${count('skipped')}" timestamp="${result.startedAt.slice(0, 19)}">
-${cases.map((each) => renderCase(each, `shardnet.${result.name}`, details.join('\n')))}  </testsuite>
+${cases.map((each) => renderCase(each, `shardnet.${result.name}`, details.join('\n')))}${output}  </testsuite>
 </testsuites>
 `
   // XML has no way to write most control characters.

@@ -7,7 +7,7 @@ import {
   findSmallestDetectableChange,
   type Pair,
 } from '../analysis/paired.ts'
-import { listFigureCaveats } from '../verdict/caveats.ts'
+import { listRunDoubts, listSetupCaveats } from '../verdict/caveats.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isKneeLowerBound } from '../result/search-shape.ts'
 import { Verdict } from '../result/verdict-shape.ts'
@@ -392,13 +392,16 @@ function findWorstSensitivity(
 
 function listRemarks(result: LoadResult): readonly string[] {
   const { verdict, counts, resharding } = result
-  const marks = listFigureCaveats(result)
+  const marks = listRunDoubts(result)
   const remarks = [
     verdict.kind !== 'passed' && `its verdict is ${verdict.kind}`,
     counts.lost > 0 &&
       `it lost ${counts.lost} of ${counts.sent} transactions, which are not included in its latency`,
     hasNotRecovered(result) && 'its load ended before the testnet had recovered from a fault',
     marks.length > 0 && `its figures are in doubt (${marks.join(', ')})`,
+    ...listSetupCaveats(result).map(
+      (mark) => `its figures are not those of real validators (${mark})`,
+    ),
     resharding !== null &&
       `the testnet was resharded during the run; stage ${resharding.mainStage + 1} of ${resharding.stages.length} is compared`,
   ]

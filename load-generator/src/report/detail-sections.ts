@@ -4,7 +4,7 @@ import { groupFailures, describeFailureGroup } from '../verdict/failures.ts'
 import { describeValidatorMode } from '../analysis/mode.ts'
 import { type LoadResult, seriesLengthMs } from '../result/result.ts'
 import { listWorkloadFileRows } from '../result/workload-text.ts'
-import { formatCount, formatPercent, formatRate, formatMs } from '../result/number-text.ts'
+import { formatCount, formatRate, formatMs } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
 import {
   renderBar,
@@ -123,7 +123,7 @@ export function renderShardsSection(result: LoadResult): Markup {
 
 /** Renders the report's section on whether the generator kept its schedule. */
 export function renderGeneratorSection({ generator, chain }: LoadResult): Markup {
-  const { lateness, clockJumps, wasLimit, reasons } = generator
+  const { lateness, clockJumps, suspensions = [], wasLimit, reasons } = generator
   const jumps = clockJumps.map(({ atMs, byMs }): Row => [
     'Clock jumped',
     `by ${signedTime(byMs)} at ${formatMs(atMs)}`,
@@ -133,6 +133,10 @@ export function renderGeneratorSection({ generator, chain }: LoadResult): Markup
     ['Lateness, 99th percentile', formatMs(lateness?.p99Ms ?? null)],
     ['Lateness, longest', formatMs(lateness?.maxMs ?? null)],
     ['Payers substituted (64 in flight)', formatCount(generator.substitutions)],
+    ...suspensions.map(({ fromMs, untilMs }): Row => [
+      'Did not run',
+      `from ${formatMs(fromMs)} to ${formatMs(untilMs)}`,
+    ]),
     ...(jumps.length > 0 ? jumps : [['Clock', 'did not jump'] satisfies Row]),
   ]
   const kept =
@@ -161,7 +165,7 @@ function schemeAndEntryRows({ certificates, entries }: LoadResult['configuration
 /** Renders the report's section with the settings of the testnet and the load. */
 export function renderConfigurationSection(result: LoadResult): Markup {
   const { configuration, window } = result
-  const { workload, arrivals, criteria } = configuration
+  const { workload, arrivals } = configuration
   const schedule = arrivals.schedule.map(phaseText)
   const rows: Row[] = [
     ['Shards', formatCount(configuration.shards)],
@@ -178,18 +182,6 @@ export function renderConfigurationSection(result: LoadResult): Markup {
     ['Arrivals', arrivals.process],
     ['Schedule', schedule.length > 0 ? schedule.join(', then ') : scheduleWord(arrivals.process)],
     ['Measured window', `${formatMs(window.fromMs)} to ${formatMs(window.toMs)}`],
-    [
-      'Minimum committed per second',
-      criteria.committedPerSecondMin === null
-        ? 'not asked'
-        : formatRate(criteria.committedPerSecondMin),
-    ],
-    [
-      'Maximum latency, 99th percentile',
-      criteria.p99MaxMs === null ? 'not asked' : formatDuration(criteria.p99MaxMs),
-    ],
-    ['Maximum unplanned failures', formatPercent(criteria.failedShareMax)],
-    ['Most lost', formatCount(criteria.lostMax)],
     ...configuration.facts.map((fact): Row => [fact.name, fact.value]),
     ['Network id', configuration.networkId],
   ]

@@ -1,12 +1,17 @@
 import { findWarmUpRamp } from '../workload/arrivals/arrivals.ts'
-import { describeResentShare, listFigureCaveats, listVerdictCaveats } from '../verdict/caveats.ts'
+import {
+  describeFigures,
+  describeResentShare,
+  listFigureCaveats,
+  listSetupCaveats,
+  listVerdictCaveats,
+} from '../verdict/caveats.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { needsKindLabels, appendKindLabel } from '../result/latency-shape.ts'
 import { describeValidatorMode } from '../analysis/mode.ts'
-import { judgeBlockProgress } from '../verdict/progress.ts'
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
 import { formatStageSize } from '../result/resharding-text.ts'
-import type { LoadResult } from '../result/result.ts'
+import { listStages, type LoadResult } from '../result/result.ts'
 import {
   formatCount,
   formatInterval,
@@ -56,7 +61,7 @@ export function renderReportHeader(result: LoadResult): Markup {
     `${formatMs(result.elapsedMs)}${result.interrupted ? ', interrupted' : ''}`,
   ]
   const dense = configuration.mode === 'dense' ? 'dense mode' : ''
-  const why = verdict.kind === 'passed' ? describePassedRun(result) : findMainReason(result)
+  const why = verdict.kind === 'passed' ? describePassedRun(result) : (verdict.reasons[0] ?? '')
   return markup`<header>
     <p class="eyebrow">${facts.join(' · ')} ${badge(simulated ? 'simulated, not measured' : dense)}</p>
     <h1>${formatRunTitle(result)}</h1>
@@ -64,32 +69,21 @@ export function renderReportHeader(result: LoadResult): Markup {
   </header>`
 }
 
-/** The criteria that explain a stall if they are missed, so that their reasons come first. */
-const CAUSES = new Set(['safety', 'agreement', 'crashes', 'recovery', 'votes', 'finality', 'check'])
-
-/**
- * Finds the verdict's reason to show in the report's header: the first, except that a stalled shard
- * comes before the losses that it causes.
- */
-function findMainReason(result: LoadResult): string {
-  const { reasons, criteria } = result.verdict
-  const hasCause = criteria.some(({ name, outcome }) => outcome === 'missed' && CAUSES.has(name))
-  const stalls = hasCause ? [] : judgeBlockProgress(result).map(({ text }) => text)
-  return reasons.find((reason) => stalls.includes(reason)) ?? reasons[0] ?? ''
-}
-
 function describePassedRun(result: LoadResult): string {
-  const { search, resharding } = result
-  const stages: readonly (Stage | LoadResult)[] = resharding?.stages ?? [result]
+  const { search } = result
+  const stages = listStages(result)
   const measured = stages.filter(isMeasured)
   const rates = measured.map((stage) => formatRate(stage.committedPerSecond)).join(', then ') || '–'
   const numbers = stages.flatMap((stage, index) => (isMeasured(stage) ? [index + 1] : []))
   const isPartial = measured.length > 0 && measured.length < stages.length
   const where = isPartial ? ` in stage ${numbers.join(', then ')}` : ''
-  const marks = new Set(stages.flatMap((stage) => listFigureCaveats(result, stage)))
+  const marks = new Set(stages.flatMap((stage) => describeFigures(result, stage)))
+  const isSteady = stages.every(({ steadyState }) => steadyState.kind === 'steady')
   const rate = search?.knee
-    ? `${formatRate(search.knee.value)} a second met the objective`
-    : `${rates} committed a second${where}, ${[...marks].join(', ') || 'steady'}`
+    ? `${formatRate(search.knee.value)} a second met the objective${listSetupCaveats(result)
+        .map((mark) => `, ${mark}`)
+        .join('')}`
+    : `${rates} committed a second${where}, ${[...marks].filter((mark) => mark !== 'steady' || isSteady).join(', ')}`
   const caveats = listVerdictCaveats(result).join(', ')
   return `${rate}, ${caveats || `${isOtherChain(result) ? 'agreement' : 'safety'} checked`}`
 }
@@ -111,10 +105,9 @@ function formatCaveats(
  */
 export function renderNotesSection(result: LoadResult): Markup {
   const { verdict, configuration } = result
-  const main = findMainReason(result)
   const sentences = [
     // The reasons of a run that passed only repeat its events.
-    ...(verdict.kind === 'passed' ? [] : verdict.reasons.filter((reason) => reason !== main)),
+    ...(verdict.kind === 'passed' ? [] : verdict.reasons.slice(1)),
     ...verdict.notes,
     ...(configuration.mode === 'dense'
       ? [`Mode ${describeValidatorMode(configuration).join(' ')}`]

@@ -1,4 +1,4 @@
-import { listFigureCaveats } from '../verdict/caveats.ts'
+import { describeFigures } from '../verdict/caveats.ts'
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
 import {
   formatReshardingTitle,
@@ -49,7 +49,7 @@ function stageTable({ stages }: Resharding, result: LoadResult): Markup {
       isEmpty ? '–' : formatRate(stage.offeredPerSecond),
       isEmpty ? '–' : formatRate(committedPerSecond),
       ...renderLatencyCells(pickPercentiles(kinds)),
-      listFigureCaveats(result, stage).join(', ') || 'steady',
+      describeFigures(result, stage).join(', '),
     ]
   })
   const figures = ['Offered/s', 'Committed/s', 'Median', '99th percentile']

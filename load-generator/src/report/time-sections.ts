@@ -1,4 +1,3 @@
-import { judgeBlockProgress } from '../verdict/progress.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isOtherChain, chooseVerdictWording } from '../result/terms.ts'
 import { describeShardSample } from '../result/simulated-shape.ts'
@@ -113,12 +112,13 @@ export function renderHeightsSection(result: LoadResult): Markup {
     color: SHARD_COLORS[shard % SHARD_COLORS.length] ?? 'grey',
     values: series.heights.map((heights) => heights[shard] ?? null),
   }))
-  const unusual = judgeBlockProgress(result)
+  const progress = result.verdict.criteria.find(({ name }) => name === 'progress')
+  const isUnusual = progress !== undefined && (progress.outcome !== 'met' || 'codes' in progress)
   const title = 'Heights'
-  const gist = unusual.find(({ text }) => text !== null)?.text ?? 'Confirmed blocks over time'
+  const gist = isUnusual ? progress.measured : 'Confirmed blocks over time'
   return renderCollapsible(
     { id: 'heights-section', title, gist: `${gist}.` },
-    unusual.length > 0,
+    isUnusual,
     renderChart({
       ...buildTimeAxis(result, 'whole run'),
       id: 'heights',

@@ -64,14 +64,17 @@ export const Configuration = z.strictObject({
     process: z.enum(['poisson', 'constant', 'recorded', 'saturation']),
     schedule: z.array(Phase),
   }),
-  criteria: z.strictObject({
-    committedPerSecondMin: z.number().nullable(),
-    p99MaxMs: z.number().nullable(),
-    blockGapMaxMs: z.number().nullable().describe('Null unless the run set it.'),
-    lostMax: count,
-    failedShareMax: z.number().min(0).max(1).describe('failedMax, from 0 to 1.'),
-    steady: z.boolean().describe('The run must be steady, and the generator fast enough.'),
-  }),
+  // A field of `spec.criteria` that needs no conversion stays as it is.
+  criteria: z
+    .object({
+      committedPerSecondMin: z.number().nullable(),
+      p99MaxMs: z.number().nullable(),
+      blockGapMaxMs: z.number().nullable().describe('Null unless the run set it.'),
+      lostMax: count,
+      failedShareMax: z.number().min(0).max(1).describe('failedMax, from 0 to 1.'),
+      steady: z.boolean().describe('The run must be steady, and the generator fast enough.'),
+    })
+    .catchall(z.any()),
   facts: z
     .array(Fact)
     .describe('Other facts about the run: machine, versions, protocol parameters.'),

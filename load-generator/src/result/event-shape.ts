@@ -28,7 +28,7 @@ const Effect = z
     catchUpMs: ms
       .nullable()
       .describe(
-        'Time from the start until the backlog, averaged over a block interval, was at most about twice its level before. 0 if it never was higher, and null if it still was when the load ended.',
+        'Time from the start until the lag, averaged over a block interval, was at most about twice its level before. 0 if it never was higher, and null if it still was when the load ended.',
       ),
   })
   .describe(
@@ -48,7 +48,7 @@ export const RunEvent = z
         'lateBlocks',
       ])
       .describe(
-        'restart: a validator ended unasked. eviction: a validator lost its pod or its machine. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard. stall, lateBlocks: an Ethereum or other chain showed no block, or showed them late.',
+        'restart: a validator or the RPC node ended unasked. eviction: a validator lost its pod or its machine. outage: a validator was not ready, or a fault killed it. edit: the Testnet was changed. gap: the testnet was not observed. pause: a resharding paused the testnet. connection: the load generator did not see a shard. stall, lateBlocks: an Ethereum or other chain showed no block, or showed them late.',
       ),
     atMs: ms,
     untilMs: ms.optional().describe('End of the event; absent if it has no duration.'),
@@ -58,6 +58,7 @@ export const RunEvent = z
       .optional()
       .describe('Set if the event makes the run differ from its specification.'),
     unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
+    process: z.literal('rpcNode').optional().describe('For a restart: set unless of a validator.'),
     fault: z.string().optional().describe('For an outage: the Fault that caused it.'),
     stopped: z
       .array(z.string())
@@ -72,7 +73,7 @@ export const RunEvent = z
 export type RunEvent = z.infer<typeof RunEvent>
 
 /** An event as every backend reports it: on the wall clock, and whether or not a load ran then. */
-export interface TestnetEvent extends Pick<RunEvent, 'text' | 'stopped'> {
+export interface TestnetEvent extends Pick<RunEvent, 'text' | 'stopped' | 'process'> {
   readonly kind: (typeof testnetEventKinds)[number]
   /** The start of the event, in ISO 8601. */
   readonly from: string

@@ -20,7 +20,7 @@ import { Counting } from './counting-shape.ts'
 import { Latency } from './latency-shape.ts'
 import { Reconfigurations } from './reconfiguration-shape.ts'
 import { ResultRegions } from './regions-shape.ts'
-import { Resharding } from './resharding-shape.ts'
+import { Resharding, type Stage } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
 import { RunEvent } from './event-shape.ts'
@@ -43,7 +43,7 @@ import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 8
+export const RESULT_FORMAT = 9
 
 const Safety = z.strictObject({
   advice: z.string().optional().describe('Why the run had no check, or how to make one.'),
@@ -165,8 +165,20 @@ const Generator = z
       'Payers replaced because 64 of their transactions were in flight.',
     ),
     clockJumps: z
-      .array(z.strictObject({ atMs: ms, byMs: z.number() }))
+      .array(
+        z.strictObject({
+          atMs: ms,
+          byMs: z.number(),
+          generator: count.optional().describe('The index of a generator other than the first.'),
+        }),
+      )
       .describe('Times at which the machine’s wall clock jumped against its monotonic clock.'),
+    suspensions: z
+      .array(z.strictObject({ fromMs: ms, untilMs: ms }))
+      .optional()
+      .describe(
+        'Times of over a second in which a generator did not run; absent if none is known.',
+      ),
   })
   .describe('The load generator itself.')
 
@@ -208,6 +220,12 @@ export const LoadResult = z.strictObject({
     'Null if the testnet was not resharded during the run.',
   ),
   reconfigurations: Reconfigurations,
+  seats: z
+    .array(z.strictObject({ atMs: ms, shard: count, seat: count, validator: z.string() }))
+    .optional()
+    .describe(
+      'Who held each seat from which time on, by the validator’s id. Without an entry in its stage, seat 2 of shard 0 is held by 0/2. Absent if the generator did not see the seats.',
+    ),
   regions: ResultRegions.optional(),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Transactions scheduled per second in the window.'),
@@ -281,4 +299,33 @@ export function resultJsonSchema(): object {
 export function seriesLengthMs(run: Pick<LoadFigures, 'search' | 'series' | 'elapsedMs'>): number {
   const { search, series, elapsedMs } = run
   return search === null ? elapsedMs : series.timeMs.length * series.intervalMs
+}
+
+/** Lists the stages of a run. One that was not resharded has a single stage. */
+export function listStages(run: LoadFigures): readonly Stage[] {
+  if (run.resharding !== null) return run.resharding.stages
+  const { configuration, latency, shards, window, offeredPerSecond, committedPerSecond } = run
+  const { blockGaps, steadyState, resources, bottleneck } = run
+  const stage = {
+    networkId: configuration.networkId,
+    validatorsPerShard: configuration.validatorsPerShard,
+    shards,
+    fromMs: 0,
+    toMs: seriesLengthMs(run),
+    window,
+    offeredPerSecond,
+    committedPerSecond,
+    latencyByKind: latency.byKind,
+    latencySummary: latency.summary,
+    blockGaps,
+    steadyState,
+    resources,
+    bottleneck,
+  }
+  return [stage]
+}
+
+/** The end of a run's schedule, after which the backlog drains whatever the chain can carry. */
+export function findLoadEndMs(run: LoadFigures): number {
+  return (run.resharding?.stages.at(-1) ?? run).window.toMs
 }

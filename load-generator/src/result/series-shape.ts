@@ -40,6 +40,18 @@ export const Series = z
     heights: z
       .array(z.array(count))
       .describe('Block heights by shard; they start again with each stage.'),
+    byShard: z
+      .array(
+        z.strictObject({
+          intervalMs: ms,
+          offered: z.array(count),
+          backlog: z.array(z.number().min(0)),
+        }),
+      )
+      .optional()
+      .describe(
+        'With several shards: offered and backlog of the sent transactions that stay inside each.',
+      ),
   })
   .describe('The run over time; counts are per interval.')
 export type SeriesColumns = z.infer<typeof Series>

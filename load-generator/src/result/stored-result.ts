@@ -20,6 +20,8 @@ type Migration = (stored: object) => object
 /** The migration from each earlier format to the one after it. */
 const MIGRATIONS: Readonly<Record<number, Migration>> = {
   7: migrateFormat7,
+  // Format 9 only adds optional fields.
+  8: (stored) => stored,
 }
 
 const OLDEST_RESULT_FORMAT = 7

@@ -24,7 +24,7 @@ export function isOtherChain({ chain }: LoadedSystem): boolean {
   return chain !== undefined && chain.testnet === undefined
 }
 
-export const TESTNET_TERMS: VerdictWording = {
+const TESTNET_TERMS: VerdictWording = {
   network: 'testnet',
   nodes: 'validators',
   check: 'safety check',

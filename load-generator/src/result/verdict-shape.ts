@@ -4,34 +4,13 @@ import { z } from 'zod'
  * Schema of one criterion of a verdict: its expected and measured value, and whether it was met.
  */
 export const Criterion = z.strictObject({
-  name: z.enum([
-    'safety',
-    'agreement',
-    'failed',
-    'lost',
-    'progress',
-    'crashes',
-    'recovery',
-    'votes',
-    'finality',
-    'check',
-    'deviations',
-    'moves',
-    'carried',
-    'invariant',
-    'committedPerSecond',
-    'p99',
-    'generator',
-    'steady',
-    'knee',
-    'goodputOverload',
-    'goodputAfter',
-  ]),
+  name: z.string().describe('One of the criteria that docs/explanation/measurement.md lists.'),
   expected: z.string().describe('The criterion, in words.'),
   measured: z.string().describe('The observed value, in words.'),
   outcome: z
     .enum(['met', 'missed', 'unknown'])
     .describe('Unknown: it was not, or could not be, measured.'),
+  codes: z.array(z.string()).optional().describe('The codes of its findings, the gravest first.'),
 })
 export type CriterionOutcome = z.infer<typeof Criterion>
 
@@ -53,17 +32,15 @@ export const verdictKinds = [
 
 /** The meaning of each kind of verdict, for the schema and the docs. */
 export const VERDICT_MEANINGS: Readonly<Record<(typeof verdictKinds)[number], string>> = {
-  passed:
-    'every criterion that was checked is met; only safety and a program’s votes may be unchecked.',
-  failed:
-    'one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions, a crash, a validator of a program that does not recover, or a long gap between blocks fail every run.',
+  passed: 'every criterion that was checked is met.',
+  failed: 'the chain was seen to miss one.',
   invalid: 'the run did not take place as specified; see deviations.',
-  notSteady: 'a limit would not hold for long, or the figures drift although steady: true is set.',
-  generatorLimited: 'the load generator could not keep up with the schedule.',
+  notSteady:
+    'the backlog keeps growing, a limit would not hold, or the figures drift under steady: true.',
+  generatorLimited: 'the load generator fell behind, or was suspended.',
   clockJumped: 'the machine slept or its clock was set during the run.',
   aborted: 'it was interrupted, its budget was used up, or it could not follow a resharding.',
-  undecided:
-    'what a criterion asks for was not observed or not measured, or the run was too short.',
+  undecided: 'what was not observed could hide a failure, or the run was too short.',
   overloaded: 'less than 80 % of what was offered committed.',
 }
 

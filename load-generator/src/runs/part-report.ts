@@ -35,6 +35,7 @@ export const PartReport = z.strictObject({
     contradictions: count,
     unseen: z.array(Unseen).max(32 * SHARDS_MAX),
     clockJumps: z.array(z.strictObject({ atMs: finite, byMs: z.number() })).max(1_000),
+    suspensions: z.array(z.strictObject({ fromMs: finite, untilMs: finite })).max(1_000),
   }),
 })
 export type PartReport = z.infer<typeof PartReport>
@@ -46,8 +47,8 @@ export function buildGeneratorReport({
   substitutions,
   scenario = null,
 }: Measurement): PartReport {
-  // All generators see the same reconfigurations and heights, and the first reports them.
-  const { reconfigurations: _, validatorHeights: __, ...own } = end
+  // All generators see the same reconfigurations, seats and heights, and the first reports them.
+  const { reconfigurations: _, validatorHeights: __, seats: ___, ...own } = end
   return {
     tally: tally.record(),
     substitutions,
@@ -59,6 +60,7 @@ export function buildGeneratorReport({
       heightsLast: [...end.heightsLast],
       unseen: [...(end.unseen ?? [])],
       clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
+      suspensions: [...(end.suspensions ?? [])],
     },
   }
 }
@@ -86,8 +88,12 @@ export function mergeGeneratorFigures(
   for (const { tally } of others) first.tally.add(tally)
   const substitutions = others.reduce((sum, each) => sum + each.substitutions, first.substitutions)
   const end = others.reduce<LoadRunEnd>(
-    (all, { tally, end: theirs }) =>
-      mergeRunEnds(all, tally.stages.length === stages ? theirs : { ...theirs, heightsLast: [] }),
+    (all, { tally, end: theirs }, index) =>
+      mergeRunEnds(
+        all,
+        tally.stages.length === stages ? theirs : { ...theirs, heightsLast: [] },
+        index + 1,
+      ),
     { ...first.end, heightsLast },
   )
   const scenario = others.reduce(
@@ -103,7 +109,7 @@ export function mergeGeneratorFigures(
 }
 
 /** Merges how two generators' runs ended: the longer duration, and the events of both. */
-function mergeRunEnds(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
+function mergeRunEnds(one: LoadRunEnd, other: PartReport['end'], generator: number): LoadRunEnd {
   const each = (
     pick: (first: number, second: number) => number,
     first: readonly number[],
@@ -123,6 +129,8 @@ function mergeRunEnds(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     unseen: [...(one.unseen ?? []), ...other.unseen],
     reconfigurations: one.reconfigurations,
     validatorHeights: one.validatorHeights,
-    clockJumps: [...one.clockJumps, ...other.clockJumps],
+    clockJumps: [...one.clockJumps, ...other.clockJumps.map((jump) => ({ ...jump, generator }))],
+    suspensions: [...(one.suspensions ?? []), ...other.suspensions],
+    seats: one.seats,
   }
 }

@@ -70,6 +70,25 @@ const Pause = z.strictObject({
   dealsTimedOut: count,
 })
 
+const Series = z.strictObject({
+  intervalMs: z.number().min(1),
+  rows: z
+    .array(
+      z.strictObject({
+        offered: count,
+        sent: count,
+        committed: count,
+        failed: count,
+        momentMs: z.number(),
+        inFlight: count,
+        gapMs: count,
+        heights: z.array(count).max(SHARDS_MAX),
+        latency: Kinds,
+      }),
+    )
+    .max(ROWS_MAX),
+})
+
 /** Schema of a tally that another generator sent, with a bound on every size. */
 export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   window: z.strictObject({ fromMs: count, toMs: count }),
@@ -82,24 +101,8 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   ),
   latency: Kinds,
   lateness: Histogram,
-  series: z.strictObject({
-    intervalMs: z.number().min(1),
-    rows: z
-      .array(
-        z.strictObject({
-          offered: count,
-          sent: count,
-          committed: count,
-          failed: count,
-          momentMs: z.number(),
-          inFlight: count,
-          gapMs: count,
-          heights: z.array(count).max(SHARDS_MAX),
-          latency: Kinds,
-        }),
-      )
-      .max(ROWS_MAX),
-  }),
+  series: Series,
+  insideByShard: z.array(Series).max(SHARDS_MAX),
   stages: z
     .array(Stage)
     .min(1)

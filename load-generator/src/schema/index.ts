@@ -48,12 +48,14 @@ export {
 export { describeRegions } from '../result/regions-shape.ts'
 export { estimateOtherProgramsCpuShare } from '../analysis/bottleneck.ts'
 export {
+  describeFigures,
   listResultCaveats,
   describeResentShare,
   listFigureCaveats,
   listVerdictCaveats,
 } from '../verdict/caveats.ts'
-export { SAFETY_NOTE } from '../verdict/decision.ts'
+export { SAFETY_NOTE } from '../verdict/checks.ts'
+export { toRunMs, toWallMs } from '../analysis/clock-watch.ts'
 export { groupFailures, describeFailureGroup } from '../verdict/failures.ts'
 export {
   needsKindLabels,
@@ -76,7 +78,7 @@ export {
 export { formatInvariantResult } from '../result/scenario-shape.ts'
 export { formatExitStatus, isCrash } from '../result/program-shape.ts'
 export { describeUpgradeStops } from '../verdict/observations.ts'
-export { describeProcessExit } from '../verdict/program-checks.ts'
+export { describeProcessExit } from '../result/program-text.ts'
 export { findVotingPowers } from '../verdict/tolerance.ts'
 export { describeQuoteSource, formatVerdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../common/network.ts'

@@ -1,4 +1,3 @@
-import { BACKLOG_SHARE_MAX } from '../analysis/growth.ts'
 import type { LatencySummary } from '../counting/latency-histogram.ts'
 import { findHighestPercentile, type KindPercentiles } from '../result/latency-shape.ts'
 import { formatRate } from '../result/number-text.ts'
@@ -21,27 +20,16 @@ export interface TrialFigures {
   readonly latencyByKind: readonly KindPercentiles[]
   /** The latency of all kinds together; null if nothing committed. */
   readonly latency: Pick<LatencySummary, 'p50Ms' | 'p99Ms' | 'maxMs'> | null
-  /** Growth of the backlog after the warm-up, in transactions per second. */
+  /** Growth of the backlog in transactions per second; 0 unless the lag kept growing. */
   readonly backlogPerSecond: number
+  /** The share of the offered transactions that commit, if some were overdue or far behind. */
+  readonly committedShare?: number
   /** Mean time between blocks; absent if none was seen. */
   readonly blockIntervalMs?: number | null
   readonly generatorReasons: readonly string[]
   readonly lost: number
-  /**
-   * The number of transfers that failed at a full outbox; set only in a simulation. It is judged
-   * instead of the committed share, which varies too much by chance at the window's two ends.
-   */
+  /** The number of transfers that failed at a full outbox; set only in a simulation. */
   readonly overflowed?: number
-  /**
-   * The share of the sent transactions that could not commit at any rate, such as the losers of
-   * races.
-   */
-  readonly futileShare?: number
-  /**
-   * The share of the offered transactions by which random arrivals alone may have raised the
-   * backlog.
-   */
-  readonly chanceShare?: number
   /** A description of the rise of a chain's base fee; absent if it did not rise. */
   readonly feeRise?: string
 }
@@ -70,13 +58,11 @@ export function checkTrial(objective: Objective, figures: TrialFigures): TrialOu
 
 /** The reason why a trial's load was not carried; null if it was. */
 function describeOverload(objective: Objective, figures: TrialFigures): string | null {
-  const { offeredPerSecond, backlogPerSecond, lost, overflowed, chanceShare = 0 } = figures
-  if (backlogPerSecond / offeredPerSecond > Math.max(BACKLOG_SHARE_MAX, chanceShare))
-    return `the backlog grows by ${formatRate(backlogPerSecond)}/s`
-  const share = figures.committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
-  if (overflowed === undefined && share < Math.min(objective.committedShareMin, 1 - chanceShare))
-    return `${(100 * share).toFixed(1)} % of the offered transactions commit`
-  if ((overflowed ?? 0) > 0) return 'an outbox was full'
+  const { backlogPerSecond, committedShare = 1, lost, overflowed = 0 } = figures
+  if (backlogPerSecond > 0) return `the backlog grows by ${formatRate(backlogPerSecond)}/s`
+  if (overflowed > 0) return 'an outbox was full'
+  if (committedShare < objective.committedShareMin)
+    return `${(100 * committedShare).toFixed(1)} % of the offered transactions commit`
   if (lost > 0) return `${lost} transactions got no outcome in time`
   return figures.feeRise ?? null
 }

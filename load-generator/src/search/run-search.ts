@@ -3,7 +3,8 @@ import { DRAIN_MS_MAX } from '../engine/measure.ts'
 import { type EngineOptions, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../common/network.ts'
 import { groupFailures, exceedsFailureLimit } from '../verdict/failures.ts'
-import { judgeBlockProgress } from '../verdict/progress.ts'
+import { prepareRun } from '../verdict/judged-run.ts'
+import { hasStalled } from '../verdict/progress.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
@@ -28,7 +29,7 @@ import {
   type SearchOptions,
   type SearchState,
 } from './search.ts'
-import { estimateBacklogNoiseShare, extractTrialFigures } from './trial-figures.ts'
+import { extractTrialFigures } from './trial-figures.ts'
 
 /** The options of a search for the highest rate that a testnet sustains. */
 export interface KneeSearchOptions extends EngineOptions {
@@ -137,8 +138,7 @@ export async function findKnee(
     const spoilt = endSearchIfSpoilt(last, state, null)
     if (spoilt !== null) return spoilt
     if (hasLostOrStalled(last)) broken.push({ rate, run: last })
-    const figures = { ...extractTrialFigures(last), chanceShare: estimateBacklogNoiseShare(last) }
-    state = recordSearchTrial(state, { rate, purpose, fromMs }, figures)
+    state = recordSearchTrial(state, { rate, purpose, fromMs }, extractTrialFigures(last))
     const trial = state.trials.at(-1)
     if (trial?.outcome === 'met') met.set(rate, last)
     if (trial !== undefined) options.onTrial?.(trial, last)
@@ -156,10 +156,7 @@ function wasPaused({ events }: LoadFigures): boolean {
 }
 
 function hasLostOrStalled(run: LoadFigures): boolean {
-  return (
-    run.counts.lost > run.configuration.criteria.lostMax ||
-    judgeBlockProgress(run).some(({ outcome }) => outcome === 'missed')
-  )
+  return run.counts.lost > run.configuration.criteria.lostMax || hasStalled(prepareRun(run))
 }
 
 /** The figures of a search that a resharding aborted: its trials would measure two networks. */

@@ -1,11 +1,15 @@
 import { formatPercent } from '../result/number-text.ts'
-import { describeLongestBlockGap } from './progress.ts'
+import { describeLongestWait } from './progress.ts'
+import { CRITERIA } from './table.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { describeUplinkBurst } from '../result/simulated-shape.ts'
-import { isOtherChain } from '../result/terms.ts'
+
+type StageFigures = Pick<Stage, 'steadyState' | 'bottleneck'>
 
 const STEADINESS = { steady: [], notSteady: ['not steady'], unknown: ['may not be steady'] }
+/** The model's largest error of latency in docs/reference/benchmarks.md. */
+const MODEL_ERROR = 'model: latency up to 87 % low'
 /** The share of resent copies from which summary and report show that share beside the rate. */
 const NOTABLE_COPIES_MIN = 0.05
 
@@ -15,7 +19,15 @@ const NOTABLE_COPIES_MIN = 0.05
  */
 export function listFigureCaveats(
   result: LoadResult,
-  { steadyState, bottleneck }: Pick<Stage, 'steadyState' | 'bottleneck'> = result,
+  stage: StageFigures = result,
+): readonly string[] {
+  return [...listRunDoubts(result, stage), ...listSetupCaveats(result)]
+}
+
+/** Returns the caveats that follow from what happened in a run, or in one of its stages. */
+export function listRunDoubts(
+  result: LoadResult,
+  { steadyState, bottleneck }: StageFigures = result,
 ): readonly string[] {
   const { generator, search } = result
   // A search judges steadiness itself, and its trials are often too short for this test.
@@ -30,22 +42,36 @@ export function listFigureCaveats(
   ]
 }
 
+/** Returns the words beside a rate: its caveats, after `steady` if only its setup has any. */
+export function describeFigures(
+  result: LoadResult,
+  stage: StageFigures = result,
+): readonly string[] {
+  const marks = listFigureCaveats(result, stage)
+  const isPlain = listRunDoubts(result, stage).length === 0
+  return isPlain && stage.steadyState.kind === 'steady' ? ['steady', ...marks] : marks
+}
+
+/** Returns the caveats that follow from how a run was made: the dense mode, and the model. */
+export function listSetupCaveats({ configuration, simulated }: LoadResult): readonly string[] {
+  if (simulated !== undefined) return [MODEL_ERROR]
+  return configuration.mode === 'dense' ? ['dense mode'] : []
+}
+
 /**
  * Returns the caveats of a verdict: checks that were skipped or partial, and a gap between blocks.
  */
 export function listVerdictCaveats(result: LoadResult): readonly string[] {
-  const { verdict, safety } = result
-  const check = isOtherChain(result) ? 'agreement' : 'safety'
-  const outcome = verdict.criteria.find(({ name }) => name === check)?.outcome ?? 'unknown'
+  const { verdict, safety, simulated } = result
+  const optional = new Set(CRITERIA.flatMap(({ name, isOptional }) => (isOptional ? name : [])))
   const gap =
     result.blockGaps === undefined
       ? 'gaps between blocks not recorded'
-      : describeLongestBlockGap(result)
+      : describeLongestWait(result)
   return [
-    ...(outcome === 'unknown'
-      ? [result.simulated ? 'agreement not modelled' : `${check} not checked`]
-      : []),
-    ...(result.chain?.recovery?.silent === null ? ['votes not checked'] : []),
+    ...verdict.criteria
+      .filter(({ name, outcome }) => outcome === 'unknown' && optional.has(name))
+      .map(({ name }) => (simulated ? 'agreement not modelled' : `${name} not checked`)),
     ...(safety.leftOut === undefined ? [] : ['safety partly checked']),
     ...(gap === null ? [] : [gap]),
   ]

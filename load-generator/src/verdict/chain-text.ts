@@ -2,101 +2,54 @@ import { describeBaseFee, describeEndpointLimit } from '../analysis/chain-limit.
 import { formatWei } from '../common/amount.ts'
 import { formatCount, formatRate, formatMs } from '../result/number-text.ts'
 import type { ChainResult, Finalized, Money } from '../result/chain-shape.ts'
-import { SAFETY_NOTE, decideVerdict } from './decision.ts'
-import type { RunEvidence } from './evidence.ts'
 import { describeUpgradeStops } from './observations.ts'
 import {
-  checkChainProgramCriteria,
   describeProgramRecovery,
   describeUpgrades,
   describeNoOpUpgrades,
-} from './program-checks.ts'
-import type { LoadFigures, LoadResult, SafetyCheck } from '../result/result.ts'
-import type { Verdict } from '../result/verdict-shape.ts'
+} from '../result/program-text.ts'
+import type { LoadFigures, LoadResult } from '../result/result.ts'
 
 /** The cause of transactions that were lost without having reached a node's pool. */
 export const NEVER_ACCEPTED = 'no node accepted them'
 
-/**
- * Decides the verdict of a run on EVM or CometBFT chains. Unless they are a testnet's, the
- * agreement of the endpoints takes the place of the safety check.
- */
-export function decideChainVerdict(
-  evidence: RunEvidence,
-  chain: ChainResult,
-  result: LoadFigures,
-): Verdict {
-  const isOwn = chain.testnet !== undefined && chain.agreement.findings.length === 0
-  const safety = isOwn ? evidence.safety : judgeAgreement(chain)
-  const seen = { ...withRequestLimit(evidence, chain, result.bottleneck), safety }
-  const { kind, reasons, notes, criteria } = decideVerdict(seen, checkChainProgramCriteria(chain))
-  const { money, lostByCause, isIdle, firstFailure, repeated } = chain
-  const lost = Object.entries(lostByCause).map(
-    ([why, count]) => `${formatCount(count)} lost: ${why}`,
-  )
+/** Lists the notes on a run on EVM or CometBFT chains; none for another run. */
+export function listChainNotes({ chain, admission }: LoadFigures): readonly string[] {
+  if (chain === undefined) return []
+  const { money, repeated = 0 } = chain
   const cause =
-    result.admission.resent > 0
+    admission.resent > 0
       ? 'A load sends copies, which only the application can refuse'
       : 'No node answered a copy from the load'
-  return {
-    kind,
-    reasons,
-    notes: [
-      ...(money === null || money.problem === null ? [] : [describeFunderMoney(money)]),
-      ...describeNoOpUpgrades(chain.program),
-      ...describeUpgradeStops(chain.program?.stops),
-      ...(!repeated
-        ? []
-        : [
-            `${formatCount(repeated)} of the transactions ran more than once, and count once. ${cause}`,
-          ]),
-      ...notes.filter((note) => isOwn || note !== SAFETY_NOTE),
-      ...lost,
-      ...(firstFailure === undefined
-        ? []
-        : [`One that failed has the hash ${formatTransactionHash(chain, firstFailure)}`]),
-      ...(isIdle && lost.length > 0
-        ? [
-            'The chain made no block without load. If it makes them only on demand, give it a block time',
-          ]
-        : []),
-    ],
-    criteria: criteria.map((each) =>
-      each.name === 'safety' && !isOwn
-        ? { ...each, name: 'agreement', measured: describeAgreement(chain) }
-        : each,
-    ),
-  }
+  const repeats = `${formatCount(repeated)} of the transactions ran more than once, and count once. ${cause}`
+  return [
+    ...(money === null || money.problem === null ? [] : [describeFunderMoney(money)]),
+    ...describeNoOpUpgrades(chain.program),
+    ...describeUpgradeStops(chain.program?.stops),
+    ...(repeated === 0 ? [] : [repeats]),
+  ]
 }
 
-/** Formats a transaction's id as the chain's own RPC and logs show it. */
-function formatTransactionHash({ kind }: ChainResult, id: string): string {
-  return kind === 'cometbft' ? Buffer.from(id, 'base64').toString('hex').toUpperCase() : id
+/** Describes why a chain's transactions were lost. */
+export function describeChainLosses(chain: ChainResult | undefined): readonly string[] {
+  const onDemand =
+    'The chain made no block without load. If it makes them only on demand, give it a block time'
+  const texts = Object.entries(chain?.lostByCause ?? {}).map(
+    ([why, count]) => `${formatCount(count)} lost: ${why}`,
+  )
+  return chain?.isIdle ? [...texts, onDemand] : texts
 }
 
-/**
- * Marks a run as invalid in the inputs of its verdict if an endpoint's rate limit was the
- * bottleneck. Transactions that no node accepted then do not count as lost by the chain.
- */
-function withRequestLimit(
-  evidence: RunEvidence,
-  chain: ChainResult,
-  { kind, text }: LoadResult['bottleneck'],
-): RunEvidence {
-  if (kind !== 'requestLimit') return evidence
-  const deviation = `The figures are not the chain’s. ${text} Lower the rate, or use an endpoint without this limit`
-  const lost = evidence.lost - (chain.lostByCause[NEVER_ACCEPTED] ?? 0)
-  return { ...evidence, lost, deviations: [...evidence.deviations, deviation] }
+/** Names a transaction that failed, by its hash as the chain's own RPC and logs show it. */
+export function describeFirstFailure(chain: ChainResult | undefined): string {
+  const id = chain?.firstFailure ?? ''
+  const hash =
+    chain?.kind === 'cometbft' ? Buffer.from(id, 'base64').toString('hex').toUpperCase() : id
+  return `One that failed has the hash ${hash}`
 }
 
-function judgeAgreement({ agreement: { findings, compared, openFork } }: ChainResult): SafetyCheck {
-  const check = { findings, facts: [] }
-  if (findings.length > 0) return { ...check, kind: 'failed' }
-  if (openFork !== null) return { ...check, kind: 'notChecked', reason: `at the end, ${openFork}` }
-  return { ...check, kind: compared > 0 ? 'passed' : 'notChecked' }
-}
-
-function describeAgreement({
+/** Describes the outcome of comparing the blocks of a chain's endpoints. */
+export function describeAgreement({
   agreement: { findings, compared, openFork },
   endpoints,
 }: ChainResult): string {

@@ -1,8 +1,8 @@
 import { meanOf } from '../analysis/moments.ts'
-import { EFFECT_DELAY_MS, findLoadEndMs, findRecoveryMs } from '../analysis/recovery.ts'
+import { EFFECT_DELAY_MS, findRecoveryMs } from '../analysis/recovery.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import { formatRate, formatMs } from '../result/number-text.ts'
-import type { LoadFigures } from '../result/result.ts'
+import { findLoadEndMs, type LoadFigures } from '../result/result.ts'
 
 /**
  * The number of intervals of the time series that must have load after an event, such as a fault,

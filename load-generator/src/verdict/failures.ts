@@ -2,12 +2,9 @@ import { DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { DISPLACED_CAUSE } from './observations.ts'
-import {
-  type ExcusedDowntime,
-  selectShardDowntimes,
-  findExcusedDowntimes,
-  RECOVERY_MS,
-} from './tolerance.ts'
+import type { Span } from '../common/spans.ts'
+import { type Account, accountForRun, RECOVERY_MS } from './account.ts'
+import { selectForShard } from './tolerance.ts'
 
 /**
  * A group of transactions that failed, were refused or expired with one code and one likely cause.
@@ -23,16 +20,11 @@ export interface Failure {
    * `unplanned` failures count against `failedMax`.
    */
   readonly kind: 'planned' | 'unclear' | 'foreign' | 'unplanned'
+  /** Set if a shard was beyond its tolerance while they were in flight. */
+  readonly isExcused?: true
   /** The likely cause, in plain words. */
   readonly why: string
 }
-
-/**
- * The cause given for transactions that expired or timed out during a fault beyond a shard's
- * tolerance.
- */
-export const FAULT_CAUSE =
-  'they were in flight while a shard had lost more validators than it tolerates'
 
 /** The code of a call that failed in a race which its application has announced. */
 export const LOST_RACE = 'lost race'
@@ -72,7 +64,10 @@ const OTHER_CAUSES = {
 const RACING = new Set(['cells', 'mix', 'module'])
 
 /** Groups the failed, refused and expired transactions of a run by cause, largest group first. */
-export function groupFailures(result: LoadFigures): readonly Failure[] {
+export function groupFailures(
+  result: LoadFigures,
+  account = accountForRun(result),
+): readonly Failure[] {
   const { failedByCode, refusedByCode, expired } = result.counts
   const ends = [
     ...Object.entries(failedByCode).map(([code, count]) => ['failed', code, count] as const),
@@ -84,7 +79,7 @@ export function groupFailures(result: LoadFigures): readonly Failure[] {
       if (result.chain !== undefined && status === 'refused')
         return [{ status, code, count, kind: 'unplanned', why: 'no node accepted them' } as const]
       const name = code ?? 'expired'
-      const explained = status === 'refused' ? [] : explainFailures(result, name, count)
+      const explained = status === 'refused' ? [] : explainFailures(result, account, name, count)
       const rest = explained.reduce((left, each) => left - each.count, count)
       const why = (Object.hasOwn(CAUSES, name) ? CAUSES[name] : null) ?? OTHER_CAUSES[status]
       const parts = [...explained, { count: rest, kind: 'unplanned', why } as const]
@@ -114,21 +109,19 @@ export function exceedsFailureLimit(
   return countFailures(failures, 'unplanned') > shareMax * sent + 1e-6
 }
 
-/** Counts the transactions that could not have committed at any rate, such as losers of races. */
-export function countUncommittable({
-  counts: { failed, refused, expired, overdue },
-}: LoadFigures): number {
-  return failed + refused + expired - sumCounts(overdue)
-}
+type Explanation = Pick<Failure, 'count' | 'kind' | 'why' | 'isExcused'>
 
-type Explanation = Pick<Failure, 'count' | 'kind' | 'why'>
-
-function explainFailures(result: LoadFigures, name: string, count: number): readonly Explanation[] {
+function explainFailures(
+  result: LoadFigures,
+  account: Account,
+  name: string,
+  count: number,
+): readonly Explanation[] {
   if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
     return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
   if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
   if (name === DISPLACED) return [{ count, kind: 'foreign', why: DISPLACED_CAUSE }]
-  const overdue = explainOverdue(result, name)
+  const overdue = explainOverdue(result, account, name)
   if (name !== 'REFUSED') return overdue
   const all = result.counts.overdue.filter((group) => group.result === name)
   const withoutRoom = overdue.reduce((left, each) => left - each.count, sumCounts(all))
@@ -140,19 +133,24 @@ function sumCounts(groups: readonly { readonly count: number }[]): number {
 }
 
 /** Attributes each overdue transaction to the first of the known causes that overlapped it. */
-function explainOverdue(result: LoadFigures, name: string): readonly Explanation[] {
-  const { unseen, elapsedMs, search, configuration } = result
+function explainOverdue(
+  result: LoadFigures,
+  { excuses, unobserved }: Account,
+  name: string,
+): readonly Explanation[] {
+  const { search, configuration } = result
   const overloads = search !== null || configuration.arrivals.process === 'saturation'
   const always = overloads ? [{ shard: null, fromMs: 0, untilMs: Infinity }] : []
-  const excuses = findExcusedDowntimes(result)
   const pauses = excuses.filter(({ cause }) => cause === 'pause')
-  const blind = unseen.map(({ shard, fromMs, untilMs }) => {
-    return { shard, fromMs, untilMs: (untilMs ?? elapsedMs) + RECOVERY_MS }
-  })
+  const blind = unobserved.map((each) => ({ ...each, untilMs: each.untilMs + RECOVERY_MS }))
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
     ['planned', 'they were in flight during the pause of a resharding', pauses],
-    ['planned', FAULT_CAUSE, excuses],
+    [
+      'planned',
+      'they were in flight while a shard had lost more validators than it tolerates',
+      excuses,
+    ],
     ['unclear', 'they were in flight while a shard was not observed', blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)
@@ -161,7 +159,12 @@ function explainOverdue(result: LoadFigures, name: string): readonly Explanation
       wasInFlight(group, times) ? 'met' : 'rest',
     )
     left = rest
-    return { kind, why, count: sumCounts(met) }
+    return {
+      kind,
+      why,
+      count: sumCounts(met),
+      ...(times === excuses && { isExcused: true as const }),
+    }
   })
 }
 
@@ -171,9 +174,9 @@ function explainOverdue(result: LoadFigures, name: string): readonly Explanation
  */
 function wasInFlight(
   { shards, scheduledMs, endedMs }: LoadFigures['counts']['overdue'][number],
-  times: readonly Omit<ExcusedDowntime, 'cause'>[],
+  times: readonly (Span & { readonly shard: number | null })[],
 ): boolean {
-  const own = shards.flatMap((shard) => selectShardDowntimes(times, shard))
+  const own = shards.flatMap((shard) => selectForShard(times, shard))
   return [...own, ...times.filter(({ shard }) => shard === null)].some(
     ({ fromMs, untilMs }) =>
       fromMs <= Math.min(endedMs, scheduledMs + RECOVERY_MS) && scheduledMs <= untilMs,

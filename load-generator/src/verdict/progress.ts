@@ -1,301 +1,227 @@
 /**
- * Judges the gaps between blocks, wherever in a run they fall. The parts of a gap for which a shard
- * has an excuse (`tolerance.ts`) do not count. A run misses the criterion by one gap above the
- * limit, by a stall that lasts until its end, or by stalls that add up to a third of it. If that
- * follows only from times in which the generator could not see a shard, the outcome is unknown.
- * A time in which blocks came and took none of the waiting transactions counts like a gap.
+ * Judges the waits of each track, wherever in a run they fall: the gaps between blocks, and the
+ * times in which blocks came and the lag rose with the clock. Their excused parts do not count. A
+ * run fails by one wait above the limit, by a stall that lasts until its end, or by stalls that add
+ * up to a third of it. The same rules are then applied as if each unobserved time had been a wait.
+ * If they fail the run only so, that time could hide a failure.
  */
-import { findLoadEndMs } from '../analysis/recovery.ts'
 import { BLOCKS_MIN } from '../analysis/steady-state.ts'
-import { unusualGapMs } from '../counting/block-intervals.ts'
 import { formatDuration } from '../common/duration.ts'
-import { formatMs } from '../result/number-text.ts'
-import type { Stage } from '../result/resharding-shape.ts'
-import { type LoadFigures, seriesLengthMs } from '../result/result.ts'
-import { chooseVerdictWording } from '../result/terms.ts'
-import type { CriterionOutcome } from '../result/verdict-shape.ts'
-import { findLowestMedianMs, listIdlePeriods } from './idle-periods.ts'
-import { coveredMs, lengthMs, type Span, subtractSpans } from './spans.ts'
 import {
-  type ExcusedDowntime,
-  selectShardDowntimes,
-  findExcusedDowntimes,
-  RECOVERY_MS,
-} from './tolerance.ts'
+  coveredMs,
+  findLongest,
+  joinSpans,
+  lengthMs,
+  overlaps,
+  subtractSpans,
+} from '../common/spans.ts'
+import { unusualGapMs } from '../counting/block-intervals.ts'
+import { formatMs } from '../result/number-text.ts'
+import { findLoadEndMs, type LoadFigures } from '../result/result.ts'
+import { isRecovering, STALL_MS, type Track, type Wait } from './account.ts'
+import { type Finding, findIf, type Judgement, rankOf, truncateSentences } from './finding.ts'
+import { type JudgedRun, prepareRun } from './judged-run.ts'
 
-/** The length above which an unusual gap between blocks is a stall; a view change takes less. */
-export const STALL_MS = 10_000
 /** The share of a run's length from which stalls fail the run. */
 const STALLED_SHARE_MAX = 1 / 3
-/**
- * The default limit on a gap between blocks: this time or this many usual block intervals,
- * whichever is more.
- */
+/** The default limit on a wait: this time or this many usual block intervals, whichever is more. */
 const GAP_MAX = { ms: 30_000, intervals: 10 }
 
-/**
- * A finding on whether a shard kept making blocks during a run. Only `missed` and `unknown` keep
- * the run from passing.
- */
-export interface ShardProgress {
-  readonly outcome: CriterionOutcome['outcome']
-  /**
-   * A finding on a shard's block progress, as a sentence; null if the result already reports the
-   * shard as unobserved.
-   */
-  readonly text: string | null
-  /** The shard's longest unexcused gap between blocks; absent if the finding is not about one. */
-  readonly gap?: Span
+/** Judges whether every shard kept making blocks, and committing transactions. */
+export function judgeProgress(run: JudgedRun): Judgement {
+  const { figures, terms } = run
+  const limit = formatLimit(figures.steadyState.blockIntervalMs ?? 0, run)
+  const expected = `no gap between blocks above ${limit}, and stalls for less than a third of the run`
+  const all = listProgressFindings(run).toSorted((a, b) => rankOf(a.gravity) - rankOf(b.gravity))
+  const gravest = all.filter(({ gravity }) => gravity === all[0]?.gravity)
+  const word = () =>
+    truncateSentences([...new Set(gravest.flatMap((each) => each.word()))], 'such shards')
+  const isMet = all.every(({ gravity }) => gravity === 'note')
+  const otherwise = isMet ? `${terms.everyShard} kept making blocks` : terms.notAllObserved
+  const findings = gravest.map((each) => ({ ...each, word }))
+  return { expected, measured: word().join('; ') || otherwise, findings }
 }
 
-/**
- * One shard during one stage of a run, with its unusually long gaps between blocks and the periods
- * that excuse them.
- */
-interface WatchedShard {
-  readonly name: string
-  readonly shard: Stage['shards'][number]
-  readonly hasBlocks: boolean
-  readonly blockIntervalMs: number
-  readonly gapMaxMs: number
-  readonly gaps: readonly Span[]
-  /** The end of the run, if the shard's last gap between blocks lasted until then. */
-  readonly openUntilMs: number | null
-  readonly excuses: readonly ExcusedDowntime[]
-  readonly unseen: readonly Span[]
+/** Whether a shard of a run has stalled in a way that fails the run. */
+export function hasStalled(run: JudgedRun): boolean {
+  return listProgressFindings(run).some(({ gravity }) => gravity === 'failed')
 }
 
-/**
- * Judges the block progress of every shard in every stage. A run without an unusual gap between
- * blocks has no finding. Pure.
- */
-export function judgeBlockProgress(figures: LoadFigures): readonly ShardProgress[] {
-  const shards = listShards(figures)
-  const loadMs = findLoadEndMs(figures)
-  const empty = listEmptyPeriods(figures, shards)
-  const findings = [
-    ...shards.flatMap((shard) => [
-      ...(shard.hasBlocks ? judgeGaps(shard) : judgeSilence(shard, figures)),
-      ...judgePace(shard),
-      ...judgeResumption(shard, loadMs),
-      ...judgeVisibility(shard, seriesLengthMs(figures)),
-    ]),
-    ...judgeEmptyPeriods(empty, figures),
-  ]
-  if (findings.some(({ outcome }) => outcome === 'missed')) return findings
-  const stalledMs = (listGaps: (shard: WatchedShard) => readonly Span[]): number =>
-    coveredMs([
-      ...empty.filter((period) => lengthMs(period) > STALL_MS),
-      ...shards.flatMap((shard) => listGaps(shard).filter((gap) => isStall(gap, shard))),
-    ])
-  const totalMs = stalledMs(listUnexcusedGaps)
-  if (totalMs === 0 || totalMs < STALLED_SHARE_MAX * loadMs) return findings
-  const outcome = stalledMs(listSeenGaps) < STALLED_SHARE_MAX * loadMs ? 'unknown' : 'missed'
-  const text = `Stalls add up to ${formatMs(totalMs)} in a load of ${formatMs(loadMs)}, and have to stay below a third of it`
-  return [{ outcome, text }, ...findings]
-}
-
-/** Describes the limits on gaps between blocks that the progress criterion sets for a run. */
-export function describeBlockGapLimit(figures: LoadFigures): string {
-  const limit = formatDuration(Math.round(chooseGapMaxMs(figures, figures)))
-  return `no gap between blocks above ${limit}, and stalls for less than a third of the run`
-}
-
-/** Names the longest gap that has no excuse, such as `with a gap of 4.10 s`; null without one. */
-export function describeLongestBlockGap(figures: LoadFigures): string | null {
-  const gap = findLongest(judgeBlockProgress(figures).flatMap((finding) => finding.gap ?? []))
-  if (gap === undefined) return null
-  const longestMs = lengthMs(gap)
-  const isCutShort = findExcusedDowntimes(figures).some(({ untilMs }) => untilMs === gap.fromMs)
+/** Names the longest wait that has no excuse, such as `with a gap of 4.10 s`; null without one. */
+export function describeLongestWait(figures: LoadFigures): string | null {
+  const run = prepareRun(figures)
+  const wait = findLongest(run.tracks.flatMap((track) => listWaits(track, run, 'seen')))
+  if (wait === undefined) return null
+  const isCutShort = run.excuses.some(({ untilMs }) => untilMs === wait.fromMs)
   const beyond = isCutShort ? ' beyond the time to recover' : ''
-  return `with a ${longestMs > STALL_MS ? 'stall' : 'gap'} of ${formatMs(longestMs)}${beyond}`
+  return `with a ${lengthMs(wait) > STALL_MS ? 'stall' : 'gap'} of ${formatMs(lengthMs(wait))}${beyond}`
 }
 
-function chooseGapMaxMs({ steadyState }: Pick<Stage, 'steadyState'>, figures: LoadFigures): number {
-  const intervalsMs = GAP_MAX.intervals * (steadyState.blockIntervalMs ?? 0)
-  return figures.configuration.criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, intervalsMs)
+function listProgressFindings(run: JudgedRun): readonly Finding[] {
+  const { resharding, unseen, counts } = run.figures
+  const isBlind = unseen.some(({ untilMs }) => untilMs === null)
+  if (resharding?.earlyEnd?.kind === 'stuck') {
+    const { reason } = resharding.earlyEnd
+    const word = () => `${reason.slice(0, 1).toUpperCase()}${reason.slice(1)}`
+    return findIf(true, isBlind ? 'unobserved' : 'failed', 'pauseStuck', word)
+  }
+  const findings = run.tracks.flatMap((track) => judgeTrack(track, run))
+  if (findings.some(({ gravity }) => gravity === 'failed')) return findings
+  return [
+    ...judgeStalledShare(run),
+    ...findings,
+    ...findIf(isBlind && counts.unobserved > 0, 'unobserved', 'outOfSight'),
+  ]
 }
 
-function listShards(figures: LoadFigures): readonly WatchedShard[] {
-  const { resharding } = figures
-  const excuses = findExcusedDowntimes(figures)
-  const stages = resharding?.stages ?? [figures]
-  return stages.flatMap((stage, index) => {
-    const suffix = stages.length > 1 ? ` of stage ${index + 1}` : ''
-    const hasDrained = resharding?.pauses.some(
-      (pause) => pause.stage === index && pause.drainedMs !== null,
-    )
-    const gapsByShard = Map.groupBy(stage.blockGaps ?? [], ({ shard }) => shard)
-    return stage.shards.map((shard): WatchedShard => {
-      const gaps = gapsByShard.get(shard.shard) ?? []
-      return {
-        name: `${chooseVerdictWording(figures).shard(shard.shard)}${suffix}`,
-        shard,
-        hasBlocks: hasDrained === true || shard.heightLast > shard.heightFirst,
-        blockIntervalMs: stage.steadyState.blockIntervalMs ?? 0,
-        gapMaxMs: chooseGapMaxMs(stage, figures),
-        gaps,
-        openUntilMs: gaps.find(({ isOpen }) => isOpen)?.untilMs ?? null,
-        excuses: selectShardDowntimes(excuses, shard.shard),
-        unseen: figures.unseen
-          .filter((each) => each.shard === shard.shard)
-          .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? seriesLengthMs(figures) })),
-      }
+/** The waits that were `seen`, or that are `possible` if every unobserved time was one. */
+type Sight = 'seen' | 'possible'
+
+/** Lists the notable parts of a track's waits that have no excuse. */
+function listWaits(track: Track, run: JudgedRun, which: Sight): readonly Wait[] {
+  const { waits, excuses, unobserved, blockMs, shard } = track
+  const possible = joinSpans([...waits, ...unobserved]).map((span): Wait => {
+    return { kind: 'noBlock', ...waits.findLast((wait) => overlaps(wait, span)), ...span }
+  })
+  const shortestMs = Math.min(unusualGapMs(blockMs), chooseLimitMs(blockMs, run))
+  return subtractSpans(
+    // The network is unobserved when a shard is, whose track tells that.
+    which === 'seen' || shard === null ? subtractSpans(waits, unobserved) : possible,
+    excuses,
+  ).filter((wait) => lengthMs(wait) >= shortestMs)
+}
+
+function chooseLimitMs(blockMs: number, { criteria }: JudgedRun): number {
+  return criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, GAP_MAX.intervals * blockMs)
+}
+
+function formatLimit(blockMs: number, run: JudgedRun): string {
+  return formatDuration(Math.round(chooseLimitMs(blockMs, run)))
+}
+
+function isStall(wait: Wait, { blockMs }: Track): boolean {
+  return lengthMs(wait) > Math.max(STALL_MS, unusualGapMs(blockMs))
+}
+
+function judgeTrack(track: Track, run: JudgedRun): readonly Finding[] {
+  const count = judgeBlockCount(track, run)
+  // The waits of a shard without any block add nothing to that.
+  if (count.some(({ code }) => code !== 'slowBlocks')) return count
+  const seen = listWaits(track, run, 'seen')
+  const longest = findLongest(seen)
+  const others = seen.length > 1 ? `, the longest of ${seen.length} such gaps` : ''
+  return [
+    ...count,
+    ...findMiss('seen', track, run),
+    ...findMiss('possible', track, run),
+    ...judgeLastWait(seen, track, run),
+    ...(longest === undefined
+      ? noteExcusedWait(track, run)
+      : findIf(true, 'note', longest.kind, () => `${describeWait(longest, track, run)}${others}`)),
+  ]
+}
+
+/** Finds the wait that fails a run by itself, or would if all of it had been seen. */
+function findMiss(which: Sight, track: Track, run: JudgedRun): readonly Finding[] {
+  const waits = listWaits(track, run, which)
+  const gravity = which === 'seen' ? 'failed' : 'unobserved'
+  const doubt = which === 'seen' ? '' : ' if it stood still while it was not observed'
+  const open = track.waits.find(({ isOpen }) => isOpen)
+  if (open && waits.some((wait) => wait.untilMs >= open.untilMs && isStall(wait, track)))
+    return findIf(true, gravity, 'stopped', () => {
+      return `${nameOf(track, run)} confirmed no block from ${formatMs(open.fromMs)} on${doubt}`
     })
+  const longest = findLongest(waits)
+  if (longest === undefined) return []
+  return findIf(lengthMs(longest) > chooseLimitMs(track.blockMs, run), gravity, 'stalled', () => {
+    return `${describeWait(longest, track, run)}${doubt}, and criteria.blockGapMax allows ${formatLimit(track.blockMs, run)}`
   })
 }
 
-function listUnexcusedGaps({
-  gaps,
-  excuses,
-  blockIntervalMs,
-  gapMaxMs,
-}: WatchedShard): readonly Span[] {
-  const shortestMs = Math.min(unusualGapMs(blockIntervalMs), gapMaxMs)
-  return subtractSpans(gaps, excuses).filter((gap) => lengthMs(gap) >= shortestMs)
+function judgeStalledShare(run: JudgedRun): readonly Finding[] {
+  const loadMs = findLoadEndMs(run.figures)
+  const stalledMs = (which: Sight): number =>
+    coveredMs(
+      run.tracks.flatMap((track) =>
+        listWaits(track, run, which).filter((wait) => isStall(wait, track)),
+      ),
+    )
+  const totalMs = stalledMs('possible')
+  const gravity = stalledMs('seen') < STALLED_SHARE_MAX * loadMs ? 'unobserved' : 'failed'
+  const what = gravity === 'failed' ? 'Stalls' : 'Stalls and unobserved times'
+  return findIf(totalMs > 0 && totalMs >= STALLED_SHARE_MAX * loadMs, gravity, 'stalls', () => {
+    return `${what} add up to ${formatMs(totalMs)} in a load of ${formatMs(loadMs)}, and have to stay below a third of it`
+  })
 }
 
-function listSeenGaps(shard: WatchedShard): readonly Span[] {
-  return subtractSpans(listUnexcusedGaps(shard), shard.unseen)
-}
-
-function isStall(gap: Span, { blockIntervalMs }: WatchedShard): boolean {
-  return lengthMs(gap) > Math.max(STALL_MS, unusualGapMs(blockIntervalMs))
-}
-
-function findLongest(gaps: readonly Span[]): Span | undefined {
-  return gaps.toSorted((a, b) => lengthMs(b) - lengthMs(a))[0]
-}
-
-/**
- * Lists the unusually long periods without a commit that are more than a gap between blocks, and
- * that no excuse or lack of sight explains. A gap within one does not divide it.
- */
-function listEmptyPeriods(figures: LoadFigures, shards: readonly WatchedShard[]): readonly Span[] {
-  const blockMs = figures.steadyState.blockIntervalMs ?? 0
-  const shortestMs = unusualGapMs(findLowestMedianMs(figures.series) + blockMs)
-  const gaps = shards.flatMap((shard) => shard.gaps)
-  const explained = shards.flatMap(({ excuses, unseen }) => [...excuses, ...unseen])
-  return subtractSpans(listIdlePeriods(figures, shortestMs), explained).filter(
-    (period) =>
-      lengthMs(period) >= shortestMs &&
-      coveredMs(subtractSpans([period], gaps)) >= unusualGapMs(blockMs),
+/** Judges a shard that made no block in its stage, or too few to tell slow blocks from stalls. */
+function judgeBlockCount(track: Track, run: JudgedRun): readonly Finding[] {
+  const { unseen, counts, resharding } = run.figures
+  const shard = track.stage.shards.find((each) => each.shard === track.shard)
+  if (shard === undefined) return []
+  const blocks = shard.heightLast - shard.heightFirst
+  const name = nameOf(track, run)
+  const hasDrained = resharding?.pauses.some(
+    ({ stage, drainedMs }) => run.stages[stage] === track.stage && drainedMs !== null,
   )
-}
-
-function judgeEmptyPeriods(
-  periods: readonly Span[],
-  figures: LoadFigures,
-): readonly ShardProgress[] {
-  const gap = findLongest(periods)
-  if (gap === undefined) return []
-  const { network } = chooseVerdictWording(figures)
-  const text = `The ${network} made blocks, but left its transactions waiting for ${formatMs(lengthMs(gap))} from ${formatMs(gap.fromMs)}`
-  const gapMaxMs = chooseGapMaxMs(figures, figures)
-  if (lengthMs(gap) <= gapMaxMs) return [{ outcome: 'met', text, gap }]
-  const limit = formatDuration(Math.round(gapMaxMs))
-  return [{ outcome: 'missed', text: `${text}, and criteria.blockGapMax allows ${limit}`, gap }]
-}
-
-function judgeGaps(shard: WatchedShard): readonly ShardProgress[] {
-  const gaps = listUnexcusedGaps(shard)
-  const gap = findLongest(gaps)
-  if (gap === undefined) return describeExcusedGap(shard)
-  const seenMiss = describeMiss(listSeenGaps(shard), shard)
-  if (seenMiss !== null) return [{ outcome: 'missed', text: seenMiss, gap }]
-  const miss = describeMiss(gaps, shard)
-  if (miss !== null)
-    return [{ outcome: 'unknown', text: `${miss}, but was not always observed`, gap }]
-  const others = gaps.length > 1 ? `, the longest of ${gaps.length} such gaps` : ''
-  return [{ outcome: 'met', text: `${describeGap(gap, shard)}${others}`, gap }]
-}
-
-/** Describes the gap between a shard's blocks that fails a run; null if none of `gaps` does. */
-function describeMiss(gaps: readonly Span[], shard: WatchedShard): string | null {
-  const open = gaps.find(({ untilMs }) => untilMs === shard.openUntilMs)
-  if (open !== undefined && isStall(open, shard)) {
-    const fromMs = shard.gaps.at(-1)?.fromMs ?? open.fromMs
-    return `${shard.name} confirmed no block from ${formatMs(fromMs)} on`
-  }
-  const longest = findLongest(gaps)
-  if (longest === undefined || lengthMs(longest) <= shard.gapMaxMs) return null
-  const limit = formatDuration(Math.round(shard.gapMaxMs))
-  return `${describeGap(longest, shard)}, and criteria.blockGapMax allows ${limit}`
-}
-
-function describeGap(gap: Span, { name }: WatchedShard): string {
-  const from = gap.fromMs < 1_000 ? 'the start' : formatMs(gap.fromMs)
-  return `${name} confirmed no block for ${formatMs(lengthMs(gap))} from ${from}`
-}
-
-/**
- * Returns the verdict's note on a gap between blocks that a fault excuses. The pause of a
- * resharding has a note of its own.
- */
-function describeExcusedGap(shard: WatchedShard): readonly ShardProgress[] {
-  const pauses = shard.excuses.filter(({ cause }) => cause === 'pause')
-  const gap = findLongest(subtractSpans(shard.gaps, pauses))
-  if (gap === undefined || lengthMs(gap) < unusualGapMs(shard.blockIntervalMs)) return []
-  const isAfter = shard.excuses.every(({ untilMs }) => gap.fromMs >= untilMs - RECOVERY_MS)
-  const when = isAfter ? 'soon after' : 'when'
-  const text = `${describeGap(gap, shard)}, ${when} more validators were away than it tolerates`
-  return [{ outcome: 'met', text }]
-}
-
-/** Returns the finding on the progress of a shard that made no block at all in a run. */
-function judgeSilence(
-  { name, shard }: WatchedShard,
-  figures: LoadFigures,
-): readonly ShardProgress[] {
-  const { unseen, counts } = figures
+  if (blocks > 0 || hasDrained)
+    return findIf(
+      blocks < BLOCKS_MIN && track.blockMs > STALL_MS,
+      'unobserved',
+      'slowBlocks',
+      () => {
+        return `${name} made blocks ${formatMs(track.blockMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
+      },
+    )
   if (unseen.some((each) => each.shard === shard.shard && each.untilMs === null))
-    return [{ outcome: 'unknown', text: null }]
+    return findIf(true, 'unobserved', 'outOfSight')
   // An idle shard may wait longer for its next block than a run lasts.
   if (shard.sent === 0)
-    return [{ outcome: 'unknown', text: `${name} got no load and made no block` }]
-  if (counts.unobserved > 0 && counts.lost === 0)
-    return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
-  return [{ outcome: 'missed', text: `${name} made no block` }]
+    return findIf(true, 'unobserved', 'idle', () => `${name} got no load and made no block`)
+  if (counts.unobserved > 0 && counts.lost === 0) {
+    const word = () => `${name} had made no block when the run was cut short`
+    return findIf(true, 'unobserved', 'cutShort', word)
+  }
+  return findIf(true, 'failed', 'silent', () => `${name} made no block`)
 }
 
 /**
- * Returns an `unknown` finding on a shard's progress if it has too few blocks to tell a long block
- * interval from stalls.
+ * Judges a wait that outlasts the load, so that no recovery under load was seen. That leaves a
+ * doubt if it is a stall, or follows an outage.
  */
-function judgePace({ name, shard, blockIntervalMs }: WatchedShard): readonly ShardProgress[] {
-  const blocks = shard.heightLast - shard.heightFirst
-  if (blockIntervalMs <= STALL_MS || blocks === 0 || blocks >= BLOCKS_MIN) return []
-  const text = `${name} made blocks ${formatMs(blockIntervalMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
-  return [{ outcome: 'unknown', text }]
+function judgeLastWait(waits: readonly Wait[], track: Track, run: JudgedRun): readonly Finding[] {
+  const loadMs = findLoadEndMs(run.figures)
+  const last = waits.find(({ fromMs, untilMs }) => fromMs < loadMs && untilMs >= loadMs)
+  if (last === undefined) return []
+  if (isRecovering(track, loadMs))
+    return findIf(true, 'undecided', 'slowRecovery', () => {
+      return `${nameOf(track, run)} still made blocks ${formatMs(lengthMs(last))} apart when the load ended. Let the load go on for longer after the fault, to tell whether it recovers`
+    })
+  return findIf(isStall(last, track), 'undecided', 'stalledAtEnd', () => {
+    return `${describeWait(last, track, run)}, until after the load. Let the load go on for longer, to tell whether it recovers`
+  })
 }
 
-/**
- * Returns an `unknown` finding on a shard's progress if its blocks had resumed after an outage, and
- * were still far apart when the load ended within the time to recover.
- */
-function judgeResumption(shard: WatchedShard, loadMs: number): readonly ShardProgress[] {
-  const outages = shard.excuses.filter(({ cause }) => cause !== 'pause')
-  const excusedMs = Math.max(...outages.map(({ untilMs }) => untilMs))
-  const slow = shard.gaps.filter(
-    (gap) =>
-      gap.fromMs >= excusedMs - RECOVERY_MS &&
-      gap.fromMs < loadMs &&
-      lengthMs(gap) >= unusualGapMs(shard.blockIntervalMs),
-  )
-  const last = slow.at(-1)
-  if (last === undefined || slow.length < 2 || Math.min(excusedMs, last.untilMs) < loadMs) return []
-  const text = `${shard.name} still made blocks ${formatMs(lengthMs(last))} apart when the load ended. Let the load go on for longer after the fault, to tell whether it recovers`
-  return [{ outcome: 'unknown', text }]
+/** Notes the longest gap of an outage. The pause of a resharding has a note of its own. */
+function noteExcusedWait(track: Track, run: JudgedRun): readonly Finding[] {
+  const outages = track.excuses.filter(({ cause }) => cause !== 'pause')
+  const wait = findLongest(track.waits.filter((each) => outages.some((of) => overlaps(each, of))))
+  if (wait === undefined || lengthMs(wait) < unusualGapMs(track.blockMs)) return []
+  return findIf(true, 'note', 'excused', () => {
+    return `${describeWait(wait, track, run)}, when more validators were away than it tolerates`
+  })
 }
 
-/**
- * Returns an `unknown` finding on a shard's progress if the generator could not observe it for most
- * of the run.
- */
-function judgeVisibility(
-  { unseen, excuses }: WatchedShard,
-  runMs: number,
-): readonly ShardProgress[] {
-  const isMostlyUnseen = coveredMs(subtractSpans(unseen, excuses)) > runMs / 2
-  return isMostlyUnseen ? [{ outcome: 'unknown', text: null }] : []
+function nameOf({ stage, shard }: Track, { stages, terms }: JudgedRun): string {
+  const name = shard === null ? `The ${terms.network}` : terms.shard(shard)
+  return stages.length > 1 ? `${name} of stage ${stages.indexOf(stage) + 1}` : name
+}
+
+function describeWait(wait: Wait, track: Track, run: JudgedRun): string {
+  const from = wait.fromMs < 1_000 ? 'the start' : formatMs(wait.fromMs)
+  const what =
+    wait.kind === 'noBlock'
+      ? 'confirmed no block'
+      : 'made blocks, but left its transactions waiting'
+  return `${nameOf(track, run)} ${what} for ${formatMs(lengthMs(wait))} from ${from}`
 }

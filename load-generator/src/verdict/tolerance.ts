@@ -2,58 +2,47 @@
  * Finds the periods in which a shard is not expected to work. A BFT shard promises progress while
  * at most f of its validators are away, so a fault that is merely nearby excuses nothing. A shard
  * is beyond its tolerance while more than f distinct validators are stopped or cut off at the same
- * moment by the run's own faults and upgrades, or while a resharding pauses it. That time and
- * `RECOVERY_MS` after it are an excuse: for gaps between blocks (`progress.ts`), overdue
- * transactions (`failures.ts`) and a low rate (`carried.ts`). Nothing else is. Where a chain
+ * moment by the run's own faults and upgrades, or while a resharding pauses it. Where a chain
  * reports its voting powers, a third of the power takes the place of f + 1 validators.
+ * `account.ts` turns these outages into excuses.
  *
  * Evictions can also take a shard beyond its tolerance. The chain is not to blame then either, but
  * the run is not the one that was specified.
  */
 import { shardOfChain } from '@shardnet/protocol/evm'
 import type { RunEvent } from '../result/event-shape.ts'
-import type { LoadFigures } from '../result/result.ts'
-import { type Span, subtractSpans } from './spans.ts'
+import { listStages, type LoadFigures } from '../result/result.ts'
+import { type Span, subtractSpans } from '../common/spans.ts'
 
-/** The time in which a shard may catch up after it was beyond its tolerance. */
-export const RECOVERY_MS = 30_000
-
-/**
- * A period in which a shard is not expected to work: the time that it was beyond its fault
- * tolerance or paused, plus its time to recover.
- */
-export interface ExcusedDowntime extends Span {
+/** A period in which a shard was beyond its tolerance, or paused. */
+export interface Outage extends Span {
   readonly cause: 'fault' | 'eviction' | 'pause'
-  /**
-   * The shard whose downtime is excused, by its index in the run's figures; null for all shards.
-   */
+  /** The shard, by its index in the run's figures; null for all shards. */
   readonly shard: number | null
 }
 
 /** Finds the periods in which a run's shards are not expected to work, from its events. Pure. */
-export function findExcusedDowntimes(figures: LoadFigures): readonly ExcusedDowntime[] {
+export function findOutages(figures: LoadFigures): readonly Outage[] {
   const stops = figures.events.filter(({ stopped }) => stopped !== undefined)
   const planned = stops.filter(({ kind }) => kind !== 'eviction')
-  const byFaults = findOutages(figures, planned, 'fault')
+  const byFaults = findStoppages(figures, planned, 'fault')
   const withEvictions =
-    planned.length === stops.length ? [] : findOutages(figures, stops, 'eviction')
+    planned.length === stops.length ? [] : findStoppages(figures, stops, 'eviction')
   const byEvictions = withEvictions.filter(
-    (outage) => subtractSpans([outage], selectShardDowntimes(byFaults, outage.shard)).length > 0,
+    (outage) => subtractSpans([outage], selectForShard(byFaults, outage.shard)).length > 0,
   )
-  const pauses = listPauseSpans(figures).map(({ fromMs, untilMs }): ExcusedDowntime => {
-    return { cause: 'pause', shard: null, fromMs, untilMs: untilMs + RECOVERY_MS }
+  const pauses = listPauseSpans(figures).map((span): Outage => {
+    return { cause: 'pause', shard: null, ...span }
   })
   return [...pauses, ...byFaults, ...byEvictions]
 }
 
-/**
- * Selects the excused downtimes that apply to a shard; all of them if the shard is unknown (null).
- */
-export function selectShardDowntimes<Each extends Pick<ExcusedDowntime, 'shard'>>(
-  excuses: readonly Each[],
+/** Selects the periods that concern a shard; all of them for the whole network (null). */
+export function selectForShard<Each extends Pick<Outage, 'shard'>>(
+  periods: readonly Each[],
   shard: number | null,
 ): readonly Each[] {
-  return excuses.filter((excuse) => shard === null || (excuse.shard ?? shard) === shard)
+  return periods.filter((each) => shard === null || (each.shard ?? shard) === shard)
 }
 
 /**
@@ -95,26 +84,32 @@ export function findVotingPowers(
  * Finds the periods in which the given events, such as faults, keep more than f validators of a
  * shard down at once.
  */
-function findOutages(
+function findStoppages(
   figures: LoadFigures,
   stops: readonly RunEvent[],
-  cause: ExcusedDowntime['cause'],
-): readonly ExcusedDowntime[] {
-  const isMixed = hasMixedSeats(figures)
-  // The number of validators that are away rises only at the start of an event.
-  return [...new Set(stops.map(({ atMs }) => atMs))].flatMap((fromMs) => {
-    const stage = figures.resharding?.stages.findLast((each) => each.fromMs <= fromMs)
-    const { validatorsPerShard: size } = stage ?? figures.configuration
-    const { total, absent, weigh } = findVotingPowers(figures, fromMs, size)
-    const returns = findReturns(stops, fromMs)
-    const byShard = Map.groupBy(returns, ([id]) => (isMixed ? null : Number.parseInt(id)))
-    return [...byShard].flatMap(([shard, away]) => {
+  cause: Outage['cause'],
+): readonly Outage[] {
+  if (stops.length === 0) return []
+  // The number of validators that are away rises only with an event, or with a change of seats.
+  const startsMs = [...stops, ...(figures.seats ?? [])].map(({ atMs }) => atMs)
+  return [...new Set(startsMs)].flatMap((fromMs) => {
+    const stage = listStages(figures).findLast((each) => each.fromMs <= fromMs)
+    const { total, absent, weigh } = findVotingPowers(
+      figures,
+      fromMs,
+      stage?.validatorsPerShard ?? 0,
+    )
+    const findShards = locateValidators(figures, { fromMs: stage?.fromMs ?? 0, untilMs: fromMs })
+    const seated = [...findReturns(stops, fromMs)].flatMap(([id, untilMs]) =>
+      findShards(id).map((shard) => [id, untilMs, shard] as const),
+    )
+    return [...Map.groupBy(seated, ([, , shard]) => shard)].flatMap(([shard, away]) => {
       // The outage ends with the return that leaves less than a third away.
       let weight = absent
       const [, endMs] =
         away.sort(([, a], [, b]) => b - a).find(([id]) => 3 * (weight += weigh(id)) >= total) ?? []
       if (endMs === undefined) return []
-      const outage = { cause, fromMs, untilMs: endMs + RECOVERY_MS }
+      const outage = { cause, fromMs, untilMs: endMs }
       return listLoadedParts(figures, shard).map((part) => ({ ...outage, shard: part }))
     })
   })
@@ -130,8 +125,24 @@ function findReturns(stops: readonly RunEvent[], nowMs: number): ReadonlyMap<str
   return returns
 }
 
-/** Whether a validator's id does not tell its shard, because seats are drawn at random. */
-function hasMixedSeats({ configuration }: LoadFigures): boolean {
+/**
+ * Returns a function that finds the shards in which a validator has a seat at the end of a span of
+ * its stage. It gives null if seats are drawn at random and the generator did not see them.
+ */
+function locateValidators(figures: LoadFigures, { fromMs, untilMs }: Span) {
+  if (figures.seats === undefined && hasDrawnSeats(figures)) return () => [null]
+  const changes = (figures.seats ?? []).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
+  const holders = new Map(
+    changes.map(({ shard, seat, validator }) => [`${shard}/${seat}`, validator]),
+  )
+  const taken = Map.groupBy(holders.keys(), (seat) => holders.get(seat))
+  return (id: string): (number | null)[] =>
+    [...(holders.has(id) ? [] : [id]), ...(taken.get(id) ?? [])].map((seat) =>
+      Number.parseInt(seat),
+    )
+}
+
+function hasDrawnSeats({ configuration }: LoadFigures): boolean {
   return configuration.facts.some(
     ({ name, value }) =>
       (name === 'reconfigureEveryMs' && value !== '0') ||

@@ -14,28 +14,34 @@ import {
 } from '../../src/engine/driver.ts'
 import { type EngineOptions, runOpenLoop } from '../../src/engine/run.ts'
 import { resolveCriteria, CriteriaSpec } from '../../src/analysis/criteria.ts'
+import { DISPLACED } from '../../src/counting/final-status.ts'
 import type { LoadFigures } from '../../src/result/result.ts'
 import type { Phase } from '../../src/workload/arrivals/arrivals.ts'
 
 /** Transactions per second for which the blocks of a shard have room by default. */
 export const CAPACITY = 200
 
+/** The sum of the planted jumps of the wall clock. */
+let wallShiftMs = 0
+
 /** Lets the engine's timers pass at once, on clocks that advance by as much. */
 export function useSimulatedTime(t: TestContext): void {
   let nowMs = 0
-  const real = { setTimeout, dateNow: Date.now }
+  const real = { setTimeout, setInterval, dateNow: Date.now }
   // Not with `t.mock`, which would remember millions of calls.
   performance.now = () => nowMs
-  Date.now = () => 1_800_000_000_000 + nowMs
+  Date.now = () => 1_800_000_000_000 + nowMs + wallShiftMs
   const skip = (then: () => void, ms: number): void => {
     nowMs += ms
     then()
   }
-  Object.assign(globalThis, { setTimeout: skip })
+  // Only the readings of metrics repeat, and these chains have none.
+  Object.assign(globalThis, { setTimeout: skip, setInterval: () => undefined })
   t.after(() => {
     Reflect.deleteProperty(performance, 'now')
     Date.now = real.dateNow
     globalThis.setTimeout = real.setTimeout
+    globalThis.setInterval = real.setInterval
   })
 }
 
@@ -63,11 +69,18 @@ export interface IdealChain {
   readonly stalls?: readonly Planted[]
   /** Times with another capacity. */
   readonly slowdowns?: readonly (Planted & { readonly capacity: number })[]
-  /** Times whose transactions expire after five seconds, get no answer, or are refused. */
-  readonly drops?: readonly (Planted & { readonly kind: 'expired' | 'lost' | 'refused' })[]
+  /** Times whose transactions expire after five seconds, are lost, refused or displaced. */
+  readonly drops?: readonly (Planted & { readonly kind: Exclude<End, 'committed'> })[]
+  /** A time in which the generator does not run, while the chain goes on. */
+  readonly suspension?: Planted
+  readonly clockJump?: { readonly atMs: number; readonly byMs: number }
+  /** The pause of a resharding, which lasts at least until nothing is in flight. */
+  readonly pause?: Planted
   /** Gets the exact times of each commit. */
   readonly onCommit?: (scheduledMs: number, latencyMs: number) => void
 }
+
+type End = 'committed' | 'expired' | 'lost' | 'refused' | 'displaced'
 
 interface Transaction {
   readonly scheduledMs: number
@@ -109,6 +122,7 @@ class IdealDriver implements Driver {
   readonly #random: Random
   readonly #expiring: Transaction[] = []
   readonly #open = new Set<Transaction>()
+  readonly #done = new Set<'suspension' | 'clockJump' | 'pause' | 'resumption'>()
 
   constructor(chain: IdealChain, context: DriverContext) {
     this.#chain = chain
@@ -127,6 +141,7 @@ class IdealDriver implements Driver {
   send(due: DueArrivals): boolean {
     const { clock } = this.#context
     this.#makeBlocks()
+    if (this.#isPaused()) return true
     for (let ms = due.take(clock.nowMs()); ms !== NOTHING_DUE; ms = due.take(clock.nowMs()))
       this.#submit(ms)
     return true
@@ -135,6 +150,11 @@ class IdealDriver implements Driver {
   sweep(): void {
     for (const each of takeReady(this.#expiring, this.#context.clock.nowMs()))
       this.#finish(each, 'expired')
+    const { suspension, clockJump } = this.#chain
+    if (clockJump && this.#isDue('clockJump', clockJump.atMs)) wallShiftMs += clockJump.byMs
+    // In simulated time, a timer moves the clock at once.
+    if (suspension && this.#isDue('suspension', suspension.fromMs))
+      setTimeout(() => undefined, suspension.untilMs - suspension.fromMs)
   }
 
   drain(): boolean {
@@ -165,6 +185,25 @@ class IdealDriver implements Driver {
 
   async close(): Promise<void> {}
 
+  /** Whether something that happens once is due now. */
+  #isDue(what: 'suspension' | 'clockJump' | 'pause' | 'resumption', atMs: number): boolean {
+    if (this.#done.has(what) || this.#context.clock.nowMs() < atMs) return false
+    this.#done.add(what)
+    return true
+  }
+
+  #isPaused(): boolean {
+    const { pause, seed, shards } = this.#chain
+    const { changes } = this.#context
+    if (pause === undefined) return false
+    if (this.#isDue('pause', pause.fromMs)) changes.onPause()
+    if (this.#open.size === 0 && this.#isDue('resumption', pause.untilMs)) {
+      changes.onDrained(this.heights())
+      changes.onResume({ network: idealOptions(seed, shards).network, targets: [] })
+    }
+    return this.#done.has('pause') && !this.#done.has('resumption')
+  }
+
   #submit(scheduledMs: number): void {
     const { tally, clock } = this.#context
     const { burst, crossShare = 0, delayMs, drops } = this.#chain
@@ -180,7 +219,7 @@ class IdealDriver implements Driver {
     this.#open.add(transaction)
     const drop = findPlanted(drops, payerShard, scheduledMs)
     if (drop === undefined) this.#shards[payerShard]?.debits.push(transaction)
-    if (drop?.kind === 'refused') this.#finish(transaction, 'refused')
+    if (drop?.kind === 'refused' || drop?.kind === 'displaced') this.#finish(transaction, drop.kind)
     if (drop?.kind !== 'expired') return
     transaction.readyMs = scheduledMs + EXPIRY_MS
     this.#expiring.push(transaction)
@@ -212,12 +251,16 @@ class IdealDriver implements Driver {
     }
   }
 
-  #finish(transaction: Transaction, kind: 'committed' | 'expired' | 'lost' | 'refused'): void {
+  #finish(transaction: Transaction, kind: End): void {
     const { scheduledMs, payerShard, payeeShard } = transaction
     const nowMs = this.#context.clock.nowMs()
     const crossShard = payerShard !== payeeShard
     this.#open.delete(transaction)
-    const status = kind === 'refused' ? { kind, code: 'NO' } : { kind }
+    const refused = kind === 'refused' ? { kind, code: 'NO' } : undefined
+    const status =
+      kind === 'refused' || kind === 'displaced'
+        ? (refused ?? ({ kind: 'failed', code: DISPLACED } as const))
+        : { kind }
     const completion = { status, payerShard, payeeShard, crossShard, scheduledMs, nowMs }
     this.#context.tally.onFinalStatus(completion)
     if (kind === 'committed') this.#chain.onCommit?.(scheduledMs, nowMs - scheduledMs)

@@ -11,6 +11,7 @@ import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
+import { listVerdictCaveats } from '../../src/verdict/caveats.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 import { exampleFigures } from '../example-result.ts'
 
@@ -109,7 +110,8 @@ test('a run that a limit shaped, or that overloaded the chain, does not pass', (
   const verdictWith = (chain: ChainResult, share: number) => {
     const base = exampleFigures()
     const offered = base.series.offered.map((count) => Math.round(count / share))
-    const run = { ...base, chain, series: { ...base.series, offered } }
+    const backlog = offered.map((count, second) => (1 - share) * count * (second + 0.5))
+    const run = { ...base, chain, series: { ...base.series, offered, backlog } }
     return judgeRun({ ...run, bottleneck: findChainBottleneck(run, chain) }).verdict
   }
   const limit = { endpoint: 'http://a', words: 'slow down', sends: 597, reads: 0, waitedMs: 0 }
@@ -172,4 +174,26 @@ test('a node of another chain in place of a validator is bad input that names --
   assert.ok(found.kind === 'problems')
   assert.match(found.problems.join(), /--chain evm/)
   assert.doesNotMatch(found.problems.join(), /secret/)
+})
+
+test('finality that stops fails a run, and one that is too short to tell says so', () => {
+  /** Judges a chain at block 1,000 whose final block was `behind` it at the start. */
+  const judge = (blockMs: number, behind: number, rise: number, longestPauseMs: number) => {
+    const base = exampleFigures()
+    const heightFirst = 1_000 - behind
+    const finalized = { heightFirst, heightLast: heightFirst + rise, head: 0, longestPauseMs }
+    const result = judgeRun({
+      ...base,
+      chain: { ...chainWith(40), finalized },
+      shards: base.shards.map((shard) => ({ ...shard, heightFirst: 1_000, heightLast: 2_000 })),
+      steadyState: { ...base.steadyState, blockIntervalMs: blockMs },
+    })
+    const isUnchecked = listVerdictCaveats(result).includes('finality not checked')
+    return [result.verdict.kind, isUnchecked]
+  }
+  assert.deepEqual(judge(250, 4, 8, 43_000), ['failed', false])
+  assert.deepEqual(judge(250, 4, 160, 1_000), ['passed', false])
+  assert.deepEqual(judge(250, 1_000, 0, 45_000), ['failed', false], 'it never finalized')
+  assert.deepEqual(judge(2_000, 600, 192, 384_000), ['passed', false], 'a rollup')
+  assert.deepEqual(judge(2_000, 80, 0, 60_000), ['passed', true])
 })

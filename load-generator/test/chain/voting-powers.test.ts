@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { LoadFigures } from '../../src/result/result.ts'
-import { findExcusedDowntimes } from '../../src/verdict/tolerance.ts'
+import { findOutages } from '../../src/verdict/tolerance.ts'
 import { exampleFigures } from '../example-result.ts'
 
 /** Whether stopping these validators at second 10 is an excuse. The powers hold from second 5. */
@@ -14,7 +14,7 @@ function isExcused(powers: number[], stopped: readonly number[], absent = 0): bo
   const chain = { program: { votingPowers } } as NonNullable<LoadFigures['chain']>
   const ids = stopped.map((validator) => `0/${validator}`)
   const fault = { kind: 'fault' as const, atMs: 10_000, untilMs: 20_000, text: '', stopped: ids }
-  return findExcusedDowntimes(exampleFigures({ chain, events: [fault] })).length > 0
+  return findOutages(exampleFigures({ chain, events: [fault] })).length > 0
 }
 
 test('a fault is an excuse if it leaves no more than two thirds of the voting power', () => {

@@ -191,7 +191,7 @@ test('a shard for which nothing waits has no gap', async (t) => {
   assert.deepEqual(result.blockGaps, [])
 })
 
-test('an excuse ends 30 s after its fault', async (t) => {
+test('a shard that does not resume is excused for 10 s after its fault', async (t) => {
   useSimulatedTime(t)
   const changes = {
     schedule: [{ rate: 20, forMs: 150_000 }],
@@ -199,7 +199,7 @@ test('an excuse ends 30 s after its fault', async (t) => {
   }
   assertVerdict(await run({ stalls: [{ fromMs: 5_000, untilMs: 39_000 }] }, changes), 'passed')
   const late = await run({ stalls: [{ fromMs: 5_000, untilMs: 75_000 }] }, changes)
-  assertVerdict(late, 'failed', /no block for 35\.\d s from 40\.0 s/)
+  assertVerdict(late, 'failed', /no block for 55\.\d s from 20\.0 s/)
 })
 
 test('a crash fails a run, an eviction is named, and evictions beyond f make it invalid', async (t) => {
@@ -222,7 +222,7 @@ test('a run that commits less than 80 % is overloaded without any criterion', as
   assertVerdict(overloaded, 'overloaded', /committed only 2\d[.\d]* % of what was offered/)
   assert.equal(verdictExitCode(overloaded.verdict), 3)
   assertVerdict(await runAt(460, 30_000), 'overloaded')
-  assertVerdict(await runAt(500, 30_000), 'passed', /Note: .*the backlog grows/)
+  assertVerdict(await runAt(500, 30_000), 'notSteady', /the backlog grows by 1\d/)
   const slow = { capacity: 450, delayMs: () => 3_000 }
   assertVerdict(await run(slow, { schedule: [{ rate: 600, forMs: 10_000 }] }), 'overloaded')
   const brief = await run({ delayMs: () => 4_000 }, { schedule: [{ rate: 50, forMs: 8_000 }] })
@@ -401,4 +401,85 @@ test('a shorter gap at the end of the load does not hide the longest gap of a fa
   ]
   const { events } = await run({ stalls }, { events: [stop(['0/1'], 45_000, 52_000)] })
   assert.equal(Math.round((events[0]?.effect?.blockGapMs ?? 0) / 1_000), 8)
+})
+
+test('a suspension decides a run unless it is a hiccup, and is named as the cause', async (t) => {
+  useSimulatedTime(t)
+  const suspend = (forMs: number, changes = {}) =>
+    run({ suspension: { fromMs: 20_000, untilMs: 20_000 + forMs } }, changes)
+  for (const forMs of [5_000, 35_000, 90_000])
+    assertVerdict(await suspend(forMs), 'generatorLimited', /^The load generator did not run for/)
+  assertVerdict(await suspend(1_300), 'passed', /Note: The load generator did not run for 1\.3/)
+  assertVerdict(
+    await suspend(1_300, { criteria: { blockGapMax: '1s' } }),
+    'undecided',
+    /if it stood still/,
+  )
+})
+
+test('a suspension after the schedule loses no transaction', async (t) => {
+  useSimulatedTime(t)
+  const suspension = { fromMs: 60_100, untilMs: 130_000 }
+  const result = await run({ suspension, stalls: [{ fromMs: 59_000, untilMs: 131_000 }] })
+  assert.equal(result.counts.lost, 0)
+  assertVerdict(result, 'generatorLimited')
+})
+
+test('events keep their times across a jump of the clock, and a crash is never dropped', async (t) => {
+  useSimulatedTime(t)
+  for (const byMs of [600_000, -600_000]) {
+    const clockJump = { atMs: 4_000, byMs }
+    const outage = { fromMs: 10_000, untilMs: 45_000 }
+    const events = [stop(['0/0', '0/1'], outage.fromMs, outage.untilMs)]
+    const excused = await run({ clockJump, stalls: [outage] }, { events })
+    assertVerdict(excused, 'clockJumped', /Meanwhile, at 10\.0 s/)
+    const crash = { kind: 'restart', fromMs: 7_000, untilMs: 8_000 } as const
+    assertVerdict(await run({ clockJump }, { events: [crash] }), 'failed', /unasked at 7\.00 s/)
+  }
+  const late = { kind: 'restart', fromMs: 900_000, untilMs: 901_000 } as const
+  assertVerdict(await run({}, { events: [late] }), 'failed')
+})
+
+test('an outage that begins when a partition heals has no excuse', async (t) => {
+  useSimulatedTime(t)
+  const changes = { events: [stop(['0/0', '0/1'], 20_000, 28_000)] }
+  const stalls = [{ fromMs: 27_900, untilMs: 31_100 }]
+  const named = await run({ stalls }, changes)
+  assertVerdict(named, 'passed', /no block for 3\.\d+ s from 28\.0 s/)
+  assert.doesNotMatch(formatVerdictMessage(named.verdict), /than it tolerates/)
+  const limited = await run({ stalls }, { ...changes, criteria: { blockGapMax: '2s' } })
+  assertVerdict(limited, 'failed')
+})
+
+test('a recovery is excused while the lag falls', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 5_000, untilMs: 25_000 }]
+  const drops = [{ fromMs: 40_000, untilMs: 41_000, kind: 'expired' } as const]
+  const changes = {
+    schedule: [{ rate: 50, forMs: 100_000 }],
+    events: [stop(['0/0', '0/1'], 5_000, 25_000)],
+  }
+  assertVerdict(await run({ stalls, drops, capacity: 75 }, changes), 'passed')
+  assertVerdict(await run({ stalls, drops, capacity: 500 }, changes), 'failed', /expired/)
+})
+
+test('empty blocks in one of several shards fail a run', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ shard: 2, fromMs: 20_000, untilMs: 55_000, capacity: 0 }]
+  const result = await run({ shards: 8, slowdowns }, { schedule: [{ rate: 50, forMs: 120_000 }] })
+  assertVerdict(result, 'failed', /^Shard 2 made blocks, but left its transactions waiting for 3/)
+})
+
+test('a latency that steps up once is no growing backlog', async (t) => {
+  useSimulatedTime(t)
+  for (const stepMs of [20_000, 35_000, 45_000, 52_000])
+    assertVerdict(await run({ delayMs: (atMs) => (atMs < stepMs ? 50 : 1_900) }), 'passed')
+})
+
+test('another client on the load’s nonces never fails the chain', async (t) => {
+  useSimulatedTime(t)
+  const displace = (untilMs: number) =>
+    run({ drops: [{ fromMs: 20_000, untilMs, kind: 'displaced' }] })
+  assertVerdict(await displace(20_200), 'passed', /Note: .*another client/)
+  assertVerdict(await displace(40_000), 'invalid', /another client/)
 })

@@ -6,7 +6,9 @@ import { formatVerdictMessage } from '../../src/result/verdict-shape.ts'
 import { listVerdictCaveats } from '../../src/verdict/caveats.ts'
 import { useSimulatedTime } from '../analysis/ideal-chain.ts'
 import {
+  addResharding,
   addSlowdown,
+  addSuspension,
   addStalls,
   DEFECTS,
   drawBetween,
@@ -20,7 +22,7 @@ import {
   sortForPercentile,
 } from './catalogue.ts'
 
-/** The tests below make about 80 runs together for each round. */
+/** The tests below make about 100 runs together for each round. */
 const ROUNDS = Number(
   process.env['SHARDNET_CASES'] ?? (process.env['SHARDNET_EXHAUSTIVE'] ? 30 : 1),
 )
@@ -36,7 +38,8 @@ function drawRuns(eachRound: number, salt: number): Drawn[] {
 /** Runs a scenario, and holds its window and percentiles against the planted values. */
 async function runAndCheckFigures(drawn: Drawn): Promise<Outcome> {
   const outcome = await runScenario(drawn)
-  const { window, latency } = LoadResult.parse(outcome.result)
+  const { window, latency, resharding } = LoadResult.parse(outcome.result)
+  if (resharding !== null) return outcome
   assert.ok(Math.abs(window.fromMs - drawn.warmUpMs) < 1, `seed ${drawn.chain.seed}`)
   for (const percent of [50, 99] as const) {
     const exactMs = sortForPercentile(outcome, percent, drawn.warmUpMs)
@@ -66,6 +69,20 @@ test('at least 99 % of the healthy runs pass, with and without faults, and name 
     )
   }
   t.diagnostic(`${runs.length - others.length} of ${runs.length} passed`)
+  assert.ok(others.length <= 0.01 * runs.length, others.join('\n'))
+})
+
+test('healthy runs also pass with a hiccup of the generator, and across a resharding', async (t) => {
+  useSimulatedTime(t)
+  const runs = drawRuns(1, 23).flatMap((drawn) => [
+    addSuspension({ ...drawn, criteria: {} }, drawBetween(drawn.random, 200, 1_500)),
+    addResharding(drawn),
+  ])
+  const others: string[] = []
+  for (const drawn of runs) {
+    const outcome = await runScenario(drawn)
+    if (outcome.result.verdict.kind !== 'passed') others.push(describeRun(drawn, outcome))
+  }
   assert.ok(others.length <= 0.01 * runs.length, others.join('\n'))
 })
 

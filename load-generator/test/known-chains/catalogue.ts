@@ -166,6 +166,17 @@ function addManyStalls(drawn: Drawn): Drawn {
   return addStalls(drawn, ...stalls)
 }
 
+function addEmptyBlocks(drawn: Drawn): Drawn {
+  const { random, chain, runMs, schedule } = drawn
+  const fromMs = drawBetween(random, 0.7, 1) * runMs
+  const untilMs = fromMs + 1.3 * Math.max(30_000, 10 * chain.blockMs)
+  // The queue is gone well before the end, so that the committed share does not give it away.
+  const longer = [...schedule, { rate: drawn.shardRate, forMs: 120_000 + untilMs - fromMs }]
+  const slowdowns = [{ fromMs, untilMs, capacity: 0 }]
+  const warmUpMs = schedule.length > 1 ? drawn.warmUpMs : 30_000
+  return { ...drawn, chain: { ...chain, slowdowns }, schedule: longer, criteria: {}, warmUpMs }
+}
+
 /** From some time on, all shards carry only a part of their load. */
 export function addSlowdown(drawn: Drawn, share: number, fromMs: number): Drawn {
   const slowdowns = [{ fromMs, untilMs: Infinity, capacity: share * drawn.shardRate }]
@@ -181,16 +192,7 @@ export const DEFECTS: Readonly<Record<string, (drawn: Drawn) => Drawn>> = {
     const limitMs = Math.max(30_000, 10 * drawn.chain.blockMs)
     return addStalls(drawn, placeStall(drawn, drawBetween(drawn.random, 1.15, 2) * limitMs))
   },
-  'empty blocks': (drawn) => {
-    const { random, chain, runMs, schedule } = drawn
-    const fromMs = drawBetween(random, 0.7, 1) * runMs
-    const untilMs = fromMs + 1.3 * Math.max(30_000, 10 * chain.blockMs)
-    // The queue is gone well before the end, so that the committed share does not give it away.
-    const longer = [...schedule, { rate: drawn.shardRate, forMs: 120_000 + untilMs - fromMs }]
-    const slowdowns = [{ fromMs, untilMs, capacity: 0 }]
-    const warmUpMs = schedule.length > 1 ? drawn.warmUpMs : 30_000
-    return { ...drawn, chain: { ...chain, slowdowns }, schedule: longer, criteria: {}, warmUpMs }
-  },
+  'empty blocks': addEmptyBlocks,
   'many stalls': addManyStalls,
   'stopped shard': (drawn) => addStalls(drawn, placeStall(drawn, Infinity)),
   'lost capacity': (drawn) => {
@@ -213,6 +215,64 @@ export const DEFECTS: Readonly<Record<string, (drawn: Drawn) => Drawn>> = {
     ]
     return addStalls({ ...drawn, criteria: { p99Max: `${Math.floor(forMs / 2)}ms` } }, ...stalls)
   },
+  'growing backlog, without criteria': (drawn) =>
+    addSlowdown({ ...drawn, criteria: {} }, drawBetween(drawn.random, 0.75, 0.88), 0),
+  'empty blocks in one shard': (drawn) => {
+    const { chain, ...rest } = addEmptyBlocks(drawn)
+    const slowdowns = (chain.slowdowns ?? []).map((each) => ({ ...each, shard: drawn.shard }))
+    return { ...rest, chain: { ...chain, slowdowns } }
+  },
+  'other client': (drawn) => {
+    const { random, chain, runMs } = drawn
+    const fromMs = drawBetween(random, 0.5, 0.9) * runMs
+    const displaced = { fromMs, untilMs: fromMs + 0.05 * runMs, kind: 'displaced' } as const
+    return { ...drawn, chain: { ...chain, drops: [displaced, ...(chain.drops ?? [])] } }
+  },
+  suspension: (drawn) => addSuspension(drawn, drawBetween(drawn.random, 11_000, 70_000)),
+  'clock jump': (drawn) => {
+    const { random, chain, runMs } = drawn
+    const byMs = pick(random, [-3_600_000, -5_000, 5_000, 600_000])
+    return {
+      ...drawn,
+      chain: { ...chain, clockJump: { atMs: drawBetween(random, 200, runMs), byMs } },
+    }
+  },
+  'slow standby': (drawn) => {
+    const resharded = addResharding(drawn)
+    const { chain } = resharded
+    const pauseMs = must(chain.pause, 'a pause').fromMs
+    const usualMs = 4 * (chain.blockMs + 600)
+    const delayMs = (atMs: number) => (atMs > 0.6 * pauseMs && atMs < pauseMs ? 2 * usualMs : 50)
+    return { ...resharded, chain: { ...chain, delayMs }, criteria: { p99Max: `${usualMs}ms` } }
+  },
+  'second outage during a recovery': (drawn) => {
+    const { random, chain } = drawn
+    const healedMs = drawBetween(random, 10_000, 0.5 * drawn.runMs)
+    const first = { fromMs: healedMs - 8_000, untilMs: healedMs }
+    const fromMs = healedMs + 1.2 * chain.blockMs + drawBetween(random, 0, 5_000)
+    const limitMs = Math.max(30_000, 10 * chain.blockMs)
+    const second = { shard: 0, fromMs, untilMs: fromMs + drawBetween(random, 1.1, 1.5) * limitMs }
+    const events = [stop(['0/1', '0/2'], first.fromMs, first.untilMs)]
+    return {
+      ...drawn,
+      chain: { ...chain, stalls: [{ ...first, shard: 0 }, second], drops: [] },
+      events,
+    }
+  },
+}
+
+/** Stops the generator for a time. */
+export function addSuspension(drawn: Drawn, forMs: number): Drawn {
+  const fromMs = drawBetween(drawn.random, 0, drawn.runMs - 3_000)
+  return { ...drawn, chain: { ...drawn.chain, suspension: { fromMs, untilMs: fromMs + forMs } } }
+}
+
+/** Lets the load go on for as long again after the pause of a resharding. */
+export function addResharding(drawn: Drawn): Drawn {
+  const { random, chain, runMs, schedule, shardRate } = drawn
+  const pause = { fromMs: runMs, untilMs: runMs + drawBetween(random, 1_000, 8_000) }
+  const after = { rate: shardRate * (chain.shards ?? 1), forMs: runMs + 10_000 }
+  return { ...drawn, chain: { ...chain, pause }, schedule: [...schedule, after], criteria: {} }
 }
 
 /** A result, and the exact latencies of its commits by their scheduled times. */
@@ -227,7 +287,9 @@ export async function runScenario(scenario: Scenario): Promise<Outcome> {
   const commits: [number, number][] = []
   const onCommit = (...times: [number, number]): void => void commits.push(times)
   const figures = await loadIdealChain({ ...chain, onCommit }, schedule, criteria)
-  const moment = (ms: number): string => new Date(Date.parse(figures.startedAt) + ms).toISOString()
+  const { atMs = 0, byMs = 0 } = chain.clockJump ?? {}
+  const moment = (ms: number): string =>
+    new Date(Date.parse(figures.startedAt) + ms + (ms >= atMs ? byMs : 0)).toISOString()
   const reported = events.map(({ fromMs, untilMs, ...event }) => {
     return { ...event, from: moment(fromMs), until: moment(untilMs), text: event.kind }
   })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergeSliceLatencies } from '../../src/analysis/kind-latency.ts'
+import { chooseRiseMsMin, measureLagGrowth, measureLags } from '../../src/analysis/lag.ts'
 import { assessSteadyState } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
@@ -47,12 +48,13 @@ function trialOn(server: QueueServer, rate: number, forMs: number): TrialFigures
   const after = (counts: readonly number[]): number =>
     counts.slice(first * 5).reduce((sum, count) => sum + count, 0) / seconds
   const latency = mergeSliceLatencies(columns, first).mergeKinds().summary()
+  const lags = measureLags({ ...columns, intervalMs: columns.sliceMs / 5 }).slice(first * 5)
   return {
     offeredPerSecond: after(columns.offered),
     committedPerSecond: after(columns.committed),
     latencyByKind: latency === null ? [] : inside(latency.p99Ms),
     latency,
-    backlogPerSecond: state.backlogTrend?.perSecond ?? 0,
+    backlogPerSecond: rate * measureLagGrowth(lags, 0, chooseRiseMsMin(1_000 * seconds)),
     generatorReasons: [],
     lost: 0,
   }
@@ -233,7 +235,12 @@ test('a trial that misses by chance costs trials, and does not spoil the result'
     for (; step.kind === 'trial'; step = planSearchStep(state)) {
       const { rate, purpose } = step
       const committedPerSecond = Math.min(rate, state.trials.length === unlucky ? rate / 2 : 5_000)
-      const figures = { ...GOOD, offeredPerSecond: rate, committedPerSecond }
+      const figures = {
+        ...GOOD,
+        offeredPerSecond: rate,
+        committedPerSecond,
+        backlogPerSecond: rate - committedPerSecond,
+      }
       state = recordSearchTrial(state, { rate, purpose, fromMs: 0 }, figures)
     }
     const value = step.knee?.value ?? 0
@@ -255,6 +262,7 @@ test('a trial is decided by its worst figure', () => {
     checked({ backlogPerSecond: 400, committedPerSecond: 600 }).reason,
     /backlog|commits/,
   )
+  assert.match(checked({ committedShare: 0.97 }).reason, /^97\.0 % of the offered/)
   assert.equal(checked({ lost: 1 }).outcome, 'missed')
   assert.equal(
     checked({ generatorReasons: ['late'], latencyByKind: inside(9_000) }).outcome,

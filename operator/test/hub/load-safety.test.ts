@@ -6,6 +6,7 @@ import { computeTokenHashes } from '@shardnet/node/config'
 import { until } from '@shardnet/node/until'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
+import { COMPONENT, LABEL } from '../../src/objects/labels.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 
@@ -213,4 +214,24 @@ test('a digest alone goes to the members as it is, and the RPC node pulls it fro
     assert.ok(JSON.stringify(await run.job(name)).includes('"image":"image"'), name)
   const rpcNode = hub.get('/apis/apps/v1/namespaces/default/statefulsets/demo-rpc')
   assert.ok(JSON.stringify(rpcNode).includes(`"image":"image@${image}"`))
+})
+
+test('a crash of the RPC node fails a LoadTest, unless it came before the load', async (context) => {
+  const verdictAfter = async (agoMs: number) => {
+    const { run } = await started(context, { safetyCheck: false })
+    await until('a first look', () => run.status().observations !== undefined)
+    const finishedAt = new Date(Date.now() - agoMs).toISOString()
+    const lastState = { terminated: { exitCode: 137, reason: 'OOMKilled', finishedAt } }
+    const labels = { [LABEL.testnet]: 'demo', 'app.kubernetes.io/component': COMPONENT.rpc }
+    run.hub.put(`${CORE}/pods/demo-rpc-0`, {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'demo-rpc-0', namespace: 'default', labels },
+      status: { containerStatuses: [{ name: 'rpc', lastState }] },
+    })
+    await run.complete('run-load', passingFigures())
+    return run.verdict()
+  }
+  assert.match(await verdictAfter(0), /^Failed: The RPC node ended unasked .*OOMKilled/)
+  assert.match(await verdictAfter(3_600_000), /^Passed/)
 })

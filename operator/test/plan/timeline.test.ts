@@ -135,7 +135,8 @@ test('an edit of any field is an event, and one that replaces pods makes the run
       new RegExp(`^edit 10-10 .* spec.${field} was changed from .*$`),
     )
     assert.equal(result.verdict.kind, field in ValidatorPod.shape ? 'invalid' : 'passed', field)
-    assert.equal(resultAfter([-5], [20], [32, edited]).verdict.kind, 'passed', 'after the run')
+    const late = resultAfter([-5], [20], [32, edited])
+    assert.equal(late.verdict.kind, result.verdict.kind, 'a deviation counts whatever its time is')
   }
 })
 

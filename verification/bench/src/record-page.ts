@@ -1,5 +1,5 @@
 import { PROJECT_ROOT, formatColumns } from '@shardnet/cli'
-import { listFigureCaveats, LoadResult } from '@shardnet/load-generator'
+import { listRunDoubts, LoadResult } from '@shardnet/load-generator'
 import { findRunMetric } from '@shardnet/load-generator/report'
 import { must } from '@shardnet/protocol/primitives'
 import { spawn } from 'node:child_process'
@@ -133,7 +133,7 @@ function listDoubts(result: LoadResult): readonly string[] {
   return [
     ...(kind === 'passed' ? [] : reasons),
     // A drift shows in the range of the runs. The manifest of a single run has `criteria.steady`.
-    ...listFigureCaveats(result).filter((mark) => !mark.endsWith('steady')),
+    ...listRunDoubts(result).filter((mark) => !mark.endsWith('steady')),
     ...(result.search === null || result.search.limit === 'testnet'
       ? []
       : [result.search.endedBecause]),

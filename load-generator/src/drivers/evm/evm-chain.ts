@@ -67,6 +67,8 @@ const misses = new WeakMap<Endpoint, number>()
  */
 const UNTAGGED_BLOCKS_MAX = 160
 const NO_BLOCK_YET = /block not found|unknown block|no result/i
+/** Matches geth's answer, which shows at any height that it knows the tag and has no such block. */
+const NAMES_TAG = /(?:finalized|safe) block not found/i
 
 /**
  * Matches the error for a node's own limit on gas times fee cap, which protects its users from a
@@ -128,7 +130,8 @@ export const evmChain: Chain = {
     // Under proof of stake, whose blocks have no difficulty, a node lacks the tag at first.
     if (!NO_BLOCK_YET.test(block.message)) throw block
     const { difficulty, number } = await read('latest')
-    if (difficulty !== 0n || number > UNTAGGED_BLOCKS_MAX) throw block
+    const mayBeUnknown = number > UNTAGGED_BLOCKS_MAX && !NAMES_TAG.test(block.message)
+    if (difficulty !== 0n || mayBeUnknown) throw block
     return { height: 0, hash: '' }
   },
   async headers(endpoint, heights) {

@@ -1,6 +1,7 @@
 import type { Seating } from '@shardnet/node/follow'
-import { type CommitEvent, proposerOf } from '@shardnet/protocol/wire'
+import { type CommitEvent, proposerOf, seatName } from '@shardnet/protocol/wire'
 import { type Reconfiguration, RECONFIGURATIONS_MAX } from '../../result/reconfiguration-shape.ts'
+import type { LoadFigures } from '../../result/result.ts'
 
 type Event = Pick<CommitEvent, 'shard' | 'view' | 'configuration' | 'batches'>
 type Seats = Pick<Seating, 'describeDraw' | 'membersOf'>
@@ -28,6 +29,10 @@ interface ShardProgress {
  * between blocks with transactions until each newcomer has proposed a block.
  */
 export class ReconfigurationLog {
+  /** The changes of the seats' holders, which tell whom a fault took from a shard. */
+  readonly seats: NonNullable<LoadFigures['seats']> = []
+  /** The last recorded members of each shard. */
+  readonly #members = new Map<number, readonly number[]>()
   readonly #shards: number
   readonly #seating: Seats
   readonly #courses = new Map<number, ShardProgress>()
@@ -43,6 +48,11 @@ export class ReconfigurationLog {
   }
 
   onEvent({ shard, view, configuration, batches }: Event, nowMs: number): void {
+    // A shard may confirm no block at all, so the first event stands for every shard.
+    if (this.#courses.size === 0)
+      for (let each = 0; each < this.#shards; each++) this.#recordSeats(each, configuration, nowMs)
+    if (configuration !== this.#courses.get(shard)?.configuration)
+      this.#recordSeats(shard, configuration, nowMs)
     const course = this.#courses.get(shard) ?? {
       configuration,
       orderedMs: null,
@@ -68,6 +78,18 @@ export class ReconfigurationLog {
     if (course.arriving.size === 0 || orderedMs === null) course.open = []
     course.open = course.open.filter(({ atMs }) => nowMs - atMs < ARRIVAL_MS_MAX)
     course.orderedMs = nowMs
+  }
+
+  #recordSeats(shard: number, configuration: number, atMs: number): void {
+    const members = this.#seating.membersOf(shard, configuration) ?? []
+    const size = members.length
+    const before = this.#members.get(shard)
+    for (const [seat, member] of members.entries()) {
+      if (member === (before?.[seat] ?? shard * size + seat)) continue
+      const validator = seatName({ shard: Math.floor(member / size), validator: member % size })
+      this.seats.push({ atMs, shard, seat, validator })
+    }
+    if (size > 0) this.#members.set(shard, members)
   }
 
   #ensureEntry(configuration: number, atMs: number): Reconfiguration | undefined {

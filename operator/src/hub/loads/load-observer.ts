@@ -26,6 +26,7 @@ import {
   findShardsInAllClusters,
 } from '../clusters/hub-snapshot.ts'
 import type { MemberClusters } from '../clusters/member-clusters.ts'
+import { isApiError } from '../../client/api-error.ts'
 import { PodCensus } from './pod-census.ts'
 import type { PodEvictions } from './pod-evictions.ts'
 
@@ -115,8 +116,28 @@ export class LoadObserver {
     const parts = testnet === undefined ? [] : this.#serving(testnet).map(({ plan }) => plan)
     const seen = await this.#observe(test, true)
     const faults = { planned: loadTest.spec.faults, seen: this.#faults(test) }
-    const events = collectLoadRunEvents(seen, faults, measured)
+    const crashes = await this.#listRpcNodeCrashes(test, seen?.since ?? measured.startedAt)
+    const events = [...collectLoadRunEvents(seen, faults, measured), ...crashes]
     return { figures: addSetupFactsAndCost(measured, seen, { facts, parts }), events }
+  }
+
+  /** Lists the crashes of the RPC node since a time. Its pod remembers the last one. */
+  async #listRpcNodeCrashes({ testnet }: Watched, since: string): Promise<TestnetEvent[]> {
+    if (testnet === undefined) return []
+    const { namespace = '', name } = testnet.metadata
+    const census = new PodCensus(this.#sources.members.own.session.client, () => undefined)
+    try {
+      return (await census.listRpcNodeEnds(namespace, name))
+        .filter(({ atMs, isByMachine }) => !isByMachine && atMs >= Date.parse(since))
+        .map(({ atMs, reason }) => {
+          const from = new Date(atMs).toISOString()
+          const text = `it exited (${reason})`
+          return { kind: 'restart', process: 'rpcNode', from, until: from, text }
+        })
+    } catch (error) {
+      if (!isApiError(error)) throw error
+      return [{ kind: 'gap', from: since, text: `The RPC node was not observed: ${error.message}` }]
+    }
   }
 
   forget(key: string): void {

@@ -41,7 +41,9 @@ export class PodCensus {
       const nodes = new Set<string>()
       const evictions = new Map<string, Eviction>()
       const formerNodes = new Map(this.#nodeOfPod)
-      for await (const pod of this.#pods(namespace, network)) {
+      const { testnet, generation } = network
+      const selector = `${LABEL.testnet}=${testnet},${LABEL.generation}=${generation},app.kubernetes.io/component=${COMPONENT.validator}`
+      for await (const pod of this.#pods(namespace, selector)) {
         const name = pod.metadata?.name ?? ''
         pods.set(name, seenPod(pod))
         const eviction = readValidatorEviction(pod)
@@ -61,11 +63,14 @@ export class PodCensus {
     }
   }
 
-  async *#pods(
-    namespace: string,
-    { testnet, generation }: Pick<NetworkPlan, 'testnet' | 'generation'>,
-  ): AsyncGenerator<Wire<V1Pod>> {
-    const labelSelector = `${LABEL.testnet}=${testnet},${LABEL.generation}=${generation},app.kubernetes.io/component=${COMPONENT.validator}`
+  /** Reads when and why the container of a testnet's RPC node last ended, in each of its pods. */
+  async listRpcNodeEnds(namespace: string, testnet: string) {
+    const selector = `${LABEL.testnet}=${testnet},app.kubernetes.io/component=${COMPONENT.rpc}`
+    const pods = await Array.fromAsync(this.#pods(namespace, selector))
+    return pods.flatMap((pod) => seenPod(pod, COMPONENT.rpc).lastEnd ?? [])
+  }
+
+  async *#pods(namespace: string, labelSelector: string): AsyncGenerator<Wire<V1Pod>> {
     let next = ''
     do {
       const page = (await this.#client.request({
@@ -106,10 +111,10 @@ export class PodCensus {
   }
 }
 
-function seenPod({ metadata, status }: Wire<V1Pod>): SeenPod {
+function seenPod({ metadata, status }: Wire<V1Pod>, main: string = COMPONENT.validator): SeenPod {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready')
   // Other tools may add containers, and Kubernetes lists them by name.
-  const container = status?.containerStatuses?.find(({ name }) => name === COMPONENT.validator)
+  const container = status?.containerStatuses?.find(({ name }) => name === main)
   const ended = container?.state?.terminated ?? container?.lastState?.terminated
   const isLeaving = metadata?.deletionTimestamp !== undefined
   const isReady = ready?.status === 'True'

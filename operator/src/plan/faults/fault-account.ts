@@ -1,5 +1,5 @@
 import type { LoadFigures, TestnetEvent } from '@shardnet/load-generator'
-import { findVotingPowers } from '@shardnet/load-generator/schema'
+import { findVotingPowers, toRunMs, toWallMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '../../api/fault.ts'
 import type { FaultStatus } from '../../api/fault-status.ts'
 import { formatFault } from '../../api/fault-text.ts'
@@ -46,7 +46,7 @@ export function listPlannedFaultEvents(
   courses: readonly (FaultCourse | null)[],
   load: LoadFigures,
 ): readonly TestnetEvent[] {
-  const end = formatTimestampMs(Date.parse(load.startedAt) + Math.floor(load.elapsedMs))
+  const end = formatTimestampMs(Math.floor(toWallMs(load, load.elapsedMs)))
   return faults.flatMap((fault, index): readonly TestnetEvent[] => {
     const course = courses[index] ?? null
     const events = course === null ? [] : faultEvents(fault, course, load)
@@ -89,7 +89,7 @@ function listStopped({ action }: FaultPlan, course: FaultCourse, load: LoadFigur
   const { shards, validatorsPerShard: size } = load.configuration
   // With several shards, the heavier side would still be cut off from the others.
   if (action !== 'partition' || shards > 1 || load.resharding !== null) return [...targets]
-  const atMs = Math.max(0, startMs - Date.parse(load.startedAt))
+  const atMs = Math.max(0, toRunMs(load, startMs))
   const { total, absent, weigh } = findVotingPowers(load, atMs, size)
   if (2 * targets.reduce((sum, id) => sum + weigh(id), 0) <= total - absent) return [...targets]
   const all = Array.from({ length: size }, (_, validator) => targetName({ shard: 0, validator }))
@@ -108,7 +108,7 @@ function describeDeviation(
   load: LoadFigures,
 ): string | null {
   const { selected, hit, startMs, endMs, unknownIn = [] } = course
-  const loadEndMs = Date.parse(load.startedAt) + load.elapsedMs
+  const loadEndMs = toWallMs(load, load.elapsedMs)
   if (selected === undefined) return hasEndedEarly(load) ? null : 'never began'
   if (unknownIn.length > 0) return `has an unknown outcome in ${unknownIn.join(', ')}`
   if (hit === 0 || startMs === undefined) return 'hit nobody'

@@ -1,0 +1,145 @@
+/**
+ * The one measure of whether a chain keeps up. Its **lag** is how long ago the schedule had offered
+ * as many transactions as have finished by now. A chain that keeps up has a level lag, whatever the
+ * rate does. One that commits 80 % of its load gains 0.2 s of lag each second, and one that commits
+ * nothing gains a whole second. Unlike the backlog, the lag does not move with random arrivals.
+ *
+ * The verdict (`verdict/account.ts`), the trials of a search, the model and the test of steadiness
+ * all read it from here.
+ */
+import { must } from '@shardnet/protocol/primitives'
+import type { Span } from '../common/spans.ts'
+import { movingAverage } from './block-average.ts'
+import { meanOf } from './moments.ts'
+
+/** The arrivals in each interval of a run, and the mean number without a final status in it. */
+export interface Queue {
+  readonly intervalMs: number
+  readonly offered: readonly number[]
+  readonly backlog: readonly number[]
+}
+
+/** The lag in one interval of a run. */
+export interface Lag extends Span {
+  readonly lagMs: number
+  /** The change of the lag that counting by intervals and blocks may cause by itself. */
+  readonly errorMs: number
+  readonly backlog: number
+}
+
+/** The slowest growth of the lag that matters, in seconds per second. */
+export const GROWTH_MIN = 0.02
+/** The standard deviations of the arrivals in an interval that count as the lag's error. */
+const ERROR_SIGMAS = 2
+/** The shortest end of a run that is tested for growth by itself. */
+const GROWTH_SPAN_MIN = { ms: 9_000, blocks: 12 }
+/** The time that a single step of the lag may take, beside a block interval. */
+const STEP_MS_MAX = 2_000
+/** The fewest intervals in which growth can be told from a hiccup. */
+const GROWTH_INTERVALS_MIN = 6
+/** The rise of the lag, in seconds per second, from which a chain stands still. */
+const STANDSTILL_MIN = 0.95
+/** The number of transactions that have to wait in a standstill. Fewer may be single losses. */
+const WAITING_MIN = 5
+
+/**
+ * Measures the lag in each interval of a queue.
+ * @param blockMs the block interval, over which the lag is averaged, since each block lowers it.
+ */
+export function measureLags({ intervalMs, offered, backlog }: Queue, blockMs = 0): readonly Lag[] {
+  const lagsMs = backlog.map((open, row) => intervalMs * countIntervalsBack(offered, row, open))
+  const perMs = meanOf(offered.slice(0, offered.findLastIndex(Boolean) + 1)) / intervalMs
+  return movingAverage(lagsMs, blockMs / intervalMs).map((lagMs, row) => {
+    const arrivals = perMs * Math.min(lagMs, Math.max(intervalMs, blockMs))
+    return {
+      fromMs: row * intervalMs,
+      untilMs: (row + 1) * intervalMs,
+      lagMs,
+      errorMs: (ERROR_SIGMAS * Math.sqrt(arrivals + 1)) / perMs,
+      backlog: backlog[row] ?? 0,
+    }
+  })
+}
+
+/** Counts the intervals, back from the middle of `row`, in which the last `open` arrivals came. */
+function countIntervalsBack(offered: readonly number[], row: number, open: number): number {
+  let left = open
+  let intervals = 0
+  for (let at = row; at >= 0 && left > 0; at--) {
+    const width = at === row ? 0.5 : 1
+    const count = width * (offered[at] ?? 0)
+    intervals += width * Math.min(1, left / count)
+    left -= count
+  }
+  return intervals
+}
+
+/**
+ * Finds the times in which the lag rose with the clock, so that nothing or next to nothing
+ * finished. Each is as many whole intervals long as the lag rose.
+ */
+export function findStandstills(lags: readonly Lag[]): readonly Span[] {
+  const runs: { readonly first: Lag; peak: Lag }[] = []
+  for (const lag of lags) {
+    const run = runs.at(-1)
+    const leastMs = run && run.first.lagMs + STANDSTILL_MIN * (lag.fromMs - run.first.fromMs)
+    if (run === undefined || lag.lagMs < (leastMs ?? 0)) runs.push({ first: lag, peak: lag })
+    else if (lag.lagMs > run.peak.lagMs) run.peak = lag
+  }
+  return runs
+    .filter(({ first, peak }) => peak.backlog - first.backlog >= WAITING_MIN)
+    .map(({ first, peak: { fromMs, untilMs, lagMs } }) => {
+      const intervals = Math.floor((lagMs - first.lagMs) / (untilMs - fromMs) + 1e-6)
+      return { fromMs: untilMs - intervals * (untilMs - fromMs), untilMs }
+    })
+}
+
+/**
+ * Measures how fast the lag was still growing at the end, in seconds per second; 0 if it was not.
+ * It was if some last stretch has three thirds whose lowest lags rise one above the other. A stall
+ * that passes moves no lowest lag, and a single step moves only one.
+ * @param riseMsMin the smallest rise over that stretch that counts.
+ */
+export function measureLagGrowth(lags: readonly Lag[], blockMs: number, riseMsMin: number): number {
+  const [first] = lags
+  if (first === undefined) return 0
+  const intervalMs = first.untilMs - first.fromMs
+  const spanMs = Math.max(GROWTH_SPAN_MIN.ms, GROWTH_SPAN_MIN.blocks * blockMs)
+  const fewest = Math.max(GROWTH_INTERVALS_MIN, Math.min(lags.length, spanMs / intervalMs))
+  for (let count = lags.length; count >= fewest; count = Math.floor(0.8 * count)) {
+    const third = Math.floor(count / 3)
+    const lowest = (back: number, skipped = 0) =>
+      findLowest(lags.slice(-back * third).slice(Math.min(skipped, third - 1), third))
+    const early = lowest(3)
+    const late = lowest(1)
+    const apartMs = 2 * third * intervalMs
+    const leastMs = Math.max(riseMsMin, GROWTH_MIN * apartMs, late.errorMs)
+    // The second rise is measured later in its thirds, so that one step cannot be part of both.
+    const skipped = Math.ceil((STEP_MS_MAX + blockMs) / intervalMs)
+    const secondMs = lowest(1, skipped).lagMs - lowest(2, skipped).lagMs
+    const stepMs = Math.min(lowest(2).lagMs - early.lagMs, secondMs)
+    const riseMs = late.lagMs - early.lagMs
+    if (riseMs > leastMs && stepMs > leastMs / 3) return Math.min(1, riseMs / apartMs)
+  }
+  return 0
+}
+
+/** The smallest rise of the lag that matters to figures over a window of this length. */
+export function chooseRiseMsMin(windowMs: number): number {
+  return Math.min(1_000, 0.6 * GROWTH_MIN * windowMs)
+}
+
+function findLowest(lags: readonly Lag[]): Lag {
+  return lags.reduce((lowest, each) => (each.lagMs < lowest.lagMs ? each : lowest))
+}
+
+/**
+ * Measures by how much the lag has risen over consecutive intervals, beyond its error. A queue from
+ * before them does not count in their favour.
+ */
+export function measureLagRiseMs(lags: readonly Lag[]): number {
+  const last = must(lags.at(-1), 'a stretch has an interval')
+  const sortedMs = lags.map(({ lagMs }) => lagMs).sort((a, b) => a - b)
+  const startMs = Math.min(lags[0]?.lagMs ?? 0, sortedMs[Math.floor(lags.length / 4)] ?? 0)
+  return last.lagMs - startMs > last.errorMs ? last.lagMs - startMs : 0
+}

@@ -1,0 +1,145 @@
+/**
+ * Accounts for the time of a run. A run is a list of stages, and a stage has one **track** for its
+ * network and one for each shard. Every moment of a track is excused by a named cause, or
+ * unobserved, or else judged. The criteria read the tracks, and find no excuses of their own.
+ *
+ * An outage (`tolerance.ts`) excuses its shard, and the network, which waits for that shard. The
+ * shard then has a short time to resume, and goes on being excused while its lag falls. A new stall
+ * ends the excuse at once.
+ */
+import { findStandstills, type Lag, measureLags, type Queue } from '../analysis/lag.ts'
+import { coveredMs, lengthMs, type Span, subtractSpans } from '../common/spans.ts'
+import { unusualGapMs } from '../counting/block-intervals.ts'
+import type { Stage } from '../result/resharding-shape.ts'
+import { listStages, type LoadFigures, seriesLengthMs } from '../result/result.ts'
+import { findOutages, type Outage, selectForShard } from './tolerance.ts'
+
+/** The length above which an unusual gap between blocks is a stall; a view change takes less. */
+export const STALL_MS = 10_000
+/** The longest time for which a shard is excused after an outage. */
+export const RECOVERY_MS = 30_000
+/** A recovery makes progress while the lag falls by this much within this time. */
+const PROGRESS = { byMs: 300, withinMs: 3_000 }
+
+/** A time in which transactions waited, and no block came, or the blocks took none of them. */
+export interface Wait extends Span {
+  readonly kind: 'noBlock' | 'noCommit'
+  /** Set if it lasted until the run ended. */
+  readonly isOpen?: true | undefined
+}
+
+/** An outage with the recovery after it, which begins at `healedMs`. */
+export interface Excuse extends Outage {
+  readonly healedMs: number
+}
+
+/** A time in which the generator could not see a shard, or did not run. */
+export interface Unobserved extends Span {
+  readonly cause: 'sight' | 'suspension'
+  readonly shard: number | null
+}
+
+/** What was seen of one shard, or of the whole network, during one stage. */
+interface Observed {
+  readonly stage: Stage
+  /** Null for the network. */
+  readonly shard: number | null
+  readonly blockMs: number
+  /** The latency without a queue. */
+  readonly usualMs: number
+  /** The lag of the network's transactions, or of those inside the shard. */
+  readonly lags: readonly Lag[]
+  readonly waits: readonly Wait[]
+}
+
+/** One shard, or the whole network, during one stage. */
+export interface Track extends Observed {
+  readonly excuses: readonly Excuse[]
+  readonly unobserved: readonly Unobserved[]
+}
+
+/** The account of a run's time. */
+export interface Account {
+  readonly stages: readonly Stage[]
+  readonly tracks: readonly Track[]
+  readonly excuses: readonly Excuse[]
+  readonly unobserved: readonly Unobserved[]
+}
+
+/** Accounts for the time of a run, whose figures have all its events. Pure. */
+export function accountForRun(figures: LoadFigures): Account {
+  const stages = listStages(figures)
+  const observed = stages.flatMap((stage) => observeStage(stage, figures))
+  const excuses = findOutages(figures).map((outage) => addRecovery(outage, observed))
+  const unobserved = listUnobserved(figures)
+  const tracks = observed.map((track) => ({
+    ...track,
+    excuses: selectForShard(excuses, track.shard),
+    unobserved: selectForShard(unobserved, track.shard),
+  }))
+  return { stages, tracks, excuses, unobserved }
+}
+
+/** Whether a track's time to recover from an outage may not be over at a given time. */
+export function isRecovering({ excuses }: Track, atMs: number): boolean {
+  return excuses.some(({ cause, healedMs }) => cause !== 'pause' && healedMs + RECOVERY_MS > atMs)
+}
+
+function listUnobserved(figures: LoadFigures): readonly Unobserved[] {
+  const { unseen, generator } = figures
+  return [
+    ...unseen.map(({ shard, fromMs, untilMs }): Unobserved => {
+      return { cause: 'sight', shard, fromMs, untilMs: untilMs ?? seriesLengthMs(figures) }
+    }),
+    ...(generator.suspensions ?? []).map((span): Unobserved => {
+      return { cause: 'suspension', shard: null, ...span }
+    }),
+  ]
+}
+
+function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[] {
+  const blockMs = stage.steadyState.blockIntervalMs ?? 0
+  const lowestMs = series.latencyByKind.map(({ p50Ms }) =>
+    Math.min(...p50Ms.filter((ms) => ms !== null)),
+  )
+  const usualMs = Math.max(0, ...lowestMs) + blockMs
+  // What is lost waits for ever, which the criterion on losses judges.
+  const rows = series.committed.findLastIndex((count, row) => count + (series.failed[row] ?? 0) > 0)
+  const endMs = Math.min(stage.toMs, Math.max(stage.window.toMs, (rows + 1) * series.intervalMs))
+  const isInStage = ({ fromMs }: Span) => fromMs >= stage.fromMs && fromMs < endMs
+  const observe = (shard: number | null, queue: Queue | undefined): Observed => {
+    const measure = (overMs: number) => (queue ? measureLags(queue, overMs).filter(isInStage) : [])
+    const gaps = selectForShard(stage.blockGaps ?? [], shard)
+    const standstills = findStandstills(measure(0))
+      .filter((span) => lengthMs(span) >= unusualGapMs(usualMs))
+      .filter((span) => coveredMs(subtractSpans([span], gaps)) >= unusualGapMs(blockMs))
+    const waits = [
+      ...(shard === null ? [] : gaps).map((gap): Wait => ({ ...gap, kind: 'noBlock' })),
+      ...standstills.map((span): Wait => ({ ...span, kind: 'noCommit' })),
+    ]
+    return { stage, shard, blockMs, usualMs, lags: measure(blockMs), waits }
+  }
+  const shards = stage.shards.map(({ shard }) => observe(shard, series.byShard?.[shard]))
+  return [observe(null, series), ...shards]
+}
+
+/** Extends an outage by the recovery that follows it. */
+function addRecovery(outage: Outage, all: readonly Observed[]): Excuse {
+  const { cause, shard, fromMs, untilMs: healedMs } = outage
+  const tracks = all.filter((track) => (track.shard ?? shard) === (shard ?? track.shard))
+  const network = tracks.findLast((track) => track.shard === null && track.stage.fromMs <= healedMs)
+  const unusualMs = unusualGapMs(network?.blockMs ?? 0)
+  // A wait that begins as the outage ends is a new one, but nothing is sent during a pause.
+  const lastOnsetMs =
+    cause === 'pause'
+      ? healedMs + unusualMs
+      : Math.max((fromMs + healedMs) / 2, healedMs - unusualMs)
+  const onsetsMs = tracks
+    .flatMap(({ waits }) => waits)
+    .filter((wait) => wait.fromMs > lastOnsetMs && lengthMs(wait) >= unusualMs)
+    .map((wait) => Math.max(healedMs, wait.fromMs))
+  const lagAt = (ms: number) => network?.lags.find((lag) => lag.untilMs > ms)?.lagMs ?? Number.NaN
+  let untilMs = healedMs + Math.max(STALL_MS, unusualMs)
+  while (lagAt(untilMs + PROGRESS.withinMs) < lagAt(untilMs) - PROGRESS.byMs) untilMs += 1_000
+  return { ...outage, healedMs, untilMs: Math.min(untilMs, healedMs + RECOVERY_MS, ...onsetsMs) }
+}
