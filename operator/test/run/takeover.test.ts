@@ -240,6 +240,19 @@ const UNUSABLE: readonly (readonly [string, RegExp, (server: FakeApiServer) => v
         .forEach((path) => server.remove(path)),
   ],
   [
+    'ClaimsMissing',
+    /claims of 0 of its 4 validators/,
+    (server) => {
+      const deletionTimestamp = new Date().toISOString()
+      for (const path of claimsOf(server)) edit(server, path, {}, { deletionTimestamp })
+    },
+  ],
+  [
+    'SecretUnusable',
+    /"identity" .* does not fit the claim data-\w+-demo-rpc-0/,
+    (server) => rootData(server, { identity: btoa('x') }),
+  ],
+  [
     'ClaimsUnusable',
     /lacks the labels/,
     (server) => edit(server, claimsOf(server)[0] ?? '', {}, { labels: {} }),

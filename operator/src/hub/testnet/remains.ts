@@ -1,7 +1,7 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node'
 import type { KubernetesObject, Manifest } from '../../api/kubernetes-object.ts'
 import { RESOURCES } from '../../client/resource.ts'
-import { parseVolumeClaimSeat } from '../../objects/disk-claims.ts'
+import { claimTemplateName, parseVolumeClaimSeat } from '../../objects/disk-claims.ts'
 import { OWNER_KEY_ANNOTATION, readStartedSets } from '../../objects/genesis-config-map.ts'
 import { LABEL } from '../../objects/labels.ts'
 import { isGoingAway, isHeldBy } from '../../objects/ledger-holder.ts'
@@ -133,10 +133,12 @@ function describeClaim(
   })
   const isOwned = metadata.ownerReferences !== undefined
   const mayBeCollected = seat === null && isOwned && hub.observed.ageMs < COLLECTED_WITHIN_MS
+  const rpcPrefix = `${claimTemplateName(deriveGenesisInstance(identity, 0))}-`
   return {
     name: metadata.name,
     cluster,
     seat,
+    fitsIdentity: metadata.name.endsWith('-rpc-0') ? metadata.name.startsWith(rpcPrefix) : null,
     isBlank: (spec?.volumeName ?? spec?.dataSourceRef ?? spec?.selector) === undefined,
     isLabelled: metadata.labels?.[LABEL.testnet] !== undefined,
     isGoing: metadata.deletionTimestamp !== undefined || mayBeCollected,

@@ -35,6 +35,8 @@ export interface LeftClaim {
   readonly cluster: string | null
   /** The generation and shard whose pod would mount it; null if no left generation's would. */
   readonly seat: { readonly generation: number; readonly shard: number } | null
+  /** For a claim of an RPC node, whether it is named after the Secret's identity; else null. */
+  readonly fitsIdentity: boolean | null
   /** Whether it neither has a volume nor names one to be filled from. */
   readonly isBlank: boolean
   readonly isLabelled: boolean
@@ -147,6 +149,11 @@ function findLedgerProblem(desired: Testnet, remains: Remains, example: LeftClai
     const message = `${found}, but the Secret ${secret.name} has no entry "identity". Set that to the UID of the earlier Testnet.`
     return { reason: 'SecretUnusable', message }
   }
+  const ofRpcNode = claims.find(({ fitsIdentity }) => fitsIdentity === false)
+  if (ofRpcNode !== undefined && !claims.some(({ fitsIdentity }) => fitsIdentity === true)) {
+    const message = `The entry "identity" of the Secret ${secret.name} does not fit the claim ${ofRpcNode.name}. Set it to the UID of the Testnet that began the ledger, or delete that claim if it is of another ledger.`
+    return { reason: 'SecretUnusable', message }
+  }
   const unlabelled = claims.find(({ seat, isLabelled }) => seat !== null && !isLabelled)
   if (unlabelled !== undefined) {
     const message = `The claim ${unlabelled.name} lacks the labels of its original. Restore them.`
@@ -162,7 +169,7 @@ function findMissingClaims(
 ): Cause | null {
   const { generation, validatorsPerShard } = network
   const quorum = quorumOf(validatorsPerShard)
-  const own = claims.filter(({ seat }) => seat?.generation === generation)
+  const own = claims.filter(({ seat, isGoing }) => seat?.generation === generation && !isGoing)
   const byShard = Map.groupBy(own, ({ seat }) => seat?.shard)
   const count = (shard: number): number => byShard.get(shard)?.length ?? 0
   const shard = startedShards.find((each) => count(each) < quorum)
