@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -13,9 +14,15 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
+import { zstdDecompressSync } from 'node:zlib'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { defaultTestnet } from '@shardnet/operator/api'
-import { launchTestnet, removeShardnetFiles } from '@shardnet/operator/local'
+import {
+  launchTestnet,
+  loadKeptTestnet,
+  removeShardnetFiles,
+  takeDownTestnet,
+} from '@shardnet/operator/local'
 import { writeJson } from '../../src/arguments/output.ts'
 import { reportsHome } from '../../src/process/place.ts'
 import { removeReport, writeReportFile } from '../../src/results/report-files.ts'
@@ -140,6 +147,19 @@ for (const name of ['claim.json', 'root.secret', 'monitor/prometheus.yml', 'test
     assert.equal(readFileSync(join(home, 'local', name), 'utf8'), 'mine')
   })
 }
+
+test('a folder under another name than its testnet starts and changes no testnet', async (context) => {
+  const home = folderWith(context, {})
+  const place = { home, cacheFolder: home, program: '' }
+  const archive = new URL('../../../verification/corpus/0.5.0/payments.tar.zst', import.meta.url)
+  execFileSync('tar', ['-x', '--strip-components=1', '-C', home], {
+    input: zstdDecompressSync(readFileSync(archive)),
+  })
+  assert.equal(loadKeptTestnet(place, 'pay')?.document.metadata.name, 'pay')
+  renameSync(join(home, 'pay'), join(home, 'backup'))
+  assert.throws(() => loadKeptTestnet(place, 'backup'), /holds testnet pay.*Rename it to pay/)
+  assert.deepEqual((await takeDownTestnet(place, 'backup', true)).kept, [])
+})
 
 test('a run that writes no report leaves no folder, and keeps one that the user made', (context) => {
   const folder = folderWith(context, {})

@@ -118,11 +118,17 @@ export async function fetchLocalStatus(
 /**
  * The stored Testnet document of a local testnet, with the origin of its values; null when there is
  * none of that name.
- * @throws {LocalError} when its state is damaged.
+ * @throws {LocalError} when its state is damaged, or its folder was renamed: the document would
+ * then start or change the testnet of its former name.
  */
 export function loadKeptTestnet(place: LocalPlace, name: string): KeptTestnet | null {
   if (!listLocalTestnetNames(place.home).includes(name)) return null
-  return loadTestnetState(testnetFolder(place.home, name).stateFile)
+  const { root, stateFile } = testnetFolder(place.home, name)
+  const state = loadTestnetState(stateFile)
+  const stored = state?.document.metadata.name ?? name
+  if (stored === name) return state
+  const message = `${root} holds testnet ${stored}, and has to have that name: nothing was changed. Rename it to ${stored}, here or below another SHARDNET_HOME.`
+  throw new LocalError('unsupported', message)
 }
 
 /** Whether a running process, its supervisor or launcher, holds the testnet's folder. */
