@@ -1,9 +1,16 @@
 import { describeResultRefusal, parseStoredResult } from '@shardnet/load-generator/schema'
 import { statSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { resolveUserPath } from '../process/place.ts'
-import { checkOverwritesUserFiles, followLinks, isResultFile } from '../results/report-files.ts'
+import { setResultFileAside } from '../results/earlier-outputs.ts'
+import {
+  checkOverwritesUserFiles,
+  followLinks,
+  isReportFile,
+  isResultFile,
+} from '../results/report-files.ts'
 import {
   checkNoGzipSuffix,
   isStream,
@@ -16,12 +23,28 @@ import {
 const OUTPUT_BYTES_MAX = 256 * 2 ** 20
 
 /**
- * Writes indented JSON to a FILE.
+ * Writes indented JSON to a FILE. A result in that file is moved aside, unless it is this value.
  * @throws {InputError} when the file holds something else than earlier output.
  */
 export function writeJson(target: string, value: unknown): void {
+  const text = `${JSON.stringify(value, null, 2)}\n`
+  const file = target === '-' ? null : findResultFile(resolveUserPath(target, '--json'))
+  if (file !== null && holdsSameResult(file, text)) return
   throwIfProblems(checkOutputPaths({ json: target }))
-  writeFileArgument(target, `${JSON.stringify(value, null, 2)}\n`, true)
+  if (file !== null) setResultFileAside(file)
+  writeFileArgument(target, text, true)
+}
+
+/** The file that a path leads to, if that holds a result of any format; else null. */
+function findResultFile(path: string): string | null {
+  if (!isWritableFile(path) || isStream(path)) return null
+  const file = followLinks(path)
+  return isResultFile(file) ? file : null
+}
+
+function holdsSameResult(file: string, text: string): boolean {
+  const stored = parseStoredResult(readFileArgument(file))
+  return stored.kind === 'read' && isDeepStrictEqual(stored, parseStoredResult(text))
 }
 
 /** Checks before a run that `--json` and `--out` can be written; creates nothing. */
@@ -41,7 +64,7 @@ export function checkOutputPaths({
     const got = `${JSON.stringify(json)}, which exists and has other content`
     problems.push(formatFlagProblem('--json', 'a new file, one that --json wrote, or -', got))
   } else if (json !== undefined && json !== '-')
-    problems.push(...checkUnreadableResult(resolveUserPath(json)))
+    problems.push(...checkKeptResult(resolveUserPath(json)))
   if (out === '-' || (out !== undefined && !isWritableFolder(resolveUserPath(out, '--out'))))
     problems.push(formatFlagProblem('--out', 'a folder that can be written', JSON.stringify(out)))
   else if (out !== undefined) {
@@ -51,12 +74,20 @@ export function checkOutputPaths({
   return problems
 }
 
-/** Returns an error line if `--json` would overwrite a result that this build cannot read. */
-function checkUnreadableResult(file: string): readonly string[] {
-  if (isStream(file) || !isResultFile(followLinks(file))) return []
+/**
+ * Returns an error line if `--json` would replace a result that this build cannot read, or that of
+ * a report. The latter is what `report show --json run/result.json` asks for by mistake.
+ */
+function checkKeptResult(path: string): readonly string[] {
+  const file = findResultFile(path)
+  if (file === null) return []
   const reading = parseStoredResult(readFileArgument(file))
-  if (reading.kind === 'read') return []
-  return [`--json: ${file} is not overwritten: ${describeResultRefusal(reading)}`]
+  if (reading.kind !== 'read')
+    return [`--json: ${path} is not overwritten: ${describeResultRefusal(reading)}`]
+  const isOfReport =
+    basename(file) === 'result.json' && isReportFile(join(dirname(file), 'report.html'))
+  const got = `${path}, which is the result of a report`
+  return isOfReport ? [formatFlagProblem('--json', 'a file to write, or -', got)] : []
 }
 
 /**

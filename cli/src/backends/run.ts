@@ -17,7 +17,11 @@ import {
   writeFaultsFile,
   writeReport,
 } from '../results/results.ts'
-import { clearReportFolder, readsFaultsFile } from '../results/earlier-outputs.ts'
+import {
+  clearReportFolder,
+  readsFaultsFile,
+  setOtherResultAside,
+} from '../results/earlier-outputs.ts'
 import { openRunView } from '../view/run-view.ts'
 import { formatResultSummary } from '../view/summary.ts'
 import type { Backend, Load, Run, RunContext, TestnetData } from './backend.ts'
@@ -157,6 +161,7 @@ export async function presentResult(
   const origin = result.simulated ? 'These figures are simulated, not measured:\n' : ''
   // The summary comes first, since the disk may be full.
   stream.write(`${origin}${formatResultSummary(result, stream)}\n\n`)
+  setOtherResultAside(files.folder)
   await writeReport(files, result)
   stream.write(`Report ${files.reportFile}\n`)
   if (json !== undefined) writeJson(json, result)

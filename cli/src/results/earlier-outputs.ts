@@ -22,6 +22,7 @@ import {
 } from './report-files.ts'
 
 const CI_FILES = ['summary.md', 'junit.xml']
+const RESULT_FILES = ['result.json', 'report.html']
 
 /** Whether a command line repeats the faults of a run, which `--set faults=@faults.yaml` does. */
 export function readsFaultsFile(words: readonly string[]): boolean {
@@ -36,10 +37,27 @@ export function readsFaultsFile(words: readonly string[]): boolean {
 export function setReportAside(folder: string, keepsFaults = false): void {
   // This comes first, because it makes room for a folder on a full disk.
   for (const name of CI_FILES) if (isReportFile(join(folder, name))) unlinkSync(join(folder, name))
-  if (!['result.json', 'report.html'].some((name) => isReportFile(join(folder, name)))) return
+  if (listResultFiles(folder).length > 0)
+    replaceEarlierReport(folder, listEarlierFiles(folder, keepsFaults))
+}
+
+/**
+ * Moves aside the result and page that another command wrote into a folder during this run. The
+ * logs and faults stay, since they may be this run's.
+ */
+export function setOtherResultAside(folder: string): void {
+  const files = listResultFiles(folder)
+  if (files.length > 0) replaceEarlierReport(folder, files)
+}
+
+function listResultFiles(folder: string): readonly string[] {
+  return RESULT_FILES.map((name) => join(folder, name)).filter(isReportFile)
+}
+
+function replaceEarlierReport(folder: string, files: readonly string[]): void {
   const earlier = join(folder, EARLIER)
   keepIfUnreadable(earlier, join(earlier, 'result.json'))
-  setFilesAside(folder, REPORT_FILES, listEarlierFiles(folder, keepsFaults))
+  setFilesAside(folder, REPORT_FILES, files)
 }
 
 /**

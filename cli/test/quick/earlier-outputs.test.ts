@@ -18,6 +18,7 @@ import { lockTestnetFolder } from '@shardnet/operator/claim'
 import { LOG_MARK } from '@shardnet/operator/program'
 import { writeJson } from '../../src/arguments/output.ts'
 import { parseReports } from '../../src/arguments/typed-report.ts'
+import { presentResult } from '../../src/backends/run.ts'
 import { clearReportFolder } from '../../src/results/earlier-outputs.ts'
 import { FAULTS_HEAD, removeReport } from '../../src/results/report-files.ts'
 import { createReportFolder, writeReport } from '../../src/results/results.ts'
@@ -123,6 +124,39 @@ test('--json of another command refuses to overwrite a result that cannot be rea
   write({ 'r.json': formatResult({ format: 999 }) })
   assert.throws(() => writeJson(at('r.json'), []), /not overwritten.*newer format 999/)
   assert.equal(read('r.json'), formatResult({ format: 999 }))
+})
+
+test('--json never takes the result out of a report', async (context) => {
+  const { at, read, write, report } = openFolder(context)
+  await report('first')
+  const stored = read('run/result.json')
+  write({ 'other.json': formatResult({ name: 'other' }) })
+  const json = ['--json', at('run/result.json')]
+  for (const words of [['ls'], ['show', at('other.json')]])
+    assert.equal((await runHere(context, ['report', ...words, ...json])).code, 2)
+  assert.equal(read('run/result.json'), stored)
+  const compact = JSON.stringify(JSON.parse(stored))
+  write({ 'run/result.json': compact })
+  await runHere(context, ['report', 'show', at('run'), ...json])
+  assert.equal(read('run/result.json'), compact)
+})
+
+test('--json of another command moves a result aside', (context) => {
+  const { at, read, write } = openFolder(context)
+  write({ 'r.json': formatResult({}) })
+  for (let turn = 0; turn < 2; turn++) writeJson(at('r.json'), [])
+  assert.deepEqual([read('r.json'), read('.r.json.earlier')], ['[]\n', formatResult({})])
+})
+
+test('a run moves aside the result that another wrote into its folder meanwhile', async (context) => {
+  const { at, read, write, report } = openFolder(context)
+  const files = await createReportFolder(at('run'))
+  await report('other')
+  write(LOG)
+  await presentResult(RESULT, files, at('run/result.json'))
+  assert.equal(read('run/.earlier/result.json'), formatResult({ name: 'other' }))
+  assert.equal(read('run/result.json'), formatResult({}))
+  assert.ok(read('run/logs/validator-0.log'))
 })
 
 test('a link as --json stays a link', async (context) => {
