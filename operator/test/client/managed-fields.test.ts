@@ -15,7 +15,12 @@ test('the spec of a restored object goes to the manager that applies it, and its
   ])
 })
 
-test('an object that was restored with its managers keeps them', () => {
-  const applied = { manager: 'hub', operation: 'Apply', fieldsV1: spec }
-  assert.equal(transferSpecFields([applied, creator], 'hub'), null)
+test('a creator that shares the spec with the managers of the original gives it up', () => {
+  const shard = { 'f:spec': { 'f:shard': {} } }
+  const applied = { manager: 'hub', operation: 'Apply', fieldsV1: { ...labels, ...shard } }
+  assert.deepEqual(transferSpecFields([applied, creator], 'hub'), [
+    { ...creator, fieldsV1: labels },
+    { ...applied, fieldsV1: { ...labels, 'f:spec': { 'f:shard': {}, 'f:suspend': {} } } },
+  ])
+  assert.equal(transferSpecFields([applied, scaler], 'hub'), null)
 })
