@@ -211,7 +211,10 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     tutorial: { files: ['verification/e2e/test/tutorial.test.ts'] },
     soak: { files: ['cli/test/soak'] },
   },
-  corpus: { archives: { files: ['verification/e2e/test/corpus.test.ts'], short: {} } },
+  corpus: {
+    archives: { files: ['verification/e2e/test/corpus.test.ts'], short: {} },
+    'mixed-shard': e2e('mixed-shard', 'kubernetes'),
+  },
   membership: {
     reshard: { files: ['cli/test/reshard'] },
     'full-window': { files: ['audit/test/slow/full-window.test.ts'] },
