@@ -170,7 +170,7 @@ function removeEarlierRun(folder: TestnetFolder): void {
   const isEphemeral = loadIsEphemeralTestnet(folder.stateFile)
   if (isEphemeral === false) {
     const { up, load, removeData } = buildSuggestedCommands(folder.name)
-    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}), or remove it (${removeData}).`
+    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Choose another name, or resume it (${up}) and put load on it (${load}). To remove it: ${removeData}`
     throw new LocalError('alreadyRunning', message)
   }
   if (isEphemeral) removeShardnetFiles(folder.root, LEDGER_FILES)
