@@ -276,6 +276,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     contracts: onPods('pods-contracts'),
     membership: onPods('pods-membership'),
     release: onPods('pods-release'),
+    restore: onPods('pods-restore'),
     outages: onPods('pods-outages', 'prometheus', 'grafana'),
     governed: onPods('pods-governed'),
     starved: onPods('pods-starved'),
