@@ -49,6 +49,7 @@ test('the dense mode and the error of the model are caveats in every file', () =
   for (const render of [renderJunit, renderMarkdownSummary, renderReport]) {
     assert.match(render(dense), /, dense mode|Caveats: dense mode/)
     assert.match(render(modelled), /model: latency up to 87 % low/)
+    assert.match(render({ ...modelled, measuredInFormat: 7 }), /model: error not recorded/)
     assert.doesNotMatch(render(result), /, dense mode|model: latency/)
   }
 })

@@ -53,7 +53,11 @@ export function describeFigures(
 }
 
 /** Returns the caveats that follow from how a run was made: the dense mode, and the model. */
-export function listSetupCaveats({ configuration, simulated }: LoadResult): readonly string[] {
+export function listSetupCaveats(result: LoadResult): readonly string[] {
+  const { configuration, simulated, measuredInFormat } = result
+  // An earlier release had another model, to which today's figure does not apply.
+  if (simulated !== undefined && measuredInFormat !== undefined)
+    return ['model: error not recorded']
   if (simulated !== undefined) return [MODEL_ERROR]
   return configuration.mode === 'dense' ? ['dense mode'] : []
 }
