@@ -11,7 +11,7 @@ const RATIO_MAX = 1.5
 const RUNS = 3
 
 // V8 optimises in the background, whenever a busy machine lets it. This makes it do so at once.
-setFlagsFromString('--no-liftoff')
+setFlagsFromString('--wasm-sync-tier-up')
 
 const addressOf = (index: number) => `0x${(0xffff + index).toString(16).padStart(40, '0')}`
 
