@@ -21,8 +21,15 @@ export function parseReports(
   problems: string[],
 ): readonly NamedResult[] {
   const files = matchResultFiles(typed)
-  if (files.length === 0) problems.push(formatFlagProblem(label, EXPECTED, JSON.stringify(typed)))
+  if (files.length === 0) problems.push(formatFlagProblem(label, EXPECTED, describeMissing(typed)))
   return files.flatMap((file) => parseResultFile(label, file, problems))
+}
+
+/** A command that was refused or broke off leaves only its error in its output folder. */
+function describeMissing(typed: string): string {
+  const summary = join(typed, 'summary.md')
+  if (!existsSync(resolveUserPath(summary))) return JSON.stringify(typed)
+  return `${JSON.stringify(typed)}, whose command ended without a result; ${summary} says why`
 }
 
 /**

@@ -76,6 +76,8 @@ test('a refused command moves the earlier run aside, and leaves only its error',
   ])
   assert.match(read('run/summary.md'), /## No result\n\n {4}--rate/)
   assert.match(read('run/junit.xml'), /errors="1".*No result: --rate/s)
+  const shown = await runHere(context, ['report', 'show', at('run')])
+  assert.match(shown.errors, /ended without a result; .*summary\.md says why/)
   for (const pattern of ['*', '**/result.json', '*.json*'])
     assert.deepEqual(parseReports('REPORT', at(pattern), []), [])
 })

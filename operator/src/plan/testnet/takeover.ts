@@ -134,7 +134,7 @@ function findLedgerProblem(desired: Testnet, remains: Remains, example: LeftClai
   const [ledger] = listLedgerHolders(generations)
   const holder = generations.find((each) => each === ledger)
   if (!secret.isThere) {
-    const message = `${found}, but not its Secret ${secret.name}. Restore that.`
+    const message = `${found}, but not its Secret ${secret.name}. Restore that from a backup; the ledger cannot run without it.`
     return { reason: 'SecretMissing', message }
   }
   if (holder === undefined) {
