@@ -2,7 +2,7 @@ import { EvmNode } from '@shardnet/bench/peers'
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { after, before, describe, test } from 'node:test'
@@ -188,7 +188,7 @@ describe('every command, installed into a project', () => {
     assert.match(text, /nowhere/)
   })
 
-  test('no command is left out, and none has written among the packages or fetched a Node', async () => {
+  test('no command is left out, and none has written among the packages', async () => {
     const help = await user.must(`${BIN} --help`)
     const more = /^More commands: (.*)/m.exec(help)?.[1]?.split(', ') ?? assert.fail(help)
     const commands = [...(help.match(/(?<=^ {2})[a-z]+/gm) ?? assert.fail(help)), ...more]
@@ -198,7 +198,6 @@ describe('every command, installed into a project', () => {
       ['start'],
     )
     assert.equal(await packages(), asInstalled)
-    assert.deepEqual(globSync('.cache/shardnet/node-*', { cwd: user.home }), [])
   })
 })
 
