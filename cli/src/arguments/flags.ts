@@ -249,7 +249,8 @@ export function readTestnet(
   const { name: typed } = resolveNameFlag(resolveLocalPaths(), flags)
   const findEdited = (name: string) => findKept?.(typed ?? name) ?? null
   const { testnet: base } = readFileOrDefault(file, problems, findEdited)
-  const stored = findEdited(base.metadata.name)?.document
+  // A refused file leaves the default name in `base`, which may be that of another testnet.
+  const stored = problems.length > 0 ? undefined : findEdited(base.metadata.name)?.document
   const settings = parseSettings(flags.set, ['Testnet'], problems)
   return applyTestnetFlags({ base, stored }, flags, settings, problems)
 }
