@@ -182,7 +182,8 @@ test('a sweep overwrites no file that it did not write', async (context) => {
     'sweep --simulate --vary shards=1 --out out',
     /^2 .*sweep.csv, which shardnet did not write/,
   )
-  assert.deepEqual(readdirSync(join(user.home, 'out')), ['sweep.csv'])
+  assert.deepEqual(readdirSync(join(user.home, 'out')), ['sweep.csv', 'sweep.md'])
+  assert.equal(readFileSync(join(user.home, 'out', 'sweep.csv'), 'utf8'), 'mine,too\n')
 })
 
 test('a sweep makes the runs of another build again, in the same folders', async (context) => {
