@@ -1,6 +1,6 @@
 /** Steps and checks for tests that reshard a testnet by commands, and hold each phase. */
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { AdminClient } from '@shardnet/node/client'
@@ -86,8 +86,13 @@ export async function hidePredecessor(testnet: LocalTestnet): Promise<() => Prom
   const successor = (await testnet.status()).generations.at(-1) ?? assert.fail('no generation')
   const file = join(dirname(successor.genesisFile), 'predecessor.json')
   const book = readFileSync(file)
-  await writeFileDurably(file, Buffer.from(formatAddressBook([])))
-  return () => writeFileDurably(file, book)
+  const empty = Buffer.from(formatAddressBook([]))
+  testnet.env['NODE_OPTIONS'] = `--import=${import.meta.resolve('./keep-hidden.ts')}`
+  for (const each of [`${file}.hidden`, file]) await writeFileDurably(each, empty)
+  return () => {
+    rmSync(`${file}.hidden`)
+    return writeFileDurably(file, book)
+  }
 }
 
 /** Stops processes behind the supervisor's back. Returns what continues them. */
