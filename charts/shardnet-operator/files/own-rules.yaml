@@ -6,3 +6,9 @@
     - create
     - get
     - update
+- apiGroups:
+    - ""
+  resources:
+    - pods
+  verbs:
+    - get

@@ -35,8 +35,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 - { name: SHARDNET_LEASE, value: {{ include "shardnet.name" . | quote }} }
 - name: SHARDNET_IDENTITY
   valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
-- name: SHARDNET_IMAGE
-  value: {{ .Values.validatorImage | default (include "shardnet.image" .) | quote }}
+- name: SHARDNET_POD
+  valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
+- { name: SHARDNET_IMAGE, value: {{ .Values.validatorImage | quote }} }
 - { name: SHARDNET_LEASE_SECONDS, value: {{ .Values.leaseSeconds | quote }} }
 - { name: SHARDNET_WORKERS, value: {{ .Values.workers | quote }} }
 - { name: SHARDNET_HTTP_PORT, value: "8081" }

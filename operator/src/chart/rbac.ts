@@ -135,6 +135,14 @@ const both: readonly Permission[] = [
     verbs: ['get', 'create', 'update'],
     why: 'one of its replicas writes',
   },
+  {
+    holders: ['hub', 'member'],
+    scope: 'own',
+    group: '',
+    resource: 'pods',
+    verbs: ['get'],
+    why: 'validators run the image of its own pod by default',
+  },
 ]
 
 /** All permissions of the operator; the chart's Roles are generated from this table. */

@@ -168,7 +168,8 @@ export class ApiClient {
   }
 
   async #send(request: ApiRequest, signal: AbortSignal): Promise<IncomingMessage> {
-    const options = await this.#access.requestOptions()
+    const pool = request.verb === 'watch' ? 'watches' : 'calls'
+    const options = await this.#access.requestOptions(pool)
     const url = new URL(this.#access.server + request.path)
     for (const [key, value] of Object.entries(request.query ?? {})) {
       url.searchParams.set(key, value)

@@ -1,4 +1,4 @@
-import { KubeConfig, PortForward } from '@kubernetes/client-node'
+import { type Cluster, KubeConfig, PortForward } from '@kubernetes/client-node'
 import { existsSync, readFileSync } from 'node:fs'
 import { Agent as HttpAgent, type OutgoingHttpHeaders } from 'node:http'
 import { Agent, type AgentOptions, type RequestOptions } from 'node:https'
@@ -17,7 +17,7 @@ export type AccessOptions = Omit<RequestOptions, 'headers'> & {
 /** The address of one API server, and a function that gives its current certificates and tokens. */
 export interface ClusterAccess {
   readonly server: string
-  readonly requestOptions: () => Promise<AccessOptions>
+  readonly requestOptions: (pool?: ConnectionPool) => Promise<AccessOptions>
 }
 
 /**
@@ -28,7 +28,13 @@ class AccessError extends Error {
   override readonly name = 'AccessError'
 }
 
-const CONNECTIONS_MAX = 32
+/**
+ * The most connections of each pool. A watch holds its connection for minutes, and each namespace
+ * needs one for each kind, so under a limit they would wait for each other and starve all calls.
+ */
+const CONNECTIONS_MAX = { calls: 32, watches: Infinity } as const
+type ConnectionPool = keyof typeof CONNECTIONS_MAX
+
 /**
  * A counter that gives each loaded kubeconfig access a unique user name, by which the Kubernetes
  * client caches credentials.
@@ -148,14 +154,17 @@ function createAccess(config: KubeConfig): ClusterAccess {
       ? { ...context, user: `${user.name}#${accesses}` }
       : context,
   )
-  const agents = new AgentCache(cluster.server.startsWith('http:'), cluster.proxyUrl !== undefined)
+  const agents = {
+    calls: new AgentCache(cluster, CONNECTIONS_MAX.calls),
+    watches: new AgentCache(cluster, CONNECTIONS_MAX.watches),
+  }
   return {
     server: cluster.server.replace(/\/+$/, ''),
-    async requestOptions() {
+    async requestOptions(pool = 'calls') {
       const headers: OutgoingHttpHeaders = {}
       const options: RequestOptions = { headers }
       await config.applyToHTTPSOptions(options)
-      return { ...options, headers, agent: agents.agentFor(options) }
+      return { ...options, headers, agent: agents[pool].agentFor(options) }
     },
   }
 }
@@ -164,12 +173,14 @@ function createAccess(config: KubeConfig): ClusterAccess {
 class AgentCache {
   readonly #isPlain: boolean
   readonly #isProxied: boolean
+  readonly #maxSockets: number
   #agent: Agent | HttpAgent | null = null
   #madeFor = ''
 
-  constructor(isPlain: boolean, isProxied: boolean) {
-    this.#isPlain = isPlain
-    this.#isProxied = isProxied
+  constructor({ server, proxyUrl }: Cluster, maxSockets: number) {
+    this.#isPlain = server.startsWith('http:')
+    this.#isProxied = proxyUrl !== undefined
+    this.#maxSockets = maxSockets
   }
 
   agentFor(options: RequestOptions): RequestOptions['agent'] {
@@ -177,7 +188,7 @@ class AgentCache {
     const { ca, cert, key, rejectUnauthorized, servername } = options
     const madeFor = JSON.stringify([ca, cert, key, rejectUnauthorized, servername])
     if (this.#agent === null || madeFor !== this.#madeFor) {
-      const shared = { keepAlive: true, maxSockets: CONNECTIONS_MAX, scheduling: 'lifo' } as const
+      const shared = { keepAlive: true, maxSockets: this.#maxSockets, scheduling: 'lifo' } as const
       this.#agent?.destroy()
       this.#agent = this.#isPlain
         ? new HttpAgent(shared)

@@ -79,8 +79,8 @@ export class Lease {
   }
 
   /**
-   * The identity of the leader election Lease's holder that was last seen; null before the Lease
-   * could be read.
+   * The identity of the leader election Lease's holder that was last seen, empty for none; null
+   * before the Lease could be read or created.
    */
   get holder(): string | null {
     return this.#holder
@@ -135,6 +135,7 @@ export class Lease {
       const found = this.#ours ?? (await this.#read())
       this.#ours = found === null ? await this.#create() : await this.#take(found)
       if (this.#ours === null) return false
+      this.#holder = this.#options.identity
       // Counts from before the request, since nobody else can have seen the renewal earlier.
       this.#renewedAt = startedAt
       return true
@@ -150,7 +151,7 @@ export class Lease {
   async #take(found: KubernetesObject): Promise<KubernetesObject | null> {
     const spec = leaseSpecOf(found)
     const { identity } = this.#options
-    this.#holder = spec.holderIdentity ?? null
+    this.#holder = spec.holderIdentity ?? ''
     const isOurs = spec.holderIdentity === identity
     if (!isOurs && !this.#isFree(found, spec)) return null
     const now = microTime()

@@ -39,6 +39,11 @@ export const OperatorConfig = z.strictObject({
     .string()
     .default('')
     .describe('Image of load generators, safety checks, and validators whose Testnet names none.'),
+  pod: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('Name of the operator’s pod, whose image is the default for `image`.'),
   workers: z.coerce
     .number()
     .int()

@@ -7,6 +7,7 @@
  * `operator-config.ts`, and `health-server.ts` serves the probes and metrics.
  */
 import { randomUUID } from 'node:crypto'
+import type { V1Pod } from '@kubernetes/client-node'
 import { logWaits } from '@shardnet/node/waits'
 import type { Logger } from 'pino'
 import type { OperatorConfig } from './operator-config.ts'
@@ -80,7 +81,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
     timing: leaseTiming(config.leaseSeconds),
   })
   const roles = createOperatorRoles({
-    config,
+    config: { ...config, image: config.image || (await fetchOwnImage(session, config)) },
     session,
     metrics,
     identity,
@@ -96,7 +97,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
       session.oldestWatchMs > WATCH_AGE_MS_MAX
         ? 'the watches on the API server receive no events'
         : null,
-    notReady: () => (session.isSynced ? null : 'the initial lists of objects are not complete'),
+    notReady: () => whyNotReady(session, lease),
     metrics: () => metrics.render(mayWrite()),
   })
   const namespaces = session.namespaces ?? 'all'
@@ -121,6 +122,13 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   isLeading = false
   await lease.release()
   await Promise.all([session.stop(), server.stop()])
+}
+
+/** A rollout stops an old replica once a new one is ready, so that one must be able to lead. */
+function whyNotReady({ isSynced }: ClusterSession, { holder }: Lease): string | null {
+  if (!isSynced) return 'the initial lists of objects are not complete'
+  if (holder === null) return 'the lease could not be read yet'
+  return null
 }
 
 /** The reason why this replica is not the leader, as a clause for the log. */
@@ -172,6 +180,17 @@ export function createOperatorRoles(context: RolesContext): readonly Role[] {
   const hub = role === 'member' ? [] : [new HubRole({ ...shared, cacheFolder, sessions }, shards)]
   const member = role === 'hub' ? [] : createMemberControllers(shared, shards, role === 'both')
   return [...hub, ...member]
+}
+
+/**
+ * The image of the operator's own container, or none outside a pod. Tools that move an installation
+ * to a mirror rewrite the images of containers, and would miss a copy in a variable.
+ */
+async function fetchOwnImage({ client }: ClusterSession, config: OperatorConfig): Promise<string> {
+  const { pod: name, namespace = 'default' } = config
+  if (name === undefined) return ''
+  const pod = await client.find<V1Pod>(RESOURCES.pods, { namespace, name })
+  return pod?.spec?.containers.find((each) => each.name === 'operator')?.image ?? ''
 }
 
 /** The namespaces to watch; null means all. */
