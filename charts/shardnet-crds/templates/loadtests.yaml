@@ -2029,6 +2029,10 @@ spec:
                   description: When the load began.
                   format: date-time
                   maxLength: 40
+                generatorAheadMs:
+                  type: integer
+                  description: By how much the first generator’s clock was ahead of the operator’s, if they differed.
+                  format: int64
                 loadEndTime:
                   type: string
                   description: When the result of the load was collected and began to wait for its verdict.

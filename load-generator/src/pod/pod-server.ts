@@ -10,8 +10,9 @@ import { Successors, SUCCESSORS_PATH, listSuccessorTargets } from './successors.
 const SUCCESSORS_BYTES_MAX = 32 * 2 ** 20
 
 /**
- * The HTTP server of a generator pod. It reports whether the load has started and receives the
- * successor networks from the operator. In the first pod it also coordinates the other generators.
+ * The HTTP server of a generator pod. It reports whether the load has started and what its clock
+ * shows, and receives the successor networks from the operator. In the first pod it also
+ * coordinates the other generators.
  */
 export class PodServer {
   readonly #server: Server
@@ -31,7 +32,7 @@ export class PodServer {
   constructor(run: string, coordinator: Coordinator | null) {
     this.#server = createServer((request, response) => {
       if (request.method === 'GET' && request.url === '/started') {
-        response.writeHead(this.#isStarted ? 200 : 503).end()
+        response.writeHead(this.#isStarted ? 200 : 503).end(String(Date.now()))
         return
       }
       const isOurs = request.headers['shardnet-run'] === run

@@ -370,6 +370,12 @@ export const LoadTestStatus = z.strictObject({
   ),
   generators: wholeNumberSchema(0, 1_000).optional().describe('Number of load generator pods.'),
   startTime: timestampSchema().optional().describe('When the load began.'),
+  generatorAheadMs: z
+    .int()
+    .optional()
+    .describe(
+      'By how much the first generator’s clock was ahead of the operator’s, if they differed.',
+    ),
   loadEndTime: timestampSchema()
     .optional()
     .describe('When the result of the load was collected and began to wait for its verdict.'),

@@ -32,6 +32,8 @@ export class FaultWorld {
   readonly unreachable = new Set<string>()
   readonly unstaffed = new Set<string>()
   readonly deaf = new Set<string>()
+  /** By how much the members' clocks are ahead of the hub's. */
+  aheadMs = 0
   /** What was done to each validator. */
   readonly done = new Map<string, FaultStep>()
   readonly #copies = new Map<string, FaultStatus>()
@@ -90,7 +92,8 @@ export class FaultWorld {
 
   /** Each turn is a new leader's: it knows only the status. */
   #member(name: string): void {
-    const { fault, nowMs } = this
+    const { fault } = this
+    const nowMs = this.nowMs + this.aheadMs
     const status = this.#copies.get(name) ?? {}
     const parts = this.sets.filter(({ cluster }) => (cluster ?? '') === name)
     const known = { fault, status, nowMs, parts, isDeleted: false, hasFinalizer: true }

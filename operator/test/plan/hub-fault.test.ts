@@ -48,6 +48,18 @@ const CASES: Readonly<Record<string, Case>> = {
     marked: [5, 25],
     deviation: null,
   },
+  'is dated by the hub where the members’ clocks are behind': {
+    happens: (world) => Object.assign(world, { aheadMs: -60_000 }).at(5).at(25),
+    said: `Undone, Undone: Paused ${BOTH} for 20s.`,
+    marked: [5, 25],
+    deviation: null,
+  },
+  'is dated by the hub where the members’ clocks are ahead': {
+    happens: (world) => Object.assign(world, { aheadMs: 8_000 }).at(5).at(25),
+    said: `Undone, Undone: Paused ${BOTH} for 20s.`,
+    marked: [5, 25],
+    deviation: null,
+  },
   'outlasts its load': {
     spec: { for: '10m' },
     happens: (world) => world.at(5).at(60),

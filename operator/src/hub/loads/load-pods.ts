@@ -1,4 +1,5 @@
 import type { V1JobSpec, V1JobStatus } from '@kubernetes/client-node'
+import { isIPv6 } from 'node:net'
 import type { Wire } from '../../api/schema/wire.ts'
 import {
   isOwnedBy,
@@ -32,13 +33,28 @@ export async function listJobPods(
   return pods.filter((pod) => isOwnedBy(pod, job))
 }
 
+/** Finds the first pod of a load Job, which dates the run and combines its result. */
+export async function findFirstLoadPod(
+  client: ApiClient,
+  job: ObjectMetadata,
+): Promise<KubernetesObject | undefined> {
+  const pods = await listJobPods(client, job)
+  return pods.find((pod) => pod.metadata.labels?.[COMPLETION_INDEX] === '0')
+}
+
+/** The URL of a generator pod's HTTP server; null while the pod has no address. */
+export function findGeneratorUrl(pod: KubernetesObject, port: number): string | null {
+  const { podIP } = (pod['status'] ?? {}) as { podIP?: string }
+  if (podIP === undefined) return null
+  return `http://${isIPv6(podIP) ? `[${podIP}]` : podIP}:${port}`
+}
+
 /**
  * Fetches the log of a load Job's first pod, which has the combined result; null if that pod is
  * gone.
  */
 export async function fetchLoadLog(client: ApiClient, job: ObjectMetadata): Promise<string | null> {
-  const pods = await listJobPods(client, job)
-  const first = pods.find((pod) => pod.metadata.labels?.[COMPLETION_INDEX] === '0')
+  const first = await findFirstLoadPod(client, job)
   if (first === undefined) return null
   return client.text({ verb: 'get', path: `${objectPath(RESOURCES.pods, first.metadata)}/log` })
 }

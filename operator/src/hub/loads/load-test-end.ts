@@ -23,6 +23,7 @@ import {
 import { writeLoadTestProgress, writeLoadTestVerdict } from './load-test-status.ts'
 import type { V1ConfigMap } from '@kubernetes/client-node'
 import { encodeResultLines, decodeResultLines } from '@shardnet/load-generator/pod'
+import { dateByHubClock } from './generator-clock.ts'
 import { buildMetadata } from '../../objects/build-context.ts'
 import { LABEL } from '../../objects/labels.ts'
 import { RESOURCES } from '../../client/resource.ts'
@@ -54,7 +55,7 @@ export async function collectLoadTestResult(
     )
   }
   const figures = withEviction(reading.result, host.evictions.find(test.job))
-  const result = await judgeEndedLoad(host, test, figures)
+  const result = await judgeEndedLoad(host, test, dateByHubClock(figures, status.generatorAheadMs))
   if ('reason' in result) {
     const isNew = status.loadEndTime === undefined
     if (isNew) await keepMeasured(host, test, JSON.stringify(figures))

@@ -1,11 +1,14 @@
 import { resolveArrivals, peakRate, scheduleMs } from '@shardnet/load-generator'
 import { parseServedDocument } from '../../api/cluster-object.ts'
+import { isInCluster } from '../../client/cluster-access.ts'
 import { buildLoadTestFaults } from '../../objects/load-faults.ts'
 import { buildLoadObjects } from '../../objects/load-job.ts'
 import { describeCommittees } from '../../plan/faults/fault-order.ts'
 import { findFaultProblems, findLateFaultProblems } from '../../plan/faults/fault-plan.ts'
 import { formatApiTimestamp } from '../../plan/kubernetes/conditions.ts'
 import { RUNNING, STARTING } from '../../plan/loads/load-test-plan.ts'
+import { measureClockAheadMs } from './generator-clock.ts'
+import { findFirstLoadPod } from './load-pods.ts'
 import {
   buildContextForOwner,
   type LoadTestHost,
@@ -73,9 +76,15 @@ export async function deleteUnstartedLoadJob(
 export async function recordLoadStart(host: LoadTestHost, test: RunningTest): Promise<number> {
   for (const fault of buildLoadTestFaults(test.loadTest, buildContextForOwner(test.object)))
     await host.writer.apply(fault)
+  const startTime = formatApiTimestamp(Date.now())
+  // An operator outside of the cluster cannot reach pods.
+  const job = isInCluster() ? test.job : undefined
+  const pod = job && (await findFirstLoadPod(host.session.client, job.metadata))
+  const generatorAheadMs = pod && (await measureClockAheadMs(pod))
   await writeLoadTestProgress(host, test, RUNNING, {
     ...test.status,
-    startTime: formatApiTimestamp(Date.now()),
+    startTime,
+    ...(generatorAheadMs && { generatorAheadMs }),
   })
   return POLL_MS
 }

@@ -1,6 +1,6 @@
 import { LOAD_PORT, type Successors, SUCCESSORS_PATH } from '@shardnet/load-generator/pod'
-import { isIPv6 } from 'node:net'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
+import { findGeneratorUrl } from './load-pods.ts'
 
 const ANSWER_MS = 2_000
 
@@ -45,12 +45,12 @@ export class SuccessorNotices {
   }
 
   async #put(pod: KubernetesObject, run: string, body: string): Promise<boolean> {
-    const { podIP, phase } = (pod['status'] ?? {}) as { podIP?: string; phase?: string }
+    const { phase } = (pod['status'] ?? {}) as { phase?: string }
     if (phase === 'Succeeded') return true
-    if (podIP === undefined) return false
-    const host = isIPv6(podIP) ? `[${podIP}]` : podIP
+    const url = findGeneratorUrl(pod, this.#port)
+    if (url === null) return false
     try {
-      const response = await fetch(`http://${host}:${this.#port}${SUCCESSORS_PATH}`, {
+      const response = await fetch(`${url}${SUCCESSORS_PATH}`, {
         method: 'PUT',
         headers: { 'shardnet-run': run },
         body,

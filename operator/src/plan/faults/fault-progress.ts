@@ -8,7 +8,7 @@ import {
   TARGETS_MAX,
 } from '../../api/fault-status.ts'
 import type { ConditionUpdate } from '../kubernetes/conditions.ts'
-import { computeFaultEndMs, parseTimestampMs } from './fault-order.ts'
+import { computeFaultEndMs, formatTimestampMs, parseTimestampMs } from './fault-order.ts'
 import { targetName, parseTargetNames } from './fault-plan.ts'
 import {
   formatClusterName,
@@ -102,14 +102,34 @@ function updateClusterProgress(
     return { ...counted, state, ...(problem === undefined ? {} : { problem }) }
   }
   const { report } = seen
-  const dueMs =
-    report === undefined
-      ? Date.parse(order.time)
-      : computeFaultEndMs(fault, order, parseTimestampMs(report.startTime))
-  const found = report === undefined ? counted : withMemberReport(counted, report)
+  const orderedMs = Date.parse(order.time)
+  const dated = report && toHubClock(report, known, { fromMs: orderedMs, untilMs: nowMs })
+  const dueMs = dated
+    ? computeFaultEndMs(fault, order, parseTimestampMs(dated.startTime))
+    : orderedMs
+  const found = dated === undefined ? counted : withMemberReport(counted, dated)
   if (report?.over === true) return { ...found, state: 'Ended' }
   if (nowMs > dueMs + SILENT_MS) return { ...found, state: 'Unknown', problem: SILENT }
   return { ...found, state: found.hit > 0 ? 'Active' : 'Injecting' }
+}
+
+/**
+ * Converts the times of a member's report to the hub's clock, on which a run is judged. Whatever
+ * the member's clock shows, the fault began after its order and before the hub first heard of it.
+ */
+function toHubClock(
+  report: FaultReport,
+  known: FaultInCluster,
+  possible: { readonly fromMs: number; readonly untilMs: number },
+): FaultReport {
+  const reportedMs = parseTimestampMs(report.startTime)
+  if (reportedMs === undefined) return report
+  const startMs =
+    parseTimestampMs(known.startTime) ??
+    Math.max(possible.fromMs, Math.min(reportedMs, possible.untilMs))
+  const convert = (ms: number) => formatTimestampMs(ms - reportedMs + startMs)
+  const endMs = parseTimestampMs(report.endTime)
+  return { ...report, startTime: convert(reportedMs), ...(endMs && { endTime: convert(endMs) }) }
 }
 
 function withMemberReport(known: FaultInCluster, report: FaultReport): FaultInCluster {
