@@ -109,7 +109,8 @@ test('a fault takes validators from the shards in which they have their seats', 
   for (const shard of [0, 1]) log.onEvent({ shard, view: 4, configuration: 5, batches: [] }, 5_000)
   const shardsOut = (atMs: number, ...stopped: string[]) => {
     const events = [{ kind: 'fault' as const, atMs, untilMs: atMs + 2_000, text: '', stopped }]
-    return findOutages(exampleFigures({ seats: log.seats, events })).map(({ shard }) => shard)
+    const { committees } = log
+    return findOutages(exampleFigures({ committees, events })).map(({ shard }) => shard)
   }
   assert.deepEqual(shardsOut(1_000, '0/1', '0/2'), [0])
   assert.deepEqual(shardsOut(9_000, '0/1', '0/2'), [])

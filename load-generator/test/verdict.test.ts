@@ -271,7 +271,7 @@ test('the JSON Schema describes every field of the result', () => {
       'chain',
       'reconfigurations',
       'regions',
-      'seats',
+      'committees',
       'build',
       'measuredInFormat',
     ].toSorted(),

@@ -124,7 +124,7 @@ export function assembleFigures(
     scenario,
     resharding,
     ...(reconfigurations.length > 0 && { reconfigurations }),
-    ...(end.seats && { seats: end.seats }),
+    ...(end.committees && { committees: end.committees }),
     window,
     offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,

@@ -1,4 +1,5 @@
 import { describeBaseFee, findChainBottleneck, summariseGas } from './chain-limit.ts'
+import { addUnsteadiness } from './steady-state.ts'
 import type { ChainObservation, ChainResult, EndpointLimit } from '../result/chain-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 
@@ -51,13 +52,7 @@ export function addChainObservation(
 /** Marks a run as not steady if its base fee rose, which rate and backlog do not show. */
 function withFeeTrend(state: LoadFigures['steadyState'], { gas }: ChainResult): typeof state {
   if (gas === null || (gas.baseFee?.trend ?? 'level') === 'level') return state
-  const { causes, reasons } = state.kind === 'notSteady' ? state : { causes: [], reasons: [] }
-  return {
-    ...state,
-    kind: 'notSteady',
-    causes: ['baseFeeRises', ...causes],
-    reasons: [describeBaseFee(gas), ...reasons],
-  }
+  return addUnsteadiness(state, { cause: 'baseFeeRises', reason: describeBaseFee(gas) })
 }
 
 /** Merges the observations of two generators or chains. It keeps the blocks of the first. */

@@ -14,39 +14,6 @@ function chooseLatenessLimitMs({ latency, warmUpLatency }: Tally): number {
   return Math.max(LATENESS_LIMIT_MS_MIN, Math.round(LATENCY_SHARE_MIN * medianMs))
 }
 
-/**
- * The p99 of the delay from scheduled to actual send times. With too few samples for it, a lower
- * percentile is a lower bound.
- */
-function boundLatenessMs({ lateness }: Tally): number | null {
-  return lateness.percentileMs(99) ?? lateness.percentileMs(90) ?? lateness.percentileMs(50)
-}
-
-/** The fraction of scheduled transactions that were never sent, apart from those of a pause. */
-function unsentShareOf({ scheduled, sent, unsentInPause }: Tally): number {
-  return scheduled > 0 ? (scheduled - sent - unsentInPause) / scheduled : 0
-}
-
-/**
- * Lists the reasons why the generator, not the testnet, limited rate and latency; empty if it kept
- * its schedule.
- */
-export function listGeneratorLimitReasons(tally: Tally): string[] {
-  const reasons: string[] = []
-  if (unsentShareOf(tally) > UNSENT_SHARE_MAX) {
-    const unsent = tally.scheduled - tally.sent - tally.unsentInPause
-    reasons.push(`${unsent} of ${tally.scheduled} scheduled transactions could not be sent in time`)
-  }
-  const lateness = boundLatenessMs(tally)
-  const limitMs = chooseLatenessLimitMs(tally)
-  if (lateness !== null && lateness > limitMs) {
-    reasons.push(
-      `1 % of the transactions were sent more than ${Math.round(lateness)} ms late (limit ${limitMs} ms)`,
-    )
-  }
-  return reasons
-}
-
 /** How well the generators of a run kept to the schedule; `reasons` is empty if well enough. */
 export interface ScheduleAdherence {
   readonly reasons: readonly string[]
@@ -59,14 +26,22 @@ export interface ScheduleAdherence {
 
 /** Measures how well one generator kept to its schedule. */
 export function measureScheduleAdherence(tally: Tally): ScheduleAdherence {
-  const reasons = listGeneratorLimitReasons(tally)
-  return {
-    reasons,
-    isHeldBack: reasons.length > 0 && tally.heldBackSweeps > 0,
-    latenessP99Ms: boundLatenessMs(tally),
-    latenessLimitMs: chooseLatenessLimitMs(tally),
-    unsentShare: unsentShareOf(tally),
-  }
+  const { lateness, scheduled, sent, unsentInPause, heldBackSweeps } = tally
+  const unsent = scheduled - sent - unsentInPause
+  const unsentShare = scheduled > 0 ? unsent / scheduled : 0
+  // With too few samples for the p99, a lower percentile is a lower bound.
+  const latenessP99Ms =
+    lateness.percentileMs(99) ?? lateness.percentileMs(90) ?? lateness.percentileMs(50)
+  const latenessLimitMs = chooseLatenessLimitMs(tally)
+  const reasons: string[] = []
+  if (unsentShare > UNSENT_SHARE_MAX)
+    reasons.push(`${unsent} of ${scheduled} scheduled transactions could not be sent in time`)
+  if (latenessP99Ms !== null && latenessP99Ms > latenessLimitMs)
+    reasons.push(
+      `1 % of the transactions were sent more than ${Math.round(latenessP99Ms)} ms late (limit ${latenessLimitMs} ms)`,
+    )
+  const isHeldBack = reasons.length > 0 && heldBackSweeps > 0
+  return { reasons, isHeldBack, latenessP99Ms, latenessLimitMs, unsentShare }
 }
 
 /**
@@ -74,8 +49,7 @@ export function measureScheduleAdherence(tally: Tally): ScheduleAdherence {
  * behind invalidates the whole run.
  */
 export function worstAdherence(parts: readonly ScheduleAdherence[]): ScheduleAdherence {
-  const [only, ...others] = parts
-  if (only !== undefined && others.length === 0) return only
+  if (parts.length === 1 && parts[0] !== undefined) return parts[0]
   const relativeLateness = (part: ScheduleAdherence) =>
     (part.latenessP99Ms ?? -1) / part.latenessLimitMs
   const [latest] = parts.toSorted((a, b) => relativeLateness(b) - relativeLateness(a))

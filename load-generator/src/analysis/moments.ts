@@ -1,16 +1,17 @@
+/** The sum; 0 for an empty list. */
+export function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0)
+}
+
 /** The arithmetic mean; NaN for an empty list. */
 export function meanOf(values: readonly number[]): number {
-  let sum = 0
-  for (const value of values) sum += value
-  return sum / values.length
+  return sumOf(values) / values.length
 }
 
 /** Sample variance (divided by n - 1). */
 export function varianceOf(values: readonly number[]): number {
   const mean = meanOf(values)
-  let sum = 0
-  for (const value of values) sum += (value - mean) ** 2
-  return sum / (values.length - 1)
+  return sumOf(values.map((value) => (value - mean) ** 2)) / (values.length - 1)
 }
 
 /** The middle value, or the mean of the two middle ones. */

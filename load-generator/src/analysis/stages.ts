@@ -51,7 +51,7 @@ export interface LoadRunEnd {
   readonly reconfigurations?: Reconfiguration[] | undefined
   readonly clockJumps: readonly ClockJump[]
   readonly suspensions?: readonly Span[]
-  readonly seats?: LoadResult['seats']
+  readonly committees?: LoadResult['committees']
 }
 
 /** A finished run's settings, tally and readings, as the input of `analyseStage`. */
@@ -102,12 +102,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const warmUpMs = warmUpEndMs - fromMs
   const generatorReasons = adherence.isHeldBack ? [] : adherence.reasons
   const blockGaps = listNotableGaps(counted, run.criteria, findLongestWaitMs(tally, columns))
-  const steadyState = assessSteadyState({
-    columns,
-    warmUpMs,
-    blockIntervalMs,
-    generatorReasons,
-  })
+  const steadyState = assessSteadyState({ columns, warmUpMs, blockIntervalMs, generatorReasons })
   const sliced = measureSlicedWindow(columns, warmUpMs, fromMs)
   const measured = isWhole ? measureExactWindow(tally, sliced, isSlow) : sliced
   const { window, firstSlice } = measured

@@ -173,6 +173,12 @@ function measureGrowthPerSecond(columns: SliceColumns, settled: SettledSeries, b
   return growth > 0 ? growth * meanOf(settled.offered) : 0
 }
 
+/** Returns a steady state that is not steady, with the given cause before its others. */
+export function addUnsteadiness(state: SteadyState, { cause, reason }: Finding): SteadyState {
+  const { causes, reasons } = state.kind === 'notSteady' ? state : { causes: [], reasons: [] }
+  return { ...state, kind: 'notSteady', causes: [cause, ...causes], reasons: [reason, ...reasons] }
+}
+
 interface Finding {
   readonly cause: SteadyState['causes'][number]
   readonly reason: string
@@ -298,16 +304,9 @@ function reportTooFewBlocks(blockMs: number): Finding {
  * Tests a run's backlog of transactions for a trend. A change smaller than the arrivals of a given
  * time span does not matter.
  */
-function findBacklogTrend(
-  { backlog, offered, seconds }: SettledSeries,
-  slackMs: number,
-): Trend | null {
+function findBacklogTrend({ backlog, offered, seconds }: SettledSeries, slackMs: number) {
   const shareMax = Math.max(GROWTH_MIN, slackMs / 1_000 / seconds)
-  return measureTrend(
-    backlog,
-    seconds,
-    (perSecond) => Math.abs(perSecond) > shareMax * meanOf(offered),
-  )
+  return measureTrend(backlog, seconds, shareMax * meanOf(offered) * seconds)
 }
 
 function findRateTrend({ rates, seconds }: SettledSeries, blockMs: number): Trend | null {
@@ -315,31 +314,21 @@ function findRateTrend({ rates, seconds }: SettledSeries, blockMs: number): Tren
   // Few blocks are few observations, however many slices show each. So the change has to exceed the
   // slope that random arrivals cause through that many blocks: √(12 / arrivals) of the rate.
   const byChance = blockMs > 0 ? CHANCE_SIGMAS * Math.sqrt(12 / (rate * seconds)) : 0
-  const changeMax = Math.max(RATE_CHANGE_MAX, byChance)
-  return measureTrend(
-    rates,
-    seconds,
-    (perSecond) => Math.abs(perSecond) * seconds > changeMax * rate,
-  )
+  return measureTrend(rates, seconds, Math.max(RATE_CHANGE_MAX, byChance) * rate)
 }
 
 function findLatencyTrend({ latencies, seconds }: SettledSeries): Trend | null {
   const trends = latencies.flatMap((medians) => {
     const usual = Math.max(1, medianOf(medians))
     const shares = medians.map((ms) => ms / usual)
-    return (
-      measureTrend(shares, seconds, (slope) => Math.abs(slope) * seconds > LATENCY_CHANGE_MAX) ?? []
-    )
+    return measureTrend(shares, seconds, LATENCY_CHANGE_MAX) ?? []
   })
   const [clearest] = trends.sort((a, b) => +b.matters - +a.matters || a.pValue - b.pValue)
   return clearest ?? null
 }
 
-function measureTrend(
-  values: readonly number[],
-  seconds: number,
-  matters: (perSecond: number) => boolean,
-): Trend | null {
+/** Tests values for a trend, which matters if it changes them by more than `changeMax` in all. */
+function measureTrend(values: readonly number[], seconds: number, changeMax: number): Trend | null {
   const found = detectTrendOrDrift(values)
   if (found === null) return null
   const perSecond = values.length / seconds
@@ -349,7 +338,7 @@ function measureTrend(
     high: found.high * perSecond,
     pValue: found.pValue,
     tau: found.tau,
-    matters: matters(found.slope * perSecond),
+    matters: Math.abs(found.slope) * values.length > changeMax,
     isSignificant: found.pValue < P_VALUE_MAX,
   }
 }

@@ -9,6 +9,7 @@
  * `layout.ts` makes the bill of a simulated network, and the Pulumi program in `infra` uses this
  * file to price machines before it creates them.
  */
+import { sumOf } from '../analysis/moments.ts'
 import type { Cost, CostFigures } from '../result/cost-shape.ts'
 import {
   diskPerGigabyteMonth,
@@ -85,10 +86,10 @@ export function priceBill(bill: Bill): PricedBill {
   if (problems.length > 0) return { kind: 'unpriced', problems }
   const hours = bill.runMs / HOUR_MS
   const machines = bill.machines.map(machineLine)
-  const machinesPerHour = sum(machines.map((line) => line.count * line.pricePerHour))
-  const disksPerHour = sum(bill.machines.map(diskPerHour))
+  const machinesPerHour = sumOf(machines.map((line) => line.count * line.pricePerHour))
+  const disksPerHour = sumOf(bill.machines.map(diskPerHour))
   const egress = bill.traffic.map((link) => egressLine(bill.machines, link))
-  const egressRun = sum(egress.map((line) => line.cost))
+  const egressRun = sumOf(egress.map((line) => line.cost))
   const egressPerHour = hours > 0 ? egressRun / hours : 0
   const run = (machinesPerHour + disksPerHour) * hours + egressRun
   return {
@@ -234,8 +235,4 @@ function listCostNotes(bill: Bill, machines: Cost['machines']): string[] {
 
 function isCloud(name: string): name is Cloud {
   return name in diskPerGigabyteMonth
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0)
 }

@@ -185,8 +185,8 @@ export interface DriverEnd {
   readonly unseen?: readonly Unseen[]
   /** The changes of the committees; none if left out. */
   readonly reconfigurations?: Reconfiguration[]
-  /** The seats that others held than the validators of their ids; left out if that is unknown. */
-  readonly seats?: LoadFigures['seats']
+  /** The committees that differed from the validators with their shard's ids. */
+  readonly committees?: LoadFigures['committees']
   /** The number of transactions whose payer was replaced because it had too many in flight. */
   readonly substitutions: number
   /** The result of an application's invariant check; null for any other workload. */

@@ -21,7 +21,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { LoadRunEnd } from '../analysis/stages.ts'
 import { ClockWatch } from '../analysis/clock-watch.ts'
-import { listGeneratorLimitReasons } from '../analysis/generator-limit.ts'
+import { measureScheduleAdherence } from '../analysis/generator-limit.ts'
 import { HeightLog } from '../counting/height-log.ts'
 import type { Tally } from '../counting/tally.ts'
 import type { BlockGas, Driver, DriverEnd, InFlight } from './driver.ts'
@@ -275,7 +275,7 @@ export class SendLoop {
       })),
       samples,
       inFlightAgeMs: averageAgeMs(driver.listWaiting(), now),
-      isLimited: listGeneratorLimitReasons(tally).length > 0,
+      isLimited: measureScheduleAdherence(tally).reasons.length > 0,
       isPaused: pace.isPaused,
       heights,
       gas: driver.gas,

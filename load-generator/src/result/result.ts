@@ -169,7 +169,9 @@ const Generator = z
         z.strictObject({
           atMs: ms,
           byMs: z.number(),
-          generator: count.optional().describe('The index of a generator other than the first.'),
+          generator: count
+            .optional()
+            .describe('The generator’s index, unless its clock also dated the run’s events.'),
         }),
       )
       .describe('Times at which the machine’s wall clock jumped against its monotonic clock.'),
@@ -220,11 +222,11 @@ export const LoadResult = z.strictObject({
     'Null if the testnet was not resharded during the run.',
   ),
   reconfigurations: Reconfigurations,
-  seats: z
-    .array(z.strictObject({ atMs: ms, shard: count, seat: count, validator: z.string() }))
+  committees: z
+    .array(z.strictObject({ atMs: ms, shard: count, members: z.array(z.string()) }))
     .optional()
     .describe(
-      'Who held each seat from which time on, by the validator’s id. Without an entry in its stage, seat 2 of shard 0 is held by 0/2. Absent if the generator did not see the seats.',
+      'The validators that served each of the result’s shards from which time on, by their ids. Without an entry in its stage, shard 0 has 0/0, 0/1 and so on.',
     ),
   regions: ResultRegions.optional(),
   window: Window,

@@ -47,8 +47,8 @@ export function buildGeneratorReport({
   substitutions,
   scenario = null,
 }: Measurement): PartReport {
-  // All generators see the same reconfigurations, seats and heights, and the first reports them.
-  const { reconfigurations: _, validatorHeights: __, seats: ___, ...own } = end
+  // All generators see the same reconfigurations, committees and heights; the first reports them.
+  const { reconfigurations: _, validatorHeights: __, committees: ___, ...own } = end
   return {
     tally: tally.record(),
     substitutions,
@@ -131,6 +131,6 @@ function mergeRunEnds(one: LoadRunEnd, other: PartReport['end'], generator: numb
     validatorHeights: one.validatorHeights,
     clockJumps: [...one.clockJumps, ...other.clockJumps.map((jump) => ({ ...jump, generator }))],
     suspensions: [...(one.suspensions ?? []), ...other.suspensions],
-    seats: one.seats,
+    committees: one.committees,
   }
 }

@@ -1,4 +1,5 @@
 import { movingAverage } from '../analysis/block-average.ts'
+import { meanOf } from '../analysis/moments.ts'
 import { findRecoveryMs } from '../analysis/recovery.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
@@ -54,30 +55,23 @@ export function analyseOverload(
 ): Overload {
   const { counts, steadyState } = result
   const rowsPerBlock = (steadyState.blockIntervalMs ?? 0) / result.series.intervalMs
-  const committed = [...movingAverage(result.series.committed, rowsPerBlock)]
-  const series = { ...result.series, committed }
-  const seconds = series.intervalMs / 1_000
+  const { intervalMs, offered, sent, backlog } = result.series
+  const committed = movingAverage(result.series.committed, rowsPerBlock)
   const overMs = plan.beforeMs + plan.forMs
   const endMs = overMs + plan.afterMs
   const meanRate = (values: readonly number[], from: number, to: number): number => {
-    let sum = 0
-    let intervals = 0
-    for (const [i, timeMs] of series.timeMs.entries()) {
-      if (timeMs < from || timeMs + series.intervalMs > to) continue
-      sum += values[i] ?? 0
-      intervals += 1
-    }
-    return intervals === 0 ? 0 : sum / (intervals * seconds)
+    const rows = values.slice(Math.ceil(from / intervalMs), to / intervalMs)
+    return (1_000 * meanOf(rows)) / intervalMs || 0
   }
-  const during = meanRate(series.committed, plan.beforeMs, overMs)
+  const during = meanRate(committed, plan.beforeMs, overMs)
   const lastMs = Math.min(Math.max(LAST_MS, plan.afterMs / 3), plan.afterMs)
-  const afterOffered = meanRate(series.offered, endMs - lastMs, endMs)
-  const after = meanRate(series.committed, endMs - lastMs, endMs)
+  const afterOffered = meanRate(offered, endMs - lastMs, endMs)
+  const after = meanRate(committed, endMs - lastMs, endMs)
   const recoveredMs = findRecoveryMs(result, { atMs: plan.beforeMs, untilMs: overMs })
-  const lastRow = Math.floor(result.window.toMs / series.intervalMs) - 1
+  const lastRow = Math.floor(result.window.toMs / intervalMs) - 1
   return {
     factor: plan.factor,
-    offeredPerSecond: meanRate(series.sent, plan.beforeMs, overMs),
+    offeredPerSecond: meanRate(sent, plan.beforeMs, overMs),
     fromMs: fromMs + plan.beforeMs,
     forMs: plan.forMs,
     goodputDuringPerSecond: during,
@@ -86,7 +80,7 @@ export function analyseOverload(
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
     recoveredAfterMs: recoveredMs === null ? null : Math.max(0, recoveredMs - overMs),
-    backlogAfter: Math.round(series.backlog[lastRow] ?? 0),
+    backlogAfter: Math.round(backlog[lastRow] ?? 0),
     waited: result.admission.waited,
     busy: result.admission.busy,
     resent: result.admission.resent,

@@ -9,6 +9,7 @@ import type { TrialFigures } from './objective.ts'
 export function extractTrialFigures(result: LoadFigures): TrialFigures {
   const network = accountForRun(result).tracks.find(({ shard }) => shard === null)
   const pace = network && measurePace(network, result, true)
+  const gas = result.chain?.gas
   return {
     offeredPerSecond: result.offeredPerSecond,
     committedPerSecond: result.committedPerSecond,
@@ -19,11 +20,6 @@ export function extractTrialFigures(result: LoadFigures): TrialFigures {
     blockIntervalMs: result.steadyState.blockIntervalMs,
     generatorReasons: result.generator.wasHeldBack ? [] : result.generator.reasons,
     lost: result.counts.lost,
-    ...measureFeeRise(result),
+    ...(gas?.baseFee && gas.baseFee.trend !== 'level' && { feeRise: describeBaseFee(gas) }),
   }
-}
-
-function measureFeeRise({ chain }: LoadFigures): Pick<TrialFigures, 'feeRise'> {
-  if (!chain?.gas?.baseFee || chain.gas.baseFee.trend === 'level') return {}
-  return { feeRise: describeBaseFee(chain.gas) }
 }

@@ -39,8 +39,8 @@ export interface Unobserved extends Span {
   readonly shard: number | null
 }
 
-/** What was seen of one shard, or of the whole network, during one stage. */
-interface Observed {
+/** One shard, or the whole network, during one stage. */
+export interface Track {
   readonly stage: Stage
   /** Null for the network. */
   readonly shard: number | null
@@ -50,13 +50,11 @@ interface Observed {
   /** The lag of the network's transactions, or of those inside the shard. */
   readonly lags: readonly Lag[]
   readonly waits: readonly Wait[]
-}
-
-/** One shard, or the whole network, during one stage. */
-export interface Track extends Observed {
   readonly excuses: readonly Excuse[]
   readonly unobserved: readonly Unobserved[]
 }
+
+type Observed = Omit<Track, 'excuses' | 'unobserved'>
 
 /** The account of a run's time. */
 export interface Account {

@@ -23,6 +23,7 @@ function describeFindings(check: string, findings: readonly string[]): string {
 export function judgeSafety({ safety }: JudgedRun): Judgement {
   const { kind, findings, reason, leftOut = [] } = safety
   const clean = leftOut.length === 0 ? 'no findings' : 'no findings in what it could read'
+  const isSkipped = kind === 'notChecked' && reason === undefined
   const gaps = leftOut.map(({ generation, what }) => {
     return `The safety check of generation ${generation} left out ${what}`
   })
@@ -33,14 +34,10 @@ export function judgeSafety({ safety }: JudgedRun): Judgement {
       ...findIf(kind === 'failed', 'failed', 'violation', () => {
         return describeFindings('safety check', findings)
       }),
-      ...(reason === undefined
-        ? findIf(kind === 'notChecked', 'unchecked', 'notChecked', () => SAFETY_NOTE)
-        : findIf(
-            true,
-            'undecided',
-            'noResult',
-            () => `The safety check gave no result: ${reason}`,
-          )),
+      ...findIf(isSkipped, 'unchecked', 'notChecked', () => SAFETY_NOTE),
+      ...findIf(reason !== undefined, 'undecided', 'noResult', () => {
+        return `The safety check gave no result: ${reason}`
+      }),
       ...findIf(gaps.length > 0, 'note', 'partial', () =>
         truncateSentences(gaps, 'gaps in the safety check'),
       ),

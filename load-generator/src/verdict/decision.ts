@@ -1,5 +1,12 @@
 import type { CriterionOutcome, Verdict } from '../result/verdict-shape.ts'
-import { type Finding, findIf, GRAVITIES, type Judgement, rankOf } from './finding.ts'
+import {
+  type Finding,
+  findIf,
+  GRAVITIES,
+  type Judgement,
+  sortByGravity,
+  spoilsFigures,
+} from './finding.ts'
 import type { JudgedRun } from './judged-run.ts'
 import { describeEvents, listRunNotes } from './notes.ts'
 import { CRITERIA } from './table.ts'
@@ -30,18 +37,9 @@ export function decideVerdict(run: JudgedRun): Verdict {
   }
 }
 
-/** Whether a finding means that rate and latency do not describe a chain that carried its load. */
-function spoilsFigures({ gravity }: Finding): boolean {
-  return rankOf(gravity) >= rankOf('invalid') && rankOf(gravity) <= rankOf('heldBack')
-}
-
 function leaveUnjudged({ expected, measured }: Judgement): Judgement {
   const findings = findIf(true, 'unchecked', 'notJudged')
   return { expected, measured: `${measured} (not judged)`, findings }
-}
-
-function sortByGravity(findings: readonly Finding[]): readonly Finding[] {
-  return findings.toSorted((a, b) => rankOf(a.gravity) - rankOf(b.gravity))
 }
 
 function toOutcome(judged: Judgement & { readonly name: string }): CriterionOutcome {

@@ -1,7 +1,6 @@
 import { DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
-import { DISPLACED_CAUSE } from './observations.ts'
 import type { Span } from '../common/spans.ts'
 import { type Account, accountForRun, RECOVERY_MS } from './account.ts'
 import { selectForShard } from './tolerance.ts'
@@ -29,6 +28,8 @@ export interface Failure {
 /** The code of a call that failed in a race which its application has announced. */
 export const LOST_RACE = 'lost race'
 
+/** The cause of the transactions that failed as `DISPLACED`. */
+export const DISPLACED_CAUSE = 'another client paid from the load’s accounts, and used their nonces'
 const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
 const TOO_LATE =

@@ -56,9 +56,16 @@ export function findIf(
   return condition ? [{ code, gravity, word }] : []
 }
 
-/** The rank of a gravity; the gravest has 0. */
-export function rankOf(gravity: Gravity): number {
-  return Object.keys(GRAVITIES).indexOf(gravity)
+const ORDER = Object.keys(GRAVITIES)
+
+/** Sorts findings, the gravest first. */
+export function sortByGravity(findings: readonly Finding[]): readonly Finding[] {
+  return findings.toSorted((a, b) => ORDER.indexOf(a.gravity) - ORDER.indexOf(b.gravity))
+}
+
+/** Whether a finding means that rate and latency do not describe a chain that carried its load. */
+export function spoilsFigures({ gravity }: Finding): boolean {
+  return ORDER.slice(ORDER.indexOf('invalid'), ORDER.indexOf('notSteady')).includes(gravity)
 }
 
 const SENTENCES_SHOWN_MAX = 3

@@ -1,38 +1,14 @@
 /** Words what was observed of transactions that did not commit, and of upgraded nodes. */
-import { DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { ProgramResult } from '../result/program-shape.ts'
 import type { LoadFigures } from '../result/result.ts'
 
-/** The share of the sent transactions that other clients may displace in a valid run. */
-const DISPLACED_SHARE_MAX = 0.01
 const ANSWERS_SHOWN_MAX = 3
 const REFUSAL_MEANINGS = new Map([
   ['DISK_LOW', 'short of disk space'],
   ['NOT_VOTING', 'the validator did not vote'],
   ['NONCE_USED', 'but the blocks do not show that another client used their nonces'],
 ])
-
-/** The cause of the transactions that failed as `DISPLACED`. */
-export const DISPLACED_CAUSE = 'another client paid from the load’s accounts, and used their nonces'
-
-/**
- * Describes the transactions whose nonces another client used: as a note if they are few, and
- * otherwise as a deviation, since the testnet then did not get the specified load.
- */
-export function describeDisplaced({
-  sent,
-  failedByCode,
-}: Pick<LoadFigures['counts'], 'sent' | 'failedByCode'>): {
-  readonly notes: readonly string[]
-  readonly deviations: readonly string[]
-} {
-  const count = failedByCode[DISPLACED] ?? 0
-  const text = `${formatCount(count)} of ${formatCount(sent)} transactions could not run, because ${DISPLACED_CAUSE}`
-  if (count === 0) return { notes: [], deviations: [] }
-  if (count <= DISPLACED_SHARE_MAX * sent) return { notes: [text], deviations: [] }
-  return { notes: [], deviations: [`${text}. Run the load again when it is the only one`] }
-}
 
 /** Quotes the most frequent refusals that were the last answer to lost transactions. */
 export function describeLastAnswers(

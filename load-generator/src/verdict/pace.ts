@@ -4,6 +4,7 @@
  * shows as a lag that is still growing at the end.
  */
 import { chooseRiseMsMin, measureLagGrowth, measureLagRiseMs } from '../analysis/lag.ts'
+import { sumOf } from '../analysis/moments.ts'
 import { lengthMs, overlaps, type Span, subtractSpans } from '../common/spans.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Track } from './account.ts'
@@ -45,13 +46,17 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const spans = stretches.map((lags) => {
     return { fromMs: lags[0]?.fromMs ?? 0, untilMs: lags.at(-1)?.fromMs ?? 0 }
   })
-  const judgedMs = sum(spans.map(lengthMs))
-  const riseMs = sum(stretches.map(measureLagRiseMs))
+  const judgedMs = sumOf(spans.map(lengthMs))
+  const riseMs = sumOf(stretches.map(measureLagRiseMs))
   const overdue = figures.counts.overdue.filter(({ scheduledMs }) =>
     spans.some((span) => overlaps(span, { fromMs: scheduledMs, untilMs: scheduledMs })),
   )
-  const offered = Math.max(1, sum(countOffered(figures.series, spans)))
-  const overdueShare = shard === null ? sum(overdue.map(({ count }) => count)) / offered : 0
+  const { intervalMs, offered: rows } = figures.series
+  const due = spans.flatMap((span) =>
+    rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs),
+  )
+  const offered = Math.max(1, sumOf(due))
+  const overdueShare = shard === null ? sumOf(overdue.map(({ count }) => count)) / offered : 0
   const lostMs = Math.min(judgedMs, riseMs + overdueShare * judgedMs)
   const share = 1 - lostMs / judgedMs
   const riseMsMin = isStrict ? chooseRiseMsMin(toMs - fromMs) : HICCUP_MS.growth
@@ -77,14 +82,4 @@ function listJudgedLags(track: Track, without: readonly Span[]) {
       (lag) => lag.fromMs + lag.untilMs >= 2 * span.fromMs && lag.untilMs <= span.untilMs,
     ),
   )
-}
-
-function countOffered({ intervalMs, offered }: LoadFigures['series'], spans: readonly Span[]) {
-  return spans.flatMap(({ fromMs, untilMs }) =>
-    offered.slice(fromMs / intervalMs, untilMs / intervalMs),
-  )
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0)
 }

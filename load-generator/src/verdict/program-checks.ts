@@ -1,7 +1,7 @@
 /** The criteria on supervised processes, and those that only a run of `spec.program` has. */
 import { formatDuration } from '../common/duration.ts'
 import type { RunEvent } from '../result/event-shape.ts'
-import { formatCount, formatMs } from '../result/number-text.ts'
+import { capitalize, formatCount, formatMs } from '../result/number-text.ts'
 import { formatExitStatus, isCrash, Recovery } from '../result/program-shape.ts'
 import { describeProcessExit, formatValidators } from '../result/program-text.ts'
 import { findIf, type Judgement, truncateSentences } from './finding.ts'
@@ -29,10 +29,6 @@ export function judgeCrashes({ figures: { events, chain } }: JudgedRun): Judgeme
 function describeRestart({ atMs, text, process }: RunEvent): string {
   const when = atMs === 0 ? 'before the measured load' : `at ${formatMs(atMs)}`
   return `${process === 'rpcNode' ? 'The RPC node' : 'A validator'} ended unasked ${when}: ${text}`
-}
-
-function capitalize(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 }
 
 function recoveryOf({ figures }: JudgedRun): Recovery {

@@ -16,10 +16,16 @@ import {
   subtractSpans,
 } from '../common/spans.ts'
 import { unusualGapMs } from '../counting/block-intervals.ts'
-import { formatMs } from '../result/number-text.ts'
+import { capitalize, formatMs } from '../result/number-text.ts'
 import { findLoadEndMs, type LoadFigures } from '../result/result.ts'
 import { isRecovering, STALL_MS, type Track, type Wait } from './account.ts'
-import { type Finding, findIf, type Judgement, rankOf, truncateSentences } from './finding.ts'
+import {
+  type Finding,
+  findIf,
+  type Judgement,
+  sortByGravity,
+  truncateSentences,
+} from './finding.ts'
 import { type JudgedRun, prepareRun } from './judged-run.ts'
 
 /** The share of a run's length from which stalls fail the run. */
@@ -32,7 +38,7 @@ export function judgeProgress(run: JudgedRun): Judgement {
   const { figures, terms } = run
   const limit = formatLimit(figures.steadyState.blockIntervalMs ?? 0, run)
   const expected = `no gap between blocks above ${limit}, and stalls for less than a third of the run`
-  const all = listProgressFindings(run).toSorted((a, b) => rankOf(a.gravity) - rankOf(b.gravity))
+  const all = sortByGravity(listProgressFindings(run))
   const gravest = all.filter(({ gravity }) => gravity === all[0]?.gravity)
   const word = () =>
     truncateSentences([...new Set(gravest.flatMap((each) => each.word()))], 'such shards')
@@ -62,8 +68,7 @@ function listProgressFindings(run: JudgedRun): readonly Finding[] {
   const isBlind = unseen.some(({ untilMs }) => untilMs === null)
   if (resharding?.earlyEnd?.kind === 'stuck') {
     const { reason } = resharding.earlyEnd
-    const word = () => `${reason.slice(0, 1).toUpperCase()}${reason.slice(1)}`
-    return findIf(true, isBlind ? 'unobserved' : 'failed', 'pauseStuck', word)
+    return findIf(true, isBlind ? 'unobserved' : 'failed', 'pauseStuck', () => capitalize(reason))
   }
   const findings = run.tracks.flatMap((track) => judgeTrack(track, run))
   if (findings.some(({ gravity }) => gravity === 'failed')) return findings
@@ -164,15 +169,11 @@ function judgeBlockCount(track: Track, run: JudgedRun): readonly Finding[] {
   const hasDrained = resharding?.pauses.some(
     ({ stage, drainedMs }) => run.stages[stage] === track.stage && drainedMs !== null,
   )
+  const areTooFew = blocks < BLOCKS_MIN && track.blockMs > STALL_MS
   if (blocks > 0 || hasDrained)
-    return findIf(
-      blocks < BLOCKS_MIN && track.blockMs > STALL_MS,
-      'unobserved',
-      'slowBlocks',
-      () => {
-        return `${name} made blocks ${formatMs(track.blockMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
-      },
-    )
+    return findIf(areTooFew, 'unobserved', 'slowBlocks', () => {
+      return `${name} made blocks ${formatMs(track.blockMs)} apart, and it takes ${BLOCKS_MIN} of them to tell slow blocks from stalls`
+    })
   if (unseen.some((each) => each.shard === shard.shard && each.untilMs === null))
     return findIf(true, 'unobserved', 'outOfSight')
   // An idle shard may wait longer for its next block than a run lasts.

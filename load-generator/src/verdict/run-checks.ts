@@ -9,9 +9,9 @@ import { formatCount, formatMs } from '../result/number-text.ts'
 import { findLoadEndMs, seriesLengthMs } from '../result/result.ts'
 import { describeUnseenPeriod } from '../result/unseen-shape.ts'
 import { STALL_MS } from './account.ts'
+import { countFailures, DISPLACED_CAUSE } from './failures.ts'
 import { type Finding, findIf, type Judgement, truncateSentences } from './finding.ts'
 import { isBehind, type JudgedRun } from './judged-run.ts'
-import { describeDisplaced } from './observations.ts'
 
 /** The largest difference between the time of a restart and the time that a backend reports. */
 const MARKED_WITHIN_MS = 10_000
@@ -19,10 +19,13 @@ const MARKED_WITHIN_MS = 10_000
 const USUAL_LATENESS_MS_MAX = 250
 /** The shortest window in which a stage without any commit counts against the run. */
 const JUDGED_WINDOW_MS_MIN = 10_000
+/** The share of the sent transactions that other clients may displace in a valid run. */
+const DISPLACED_SHARE_MAX = 0.01
 
 /** Lists how a run differed from its specification. */
-export function listDeviations({ figures, excuses, terms }: JudgedRun): readonly string[] {
-  const { events, bottleneck } = figures
+export function listDeviations(run: JudgedRun): readonly string[] {
+  const { figures, excuses, terms, failures } = run
+  const { events, bottleneck, counts } = figures
   const texts = events.filter(({ deviation }) => deviation).map(({ text }) => text)
   const eviction = excuses.find(({ cause }) => cause === 'eviction')
   if (eviction !== undefined) {
@@ -35,14 +38,21 @@ export function listDeviations({ figures, excuses, terms }: JudgedRun): readonly
     texts.push(
       `The figures are not the chain’s. ${bottleneck.text} Lower the rate, or use an endpoint without this limit`,
     )
-  return [...new Set(texts), ...describeDisplaced(figures.counts).deviations]
+  if (countFailures(failures, 'foreign') > DISPLACED_SHARE_MAX * counts.sent)
+    texts.push(`${describeDisplaced(run)}. Run the load again when it is the only one`)
+  return [...new Set(texts)]
+}
+
+function describeDisplaced({ failures, figures }: JudgedRun): string {
+  return `${formatCount(countFailures(failures, 'foreign'))} of ${formatCount(figures.counts.sent)} transactions could not run, because ${DISPLACED_CAUSE}`
 }
 
 /** Judges whether a run took place as specified, and to its end. */
 export function judgeDeviations(run: JudgedRun): Judgement {
   const deviations = listDeviations(run)
   const abort = findAbort(run)
-  const { notes } = describeDisplaced(run.figures.counts)
+  const displaced = countFailures(run.failures, 'foreign')
+  const areFew = displaced > 0 && displaced <= DISPLACED_SHARE_MAX * run.figures.counts.sent
   const texts = truncateSentences(deviations, 'deviations')
   return {
     expected: 'none',
@@ -50,7 +60,7 @@ export function judgeDeviations(run: JudgedRun): Judgement {
     findings: [
       ...findIf(deviations.length > 0, 'invalid', 'deviation', () => deviations),
       ...abort,
-      ...findIf(notes.length > 0, 'note', 'otherClient', () => notes),
+      ...findIf(areFew, 'note', 'otherClient', () => describeDisplaced(run)),
     ],
   }
 }
@@ -133,13 +143,9 @@ export function judgeObservation(run: JudgedRun): Judgement {
   )
   const isInDoubt = doFiguresMatter(run) && hasUnexplainedUnseen(run)
   const isUnknown = isMostlyUnseen || isInDoubt || figures.counts.unobserved > 0
+  const gravity = isUnknown ? 'unobserved' : 'note'
   const findings = [
-    ...findIf(
-      isUnknown || figures.unseen.length > 0,
-      isUnknown ? 'unobserved' : 'note',
-      'unseen',
-      () => describeUnobserved(run),
-    ),
+    ...findIf(isUnknown || figures.unseen.length > 0, gravity, 'unseen', () => describeUnseen(run)),
     ...findIf(isInDoubt, 'unobserved', 'figuresUnseen', () => {
       return `Rate and latency include a time in which the generator could not see ${terms.aShard}`
     }),
@@ -166,7 +172,7 @@ function hasUnexplainedUnseen({ figures: { unseen, events }, stages }: JudgedRun
 }
 
 /** Describes the gaps in the generator's observation, first those that lasted until the end. */
-function describeUnobserved({ figures: { unseen, counts }, terms }: JudgedRun): readonly string[] {
+function describeUnseen({ figures: { unseen, counts }, terms }: JudgedRun): readonly string[] {
   const ordered = unseen.toSorted((a, b) => Number(b.untilMs === null) - Number(a.untilMs === null))
   const texts = truncateSentences(
     [...Map.groupBy(ordered, ({ shard }) => shard).values()].flatMap((periods) =>

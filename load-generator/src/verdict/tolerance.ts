@@ -9,7 +9,6 @@
  * Evictions can also take a shard beyond its tolerance. The chain is not to blame then either, but
  * the run is not the one that was specified.
  */
-import { shardOfChain } from '@shardnet/protocol/evm'
 import type { RunEvent } from '../result/event-shape.ts'
 import { listStages, type LoadFigures } from '../result/result.ts'
 import { type Span, subtractSpans } from '../common/spans.ts'
@@ -89,28 +88,19 @@ function findStoppages(
   stops: readonly RunEvent[],
   cause: Outage['cause'],
 ): readonly Outage[] {
-  if (stops.length === 0) return []
-  // The number of validators that are away rises only with an event, or with a change of seats.
-  const startsMs = [...stops, ...(figures.seats ?? [])].map(({ atMs }) => atMs)
-  return [...new Set(startsMs)].flatMap((fromMs) => {
-    const stage = listStages(figures).findLast((each) => each.fromMs <= fromMs)
-    const { total, absent, weigh } = findVotingPowers(
-      figures,
-      fromMs,
-      stage?.validatorsPerShard ?? 0,
-    )
-    const findShards = locateValidators(figures, { fromMs: stage?.fromMs ?? 0, untilMs: fromMs })
-    const seated = [...findReturns(stops, fromMs)].flatMap(([id, untilMs]) =>
-      findShards(id).map((shard) => [id, untilMs, shard] as const),
-    )
-    return [...Map.groupBy(seated, ([, , shard]) => shard)].flatMap(([shard, away]) => {
+  // The number of validators that are away rises only with an event, or with a new committee.
+  const startsMs = new Set([...stops, ...(figures.committees ?? [])].map(({ atMs }) => atMs))
+  return [...startsMs].flatMap((fromMs) => {
+    const returns = findReturns(stops, fromMs)
+    if (returns.size === 0) return []
+    return listCommittees(figures, fromMs).flatMap((members, shard) => {
+      const { total, absent, weigh } = findVotingPowers(figures, fromMs, members.length)
+      const backMs = (id: string) => returns.get(id) ?? 0
+      const away = members.filter((id) => returns.has(id)).sort((a, b) => backMs(b) - backMs(a))
       // The outage ends with the return that leaves less than a third away.
       let weight = absent
-      const [, endMs] =
-        away.sort(([, a], [, b]) => b - a).find(([id]) => 3 * (weight += weigh(id)) >= total) ?? []
-      if (endMs === undefined) return []
-      const outage = { cause, fromMs, untilMs: endMs }
-      return listLoadedParts(figures, shard).map((part) => ({ ...outage, shard: part }))
+      const last = away.find((id) => 3 * (weight += weigh(id)) >= total)
+      return last === undefined ? [] : [{ cause, shard, fromMs, untilMs: backMs(last) }]
     })
   })
 }
@@ -125,39 +115,15 @@ function findReturns(stops: readonly RunEvent[], nowMs: number): ReadonlyMap<str
   return returns
 }
 
-/**
- * Returns a function that finds the shards in which a validator has a seat at the end of a span of
- * its stage. It gives null if seats are drawn at random and the generator did not see them.
- */
-function locateValidators(figures: LoadFigures, { fromMs, untilMs }: Span) {
-  if (figures.seats === undefined && hasDrawnSeats(figures)) return () => [null]
-  const changes = (figures.seats ?? []).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
-  const holders = new Map(
-    changes.map(({ shard, seat, validator }) => [`${shard}/${seat}`, validator]),
+/** Lists the ids of the validators that serve each of a run's shards at a given time. */
+function listCommittees(figures: LoadFigures, nowMs: number): readonly (readonly string[])[] {
+  const stage = listStages(figures).findLast(({ fromMs }) => fromMs <= nowMs)
+  if (stage === undefined) return []
+  const seen = figures.committees?.filter(({ atMs }) => atMs >= stage.fromMs && atMs <= nowMs)
+  const newest = new Map(seen?.map(({ shard, members }) => [shard, members]))
+  // A chain's place in the load says nothing about its shard.
+  const length = figures.chain?.testnet === undefined ? stage.validatorsPerShard : 0
+  return stage.shards.map(
+    ({ shard }) => newest.get(shard) ?? Array.from({ length }, (_, seat) => `${shard}/${seat}`),
   )
-  const taken = Map.groupBy(holders.keys(), (seat) => holders.get(seat))
-  return (id: string): (number | null)[] =>
-    [...(holders.has(id) ? [] : [id]), ...(taken.get(id) ?? [])].map((seat) =>
-      Number.parseInt(seat),
-    )
-}
-
-function hasDrawnSeats({ configuration }: LoadFigures): boolean {
-  return configuration.facts.some(
-    ({ name, value }) =>
-      (name === 'reconfigureEveryMs' && value !== '0') ||
-      (name === 'keys' && value === 'Distributed'),
-  )
-}
-
-/**
- * Maps a shard of the testnet to the indexes under which a run's figures count its load: its own,
- * or those of its Ethereum chains.
- */
-function listLoadedParts({ chain, events }: LoadFigures, shard: number | null): (number | null)[] {
-  if (shard === null || chain?.testnet === undefined) return [shard]
-  // A resharding moves the chains.
-  if (events.some(({ kind }) => kind === 'pause')) return [null]
-  const { chains, shards } = chain.testnet
-  return chains.flatMap((index, place) => (shardOfChain(index, shards) === shard ? [place] : []))
 }

@@ -12,6 +12,7 @@
  */
 import { mustHold } from '@shardnet/protocol/primitives'
 import { toRunMs } from '../analysis/clock-watch.ts'
+import { addUnsteadiness } from '../analysis/steady-state.ts'
 import { lengthMs, overlaps, subtractSpans } from '../common/spans.ts'
 import { unusualGapMs } from '../counting/block-intervals.ts'
 import type { RunEvent, TestnetEvent } from '../result/event-shape.ts'
@@ -69,12 +70,8 @@ function toRunEvents(event: TestnetEvent, figures: LoadFigures): RunEvent[] {
   const untilMs = Math.min(elapsedMs, endMs)
   const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }
   const span = { atMs, ...(untilMs > atMs && { untilMs }) }
-  const subject = {
-    ...(fault && { fault }),
-    ...(stopped && { stopped }),
-    ...(process && { process }),
-  }
-  return [{ kind, ...span, text, ...flags, ...subject }]
+  const cause = { ...(fault && { fault }), ...(stopped && { stopped }) }
+  return [{ kind, ...span, text, ...flags, ...cause, ...(process && { process }) }]
 }
 
 /** Adjusts the steady state and the bottleneck of each stage for what happened in its window. */
@@ -110,16 +107,12 @@ function withGap(stage: Stage, { tracks }: JudgedRun) {
   const gap = tracks
     .filter((track) => track.stage === stage)
     .flatMap(({ waits, excuses }) => subtractSpans(waits, excuses))
-    .filter(
-      (wait) =>
-        wait.kind === 'noBlock' && wait.fromMs < window.toMs && wait.untilMs > window.fromMs,
-    )
+    .filter(({ kind }) => kind === 'noBlock')
+    .filter(({ fromMs, untilMs }) => fromMs < window.toMs && untilMs > window.fromMs)
     .find((wait) => lengthMs(wait) >= unusualGapMs(steadyState.blockIntervalMs ?? 0))
   if (gap === undefined) return steadyState
-  const others = steadyState.kind === 'notSteady' ? steadyState : { causes: [], reasons: [] }
-  const causes = ['blockGap' as const, ...others.causes]
-  const reasons = [`no block was confirmed for ${formatMs(lengthMs(gap))}`, ...others.reasons]
-  return { ...steadyState, kind: 'notSteady' as const, causes, reasons }
+  const reason = `no block was confirmed for ${formatMs(lengthMs(gap))}`
+  return addUnsteadiness(steadyState, { cause: 'blockGap', reason })
 }
 
 function reviseBottleneck(stage: Stage, run: JudgedRun) {
@@ -129,8 +122,9 @@ function reviseBottleneck(stage: Stage, run: JudgedRun) {
     atMs <= window.toMs && untilMs >= window.fromMs
   const inside = events.filter(isInWindow)
   if (inside.some(({ kind, process }) => kind === 'restart' && process === undefined))
-    return WITHOUT_VALIDATORS
-  if (inside.some(({ kind }) => kind === 'fault') && hasStalled(run)) return WITHOUT_PROGRESS
+    return blame('Validators exited while the load ran')
+  if (inside.some(({ kind }) => kind === 'fault') && hasStalled(run))
+    return blame('A shard stalled in a run with a fault')
   // Validators spend spare capacity on more blocks, so a resource may look full at any load.
   const isLimited =
     !run.isScheduled ||
@@ -148,16 +142,10 @@ const UNLIMITED = {
   text: 'None: the testnet carried the offered rate. A search finds its limit.',
 } as const
 
-/** The bottleneck of a run in which validators exited, so that resource use says little. */
-const WITHOUT_VALIDATORS = {
-  kind: 'unknown',
-  text: 'Validators exited while the load ran; no other bottleneck is known.',
-} as const
-
-const WITHOUT_PROGRESS = {
-  kind: 'unknown',
-  text: 'A shard stalled in a run with a fault; no other bottleneck is known.',
-} as const
+/** The bottleneck of a run in which something happened, so that resource use says little. */
+function blame(what: string) {
+  return { kind: 'unknown', text: `${what}; no other bottleneck is known.` } as const
+}
 
 /** The exit code for a verdict: 0 if it passed, 1 if it failed, and 3 for any other kind. */
 export function verdictExitCode(verdict: Pick<Verdict, 'kind'>): 0 | 1 | 3 {

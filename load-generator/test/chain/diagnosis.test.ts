@@ -2,16 +2,19 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { test } from 'node:test'
+import { until } from '@shardnet/node/until'
 import { z } from 'zod'
 import { findChainBottleneck, summariseGas } from '../../src/analysis/chain-limit.ts'
 import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
 import { mergeChainEvents } from '../../src/drivers/chain/block-gaps.ts'
 import { askAnyEndpoint } from '../../src/drivers/chain/network.ts'
 import { evmChain } from '../../src/drivers/evm/evm-chain.ts'
+import { RpcNodeWatch } from '../../src/drivers/evm/rpc-node-watch.ts'
 import { TimeLine } from '../../src/drivers/chain/time-line.ts'
 import { discoverNetwork } from '../../src/drivers/shardnet/discover-network.ts'
 import type { ChainResult } from '../../src/result/chain-shape.ts'
 import { listVerdictCaveats } from '../../src/verdict/caveats.ts'
+import { findOutages } from '../../src/verdict/tolerance.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 import { exampleFigures } from '../example-result.ts'
 
@@ -60,6 +63,45 @@ test('a testnet’s RPC node is the bottleneck while it lags, after a full proce
   assert.match(limitOf(0.5, 0.6).text, /^The RPC node.* behind the validators for 60/)
   assert.match(limitOf(0.95, 0.6).text, /^The processor: busy\. The RPC node/)
   assert.notEqual(limitOf(0.5, 0.1).kind, 'rpc')
+})
+
+test('a fault excuses only the Ethereum chains that its validators serve at the time', async (t) => {
+  let committees = ['0/0 0/1 1/2 0/3', '1/0 1/1 0/2 1/3']
+  let chainShards = [0, 1, 0]
+  const server = createServer((_, response) => {
+    const shards = committees.map((ids) => ({
+      validators: ids.split(' ').map((name) => ({ name })),
+    }))
+    const chains = chainShards.map((shard) => ({ shard, head: null, confirmed: 0 }))
+    response.end(JSON.stringify({ nowMs: 0, shards, chains, periods: [] }))
+  }).listen(0, '127.0.0.1')
+  t.after(() => server.close())
+  await once(server, 'listening')
+  const { port } = z.object({ port: z.int() }).parse(server.address())
+  let nowMs = 0
+  const clock = { isStarted: true, nowMs: () => nowMs }
+  const watch = new RpcNodeWatch(`http://127.0.0.1:${port}`, [1, 2], clock)
+  const awaitRecords = (count: number) =>
+    until('the committees are recorded', () => {
+      watch.sweep()
+      return watch.committees.length === count
+    })
+  await awaitRecords(2)
+  committees = ['0/0 0/1 0/2 0/3 0/4 0/5 0/6']
+  chainShards = [0, 0, 0]
+  nowMs = 10_000
+  await awaitRecords(4)
+  const chain = { ...chainWith(40), testnet: { shards: 2, chains: [1, 2], behindShare: 0 } }
+  const placesOut = (atMs: number, ...stopped: string[]) => {
+    const events = [{ kind: 'fault' as const, atMs, untilMs: atMs + 2_000, text: '', stopped }]
+    const figures = exampleFigures({ chain, events, committees: watch.committees })
+    return findOutages(figures).map(({ shard }) => shard)
+  }
+  assert.deepEqual(placesOut(1_000, '0/1', '0/2'), [], 'they sit in different shards')
+  assert.deepEqual(placesOut(1_000, '1/1', '0/2'), [0])
+  assert.deepEqual(placesOut(1_000, '0/1', '1/2'), [1])
+  assert.deepEqual(placesOut(12_000, '0/1', '0/2'), [], 'a committee of seven tolerates two')
+  assert.deepEqual(placesOut(12_000, '0/1', '0/2', '0/6'), [0, 1])
 })
 
 test('a late generator is the bottleneck only while blocks have room', () => {

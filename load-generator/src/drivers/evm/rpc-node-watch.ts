@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Clock } from '../../engine/driver.ts'
 import type { RunEvent } from '../../result/event-shape.ts'
+import type { LoadFigures } from '../../result/result.ts'
 
 const POLL_EVERY_MS = 1_000
 const ANSWER_MS = 10_000
@@ -9,7 +10,14 @@ const ANSWER_MS = 10_000
 const Overview = z.object({
   nowMs: z.number(),
   network: z.object({ shards: z.int().min(1) }).nullish(),
-  chains: z.array(z.object({ head: z.object({ number: z.int() }).nullable(), confirmed: z.int() })),
+  shards: z.array(z.object({ validators: z.array(z.object({ name: z.string() })) })),
+  chains: z.array(
+    z.object({
+      shard: z.int(),
+      head: z.object({ number: z.int() }).nullable(),
+      confirmed: z.int(),
+    }),
+  ),
   periods: z.array(
     z.object({
       kind: z.string(),
@@ -22,11 +30,14 @@ const Overview = z.object({
 type Overview = z.infer<typeof Overview>
 
 /**
- * Polls a testnet's RPC node once a second for two facts that Ethereum's methods do not give:
- * whether it keeps up with the validators, and when the testnet is resharded.
+ * Polls a testnet's RPC node once a second for facts that Ethereum's methods do not give: whether it
+ * keeps up with the validators, which of them serve each chain, and when the testnet is resharded.
  */
 export class RpcNodeWatch {
+  /** The changes of the committees, with each chain's place in the load as its shard. */
+  readonly committees: NonNullable<LoadFigures['committees']> = []
   readonly #url: string
+  readonly #chains: readonly number[]
   readonly #clock: Clock
   readonly #abort = new AbortController()
   /** The reshardings during the run, by their start on the RPC node's clock. */
@@ -36,7 +47,9 @@ export class RpcNodeWatch {
   #behind = 0
   #nextPollMs = 0
 
-  constructor(rpcNodeUrl: string, clock: Clock) {
+  /** @param chains the indexes of the chains that take load. */
+  constructor(rpcNodeUrl: string, chains: readonly number[], clock: Clock) {
+    this.#chains = chains
     this.#url = `${rpcNodeUrl}/api/overview`
     this.#clock = clock
   }
@@ -89,6 +102,7 @@ export class RpcNodeWatch {
       this.#compared += 1
       this.#behind += Number(isBehind)
     }
+    this.#recordCommittees(seen)
     const startMs = seen.nowMs - this.#clock.nowMs()
     for (const { kind, label, fromMs, untilMs } of seen.periods) {
       const times = {
@@ -101,6 +115,15 @@ export class RpcNodeWatch {
           ...times,
           text: `Resharding: ${label}, with the start of the new validators`,
         })
+    }
+  }
+
+  #recordCommittees({ shards, chains }: Overview): void {
+    for (const [shard, index] of this.#chains.entries()) {
+      const members = shards[chains[index]?.shard ?? -1]?.validators.map(({ name }) => name)
+      const before = this.committees.findLast((each) => each.shard === shard)
+      if (members === undefined || members.join() === before?.members.join()) continue
+      this.committees.push({ atMs: before ? this.#clock.nowMs() : 0, shard, members })
     }
   }
 }

@@ -50,7 +50,8 @@ export class EvmTestnetDriver implements Driver {
     this.#lanes = loaded.chains.map(({ open }) => {
       return { driver: open({ ...context, demand, inFlightMax }), sent: 0 }
     })
-    this.#watch = new RpcNodeWatch(loaded.rpcNodeUrl, context.clock)
+    const indexes = loaded.chains.map(({ index }) => index)
+    this.#watch = new RpcNodeWatch(loaded.rpcNodeUrl, indexes, context.clock)
   }
 
   /** The testnet's present number of shards. */
@@ -110,12 +111,13 @@ export class EvmTestnetDriver implements Driver {
     const events = mergeChainEvents(
       chains.map(({ index }, place) => ({ index, events: seen[place]?.events ?? [] })),
     )
-    const { behindShare } = this.#watch
+    const { behindShare, committees } = this.#watch
     return {
       ...must(ends[0], 'a load has a chain'),
       heightsFirst: ends.flatMap(({ heightsFirst }) => heightsFirst),
       connectionsLost: Math.max(...ends.map(({ connectionsLost }) => connectionsLost)),
       unseen: ends.flatMap(({ unseen = [] }, shard) => unseen.map((each) => ({ ...each, shard }))),
+      committees,
       chain: {
         ...seen.reduce(mergeObservations),
         events: [...events, ...this.#watch.events],

@@ -343,7 +343,7 @@ class ShardnetDriver implements Driver {
       contradictions: this.#earlier.contradictions + contradictions,
       unseen: this.#phase === 'drained' ? this.#earlier.unseen : this.#unseen(null),
       reconfigurations: this.#logs.flatMap(({ all }) => all),
-      seats: this.#logs.flatMap(({ seats }) => seats),
+      committees: this.#logs.flatMap(({ committees }) => committees),
       substitutions,
       scenario: null,
     }

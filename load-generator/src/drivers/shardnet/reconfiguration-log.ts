@@ -29,8 +29,8 @@ interface ShardProgress {
  * between blocks with transactions until each newcomer has proposed a block.
  */
 export class ReconfigurationLog {
-  /** The changes of the seats' holders, which tell whom a fault took from a shard. */
-  readonly seats: NonNullable<LoadFigures['seats']> = []
+  /** The changes of the committees, which tell whom a fault took from a shard. */
+  readonly committees: NonNullable<LoadFigures['committees']> = []
   /** The last recorded members of each shard. */
   readonly #members = new Map<number, readonly number[]>()
   readonly #shards: number
@@ -84,12 +84,11 @@ export class ReconfigurationLog {
     const members = this.#seating.membersOf(shard, configuration) ?? []
     const size = members.length
     const before = this.#members.get(shard)
-    for (const [seat, member] of members.entries()) {
-      if (member === (before?.[seat] ?? shard * size + seat)) continue
-      const validator = seatName({ shard: Math.floor(member / size), validator: member % size })
-      this.seats.push({ atMs, shard, seat, validator })
-    }
-    if (size > 0) this.#members.set(shard, members)
+    if (members.every((member, seat) => member === (before?.[seat] ?? shard * size + seat))) return
+    const nameOf = (member: number) =>
+      seatName({ shard: Math.floor(member / size), validator: member % size })
+    this.committees.push({ atMs, shard, members: members.map(nameOf) })
+    this.#members.set(shard, members)
   }
 
   #ensureEntry(configuration: number, atMs: number): Reconfiguration | undefined {
