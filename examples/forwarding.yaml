@@ -1,4 +1,4 @@
-# Bundles are passed on from shard to shard by XOR tables (docs/explanation/routing.md).
+# Bundles are passed on from shard to shard by XOR tables (protocol/docs/routing.md).
 #   npm start -- examples/forwarding.yaml
 # Without `routing` they go directly, for comparison.
 apiVersion: shardnet.dev/v1alpha1

@@ -129,7 +129,7 @@ test('the encoded histogram has the header that HdrHistogram’s Rust and C libr
   const bytes = Buffer.from(histogram.encoded(), 'base64')
   const plain = inflateSync(bytes.subarray(8))
   // With other values, the crate hdrhistogram 7.6.0 refuses it and hdrhistogram-c 0.11.9 shifts
-  // it: findings/hdr-histogram-js-header.sh.
+  // it: verification/findings/hdr-histogram-js-header.sh.
   assert.deepEqual(
     { length: bytes.readInt32BE(4), offset: plain.readInt32BE(8), ratio: plain.readDoubleBE(32) },
     { length: bytes.length - 8, offset: 0, ratio: 1 },

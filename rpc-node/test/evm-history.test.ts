@@ -71,7 +71,7 @@ test('each block within the budget keeps its state, also over a restart', async 
   await second.close()
 })
 
-// classic-level 3.0.0 does not free it unasked: findings/classic-level-queue-space.sh.
+// classic-level 3.0.0 does not free it unasked: verification/findings/classic-level-queue-space.sh.
 test('dropped blocks give their disk space back, again and again', async (context) => {
   const { disk, folder } = machineFor(context)
   const history = await open(disk, 8e6)

@@ -74,7 +74,8 @@ for (const pattern of ['CURRENT', 'MANIFEST-*', '*.ldb'])
     assert.deepEqual(tables(), before)
   })
 
-// classic-level 3.0.0 opens such a database without an error: findings/classic-level-log-hole.sh.
+// classic-level 3.0.0 opens such a database without an error:
+// verification/findings/classic-level-log-hole.sh.
 test('a write that is lost between others is damage, and a lost end is none', async (t) => {
   const { store, edit } = await written(t)
   const fill = async () => {

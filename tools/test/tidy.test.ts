@@ -356,10 +356,13 @@ describe('the rules fire on planted sources', () => {
     ])
   })
 
-  test('docs of one word too many', () => {
-    const planted = [file('docs/a.md', 'word '.repeat(60_000)), file('README.md', 'more')]
+  test('a manual of one word too many', () => {
+    const planted = [
+      file('docs/tutorial.md', 'word '.repeat(30_000)),
+      file('docs/reference/a.md', 'more'),
+    ]
     assert.deepEqual(docsLengthProblems(planted), [])
-    assert.equal(docsLengthProblems([...planted, file('docs/b/c.md', 'more')]).length, 1)
+    assert.equal(docsLengthProblems([...planted, file('docs/how-to/c.md', 'more')]).length, 1)
   })
 
   test('a package without a README, and a fixed name that is gone', () => {

@@ -2,7 +2,7 @@ import type { SourceFile } from './source-file.ts'
 
 const LINES_MAX = 800
 const COLUMNS_MAX = 100
-const DOCS_WORDS_MAX = 60_000
+const MANUAL_WORDS_MAX = 30_000
 /** Spelt with classes so that this file passes its own rule. */
 const leftover = /\b(?:TO[D]O|FIX[M]E)\b/
 
@@ -17,12 +17,16 @@ export function lengthProblems(files: readonly SourceFile[]): readonly string[] 
     )
 }
 
-/** The docs stay as short as a user can finish. Words are counted as `wc -w` counts them. */
+/**
+ * The manual, which is the tutorial and the how-to guides, stays as short as a user can finish.
+ * Words are counted as `wc -w` counts them.
+ */
 export function docsLengthProblems(files: readonly SourceFile[]): readonly string[] {
   const words = files
-    .filter(({ path }) => /^docs\/.*\.md$/.test(path))
+    .filter(({ path }) => /^docs\/(?:tutorial|how-to\/.*)\.md$/.test(path))
     .reduce((sum, { text }) => sum + (text.match(/\S+/g)?.length ?? 0), 0)
-  return words > DOCS_WORDS_MAX ? [`docs: ${words} words, the limit is ${DOCS_WORDS_MAX}`] : []
+  if (words <= MANUAL_WORDS_MAX) return []
+  return [`docs: the manual has ${words} words, the limit is ${MANUAL_WORDS_MAX}`]
 }
 
 /** The formatter keeps code within its width, and leaves comments as they are. */

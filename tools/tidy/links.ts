@@ -31,7 +31,11 @@ export function linkProblems(
 function pagesNamedIn({ path, text }: SourceFile): readonly string[] {
   // Tests name pages that they make up, and fail by themselves if they miss a real one.
   if (path.endsWith('.test.ts')) return []
-  return text.match(/\b(?:(?:verification\/)?docs|protocol\/spec)\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? []
+  return (
+    text.match(
+      /\b(?:(?:verification\/|protocol\/)?docs|protocol\/spec)\/[\w/-]+\.md(?:#[\w-]+)?/g,
+    ) ?? []
+  )
 }
 
 function linksOf(text: string): readonly string[] {

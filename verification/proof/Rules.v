@@ -1,4 +1,4 @@
-(** The rules of docs/explanation/consensus.md for one honest member, as functions that run on its log. Files are
+(** The rules of protocol/docs/consensus.md for one honest member, as functions that run on its log. Files are
     those of protocol/src/consensus/rules. A member's state is what its log says: [memoryOf] reads a
     log, [allows] says which vote may follow. *)
 From Coq Require Import List Arith Bool.

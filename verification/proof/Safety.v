@@ -1,4 +1,4 @@
-(** No shard ever forks: the "Safety" argument of docs/explanation/consensus.md, for any n >= 3f + 1, any f
+(** No shard ever forks: the "Safety" argument of protocol/docs/consensus.md, for any n >= 3f + 1, any f
     faulty members that do anything, any schedule, losses, delays and crashes. *)
 From Coq Require Import List Arith Bool Lia.
 From Shardnet Require Import Rules Member Network.

@@ -27,7 +27,7 @@ import {
   networkTagOf,
 } from '@shardnet/protocol/wire'
 
-/** The maximum numbers of accounts and escrows in a shard, restated from docs/explanation. */
+/** The maximum numbers of accounts and escrows in a shard, restated from protocol/docs. */
 const ACCOUNTS_MAX = 2_097_152
 const ESCROWS_MAX = 16_384
 

@@ -4,7 +4,7 @@ import { hashInDomain, computeMerkleBranchRoot, computeMerkleLeavesRoot } from '
 
 type Shares = Extract<DrawStep, { kind: 'void' }>['shares']
 
-/** A contribution of docs/explanation/reconfiguration.md, as a final block has it. */
+/** A contribution of protocol/docs/reconfiguration.md, as a final block has it. */
 export interface CommittedContribution {
   readonly context: Hash
   readonly size: number

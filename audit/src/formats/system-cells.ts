@@ -2,7 +2,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import type { Drain, Roots } from '@shardnet/protocol/wire'
 import { MESSAGE_BYTES, messageKinds } from './message.ts'
 
-/** The rounds of a drain with their byte values; see docs/explanation/resharding.md. */
+/** The rounds of a drain with their byte values; see protocol/docs/resharding.md. */
 export const rounds = { open: 0, stopped: 1, flushed: 2, drained: 3, decided: 4 } as const
 const ROUND_NAMES = Object.keys(rounds)
 export const SHARDS_MAX = 1_024

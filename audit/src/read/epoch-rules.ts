@@ -13,7 +13,7 @@ import type { ShardRules } from '../formats/network.ts'
 import { findFinishedAttempt } from '../formats/system-cells.ts'
 
 /**
- * Bytes that each reference in a block counts towards `epochBytes` (docs/explanation/epochs.md).
+ * Bytes that each reference in a block counts towards `epochBytes` (protocol/docs/epochs.md).
  */
 const BYTES_PER = { batch: 256, import: 3_072, message: 96, share: 512 }
 

@@ -7,7 +7,7 @@ import { kinds, transactionLayout } from '../formats/transaction-form.ts'
 
 /**
  * The minimum fee for creating a cell, and the maximum number of clients' cells
- * (docs/explanation/execution.md).
+ * (protocol/docs/execution.md).
  */
 const CREATION_FEE = 100n
 const CELLS_MAX = 65_536

@@ -13,7 +13,7 @@ import { hexOfText, messageKinds, type Message } from '../formats/message.ts'
 import type { Origin, ReplayPayments } from './payments.ts'
 import { ReplayEscrows, type Escrow } from './escrows.ts'
 
-/** The constants of deals, restated from docs/explanation/cross-shard.md. */
+/** The constants of deals, restated from protocol/docs/cross-shard.md. */
 const LOCK_FEE = 100n
 const DEADLINE_HEIGHTS_MAX = 4_000
 const TIMEOUTS_PER_BLOCK_MAX = 256
@@ -24,7 +24,7 @@ type Terms = Pick<Escrow, 'payees' | 'payers'>
 type LockResult = 'LOCKED' | 'INSUFFICIENT' | 'FULL' | 'BUSY' | 'DECLINED'
 
 /**
- * Applies the rules of docs/explanation/cross-shard.md, "Deals", in the audit's own execution of
+ * Applies the rules of protocol/docs/cross-shard.md, "Deals", in the audit's own execution of
  * one shard.
  */
 export class ReplayDeals {

@@ -31,7 +31,7 @@ interface DrainedParts {
 const FRESH = { escrows: 0, overfullShard: null } as const
 
 /**
- * Runs the drain's rounds (docs/explanation/resharding.md) in the audit's own execution of one
+ * Runs the drain's rounds (protocol/docs/resharding.md) in the audit's own execution of one
  * shard. All its state is in system cells, so it can continue from a snapshot in any round.
  */
 export class ReplayDrain {

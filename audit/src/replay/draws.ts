@@ -53,7 +53,7 @@ const REVEAL_BLOCKS_MAX = 3_600
 const SEED_FLAG_AT = 34
 
 /**
- * Runs the draws and reports of docs/explanation/reconfiguration.md in the audit's own execution of
+ * Runs the draws and reports of protocol/docs/reconfiguration.md in the audit's own execution of
  * one shard. All its state is in system cells.
  */
 export class ReplayDraws {

@@ -94,7 +94,8 @@ export function buildLineStyleEncodings(
     scale: { domain: names, range },
     legend,
   })
-  // The dashes need their own field to stay out of the legend (findings/vega-lite-legend-null.sh).
+  // The dashes need their own field to stay out of the legend
+  // (verification/findings/vega-lite-legend-null.sh).
   const strokeDash = { ...channel(SERIES.strokeDash), field: 'dash', legend: null }
   return { color: channel(SERIES.color), shape: channel(SERIES.shape), strokeDash }
 }

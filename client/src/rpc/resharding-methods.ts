@@ -68,7 +68,7 @@ export function reshardingStatusSchemas() {
     drain: drainSchema()
       .extend({ waitsFor: listOf(whole).describe('shards that the next round waits for') })
       .nullable()
-      .describe("the shard's latest [attempt](../explanation/resharding.md); null if none"),
+      .describe("the shard's latest [attempt](../../protocol/docs/resharding.md); null if none"),
     standby: z
       .object({
         phase: z.enum(['connecting', 'standingBy', 'inheriting']),

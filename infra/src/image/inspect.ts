@@ -28,7 +28,8 @@ const Manifest = z.union([
  * login.
  */
 export async function inspectImage(image: string, login: Login | null): Promise<Inspection> {
-  // skopeo refuses a name with both tag and digest (findings/skopeo-tag-and-digest.sh).
+  // skopeo refuses a name with both tag and digest
+  // (verification/findings/skopeo-tag-and-digest.sh).
   const { host, path, version } = parseImageReference(image)
   const source = `docker://${host}/${path}${version.includes(':') ? '@' : ':'}${version}`
   try {

@@ -1,5 +1,5 @@
 /**
- * The documents of a genesis ceremony (docs/explanation/bootstrapping.md). A draft is a genesis
+ * The documents of a genesis ceremony (protocol/docs/bootstrapping.md). A draft is a genesis
  * without `ceremony`: without committees it is the parameters, and with them the registry.
  */
 import { type Genesis, GENESIS_EPOCH, computeNetworkId } from '@shardnet/client/genesis'

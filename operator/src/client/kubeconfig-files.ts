@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 /**
  * Merges the files of a `KUBECONFIG` as kubectl does: the first file that sets the current context
  * or defines a name wins, and missing files are skipped. The client of Kubernetes has other rules
- * (findings/client-node-kubeconfig-merge.sh).
+ * (verification/findings/client-node-kubeconfig-merge.sh).
  */
 export function loadKubeconfigs(list: string): KubeConfig {
   const files = list.split(delimiter).filter((file) => existsSync(file))

@@ -10,7 +10,9 @@ import { FakeApiServer } from '../client/fake-api-server.ts'
 const FORBIDDEN = { status: 403, body: { reason: 'Forbidden', message: 'not you' } }
 const VERSION = { status: 200, body: { major: '1', minor: '33', gitVersion: 'v1.33.1' } }
 
-/** Runs an operator over the connections that a kubeconfig gives. Resolves with its probes' port. */
+/**
+ * Runs an operator over the connections that a kubeconfig gives. Resolves with its probes' port.
+ */
 async function startOperator(context: TestContext, server: FakeApiServer, settings: object) {
   const { interfere } = server
   server.interfere = (...request) => (request[1] === '/version' ? VERSION : interfere(...request))

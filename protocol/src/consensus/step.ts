@@ -17,7 +17,7 @@
  *
  * The rules are functions in rules/: enter-view.ts (R0, with the timeouts), propose.ts (R1),
  * prepare.ts (R2), commit.ts (R3), skip.ts (R4), certificate.ts (R5), finalize.ts (R6),
- * anti-entropy.ts (R7) and evidence.ts (R8). docs/explanation/consensus.md states them with the
+ * anti-entropy.ts (R7) and evidence.ts (R8). protocol/docs/consensus.md states them with the
  * argument for safety. Beside them, batches.ts spreads transactions, send-parcel.ts is the direct
  * path, ping.ts finds dead proposers, imports.ts takes messages of other shards, and epoch-end.ts
  * hands over to the next epoch. The state is in replica.ts and state/, shared constants are in
@@ -101,7 +101,7 @@ import { answerWhetherEpochOpen, askWhetherEpochOpen, onEpochOpen } from './rule
 import { NOTHING_NEW, type NothingNew, type RequestViolation, type Violation } from './violation.ts'
 
 /**
- * Advances a replica by one input, by the rules of docs/explanation/consensus.md.
+ * Advances a replica by one input, by the rules of protocol/docs/consensus.md.
  *
  * It is deterministic and changes the replica in place. The host runs the effects in order, and may
  * step the next input before a `persist` has completed. A halted replica returns no effects.

@@ -12,7 +12,7 @@
  *
  * A window bounds the unacknowledged messages that transfers and locks may send. Others, such as
  * the credits and returns of escrows and the fragments of Ethereum chains, may exceed it. See
- * docs/explanation/cross-shard.md.
+ * protocol/docs/cross-shard.md.
  */
 import { mustHold } from '../primitives/errors.ts'
 import type { Hash, HashRows } from '../primitives/hash.ts'

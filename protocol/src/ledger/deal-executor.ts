@@ -13,7 +13,7 @@
  * Credits and returns to other shards ignore the outbox window, because a decision must not wait. A
  * captured shard could use that to grow an outbox without bound, by sending deposits and
  * acknowledging no return. So beyond the limit of `Outbox.takesReturns`, its returns go to the fee
- * account. docs/explanation/cross-shard.md#deals has the rules.
+ * account. protocol/docs/cross-shard.md#deals has the rules.
  */
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { equalBytes } from '../primitives/bytes.ts'

@@ -16,7 +16,7 @@
  * The state lies in system cells, so checkpoints and snapshots carry it: the cell of the shard's
  * own number holds its `Drain`, and that of each other shard the latest marker from there.
  * `transaction-executor.ts` passes in requests, `execute-import.ts` passes in markers, and `Ledger`
- * calls `advance`. See docs/explanation/resharding.md.
+ * calls `advance`. See protocol/docs/resharding.md.
  */
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'

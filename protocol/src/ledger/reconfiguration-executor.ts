@@ -10,7 +10,7 @@
  * the owner cannot discard a draw by a cancelled resharding or by registering a key.
  *
  * The state lies in system cells, so checkpoints and snapshots carry it. `Ledger.executeBlock`
- * calls `advance`. See docs/explanation/reconfiguration.md.
+ * calls `advance`. See protocol/docs/reconfiguration.md.
  */
 import {
   applyDrawStep,

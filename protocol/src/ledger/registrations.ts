@@ -20,7 +20,7 @@ import type { SystemCells } from './system-cells.ts'
 
 /**
  * The keys that the owner has registered in shard 0 since the genesis, each in a system cell with
- * the configuration in which it joins. See docs/explanation/reconfiguration.md.
+ * the configuration in which it joins. See protocol/docs/reconfiguration.md.
  */
 export class Registrations {
   readonly #parameters: LedgerParameters

@@ -1,7 +1,7 @@
 /**
  * The root group that draws the first committees of a network without a dealer, and the seats that
  * follow from its draw, after RapidChain's bootstrapping (Zamani, Movahedi and Raykova, CCS 2018).
- * See docs/explanation/bootstrapping.md.
+ * See protocol/docs/bootstrapping.md.
  */
 import { bytesOfHex } from '../primitives/bytes.ts'
 import { bytesOfHash, domainHash, type Hash } from '../primitives/hash.ts'

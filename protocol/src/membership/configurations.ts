@@ -17,7 +17,7 @@
  *
  * `../ledger/reconfiguration-executor.ts` decides when a configuration is made, and
  * `node/src/host/membership` fetches and stores the proofs. See
- * docs/explanation/reconfiguration.md.
+ * protocol/docs/reconfiguration.md.
  */
 import { must, mustHold } from '../primitives/errors.ts'
 import { nextConfigurationNumber, type ConfigurationProof } from '../wire/block.ts'

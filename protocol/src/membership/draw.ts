@@ -11,7 +11,7 @@
  * covers the previous randomness.
  *
  * `../consensus/rules/draw.ts` has the members' part, and `../ledger/reconfiguration-executor.ts`
- * applies the steps of final blocks. See docs/explanation/reconfiguration.md#randomness.
+ * applies the steps of final blocks. See protocol/docs/reconfiguration.md#randomness.
  */
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../primitives/hash.ts'

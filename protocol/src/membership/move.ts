@@ -12,7 +12,7 @@
  * former shard whose last epoch has not ended.
  *
  * `node/src/host/membership/mover.ts` calls `planMove`. See
- * docs/explanation/reconfiguration.md#a-move.
+ * protocol/docs/reconfiguration.md#a-move.
  */
 import { isSameSeat } from '../routing/table.ts'
 import { nextConfigurationNumber } from '../wire/block.ts'

@@ -10,7 +10,7 @@
  *
  * `seat-finder.ts` uses the tables to look up addresses, and `forwarder.ts` to carry bundles.
  * `messages.ts` has the frames of both, and `budget.ts` the token buckets that limit their peers.
- * See docs/explanation/routing.md.
+ * See protocol/docs/routing.md.
  */
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'

@@ -2,7 +2,7 @@ import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Hash } from '../primitives/hash.ts'
 
-/** The rounds of a drain, by their byte (docs/explanation/resharding.md). */
+/** The rounds of a drain, by their byte (protocol/docs/resharding.md). */
 export const drainRound = {
   /** The shard executes transactions: the attempt was cancelled, or the successor is too small. */
   open: 0,

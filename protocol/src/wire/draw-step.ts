@@ -40,7 +40,7 @@ export interface RevealedSeed {
 
 /**
  * A step that a block of shard 0 adds to the randomness draw that `context` names. One that does
- * not fit the ledger's state has no effect. See docs/explanation/reconfiguration.md.
+ * not fit the ledger's state has no effect. See protocol/docs/reconfiguration.md.
  */
 export type DrawStep = { readonly context: Hash } & (
   | /** The proposer commits to a secret. A member votes only with its share on disk. */

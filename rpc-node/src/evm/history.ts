@@ -291,7 +291,7 @@ export class History implements ChainHistory {
   /**
    * Compacts the keys of the blocks below `number`. LevelDB's own compactions follow the ascending
    * keys of new blocks, and do not return to the dropped ones
-   * (findings/classic-level-queue-space.sh).
+   * (verification/findings/classic-level-queue-space.sh).
    */
   async #compactBelow(number: number): Promise<void> {
     for (const kind of [KIND.header, KIND.block, KIND.owned])

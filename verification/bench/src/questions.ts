@@ -392,8 +392,8 @@ export const questions: readonly Question[] = [
     name: 'pauses',
     heading: 'How long do resharding and reconfiguration pause?',
     text: `Each runs five times under 50 transfers a second. The pause of a
-      [resharding](../explanation/resharding.md) runs from the last commit before it to the first in
-      every new shard. That of a [reconfiguration](../explanation/reconfiguration.md) is a shard's
+      [resharding](../../protocol/docs/resharding.md) runs from the last commit before it to the first in
+      every new shard. That of a [reconfiguration](../../protocol/docs/reconfiguration.md) is a shard's
       longest gap between blocks with transactions, until its newcomer has proposed one. The second resharding
       has 24 validators at once on this machine, which they saturate.`,
     script: [

@@ -43,7 +43,7 @@ export const benchSections: readonly BenchSection[] = [
     name: 'certificates',
     bench: 'micro',
     heading: 'Certificates',
-    text: `A member signs two votes and checks two [certificates](../../docs/explanation/consensus.md#votes-and-certificates)
+    text: `A member signs two votes and checks two [certificates](../../protocol/docs/consensus.md#votes-and-certificates)
       for each block; whoever collects BLS votes also adds them up. Ed25519 takes less time up to
       100 or 200 validators, and BLS fewer bytes at any size. A genesis allows Ed25519 only up
       to 16 validators, because every proposal, bundle and proof carries certificates.`,

@@ -91,7 +91,7 @@ export const cometbftChain: Chain = {
       // Not `printable`: proxies have the name of the chain in their paths.
       chainId: node.network,
       genesis: sync.earliest_block_height === 1 ? sync.earliest_block_hash : null,
-      // See findings/cometbft-version-of-other-release.sh.
+      // See verification/findings/cometbft-version-of-other-release.sh.
       client: endpoint.printable(`CometBFT, which calls itself ${node.version}`),
     }
   },

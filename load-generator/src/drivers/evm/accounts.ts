@@ -69,7 +69,7 @@ function readEach<Result>(shape: z.ZodType<Result>, method: string, keys: readon
 /**
  * Reads the accounts' nonces, such that all state that is read later includes their transactions.
  * While anvil mines a block, it may answer for the block before with the new state, so a nonce that
- * has risen is confirmed by a second read (findings/anvil-nonce-of-next-block.sh).
+ * has risen is confirmed by a second read (verification/findings/anvil-nonce-of-next-block.sh).
  */
 export async function readNonces(network: Network, keys: readonly Key[]): Promise<number[]> {
   const read = (some: readonly Key[]) =>

@@ -118,7 +118,8 @@ export const evmChain: Chain = {
   earliest: () => Promise.resolve(0),
   async isSyncing(endpoint) {
     const sync = await endpoint.read(Syncing, 'eth_syncing', []).catch(catchRpcError)
-    // geth also answers with an object while it only indexes (findings/geth-syncing-at-genesis.sh).
+    // geth also answers with an object while it only indexes
+    // (verification/findings/geth-syncing-at-genesis.sh).
     if (!(sync instanceof RpcError)) return sync !== false && sync.currentBlock < sync.highestBlock
     if (['silent', 'limited'].includes(sync.code)) throw sync
     return false

@@ -154,7 +154,7 @@ export function bumpFee(amount: bigint): bigint {
 
 /** Adds 20 % to a gas estimate, except to a plain transfer's 21,000, which is exact. */
 export function addGasMargin(gas: bigint): bigint {
-  // See findings/hardhat-transfer-estimate.sh.
+  // See verification/findings/hardhat-transfer-estimate.sh.
   return gas <= TRANSFER_GAS + 1n ? TRANSFER_GAS : gas + gas / 5n
 }
 

@@ -30,8 +30,9 @@ const Overview = z.object({
 type Overview = z.infer<typeof Overview>
 
 /**
- * Polls a testnet's RPC node once a second for facts that Ethereum's methods do not give: whether it
- * keeps up with the validators, which of them serve each chain, and when the testnet is resharded.
+ * Polls a testnet's RPC node once a second for facts that Ethereum's methods do not give: whether
+ * it keeps up with the validators, which of them serve each chain, and when the testnet is
+ * resharded.
  */
 export class RpcNodeWatch {
   /** The changes of the committees, with each chain's place in the load as its shard. */

@@ -28,7 +28,7 @@ type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0]
 
 /**
  * Caches a key object for each cipher key: `createCipheriv` takes 7 us with one, and 68 us with
- * bytes (findings/node-key-objects-throw.sh). Noise never changes the bytes of a key.
+ * bytes (verification/findings/node-key-objects-throw.sh). Noise never changes the bytes of a key.
  */
 const keyObjects = new WeakMap<Uint8Array, KeyObject>()
 

@@ -12,7 +12,7 @@
  * If the genesis has its keys, it logs its activation record before it writes `config.keyFile`. So
  * that file without a log means a lost log, and is not activated again. The participant saves its
  * state to disk before it reports it, so a new process goes on where a killed one was. See
- * docs/explanation/bootstrapping.md.
+ * protocol/docs/bootstrapping.md.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

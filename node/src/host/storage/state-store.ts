@@ -140,9 +140,9 @@ export class StateStore {
 
   /**
    * Frees the disk space of deleted entries from {@link UNLOADED_KEY} to a key. LevelDB's own
-   * compactions do not return to them (findings/classic-level-queue-space.sh). Do not save
-   * meanwhile, because each new table would make this compaction begin again. It is skipped if the
-   * store closes before its turn.
+   * compactions do not return to them (verification/findings/classic-level-queue-space.sh). Do not
+   * save meanwhile, because each new table would make this compaction begin again. It is skipped if
+   * the store closes before its turn.
    */
   compactThrough(key: Uint8Array): Promise<void> {
     const compact = async () => {

@@ -64,7 +64,7 @@ export type ValidatorStatus = z.infer<typeof ValidatorStatus>
 
 const ReshardingStatus = z.strictObject({
   /**
-   * The phase, as in docs/explanation/resharding.md. In `recreating` an empty network starts, and
+   * The phase, as in protocol/docs/resharding.md. In `recreating` an empty network starts, and
    * in `removing` a generation that is no longer needed is stopped.
    */
   phase: z.enum(['standby', 'draining', 'cancelling', 'starting', 'recreating', 'removing']),

@@ -1,5 +1,5 @@
 /**
- * The decisions of a genesis ceremony's coordinator (docs/explanation/bootstrapping.md), for the
+ * The decisions of a genesis ceremony's coordinator (protocol/docs/bootstrapping.md), for the
  * hub's `key-coordinator.ts` and the local `ceremony-driver.ts`.
  *
  * A coordinator need remember only the document that it has published. While that has no

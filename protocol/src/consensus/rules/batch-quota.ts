@@ -1,7 +1,7 @@
 /**
  * The limits on the batches that a member accepts from an author before a block names them. This is
  * local policy, apart from the quota of unordered batches, which R2 checks too. See
- * docs/explanation/batches.md.
+ * protocol/docs/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import type { BatchAck } from '../../wire/peer-message.ts'

@@ -1,7 +1,7 @@
 /**
  * Part of R1: an honest proposer's choice of the acknowledged batches to order. This is the
  * project's policy and no rule of validity, so voters do not check it. See
- * docs/explanation/batches.md.
+ * protocol/docs/batches.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { BATCHES_PER_BLOCK_MAX, type BatchReference } from '../../wire/block.ts'

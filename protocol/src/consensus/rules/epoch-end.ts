@@ -1,7 +1,7 @@
 /**
  * The handover from one epoch to the next. An epoch's last final block certifies the whole state,
  * like a state block of OmniLedger (Kokoris-Kogias et al., S&P 2018). The committee changes only
- * in a reconfiguration. See docs/explanation/epochs.md.
+ * in a reconfiguration. See protocol/docs/epochs.md.
  */
 import { must } from '../../primitives/errors.ts'
 import { batchDigestOf } from '../../wire/batch.ts'

@@ -1,7 +1,7 @@
 /**
  * Admission of bundles, the proved messages of other shards. Shards relay them to each other, where
  * Atomix of OmniLedger (Kokoris-Kogias et al., S&P 2018) has the client carry the proofs;
- * docs/explanation/cross-shard.md has the protocol.
+ * protocol/docs/cross-shard.md has the protocol.
  *
  * A member of another shard can make any number of valid bundles, and checking them is costly. So
  * bundles that no block names go through a bounded queue with a fixed share of the thread

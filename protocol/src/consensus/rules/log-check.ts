@@ -3,7 +3,7 @@
  * replica asks the members for its own newest signatures, and signs nothing until it has the
  * answers of a quorum, itself included. If it finds in them a signature beyond the end of the log,
  * it gives up voting (see rejoin.ts). The rule is the project's own and outside the Coq model.
- * docs/explanation/epochs.md has its assumption.
+ * protocol/docs/epochs.md has its assumption.
  */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { batchDigestOf } from '../../wire/batch.ts'

@@ -1,6 +1,6 @@
 /**
  * The direct path (send-parcel.ts) at a proposer: it collects parcels for its turn, and makes a
- * batch from checked ones when it proposes. See docs/explanation/batches.md.
+ * batch from checked ones when it proposes. See protocol/docs/batches.md.
  */
 import { joinBytes } from '../../primitives/bytes.ts'
 import { hashOfBytes, sha256 } from '../../primitives/hash.ts'

@@ -1,6 +1,6 @@
 /**
  * A replica's part in a reconfiguration. A committee changes only between two epochs, so each epoch
- * is one instance of Simplex with fixed members. See docs/explanation/reconfiguration.md.
+ * is one instance of Simplex with fixed members. See protocol/docs/reconfiguration.md.
  */
 import { nextConfigurationNumber, type ConfigurationProof } from '../../wire/block.ts'
 import { checkCommitCertificate } from '../../wire/check-commit.ts'

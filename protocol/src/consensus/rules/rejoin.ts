@@ -1,7 +1,7 @@
 /**
  * A validator that lost its log, or found it outdated, may vote again only in an epoch that
  * provably began after its process started. The rule is the project's own: by Coq's
- * `activation_record` such a member never votes again. See docs/explanation/epochs.md.
+ * `activation_record` such a member never votes again. See protocol/docs/epochs.md.
  */
 import type { Replica } from '../replica.ts'
 

@@ -86,7 +86,7 @@ export class EvmNode implements Disposable {
     const key = randomBytes(32).toString('hex')
     const [from] = await this.call<string[]>('eth_accounts')
     const address = await evmAddressOf(key)
-    // See findings/anvil-berlin-default-fees.sh.
+    // See verification/findings/anvil-berlin-default-fees.sh.
     const gasPrice = await this.call('eth_gasPrice')
     await this.call('eth_sendTransaction', {
       from,

@@ -99,9 +99,9 @@ export function runtimeVariables(
 
 /**
  * What conda-forge's etcd 3.4.16 needs, because it cannot be asked how far a watch has come
- * (findings/kube-apiserver-old-etcd.sh). Without the first, a quiet watch gets no bookmarks and the
- * operator takes it for dead. Without the second, Kubernetes 1.34 refuses every watch that names no
- * resource version, as kwok's do.
+ * (verification/findings/kube-apiserver-old-etcd.sh). Without the first, a quiet watch gets no
+ * bookmarks and the operator takes it for dead. Without the second, Kubernetes 1.34 refuses every
+ * watch that names no resource version, as kwok's do.
  */
 export const OLD_ETCD_FLAGS = {
   etcd: ['--experimental-watch-progress-notify-interval=5s'],

@@ -123,7 +123,8 @@ describe('the API server, with the chart of CRDs', () => {
         const wanted = outcomeOf(await send(kind, { ...leftOut, metadata: EMPTY }))
         const object = { ...empty, metadata: EMPTY }
         assert.deepEqual(outcomeOf(await send(kind, object)), wanted, title)
-        // Server-side apply refuses any other null (findings/kube-apiserver-apply-null.sh).
+        // Server-side apply refuses any other null
+        // (verification/findings/kube-apiserver-apply-null.sh).
         if (hasDefault)
           assert.deepEqual(outcomeOf(await apply(kind, object)), wanted, `${title}, applied`)
       }

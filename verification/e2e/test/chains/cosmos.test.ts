@@ -6,7 +6,8 @@ import { IS_EXHAUSTIVE, type Scenario, start } from './program.ts'
 const WITHOUT_HALT = '--set program.env.HALT=0'
 
 const scenarios: Record<string, Scenario> = {
-  // On busy cores the chain itself can fail transfers here: findings/cometbft-mempool-order.sh.
+  // On busy cores the chain itself can fail transfers here:
+  // verification/findings/cometbft-mempool-order.sh.
   'a partition': {
     flags: WITHOUT_HALT,
     upgrades: [],

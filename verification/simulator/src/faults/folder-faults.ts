@@ -55,7 +55,7 @@ export class FolderFaults {
   }
 
   /**
-   * Keeps the assumption of docs/explanation/epochs.md true. Where a quorum would answer without a
+   * Keeps the assumption of protocol/docs/epochs.md true. Where a quorum would answer without a
    * vote that the copy lacks, the folder is emptied before the last of those answers arrives.
    */
   #wipeUnlessWitnessed(machine: Machine, copy: { epoch: number; view: number }): void {

@@ -78,7 +78,8 @@ async function importBlock(block: Block): Promise<void> {
   const { status } = await call<{ status: string }>('engine_newPayloadV3', block, [], ZERO)
   if (status === 'VALID') return void blocks.set(block.blockHash, block)
   // After a kill geth has blocks without their state, which it computes for a new head. It
-  // ignores that head until its present one is confirmed (findings/geth-head-after-kill.sh).
+  // ignores that head until its present one is confirmed
+  // (verification/findings/geth-head-after-kill.sh).
   const { hash } = await call<{ hash: string }>('eth_getBlockByNumber', 'latest', false)
   for (const headBlockHash of [hash, block.parentHash]) {
     const choice = { headBlockHash, safeBlockHash: ZERO, finalizedBlockHash: ZERO }
