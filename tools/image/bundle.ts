@@ -13,6 +13,7 @@ const ENTRIES = [
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
+  'load-generator/src/drivers/own/driver-worker.ts',
   'rpc-node/src/main.ts',
   'rpc-node/src/evm/chain-worker.ts',
   'operator/src/main.ts',

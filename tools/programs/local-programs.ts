@@ -38,6 +38,7 @@ export const PROGRAMS = [
   VALIDATOR,
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
+  'load-generator/src/drivers/own/driver-worker.ts',
   'large-scale/src/worker.ts',
 ] as const
 

@@ -33,7 +33,7 @@ const READ_AT_RUN_TIME = [
 /** The contracts that a user's Solidity imports. */
 const SOLIDITY = 'contracts/src/*.sol'
 /** The projects that the how-tos about contracts and programs work in. */
-const PROJECTS = 'examples/{abci,calls,contracts}/**/*.*'
+const PROJECTS = 'examples/{abci,calls,contracts,etcd}/**/*.*'
 
 const LAUNCHER = 'cli/{kubectl-shardnet,node-version,processes}.cjs'
 
@@ -78,6 +78,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     ['cli/help.json', help],
     [library, code],
     ...types.files,
+    ['driver.d.ts', read('load-generator/src/drivers/own/api.ts')],
     ['profile.d.ts', profileTypes()],
     ['README.md', read('cli/package-readme.md')],
     [NOTICES_FILE, `${notices}\n${read('native/NOTICES.txt').toString()}`],
@@ -96,6 +97,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     exports: {
       '.': { types: declarations, default: `./${library}` },
       './contracts/*': './contracts/*',
+      './driver': { types: './driver.d.ts' },
       './package.json': './package.json',
       './profile': { types: './profile.d.ts' },
     },

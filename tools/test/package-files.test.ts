@@ -52,6 +52,7 @@ const COMPUTING = [
   'cli/src/index.ts',
   'cli/src/process/place.ts',
   'cli/src/sweep/build-hash.ts',
+  'load-generator/src/drivers/own/driver-worker.ts',
   'node/src/config/program-file.ts',
   'operator/src/api/schema/broken-rules.ts',
 ]

@@ -44,7 +44,7 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   ],
   'load-generator/src/drivers': [
     ['shardnet', 'chain'],
-    ['evm', 'cometbft'],
+    ['evm', 'cometbft', 'own'],
   ],
   // Only the controllers talk to API servers, and hub and member run without each other.
   'operator/src': [

@@ -128,6 +128,10 @@ spec:
                   message: a name of a Testnet, unless chain describes another chain
                   fieldPath: .testnet
                   reason: FieldValueRequired
+                - rule: "!has(self.chain) || self.chain.kind in ['evm', 'cometbft'] || has(self.workloadConfigMap)"
+                  message: the ConfigMap that has the driver of chain.kind
+                  fieldPath: .workloadConfigMap
+                  reason: FieldValueRequired
                 - rule: "!has(self.chain) || size(self.faults) == 0"
                   message: "no faults with chain: faults can be injected only into shardnet validators"
                   fieldPath: .faults
@@ -170,13 +174,15 @@ spec:
                   properties:
                     kind:
                       type: string
-                      description: The RPC that the endpoints speak.
-                      enum:
-                        - evm
-                        - cometbft
+                      description: "The RPC that the endpoints speak: evm, cometbft, or the JavaScript file of a driver. In a cluster that is
+                        a key of workloadConfigMap."
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(evm|cometbft|.+\\.m?[jt]s)$")
+                          message: evm, cometbft or the .js file of a driver
                     chainId:
                       type: string
-                      description: The id that the endpoints must report.
+                      description: The id that the endpoints must report; with a driver, any name.
                       minLength: 1
                       maxLength: 64
                     finality:
@@ -196,13 +202,13 @@ spec:
                       type: integer
                       description: Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.
                       minimum: 1
-                      maximum: 32
+                      maximum: 128
                       format: int32
                     profile:
                       type: string
                       description: "The kind of transactions to send. EVM: transfer (if left out), erc20, call, signed, none, token, kitties,
                         jackpot, poker, market, access, map. CometBFT: kvstore (if left out), signed or none, which only
-                        watches blocks."
+                        watches blocks. A driver: driver (if left out) or none."
                       enum:
                         - transfer
                         - erc20
@@ -217,6 +223,7 @@ spec:
                         - access
                         - map
                         - kvstore
+                        - driver
                       x-kubernetes-validations:
                         - rule: self != 'signed'
                           message: "another profile: only the command line takes a file of signed transactions"
@@ -278,7 +285,7 @@ spec:
                       type: array
                       description: URLs of the JSON-RPC of nodes.
                       minItems: 1
-                      maxItems: 32
+                      maxItems: 128
                       items:
                         type: string
                         maxLength: 300

@@ -195,6 +195,10 @@ spec:
                 - rule: has(self.simulation) || self.shards * self.validatorsPerShard <= 65536
                   message: shards x validatorsPerShard may be 65536 at most, except in a simulation
                   fieldPath: .shards
+                - rule: self.validatorsPerShard >= 4 || has(self.program) && has(self.program.tolerates) && self.program.tolerates ==
+                    'minority'
+                  message: "at least 4, or 3 with program.tolerates: minority"
+                  fieldPath: .validatorsPerShard
                 - rule: "!has(self.simulation)"
                   message: "no simulation in a cluster: it runs with `shardnet start --simulate`"
                   fieldPath: .simulation
@@ -211,9 +215,9 @@ spec:
                   format: int32
                 validatorsPerShard:
                   type: integer
-                  description: Validators in the committee of each shard.
+                  description: "Validators in the committee of each shard; 3 only with program.tolerates: minority."
                   default: 4
-                  minimum: 4
+                  minimum: 3
                   maximum: 512
                   format: int32
                 protocol:
@@ -1670,10 +1674,12 @@ spec:
                       properties:
                         kind:
                           type: string
-                          description: The RPC that the endpoints speak.
-                          enum:
-                            - evm
-                            - cometbft
+                          description: "The RPC that the endpoints speak: evm, cometbft, or the JavaScript file of a driver. In a cluster that is
+                            a key of workloadConfigMap."
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches("^(evm|cometbft|.+\\.m?[jt]s)$")
+                              message: evm, cometbft or the .js file of a driver
                         chainId:
                           type: string
                           description: The id that the endpoints must report; required unless all are on loopback.
@@ -1696,13 +1702,13 @@ spec:
                           type: integer
                           description: Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.
                           minimum: 1
-                          maximum: 32
+                          maximum: 128
                           format: int32
                         profile:
                           type: string
                           description: "The kind of transactions to send. EVM: transfer (if left out), erc20, call, signed, none, token, kitties,
                             jackpot, poker, market, access, map. CometBFT: kvstore (if left out), signed or none, which
-                            only watches blocks."
+                            only watches blocks. A driver: driver (if left out) or none."
                           enum:
                             - transfer
                             - erc20
@@ -1717,6 +1723,7 @@ spec:
                             - access
                             - map
                             - kvstore
+                            - driver
                         contract:
                           type: string
                           description: "For profile call: the address of the contract."
@@ -1771,6 +1778,13 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
                               message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    tolerates:
+                      type: string
+                      description: "The validators that may be away while it has to go on: less than a third, if left out, or any minority, as
+                        in Raft."
+                      enum:
+                        - third
+                        - minority
                     ports:
                       type: object
                       description: The TCP ports on 127.0.0.1 by which the validators and the load reach a validator.
@@ -1781,7 +1795,7 @@ spec:
                       properties:
                         rpc:
                           type: integer
-                          description: The port of validator 0 for JSON-RPC.
+                          description: The port of validator 0 for the load.
                           minimum: 1024
                           maximum: 65535
                           format: int32
@@ -1845,11 +1859,11 @@ spec:
                             type: array
                             description: Indexes of the validators that are started anew.
                             minItems: 1
-                            maxItems: 32
+                            maxItems: 128
                             items:
                               type: integer
                               minimum: 0
-                              maximum: 31
+                              maximum: 127
                               format: int32
                           at:
                             type: string
@@ -1874,11 +1888,11 @@ spec:
                       type: array
                       description: Validators that run twice with the same keys. Half of the others reach one copy, and half the other.
                       minItems: 1
-                      maxItems: 32
+                      maxItems: 128
                       items:
                         type: integer
                         minimum: 0
-                        maximum: 31
+                        maximum: 127
                         format: int32
                 simulation:
                   type: object

@@ -12,7 +12,7 @@ const { evm, cometbft } = chainProfiles
 const OPTIONS = {
   chain: [
     'KIND',
-    `type of the chain: evm (--profile ${evm.join(', ')}) or cometbft (${cometbft.join(', ')})`,
+    `type of the chain: evm (--profile ${evm.join(', ')}), cometbft (${cometbft.join(', ')}), or the .js file of a driver`,
   ],
   targetFile: [
     'FILE',

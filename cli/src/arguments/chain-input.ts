@@ -6,12 +6,15 @@ import {
   ChainSpec,
   parseEndpointUrl,
   type LoadProblem,
+  findChainKind,
   findChainProblems,
 } from '@shardnet/load-generator/schema'
 import { defaultLoadTest, type LoadTest } from '@shardnet/operator/api'
+import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { type ChainFlags, formatFlagName } from './chain-flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
+import { resolveUserPath } from '../process/place.ts'
 import { readFileArgument, readTransactionsFile } from './typed-file.ts'
 
 type Flags = ChainFlags & { readonly target?: readonly string[] }
@@ -21,6 +24,7 @@ const FLAG_OF_PATH: Readonly<Record<string, string>> = {
   endpoints: '--target',
   funder: '--key-file',
 }
+const DRIVER_BYTES_MAX = 1_000_000
 const NUMBERS = new Set(['confirmations', 'quorum', 'gas', 'accounts'])
 const SHARDNET_ONLY_FLAGS = ['name', 'crossShard', 'replay']
 /** Longest invalid value that an error repeats. A longer one may be a misplaced private key. */
@@ -59,11 +63,33 @@ export function readChainInput(
   const typed = flags.target?.flatMap((text) => text.split(','))
   const endpoints = [...(typed ?? loadTest.spec.chain?.endpoints ?? []), ...listed.endpoints]
   const file = flags.file === undefined ? undefined : readTransactionsFile(flags.file, '--file')
-  const inputs = { endpoints, headers: [...(flags.header ?? []), ...listed.headers], funder, file }
+  const headers = [...(flags.header ?? []), ...listed.headers]
+  const inputs = { endpoints, headers, funder, file, driverFile: resolveUserPath(spec.kind) }
   throwIfProblems(findChainProblems(spec, inputs, flags.refund !== true).map(formatChainProblem))
   if (flags.refund === true && funder === undefined)
     throwIfProblems([formatFlagProblem('--refund', '--chain evm and --key-file as well', 'no key')])
   return { spec, inputs }
+}
+
+/**
+ * Reads the driver of a LoadTest's `spec.chain` for a ConfigMap; null if it has none, or names a
+ * ConfigMap itself.
+ */
+export function packDriver({ spec: { chain, workloadConfigMap } }: LoadTest) {
+  if (!chain || !findChainKind(chain.kind).isDriver || workloadConfigMap !== undefined) return null
+  return readDriverFiles(chain.kind, 'spec.chain.kind')
+}
+
+/**
+ * Reads a driver as the data of a ConfigMap.
+ * @throws {InputError} if it cannot be read, or no ConfigMap holds it.
+ */
+export function readDriverFiles(file: string, field: string): Record<string, Uint8Array> {
+  const bytes = Buffer.from(readFileArgument(file, field))
+  const key = basename(file)
+  if (bytes.length <= DRIVER_BYTES_MAX && /^[-.\w]+$/.test(key)) return { [key]: bytes }
+  const expected = 'for a cluster a file below 1 MB, named with letters, digits and -._'
+  throw new InputError([formatFlagProblem(field, expected, `${key} with ${bytes.length} bytes`)])
 }
 
 /** Hides API tokens in a command line: cuts each URL to its origin and each header to its name. */
@@ -98,7 +124,7 @@ function parseSpec(
   for (const issue of error?.issues ?? []) {
     const path = String(issue.path[0])
     const text = JSON.stringify(typed.get(path)) ?? 'none'
-    const profiles = chainProfiles[typed.get('kind') === 'cometbft' ? 'cometbft' : 'evm']
+    const profiles = chainProfiles[findChainKind(flags.chain ?? chain?.kind ?? 'evm').name]
     const expected =
       issue.code === 'invalid_value'
         ? `one of ${(path === 'profile' ? profiles : issue.values).join(', ')}`

@@ -178,7 +178,7 @@ export function readDocuments(file: string | undefined, flags: DocumentFlags): r
 /** Appends the faults that `--random-faults` draws from the seed; null after a problem. */
 export function addRandomFaults(
   loadTest: LoadTest,
-  { spec: { shards, validatorsPerShard } }: Testnet,
+  { spec: { shards, validatorsPerShard, program } }: Testnet,
   { randomFaults: every }: DocumentFlags,
   problems: string[],
 ): LoadTest | null {
@@ -206,6 +206,7 @@ export function addRandomFaults(
     loadMs,
     shards,
     validatorsPerShard,
+    toleratesMinority: program?.tolerates === 'minority',
   })
   return applySettings(loadTest, flag('--random-faults', 'faults', [...faults, ...drawn]), problems)
 }

@@ -55,6 +55,9 @@ export function checkProgramRun(program: Program, documents: RunDocuments): read
     expect(action !== 'loss', `faults[${index}].action`, lossless, action)
     const named = 'validators in its place: the proposer of a program is unknown'
     expect(selector.role !== 'Proposer', `faults[${index}].selector.role`, named, selector.role)
+    const isThird = selector.role !== 'FaultyMinority' || program.tolerates !== 'minority'
+    const listed = 'validators in its place with program.tolerates: minority'
+    expect(isThird, `faults[${index}].selector.role`, listed, selector.role)
   }
   const loadMs = search === undefined ? scheduleMs(resolveArrivals(arrivals)) : 0
   const during = search

@@ -29,7 +29,9 @@ import {
   readResult,
   UserCluster,
 } from '@shardnet/operator/user'
+import { PACKED_LOAD_KEY } from '@shardnet/load-generator/schema'
 import { setTimeout as delay } from 'node:timers/promises'
+import { packDriver } from '../arguments/chain-input.ts'
 import {
   pickClusterFlags,
   formatClusterFlags,
@@ -121,9 +123,10 @@ export class ClusterBackend implements PersistentBackend {
       await this.#requireFeasibleLoad(loadTest)
     const target = workload.accountPlacement ? await readTestnet(cluster, testnet) : null
     const packed = packLoadInput(loadTest, target?.document.spec.shards)
-    const name = await (packed === null
+    const files = packed ? { [PACKED_LOAD_KEY]: packed } : packDriver(loadTest)
+    const name = await (files === null
       ? createLoadTest(cluster, loadTest)
-      : createPackedLoadTest(cluster, loadTest, packed))
+      : createPackedLoadTest(cluster, loadTest, files))
     context.steps.say(`LoadTest ${name} was created.`)
     let isKept = !this.#singleLoadTestnets.has(loadTest.spec.testnet)
     try {

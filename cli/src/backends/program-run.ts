@@ -15,6 +15,7 @@ import { generateFunderKey, ValidatorWatch } from '@shardnet/load-generator/chai
 import {
   ChainInputError,
   durationMs,
+  findChainKind,
   formatExitStatus,
   needsFunder,
 } from '@shardnet/load-generator/schema'
@@ -42,7 +43,7 @@ import {
 } from '@shardnet/operator/program'
 import { must } from '@shardnet/protocol/primitives'
 import { renameSync, mkdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readTransactionsFile } from '../arguments/typed-file.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
@@ -109,7 +110,11 @@ export class ProgramRun {
    * returns the result.
    * @throws {InputError} if a script fails, no first block comes, or a node is no validator.
    */
-  async load(load: Load, context: RunContext): Promise<LoadResult> {
+  load(load: Load, context: RunContext): Promise<LoadResult> {
+    return this.#run(load, context).catch(throwChainInputError)
+  }
+
+  async #run(load: Load, context: RunContext): Promise<LoadResult> {
     const { steps, signal } = context
     const supplied = await this.#setUp(load, context)
     const started = await this.#start(context)
@@ -126,6 +131,7 @@ export class ProgramRun {
     if (!signal.aborted) await this.#shutDown(context)
     const { runs } = await this.#host.call('state')
     const program: ProgramResult = {
+      ...(this.#program.tolerates && { tolerates: this.#program.tolerates }),
       ends: listProcessExits(runs, started.upgrades, this.#program.twins ?? [], beganMs),
       upgrades: listUpgradedExecutables(runs),
       stops: started.upgrades.listStops(runs),
@@ -169,6 +175,10 @@ export class ProgramRun {
     return { name: this.#testnet.metadata.name, folder, remove }
   }
 
+  get #driverFile(): string {
+    return resolve(this.#scriptsFolder, this.#program.chain.kind)
+  }
+
   get #net(): string {
     return join(this.#folder, 'net')
   }
@@ -198,7 +208,9 @@ export class ProgramRun {
     const program = this.#program
     const { validatorsPerShard: validators } = this.#testnet.spec
     // One setup serves every profile, so it gets an address also when the load spends nothing.
-    const funder = program.chain.kind === 'evm' ? await generateFunderKey() : undefined
+    const funder = findChainKind(program.chain.kind).isFunded
+      ? await generateFunderKey()
+      : undefined
     const regions = this.#regions
     if (!this.#isIsolated) await refuseUsedPorts(program, validators)
     if (validators - this.#honest.length > faultyMax(validators))
@@ -239,6 +251,7 @@ export class ProgramRun {
     const upgrades = new Upgrades(this.#program.upgrades ?? [], this.#host)
     const watch = await ValidatorWatch.start({
       kind: this.#program.chain.kind,
+      driverFile: this.#driverFile,
       endpoints: urls,
       honest: this.#honest,
       onHead: (validator, head, askedMs) => {
@@ -265,7 +278,7 @@ export class ProgramRun {
   async #awaitFirstBlock({ watch, upgrades }: StartedNetwork, signal: AbortSignal): Promise<void> {
     const untilMs = performance.now() + this.#catchUpMs
     const { lacking, fork } = await watch.catchUp(
-      () => 1,
+      () => findChainKind(this.#program.chain.kind).readyHeight,
       () => !signal.aborted && performance.now() < untilMs && !this.#findCrash(upgrades),
     )
     signal.throwIfAborted()
@@ -322,6 +335,7 @@ export class ProgramRun {
       endpoints: urls.filter((_, validator) => this.#honest.includes(validator)),
       names: this.#honest.map((validator) => `validator ${validator}`),
       isOneNetwork: true,
+      driverFile: this.#driverFile,
     }
     let begun: Promise<void> | undefined
     let firstTrialMs: number | undefined
@@ -334,7 +348,7 @@ export class ProgramRun {
       begun.catch(() => undefined) // It is awaited after the load.
     }).catch((error: unknown) => {
       if (begun === undefined && !context.signal.aborted) this.#refuseCrash(upgrades)
-      return throwChainInputError(error)
+      throw error
     })
     await begun
     const regions = this.#regions

@@ -11,7 +11,7 @@ const EXAMPLE = join(PROJECT_ROOT, 'examples', 'cometbft.yaml')
 
 const REFUSED: readonly (readonly [DocumentFlags | string, RegExp])[] = [
   [{ shards: '2' }, /spec\.shards: expected 1 with program/],
-  [{ validators: '33' }, /at most 32 with program/],
+  [{ validators: '129' }, /at most 128 with program/],
   [{ evm: true }, /spec\.genesis: expected none with program/],
   [{ simulate: true }, /--simulate: expected none with spec\.program/],
   [{ cluster: true }, /--cluster: expected none with spec\.program/],

@@ -1,3 +1,4 @@
+import { basename, join } from 'node:path'
 import { runChainLoadShare } from '../runs/chain-load.ts'
 import type { ChainLoadOptions } from '../runs/session.ts'
 import {
@@ -10,7 +11,7 @@ import { resolveCriteria } from '../analysis/criteria.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { listSearchDefaults, resolveSearchRequest } from '../search/search-spec.ts'
 import { resolveArrivals } from '../workload/arrivals/arrivals.ts'
-import { CHAIN_VARIABLES, type LoadPod } from './load-pod.ts'
+import { CHAIN_VARIABLES, type LoadPod, WORKLOAD_FOLDER } from './load-pod.ts'
 
 /**
  * Runs a pod's part of a load on another chain; the first pod gets the figures of all.
@@ -30,6 +31,7 @@ export async function runChainPod(
       endpoints: [...endpoints, ...secret.endpoints],
       headers: secret.headers,
       funder: process.env[CHAIN_VARIABLES.funder],
+      driverFile: join(WORKLOAD_FOLDER, basename(spec.kind)),
     },
     say: (text) => void process.stdout.write(`${text}\n`),
     seed: workload.seed,

@@ -1,3 +1,4 @@
+import { findChainKind } from '../common/chain-kinds.ts'
 import { findWarmUpRamp } from '../workload/arrivals/arrivals.ts'
 import {
   describeFigures,
@@ -33,7 +34,7 @@ export function formatRunTitle(result: LoadResult): string {
   const { shards, validatorsPerShard, workload, arrivals } = configuration
   const network =
     chain && !chain.testnet
-      ? `${chain.kind === 'evm' ? 'EVM' : 'CometBFT'} chain ${chain.chainId}`
+      ? `${findChainKind(chain.kind).title} ${chain.chainId}`
       : (resharding?.stages.map(formatStageSize).join(' → ') ??
         `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`)
   const places = new Set(regions?.pairs.flatMap(({ a, b }) => [a, b])).size

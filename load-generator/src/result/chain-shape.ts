@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { CHAIN_KIND_NAMES } from '../common/chain-kinds.ts'
 import { RunEvent } from './event-shape.ts'
 import { ProgramResult, Recovery } from './program-shape.ts'
 import { count, ms } from './shapes.ts'
@@ -8,7 +9,7 @@ const wei = z.string().regex(/^-?\d{1,90}$/)
 
 /** Schema of the settings of a chain and its load, which are known before a run. */
 const ChainSetting = z.strictObject({
-  kind: z.enum(['evm', 'cometbft']),
+  kind: z.enum(CHAIN_KIND_NAMES),
   chainId: z.string(),
   endpoints: z.array(
     z.strictObject({

@@ -34,6 +34,7 @@ export type VotingPowers = z.infer<typeof VotingPowers>
 
 /** The part of a result that describes the processes of `spec.program`. */
 export const ProgramResult = z.strictObject({
+  tolerates: z.enum(['third', 'minority']).optional().describe('As in spec.program, if set there.'),
   ends: z.array(ProcessEnd).describe('Every end of a process, in order.'),
   upgrades: z.array(z.strictObject({ validator: count, before: Executables, after: Executables })),
   stops: z

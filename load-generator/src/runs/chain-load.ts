@@ -1,9 +1,9 @@
 import { must } from '@shardnet/protocol/primitives'
 import { randomBytes } from 'node:crypto'
 import { awaitEndpointAgreement } from '../drivers/chain/catch-up.ts'
+import type { Chain, Source } from '../drivers/chain/chain.ts'
 import { runInterruptibly, type Network, buildChainNetwork } from '../drivers/chain/network.ts'
 import { createSignedTransactionSource, parseSignedFile } from '../drivers/chain/signed-file.ts'
-import { createKvstoreSource } from '../drivers/cometbft/cometbft-chain.ts'
 import type { Prices } from '../drivers/evm/plan.ts'
 import type { Senders } from '../drivers/evm/senders.ts'
 import { formatCount, formatMs } from '../result/number-text.ts'
@@ -12,12 +12,8 @@ import { describeFunderMoney } from '../verdict/chain-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import { applications, isApplicationName } from '../workload/applications/table.ts'
 import { formatWei } from '../common/amount.ts'
-import {
-  loadChainRpc,
-  type ChainTarget,
-  describeBlockTiming,
-  withConnectedChain,
-} from './connect.ts'
+import { type ChainTarget, describeBlockTiming, withConnectedChain } from './connect.ts'
+import { openChain } from './open-chain.ts'
 import { type ChainLoadOptions, runChainLoadOrSearch, type ChainSession } from './session.ts'
 import {
   mustHaveEnoughTransactions,
@@ -34,14 +30,16 @@ import {
 } from '../workload/profiles/chain-spec.ts'
 import { ALONE, shareSendingPlans, type GeneratorTeam } from './team.ts'
 
-const KVSTORE_BYTES = 100
 /** The time allowed for a fork to heal that may have begun with the last block of a run. */
 const YOUNG_FORK_MS = 15_000
+
+/** The source of a load that only watches. */
+const NO_SOURCE: Source = { begin: async () => null, next: () => null, giveBack: () => undefined }
 
 const loadEvm = () => import('../drivers/evm/index.ts')
 
 /**
- * Loads a running EVM or CometBFT chain, by a schedule or as a search, and counts from its blocks.
+ * Loads a running chain, by a schedule or as a search, and counts from its blocks.
  * With a funder it pays senders first, and refunds their remaining money, also after an aborted
  * `signal` or an error. The figures have `chain`, and no key or part of a URL after the port.
  * @throws {ChainInputError} before any sender is paid; {LoadError} when the chain does not
@@ -60,11 +58,23 @@ export async function runChainLoadShare(
   options: ChainLoadOptions,
   team: GeneratorTeam,
 ): Promise<LoadFigures | null> {
-  const { spec, inputs, arrivals, criteria, seed } = options
+  const { spec, inputs } = options
   mustBeValid(options, true)
   if (spec.profile === 'none' && options.search !== null)
     throw ChainInputError.of('profile', 'one that sends something in a search', 'none')
-  const chain = await loadChainRpc(spec)
+  const { chain } = await openChain(spec, inputs)
+  const signal = AbortSignal.any([options.signal, ...(chain.broken ? [chain.broken] : [])])
+  try {
+    return await runOnChain({ ...options, signal }, chain, team)
+  } finally {
+    chain.close?.()
+    // Whatever a run has found with a broken driver is void.
+    chain.broken?.throwIfAborted()
+  }
+}
+
+async function runOnChain(options: ChainLoadOptions, chain: Chain, team: GeneratorTeam) {
+  const { inputs, arrivals, criteria, seed, signal } = options
   const signed = inputs.file === undefined ? null : parseSignedFile(inputs.file, chain)
   const secret =
     inputs.funder === undefined ? null : (await loadEvm()).parsePrivateKey(inputs.funder)
@@ -79,13 +89,26 @@ export async function runChainLoadShare(
         seed,
       )
     const source =
-      signed === null ? createKvstoreSource(KVSTORE_BYTES) : createSignedTransactionSource(signed)
+      signed === null
+        ? (chain.openSource?.(team.share) ?? NO_SOURCE)
+        : createSignedTransactionSource(signed)
     await team.rendezvous.present()
     return runChainLoadOrSearch(options, { network, source, senders: null }, search, team)
   }
-  return withConnectedChain(options, chain, async (network) =>
-    addLastingFork(await run(network), network, inputs),
-  )
+  const runAndReview = async (network: Network) =>
+    addReview(await addLastingFork(await run(network), network, inputs), network, signal)
+  return withConnectedChain(options, chain, runAndReview, team.share)
+}
+
+/** Adds to a run's figures what its chain finds when it looks back on the load. */
+async function addReview(result: LoadFigures | null, network: Network, signal: AbortSignal) {
+  if (!result?.chain || result.interrupted || result.chain.agreement.findings.length > 0)
+    return result
+  const review = await network.chain.review?.(network.endpoints, result, signal)
+  if (review === undefined) return result
+  const agreement = { ...result.chain.agreement, findings: [...review.findings] }
+  const events = [...result.events, ...review.events]
+  return { ...result, events, interrupted: signal.aborted, chain: { ...result.chain, agreement } }
 }
 
 /**

@@ -10,30 +10,26 @@ import {
   type Network,
   buildChainNetwork,
   chooseQuorum,
+  deriveBlockTiming,
   measureBlockTiming,
   waitUntilSynced,
 } from '../drivers/chain/network.ts'
-import { cometbftChain, discardsBlockResults } from '../drivers/cometbft/cometbft-chain.ts'
 import { formatMs } from '../result/number-text.ts'
 import {
-  ChainInputError,
   type ChainInputs,
   type ChainSpec,
   parseEndpointUrl,
   parseHttpHeader,
 } from '../workload/profiles/chain-spec.ts'
+import { type Share, WHOLE } from '../workload/share.ts'
 
-/** A running EVM or CometBFT chain to load, with a callback for progress messages. */
+/** A running chain to load, with a callback for progress messages. */
 export interface ChainTarget {
   readonly spec: ChainSpec
   readonly inputs: ChainInputs
   readonly signal: AbortSignal
   /** Receives a message for each step, for the plan's cost and for warnings. None has a secret. */
   readonly say: (text: string) => void
-}
-
-export async function loadChainRpc({ kind }: ChainSpec): Promise<Chain> {
-  return kind === 'evm' ? (await import('../drivers/evm/index.ts')).evmChain : cometbftChain
 }
 
 /**
@@ -44,6 +40,7 @@ export async function withConnectedChain<Result>(
   { spec, inputs, signal, say }: ChainTarget,
   chain: Chain,
   work: (network: Network) => Promise<Result>,
+  share: Share = WHOLE,
 ): Promise<Result> {
   const access = openChainEndpoints({ spec, inputs }, chain, say)
   const { endpoints, tag } = access
@@ -52,15 +49,17 @@ export async function withConnectedChain<Result>(
     const network = await runInterruptibly(access, signal, async () => {
       const identities = await identifyEndpoints(access, spec, say, inputs.isOneNetwork)
       await waitUntilSynced(access, say)
-      if (chain === cometbftChain) await mustKeepResults(endpoints)
-      if (spec.kind === 'evm')
-        await (await import('../drivers/evm/index.ts')).mustHaveReceipts(endpoints)
+      await chain.checkNodes?.(endpoints)
       say(
         tag === 'latest'
           ? 'Timing the blocks of the chain.'
           : `Waiting for the ${tag} block to advance.`,
       )
-      const timing = await measureBlockTiming(access, hasFunder, signal)
+      const rehearsedMs =
+        spec.profile === 'none' ? undefined : await chain.rehearse?.(endpoints, share, signal)
+      const seen = await measureBlockTiming(access, hasFunder || rehearsedMs !== undefined, signal)
+      const timing =
+        seen.isTimed || rehearsedMs === undefined ? seen : deriveBlockTiming(rehearsedMs)
       const finalityTag = await findFinalityTag(access)
       return buildChainNetwork({ ...access, identities, finalityTag, ...timing }, spec)
     })
@@ -93,13 +92,4 @@ export function describeBlockTiming(chain: BlockTiming & Pick<Network, 'chainId'
   const { chainId, blockMs, isTimed, isIdle } = chain
   if (!isTimed) return `Chain ${chainId} makes its blocks on demand, or more than 15 s apart.`
   return `Chain ${chainId} makes a block ${isIdle ? 'on demand, in' : 'every'} ${formatMs(blockMs)}.`
-}
-
-async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
-  for (const endpoint of endpoints) {
-    if (!(await discardsBlockResults(endpoint))) continue
-    const expected =
-      'nodes that keep transaction results (set storage.discard_abci_responses to false)'
-    throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)
-  }
 }

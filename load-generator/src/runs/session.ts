@@ -13,6 +13,7 @@ import {
   buildRunConfiguration,
   runOpenLoop,
 } from '../engine/run.ts'
+import { findChainKind } from '../common/chain-kinds.ts'
 import { LoadError } from '../common/network.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { ChainSetting } from '../result/chain-shape.ts'
@@ -64,9 +65,10 @@ export function buildEngineOptions(
   { spec, seed }: Described,
   { network: { chainId, identities }, senders }: ChainSession,
 ): Pick<EngineOptions, 'network' | 'targets' | 'workload'> {
-  const identity = `${spec.kind}/${chainId}/${identities[0]?.genesis}`
+  const kind = findChainKind(spec.kind).name
+  const identity = `${kind}/${chainId}/${identities[0]?.genesis}`
   const network = {
-    name: `${spec.kind} chain ${chainId}`,
+    name: `${kind} chain ${chainId}`,
     networkId: hashOfBytes(hash('sha256', identity, 'buffer')),
     shards: 1,
     validatorsPerShard: identities.length,
@@ -87,7 +89,7 @@ export function createSessionDriver(
   const { network, source, senders } = session
   const { chainId, quorum, isFinal, pollMs, tag, confirmations, isIdle } = network
   const setting: ChainSetting = {
-    kind: spec.kind,
+    kind: findChainKind(spec.kind).name,
     chainId,
     quorum,
     isFinal,
@@ -128,8 +130,7 @@ export async function runChainLoadOrSearch(
       ...options,
       ...described,
       ...planSearch(search),
-      // A base fee follows the count of a trial, which chance would move by some percent.
-      process: options.spec.kind === 'evm' ? 'constant' : 'poisson',
+      process: findChainKind(options.spec.kind).trialProcess,
       criteria: applySearchObjective(options.criteria, search),
     })
   }

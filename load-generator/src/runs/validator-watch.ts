@@ -10,6 +10,7 @@
  */
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
+import { findChainKind } from '../common/chain-kinds.ts'
 import { HeightLog } from '../counting/height-log.ts'
 import {
   awaitAnswerBriefly,
@@ -18,10 +19,15 @@ import {
 } from '../drivers/chain/catch-up.ts'
 import { type Endpoint, RpcError, catchRpcError } from '../drivers/chain/endpoint.ts'
 import { type ChainEndpoints, readHeight } from '../drivers/chain/network.ts'
-import { readValidatorAddress, readConsensusRound, VoteLog } from '../drivers/cometbft/vote-log.ts'
+import {
+  readValidatorAddress,
+  readConsensusRound,
+  type VoteLog,
+} from '../drivers/cometbft/vote-log.ts'
 import type { Recovery, VotingPowers } from '../result/program-shape.ts'
 import type { ChainSpec } from '../workload/profiles/chain-spec.ts'
-import { openChainEndpoints, loadChainRpc } from './connect.ts'
+import { openChainEndpoints } from './connect.ts'
+import { openChain } from './open-chain.ts'
 
 const POLL_MS = 100
 /** The time without an answer after which a validator has no height in the plot of heights. */
@@ -34,6 +40,7 @@ const RECOVERY_POLL_MS = 250
  */
 export interface WatchedValidators {
   readonly kind: ChainSpec['kind']
+  readonly driverFile?: string | undefined
   /** The URL of each validator's RPC. */
   readonly endpoints: readonly string[]
   /**
@@ -85,16 +92,15 @@ export class ValidatorWatch {
     const { kind, endpoints } = options
     const names = endpoints.map((_, validator) => `validator ${validator}`)
     const nodes = { spec: { kind }, inputs: { endpoints, names } }
-    return new ValidatorWatch(
-      options,
-      openChainEndpoints(nodes, await loadChainRpc({ kind }), () => undefined),
-    )
+    const { chain, votes = null } = await openChain({ kind }, options)
+    const access = openChainEndpoints(nodes, chain, () => undefined)
+    return new ValidatorWatch(options, access, votes)
   }
 
-  private constructor(options: WatchedValidators, access: ChainEndpoints) {
+  private constructor(options: WatchedValidators, access: ChainEndpoints, votes: VoteLog | null) {
     this.#options = options
     this.#access = access
-    this.#votes = options.kind === 'cometbft' ? new VoteLog() : null
+    this.#votes = votes
     this.#heads = access.endpoints.map(() => ({ head: 0, answeredMs: 0 }))
     for (const [validator, endpoint] of access.endpoints.entries())
       void this.#poll(validator, endpoint)
@@ -105,25 +111,29 @@ export class ValidatorWatch {
   close(): void {
     this.#isClosed = true
     for (const endpoint of this.#access.endpoints) endpoint.close()
+    this.#access.chain.close?.()
   }
 
   /**
    * Waits until the honest validators have the same block. In the result, each `endpoint` is a
    * validator's index.
    * @param heightFor the height to reach, given the highest of their first answers.
+   * @throws {ChainInputError} if a user's driver has broken down.
    */
   async catchUp(heightFor: (highest: number) => number, mayWait: MayWait): Promise<CatchUp> {
     const { honest, kind } = this.#options
+    const { broken } = this.#access.chain
     const toValidator = (place: number) => must(honest[place], 'an endpoint is a validator')
     const endpoints = honest.map((validator) => this.#endpoint(validator))
     const found = await awaitEndpointAgreement(
       { ...this.#access, endpoints },
       {
         heightFor,
-        isFinal: kind === 'cometbft',
-        mayWait: async (lacking) => mayWait(lacking.map(toValidator)),
+        isFinal: findChainKind(kind).isFinal,
+        mayWait: async (lacking) => !broken?.aborted && mayWait(lacking.map(toValidator)),
       },
     )
+    broken?.throwIfAborted()
     const lacking = found.lacking.map((each) => ({ ...each, endpoint: toValidator(each.endpoint) }))
     return { ...found, lacking }
   }

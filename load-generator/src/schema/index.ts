@@ -24,6 +24,7 @@ export {
   needsFunder,
   findChainProblems,
 } from '../workload/profiles/chain-spec.ts'
+export { findChainKind } from '../common/chain-kinds.ts'
 export {
   listChainSummaryRows,
   hasRefundFailed,

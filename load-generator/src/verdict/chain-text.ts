@@ -1,4 +1,5 @@
 import { describeBaseFee, describeEndpointLimit } from '../analysis/chain-limit.ts'
+import { findChainKind } from '../common/chain-kinds.ts'
 import { formatWei } from '../common/amount.ts'
 import { formatCount, formatRate, formatMs } from '../result/number-text.ts'
 import type { ChainResult, Finalized, Money } from '../result/chain-shape.ts'
@@ -12,6 +13,8 @@ import type { LoadFigures, LoadResult } from '../result/result.ts'
 
 /** The cause of transactions that were lost without having reached a node's pool. */
 export const NEVER_ACCEPTED = 'no node accepted them'
+/** The cause of transactions that were lost although a node had vouched for their commit. */
+export const ACKNOWLEDGED = 'a node acknowledged them, and no block has them'
 
 /** Lists the notes on a run on EVM or CometBFT chains; none for another run. */
 export function listChainNotes({ chain, admission }: LoadFigures): readonly string[] {
@@ -37,14 +40,12 @@ export function describeChainLosses(chain: ChainResult | undefined): readonly st
   const texts = Object.entries(chain?.lostByCause ?? {}).map(
     ([why, count]) => `${formatCount(count)} lost: ${why}`,
   )
-  return chain?.isIdle ? [...texts, onDemand] : texts
+  return chain?.isIdle && !(ACKNOWLEDGED in chain.lostByCause) ? [...texts, onDemand] : texts
 }
 
 /** Names a transaction that failed, by its hash as the chain's own RPC and logs show it. */
 export function describeFirstFailure(chain: ChainResult | undefined): string {
-  const id = chain?.firstFailure ?? ''
-  const hash =
-    chain?.kind === 'cometbft' ? Buffer.from(id, 'base64').toString('hex').toUpperCase() : id
+  const hash = chain && findChainKind(chain.kind).formatId(chain.firstFailure ?? '')
   return `One that failed has the hash ${hash}`
 }
 

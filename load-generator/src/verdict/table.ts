@@ -3,6 +3,7 @@
  * `summary.md`, the cases of `junit.xml` and the table in the docs all come from this list, in its
  * order, which puts causes before their effects.
  */
+import { findChainKind } from '../common/chain-kinds.ts'
 import { isWatchOnlyRun } from '../result/chain-shape.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { judgeCarried } from './carried.ts'
@@ -40,6 +41,8 @@ export interface Criterion {
 
 const isLoaded = ({ figures }: JudgedRun) => !isWatchOnlyRun(figures)
 const hasFork = ({ figures }: JudgedRun) => Boolean(figures.chain?.agreement.findings.length)
+const hasFinalityTags = ({ figures: { chain } }: JudgedRun) =>
+  chain !== undefined && !findChainKind(chain.kind).isFinal
 // After a fork there is no common block to reach.
 const hasRecovery = (run: JudgedRun) => run.figures.chain?.recovery !== undefined && !hasFork(run)
 const overloadOf = ({ figures }: JudgedRun) => figures.search?.overload ?? undefined
@@ -88,8 +91,7 @@ export const CRITERIA: readonly Criterion[] = [
     name: 'finality',
     label: 'Finality',
     rule: 'Another EVM chain finalizes within 96 blocks, at least 30 s, or twice its first distance from the head.',
-    applies: (run) =>
-      isOtherChain(run.figures) && run.figures.chain?.kind === 'evm' && !hasFork(run),
+    applies: (run) => isOtherChain(run.figures) && hasFinalityTags(run) && !hasFork(run),
     judge: judgeFinality,
     isOptional: true,
   },

@@ -3,7 +3,8 @@
  * at most f of its validators are away, so a fault that is merely nearby excuses nothing. A shard
  * is beyond its tolerance while more than f distinct validators are stopped or cut off at the same
  * moment by the run's own faults and upgrades, or while a resharding pauses it. Where a chain
- * reports its voting powers, a third of the power takes the place of f + 1 validators.
+ * reports its voting powers, a third of the power takes the place of f + 1 validators. A program
+ * that tolerates a minority is beyond its tolerance when half are away.
  * `account.ts` turns these outages into excuses.
  *
  * Evictions can also take a shard beyond its tolerance. The chain is not to blame then either, but
@@ -88,6 +89,7 @@ function findStoppages(
   stops: readonly RunEvent[],
   cause: Outage['cause'],
 ): readonly Outage[] {
+  const parts = figures.chain?.program?.tolerates === 'minority' ? 2 : 3
   // The number of validators that are away rises only with an event, or with a new committee.
   const startsMs = new Set([...stops, ...(figures.committees ?? [])].map(({ atMs }) => atMs))
   return [...startsMs].flatMap((fromMs) => {
@@ -97,9 +99,9 @@ function findStoppages(
       const { total, absent, weigh } = findVotingPowers(figures, fromMs, members.length)
       const backMs = (id: string) => returns.get(id) ?? 0
       const away = members.filter((id) => returns.has(id)).sort((a, b) => backMs(b) - backMs(a))
-      // The outage ends with the return that leaves less than a third away.
+      // The outage ends with the return that leaves a tolerated share away.
       let weight = absent
-      const last = away.find((id) => 3 * (weight += weigh(id)) >= total)
+      const last = away.find((id) => parts * (weight += weigh(id)) >= total)
       return last === undefined ? [] : [{ cause, shard, fromMs, untilMs: backMs(last) }]
     })
   })

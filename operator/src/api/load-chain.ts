@@ -1,4 +1,4 @@
-import { ChainSpec, ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
+import { ChainSpec, ENDPOINTS_MAX, findChainKind } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
 import { NAME_LENGTH_MAX, patternTextSchema } from './schema/field.ts'
 import type { Rule } from './schema/rule.ts'
@@ -23,7 +23,9 @@ const fromSecret = () =>
 
 /** Schema of `spec.chain` of a `LoadTest`. */
 export const LoadChain = ChainSpec.extend({
-  chainId: ChainSpec.shape.chainId.unwrap().describe('The id that the endpoints must report.'),
+  chainId: ChainSpec.shape.chainId
+    .unwrap()
+    .describe('The id that the endpoints must report; with a driver, any name.'),
   spendMax: ChainSpec.shape.spendMax.describe(
     'EVM, required: the maximum amount that the funder may spend.',
   ),
@@ -46,7 +48,7 @@ export const TARGET_EXPECTED = 'a name of a Testnet, unless chain describes anot
 
 /** The default name of a chain in metrics, such as `evm-31337`. It is a valid Testnet name. */
 export function defaultChainName({ kind, chainId }: z.infer<typeof LoadChain>): string {
-  const name = `${kind}-${chainId}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')
+  const name = `${findChainKind(kind).name}-${chainId}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')
   return name.slice(0, NAME_LENGTH_MAX).replace(/-$/, '')
 }
 
@@ -88,6 +90,15 @@ export const chainRules: readonly Rule[] = [
     field: '.spendMax',
     reason: 'FieldValueRequired',
     broken: withChain({ ...COMETBFT, kind: 'evm', funder: FUNDER }),
+  },
+  {
+    at: ['spec'],
+    cel: "!has(self.chain) || self.chain.kind in ['evm', 'cometbft'] || has(self.workloadConfigMap)",
+    message: 'the ConfigMap that has the driver of chain.kind',
+    field: '.workloadConfigMap',
+    reason: 'FieldValueRequired',
+    isClusterOnly: true,
+    broken: withChain({ ...COMETBFT, kind: 'driver.js' }),
   },
   {
     at: [...at, 'profile'],

@@ -1,20 +1,30 @@
-import { ChainSpec } from '@shardnet/load-generator/schema'
+import { ChainSpec, ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
 import { duration, wholeNumberSchema } from './schema/field.ts'
 
 const port = () => wholeNumberSchema(1_024, 65_535)
 const script = () =>
   z.string({ error: 'a shell script' }).min(1, { error: 'a shell script' }).max(65_536)
-const indexes = () => z.array(wholeNumberSchema(0, 31)).min(1).max(32)
+const indexes = () =>
+  z
+    .array(wholeNumberSchema(0, ENDPOINTS_MAX - 1))
+    .min(1)
+    .max(ENDPOINTS_MAX)
 const variables = () =>
   z.record(z.string(), z.string({ error: 'text; put a number in quotes' }).max(4_096))
 
 /** The schema of a Testnet's `spec.program`: another chain's node in place of shardnet's own. */
 export const Program = z.strictObject({
   chain: ChainSpec.describe('The RPC that the program speaks, and what the load sends.'),
+  tolerates: z
+    .enum(['third', 'minority'])
+    .optional()
+    .describe(
+      'The validators that may be away while it has to go on: less than a third, if left out, or any minority, as in Raft.',
+    ),
   ports: z
     .strictObject({
-      rpc: port().describe('The port of validator 0 for JSON-RPC.'),
+      rpc: port().describe('The port of validator 0 for the load.'),
       peers: z.array(port()).min(1).max(8).describe('The ports on which it takes its peers.'),
       step: wholeNumberSchema(1, 1_000).describe(
         'Validator i has each of these ports plus i x step.',

@@ -245,6 +245,13 @@ export const testnetRules: readonly Rule[] = [
   },
   {
     at: ['spec'],
+    cel: "self.validatorsPerShard >= 4 || has(self.program) && has(self.program.tolerates) && self.program.tolerates == 'minority'",
+    message: 'at least 4, or 3 with program.tolerates: minority',
+    field: '.validatorsPerShard',
+    broken: { spec: { validatorsPerShard: 3 } },
+  },
+  {
+    at: ['spec'],
     cel: '!has(self.simulation)',
     message: 'no simulation in a cluster: it runs with `shardnet start --simulate`',
     field: '.simulation',

@@ -235,9 +235,11 @@ const TestnetProtocol = z
 /** The schema of a Testnet's spec: the desired network. */
 const TestnetSpec = z.strictObject({
   shards: wholeNumberSchema(1, SHARDS_MAX).default(2).describe('Number of shards.'),
-  validatorsPerShard: wholeNumberSchema(4, VALIDATORS_PER_SHARD_MAX)
+  validatorsPerShard: wholeNumberSchema(3, VALIDATORS_PER_SHARD_MAX)
     .default(4)
-    .describe('Validators in the committee of each shard.'),
+    .describe(
+      'Validators in the committee of each shard; 3 only with program.tolerates: minority.',
+    ),
   protocol: TestnetProtocol.prefault({}).describe(
     'Parameters of the protocol; part of the genesis.',
   ),

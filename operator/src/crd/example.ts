@@ -16,6 +16,7 @@ const TEXTS = [
   '1wei',
   'http://node',
   'hash',
+  'evm',
   '10.0.0.0/8',
   `0x${'0'.repeat(40)}`,
 ]

@@ -1,17 +1,16 @@
-import { PACKED_LOAD_KEY } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '../api/load-test.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { createLoadTest, deleteLoadTest } from './cluster-load.ts'
 import type { UserCluster } from './user-cluster.ts'
 
 /**
- * Creates a LoadTest under a generated name, which it returns, and a ConfigMap with its packed
- * workload files. The LoadTest owns the ConfigMap. After a failure it deletes both.
+ * Creates a LoadTest under a generated name, which it returns, and a ConfigMap with the files
+ * that it needs, by their keys. The LoadTest owns the ConfigMap. After a failure it deletes both.
  */
 export async function createPackedLoadTest(
   cluster: UserCluster,
   loadTest: LoadTest,
-  packed: Uint8Array,
+  files: Readonly<Record<string, Uint8Array>>,
 ): Promise<string> {
   // The ConfigMap comes first, since a pod that starts without it fails.
   const { metadata } = await cluster.create(RESOURCES.configMaps, {
@@ -19,7 +18,9 @@ export async function createPackedLoadTest(
     kind: 'ConfigMap',
     metadata: { generateName: 'shardnet-workload-' },
     immutable: true,
-    binaryData: { [PACKED_LOAD_KEY]: Buffer.from(packed).toString('base64') },
+    binaryData: Object.fromEntries(
+      Object.entries(files).map(([key, bytes]) => [key, bytes.toBase64()]),
+    ),
   })
   const { apiVersion, kind, spec } = loadTest
   const workloadConfigMap = metadata.name

@@ -50,7 +50,12 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
   [testnet('{shards: 2.5}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
   [testnet('{shards: "2"}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
   [testnet('{shards: []}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
-  [testnet('{validatorsPerShard: 3}'), 'spec.validatorsPerShard', /from 4 to 512/, 5],
+  [
+    testnet('{validatorsPerShard: 3}'),
+    'spec.validatorsPerShard',
+    /at least 4, or 3 with program/,
+    5,
+  ],
   [
     testnet('{shards: 1000, validatorsPerShard: 66}'),
     'spec.shards',

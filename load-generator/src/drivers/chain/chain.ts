@@ -1,10 +1,12 @@
 import type { Completion } from '../../counting/final-status.ts'
 import type { BlockGas, DueArrivals } from '../../engine/driver.ts'
+import type { RunEvent } from '../../result/event-shape.ts'
+import type { LoadFigures } from '../../result/result.ts'
+import type { Share } from '../../workload/share.ts'
 import type { Endpoint } from './endpoint.ts'
 
 /**
- * The RPC of a chain with numbered blocks. It holds no state of a run, and every method that asks
- * an endpoint throws `RpcError`.
+ * The RPC of a chain with numbered blocks. Every method that asks an endpoint throws `RpcError`.
  */
 export interface Chain {
   /** The maximum number of calls in one JSON-RPC batch that nodes accept by default. */
@@ -29,7 +31,26 @@ export interface Chain {
    */
   outcomes(endpoint: Endpoint, headers: readonly Header[]): Promise<readonly (readonly Outcome[])[]>
   submit(endpoint: Endpoint, transactions: readonly Encoded[]): Promise<readonly Answer[]>
-  encode(bytes: Buffer): Encoded
+  /** Encodes a transaction of a file. Absent on a chain without the profile `signed`. */
+  encode?(bytes: Buffer): Encoded
+  /** Checks that nodes serve all that a load needs. @throws {ChainInputError} */
+  checkNodes?(endpoints: readonly Endpoint[]): Promise<void>
+  /** Gives one generator's transactions, on a chain that takes them without a funder. */
+  openSource?(share: Share): Source
+  /**
+   * Commits a few transactions before the load, and returns the milliseconds that the last took.
+   * @throws {ChainInputError}
+   */
+  rehearse?(endpoints: readonly Endpoint[], share: Share, signal: AbortSignal): Promise<number>
+  /** Looks back on a load, for blocks that have changed since and for notes on the run. */
+  review?(
+    endpoints: readonly Endpoint[],
+    figures: LoadFigures,
+    signal: AbortSignal,
+  ): Promise<{ readonly findings: readonly string[]; readonly events: readonly RunEvent[] }>
+  /** Aborted, with the error to report, when a user's code can make no more calls. */
+  readonly broken?: AbortSignal
+  close?(): void
 }
 
 /** The tags by which an EVM node names the blocks that will not be reorganised. */
@@ -86,7 +107,8 @@ export interface RawLog {
  * - `early`: it was refused by a node that may not have caught up yet.
  */
 export type Answer =
-  | { readonly kind: 'accepted' }
+  /** `isPromise`: the node vouches for a commit, so a copy could only hide a loss. */
+  | { readonly kind: 'accepted'; readonly isPromise?: boolean }
   | {
       readonly kind:
         | 'known'

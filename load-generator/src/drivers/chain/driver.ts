@@ -1,6 +1,6 @@
 /**
- * The driver of chains that are reached over JSON-RPC and have numbered blocks: EVM and CometBFT
- * chains, and each Ethereum chain of a testnet. `chain.ts` declares the two things that differ
+ * The driver of chains that have numbered blocks: EVM and CometBFT chains, those behind a user's
+ * file, and each Ethereum chain of a testnet. `chain.ts` declares the two things that differ
  * between them: a `Chain` makes the RPC calls, and a `Source` gives signed transactions, such as
  * those of `signed-file.ts`. `runs/session.ts` creates the driver, after `network.ts` has
  * identified the endpoints.
@@ -42,13 +42,13 @@ import {
 } from '../../engine/driver.ts'
 import { LoadError } from '../../common/network.ts'
 import type { ChainSetting } from '../../result/chain-shape.ts'
-import { NEVER_ACCEPTED } from '../../verdict/chain-text.ts'
+import { ACKNOWLEDGED, NEVER_ACCEPTED } from '../../verdict/chain-text.ts'
 import { computeArrivalCountMax } from '../../workload/arrivals/arrivals.ts'
 import type { Sighting } from './agreement.ts'
 import type { Outcome, Signed, Source } from './chain.ts'
 import { Follower } from './follower.ts'
 import type { Network } from './network.ts'
-import { type Flight, Outbox } from './outbox.ts'
+import { type Flight, isPromised, Outbox } from './outbox.ts'
 import { Submitter } from './submitter.ts'
 import { TimeLine } from './time-line.ts'
 import { UsedNonces } from './used-nonces.ts'
@@ -292,8 +292,9 @@ export class ChainDriver implements Driver {
     return Promise.resolve()
   }
 
-  /** Whether the run must end: it never began, or the endpoints disagree about the chain. */
+  /** Whether the run must end: it never began, its driver broke, or the endpoints disagree. */
   #isOver(): boolean {
+    if (this.#options.network.chain.broken?.aborted) return true
     return this.#follower === null || this.#follower.agreement.findings.length > 0
   }
 
@@ -469,6 +470,7 @@ function describeLossCause(flight: Flight, isBehind: boolean): string {
   if (answer?.kind === 'nonceUsed') return 'the node says that their nonces are already used'
   if (answer?.kind === 'fee') return 'their fee was too low for the node'
   if (!mayBeHeld) return NEVER_ACCEPTED
+  if (isPromised(flight)) return ACKNOWLEDGED
   if (findLastRefusal(flight) !== null)
     return 'a node had taken them, and their last copy was refused'
   return isBehind

@@ -80,7 +80,7 @@ export interface EndpointOptions {
 
 /**
  * JSON-RPC 2.0 over HTTP to one node, within its limits. Headers, and user, password, path and
- * query of its URL may be secrets, and never leave this class. Reads have connections of their own,
+ * query of its URL may be secrets, and are in no message. Reads have connections of their own,
  * so that they never wait behind sends.
  */
 export class Endpoint {
@@ -91,6 +91,7 @@ export class Endpoint {
    * of waiting or being sent.
    */
   signal: AbortSignal | undefined
+  readonly #url: string
   readonly #open: (agent: http.Agent) => http.ClientRequest
   readonly #redact: (text: string) => string
   readonly #agents: Readonly<Record<Use, http.Agent>>
@@ -109,6 +110,7 @@ export class Endpoint {
     const { Agent, request } = url.protocol === 'https:' ? https : http
     const agent = (maxSockets: number) => new Agent({ keepAlive: true, maxSockets })
     this.name = options.name ?? url.origin
+    this.#url = url.href.replace(/\/$/, '')
     // Parsed once, since that is a large part of the cost of a request.
     const { hostname, port, path } = urlToHttpOptions(url)
     const own = buildRequestHeaders(url, options.headers)
@@ -219,6 +221,11 @@ export class Endpoint {
       if (limit !== undefined) return calls.map((_, index) => outcomes[index] ?? limit)
     }
     return outcomes
+  }
+
+  /** The URL with its secrets, for a user's driver, which makes its own requests. */
+  revealUrl(): string {
+    return this.#url
   }
 
   /** Makes a node's text safe to show: short, printable, and without secrets. */

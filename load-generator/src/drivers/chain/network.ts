@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ChainInputError, type ChainSpec } from '../../workload/profiles/chain-spec.ts'
+import { findChainKind } from '../../common/chain-kinds.ts'
 import { LoadError } from '../../common/network.ts'
 import type { Answer, Encoded, FinalityTag, Identity } from './chain.ts'
 import { type ComparedEndpoints, listCurrentEndpoints } from './current-endpoints.ts'
@@ -40,7 +41,7 @@ const ASSUMED_BLOCK_MS = 1_000
 /** The blocks within which a finality tag must advance; Ethereum finalizes within 3 × 32. */
 const TAG_BLOCKS_MAX = 100
 const POLLS_PER_BLOCK = 40
-const POLL_MS = { min: 10, max: 250, ofTag: 100 }
+const POLL_MS = { min: 10, max: 250, ofTag: 100, perEndpoint: 1 }
 
 /** A chain's RPC and endpoints, with the finality rule by which a block counts. */
 export interface ChainEndpoints extends ComparedEndpoints {
@@ -286,6 +287,10 @@ export async function identifyEndpoints(
         clearTimeout(slow),
       )
       if (!(identity instanceof RpcError)) return { ...identity, name }
+      if (findChainKind(spec.kind).isDriver) {
+        const got = `${name}, where ${identity.message}`
+        throw ChainInputError.of('endpoints', `a node whose height ${spec.kind} reads`, got)
+      }
       if (['silent', 'limited'].includes(identity.code))
         throw createUnreachableError(endpoint, identity)
       const expected =
@@ -383,7 +388,7 @@ async function mustKnowTag(access: ChainEndpoints): Promise<void> {
 
 /** Whether the blocks that count must never change. */
 function hasFinality({ tag, confirmations }: ChainEndpoints, { kind }: ChainSpec): boolean {
-  return kind === 'cometbft' || tag !== 'latest' || confirmations > 0
+  return findChainKind(kind).isFinal || tag !== 'latest' || confirmations > 0
 }
 
 /**
@@ -401,7 +406,8 @@ export function buildChainNetwork(
 ): Network {
   const { identities, tag, blockMs } = found
   // The answer for a tag is a whole block.
-  const pollMsMin = tag === 'latest' ? POLL_MS.min : POLL_MS.ofTag
+  const ofOne = tag === 'latest' ? POLL_MS.min : POLL_MS.ofTag
+  const pollMsMin = Math.max(ofOne, POLL_MS.perEndpoint * found.endpoints.length)
   return {
     ...found,
     chainId: must(identities[0], 'a chain has endpoints').chainId,

@@ -152,7 +152,7 @@ export class Outbox {
       if (isFull()) break
       ready.delete(sender)
       for (const flight of sender.open) {
-        if (flight.state === 'submitted') continue
+        if (flight.state === 'submitted' || isPromised(flight)) continue
         sender.isBusy = true
         flight.attempts += 1
         bytes += flight.signed.wire.length
@@ -261,6 +261,11 @@ export class Outbox {
   #senderOf({ signed }: Flight): Sender {
     return must(this.#senders.get(signed.sender), 'an open transaction has a sender')
   }
+}
+
+/** Whether a node has vouched for a transaction's commit, so that it is never sent again. */
+export function isPromised({ answer }: Flight): boolean {
+  return answer?.kind === 'accepted' && answer.isPromise === true
 }
 
 function isDeferred(answer: Answer | null): boolean {

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
 import { parseJsonOrNull } from '../../common/parsed-json.ts'
@@ -22,7 +23,7 @@ export function parseSignedFile(text: string, chain: Pick<Chain, 'encode'>): rea
     const bytes = data === undefined ? null : decodeRaw(data.raw)
     if (bytes === null)
       throw ChainInputError.of('file', FORM, `an invalid entry in line ${index + 1}`)
-    const encoded = chain.encode(bytes)
+    const encoded = must(chain.encode?.(bytes), 'the chain has the profile signed')
     if (lineOf.has(encoded.id)) {
       const got = `the transaction of line ${lineOf.get(encoded.id)} again in line ${index + 1}`
       throw ChainInputError.of('file', 'each transaction once', got)

@@ -1,15 +1,16 @@
 /**
- * CometBFT's JSON-RPC as the `Chain` that `../chain/driver.ts` loads; `runs/connect.ts` chooses it
- * for `--chain cometbft`. Transactions leave by `broadcast_tx_sync`, whose answer has the code of
- * CheckTx. Texts and the codes of the Cosmos SDK help to tell a temporary refusal, such as a full
- * mempool, from a permanent one. Headers list no transactions, so outcomes come from `block` and
- * `block_results`, and a transaction is recognised by the SHA-256 of its bytes.
+ * CometBFT's JSON-RPC as the `Chain` that `../chain/driver.ts` loads; `runs/open-chain.ts` chooses
+ * it for `--chain cometbft`. Transactions leave by `broadcast_tx_sync`, whose answer has the code
+ * of CheckTx. Texts and the codes of the Cosmos SDK help to tell a temporary refusal, such as a
+ * full mempool, from a permanent one. Headers list no transactions, so outcomes come from `block`
+ * and `block_results`, and a transaction is recognised by the SHA-256 of its bytes.
  *
  * This file also makes the transactions of the profile `kvstore`. `vote-log.ts` reads the validator
  * sets, and which validators sign.
  */
 import { hash, randomBytes } from 'node:crypto'
 import { z } from 'zod'
+import { ChainInputError } from '../../workload/profiles/chain-spec.ts'
 import {
   type Answer,
   classifySubmitError,
@@ -29,6 +30,7 @@ import type { Reply } from '../chain/response.ts'
  * state.
  */
 const KEYS = 10_000
+const KVSTORE_BYTES = 100
 
 /** The schema of a number in CometBFT's JSON-RPC: a string of decimal digits. */
 export const Decimal = z
@@ -82,9 +84,11 @@ const SDK_CODES: Readonly<Record<number, 'known' | 'full' | 'other'>> = {
 }
 
 /** The JSON-RPC of CometBFT, whose newest block is final. */
-export const cometbftChain: Chain = {
+export const cometbftChain: Chain & Required<Pick<Chain, 'encode'>> = {
   callsMax: 10,
   encode,
+  checkNodes: mustKeepResults,
+  openSource: () => createKvstoreSource(KVSTORE_BYTES),
   async identify(endpoint) {
     const { node_info: node, sync_info: sync } = await endpoint.read(Status, 'status', {})
     return {
@@ -155,10 +159,14 @@ export async function readBlockTransactions(
   }))
 }
 
-/** Whether a node is configured to keep no results of its blocks. */
-export async function discardsBlockResults(endpoint: Endpoint): Promise<boolean> {
-  const read = await endpoint.read(z.unknown(), 'block_results', {}).catch(catchRpcError)
-  return read instanceof RpcError && read.message.includes('not persisting')
+async function mustKeepResults(endpoints: readonly Endpoint[]): Promise<void> {
+  for (const endpoint of endpoints) {
+    const read = await endpoint.read(z.unknown(), 'block_results', {}).catch(catchRpcError)
+    if (!(read instanceof RpcError) || !read.message.includes('not persisting')) continue
+    const expected =
+      'nodes that keep transaction results (set storage.discard_abci_responses to false)'
+    throw ChainInputError.of('endpoints', expected, `${endpoint.name}, which discards them`)
+  }
 }
 
 /**

@@ -101,9 +101,10 @@ export function encodeQuantity(value: number | bigint): string {
 }
 
 /** The `Chain` for Ethereum's execution API (github.com/ethereum/execution-apis). */
-export const evmChain: Chain = {
+export const evmChain: Chain & Required<Pick<Chain, 'encode'>> = {
   callsMax: 100,
   encode: encodeSignedTransaction,
+  checkNodes: mustHaveReceipts,
   async identify(endpoint) {
     const chainId = String(await endpoint.read(Height, 'eth_chainId', []))
     const first = await this.headers(endpoint, [0]).catch(catchRpcError)
@@ -180,7 +181,7 @@ export const evmChain: Chain = {
  * Checks that every endpoint has `eth_getTransactionReceipt`.
  * @throws {ChainInputError} if one lacks it.
  */
-export async function mustHaveReceipts(endpoints: readonly Endpoint[]): Promise<void> {
+async function mustHaveReceipts(endpoints: readonly Endpoint[]): Promise<void> {
   const call = ['eth_getTransactionReceipt', [`0x${'11'.repeat(32)}`]] as const
   for (const endpoint of endpoints) {
     const error = await endpoint.read(z.unknown(), ...call).catch(catchRpcError)

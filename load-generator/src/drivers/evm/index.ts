@@ -3,7 +3,7 @@
  * Ethereum's libraries.
  */
 export { ApplicationDriver } from './application-driver.ts'
-export { evmChain, mustHaveReceipts } from './evm-chain.ts'
+export { evmChain } from './evm-chain.ts'
 export { Funder } from './funder.ts'
 export { computeFundingBudget, readGasPrices } from './plan.ts'
 export { Senders } from './senders.ts'

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { findChainKind } from '../../common/chain-kinds.ts'
 import type { LoadProblem } from '../../common/network.ts'
 import { applications, isApplicationName } from '../applications/table.ts'
 import { Amount } from '../../common/amount.ts'
@@ -6,7 +7,7 @@ import { Amount } from '../../common/amount.ts'
 /** The maximum number of sender accounts in a load on an EVM chain. */
 export const ACCOUNTS_MAX = 20_000
 /** The maximum number of endpoint URLs that a load accepts for one chain. */
-export const ENDPOINTS_MAX = 32
+export const ENDPOINTS_MAX = 128
 
 const applicationNames = Object.keys(applications).filter(isApplicationName)
 
@@ -14,6 +15,7 @@ const applicationNames = Object.keys(applications).filter(isApplicationName)
 export const chainProfiles = {
   evm: ['transfer', 'erc20', 'call', 'signed', 'none', ...applicationNames],
   cometbft: ['kvstore', 'signed', 'none'],
+  driver: ['driver', 'none'],
 } as const
 
 function matching(pattern: RegExp, lengthMax: number, form: string) {
@@ -28,7 +30,13 @@ function whole(min: number, max: number) {
 
 /** Schema of the settings of a load on a chain that is not shardnet's. It holds no secret. */
 export const ChainSpec = z.strictObject({
-  kind: z.enum(['evm', 'cometbft']).describe('The RPC that the endpoints speak.'),
+  kind: matching(
+    /^(evm|cometbft|.+\.m?[jt]s)$/,
+    253,
+    'evm, cometbft or the .js file of a driver',
+  ).describe(
+    'The RPC that the endpoints speak: evm, cometbft, or the JavaScript file of a driver. In a cluster that is a key of workloadConfigMap.',
+  ),
   chainId: z
     .string()
     .min(1)
@@ -46,10 +54,10 @@ export const ChainSpec = z.strictObject({
     .optional()
     .describe('Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.'),
   profile: z
-    .enum([...chainProfiles.evm, 'kvstore'])
+    .enum([...chainProfiles.evm, 'kvstore', 'driver'])
     .optional()
     .describe(
-      `The kind of transactions to send. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out), signed or none, which only watches blocks.`,
+      `The kind of transactions to send. EVM: transfer (if left out), ${chainProfiles.evm.slice(1).join(', ')}. CometBFT: kvstore (if left out), signed or none, which only watches blocks. A driver: driver (if left out) or none.`,
     ),
   contract: matching(/^0x[0-9a-fA-F]{40}$/, 42, 'an address: 0x and 40 hexadecimal digits')
     .optional()
@@ -117,18 +125,20 @@ export interface ChainInputs {
   readonly funder?: string | undefined
   /** The text of a file of signed transactions. */
   readonly file?: string | undefined
+  /** The path of the driver that `kind` names, if that is not relative to this process. */
+  readonly driverFile?: string | undefined
 }
 
 export function resolveChainProfile({
   kind,
   profile,
 }: ChainSpec): NonNullable<ChainSpec['profile']> {
-  return profile ?? chainProfiles[kind][0]
+  return profile ?? chainProfiles[findChainKind(kind).name][0]
 }
 
 /** Whether the load signs with accounts that a funder has to pay. */
 export function needsFunder({ kind, profile }: ChainSpec): boolean {
-  return kind === 'evm' && profile !== 'signed' && profile !== 'none'
+  return findChainKind(kind).isFunded && profile !== 'signed' && profile !== 'none'
 }
 
 /** Splits the text of a target file or Secret into URLs and header lines (`Name: value`). */
@@ -173,10 +183,10 @@ export function findChainProblems(
   inputs: ChainInputs,
   spends = true,
 ): LoadProblem[] {
-  const { kind } = spec
+  const { name, isFinal, isDriver } = findChainKind(spec.kind)
   const profile = resolveChainProfile(spec)
-  if (!chainProfiles[kind].some((each) => each === profile))
-    return [{ path: 'profile', expected: `one of ${chainProfiles[kind].join(', ')}`, got: profile }]
+  if (!chainProfiles[name].some((each) => each === profile))
+    return [{ path: 'profile', expected: `one of ${chainProfiles[name].join(', ')}`, got: profile }]
   const given = { ...spec, ...inputs }
   const urls = inputs.endpoints.map(parseEndpointUrl)
   const isRemote = urls.some((url) => url !== null && !isLoopbackUrl(url))
@@ -199,7 +209,7 @@ export function findChainProblems(
           }
         : [],
     ),
-    ...needs(isRemote, 'chainId', `the id of the chain that you mean, ${remote}`),
+    ...needs(isRemote && !isDriver, 'chainId', `the id of the chain that you mean, ${remote}`),
     ...needs(isRemote && isFunded && spends, 'spendMax', `an amount such as 10ether, ${remote}`),
     ...needs(isFunded, 'funder', 'the private key of an account that pays for the load'),
     ...needs(profile === 'call', 'contract', 'the address of the contract to call'),
@@ -209,7 +219,16 @@ export function findChainProblems(
     ...refuses(isApplicationName(profile), ['gas'], `profile ${profile}`),
     ...refuses(profile !== 'call', ['contract', 'data'], `profile ${profile}`),
     ...refuses(profile !== 'signed', ['file'], `profile ${profile}`),
-    ...refuses(kind !== 'evm', ['finality', 'confirmations'], 'cometbft, whose blocks are final'),
+    ...refuses(isFinal, ['finality', 'confirmations'], `${spec.kind}, whose blocks are final`),
+    ...(isDriver && inputs.headers?.length
+      ? [
+          {
+            path: 'header',
+            expected: 'none with a driver, which makes its own requests',
+            got: 'one',
+          },
+        ]
+      : []),
     ...refuses(spec.finality !== undefined, ['confirmations'], 'a finality tag'),
   ]
 }

@@ -16,6 +16,7 @@
  * checks the inherited state after a resharding. A load of another chain has no safety check and no
  * observations.
  */
+import { findChainKind } from '@shardnet/load-generator/schema'
 import {
   parseServedDocument,
   listObjectProblems,
@@ -105,7 +106,9 @@ export class LoadTestController {
   /** The reason why this operator's settings keep a LoadTest from starting; null if none do. */
   #findOwnObstacle({ spec }: LoadTest): Cause | null {
     const { ownProfiles, defaultImage } = this.#host
-    if (spec.workload.profile === 'module' && ownProfiles !== true) return OWN_PROFILES_OFF
+    const hasDriver = spec.chain !== undefined && findChainKind(spec.chain.kind).isDriver
+    const hasOwnCode = hasDriver || spec.workload.profile === 'module'
+    if (hasOwnCode && ownProfiles !== true) return OWN_PROFILES_OFF
     return defaultImage === '' ? NO_OPERATOR_IMAGE : null
   }
 

@@ -13,6 +13,8 @@ export interface FaultDraw {
   readonly loadMs: number
   readonly shards: number
   readonly validatorsPerShard: number
+  /** Whether f is any minority, and not less than a third. */
+  readonly toleratesMinority?: boolean
 }
 
 /**
@@ -22,6 +24,7 @@ export interface FaultDraw {
  */
 export function drawRandomFaults(draw: FaultDraw): readonly FaultPlan[] {
   const { seed, everyMs, loadMs, shards, validatorsPerShard: size } = draw
+  const tolerated = draw.toleratesMinority ? Math.floor((size - 1) / 2) : faultyMax(size)
   const random = new Random(seed, 'faults')
   const timeText = (ms: number): string =>
     ms % 1_000 === 0 ? `${ms / 1_000}s` : `${Math.floor(ms)}ms`
@@ -32,7 +35,7 @@ export function drawRandomFaults(draw: FaultDraw): readonly FaultPlan[] {
   return Array.from({ length }, (_, period) => {
     const action = ACTIONS[random.below(ACTIONS.length)] ?? 'kill'
     const left = Array.from({ length: size }, (_each, validator) => validator)
-    const count = 1 + random.below(Math.min(64, faultyMax(size)))
+    const count = 1 + random.below(Math.min(64, tolerated))
     const hit = Array.from({ length: count }, () => left.splice(random.below(left.length), 1))
     return {
       action,

@@ -54,7 +54,7 @@ export function createOtherChainPlaceholder(isAllowed: boolean): LoadTestSnapsho
 export const OWN_PROFILES_OFF: Cause = {
   reason: 'OwnProfilesOff',
   message:
-    'The profile module is turned off, because it runs code of the author of a LoadTest in pods that reach the validators. The chart value ownProfiles=true of the operator turns it on.',
+    'The profile module and drivers are turned off, because they run code of the author of a LoadTest in pods that reach the validators. The chart value ownProfiles=true of the operator turns them on.',
 }
 
 /** The reason shown for a LoadTest that waits because the operator was started without an image. */

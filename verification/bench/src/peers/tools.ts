@@ -13,7 +13,15 @@ export const PINS_FOLDER = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster')
  * @throws {InputError} without Go; {BenchError} when the build fails.
  */
 export async function toolFolder(
-  name: 'CometBFT' | 'CometBFT-old' | 'Cosmos' | 'geth' | 'geth-clique' | 'anvil' | 'hardhat',
+  name:
+    | 'CometBFT'
+    | 'CometBFT-old'
+    | 'Cosmos'
+    | 'geth'
+    | 'geth-clique'
+    | 'anvil'
+    | 'hardhat'
+    | 'Kubernetes',
   signal: AbortSignal,
 ): Promise<string> {
   if (!['anvil', 'hardhat'].includes(name) && spawnSync('go', ['version']).status !== 0)

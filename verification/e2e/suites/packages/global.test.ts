@@ -21,7 +21,7 @@ describe('the command, installed globally', () => {
   })
   after(() => user?.remove('shardnet'))
 
-  test('has licences, no TypeScript but the types of a profile and of launch, and no path of the clone that made it', () => {
+  test('has licences, no TypeScript but the types of a driver, of a profile and of launch, and no path of the clone that made it', () => {
     for (const name of ['LICENSE', 'README.md']) assert.ok(existsSync(join(installed, name)), name)
     const notices = readFileSync(join(installed, 'THIRD-PARTY-NOTICES.txt'), 'utf8')
     for (const name of ['libp2p', 'zod', 'uplot', 'curve25519-dalek'])
@@ -29,6 +29,7 @@ describe('the command, installed globally', () => {
     assert.deepEqual(
       globSync('**/*.ts', { cwd: installed, exclude: ['node_modules'] }).toSorted(),
       [
+        'driver.d.ts',
         'profile.d.ts',
         'types/cli/src/library/launch.d.ts',
         'types/rpc-node/src/evm/calls/outcome.d.ts',

@@ -13,6 +13,7 @@ const COMETBFT = ['cometbft', 'CometBFT', 'cometbft'] as const
 const MANIFESTS = {
   cometbft: ['examples/cometbft.yaml', COMETBFT, ['cometbft-old', 'CometBFT-old', 'cometbft']],
   abci: ['examples/abci/chain.yaml', COMETBFT],
+  etcd: ['examples/etcd/chain.yaml', ['etcd', 'Kubernetes', 'etcd']],
   cosmos: ['examples/cosmos.yaml', ['simd', 'Cosmos', 'simd']],
   geth: ['examples/geth.yaml', ['geth', 'geth-clique', 'geth']],
   proofOfStake: [

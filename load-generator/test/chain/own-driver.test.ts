@@ -1,0 +1,162 @@
+/** Drivers in a user's file, on a replicated log that is correct or broken in a known way. */
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, test, type TestContext } from 'node:test'
+import { CriteriaSpec, resolveCriteria } from '../../src/analysis/criteria.ts'
+import { Endpoint } from '../../src/drivers/chain/endpoint.ts'
+import { OwnChain } from '../../src/drivers/own/own-chain.ts'
+import { runChainLoad } from '../../src/runs/chain-load.ts'
+import { judgeRun } from '../../src/verdict/verdict.ts'
+import { WHOLE } from '../../src/workload/share.ts'
+
+/** A log of ids, which nodes 0 and 1 serve below their paths. */
+class Log {
+  readonly ids: string[] = []
+  readonly puts: string[] = []
+  /** Whether an acknowledged write is dropped, given how many came before it. */
+  drops = (_count: number) => false
+  /** The entry that a node shows. */
+  shows = (_node: string, height: number) => this.ids[height - 1]
+
+  async listen(context: TestContext): Promise<string[]> {
+    const server = createServer((request, response) => {
+      const [, node = '', method, word = ''] = (request.url ?? '').split('/')
+      if (method === 'put' && !this.drops(this.puts.push(word))) this.ids.push(word)
+      const ids = method === 'block' ? [this.shows(node, Number(word)) ?? []].flat() : []
+      response.end(JSON.stringify({ head: this.ids.length, ids }))
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    context.after(() => server.close().closeAllConnections())
+    const { port } = server.address() as AddressInfo
+    return [0, 1].map((node) => `http://127.0.0.1:${port}/${node}`)
+  }
+}
+
+/** Writes a correct driver, in which `changes` replace functions. */
+function writeDriver(context: TestContext, changes = ''): string {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-driver-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  const text = `const get = async (url) => (await fetch(url)).json()
+    const made = []
+    const correct = {
+      next: (n) => (made.push('t' + n), { id: 't' + n }),
+      submit: (url, { id }) => fetch(url + '/put/' + id),
+      head: async (url) => (await get(url + '/head')).head,
+      block: (url, height) => get(url + '/block/' + height),
+    }
+    export default () => ({ ...correct, ${changes} })`
+  writeFileSync(join(folder, 'log.js'), text)
+  return join(folder, 'log.js')
+}
+
+async function load(context: TestContext, log: Log, changes = '') {
+  const figures = await runChainLoad({
+    spec: { kind: writeDriver(context, changes) },
+    inputs: { endpoints: await log.listen(context), names: ['one', 'two'] },
+    arrivals: { process: 'constant', schedule: [{ rate: 10, forMs: 3_000 }] },
+    criteria: resolveCriteria(CriteriaSpec.parse({})),
+    seed: 1,
+    search: null,
+    drainMsMax: 10_000,
+    signal: context.signal,
+    say: () => undefined,
+  })
+  const result = judgeRun(figures)
+  const missed = result.verdict.criteria.filter(({ outcome }) => outcome === 'missed')
+  // A busy machine may hold the generator up.
+  return {
+    ...result,
+    missed: missed.map(({ name }) => name).filter((name) => name !== 'generator'),
+  }
+}
+
+describe('a load through a driver', { concurrency: true }, () => {
+  test('counts every write of a correct system once', async (context) => {
+    const log = new Log()
+    const { counts, chain, missed } = await load(context, log)
+    assert.deepEqual([missed, counts.committed, log.puts.length], [[], 30, 32])
+    assert.deepEqual([chain?.kind, chain?.chainId, chain?.isFinal], ['driver', 'log', true])
+  })
+
+  test('fails for an acknowledged write that is lost, and sends no copy', async (context) => {
+    const log = new Log()
+    log.drops = (count) => count === 10
+    const { counts, chain, missed, verdict } = await load(context, log)
+    assert.deepEqual([verdict.kind, missed, counts.lost], ['failed', ['lost'], 1])
+    assert.deepEqual(chain?.lostByCause, { 'a node acknowledged them, and no block has them': 1 })
+    assert.equal(log.puts.length, 32)
+  })
+
+  test('sends a copy of what a pool has dropped', async (context) => {
+    const log = new Log()
+    log.drops = (count) => count === 10
+    const { counts, missed } = await load(context, log, 'hasPool: true')
+    assert.deepEqual([missed, counts.committed], [[], 30])
+  })
+
+  test('fails for a write that vanishes from one node after it was counted', async (context) => {
+    const log = new Log()
+    log.shows = (node, height) =>
+      node === '1' && height === 5 && log.ids.length > 30 ? undefined : log.ids[height - 1]
+    const { chain, verdict } = await load(context, log)
+    assert.equal(verdict.kind, 'failed')
+    const finding = /^block 5 was \w+ \(t\d\) at \w+, and after the load is \w+ \(empty\) at two$/
+    assert.match(chain?.agreement.findings.join() ?? '', finding)
+  })
+
+  test('does not pass when block begins to throw', async (context) => {
+    const changes = 'block: (url, h) => h > 10 ? h.no.such : correct.block(url, h)'
+    const { verdict, events } = await load(context, new Log(), changes)
+    assert.notEqual(verdict.kind, 'passed')
+    assert.match(events.map(({ text }) => text).join(), /block threw TypeError.*log\.js:9/)
+  })
+
+  for (const [what, changes, error] of [
+    ['repeats an id', "next: (n) => ({ id: 't' + (n % 9) })", /next gave the id "t0" twice/],
+    [
+      'exits',
+      "submit: (url, tx) => tx.id === 't9' ? process.exit(0) : correct.submit(url, tx)",
+      /it exited with code 0/,
+    ],
+  ] as const)
+    test(`has no result if the driver ${what}`, (context) =>
+      assert.rejects(load(context, new Log(), changes), error))
+})
+
+describe('the rehearsal names the function that is wrong', { concurrency: 3 }, () => {
+  const cases = {
+    'block: () => ({ ids: made })': /block listed t1 at height 1, which was never submitted/,
+    "block: (_, h) => ({ ids: ['t0', 't1'].slice(0, h) })": /block listed t0 again at height 2/,
+    'block: () => ({ ids: [] })': /block did not list t0 at heights 1 to 1/,
+    'block: async (u, h) => ({ ...await correct.block(u, h), hash: `${Math.random()}` })':
+      /block gave two different answers for height 1/,
+    'block: () => [1]': /block gave \[ 1 \], not \{ ids/,
+    'block() { for (;;); }': /block never returned, as in an endless loop/,
+    'submit: async () => {}': /head stayed at 0 after submit had resolved/,
+    "submit: () => new Response('no leader', { status: 503 })": /submit threw .*HTTP 503 no leader/,
+    'submit: () => new Promise(() => {})': /submit gave no answer in 2 s/,
+    "submit: async () => void Promise.reject(new Error('late'))": /outside its functions.*late/,
+    "head: async () => '7'": /head gave '7', not a whole number/,
+    'head: 7': /not an object with the function head/,
+    'next: async (n) => ({ id: `${n}` })': /next gave Promise.*not an object with a text as id/,
+    'next: () => missing': /next threw ReferenceError: missing is not defined, at log\.js:9/,
+    'next() { for (;;); }': /next never returned/,
+    'next: (': /its start threw SyntaxError/,
+  }
+  for (const [changes, error] of Object.entries(cases))
+    test(changes, async (context) => {
+      const urls = await new Log().listen(context)
+      const endpoints = urls.map((url) => new Endpoint(new URL(url), 1))
+      const rehearse = async () => {
+        const chain = await OwnChain.open({ kind: 'log.js' }, writeDriver(context, changes), 2_000)
+        context.after(() => chain.close())
+        await chain.rehearse(endpoints, WHOLE, context.signal)
+      }
+      await assert.rejects(rehearse(), error)
+    })
+})

@@ -1,0 +1,54 @@
+/** Three members of real etcd behind the example driver, correct and with planted losses. */
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { start } from './program.ts'
+
+const example = 'etcd'
+const NODE = 'exec etcd'
+
+/** A proxy before the member's port, which acknowledges its twentieth write and drops it. */
+const DROPPING_PROXY = `node -e "let puts = 0
+        http.createServer((q, s) => {
+          if (q.url.endsWith('put') && ++puts === 20) return s.end('{}')
+          const to = { port: 23799, path: q.url, method: q.method }
+          q.pipe(http.request(to, (a) => a.pipe(s.writeHead(a.statusCode))).on('error', () => s.destroy()))
+        }).listen(23790)" &
+      rpc=http://127.0.0.1:23799`
+
+describe('etcd', { concurrency: 2 }, () => {
+  test('passes under a kill and a partition', async (context) => {
+    const run = await start(context, { example, flags: '', faults: null })
+    const { code, output, counts, chain } = await run.report()
+    assert.equal(code, 0, output)
+    assert.ok(counts.committed > 700 && counts.committed === counts.sent)
+    assert.ok((chain?.agreement.compared ?? 0) > 700)
+    assert.doesNotMatch(output, /than it tolerates/)
+  })
+
+  test('is beyond its tolerance without two of three', async (context) => {
+    const faults = ['action: kill, selector: { validators: [0, 1] }, at: 5s, for: 5s']
+    const run = await start(context, { example, flags: '--rate 20 --duration 25s', faults })
+    const { code, output } = await run.report()
+    assert.equal(code, 0, output)
+    assert.match(output, /no block for .* when more validators were away than it tolerates/)
+  })
+
+  test('fails if one acknowledged write is dropped', async (context) => {
+    const edit = [NODE, `if [ $INDEX = 0 ]; then ${DROPPING_PROXY}; fi\n      ${NODE}`] as const
+    const run = await start(context, { example, flags: '--rate 20 --duration 8s', edit })
+    const { code, output, missed } = await run.report()
+    assert.deepEqual([code, missed], [1, ['lost']], output)
+    assert.match(output, /1 lost: a node acknowledged them, and no block has them/)
+  })
+
+  test('fails if a restart of all members forgets the writes', async (context) => {
+    const run = await start(context, {
+      example,
+      flags: '--rate 20 --duration 15s',
+      faults: ['action: kill, selector: { all: true }, at: 3s, for: 1s'],
+      edit: [NODE, `rm -rf "$DIR/data"\n      ${NODE}`],
+    })
+    const { code, output, missed } = await run.report()
+    assert.deepEqual([code, missed[0]], [1, 'agreement'], output)
+  })
+})
