@@ -65,7 +65,7 @@ test('a load is in its region, its report has the table and the pings, and a sea
   const limits = '--set search.rateMax=20 --set search.trial=8s --set search.overload=false'
   await local.expect(
     `load --search --rate 19 ${limits} --out search`,
-    /^0 .*Knee +(?:at least )?\d+\/s/s,
+    /^0 .*Highest rate +(?:at least )?\d+\/s/s,
   )
   const { search, safety } = local.resultIn('search')
   assert.equal(safety.kind, 'passed')

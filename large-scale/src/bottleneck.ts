@@ -18,7 +18,7 @@ export type Busy = Record<Resource | 'blockCapacity', number>
  */
 const FULL = 0.85
 const FULL_BLOCKS = 0.5
-/** The usual utilisation of the busiest resource at the highest sustainable rate. */
+/** The usual utilisation of the busiest resource at the highest rate. */
 const BUSY_AT_KNEE = 0.93
 
 const KINDS = {

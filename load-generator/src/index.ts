@@ -9,7 +9,7 @@
  * meanwhile. After the run, `analysis/` computes the figures, `cost/` prices them, `verdict/`
  * judges them, and `report/` shows and compares results, whose schema is in `result/`.
  *
- * `search/` repeats runs to find the highest steady rate, `metrics/` shows a running load to
+ * `search/` repeats runs to find the highest rate, `metrics/` shows a running load to
  * Prometheus, and `pod/` is the program that runs a load in a cluster.
  */
 

@@ -229,7 +229,7 @@ test('the report omits cost, search and metrics when the result has none, and al
       counting: { ...counting, cores: null, perCorePerSecond: null },
     }),
   )
-  for (const heading of ['Cost', 'Highest steady rate', 'Faults and events'])
+  for (const heading of ['Cost', 'Highest rate', 'Faults and events'])
     assert.ok(!page.includes(`>${heading}</h2>`), heading)
   assert.doesNotMatch(textOf(page), /2018|\$|null|NaN|undefined/)
   assert.match(page, /not measured/)
@@ -254,7 +254,7 @@ test('the scripts of the page draw all six plots with the real uPlot', () => {
     'the median of each kind is named',
   )
   assert.ok(
-    texts.includes('kill') && texts.includes('Knee 6,250/s'),
+    texts.includes('kill') && texts.includes('Highest rate 6,250/s'),
     'marks and the knee are named',
   )
   for (const tick of ['100 ms', '200 ms', '500 ms', '1 s', '2 s'])

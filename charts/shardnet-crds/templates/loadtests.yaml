@@ -67,7 +67,7 @@ spec:
           type: string
           jsonPath: .status.latency.deal.p99
           priority: 1
-        - name: Knee/s
+        - name: Highest/s
           type: integer
           jsonPath: .status.knee
           priority: 1
@@ -802,7 +802,7 @@ spec:
                   default: true
                 search:
                   type: object
-                  description: Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.
+                  description: Searches for the highest rate instead of following arrivals. Needs one generator and no faults.
                   x-kubernetes-validations:
                     - rule: self.rateMin < self.rateMax
                       message: more than rateMin, the first rate
@@ -2064,8 +2064,8 @@ spec:
                   format: int32
                 knee:
                   type: integer
-                  description: Highest sustainable rate that a search found, in transactions per second. It is a lower bound if the search
-                    ended at rateMax or at the limit of the generator.
+                  description: Highest rate that a search found, in transactions per second. It is a lower bound if the search ended at
+                    rateMax or at the limit of the generator.
                   minimum: 0
                   maximum: 1000000000
                   format: int32

@@ -106,9 +106,7 @@ export function withLoadFlags(command: Command, duration = '30s'): Command {
 
 /** Declares `--search` and the latency limits. */
 export function withSearchFlags(command: Command): Command {
-  return withSloFlag(
-    command.option('--search', 'find the highest sustainable rate, beginning at --rate'),
-  )
+  return withSloFlag(command.option('--search', 'find the highest rate, beginning at --rate'))
 }
 
 /** Declares `--slo`, the latency limits. */

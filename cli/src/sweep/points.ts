@@ -233,7 +233,7 @@ const NO_NONCES =
   'The model lets a payer send at any rate; a real run substitutes one that has no free nonce.'
 
 /**
- * Finds the reason why the lowest trial above a search's highest sustained rate failed. Returns
+ * Finds the reason why the lowest trial above a search's highest rate failed. Returns
  * null if none failed.
  */
 export function findSearchLimitReason({ search }: LoadResult): string | null {

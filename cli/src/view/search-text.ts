@@ -30,7 +30,7 @@ export function formatTrialLine(trial: Trial): string {
 }
 
 /**
- * Formats the result of a search: a table of its trials, the highest sustained rate (the knee), and
+ * Formats the result of a search: a table of its trials, the highest rate, and
  * the overload test.
  */
 export function formatSearchResult(search: Search): string {
@@ -55,14 +55,13 @@ export function formatSearchResult(search: Search): string {
       : `${least}${formatWholeNumber(knee.value)}/s${knee.estimate ? '' : ' committed'}: ${describeKnee(knee)}`
   const table =
     rows.length === 0 ? [] : [formatColumns([['OFFERED', 'COMMITTED', ...heads, ''], ...rows]), '']
-  // The padding aligns these rows with those of the summary.
-  const results = [['Knee'.padEnd(12), `${kneeText}. ${search.endedBecause}`]]
+  const results = [['Highest rate', `${kneeText}. ${search.endedBecause}`]]
   if (overload !== null) {
     const during = (100 * overload.goodputDuringShare).toFixed(0)
     const after = (100 * overload.goodputAfterShare).toFixed(0)
     results.push([
       'Overload',
-      `${formatWholeNumber(overload.offeredPerSecond)}/s offered: ${during} % of the knee rate committed during the overload, ${after} % of the offered rate after it; ${describeOverloadRecovery(overload)}`,
+      `${formatWholeNumber(overload.offeredPerSecond)}/s offered: ${during} % of the highest rate committed during the overload, ${after} % of the offered rate after it; ${describeOverloadRecovery(overload)}`,
     ])
   }
   return [...table, formatWrappedTable(results)].join('\n')

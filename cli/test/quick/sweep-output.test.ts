@@ -290,7 +290,7 @@ test('searches are drawn against linear scaling, unless there are several lines'
     [2, '0%', 1_000, false],
     [2, '90%', 600, false],
   ])
-  assert.match(words('throughput'), /Highest sustained rate.* 0% 90% Share across shards/)
+  assert.match(words('throughput'), /Highest rate.* 0% 90% Share across shards/)
   assert.doesNotMatch(words('throughput'), /linear scaling/)
   assert.match(words('latency'), /near the highest rate.*540 to 1,710 transactions\/s/)
 })

@@ -143,7 +143,7 @@ async function runOnTestnet(
 }
 
 /**
- * Builds the options of a search for the highest sustainable rate from a pod's load options and
+ * Builds the options of a search for the highest rate from a pod's load options and
  * `spec.search`.
  */
 function buildSearchOptions(options: LoadOptions, spec: SearchSpec): RunSearchOptions {

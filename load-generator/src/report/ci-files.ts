@@ -36,9 +36,7 @@ function listFigures(result: LoadResult): readonly (readonly [string, string])[]
     return ['Latency', [text, ...marks].join(', ')] as const
   })
   return [
-    ...(search?.knee
-      ? [['Highest steady rate', `${formatRate(search.knee.value)}/s`] as const]
-      : []),
+    ...(search?.knee ? [['Highest rate', `${formatRate(search.knee.value)}/s`] as const] : []),
     ...(counts.sent === 0 ? [] : [['Committed', [rate, ...marks].join(', ')] as const]),
     ...latencies,
     ['Transactions', `${formatCount(counts.committed)} of ${formatCount(counts.sent)} committed`],

@@ -136,7 +136,7 @@ function rateFigure(result: LoadResult): Markup {
     const open = limit === 'testnet' ? [] : ['limit not found']
     const doubt = knee === null ? '' : [...open, ...listFigureCaveats(result)].join(', ')
     const value = knee === null ? '–' : `${formatRate(knee.value)}/s`
-    return keyFigure('Highest steady rate', value, `after ${trials.length} trials`, doubt)
+    return keyFigure('Highest rate', value, `after ${trials.length} trials`, doubt)
   }
   const name = 'Committed per second'
   if (rate === 0)

@@ -126,7 +126,7 @@ export const RUN_METRICS: readonly RunMetric[] = [
   {
     name: 'carriedPerSecond',
     title: 'carried',
-    label: 'highest sustained rate',
+    label: 'highest rate',
     unit: 'rate',
     better: 'higher',
     of: ({ search }) => search?.knee?.value ?? null,

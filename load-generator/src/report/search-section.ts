@@ -28,7 +28,7 @@ const OUTCOME_WORDS = {
 } as const
 
 /**
- * Renders the report's section on a search: the highest steady rate (the knee), the trials, and the
+ * Renders the report's section on a search: the highest rate, the trials, and the
  * overload test. Empty for a run that follows a schedule.
  */
 export function renderSearchSection({ search }: LoadResult): Markup {
@@ -46,7 +46,7 @@ export function renderSearchSection({ search }: LoadResult): Markup {
   ])
   return renderHtmlSection(
     'knee-section',
-    'Highest steady rate',
+    'Highest rate',
     markup`<p>${kneeSentence(search)} ${search.endedBecause}</p>`,
     kneeChart(search),
     renderFigureTable('Trials of the search', heads, rows),
@@ -66,7 +66,7 @@ function kneeChart({ knee, trials: measured }: Search): Markup {
     const color = ({ met: 'good', missed: 'bad', unknown: 'open' } as const)[outcomeClass(outcome)]
     return slowest === null ? [] : { x: rate, y: slowest.ms, color }
   })
-  const name = `Knee ${formatRate(knee?.value ?? 0)}/s`
+  const name = `Highest rate ${formatRate(knee?.value ?? 0)}/s`
   return renderChart({
     id: 'knee',
     title: 'Latency by rate',
@@ -110,12 +110,12 @@ function overloadPart({ overload, knee }: Search): Markup {
   if (overload === null || knee === null) return markup``
   const rows: readonly Row[] = [
     [
-      `Offered, ${(overload.offeredPerSecond / knee.value).toFixed(1)} times the knee`,
+      `Offered, ${(overload.offeredPerSecond / knee.value).toFixed(1)} times the highest rate`,
       `${formatRate(overload.offeredPerSecond)}/s for ${formatMs(overload.forMs)}`,
     ],
     [
       'Committed meanwhile',
-      `${formatRate(overload.goodputDuringPerSecond)}/s, ${formatPercent(overload.goodputDuringShare)} of the knee`,
+      `${formatRate(overload.goodputDuringPerSecond)}/s, ${formatPercent(overload.goodputDuringShare)} of the highest rate`,
     ],
     [
       'Committed afterwards',

@@ -50,10 +50,7 @@ export function collectTrialLatencies(trials: readonly Trial[]): SeriesColumns['
  * the knee, and the recovery.
  */
 export const Overload = z.strictObject({
-  factor: z
-    .number()
-    .gt(0)
-    .describe('Planned rate as a multiple of the knee, the highest steady rate.'),
+  factor: z.number().gt(0).describe('Planned rate as a multiple of the highest rate.'),
   offeredPerSecond: perSecond.describe('The rate that the generator really offered.'),
   fromMs: ms,
   forMs: ms,
@@ -61,7 +58,7 @@ export const Overload = z.strictObject({
     'Transactions committed per second during the overload, each counted once.',
   ),
   goodputDuringShare: perSecond.describe(
-    'The committed rate during the overload, as a share of the knee.',
+    'The committed rate during the overload, as a share of the highest rate.',
   ),
   afterOfferedPerSecond: perSecond.describe('Transactions offered per second after the overload.'),
   goodputAfterPerSecond: perSecond.describe(
@@ -88,7 +85,7 @@ export const Overload = z.strictObject({
 export type Overload = z.infer<typeof Overload>
 
 /**
- * Schema of a search for the highest steady rate that meets an objective: its trials and result.
+ * Schema of a search for the highest rate that meets an objective: its trials and result.
  */
 export const Search = z
   .strictObject({
@@ -120,7 +117,7 @@ export const Search = z
       .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'spoilt', 'interrupted'])
       .describe(
         [
-          'The reason for the end of the search. testnet: the knee was found.',
+          'The reason for the end of the search. testnet: the highest rate was found.',
           'generator: it could not offer more. floor: even the lowest rate missed. ceiling: the highest rate asked for met.',
           'trials: the trials were used up first.',
           'spoilt: transactions failed, were lost or stalled for another cause than overload, or were not observed; the figures are of that run.',
@@ -128,7 +125,7 @@ export const Search = z
       ),
     endedBecause: z.string(),
     overload: Overload.nullable().describe(
-      'Null if no overload was requested, or the search found no knee.',
+      'Null if no overload was requested, or the search found no rate.',
     ),
   })
   .describe(

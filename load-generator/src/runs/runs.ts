@@ -105,7 +105,7 @@ export async function runLoadInGeneratorTeam(
 }
 
 /**
- * Finds the knee, the highest rate that the testnet sustains within an objective, and then tests
+ * Finds the highest rate that the testnet sustains within an objective, and then tests
  * its recovery from an overload. It returns the figures of the last trial that met the
  * objective, and the trials and the overload in `search`.
  * @throws {LoadError} as {@link runLoad}.

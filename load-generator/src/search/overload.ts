@@ -5,13 +5,13 @@ import type { LoadFigures } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
 /**
- * The overload test after a search: an ordinary rate, a multiple of the knee, then the ordinary
- * rate again, to see whether the testnet recovers.
+ * The overload test after a search: an ordinary rate, a multiple of the highest rate, then the
+ * ordinary rate again, to see whether the testnet recovers.
  */
 export interface OverloadPlan {
   /** How long the ordinary rate is offered before the overload. */
   readonly beforeMs: number
-  /** The rate of the overload, as a multiple of the knee. */
+  /** The rate of the overload, as a multiple of the highest rate. */
   readonly factor: number
   readonly forMs: number
   /** The share of the knee that is offered before and after the overload. */

@@ -213,7 +213,7 @@ async function runOverloadTest(
   )
     return { run: null, overload: null }
   const plan = stretchOverloadPlan(asked, Math.min(blockIntervalMs ?? 0, BLOCK_INTERVAL_MS_MAX))
-  options.onPhase?.(`Offering ${plan.factor} times the knee for ${plan.forMs / 1_000} s`)
+  options.onPhase?.(`Offering ${plan.factor} times the highest rate for ${plan.forMs / 1_000} s`)
   options.onTrialStart?.(plan.beforeMs + plan.forMs + plan.afterMs)
   const run = await runOverloaded(openDriver, options, knee.value, plan)
   return { run, overload: run.interrupted ? null : analyseOverload(run, knee.value, plan, fromMs) }

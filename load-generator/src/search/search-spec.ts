@@ -19,7 +19,7 @@ const TRIALS_MAX = 24
 const PRECISION = 0.05
 const COMMITTED_SHARE_MIN = 0.98
 
-/** Schema of `spec.search` of a `LoadTest`: a search for the highest sustainable rate. */
+/** Schema of `spec.search` of a `LoadTest`: a search for the highest rate. */
 export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
   rateMax: z.int().min(1).max(RATE_MAX).default(1_000_000).describe('Highest rate of a trial.'),
@@ -42,7 +42,7 @@ export const SearchSpec = z.strictObject({
 export type SearchSpec = z.infer<typeof SearchSpec>
 
 /**
- * The settings of a search for the highest sustainable rate, with rates per second and times in
+ * The settings of a search for the highest rate, with rates per second and times in
  * milliseconds.
  */
 export interface SearchRequest {

@@ -1,5 +1,5 @@
 /**
- * Finds the knee: the highest rate at which a trial meets the objective (`objective.ts`). The
+ * Finds the highest rate at which a trial meets the objective (`objective.ts`). The
  * search doubles the rate until a trial misses, and then bisects between the highest rate that was
  * carried and the lowest above it that was not.
  *
@@ -124,7 +124,7 @@ export function findRateAboveLatencyMiss(trials: readonly Tried[], rateMax: numb
 }
 
 /**
- * Finds the highest sustained rate (the knee) among a search's trials so far; null if none has met
+ * Finds the highest rate among a search's trials so far; null if none has met
  * the objective.
  */
 export function findHighestSustainedRate(trials: readonly Trial[]): Search['knee'] {
@@ -166,7 +166,10 @@ export function planSearchStep(state: SearchState): SearchStep {
       `Even ${bound.rate}/s missed the objective twice: ${explain(bound.rate)}.${explainFloor(state)}`,
     )
   if (typeof knee?.missed !== 'number')
-    return end('generator', `The generator could not offer ${bound.rate}/s: the knee lies higher.`)
+    return end(
+      'generator',
+      `The generator could not offer ${bound.rate}/s: the testnet may carry more.`,
+    )
   return end('testnet', `At ${formatCount(knee.missed)}/s: ${explain(knee.missed)}.`)
 }
 

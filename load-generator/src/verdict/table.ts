@@ -163,7 +163,12 @@ export const CRITERIA: readonly Criterion[] = [
     rule: '80 % of that rate commits under overload.',
     applies: (run) => overloadOf(run) !== undefined,
     judge: (run) =>
-      judgeGoodput('under overload', overloadOf(run)?.goodputDuringShare ?? 0, 'the knee', 0.8),
+      judgeGoodput(
+        'under overload',
+        overloadOf(run)?.goodputDuringShare ?? 0,
+        'the highest rate',
+        0.8,
+      ),
     isLimit: true,
   },
   {

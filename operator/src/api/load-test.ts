@@ -54,7 +54,7 @@ const Fields = z.strictObject({
       'After the load, the logs of the validators are checked, in a cluster by a Job. A finding fails the run, and one that could not be checked is Undecided. With false the run can pass unchecked.',
     ),
   search: SearchSpec.optional().describe(
-    'Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.',
+    'Searches for the highest rate instead of following arrivals. Needs one generator and no faults.',
   ),
   generators: wholeNumberSchema(1, GENERATORS_MAX)
     .default(1)

@@ -393,7 +393,7 @@ export const LoadTestStatus = z.strictObject({
   knee: wholeNumberSchema(0, RATE_MAX)
     .optional()
     .describe(
-      'Highest sustainable rate that a search found, in transactions per second. It is a lower bound if the search ended at rateMax or at the limit of the generator.',
+      'Highest rate that a search found, in transactions per second. It is a lower bound if the search ended at rateMax or at the limit of the generator.',
     ),
   latency: z
     .strictObject({

@@ -78,7 +78,7 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     wide(text('P99-Inside', '.status.latency.inside.p99')),
     wide(text('P99-Across', '.status.latency.across.p99')),
     wide(text('P99-Deal', '.status.latency.deal.p99')),
-    wide(number('Knee/s', '.status.knee')),
+    wide(number('Highest/s', '.status.knee')),
     wide(number('Generators', '.status.generators')),
     wide(text('Result', '.status.result')),
     messageColumn('Succeeded'),

@@ -203,7 +203,7 @@ function tabulateShards(written: Written): Summary {
   const sizes = Map.groupBy(select(written, 'shards/'), ({ configuration }) => configuration.shards)
   return tabulateGroups(sizes.values(), {
     Shards: ({ configuration }) => configuration.shards,
-    'Highest sustained rate/s': readMetric('carriedPerSecond'),
+    'Highest rate/s': readMetric('carriedPerSecond'),
   })
 }
 
