@@ -127,6 +127,13 @@ test('a shard that is cut off makes blocks, and its credits wait until the end o
   assert.ok(Number(inside) < 2_000 && Number(across) > 7_000, `${inside} and ${across} ms`)
 })
 
+test('credits that a partition held up arrive soon after it, whenever the relay would resend', async () => {
+  const fault = { action: 'partition', selector: { shards: [1] }, for: '10s' }
+  const result = await simulated(underFault(fault))
+  const [, across] = result.latency.byKind.map(({ summary }) => summary.maxMs)
+  assert.ok(Number(across) > 9_000 && Number(across) < 14_000, `${across} ms`)
+})
+
 test('clients turn from a paused validator to another, and do not wait for its return', async () => {
   const selector = { shards: [0], validators: [1] }
   const { latency, admission } = await simulated(

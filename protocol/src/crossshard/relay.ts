@@ -9,6 +9,9 @@
  * Above 16 members, three senders are drawn for each attempt, about a third of the seats apart,
  * because neighbouring seats often fail together. They push to the same two receivers.
  *
+ * When a shard that owes an acknowledgement is heard after a timeout of silence, a partition has
+ * probably ended. Its messages are then sent once more, without waiting for the doubled timeout.
+ *
  * An acknowledgement of only some messages postpones a resend for a bounded time. Otherwise a
  * Byzantine sender could postpone it for ever, by delivering lost messages one at a time.
  *
@@ -140,6 +143,8 @@ interface Route {
   reported: number
   reportedMs: number
   repeatedMs: number
+  /** The time at which a bundle of that shard last reached us, or one of our blocks. */
+  heardMs: number
   /**
    * The sequence number up to which outbox messages had been sent when the relay's resend timer
    * began. Partial acknowledgements postpone the deadline until `latestMs` at most.
@@ -184,6 +189,7 @@ export class Relay {
       reported: 0,
       reportedMs: 0,
       repeatedMs: 0,
+      heardMs: 0,
       awaited: 0,
       latestMs: 0,
     }))
@@ -238,6 +244,24 @@ export class Relay {
     if (this.#nowMs < route.repeatedMs + this.#parameters.acknowledgeMs) return []
     route.repeatedMs = this.#nowMs
     return [this.#buildOrder(route, pair.outSequence, 0, this.#parameters.validator)]
+  }
+
+  /**
+   * Records a bundle of another shard, and returns a resend of overdue messages if that shard was
+   * silent for the first timeout. All members see a bundle in a `block`, so they keep to their
+   * turns. Few get a `push`, so those send out of turn. The resend timer runs on unchanged.
+   */
+  onHeard(source: number, by: 'block' | 'push', nowMs: number): RelayOrder[] {
+    this.#nowMs = Math.max(this.#nowMs, nowMs)
+    const route = this.#routeTo(source)
+    if (route === undefined) return []
+    const silentMs = this.#nowMs - route.heardMs
+    route.heardMs = this.#nowMs
+    const pair = this.#pairOf(route)
+    if (pair === null || route.attempt === 0) return []
+    if (silentMs < this.#parameters.resendFirstMs + 2 * this.#paceMs) return []
+    if (by === 'block') return this.#sendFrom(route, pair, route.acknowledged)
+    return this.#buildOrders(route, route.acknowledged, this.#parameters.validator)
   }
 
   /**
@@ -341,7 +365,10 @@ export class Relay {
   #sendFrom(route: Route, pair: PairState, from: number): RelayOrder[] {
     this.#noteReported(route, pair)
     const place = this.#findSenderIndex(route, from)
-    if (place === null) return []
+    return place === null ? [] : this.#buildOrders(route, from, place)
+  }
+
+  #buildOrders(route: Route, from: number, place: number): RelayOrder[] {
     const orders: RelayOrder[] = []
     for (let first = from; first < route.sent; first += MESSAGES_PER_BUNDLE_MAX) {
       orders.push(this.#buildOrder(route, first, MESSAGES_PER_BUNDLE_MAX, place))

@@ -41,6 +41,10 @@ class Committee {
     for (const relay of this.relays) relay.onAcknowledged(1, inNext)
   }
 
+  hear(by: 'block' | 'push', nowMs: number): Sent[] {
+    return this.#all((relay) => relay.onHeard(1, by, nowMs))
+  }
+
   tick(nowMs: number): Sent[] {
     return this.#all((relay) => relay.onTick(nowMs))
   }
@@ -200,6 +204,26 @@ test('a relay answers an already imported bundle with an empty acknowledgement, 
   assert.deepEqual(relay?.onRepeated(1, 6200), [])
   assert.equal(relay?.onRepeated(1, 7100).length, 1)
   assert.deepEqual(relay?.onRepeated(9, 9200), [])
+})
+
+test('overdue messages are sent again when a silent shard is heard, at most once in a timeout', () => {
+  for (const [by, senders] of [
+    ['block', 3],
+    ['push', 7],
+  ] as const) {
+    const committee = new Committee()
+    committee.commit(3, pairOf(8), 5_000)
+    assert.deepEqual(committee.hear(by, 5_500), [], 'nothing is overdue')
+    for (const atMs of [6_000, 8_000, 12_000]) committee.tick(atMs)
+    const sent = committee.hear(by, 13_000)
+    assert.equal(sendersOf(sent).length, senders)
+    assert.ok(sent.every(({ first, countMax }) => first === 0 && countMax > 0))
+    for (let atMs = 13_100; atMs < 20_000; atMs += 900)
+      assert.deepEqual(committee.hear(by, atMs), [], 'the shard is not silent')
+    assert.equal(sendersOf(committee.tick(20_000)).length, 3, 'the timer was not postponed')
+    committee.acknowledge(8)
+    assert.deepEqual(committee.hear(by, 30_000), [], 'nothing waits')
+  }
 })
 
 test('validators that saw certificates of different blocks still agree on whose turn it is', () => {

@@ -104,16 +104,19 @@ export class RelayPusher {
   }): void {
     for (const { header } of imports)
       this.#relay.onAcknowledged(header.shard, this.#ledger.acknowledgedOf(header.shard))
+    for (const { header } of imports)
+      this.#push(this.#relay.onHeard(header.shard, 'block', this.#ports.nowMs()))
     // mutant: no-relay
     if (certificate === null) return
     this.#onCertified({ header: proposal.header, certificate })
   }
 
   /**
-   * Handles a bundle from another shard. If it repeats messages that were taken, its sender missed
-   * our acknowledgement, so this sends another.
+   * Handles a bundle from another shard, which may end a silence. If it repeats messages that were
+   * taken, its sender missed our acknowledgement, so this sends another.
    */
   onBundle({ header, first, count }: ImportBundle): void {
+    this.#push(this.#relay.onHeard(header.shard, 'push', this.#ports.nowMs()))
     const inNext = this.#ledger.pairAt(this.#ledger.height, header.shard)?.inNext ?? 0
     // mutant: no-acknowledgement-2
     if (isBundleTooRepetitive({ first, count }, inNext))
