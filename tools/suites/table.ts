@@ -61,7 +61,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     heavy: {
       files: [
         'protocol/test/consensus/{agreement,bundle-floods,epochs,loss,lost-bytes}.test.ts',
-        'protocol/test/consensus/{member,ping,restored-folder,timeouts}.test.ts',
+        'protocol/test/consensus/{member,ping,restored-folder,slow-member,timeouts}.test.ts',
         'protocol/test/ledger/{cells,deals.property,drain}.test.ts',
         'protocol/test/crossshard/{accumulator,exchange}.property.test.ts',
         'protocol/test/snapshot/{file,join}.test.ts',

@@ -280,6 +280,7 @@ function dispatch(replica: Replica, from: number, message: PeerMessage): Outcome
     case 'ping':
       return onPing(replica, from, message.view)
     case 'pong':
+      replica.detector.roundTrips.onPong(from, replica.nowMs)
       return null
     case 'askLastSigned':
       answerLastSigned(replica, from, message.nonce)

@@ -48,9 +48,7 @@ export function resendViewMessages(replica: Replica, to: 'all' | number[] = 'all
   }
   const proposed = own?.proposed ? replica.blocks.get(own.proposed) : undefined
   if (proposed?.proposal && proposed.isDurable) sendProposal(replica, to, proposed.proposal)
-  for (const certificate of replica.certificates.highest()) {
-    replica.send(to, 'consensus', { kind: 'certificate', certificate })
-  }
+  sendHighestCertificates(replica, to)
 }
 
 /**
@@ -66,9 +64,13 @@ export function resendToReturnedMember(replica: Replica, member: number): void {
 /** Sends our highest certificates to a peer that is behind, at most once per network delay. */
 export function answerLaggingPeer(replica: Replica, peer: number): void {
   const { networkDelayMs } = replica.parameters.timing
-  if (!replica.catchUp.answers.take(replica.nowMs, networkDelayMs, peer)) return
+  if (replica.catchUp.answers.take(replica.nowMs, networkDelayMs, peer))
+    sendHighestCertificates(replica, [peer])
+}
+
+function sendHighestCertificates(replica: Replica, to: 'all' | number[]): void {
   for (const certificate of replica.certificates.highest()) {
-    replica.send([peer], 'consensus', { kind: 'certificate', certificate })
+    replica.send(to, 'consensus', { kind: 'certificate', certificate })
   }
 }
 
@@ -99,7 +101,7 @@ export function sendProposerCertificates(replica: Replica): void {
   const { view, tree, parameters } = replica
   const proposer = proposerOf(view, parameters.size)
   if (parameters.isLarge || tree.ofView.has(view)) return
-  if (proposer !== parameters.self) answerLaggingPeer(replica, proposer)
+  if (proposer !== parameters.self) sendHighestCertificates(replica, [proposer])
 }
 
 /** Repeats durable messages that may have been lost, with back-off, until the view is left. */

@@ -13,15 +13,18 @@
  * member can show work to us and hide it from the proposer.
  *
  * Timeouts are cut only while the shard commits. A proposer is suspected if its last turn was
- * skipped or its turns are much slower than the others', and may then get only the time of a few
- * usual turns. Of the members with two or more timeouts in a row, the f with the most get a timeout
- * of zero, except in probation turns, which become as rare as one in 16. These follow from the
- * number of the turn, so that a member that returns finds a quorum waiting in the same view. A
- * proposer that does not answer at all is skipped before any of these deadlines (ping.ts).
+ * skipped or its turns are much slower than the others'. In a busy shard it then gets only the time
+ * of a few usual turns, or what it needs at its distance to learn of hidden work. Of the members
+ * with two or more timeouts in a row, the f with the most get a timeout of zero, except in
+ * probation turns, which become as rare as one in 16. These follow from the number of the turn, so
+ * that a member that returns finds a quorum waiting in the same view. A proposer that does not
+ * answer at all is skipped before any of these deadlines (ping.ts).
  * Coq (verification/proof/Rules.v): `R0_current_view`.
  */
+import { proposerOf } from '../../wire/committee.ts'
 import { STRETCHED_PAUSE_MS_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
+import type { Ordering } from '../state/ordering.ts'
 
 /**
  * The multiple of the usual duration of a proposer's turn above which a proposer is suspected as
@@ -34,10 +37,12 @@ const USUAL_TURNS = 4
  */
 const VOTING_TIMES = 3
 /**
- * The minimum turn of a suspected proposer in network delays: one each for a ping, its proposal and
- * the votes.
+ * The turn of a proposer from which work was hidden. It takes one round trip for our ping and its
+ * proposal, and one to fetch the parent. The usual turns cover its pause and the votes.
  */
-const TURN_DELAYS_MIN = 3
+const HIDDEN_WORK = { roundTrips: 2, usualTurns: 2 }
+/** The rounds of proposers for which a shard counts as busy after a block that orders something. */
+const BUSY_ROUNDS = 2
 /**
  * The longest duration of a view that counts in the proposer statistics, as a multiple of
  * `viewTimeoutMs`.
@@ -149,27 +154,48 @@ export function isProposerSuspected({ proposerStats, view }: Replica): boolean {
 }
 
 /**
+ * Whether the block at `height` closely follows one that ordered something. Only then do voters cut
+ * a suspected proposer's time, and only then does a proposer obey every ping.
+ */
+export function isShardBusy({ parameters }: Replica, height: number, before: Ordering): boolean {
+  return height - before.contentHeight <= BUSY_ROUNDS * parameters.size
+}
+
+/**
+ * Computes the time of a suspected proposer's turn with work, in milliseconds. One whose round trip
+ * exceeds two network delays gets no time for its distance, since it would slow the whole shard.
+ */
+function computeSuspectedTurnMs({ proposerStats, detector, view, parameters }: Replica): number {
+  const usualMs = proposerStats.usualMs ?? Infinity
+  const nearMs = Math.max(USUAL_TURNS * usualMs, VOTING_TIMES * (proposerStats.votingMs ?? 0))
+  const boundMs = 2 * parameters.timing.networkDelayMs
+  const roundTripMs = detector.roundTrips.of(proposerOf(view, parameters.size)) ?? boundMs
+  // mutant: patient-with-distant
+  if (roundTripMs > boundMs) return nearMs
+  return Math.max(nearMs, HIDDEN_WORK.roundTrips * roundTripMs + HIDDEN_WORK.usualTurns * usualMs)
+}
+
+/**
  * Computes the current view's timeout, in milliseconds from its entry. While blocks are committed,
- * a proposer that is given up gets no time. A suspected one gets the time of a few usual turns,
- * plus the idle interval until there is work.
+ * a proposer that is given up gets no time. In a busy shard a suspected one gets a short turn, plus
+ * the idle interval until there is work.
  */
 function computeViewTimeoutMs(replica: Replica): number {
-  const { proposerStats, view, pacemaker, parameters } = replica
+  const { proposerStats, view, tip, pacemaker, parameters } = replica
   const fullMs = computeFullViewTimeoutMs(replica)
   if (!isShardLive(replica)) return fullMs
   if (proposerStats.isGivenUp(view)) return 0
   if (!isProposerSuspected(replica)) return fullMs
-  const usualMs = USUAL_TURNS * (proposerStats.usualMs ?? Infinity)
-  const { idleBlockIntervalMs, blockIntervalMs, networkDelayMs } = parameters.timing
-  const votingMs = VOTING_TIMES * (proposerStats.votingMs ?? 0)
-  const turnMs = Math.max(usualMs, votingMs, TURN_DELAYS_MIN * networkDelayMs)
+  // This view's block is no higher, so its proposer finds the shard busy whenever we do.
+  if (!isShardBusy(replica, tip.height + view - tip.view, replica.finalOrdering)) return fullMs
+  const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
   const idleMs =
     proposerStats.workSinceMs === null
       ? idleBlockIntervalMs
       : proposerStats.workSinceMs - pacemaker.enteredAtMs
   // An honest proposer waits for the block interval, which the measured turns may not include.
   const dueMs = Math.max(Math.min(idleMs, idleBlockIntervalMs), blockIntervalMs * pacemaker.stretch)
-  return Math.min(fullMs, turnMs + dueMs + parameters.fallbackMs)
+  return Math.min(fullMs, computeSuspectedTurnMs(replica) + dueMs + parameters.fallbackMs)
 }
 
 /**

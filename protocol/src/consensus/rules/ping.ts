@@ -6,8 +6,13 @@
  * does not is _silent_: its view is skipped now, and its later ones at once, until it is heard
  * again. Under synchrony an honest member always answers in time, regardless of the others.
  *
+ * A member gets more time for its answer if its last one was slow, up to a limit, since a faulty
+ * member chooses its own round trip.
+ *
  * A ping also asks the view's proposer for its block. A suspected proposer, whose deadline is short
- * in any case (enter-view.ts), is pinged as soon as its time runs, so it never misses hidden work.
+ * in a busy shard (enter-view.ts), is pinged as soon as its time runs, so it never misses hidden
+ * work. In an idle shard a proposer obeys one ping in n idle intervals, so that pings can at most
+ * double the empty blocks.
  *
  * Only a member that could propose answers, so the others do not wait for one that is catching up.
  * The new holder of a seat begins as silent, and a member whose connection closes is silent at
@@ -37,6 +42,10 @@ const OVERDUE = { delays: 1, votingTimes: 1.5 }
  * time. The longer one counts.
  */
 const ANSWER = { delays: 2, votingTimes: 3 }
+/** The wait for a distant member's answer, as a multiple of its measured round trip. */
+const ANSWER_ROUND_TRIPS = 1.5
+/** The longest wait that a member's round trip earns it, in network delays. */
+const ANSWER_DELAYS_MAX = 8
 /** The number of upcoming proposers that are pinged before our SKIP, but at most f. */
 const PROPOSERS_PINGED = 2
 
@@ -56,9 +65,10 @@ export function pingOrSkipLateProposer(replica: Replica): void {
 
 /** Answers a ping, unless we could not propose in the sender's view. */
 export function onPing(replica: Replica, from: number, view: number): null {
-  const { size, self } = replica.parameters
+  const { size, self, timing } = replica.parameters
   const isNear = view === replica.view || view === replica.view + 1
-  if (isNear && proposerOf(view, size) === self) replica.pacemaker.askForBlock(view)
+  if (isNear && proposerOf(view, size) === self)
+    replica.pacemaker.askForBlock(view, replica.nowMs, size * timing.idleBlockIntervalMs)
   if (isCaughtUp(replica) && view - replica.view <= size)
     replica.send([from], 'consensus', { kind: 'pong' })
   if (replica.view - view <= size) markMemberHeard(replica, from)
@@ -75,8 +85,7 @@ function skipIfSilent(replica: Replica, proposer: number): void {
   const { detector, view, nowMs } = replica
   if (!detector.isSilent(proposer, nowMs) || replica.own.of(view)?.skip === true) return
   onViewDeadline(replica)
-  if (replica.own.of(view)?.skip === true)
-    replica.send([proposer], 'consensus', { kind: 'ping', view })
+  if (replica.own.of(view)?.skip === true) ping(replica, [proposer])
 }
 
 /** Whether we vote, and have the final blocks up to the last round of proposers. */
@@ -139,6 +148,18 @@ function lacksQuorum({ votes, view, detector, nowMs, parameters }: Replica): boo
   return parameters.size - skips.size - silent.length < parameters.quorum
 }
 
+/** The wait for a member's answer that its round trip earns it, in milliseconds; 0 if unknown. */
+function fitToRoundTrip({ detector, parameters }: Replica, seat: number): number {
+  const waitMs = Math.ceil(ANSWER_ROUND_TRIPS * (detector.roundTrips.of(seat) ?? 0))
+  return Math.min(waitMs, ANSWER_DELAYS_MAX * parameters.timing.networkDelayMs)
+}
+
+function ping(replica: Replica, seats: number[]): void {
+  const lostAfterMs = ANSWER_DELAYS_MAX * replica.parameters.timing.networkDelayMs
+  for (const seat of seats) replica.detector.roundTrips.onPingSent(seat, replica.nowMs, lostAfterMs)
+  replica.send(seats, 'consensus', { kind: 'ping', view: replica.view })
+}
+
 function sendPings(replica: Replica): void {
   const { detector, view, nowMs } = replica
   const { size, self, faultyMax } = replica.parameters
@@ -152,7 +173,8 @@ function sendPings(replica: Replica): void {
   )
   if (detector.rounds === 0) sendProposerCertificates(replica)
   const answerMs = Math.ceil(fitToLinks(replica, ANSWER))
-  for (const seat of seats) detector.expect(seat, nowMs + answerMs)
-  if (seats.length > 0) replica.send(seats, 'consensus', { kind: 'ping', view })
+  for (const seat of seats)
+    detector.expect(seat, nowMs + Math.max(answerMs, fitToRoundTrip(replica, seat)))
+  if (seats.length > 0) ping(replica, seats)
   detector.countRound(nowMs + answerMs * (isStalled ? 1 : 2 ** detector.rounds))
 }

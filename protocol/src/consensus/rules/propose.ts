@@ -30,7 +30,7 @@ import { ImportOrder, type Ordering } from '../state/ordering.ts'
 import { computeBlockOrderingState, wasLastTurnSkipped } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
 import { chooseDrawStep } from './draw.ts'
-import { computeProposalPauseMs } from './enter-view.ts'
+import { computeProposalPauseMs, isShardBusy } from './enter-view.ts'
 import { askForCertificates, findMissingSkipCertificates } from './fetch.ts'
 import { hasParcels, packParcels } from './receive-parcel.ts'
 import { findNextConfigurationProof } from './reconfigure.ts'
@@ -70,7 +70,8 @@ export function tryPropose(replica: Replica): void {
   const hasProof = ordering.epoch.kind === 'open' && findNextConfigurationProof(replica) !== null
   // Our lost bytes may be all that keeps us from ordering the work that voters wait for.
   const hasLoss = addLostBytes(replica, parent, draft.body).lostBytes !== undefined
-  const isAwaited = replica.pacemaker.isBlockAsked || isCommitInDoubt(replica, parent, ordering)
+  const isAwaited =
+    obeysPing(replica, parent, ordering) || isCommitInDoubt(replica, parent, ordering)
   const isNeeded = isPressed || hasProof || hasLoss || isAwaited
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
@@ -80,6 +81,13 @@ export function tryPropose(replica: Replica): void {
   // Nothing is ordered until the epoch has ended, so its end does not wait for the pace.
   if (replica.nowMs >= earliestMs || draft.body.mark?.kind === 'end') propose(replica, draft)
   else scheduleProposal(replica, earliestMs)
+}
+
+/** Whether a member's ping for this view's block makes us propose without work. */
+function obeysPing(replica: Replica, parent: BlockEntry, ordering: Ordering): boolean {
+  const request = replica.pacemaker.blockRequest
+  if (request === 'frequent') return isShardBusy(replica, parent.height + 1, ordering)
+  return request === 'rare'
 }
 
 /**

@@ -1,3 +1,5 @@
+import { RoundTrips } from './round-trips.ts'
+
 /** The failure detector's schedule of pings for one view, before its proposal or after it. */
 interface Watch {
   readonly view: number
@@ -10,6 +12,7 @@ interface Watch {
  * The members that owe us an answer to a ping, and the time of the next ping (../rules/ping.ts).
  */
 export class FailureDetector {
+  readonly roundTrips = new RoundTrips()
   /** By seat: the monotonic time from which a member counts as silent, unless we hear from it. */
   readonly #silentFromMs = new Map<number, number>()
   /**

@@ -1,3 +1,4 @@
+import { RateLimit } from './rate-limit.ts'
 import { RoundTimes } from './round-times.ts'
 
 /**
@@ -13,6 +14,8 @@ export class Pacemaker {
   #stretch = 1
   #announcedView = 0
   #askedView = 0
+  #rarelyAskedView = 0
+  readonly #rareRequests = new RateLimit()
 
   get view(): number {
     return this.#view
@@ -36,13 +39,16 @@ export class Pacemaker {
     return this.#stretch
   }
 
-  /** Whether a member has asked us for the block of the current view. */
-  get isBlockAsked(): boolean {
-    return this.#askedView === this.#view
+  /** Whether a member has asked us for the current view's block, and whether that is rare. */
+  get blockRequest(): 'none' | 'rare' | 'frequent' {
+    if (this.#rarelyAskedView === this.#view) return 'rare'
+    return this.#askedView === this.#view ? 'frequent' : 'none'
   }
 
-  askForBlock(view: number): void {
+  /** Records a member's request for a view's block. One request in `pauseMs` counts as rare. */
+  askForBlock(view: number, nowMs: number, pauseMs: number): void {
     this.#askedView = view
+    if (this.#rareRequests.take(nowMs, pauseMs)) this.#rarelyAskedView = view
   }
 
   /** Enters a view (R0). Views only rise. */

@@ -13,6 +13,7 @@ const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { withLastingLinks } = await import('../world/lasting-plan.ts')
 const { withTightBudgets } = await import('../world/tight-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
+const { drawSlowMemberPlan } = await import('../world/slow-member-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { SCENARIOS } = await import('../composer/scenarios.ts')
 const { reconfiguring } = await import('../reconfigure/reconfiguring-plans.ts')
@@ -54,6 +55,7 @@ async function inTestnets(seed: number): Promise<Violation | null> {
   if (mutant.move) return runScript(seed, MOVE_SCENARIOS[mutant.move]).violation
   if (mutant.scenario) return createWorld(SCENARIOS[mutant.scenario](seed)).run().violation
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
+  if (mutant.hasSlowMember) return createWorld(drawSlowMemberPlan(seed)).run().violation
   if (mutant.drawing)
     return createWorld(reconfiguring(drawWorldPlan(seed, mutant.drawing), 1_000)).run().violation
   const plan = drawWorldPlan(seed, mutant.changes)

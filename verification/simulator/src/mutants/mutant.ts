@@ -57,6 +57,8 @@ export interface Mutant {
   readonly drawing?: PlanChanges
   /** Or in the drawn worlds that have an RPC node. */
   readonly hasRpcNode?: boolean
+  /** Or in the worlds with a slow member. */
+  readonly hasSlowMember?: boolean
   /** The worlds of `reshard` or `changes` have Ethereum chains, with these settings. */
   readonly evm?: Partial<EvmParameters>
   /** Takes hundreds of seeds, so `--quick` leaves it out. */

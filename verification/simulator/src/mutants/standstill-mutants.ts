@@ -15,6 +15,11 @@ export const STANDSTILL_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'timeouts that allow a slow member three network delays',
+    hasSlowMember: true,
+    edits: { 'patient-with-distant': ['return nearMs', 'return Math.max(nearMs, 1.5 * boundMs)'] },
+  },
+  {
     name: 'no capacity for a check ends the process',
     edits: {
       'unchecked-is-defect':

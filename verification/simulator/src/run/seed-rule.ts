@@ -3,6 +3,7 @@ import { drawDyingWorld, drawReconfiguringWorld } from '../reconfigure/reconfigu
 import { drawReshardingWorld } from '../reshard/generation-plans.ts'
 import { drawRpcNodeWorld } from '../rpc-node/rpc-plans.ts'
 import { withLastingLinks } from '../world/lasting-plan.ts'
+import { drawSlowMemberPlan } from '../world/slow-member-plan.ts'
 import { withTightBudgets } from '../world/tight-plan.ts'
 import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
 
@@ -15,6 +16,9 @@ const RESHARD_FIRST = 7
 /** In these f members of every shard die, and keys are replaced. */
 const DYING_ONE_IN = 30
 const DYING_FIRST = 26
+/** In these an honest member is slow. */
+const SLOW_MEMBER_ONE_IN = 60
+const SLOW_MEMBER_FIRST = 43
 /** The seeds above this one reconfigure. */
 const RECONFIGURE_BASE = 4_000_000_000
 /** This plus a seed is the world of that seed with contracts. Each period above divides it. */
@@ -70,6 +74,7 @@ export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {
     return withLastingLinks({ ...drawReconfiguringWorld(seed), ...changes })
   if (seed % DYING_ONE_IN === DYING_FIRST)
     return withLastingLinks({ ...drawDyingWorld(seed), ...changes })
+  if (seed % SLOW_MEMBER_ONE_IN === SLOW_MEMBER_FIRST) return drawSlowMemberPlan(seed)
   if (!isReshardSeed(seed)) return withTightBudgets(withLastingLinks(drawWorldPlan(seed, changes)))
   return withLastingLinks({ ...drawReshardingWorld(seed), ...changes })
 }

@@ -86,6 +86,8 @@ export interface WorldPlan {
   readonly faultPhaseMs: number
   /** Shards 0 and 1 cannot reach each other for this long from the start. */
   readonly relayOutageMs?: number
+  /** The world begins by comparing its rate of blocks with that beside a member this far away. */
+  readonly slowMemberDelayMs?: number
   /** Heights that each shard of a liveness run reaches. */
   readonly targetHeight: number
   /** Real BLS and ed25519 in place of the stand-ins. */

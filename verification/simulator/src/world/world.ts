@@ -28,6 +28,7 @@ import { Trace } from '@shardnet/large-scale/parts'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { BlockGaps } from '../checkers/block-gaps.ts'
+import { measureBesideSlowMember } from '../checkers/block-rate.ts'
 import { demandFullBudgets } from '../checkers/budgets.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
@@ -152,6 +153,10 @@ export class World {
     const { plan } = this
     const runUntil = this.#runUntil.bind(this)
     const injector = this.start()
+    if (plan.slowMemberDelayMs !== undefined) {
+      const problem = measureBesideSlowMember(this, plan.slowMemberDelayMs, runUntil)
+      if (problem !== null) this.#verdict.report('I39 rate of blocks', problem)
+    }
     this.#runUntil(plan.faultPhaseMs, isFaultPhaseOver)
     injector.stop()
     if (plan.kind === 'liveness') {
