@@ -107,7 +107,7 @@ test('a member that also holds its pongs gets four network delays and a few usua
 })
 
 test('an honest member on links slower than the network delay leaves most of the blocks', () => {
-  for (const delayMs of [110, 130, 250]) {
+  for (const delayMs of [110, 130, 200, 250]) {
     const shard = new BusyShard(4)
     shard.links = distant(1, delayMs)
     const share = shard.measureKeptShare()
@@ -158,25 +158,41 @@ test('a member within the network delay keeps its turns although its predecessor
 test('a member that was slow to answer is found silent within eight network delays', () => {
   const shard = new BusyShard(4)
   const { replica } = shard.cluster.machine(WITNESS)
-  replica.detector.roundTrips.onPingSent(1, replica.nowMs - 60_000, Infinity)
+  replica.detector.roundTrips.onPingSent(1, replica.nowMs - 60_000)
   replica.detector.roundTrips.onPong(1, replica.nowMs)
   shard.links = distant(1, null)
   shard.load(10 * DELAY_MS)
   assert(replica.detector.isSilent(1, replica.nowMs))
 })
 
-test('a round trip is timed only by a pong that leaves no ping unanswered', () => {
+test('a round trip is exact only by a pong that leaves no ping unanswered', () => {
   const trips = new RoundTrips()
+  const read = () => [trips.exactMsOf(1), trips.atMostMsOf(1)]
   trips.onPong(1, 0)
-  for (const atMs of [100, 200]) trips.onPingSent(1, atMs, 800)
+  for (const atMs of [100, 200]) trips.onPingSent(1, atMs)
   trips.onPong(1, 400)
-  assert.equal(trips.of(1), null)
-  trips.onPong(1, 500)
-  assert.equal(trips.of(1), 300)
+  assert.deepEqual(read(), [null, 300])
+  trips.onPong(1, 490)
+  assert.deepEqual(read(), [290, 290])
   // The first of these is lost.
-  for (const atMs of [1_000, 2_000]) trips.onPingSent(1, atMs, 800)
-  trips.onPong(1, 2_050)
-  assert.equal(trips.of(1), 50)
+  for (const atMs of [1_000, 1_500]) trips.onPingSent(1, atMs)
+  trips.onPong(1, 1_550)
+  assert.deepEqual(read(), [290, 550])
+})
+
+test('a member within the network delay has its turns back after pings to it were lost', () => {
+  for (const size of [4, 7]) {
+    const shard = new BusyShard(size)
+    shard.links = distant(1, 80)
+    shard.load(2_000)
+    shard.links = distant(1, null)
+    shard.load(1_000)
+    shard.links = distant(1, 80)
+    shard.load(8_000)
+    const lost = shard.countLostTurns(1)
+    shard.load(3_000)
+    assert.equal(shard.countLostTurns(1), lost)
+  }
 })
 
 test('the pings of a member at most double the log of an idle shard', () => {

@@ -169,7 +169,7 @@ function computeSuspectedTurnMs({ proposerStats, detector, view, parameters }: R
   const usualMs = proposerStats.usualMs ?? Infinity
   const nearMs = Math.max(USUAL_TURNS * usualMs, VOTING_TIMES * (proposerStats.votingMs ?? 0))
   const boundMs = 2 * parameters.timing.networkDelayMs
-  const roundTripMs = detector.roundTrips.of(proposerOf(view, parameters.size)) ?? boundMs
+  const roundTripMs = detector.roundTrips.atMostMsOf(proposerOf(view, parameters.size)) ?? boundMs
   // mutant: patient-with-distant
   if (roundTripMs > boundMs) return nearMs
   return Math.max(nearMs, HIDDEN_WORK.roundTrips * roundTripMs + HIDDEN_WORK.usualTurns * usualMs)

@@ -150,14 +150,34 @@ function lacksQuorum({ votes, view, detector, nowMs, parameters }: Replica): boo
 
 /** The wait for a member's answer that its round trip earns it, in milliseconds; 0 if unknown. */
 function fitToRoundTrip({ detector, parameters }: Replica, seat: number): number {
-  const waitMs = Math.ceil(ANSWER_ROUND_TRIPS * (detector.roundTrips.of(seat) ?? 0))
+  const waitMs = Math.ceil(ANSWER_ROUND_TRIPS * (detector.roundTrips.exactMsOf(seat) ?? 0))
   return Math.min(waitMs, ANSWER_DELAYS_MAX * parameters.timing.networkDelayMs)
 }
 
 function ping(replica: Replica, seats: number[]): void {
-  const lostAfterMs = ANSWER_DELAYS_MAX * replica.parameters.timing.networkDelayMs
-  for (const seat of seats) replica.detector.roundTrips.onPingSent(seat, replica.nowMs, lostAfterMs)
+  for (const seat of seats) {
+    forgetLostPings(replica, seat)
+    replica.detector.roundTrips.onPingSent(seat, replica.nowMs)
+  }
   replica.send(seats, 'consensus', { kind: 'ping', view: replica.view })
+}
+
+function forgetLostPings({ detector, nowMs, parameters }: Replica, seat: number): void {
+  const longestMs = ANSWER_DELAYS_MAX * parameters.timing.networkDelayMs
+  detector.roundTrips.forgetBefore(seat, nowMs - longestMs)
+}
+
+/**
+ * Whether a view's proposer is skipped as too distant, and still owes a pong. It gets one ping at a
+ * time, since only that tells a long round trip from a lost ping.
+ */
+function isBeingTimed(replica: Replica, view: number): boolean {
+  const { detector, proposerStats, parameters } = replica
+  const seat = proposerOf(view, parameters.size)
+  if (!proposerStats.isSuspected(view, Infinity)) return false
+  if ((detector.roundTrips.atMostMsOf(seat) ?? 0) <= 2 * parameters.timing.networkDelayMs) return false
+  forgetLostPings(replica, seat)
+  return detector.roundTrips.owesPong(seat)
 }
 
 function sendPings(replica: Replica): void {
@@ -168,9 +188,12 @@ function sendPings(replica: Replica): void {
     ? Math.min(size, ALL_TO_ALL_SIZE_MAX)
     : Math.min(faultyMax, PROPOSERS_PINGED)
   const skips = replica.votes.of(view, 'skip')
-  const seats = Array.from({ length: turns }, (_, turn) => proposerOf(view + turn, size)).filter(
-    (seat) => seat !== self && !(isStalled && skips.has(seat)),
-  )
+  const isLeftOut = (at: number) =>
+    isStalled ? skips.has(proposerOf(at, size)) : isBeingTimed(replica, at)
+  const seats = Array.from({ length: turns }, (_, turn) => view + turn)
+    .filter((at) => !isLeftOut(at))
+    .map((at) => proposerOf(at, size))
+    .filter((seat) => seat !== self)
   if (detector.rounds === 0) sendProposerCertificates(replica)
   const answerMs = Math.ceil(fitToLinks(replica, ANSWER))
   for (const seat of seats)
