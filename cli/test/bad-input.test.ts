@@ -37,7 +37,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['load --json bad.yaml/x --target 127.0.0.1:1', [/--json: expected a file that can be written/]],
   ['start --out bad.yaml', [/--out: expected a folder that can be written, got "bad.yaml"/]],
   ['start --replay nowhere.csv', [/--replay: expected a readable file/]],
-  ['start --replay empty.csv', [/empty.csv: expected a transfer .*got none in 0 rows/]],
+  ['start --replay empty.csv', [/empty.csv: expected a transfer .*got no rows/]],
   [
     'start --replay bad.csv --shards 0',
     [/bad.csv:3: column 3 \(to\): expected an address/, /bad.csv:4: column 1 /, /--shards/],

@@ -161,6 +161,35 @@ test('parts may be in gzip, lack their header, or be joined with it', () => {
     assert.partialDeepStrictEqual(replayOf(parts).facts, { rowsRead: 4, transfers: 2, accounts: 2 })
 })
 
+test('a trace means the same however a spreadsheet or a shell saves it', () => {
+  const text = `from,to,note,value\n${A},${B},x,1\n${B},${C},y,0\n${C},${A},z,1\n`
+  const expected = replayOf([text])
+  for (const variant of [
+    ...[';', '\t', '|', ', '].map((separator) => text.replaceAll(',', separator)),
+    ...['\r', '\r\n', '\n,,,\n'].map((end) => text.replaceAll('\n', end)),
+    `Transfers of May, by block\n,,,\n${text}`,
+    text.replace('x,', '"two\nlines",').replace('y,', 'a;b\tc,'),
+    Buffer.from(`\u{feff}${text}`, 'utf16le'),
+    gzipSync(Buffer.from(`\u{feff}${text}`, 'utf16le').swap16()),
+    Buffer.from(text.replace('x,', 'café,'), 'latin1'),
+  ])
+    assert.deepEqual(replayOf([variant]), expected, String(variant))
+})
+
+test('a file in gzip is unpacked no further than it is read', () => {
+  const member = gzipSync(`from,to\n${'a,b\n'.repeat(20_000)}`)
+  const damaged = Buffer.concat([member, member, member.subarray(0, 30)])
+  assert.partialDeepStrictEqual(replayOf([damaged]).facts, { transfers: 10, rowsRead: 11 })
+  assert.throws(() => replayOf([damaged], { rows: 50_000 }), /a whole gzip file/)
+})
+
+test('gzip members are all read, wherever the chunks end', () => {
+  const workload = WorkloadSpec.parse({ profile: 'replay', files: ['a.gz'], rows: 9 })
+  const members = ['from,to\na,b\n', 'b,c\n', 'c,a\n'].map((text) => gzipSync(text))
+  const load = resolvePlannedLoad({ workload, arrivals: ArrivalsSpec.parse({}) }, () => members)
+  assert.equal(load.workload.replay?.facts?.transfers, 3)
+})
+
 test('contracts are skipped however a table spells yes and no', () => {
   const rows = ['1', '1.0', 'true', 'True', '0', '0.0', 'False', ''].map((cell) => `a,b,${cell}\n`)
   const { facts } = replayOf([`from,to,toIsContract\n${rows.join('')}`])
@@ -229,12 +258,17 @@ test('errors name the file, the line and the column', () => {
     [['from,to,input\na,b\n'], /^0.csv:2: column 3 \(input\).* a line that ends before it$/],
     [[`0x1,0,0x7,7,0,${A},${B},1,21000,1,0x\n`], /^0.csv:1: expected a CSV header/],
     [['from,to,status\na,b,pending\n'], /^0.csv:2: column 3 \(status\): expected 1, true or/],
-    [['from;to\na;b\n'], /^0.csv:1: expected commas/],
+    [[`${A},${B}\nfrom,to\n${A},${C}\n`], /^0.csv:1: expected a CSV header/],
+    [['Title\n\nfrom;to\na;b\nx;b\n'], /^0.csv:5: column 1 \(from\)/],
+    [[gzipSync('from,to\na,b\n').fill(0, 22, 26)], /^0.csv: expected a whole gzip file/],
     [['{"from": "a", "to": "b"}\n'], /^0.csv: expected CSV, got JSON$/],
     [['PAR1'], /^0.csv: .* got a Parquet file$/],
     [[gzipSync('from,to\na,b\n').subarray(0, -6)], /^0.csv: expected a whole gzip file/],
     [['from,to\n"a,b\n'], /^0.csv:2: expected quotes around whole cells/],
-    [['from,to\na,None\n'], /^0.csv: expected a transfer .* none in 1 rows$/],
+    [
+      ['from,to\na,None\n'],
+      /^0.csv: expected a transfer .* only 1 without payer or payee of 1 rows read$/,
+    ],
     [[`from,to\n${'x,b\n'.repeat(50)}`], /^(?:.*\n){9}0.csv:11: .*$/],
   ] as const)
     assert.throws(() => planned(texts), { name: 'WorkloadError', message })

@@ -13,9 +13,9 @@ import {
   buildJsonSchema,
   suggestSimilarNames,
   formatSetFlag,
+  parseYamlValue,
 } from '@shardnet/operator/api'
 import type { Problem } from '@shardnet/node/config'
-import { parse as parseYaml } from 'yaml'
 import { formatFlagProblem, InputError } from '../process/input-error.ts'
 import { readFileArgument } from './typed-file.ts'
 
@@ -137,14 +137,25 @@ export function parseSettings(
       return []
     }
     try {
-      const given = text.startsWith('@') ? readFileArgument(text.slice(1), label).trimEnd() : text
-      return { label, field, value: text === '' ? undefined : parseFieldValue(given, field.schema) }
+      return { label, field, value: parseSetValue(label, text, field.schema) }
     } catch (error) {
       if (!(error instanceof InputError)) throw error
       problems.push(...error.lines)
       return []
     }
   })
+}
+
+/** Parses the text after `=`, or the file that it names after `@`; undefined if it is empty. */
+function parseSetValue(label: string, text: string, schema: Schema): unknown {
+  if (text === '') return undefined
+  const file = text.startsWith('@') ? text.slice(1) : null
+  const given = file === null ? text : readFileArgument(file, label).trimEnd()
+  if (!isGroup(schema)) return parseFieldValue(given, schema)
+  const parsed = parseYamlValue(given)
+  if ('value' in parsed) return parsed.value
+  const place = file === null ? label : `${label}: ${file}:${parsed.line}`
+  throw new InputError([formatFlagProblem(place, parsed.expected, parsed.got)])
 }
 
 function describeExpectedField(path: string | undefined, kinds: readonly Kind[]): string {
@@ -157,19 +168,11 @@ function describeExpectedField(path: string | undefined, kinds: readonly Kind[])
 }
 
 /**
- * Parses text by a field's type: a group is YAML, and a list of values has commas. Text that does
+ * Parses text by the type of a field that is no group. A list of values has commas. Text that does
  * not parse stays a string, so that validation reports what it expected.
  */
 export function parseFieldValue(text: string, schema: Schema): unknown {
   const { items, anyOf = [schema] } = schema
-  if (isGroup(schema)) {
-    try {
-      // An alias could make a value contain itself.
-      return parseYaml(text, { logLevel: 'error', maxAliasCount: 0 })
-    } catch {
-      return text
-    }
-  }
   if (items !== undefined) return text.split(',').map((each) => parseFieldValue(each.trim(), items))
   const types = new Set(anyOf.map(({ type }) => type))
   if (types.has('integer') && /^-?\d{1,15}$/.test(text)) return Number(text)

@@ -1,5 +1,6 @@
 /** Reads and writes a FILE argument, which is a path, or `-` for a standard stream. */
 
+import { createTextDecoder } from '@shardnet/load-generator/schema'
 import { systemCodeOf } from '@shardnet/node/config'
 import { constants } from 'node:buffer'
 import {
@@ -31,15 +32,27 @@ const pipeCache = new Map<string, Buffer>()
 /**
  * Reads a FILE as text.
  * @param name is the flag or argument that an error names.
- * @throws {InputError} when it cannot be read, or is compressed.
+ * @throws {InputError} when it cannot be read, is compressed, or is not in UTF-8 or UTF-16.
  */
 export function readFileArgument(file: string, name = 'FILE'): string {
-  return new TextDecoder().decode(readLimited(file, name, constants.MAX_STRING_LENGTH, false))
+  return readText(file, name, false)
 }
 
 /** Reads a FILE with a list of transactions as text, and decompresses it if it is in gzip. */
 export function readTransactionsFile(file: string, name: string): string {
-  return new TextDecoder().decode(readLimited(file, name, constants.MAX_STRING_LENGTH, true))
+  return readText(file, name, true)
+}
+
+function readText(file: string, name: string, mayBeGzip: boolean): string {
+  const bytes = readLimited(file, name, constants.MAX_STRING_LENGTH, mayBeGzip)
+  try {
+    return createTextDecoder(bytes, true).decode(bytes)
+  } catch (error) {
+    if (systemCodeOf(error) !== 'ERR_ENCODING_INVALID_ENCODED_DATA') throw error
+    const [before = ''] = createTextDecoder(bytes).decode(bytes).split('\uFFFD', 1)
+    const got = `another encoding in ${file}:${before.split('\n').length}`
+    throw new InputError([formatFlagProblem(name, 'a file that is saved as UTF-8', got)])
+  }
 }
 
 /** Reads a FILE as bytes, such as a snapshot, and decompresses it if it is in gzip. */

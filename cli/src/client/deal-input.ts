@@ -1,5 +1,5 @@
 import { parseWithSchema } from '@shardnet/node/config'
-import { parse as parseYaml } from 'yaml'
+import { parseYamlValue } from '@shardnet/operator/api'
 import { z } from 'zod'
 import { formatFlagProblem, InputError } from '../process/input-error.ts'
 import { parseAccount } from '../arguments/typed-account.ts'
@@ -72,18 +72,9 @@ function parseDealFlags(typed: DealFlags, problems: string[]): DealFile {
 }
 
 function loadDeal(file: string): DealFile {
-  const text = readFileArgument(file, '--file')
-  let document: unknown
-  try {
-    document = parseYaml(text, { logLevel: 'error' })
-  } catch (error) {
-    // Not only YAMLParseError: an alias without an anchor is a ReferenceError.
-    const [reason = ''] = String(error instanceof Error ? error.message : error).split('\n')
-    throw new InputError([
-      formatFlagProblem(file, 'YAML or JSON', `text that is neither (${reason})`),
-    ])
-  }
-  return parseWithSchema(file, DealFile, document)
+  const parsed = parseYamlValue(readFileArgument(file, '--file'))
+  if ('value' in parsed) return parseWithSchema(file, DealFile, parsed.value)
+  throw new InputError([formatFlagProblem(`${file}:${parsed.line}`, parsed.expected, parsed.got)])
 }
 
 function labelDealField(typed: DealFlags, path: string): string {

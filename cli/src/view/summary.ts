@@ -66,7 +66,12 @@ export function formatResultSummary(result: LoadResult, stream: NodeJS.WriteStre
     ...(hasFigures ? buildCaveatRows(result) : []),
     ...listWorkloadRows(result),
     ...(reconfigured === null ? [] : [['Reconfigured', reconfigured]]),
-    ...(result.regions ? [['Regions', describeRegions(result.regions)]] : []),
+    ...(result.regions
+      ? buildTitledRows('Regions', [
+          describeRegions(result.regions),
+          `round trips from ${result.regions.source}`,
+        ])
+      : []),
     ...(result.simulated
       ? buildTitledRows('Machines', describeSimulatedUsage(result.simulated))
       : []),

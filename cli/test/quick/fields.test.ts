@@ -87,7 +87,7 @@ test('a bad setting is refused with its field and what was expected', () => {
     ['batchAge=1', /--set: expected a field .* such as protocol.batchAgeMs, .*got "batchAge"/],
     ['constructor=1', /--set: expected a field/],
     ['protocol.batchAgeMs=soon', / protocol.batchAgeMs: expected a number, got "soon"$/],
-    ['genesis={', / genesis: expected a group of fields, got "\{"$/],
+    ['genesis={', / genesis: expected YAML, got Flow map must end with a \}$/],
     ['faults[1].action=kill', /spec.faults\[0\]: expected a group of fields, got nothing/],
     ['genesis.seed=@nowhere', / genesis.seed: expected a readable file/],
   ] as const)
@@ -119,7 +119,10 @@ test('removing the search, or a field of none, leaves --rate to the schedule', (
 })
 
 test('a value that contains itself is refused like any other', () => {
-  assert.throws(() => read(['affinity=&a {nodeAffinity: *a}']), /affinity: expected a group/)
+  assert.throws(
+    () => read(['affinity=&a {nodeAffinity: *a}']),
+    /affinity: .* an alias inside its own anchor/,
+  )
 })
 
 test('a setting that cannot take effect is refused once', () => {

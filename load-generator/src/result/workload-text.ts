@@ -77,7 +77,10 @@ export function listWorkloadFileRows({
 }
 
 /** Describes how many rows a replay skipped as not being plain transfers, by reason. */
-export function describeSkippedRows({ skipped, rowsRead }: ReplayFacts): string {
+export function describeSkippedRows({
+  skipped,
+  rowsRead,
+}: Pick<ReplayFacts, 'skipped' | 'rowsRead'>): string {
   const reasons = Object.entries({
     'without payer or payee': skipped.noAddress,
     'contract calls': skipped.contractCall,

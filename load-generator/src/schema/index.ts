@@ -99,7 +99,8 @@ export {
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
 export { limitSearchToTrace } from '../search/search.ts'
-export { splitCsvLine } from '../workload/replay/csv-rows.ts'
+export { findTableStart, readTableRows, TableError, type TableRow } from '../common/table.ts'
+export { createTextDecoder } from '../common/text.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
 export { PACKED_LOAD_KEY, packWorkloadFiles } from '../workload/packed-load.ts'
 export { countAccountsNeeded } from '../workload/profiles/replay.ts'

@@ -24,7 +24,7 @@ import type { Placement, PlacementContext, PlacementRules } from './api/own-prof
 import type { PlacedAccounts, PlacedTransfers } from './api/profile.ts'
 import { requireSynchronous, evaluateUserModule, runUserCode } from './profiles/module.ts'
 import { hashAddress, type Transfers } from './replay/read-replay.ts'
-import type { OpenFile } from './replay/unpacked.ts'
+import { type OpenFile, readWholeText } from './replay/unpacked.ts'
 
 /**
  * The base time limit for running an account placement, which grows by a second for each thousand
@@ -65,7 +65,7 @@ export interface PlacementTask extends Pick<PlacementContext, 'shards' | 'option
 
 /** Reads the code of a built-in placement, or of a user's file. */
 export function readPlacement(file: string, open: OpenFile): PlacementCode {
-  if (isPlacementFile(file)) return { file, text: Buffer.concat([...open(file)]).toString() }
+  if (isPlacementFile(file)) return { file, text: readWholeText(file, open) }
   if (file === 'hash') return { file, text: 'export default () => ({})' }
   const example =
     file === 'clpa'

@@ -22,7 +22,7 @@ import { findReplayProblems, REPLAY_ROWS_MAX } from './profiles/replay.ts'
 import { resolveFieldSettings } from './profiles/simple-sources.ts'
 import { drawSyntheticTrace, syntheticEthereum } from './profiles/synthetic-ethereum.ts'
 import { createReplay, findReplayEndIndex, readTrace, type Trace } from './replay/read-replay.ts'
-import { type OpenFile, readDecompressed } from './replay/unpacked.ts'
+import { type OpenFile, readWholeText } from './replay/unpacked.ts'
 import {
   isEvmWorkload,
   usesCells,
@@ -72,10 +72,9 @@ const SYNTHETIC_SEARCH = { transfers: 600_000, seconds: 60 }
  */
 export function resolvePlannedLoad(
   spec: LoadSpec,
-  openRaw: OpenFile,
+  open: OpenFile,
   options: PlanOptions = {},
 ): PlannedLoad {
-  const open: OpenFile = (file) => readDecompressed(file, openRaw)
   const workload = resolveWorkload(spec.workload)
   const arrivals = resolveArrivals(spec.arrivals)
   if (spec.search) refusePhases(workload)
@@ -84,7 +83,7 @@ export function resolvePlannedLoad(
     return { workload: { ...workload, module }, arrivals }
   }
   if (workload.profile === 'signed') {
-    const signed = Buffer.concat([...open(workload.file ?? '')]).toString()
+    const signed = readWholeText(workload.file ?? '', open)
     return { workload: { ...workload, signed }, arrivals }
   }
   const code = workload.accountPlacement ? readPlacement(workload.accountPlacement, open) : null

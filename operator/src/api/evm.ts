@@ -44,10 +44,10 @@ const WORD = 'up to 64 hexadecimal digits, in quotes'
 
 // These fields have no patterns. Each would become a CEL rule inside a map, whose estimated cost
 // an API server refuses, so `readAlloc` checks them instead.
-const amount = (what: string) =>
-  z.union([z.string().max(78), z.int({ abort: true })], {
-    error: `${what} in quotes, as decimal digits or after 0x`,
-  })
+const amount = (what: string) => {
+  const error = `${what} in quotes, as decimal digits or after 0x`
+  return z.union([z.string().max(78), z.int({ abort: true, error })], { error })
+}
 
 const AllocAccount = z.strictObject({
   balance: amount('wei').optional().describe('Wei, below 2^120: decimal, or hexadecimal after 0x.'),

@@ -5,6 +5,7 @@ export { API_VERSION } from './schema/field.ts'
 export { Fault, FaultPlan } from './fault.ts'
 export { formatFault } from './fault-text.ts'
 export { buildJsonSchema } from './json-schema.ts'
+export { parseYamlValue } from './read-yaml.ts'
 export { kubectlTags } from './schema/kubectl-yaml.ts'
 export { LoadTest } from './load-test.ts'
 export {

@@ -4,11 +4,9 @@ import {
   isNode,
   isScalar,
   isSeq,
-  LineCounter,
-  parseAllDocuments,
+  type LineCounter,
   type Document as YamlDocument,
 } from 'yaml'
-import { errorMessage } from '../common/error-message.ts'
 import { isObject } from '../common/is-object.ts'
 import {
   checkDocument,
@@ -18,7 +16,7 @@ import {
   isKind,
 } from './document.ts'
 import type { KeptTestnet } from './kept-defaults.ts'
-import { kubectlTags, findLateMergeKeys } from './schema/kubectl-yaml.ts'
+import { readYaml } from './read-yaml.ts'
 import { valueAt } from './schema/problem.ts'
 
 /** A validation problem with its file and line. For a missing field, the line is its parent's. */
@@ -60,9 +58,6 @@ export type FindKeptTestnet = (name: string) => KeptTestnet | null
 
 const FILE_CHARACTERS_MAX = 1_000_000
 
-/** YAML options that read scalars as kubectl does. */
-const YAML = { schema: 'failsafe', customTags: kubectlTags, prettyErrors: false } as const
-
 /**
  * Parses and validates a YAML file as kubectl reads it: empty documents are skipped, a `List` is
  * flattened, and `status` and server-set metadata are dropped.
@@ -80,13 +75,11 @@ export function parseDocuments(
     const expected = `a file of at most ${FILE_CHARACTERS_MAX} characters`
     throw new DocumentError([{ ...file, expected, got: String(text.length) }])
   }
-  const lines = new LineCounter()
-  const documents = parseAllDocuments(text, { ...YAML, lineCounter: lines })
+  const { documents, lines } = readYaml(text)
   const parsed: Sourced[] = []
   const problems: DocumentProblem[] = []
-  for (const yaml of 'empty' in documents ? [] : documents) {
-    const syntax = findSyntaxProblems(yaml, lines).map((problem) => ({ ...file, ...problem }))
-    problems.push(...syntax)
+  for (const { yaml, syntax } of documents) {
+    problems.push(...syntax.map((problem) => ({ ...file, ...problem })))
     for (const object of syntax.length > 0 ? [] : listObjects(yaml)) {
       const result = parseObject(yaml, object, { source, lines, findKept })
       if ('document' in result) parsed.push(result)
@@ -98,33 +91,6 @@ export function parseDocuments(
     problems.push({ ...file, expected: 'at least one document', got: 'an empty file' })
   if (problems.length > 0) throw new DocumentError(problems)
   return parsed
-}
-
-type SyntaxProblem = Pick<DocumentProblem, 'line' | 'expected' | 'got'>
-
-function findSyntaxProblems(
-  yaml: YamlDocument.Parsed,
-  lines: LineCounter,
-): readonly SyntaxProblem[] {
-  const at = (offset = 0) => lines.linePos(offset).line
-  if (yaml.errors.length > 0) {
-    return yaml.errors.map(({ pos, message }) => {
-      return { line: at(pos[0]), expected: 'YAML', got: message }
-    })
-  }
-  const late = findLateMergeKeys(yaml).map(({ range }) => ({
-    line: at(range?.[0]),
-    expected: '`<<` as the first field of its group: below others, kubectl overwrites them',
-    got: '`<<` below another field',
-  }))
-  if (late.length > 0) return late
-  try {
-    yaml.toJS()
-    return []
-  } catch (error) {
-    // `toJS` throws for an unknown alias, and for more aliases than its `maxAliasCount` of 100.
-    return [{ line: at(yaml.range[0]), expected: 'YAML', got: errorMessage(error) }]
-  }
 }
 
 /** An object of a YAML document, with its path in that document. */

@@ -41,12 +41,13 @@ export function resolveRegions(placement: Spec['placement']): Regions | undefine
     const found = 'names' in table ? table.between(a, b) : undefined
     return must(found ?? (a === b ? INSIDE_MS : undefined), 'a checked table has every pair')
   }
-  const doubled = 'names' in table && table.isDoubled ? ', doubled from one-way delays' : ''
+  const reading = 'names' in table ? table.reading : undefined
   return {
     names,
     by: spread === 'Shards' ? 'shard' : 'validator',
     roundTripsMs: names.map((a) => names.map((b) => between(a, b))),
-    source: roundTrips === undefined ? CLOUD_ROUND_TRIPS_SOURCE : `placement.roundTrips${doubled}`,
+    source:
+      reading === undefined ? CLOUD_ROUND_TRIPS_SOURCE : `placement.roundTrips, read as ${reading}`,
   }
 }
 

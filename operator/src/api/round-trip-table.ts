@@ -1,18 +1,24 @@
 /**
  * Reads measured round trips in the shapes in which they are published: a list of pairs, a matrix,
- * cloudping's JSON, and Fantoch's summaries of `ping`. Each shape becomes a list of measurements.
- * The round trip of a pair is the mean of its two directions, or the one that was measured.
+ * and cloudping's JSON. Each shape becomes a list of measurements. The round trip of a pair is the
+ * mean of its two directions, or the one that was measured.
  */
-import { splitCsvLine } from '@shardnet/load-generator/schema'
+import {
+  findTableStart,
+  readTableRows,
+  TableError,
+  type TableRow as Row,
+} from '@shardnet/load-generator/schema'
 import type { Problem } from '@shardnet/node/config'
 import { isObject } from '../common/is-object.ts'
+import { parseYamlValue } from './read-yaml.ts'
 import { REGION_NAME } from './schema/field.ts'
 
 /** Round trips between pairs of regions, the same in both directions. */
 export interface RoundTripTable {
   readonly names: readonly string[]
-  /** Whether the file of round trips between regions had one-way delays, which were doubled. */
-  readonly isDoubled?: boolean
+  /** How a user's file was understood, such as `a matrix of round trips`. */
+  readonly reading?: string
   /** The round trip between two regions in milliseconds; undefined if the table lacks the pair. */
   between(a: string, b: string): number | undefined
 }
@@ -29,12 +35,13 @@ interface Measurement {
   readonly from: Cell
   readonly to: Cell
   readonly ms: Cell
-  readonly isOneWay?: boolean
 }
 
-interface Row {
-  readonly line: number
-  readonly cells: readonly string[]
+/** The measurements of a file, and the words for the shape that it was read as. */
+interface Measurements {
+  readonly all: readonly Measurement[]
+  readonly shape: string
+  readonly isOneWay: boolean
 }
 
 const ROUND_TRIP_MS_MAX = 10_000
@@ -50,17 +57,11 @@ const COLUMNS = {
   to: /^(?:b|(?:to|destination|dest|dst)(?:region)?)$/,
   ms: /^(?:avg|(?:avg|mean|median)?(?:roundtrip|rtt|ping))(?:ms)?$/,
 }
-/**
- * Matches the header of a latency matrix with one-way delays, including CometBFT's
- * `aws-latencies.csv`, which does not say so.
- */
-const ONE_WAY = /^[^,]*one.?way|^From\/to,N_Virginia,/i
+const ONE_WAY = /one.?way/i
+/** The corner of CometBFT's `aws-latencies.csv`, which has one-way delays and does not say so. */
+const COMETBFT_CORNER = /^from\/to$/i
+const COMETBFT_REGION = /^N_Virginia$/i
 const OTHER_UNIT = /(?:^|[^a-zµμ])(?:[nuµμ]?s|(?:micro|nano)?sec(?:ond)?s?)(?![a-z])/i
-/**
- * Matches a line with a `ping` summary between two regions: `FILE:min/avg/max/mdev:REGION`, where
- * the file is named after the other region.
- */
-const PING_SUMMARY = /^(?:(?:.*\/)?([^/]+)\.dat:)?[\d.]+\/([\d.]+)\/[\d.]+\/[\d.]+:(.+)$/
 
 /**
  * Parses a file of round-trip times between regions. Returns the table, or its first problem with
@@ -68,63 +69,113 @@ const PING_SUMMARY = /^(?:(?:.*\/)?([^/]+)\.dat:)?[\d.]+\/([\d.]+)\/[\d.]+\/[\d.
  */
 export function parseRoundTrips(text: string): RoundTripTable | Refusal {
   const content = text.replace(/^\uFEFF/, '')
-  const measurements = readMeasurements(content)
+  const measurements = /^\s*\{/.test(content) ? readJson(content) : readTable(content)
   if ('expected' in measurements) return measurements
-  const isDoubled = measurements.some(({ isOneWay }) => isOneWay)
+  const { all, shape, isOneWay } = measurements
   const directions = new Map<string, number[]>()
   const names = new Set<string>()
-  for (const { from, to, ms } of measurements) {
+  for (const { from, to, ms } of all) {
     const a = toRegionName(from.text)
     const b = toRegionName(to.text)
     if (!REGION_NAME.pattern.test(a)) return refuse(from, REGION_NAME.expected)
     if (!REGION_NAME.pattern.test(b)) return refuse(to, REGION_NAME.expected)
     names.add(a).add(b)
     if (NOT_MEASURED.test(ms.text)) continue
-    const roundTripMs = Number.parseFloat(ms.text) * (isDoubled ? 2 : 1)
+    const roundTripMs = Number.parseFloat(ms.text) * (isOneWay ? 2 : 1)
     if (!MILLISECONDS.test(ms.text) || roundTripMs > ROUND_TRIP_MS_MAX)
-      return refuse(ms, `milliseconds from 0 to ${ROUND_TRIP_MS_MAX}`)
-    const samples = directions.get(`${a},${b}`) ?? []
+      return refuse(ms, `milliseconds from 0 to ${ROUND_TRIP_MS_MAX}, such as 71.5`)
+    const samples = directions.get(formatDirection(a, b)) ?? []
     samples.push(roundTripMs)
-    directions.set(`${a},${b}`, samples)
+    directions.set(formatDirection(a, b), samples)
   }
   if (directions.size === 0) return { expected: 'round trips in the table', got: 'none' }
   const between = (a: string, b: string) => {
-    const measured = [`${a},${b}`, `${b},${a}`].flatMap((key) => average(directions.get(key)) ?? [])
-    // Beside another figure, 0 stands for a direction that was not measured.
-    return average(measured.filter((ms) => ms > 0)) ?? average(measured)
+    const samples = [formatDirection(a, b), formatDirection(b, a)].map(
+      (key) => directions.get(key) ?? [],
+    )
+    // Beside another figure, 0 stands for a ping that was lost.
+    const means = samples.flatMap((one) => average(one.filter((ms) => ms > 0)) ?? [])
+    return average(means) ?? average(samples.flat())
   }
-  return { names: [...names], isDoubled, between }
+  const hasLost = [...directions].some(([key, samples]) => {
+    const [a = '', b = ''] = key.split(',')
+    return samples.includes(0) && between(a, b) !== 0
+  })
+  return {
+    names: [...names],
+    reading: hasLost ? `${shape}, with 0 as a lost ping` : shape,
+    between,
+  }
 }
 
-function readMeasurements(text: string): readonly Measurement[] | Refusal {
-  if (/^\s*\{/.test(text)) return readJson(text)
-  const lines = text.split('\n')
-  if (PING_SUMMARY.test(lines[0]?.trim() ?? '')) return readPingSummaries(lines)
-  const [header, ...rows] = lines
-    .map((line, index) => ({ line: index + 1, cells: splitLine(line) }))
-    // Markdown has a line of dashes below the header.
-    .filter(({ cells }) => !cells.every((cell) => /^:?-*:?$/.test(cell)))
+/** The key of a direction's figures. `North` and `north` are one region. */
+function formatDirection(from: string, to: string): string {
+  return `${from},${to}`.toLowerCase()
+}
+
+function readTable(text: string): Measurements | Refusal {
+  const start = findTableStart(text, ({ row, below, separator }) => {
+    const [header, ...rows] = tidyRows([row, ...below], separator)
+    return header?.line === row.line && (isList(header) || isMatrix(header, rows))
+  })
+  let all: readonly Row[]
+  try {
+    all = tidyRows([...readTableRows([text], start.separator)], start.separator)
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error
+    return { expected: error.expected, got: `${error.got} in line ${error.line}` }
+  }
+  const [header, ...rows] = all.filter(({ line }) => line >= start.line)
   if (header === undefined) return { expected: SHAPES, got: 'an empty file' }
-  const names = header.cells.map((cell) => cell.toLowerCase().replaceAll(/[^a-zµμ]/g, ''))
-  const from = names.findIndex((name) => COLUMNS.from.test(name))
-  const to = names.findIndex((name) => COLUMNS.to.test(name))
-  const ms = names.findIndex((name) => COLUMNS.ms.test(name))
-  const isList = from >= 0 && to >= 0
-  const hasNamedRows = rows.some(({ cells }) => header.cells.includes(cells[0] ?? '', 1))
-  if (isList && ms >= 0) return findLongRow(header, rows) ?? readList(rows, { from, to, ms })
-  if (hasNamedRows && !MILLISECONDS.test(header.cells[0] ?? ''))
-    return findLongRow(header, rows) ?? readMatrix(header, rows)
+  const title = all.filter(({ line }) => line < start.line).find(mayChangeMeaning)
+  if (title !== undefined) {
+    const expected = "round trips in milliseconds, or one-way in a matrix's corner"
+    return { expected, got: `a title in line ${title.line} that says otherwise` }
+  }
+  const columns = findListColumns(header)
+  if (isList(header) && columns.ms >= 0) return findLongRow(header, rows) ?? readList(header, rows)
+  if (isMatrix(header, rows)) return findLongRow(header, rows) ?? readMatrix(header, rows)
   // The line is not quoted: a file that was given by mistake may hold a secret.
-  const expected = isList ? 'a column of round trips in milliseconds, named roundTripMs' : SHAPES
-  return { expected, got: `none in line ${header.line}` }
+  const wanted = 'a column of round trips in milliseconds, named roundTripMs'
+  return { expected: isList(header) ? wanted : SHAPES, got: `none in line ${header.line}` }
 }
 
-/** Splits a line of CSV, of a Markdown table, or of a table that was copied from a web page. */
-function splitLine(line: string): readonly string[] {
-  const markdown = /^\s*\|(.*)\|\s*$/.exec(line)?.[1]?.replaceAll('**', '').split('|')
-  // A line with wrong quotes is one cell, and lacks the others.
-  const cells = markdown ?? (line.includes('\t') ? line.split('\t') : splitCsvLine(line.trim()))
-  return (cells ?? [line]).map((cell) => cell.trim())
+/**
+ * Drops empty rows and the marks of Markdown. Beside semicolons, which spreadsheets write where the
+ * decimal mark is a comma, it converts that comma.
+ */
+function tidyRows(rows: readonly Row[], separator: string): readonly Row[] {
+  const tidy = (cell: string) =>
+    separator === ';' ? cell.replace(/^(\d+),(?=\d)/, '$1.') : cell.replaceAll('**', '')
+  const hasLeftBar = separator === '|' && rows.at(-1)?.cells[0] === ''
+  return rows
+    .map(({ line, cells }) => ({
+      line,
+      cells: cells.slice(hasLeftBar && !cells[0] ? 1 : 0).map(tidy),
+    }))
+    .filter(({ cells }) => !cells.every((cell) => /^:?-*:?$/.test(cell)))
+}
+
+function findListColumns({ cells }: Row): Record<keyof typeof COLUMNS, number> {
+  const names = cells.map((cell) => cell.toLowerCase().replaceAll(/[^a-zµμ]/g, ''))
+  const find = (pattern: RegExp) => names.findIndex((name) => pattern.test(name))
+  return { from: find(COLUMNS.from), to: find(COLUMNS.to), ms: find(COLUMNS.ms) }
+}
+
+function isList(header: Row): boolean {
+  const { from, to } = findListColumns(header)
+  return from >= 0 && to >= 0
+}
+
+/** Whether a row is the header of a matrix: a row below begins with one of its names. */
+function isMatrix({ cells }: Row, rows: readonly Row[]): boolean {
+  const names = cells.map((cell) => cell.toLowerCase())
+  if (MILLISECONDS.test(names[0] ?? '')) return false
+  return rows.some(({ cells: [name = ''] }) => name !== '' && names.includes(name.toLowerCase(), 1))
+}
+
+function mayChangeMeaning({ cells }: Row): boolean {
+  return cells.some((cell) => ONE_WAY.test(cell) || OTHER_UNIT.test(cell))
 }
 
 /**
@@ -136,21 +187,29 @@ function findLongRow({ cells: { length } }: Row, rows: readonly Row[]): Refusal 
   return row && refuse(takeCell(row, length), `${length} columns, as in the header`)
 }
 
-function readList(
-  rows: readonly Row[],
-  columns: Record<'from' | 'to' | 'ms', number>,
-): Measurement[] {
-  return rows.map((row) => ({
+function readList(header: Row, rows: readonly Row[]): Measurements {
+  const columns = findListColumns(header)
+  // A file that was joined from parts repeats its header.
+  const data = rows.filter(({ cells }) => cells.join() !== header.cells.join())
+  const all = data.map((row) => ({
     from: takeCell(row, columns.from),
     to: takeCell(row, columns.to),
     ms: takeCell(row, columns.ms),
   }))
+  const shape = `a list of round trips in the column ${header.cells[columns.ms]}`
+  return { all, shape, isOneWay: false }
 }
 
-function readMatrix(header: Row, rows: readonly Row[]): readonly Measurement[] | Refusal {
+function readMatrix(header: Row, rows: readonly Row[]): Measurements | Refusal {
   const corner = takeCell(header, 0)
   if (OTHER_UNIT.test(corner.text)) return refuse(corner, 'a matrix in milliseconds')
-  const isOneWay = ONE_WAY.test(header.cells.join())
+  const isCometBft = COMETBFT_CORNER.test(corner.text)
+  const names = [...header.cells, ...rows.map(({ cells }) => cells[0] ?? '')]
+  if (isCometBft && !names.some((name) => COMETBFT_REGION.test(name))) {
+    const expected = "one-way or round-trip in the corner, since CometBFT's From/to means one-way"
+    return refuse(corner, expected)
+  }
+  const isOneWay = isCometBft || ONE_WAY.test(corner.text)
   const length = header.cells.findLastIndex((cell) => cell !== '') + 1
   // The last row may have lost its empty cells with the white space at the file's end.
   const short = rows.slice(0, -1).find(({ cells }) => cells.length < length)
@@ -158,7 +217,7 @@ function readMatrix(header: Row, rows: readonly Row[]): readonly Measurement[] |
     const expected = `${length} columns, as in the header; a cell may be empty`
     return { expected, got: `${short.cells.length} in line ${short.line}` }
   }
-  return rows.flatMap((row) =>
+  const all = rows.flatMap((row) =>
     Array.from({ length: length - 1 }, (_, index) => {
       const ms = takeCell(row, index + 1)
       // Published matrices have 0 where nothing was measured, and not only on the diagonal.
@@ -167,24 +226,21 @@ function readMatrix(header: Row, rows: readonly Row[]): readonly Measurement[] |
         from: takeCell(row, 0),
         to: takeCell(header, index + 1),
         ms: { ...ms, text },
-        isOneWay,
       }
     }),
   )
+  const shape = isOneWay ? 'a matrix of one-way delays, doubled' : 'a matrix of round trips'
+  return { all, shape, isOneWay }
 }
 
 /**
  * Parses JSON with the round trips between regions in milliseconds, such as `{"a": {"b": 80}}`.
  * cloudping has them in the field `data`.
  */
-function readJson(text: string): readonly Measurement[] | Refusal {
-  let parsed: unknown
-  try {
-    parsed = JSON.parse(text)
-  } catch {
-    return { expected: SHAPES, got: 'invalid JSON' }
-  }
-  const rows = Object.entries(Object(Reflect.get(Object(parsed), 'data') ?? parsed))
+function readJson(text: string): Measurements | Refusal {
+  const parsed = parseYamlValue(text)
+  if (!('value' in parsed)) return { expected: SHAPES, got: `invalid JSON in line ${parsed.line}` }
+  const rows = Object.entries(Object(Reflect.get(Object(parsed.value), 'data') ?? parsed.value))
   const measurements: Measurement[] = []
   for (const [from, row] of rows) {
     if (!isObject(row)) return { expected: SHAPES, got: 'other JSON' }
@@ -195,23 +251,7 @@ function readJson(text: string): readonly Measurement[] | Refusal {
       measurements.push({ from: cell(from), to: cell(to), ms: cell(String(ms)) })
     }
   }
-  return measurements
-}
-
-function readPingSummaries(lines: readonly string[]): readonly Measurement[] | Refusal {
-  const measurements: Measurement[] = []
-  for (const [index, line] of lines.entries()) {
-    if (line.trim() === '') continue
-    const place = `line ${index + 1}`
-    const [, from, ms = '', to = ''] = PING_SUMMARY.exec(line.trim()) ?? []
-    if (from === undefined) {
-      const expected = 'the pings of all regions after the names of their files: grep -H . *.dat'
-      return { expected, got: `something else in ${place}` }
-    }
-    const cell = (text: string) => ({ text, place })
-    measurements.push({ from: cell(from), to: cell(to), ms: cell(ms) })
-  }
-  return measurements
+  return { all: measurements, shape: 'JSON with round trips', isOneWay: false }
 }
 
 /** Turns `EU (Ireland) eu-west-1` into `eu-west-1`, and `São Paulo` into `Sao-Paulo`. */

@@ -105,7 +105,7 @@ test('a table of 200 regions is taken, and the source tells if its figures were 
   const roundTrips = [['One-way (ms)', ...names], ...rows].join('\n')
   const { roundTripsMs, source } = regionsWith({ regions: ['r0', 'r199'], roundTrips })
   assert.equal(roundTripsMs[0]?.[1], 200.25)
-  assert.equal(source, 'placement.roundTrips, doubled from one-way delays')
+  assert.equal(source, 'placement.roundTrips, read as a matrix of one-way delays, doubled')
 })
 
 test('timeouts follow from the longest round trip unless they are set', () => {
@@ -131,7 +131,7 @@ test('wrong regions and tables are refused with the place and what was expected'
     [table('x,y,1\nz,x,2'), /^spec.placement.roundTrips: a round trip for y,z; none$/],
     [table('x,y,1\n\nx,z,-2'), /milliseconds .*; "-2" in line 4, column 3$/],
     [table('x,,1'), /a short name .* line 2, column 2$/],
-    [table('"x", "y",1\n"x,z,1'), /a short name .* line 3, column 1$/],
+    [table('"x", "y",1\n"x,z,1'), /quotes around whole cells; .* not closed in line 3$/],
     [table('x,y,1,5'), /3 columns, as in the header; "5" in line 2, column 4$/],
   ] as const)
     assert.match(problemsOf({ placement }), expected)

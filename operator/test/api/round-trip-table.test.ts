@@ -35,8 +35,19 @@ const SHAPES: Record<string, readonly [text: string, names?: readonly [string, s
   ],
   'a matrix that was copied from a web page': ['\tnorth\tsouth\nnorth\t-\t71 ms\nsouth\t69ms'],
   'a matrix of the regions a and b': ['from,a,b\na,0,70\nb,70,0\n', ['a', 'b']],
-  "Fantoch's files, joined by grep": [
-    'pings/north.dat:1.0/71.0/99.0/0.5:south\npings/south.dat:1.0/69.0/99.0/0.5:north\n',
+  'a list with lost pings': ['from,to,rtt\nnorth,south,69\nnorth,south,0.0\nnorth,south,71\n'],
+  "CometBFT's matrix with its columns in another order": [
+    'From/to,Ireland,N_Virginia\nIreland,0,35\nN_Virginia,35,0\n',
+    ['Ireland', 'N_Virginia'],
+  ],
+  'a list with a title, semicolons, decimal commas and old line ends': [
+    'Pings, in May;;\r;;\rfrom;to;rtt\rnorth;south;69,5\r;;\rsouth;north;70,5\r',
+  ],
+  'lists that were joined with their headers': [
+    'from,to,rtt\nnorth,south,71\nfrom,to,rtt\nsouth,north,69\n',
+  ],
+  'a matrix in Markdown with an empty corner': [
+    '# Pings\n\n| | north | south |\n|-|-|-|\n| north | | 71 |\n| south | 69 | |\n',
   ],
 }
 
@@ -59,7 +70,11 @@ test('a table whose meaning is in doubt is refused with the way out', () => {
     ['x,y\ny,70,0\n', /^2 columns, as in the header; "0" in line 2, column 3$/],
     [',x,y,z\nx,0,1,2\ny,0,3\nz,0\n', /^4 columns, .* may be empty; 3 in line 3$/],
     [',x,y\nx,0,0.07s\ny,70,0\n', /^milliseconds .*; "0.07s" in line 2, column 3$/],
-    ['0.1/0.2/0.3/0.1:north\n', /grep -H \. \*\.dat; something else in line 1$/],
+    ['From/to,London,Tokyo\nLondon,0,105\nTokyo,105,0\n', /^one-way or round-trip in the corner/],
+    ['One-way delays\n,x,y\nx,0,35\n', /a title in line 1 that says otherwise$/],
+    ['Pings (us)\nfrom,to,rtt\nx,y,900\n', /a title in line 1 that says otherwise$/],
+    ['from,to,rtt\nx,y,"1,200"\n', /such as 71.5; "1,200" in line 2, column 3$/],
+    ['{\n"x": {"y": 1}\n"y": {"x": 1}}', /; invalid JSON in line 3$/],
     ['{"x": {"y": -1}}', /"-1" in the entry from x to y$/],
     ['{"key": {"secret": "abc"}}', /; other JSON$/],
   ] as const) {
@@ -67,4 +82,21 @@ test('a table whose meaning is in doubt is refused with the way out', () => {
     assert.ok('expected' in found, text)
     assert.match(`${found.expected}; ${found.got}`, wanted)
   }
+})
+
+test('names that differ in case are one region', () => {
+  for (const text of ['a,b,rtt\nX,y,69\ny,x,71\n', 'REGION,X,Y\nx,0,69\ny,71,0\n']) {
+    const table = parseRoundTrips(text)
+    assert.equal('names' in table && table.between('x', 'y'), 70)
+  }
+})
+
+test('a table says how it was understood', () => {
+  for (const [text, reading] of [
+    ['from,to,Avg\nx,y,70\nx,x,0\n', 'a list of round trips in the column Avg'],
+    ['a,b,rtt\nx,y,70\ny,x,0\n', 'a list of round trips in the column rtt, with 0 as a lost ping'],
+    ['round-trip,x,y\nx,0,70\n', 'a matrix of round trips'],
+    ['one-way,x,y\nx,0,70\n', 'a matrix of one-way delays, doubled'],
+  ] as const)
+    assert.partialDeepStrictEqual(parseRoundTrips(text), { reading })
 })

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseServedDocument } from '../../src/api/cluster-object.ts'
 import { buildEvmParameters, resolveRegions, type Testnet } from '../../src/api/index.ts'
+import { migrateTestnetState } from '../../src/local/state/state-migration.ts'
 import { NOTHING_OBSERVED, type ObservedTestnet, planTestnet } from '../../src/plan/index.ts'
 import { listOverriddenFields } from '../../src/plan/network/network-plan.ts'
 import { carriedOut, testnetWith } from './model.ts'
@@ -63,6 +64,24 @@ test('a network keeps the round trips of an earlier bundled table, but not of a 
   assert.equal(listCreated(bundled, create(own, bundled)).length, 0)
   assert.equal(listCreated(bundled, create(own)).length, 1)
   assert.equal(listCreated(own, create(bundled)).length, 1)
+})
+
+test('a testnet of 0.5.0 keeps the round trips that its table was read as', () => {
+  const listed = 'a,b,roundTripMs\nx,y,36'
+  const made = testnetWith({ placement: { regions: ['x', 'y'], roundTrips: listed } })
+  const observed = create(made)
+  const generations = observed.generations.map(({ network: planned, regions }) => {
+    const { testnet: _, ...network } = planned
+    return { network, regions, accountsFile: '' }
+  })
+  const migrate = (roundTrips: string): Testnet => {
+    const spec = { ...made.spec, placement: { ...made.spec.placement, roundTrips } }
+    const state = migrateTestnetState({ format: 1, document: { ...made, spec }, generations })
+    return (state as { document: Testnet }).document
+  }
+  assert.equal(migrate(listed).spec.placement.roundTrips, listed)
+  for (const table of ['a,b,rtt\nx,y,72\nx,y,0', 'From/to,x,y\nx,0,36', 'x.dat:1/36/99/1:y'])
+    assert.deepEqual(listCreated(migrate(table), observed), [], table)
 })
 
 test('the operator goes on with a Testnet that breaks a later rule, and refuses a new one', () => {

@@ -26,7 +26,7 @@ import type {
   ProfileContext,
   Transaction,
 } from '../api/own-profile.ts'
-import type { OpenFile } from '../replay/unpacked.ts'
+import { type OpenFile, readWholeText } from '../replay/unpacked.ts'
 import { WorkloadError } from '../../common/workload-error.ts'
 import {
   type AccountSpace,
@@ -83,7 +83,7 @@ const ArtefactFile = z.union([
  * @throws {WorkloadError} if an import is no artefact, and whatever `open` throws.
  */
 export function readUserModule(name: string, open: OpenFile): Omit<ProfileModule, 'arrivals'> {
-  const read = (path: string) => Buffer.concat([...open(path)]).toString()
+  const read = (path: string) => readWholeText(path, open)
   const text = read(name).replaceAll(JSON_IMPORT, (_, variable: string, path: string) => {
     const json = read(isAbsolute(path) ? path : join(dirname(name), path))
     try {

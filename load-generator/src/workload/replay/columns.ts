@@ -1,6 +1,6 @@
+import type { TableRow } from '../../common/table.ts'
 import { quoteExcerpt, WorkloadError } from '../../common/workload-error.ts'
 import type { ReplayColumn } from '../../result/replay-shape.ts'
-import type { CsvRow } from './csv-rows.ts'
 
 /**
  * Each column's names in the exports of XBlock, ethereum-etl, BigQuery, cryo, Dune, Etherscan and
@@ -66,14 +66,37 @@ export const ADDRESS = /^(?:[0\\]x)?[\da-f]{1,64}$/i
 /** Matches an address of Ethereum with all of its 40 digits. */
 export const WHOLE_ADDRESS = /^(?:0x)?[\da-f]{40}$/i
 
+/** Whether a row names the columns of payer and payee. */
+export function isNamedHeader(cells: readonly string[]): boolean {
+  const names = new Set(cells.map(normaliseName))
+  return [NAMES.from, NAMES.to].every((known) => known.some((name) => names.has(name)))
+}
+
+/**
+ * The layout of a file that begins with this row in place of a header with names: that of the file
+ * before it, if it has as many columns, or XBlock's. Null if neither fits.
+ */
+export function findUnnamedLayout(cells: readonly string[], before: Layout | null): Layout | null {
+  if (before?.header?.length === cells.length && cells.some((cell) => WHOLE_ADDRESS.test(cell)))
+    return before
+  const isXBlock =
+    WHOLE_ADDRESS.test(cells[3] ?? '') && /^[01],[01]$/.test(cells.slice(6, 8).join())
+  return cells.length >= UNNAMED_COLUMNS_MIN && (isBlankRow(cells) || isXBlock) ? UNNAMED : null
+}
+
+/** Whether a row has only empty cells, as a spreadsheet saves an empty one. */
+export function isBlankRow(cells: readonly string[]): boolean {
+  return cells.every((cell) => cell === '')
+}
+
 /**
  * Finds the columns of a replay's CSV file from its first row, and tells whether that row is a
- * header. A file without one continues the file before it, if it has as many columns.
+ * header.
  * @throws {WorkloadError} without columns for payer and payee, or with only one shard column.
  */
 export function detectCsvLayout(
   file: string,
-  { line, cells }: CsvRow,
+  { line, cells }: TableRow,
   before: Layout | null,
 ): { readonly layout: Layout; readonly isHeader: boolean } {
   const names = cells.map(normaliseName)
@@ -90,16 +113,9 @@ export function detectCsvLayout(
   if ((positions.fromShard === undefined) !== (positions.toShard === undefined))
     throw refuse('both of the columns fromShard and toShard, or neither')
   if (positions.from !== undefined && positions.to !== undefined)
-    return { layout: { positions, header: cells.map((cell) => cell.trim()) }, isHeader: true }
-  if (before?.header?.length === cells.length && names.some((name) => WHOLE_ADDRESS.test(name)))
-    return { layout: before, isHeader: false }
-  const isBlank = names.every((name) => name === '')
-  const isXBlock =
-    WHOLE_ADDRESS.test(names[3] ?? '') && /^[01],[01]$/.test(names.slice(6, 8).join())
-  if (cells.length >= UNNAMED_COLUMNS_MIN && (isBlank || isXBlock))
-    return { layout: UNNAMED, isHeader: isBlank }
-  if (cells.length === 1 && /[\t;|]/.test(cells.join()))
-    throw refuse('commas between the columns', `another separator in ${quoteExcerpt(cells.join())}`)
+    return { layout: { positions, header: cells }, isHeader: true }
+  const layout = findUnnamedLayout(cells, before)
+  if (layout !== null) return { layout, isHeader: isBlankRow(cells) }
   throw refuse('a CSV header with the columns from and to, or from_address and to_address')
 }
 
@@ -111,7 +127,7 @@ export function listCsvColumnNames({ positions, header }: Layout): Record<string
 }
 
 function normaliseName(name: string): string {
-  const joined = name.trim().toLowerCase().replaceAll(/[_ ]/g, '')
+  const joined = name.toLowerCase().replaceAll(/[-_\s]/g, '')
   // Etherscan adds the chain's currency, as in `Value_IN(ETH)`.
   return joined.replace(/^(value(?:in|out))\(\w+\)$/, '$1')
 }

@@ -1,60 +1,54 @@
-import { CsvError, parse } from 'csv-parse/sync'
-import { quoteExcerpt, WorkloadError } from '../../common/workload-error.ts'
+import { findTableStart, readTableRows, TableError, type TableRow } from '../../common/table.ts'
+import { WorkloadError } from '../../common/workload-error.ts'
+import { isNamedHeader, WHOLE_ADDRESS } from './columns.ts'
+import { type OpenFile, readTextPieces } from './unpacked.ts'
 
-/** The cells of one line of a CSV file. */
-export interface CsvRow {
-  /** The line number, counted from 1. */
-  readonly line: number
-  readonly cells: readonly string[]
-}
-
-/** The maximum length of a line. The call data of a transaction can take a few megabytes. */
-const LINE_BYTES_MAX = 16 * 2 ** 20
-const NEWLINE = 0x0a
+/** The characters at the beginning of a file in which its separator and its header are sought. */
+const HEAD_CHARACTERS = 16_384
 
 /**
- * Yields the rows of a CSV file while its chunks arrive, without the empty lines.
- * @throws {WorkloadError} for JSON, a line over 16 MiB, or a quote that is not closed in its line.
+ * Yields the rows of a replay's file while it is read, without a title above its header.
+ * @param fitsWithoutHeader whether a file may begin with these cells in place of a header.
+ * @throws {WorkloadError} for JSON, a row over 16 MiB, or wrong quotes.
  */
-export function* readCsvRows(file: string, chunks: Iterable<Uint8Array>): Generator<CsvRow> {
-  let line = 0
-  for (const text of splitLines(file, chunks)) {
-    line += 1
-    if (text === '') continue
-    if (line === 1 && /^[[{]/.test(text))
-      throw new WorkloadError([{ path: file, expected: 'CSV', got: 'JSON' }])
-    const cells = splitCsvLine(text)
-    if (cells === null) {
-      const expected = 'quotes around whole cells, closed in the same line'
-      throw new WorkloadError([{ path: `${file}:${line}`, expected, got: quoteExcerpt(text) }])
-    }
-    yield { line, cells }
-  }
-}
-
-function* splitLines(file: string, chunks: Iterable<Uint8Array>): Generator<string> {
-  let rest = Buffer.alloc(0)
-  for (const chunk of chunks) {
-    const bytes = Buffer.concat([rest, chunk])
-    let start = 0
-    // `trim` also removes a byte order mark and a carriage return.
-    for (let end; (end = bytes.indexOf(NEWLINE, start)) >= 0; start = end + 1)
-      yield bytes.toString('utf8', start, end).trim()
-    rest = bytes.subarray(start)
-    if (rest.length > LINE_BYTES_MAX)
-      throw new WorkloadError([{ path: file, expected: 'lines of 16 MiB at most', got: 'more' }])
-  }
-  yield rest.toString().trim()
-}
-
-/** Splits a line of CSV into cells, which may keep their spaces; null if its quoting is invalid. */
-export function splitCsvLine(text: string): readonly string[] | null {
-  // Exports have few quotes, and splitting is much faster than the parser.
-  if (!text.includes('"')) return text.split(',')
+export function* readCsvRows(
+  file: string,
+  open: OpenFile,
+  fitsWithoutHeader: (cells: readonly string[]) => boolean,
+): Generator<TableRow> {
+  const pieces = readTextPieces(file, open)
   try {
-    return parse(text, { trim: true })[0] ?? []
+    const head = takeHead(pieces)
+    if (/^\s*[[{]/.test(head))
+      throw new WorkloadError([{ path: file, expected: 'CSV', got: 'JSON' }])
+    const start = findTableStart(head.slice(0, HEAD_CHARACTERS), ({ row, above, below }) => {
+      if (isNamedHeader(row.cells)) return !above.some(hasAddress)
+      // An empty row is XBlock's header, unless it belongs to a title.
+      const isTitle = !hasAddress(row) && below.some(({ cells }) => isNamedHeader(cells))
+      return above.length === 0 && !isTitle && fitsWithoutHeader(row.cells)
+    })
+    for (const row of readTableRows(Iterator.concat([head], pieces), start.separator))
+      if (row.line >= start.line) yield row
   } catch (error) {
-    if (error instanceof CsvError) return null
-    throw error
+    if (!(error instanceof TableError)) throw error
+    const { line, expected, got } = error
+    throw new WorkloadError([{ path: `${file}:${line}`, expected, got }])
+  } finally {
+    pieces.return(undefined)
   }
+}
+
+function takeHead(pieces: Iterator<string>): string {
+  let head = ''
+  while (head.length < HEAD_CHARACTERS) {
+    const piece = pieces.next()
+    if (piece.done === true) break
+    head += piece.value
+  }
+  return head
+}
+
+/** Whether a row has a cell that is an address, and so is data and no title. */
+function hasAddress({ cells }: TableRow): boolean {
+  return cells.some((cell) => WHOLE_ADDRESS.test(cell))
 }

@@ -1,8 +1,8 @@
 /**
  * Reads the recorded transfers of `--replay` from CSV files. An export can be far larger than
- * memory, so plain files pass through in pieces, and only the transfers that are needed stay.
- * `unpacked.ts` recognises gzip, which it unpacks in memory, and `csv-rows.ts` splits lines and
- * cells. `columns.ts` knows the names that the exporters give their columns, and
+ * memory, so files pass through in pieces, and only the transfers that are needed stay.
+ * `unpacked.ts` turns plain or compressed bytes into text, and `csv-rows.ts` turns that into rows
+ * and cells. `columns.ts` knows the names that the exporters give their columns, and
  * `transfer-reader.ts` checks the cells, and counts the rows that it skips because they are no
  * plain transfers.
  *
@@ -16,6 +16,7 @@ import { hash } from 'node:crypto'
 import type { PlacedTransfers, Replay } from '../api/profile.ts'
 import { WorkloadError } from '../../common/workload-error.ts'
 import type { ReplayFacts } from '../../result/replay-shape.ts'
+import { describeSkippedRows } from '../../result/workload-text.ts'
 import { type RecordedTransfer, TransferReader } from './transfer-reader.ts'
 import type { OpenFile } from './unpacked.ts'
 
@@ -87,7 +88,8 @@ export function readTrace(request: TraceRequest, open: OpenFile): Trace {
   const { rows, skipped, shardMax, columns } = reader
   if (pairs.length === 0) {
     const expected = 'a transfer of some value between two addresses that are no contracts'
-    throw new WorkloadError([{ path: files.join(', '), expected, got: `none in ${rows} rows` }])
+    const got = rows === 0 ? 'no rows' : `only ${describeSkippedRows({ skipped, rowsRead: rows })}`
+    throw new WorkloadError([{ path: files.join(', '), expected, got }])
   }
   return {
     addresses,

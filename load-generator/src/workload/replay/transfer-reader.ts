@@ -1,4 +1,5 @@
 import type { LoadProblem } from '../../common/network.ts'
+import type { TableRow } from '../../common/table.ts'
 import { quoteExcerpt, WorkloadError } from '../../common/workload-error.ts'
 import type { ReplayColumn as Column, ReplayFacts } from '../../result/replay-shape.ts'
 import {
@@ -6,9 +7,11 @@ import {
   listCsvColumnNames,
   type Layout,
   detectCsvLayout,
+  findUnnamedLayout,
+  isBlankRow,
   WHOLE_ADDRESS,
 } from './columns.ts'
-import { type CsvRow, readCsvRows } from './csv-rows.ts'
+import { readCsvRows } from './csv-rows.ts'
 import type { OpenFile } from './unpacked.ts'
 
 type Columns = Layout['positions']
@@ -58,7 +61,7 @@ export class TransferReader {
   #file = ''
   #layout: Layout | null = null
   #columns: Columns = {}
-  #row: CsvRow = { line: 0, cells: [] }
+  #row: TableRow = { line: 0, cells: [] }
   #lastMs = 0
   /**
    * The path, in the tree of calls of a CSV call trace, of the latest call that failed. It is a
@@ -82,7 +85,9 @@ export class TransferReader {
     for (const file of files) {
       let isFirst = true
       let previous = this.#row
-      for (const row of readCsvRows(file, open(file))) {
+      const fits = (cells: readonly string[]) => findUnnamedLayout(cells, this.#layout) !== null
+      for (const row of readCsvRows(file, open, fits)) {
+        if (!isFirst && isBlankRow(row.cells)) continue
         const isHeader = isFirst ? this.#begin(file, row) : this.#isHeader(row)
         isFirst = false
         previous = this.#row
@@ -103,7 +108,7 @@ export class TransferReader {
   }
 
   /** Detects the columns of the next CSV file, and returns whether its first row is a header. */
-  #begin(file: string, row: CsvRow): boolean {
+  #begin(file: string, row: TableRow): boolean {
     const { layout, isHeader } = detectCsvLayout(file, row, this.#layout)
     const { fromShard: _from, toShard: _to, ...others } = layout.positions
     const columns = this.#hasOwnShards ? layout.positions : others
@@ -127,7 +132,7 @@ export class TransferReader {
    * Checks that a replay's CSV file was not cut off inside its last address, which would add an
    * account.
    */
-  #checkEnd(previous: CsvRow): void {
+  #checkEnd(previous: TableRow): void {
     for (const column of ['from', 'to'] as const)
       if (
         WHOLE_ADDRESS.test(previous.cells[this.#columns[column] ?? -1] ?? '') &&
@@ -137,11 +142,11 @@ export class TransferReader {
   }
 
   /** Whether a row repeats the header, as in a file that was joined from parts. */
-  #isHeader({ cells }: CsvRow): boolean {
-    return this.#layout?.header?.every((name, at) => name === cells[at]?.trim()) === true
+  #isHeader({ cells }: TableRow): boolean {
+    return this.#layout?.header?.every((name, at) => name === cells[at]) === true
   }
 
-  #parseTransfer(row: CsvRow): RecordedTransfer | null {
+  #parseTransfer(row: TableRow): RecordedTransfer | null {
     this.#row = row
     this.rows += 1
     const isReverted = this.#trackFailure()
@@ -270,7 +275,7 @@ export class TransferReader {
 
   #cell(column: Column): string | undefined {
     const position = this.#columns[column]
-    return position === undefined ? undefined : this.#row.cells[position]?.trim()
+    return position === undefined ? undefined : this.#row.cells[position]
   }
 
   #formatCellPath(column: Column): string {

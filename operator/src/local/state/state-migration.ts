@@ -1,7 +1,8 @@
 import { z } from 'zod'
 import { listEqualFields } from '../../api/kept-defaults.ts'
+import { parseRoundTrips } from '../../api/round-trip-table.ts'
 import { StoredNetwork } from '../../api/shard.ts'
-import { StoredTestnet } from '../../api/testnet.ts'
+import { StoredTestnet, type Testnet } from '../../api/testnet.ts'
 import { listOverriddenFields } from '../../plan/network/network-plan.ts'
 
 /** The defaults of the releases that wrote format 1, which are 0.4.0 and 0.5.0. */
@@ -31,10 +32,21 @@ const FORMAT_1_DEFAULTS = {
   },
 }
 
+const Regions = z.looseObject({
+  names: z.array(z.string()),
+  roundTripsMs: z.array(z.array(z.number())),
+})
+
 const Format1 = z.looseObject({
   format: z.literal(1),
   document: StoredTestnet,
-  generations: z.array(z.looseObject({ network: StoredNetwork, accountsFile: z.string() })),
+  generations: z.array(
+    z.looseObject({
+      network: StoredNetwork,
+      accountsFile: z.string(),
+      regions: Regions.optional(),
+    }),
+  ),
 })
 
 /**
@@ -45,11 +57,32 @@ const Format1 = z.looseObject({
 export function migrateTestnetState(stored: unknown): unknown {
   const old = Format1.safeParse(stored).data
   if (old === undefined) return stored
-  const { document } = old
+  const document = keepRoundTrips(old.document, old.generations.at(-1)?.regions)
   const generations = old.generations.map((each) => {
     const { accountsFile: _, ...generation } = each
     return { ...generation, overridden: listOverriddenFields(document, generation.network) }
   })
   const defaulted = listEqualFields(document, FORMAT_1_DEFAULTS)
-  return { ...old, format: 2, defaulted, generations }
+  return { ...old, format: 2, document, defaulted, generations }
+}
+
+/**
+ * Replaces a table of round trips that those releases read differently by a list of the figures
+ * that the testnet runs with.
+ */
+function keepRoundTrips(document: Testnet, regions?: z.infer<typeof Regions>): Testnet {
+  const { placement } = document.spec
+  if (placement.roundTrips === undefined || regions === undefined) return document
+  const { names, roundTripsMs } = regions
+  if (names.join() !== placement.regions?.join()) return document
+  const pairs = names.flatMap((a, from) =>
+    names.slice(from).map((b, more) => ({ a, b, ms: roundTripsMs[from]?.[from + more] })),
+  )
+  const table = parseRoundTrips(placement.roundTrips)
+  if ('names' in table && pairs.every(({ a, b, ms }) => (table.between(a, b) ?? ms) === ms))
+    return document
+  const roundTrips = ['a,b,roundTripMs', ...pairs.map(({ a, b, ms }) => `${a},${b},${ms}`)].join(
+    '\n',
+  )
+  return { ...document, spec: { ...document.spec, placement: { ...placement, roundTrips } } }
 }

@@ -175,7 +175,8 @@ function isBeingTimed(replica: Replica, view: number): boolean {
   const { detector, proposerStats, parameters } = replica
   const seat = proposerOf(view, parameters.size)
   if (!proposerStats.isSuspected(view, Infinity)) return false
-  if ((detector.roundTrips.atMostMsOf(seat) ?? 0) <= 2 * parameters.timing.networkDelayMs) return false
+  if ((detector.roundTrips.atMostMsOf(seat) ?? 0) <= 2 * parameters.timing.networkDelayMs)
+    return false
   forgetLostPings(replica, seat)
   return detector.roundTrips.owesPong(seat)
 }

@@ -32,7 +32,9 @@ export function drawSlowMemberPlan(seed: number): WorldPlan {
     accountsSpare: 1_000,
     load: { ...plan.load, pauseMs: 200, transfersMax: 1, cellShare: 0, oddShare: 0 },
     network: { ...HEALTHY_NETWORK, delayMinMs: 10, delayMeanMs: 0.1 },
-    slowMemberDelayMs: Math.round(TIMING.networkDelayMs * random.between(1.05, random.pick([1.5, 1.5, 5]))),
+    slowMemberDelayMs: Math.round(
+      TIMING.networkDelayMs * random.between(1.05, random.pick([1.5, 1.5, 5])),
+    ),
     faultPhaseMs: 0,
     isCryptoReal: false,
   }
