@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { gzipSync } from 'node:zlib'
 import { imageContents, projectVersion } from './image/image-contents.ts'
 import { ImageError } from './image/image-error.ts'
 import { type ImageFile, writeTree } from './image/image-file.ts'
@@ -16,7 +17,7 @@ architectures than this machine's need Debian; the Dockerfile builds them anywhe
 
   --out FILE    where the archive goes (default: .cache/image/shardnet.tar)
   --name NAME   what a container runtime calls it after the import (default: localhost/shardnet:VERSION)
-  --program FILE an image of that one static program instead, with the arguments behind --; needs --name
+  --program FILE an image of that one static program, or of a folder's files, instead, with the arguments behind --; needs --name
   --tree FOLDER writes the image's files there instead of an archive: the Dockerfile's way
   --platform P  linux/amd64, linux/arm64, or for an archive both with a comma (default: this machine's)
 `
@@ -58,9 +59,18 @@ async function main(): Promise<void> {
  */
 async function programImage(program: string, words: readonly string[]): Promise<OciImage> {
   const path = basename(program)
-  const file: ImageFile = { kind: 'file', path, mode: 0o755, content: { from: resolve(program) } }
+  const found = statSync(program).isDirectory()
+    ? readdirSync(program, { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map((entry) => resolve(entry.parentPath, entry.name))
+        .map((from) => ({ from, path: relative(program, from) }))
+    : [{ from: resolve(program), path }]
+  const files = found.map(({ from, path: place }): ImageFile => {
+    return { kind: 'file', path: place, mode: 0o755, content: { from } }
+  })
+  const layer = await layerOf(files, (archive) => gzipSync(archive, { level: 1 }))
   const identity = { platform: platformOfMachine(), version: projectVersion(), revision: '' }
-  return imageOf([await layerOf([file])], { ...identity, command: [`/${path}`], words })
+  return imageOf([layer], { ...identity, command: [`/${path}`], words })
 }
 
 try {

@@ -33,6 +33,10 @@ otherChains: false
 # the pods of the load generator.
 ownProfiles: false
 
+# Lets Testnets have spec.program. Whoever may create one can then run any image and script in its
+# namespace. A testnet needs it in the hub, and in each cluster that has its validators.
+programs: false
+
 # In a member: creates the service account "shardnet-hub" and a token for the hub of another cluster. `npx shardnet join` copies it to the hub.
 hubAccess: false
 

@@ -12,6 +12,7 @@
  */
 import { loadCatalogue } from '@shardnet/load-generator/metrics'
 import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
+import { agentCatalogue } from '@shardnet/operator/agent-metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'
 import { operatorCatalogue, stateCatalogue } from '@shardnet/operator/metrics'
 import { rpcNodeCatalogue } from '@shardnet/rpc-node/metrics'
@@ -28,6 +29,8 @@ export interface Exporter {
 
 /** The validator's metric catalogue. */
 export const validator = catalogue
+/** The catalogue of the metrics that only the agent of a program exports. */
+export const agent = agentCatalogue
 /** The RPC node's metric catalogue. */
 export const rpcNode = rpcNodeCatalogue
 /** The load generator's metric catalogue. */
@@ -45,6 +48,13 @@ export const exporters: readonly Exporter[] = [
     text: "`GET /metrics` of a validator's HTTP port. Every series has the labels `shard` and `validator`, which are its seat. With reconfiguration they change when it moves, and `id` is its validator id.",
     pods: METRICS_PODS.validator,
     metrics: Object.values(validator),
+  },
+  {
+    job: 'shardnet-program',
+    title: 'Programs',
+    text: "`GET /program/metrics` of a validator's HTTP port has the program's own metrics, from `spec.program.metrics`. Its agent exports the series below in the job `shardnet-validator`, and beside them a validator's height, readiness (as `voting`), transactions, traffic, CPU, memory and disk.",
+    pods: METRICS_PODS.program,
+    metrics: Object.values(agent),
   },
   {
     job: 'shardnet-rpc-node',

@@ -28,7 +28,7 @@ function readFlags(words: readonly string[]): Readonly<Record<string, unknown>> 
   const fields = Object.keys(OperatorConfig.shape)
   const options = Object.fromEntries(
     fields.map((field) => {
-      const type = ['otherChains', 'ownProfiles'].includes(field)
+      const type = ['otherChains', 'ownProfiles', 'programs'].includes(field)
         ? ('boolean' as const)
         : ('string' as const)
       return [toFlagName(field), { type }]

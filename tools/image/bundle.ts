@@ -18,6 +18,7 @@ const ENTRIES = [
   'rpc-node/src/evm/chain-worker.ts',
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
+  'operator/src/agent/main.ts',
   'operator/src/hub/keys/genesis-worker.ts',
 ] as const
 

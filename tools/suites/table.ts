@@ -281,6 +281,13 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     governed: onPods('pods-governed'),
     starved: onPods('pods-starved'),
     chain: onPods('pods-chain'),
+    program: {
+      ...onPods('pods-program'),
+      short: {
+        files: [`${E2E_FOLDER}/pods-program/program.test.ts`],
+        variables: { SHARDNET_SHORT: '1' },
+      },
+    },
   },
   monitoring: {
     tests: e2e('monitoring', 'kubernetes', 'fake-nodes', 'prometheus', 'grafana', 'alertmanager'),

@@ -55,6 +55,7 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['objects', 'keys'],
     ['client', 'local', 'chart'],
     ['hub', 'member', 'program'],
+    ['agent'],
     ['run', 'user'],
     ['.'],
   ],

@@ -183,7 +183,7 @@ spec:
                     validatorsPerShard:
                       type: integer
                       description: Size of each committee.
-                      minimum: 4
+                      minimum: 3
                       maximum: 512
                       format: int32
                     protocol:
@@ -319,6 +319,15 @@ spec:
                           minimum: 1024
                           maximum: 1048576
                           format: int32
+                    setup:
+                      type: string
+                      description: "Of a program: a hash of its setup and ports. The setup’s files are its genesis."
+                      maxLength: 64
+                    tolerates:
+                      type: string
+                      description: Absent if less than a third may be away.
+                      enum:
+                        - minority
                     predecessor:
                       type: object
                       description: The network whose ledger this one inherits.
@@ -1418,6 +1427,269 @@ spec:
                       enum:
                         - Delete
                         - Retain
+                program:
+                  type: object
+                  description: Runs another chain’s node in place of shardnet’s, by scripts. On one machine they run as the user, for
+                    start and sweep. In a cluster they run in program.image, and need the chart value programs.
+                  required:
+                    - chain
+                    - ports
+                    - setup
+                    - start
+                  properties:
+                    image:
+                      type: string
+                      description: "Required in a cluster, and ignored on one machine: the container image in which the scripts run, as user
+                        65532 in its working directory. It needs /bin/sh."
+                      minLength: 1
+                      maxLength: 512
+                    chain:
+                      type: object
+                      description: The RPC that the program speaks, and what the load sends.
+                      required:
+                        - kind
+                      properties:
+                        kind:
+                          type: string
+                          description: "The RPC that the endpoints speak: evm, cometbft, or the JavaScript file of a driver. In a cluster that is
+                            a key of workloadConfigMap."
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches("^(evm|cometbft|.+\\.m?[jt]s)$")
+                              message: evm, cometbft or the .js file of a driver
+                        chainId:
+                          type: string
+                          description: The id that the endpoints must report; required unless all are on loopback.
+                          minLength: 1
+                          maxLength: 64
+                        finality:
+                          type: string
+                          description: "EVM: the block tag up to which blocks count as committed; latest if left out."
+                          enum:
+                            - latest
+                            - safe
+                            - finalized
+                        confirmations:
+                          type: integer
+                          description: "EVM, in place of finality: blocks that must be built on a block before it counts."
+                          minimum: 1
+                          maximum: 1000
+                          format: int32
+                        quorum:
+                          type: integer
+                          description: Number of endpoints that must report a block; f + 1 of 3f + 1 if left out.
+                          minimum: 1
+                          maximum: 128
+                          format: int32
+                        profile:
+                          type: string
+                          description: "The kind of transactions to send. EVM: transfer (if left out), erc20, call, signed, none, token, kitties,
+                            jackpot, poker, market, access, map. CometBFT: kvstore (if left out), signed or none, which
+                            only watches blocks. A driver: driver (if left out) or none."
+                          enum:
+                            - transfer
+                            - erc20
+                            - call
+                            - signed
+                            - none
+                            - token
+                            - kitties
+                            - jackpot
+                            - poker
+                            - market
+                            - access
+                            - map
+                            - kvstore
+                            - driver
+                        contract:
+                          type: string
+                          description: "For profile call: the address of the contract."
+                          maxLength: 42
+                          x-kubernetes-validations:
+                            - rule: self.matches("^0x[0-9a-fA-F]{40}$")
+                              message: "an address: 0x and 40 hexadecimal digits"
+                        data:
+                          type: string
+                          description: "For profile call: the ABI-encoded input."
+                          maxLength: 65536
+                          x-kubernetes-validations:
+                            - rule: self.matches("^0x([0-9a-fA-F]{2})*$")
+                              message: 0x and pairs of hexadecimal digits
+                        gas:
+                          type: integer
+                          description: "EVM: the gas limit of each transaction of the load; estimated if left out."
+                          minimum: 21000
+                          maximum: 2000000000
+                          format: int32
+                        accounts:
+                          type: integer
+                          description: Number of sender accounts; if left out, the transactions per block, from 10 to 2,000.
+                          minimum: 1
+                          maximum: 20000
+                          format: int32
+                        spendMax:
+                          type: string
+                          description: Maximum amount that the funder may spend; required unless all endpoints are on loopback.
+                          maxLength: 64
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                              message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                        feeCap:
+                          type: string
+                          description: Maximum fee per unit of gas; 32 times the base fee plus twice the tip if left out.
+                          maxLength: 64
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                              message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                        tip:
+                          type: string
+                          description: Priority fee per unit of gas; the node’s suggestion if left out.
+                          maxLength: 64
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                              message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                        extraFee:
+                          type: string
+                          description: Amount set aside for a transfer’s fees beside gas, such as a rollup’s for data; measured if left out.
+                          maxLength: 64
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\d+((\\.\\d{1,18})?ether|(\\.\\d{1,9})?gwei|wei)$")
+                              message: an amount such as 10ether, 0.5ether, 30gwei or 100wei
+                    tolerates:
+                      type: string
+                      description: "The validators that may be away while it has to go on: less than a third, if left out, or any minority, as
+                        in Raft."
+                      enum:
+                        - third
+                        - minority
+                    ports:
+                      type: object
+                      description: The TCP ports on 127.0.0.1 by which the validators and the load reach a validator.
+                      required:
+                        - rpc
+                        - peers
+                        - step
+                      properties:
+                        rpc:
+                          type: integer
+                          description: The port of validator 0 for the load.
+                          minimum: 1024
+                          maximum: 65535
+                          format: int32
+                        peers:
+                          type: array
+                          description: The ports on which it takes its peers.
+                          minItems: 1
+                          maxItems: 8
+                          items:
+                            type: integer
+                            minimum: 1024
+                            maximum: 65535
+                            format: int32
+                        step:
+                          type: integer
+                          description: Validator i has each of these ports plus i x step.
+                          minimum: 1
+                          maximum: 1000
+                          format: int32
+                    metrics:
+                      type: object
+                      description: "In a cluster: where the program serves its own metrics, for Prometheus."
+                      required:
+                        - port
+                      properties:
+                        port:
+                          type: integer
+                          description: The port of validator 0; validator i has it plus i x ports.step.
+                          minimum: 1024
+                          maximum: 65535
+                          format: int32
+                        path:
+                          type: string
+                          description: The path of the metrics; /metrics by default.
+                          maxLength: 256
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\/[\\x21-\\x7e]*$")
+                              message: a path such as /metrics
+                    env:
+                      type: object
+                      description: Variables of all scripts.
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    setup:
+                      type: string
+                      description: Runs once, in the folder of the manifest, and writes keys and genesis below $NET. It also gets VALIDATORS
+                        and, for an EVM chain, the address FUNDER that the genesis has to fund.
+                      minLength: 1
+                      maxLength: 65536
+                    start:
+                      type: string
+                      description: Runs one validator in the foreground. It also gets INDEX, and DIR, which is $NET/$INDEX.
+                      minLength: 1
+                      maxLength: 65536
+                    check:
+                      type: string
+                      description: Runs like setup when the validators have recovered, with their URLs in ENDPOINTS. The run fails unless it
+                        exits with 0 within five minutes.
+                      minLength: 1
+                      maxLength: 65536
+                    catchUp:
+                      type: string
+                      description: Time in which all validators must have a first block, and must recover after the load; 60s by default.
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                          message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                    upgrades:
+                      type: array
+                      description: Graceful restarts with other variables, such as the path of another release.
+                      maxItems: 100
+                      items:
+                        type: object
+                        required:
+                          - validators
+                          - env
+                        properties:
+                          validators:
+                            type: array
+                            description: Indexes of the validators that are started anew.
+                            minItems: 1
+                            maxItems: 128
+                            items:
+                              type: integer
+                              minimum: 0
+                              maximum: 127
+                              format: int32
+                          at:
+                            type: string
+                            description: Time from the start of the load.
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                                message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                          atHeight:
+                            type: integer
+                            description: "In place of at: the block at which each of them halts, or ends by itself."
+                            minimum: 1
+                            maximum: 2000000000
+                            format: int32
+                          env:
+                            type: object
+                            description: Variables that they have from then on.
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                    twins:
+                      type: array
+                      description: Validators that run twice with the same keys. Half of the others reach one copy, and half the other.
+                      minItems: 1
+                      maxItems: 128
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 127
+                        format: int32
             status:
               type: object
               description: Observed state, written only by the operator.

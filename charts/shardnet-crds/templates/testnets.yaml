@@ -186,6 +186,73 @@ spec:
                 - rule: self.genesis.keys == 'Dealer' || self.shards * self.validatorsPerShard <= 2048
                   message: shards x validatorsPerShard may be 2048 at most with genesis.keys Distributed
                   fieldPath: .shards
+                - rule: "!has(self.program) || has(self.program.image)"
+                  message: the image in which the scripts run, which a cluster needs
+                  fieldPath: .program.image
+                - rule: "!has(self.program) || !has(self.program.twins)"
+                  message: "no twins in a cluster: they run on one machine, with `shardnet start`"
+                  fieldPath: .program.twins
+                - rule: "!has(self.program) || self.program.ports.step < 1 || ([self.program.ports.rpc] + self.program.ports.peers).all(a,
+                    a + self.program.ports.step * (self.validatorsPerShard - 1) <= 65535 && ([self.program.ports.rpc] +
+                    self.program.ports.peers).exists_one(b, b >= a && b - a <= self.program.ports.step *
+                    (self.validatorsPerShard - 1) && (b - a) % self.program.ports.step == 0))"
+                  message: ports that differ for all validators, up to 65535
+                  fieldPath: .program.ports
+                - rule: "!has(self.program) || self.shards == 1"
+                  message: 1 with program
+                  fieldPath: .shards
+                - rule: "!has(self.program) || self.validatorsPerShard <= 128"
+                  message: at most 128 with program
+                  fieldPath: .validatorsPerShard
+                - rule: "!has(self.program) || self.genesis.keys == 'Dealer' && !has(self.genesis.evm)"
+                  message: no keys or evm with program, whose setup makes the genesis
+                  fieldPath: .genesis
+                - rule: "!has(self.program) || !has(self.protocol.reconfiguration)"
+                  message: none with program, which has a protocol of its own
+                  fieldPath: .protocol.reconfiguration
+                - rule: "!has(self.program) || !has(self.idleAfter)"
+                  message: "none with program, not all of whose transactions are seen: set ttl"
+                  fieldPath: .idleAfter
+                - rule: has(self.program) == has(oldSelf.program)
+                  message: "a testnet cannot gain or lose its program: create one with another name"
+                  fieldPath: .program
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || self.validatorsPerShard ==
+                    oldSelf.validatorsPerShard"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .validatorsPerShard
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || self.protocol == oldSelf.protocol"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .protocol
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || self.placement == oldSelf.placement
+                    && self.placement.clusters.map(each, each.name) == oldSelf.placement.clusters.map(each, each.name)"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .placement
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || self.program.setup ==
+                    oldSelf.program.setup"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .program.setup
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || self.program.ports ==
+                    oldSelf.program.ports"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .program.ports
+                  reason: FieldValueForbidden
+                - rule: "!has(self.program) || !has(oldSelf.program) || self.reshard == 'Recreate' || (has(self.program.tolerates) &&
+                    self.program.tolerates == 'minority') == (has(oldSelf.program.tolerates) &&
+                    oldSelf.program.tolerates == 'minority')"
+                  message: "this change needs a new network, and a program cannot be resharded: set spec.reshard to Recreate to discard
+                    its data"
+                  fieldPath: .program.tolerates
+                  reason: FieldValueForbidden
                 - rule: (oldSelf.hasValue() && (self.reshard != 'Recreate' || self.shards == oldSelf.value().shards)) || (self.shards < 1
                     || self.genesis.accountsPerShard < 1 || int(self.genesis.balance) <= 9007199254740991 / (self.shards
                     * self.genesis.accountsPerShard)) || !self.genesis.balance.matches('^[0-9]+$')
@@ -202,9 +269,6 @@ spec:
                 - rule: "!has(self.simulation)"
                   message: "no simulation in a cluster: it runs with `shardnet start --simulate`"
                   fieldPath: .simulation
-                - rule: "!has(self.program)"
-                  message: "no program in a cluster: it runs on one machine, with `shardnet start`"
-                  fieldPath: .program
               properties:
                 shards:
                   type: integer
@@ -1538,134 +1602,22 @@ spec:
                       enum:
                         - Delete
                         - Retain
-                auxiliaryResources:
-                  type: object
-                  description: CPU and memory of the RPC node and of each safety check. By default they request what they need, and take
-                    the limits in resources of their Testnet or LoadTest, with more memory if they need it.
-                  x-kubernetes-validations:
-                    - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) ||
-                        quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0) ||
-                        !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu))
-                      messageExpression: "'at most the limit of ' + string(self.limits.cpu)"
-                      fieldPath: .requests.cpu
-                    - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) ||
-                        quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0) ||
-                        !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory))
-                      messageExpression: "'at most the limit of ' + string(self.limits.memory)"
-                      fieldPath: .requests.memory
-                  properties:
-                    requests:
-                      type: object
-                      description: Resources reserved for each pod.
-                      properties:
-                        cpu:
-                          description: CPU in cores, such as "500m".
-                          maxLength: 20
-                          x-kubernetes-int-or-string: true
-                          x-kubernetes-validations:
-                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
-                              message: a quantity such as "500m", "512Mi" or "10Gi"
-                        memory:
-                          description: Memory in bytes, such as "512Mi".
-                          maxLength: 20
-                          x-kubernetes-int-or-string: true
-                          x-kubernetes-validations:
-                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
-                              message: a quantity such as "500m", "512Mi" or "10Gi"
-                    limits:
-                      type: object
-                      description: Maximum resources that each pod may use.
-                      properties:
-                        cpu:
-                          description: CPU in cores, such as "500m".
-                          maxLength: 20
-                          x-kubernetes-int-or-string: true
-                          x-kubernetes-validations:
-                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
-                              message: a quantity such as "500m", "512Mi" or "10Gi"
-                        memory:
-                          description: Memory in bytes, such as "512Mi".
-                          maxLength: 20
-                          x-kubernetes-int-or-string: true
-                          x-kubernetes-validations:
-                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
-                              message: a quantity such as "500m", "512Mi" or "10Gi"
-                service:
-                  type: object
-                  description: Who may reach the testnet from outside of its cluster. With this field, the RPC of exposed validators is
-                    closed to all but these ranges and the testnet’s own clusters. Ignored for a local testnet.
-                  x-kubernetes-validations:
-                    - rule: self.type == 'ClusterIP' || size(self.sourceRanges) > 0
-                      message: the addresses that may reach the testnet, such as ["203.0.113.0/24"]
-                      fieldPath: .sourceRanges
-                  properties:
-                    type:
-                      type: string
-                      description: Type of the Service that leads to the RPC node and its page.
-                      default: ClusterIP
-                      enum:
-                        - ClusterIP
-                        - NodePort
-                        - LoadBalancer
-                    sourceRanges:
-                      type: array
-                      description: Addresses that the NetworkPolicies and a load balancer admit. Whoever reaches an RPC can spend from the
-                        funded accounts.
-                      default: []
-                      maxItems: 64
-                      items:
-                        type: string
-                        maxLength: 18
-                        x-kubernetes-validations:
-                          - rule: self.matches("^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([/](3[0-2]|[12]?[0-9]))?$")
-                            message: an IPv4 address, or a range such as 203.0.113.0/24
-                    annotations:
-                      type: object
-                      description: Annotations of the Service, such as those for a cloud’s load balancer.
-                      maxProperties: 32
-                      additionalProperties:
-                        type: string
-                        maxLength: 1024
-                      x-kubernetes-validations:
-                        - rule: self.all(key, key.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$"))
-                          message: a key such as "disk" or "topology.kubernetes.io/zone"
-                suspend:
-                  type: boolean
-                  description: While true, the testnet has no pods and keeps its volumes, its URL and its chain ids. A running resharding
-                    ends first, and a deleted volume claim is replaced first.
-                paused:
-                  type: boolean
-                  description: While true, the operator starts, stops and changes nothing. Deletion still works.
-                  default: false
-                ttl:
-                  type: string
-                  description: Age at which the network and its ledger are removed, even if in use.
-                  maxLength: 32
-                  x-kubernetes-validations:
-                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a duration above zero
-                idleAfter:
-                  type: string
-                  description: Time without a committed transaction after which the network and its ledger are removed. It does not run
-                    during a resharding or while suspended.
-                  maxLength: 32
-                  x-kubernetes-validations:
-                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
-                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
-                      message: a duration above zero
                 program:
                   type: object
-                  description: Runs another chain’s node in place of shardnet’s, by scripts that run as the user. Only for start and sweep
-                    on one machine.
+                  description: Runs another chain’s node in place of shardnet’s, by scripts. On one machine they run as the user, for
+                    start and sweep. In a cluster they run in program.image, and need the chart value programs.
                   required:
                     - chain
                     - ports
                     - setup
                     - start
                   properties:
+                    image:
+                      type: string
+                      description: "Required in a cluster, and ignored on one machine: the container image in which the scripts run, as user
+                        65532 in its working directory. It needs /bin/sh."
+                      minLength: 1
+                      maxLength: 512
                     chain:
                       type: object
                       description: The RPC that the program speaks, and what the load sends.
@@ -1815,6 +1767,25 @@ spec:
                           minimum: 1
                           maximum: 1000
                           format: int32
+                    metrics:
+                      type: object
+                      description: "In a cluster: where the program serves its own metrics, for Prometheus."
+                      required:
+                        - port
+                      properties:
+                        port:
+                          type: integer
+                          description: The port of validator 0; validator i has it plus i x ports.step.
+                          minimum: 1024
+                          maximum: 65535
+                          format: int32
+                        path:
+                          type: string
+                          description: The path of the metrics; /metrics by default.
+                          maxLength: 256
+                          x-kubernetes-validations:
+                            - rule: self.matches("^\\/[\\x21-\\x7e]*$")
+                              message: a path such as /metrics
                     env:
                       type: object
                       description: Variables of all scripts.
@@ -1894,6 +1865,124 @@ spec:
                         minimum: 0
                         maximum: 127
                         format: int32
+                auxiliaryResources:
+                  type: object
+                  description: CPU and memory of the RPC node and of each safety check. By default they request what they need, and take
+                    the limits in resources of their Testnet or LoadTest, with more memory if they need it.
+                  x-kubernetes-validations:
+                    - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) ||
+                        quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0) ||
+                        !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu))
+                      messageExpression: "'at most the limit of ' + string(self.limits.cpu)"
+                      fieldPath: .requests.cpu
+                    - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) ||
+                        quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0) ||
+                        !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory))
+                      messageExpression: "'at most the limit of ' + string(self.limits.memory)"
+                      fieldPath: .requests.memory
+                  properties:
+                    requests:
+                      type: object
+                      description: Resources reserved for each pod.
+                      properties:
+                        cpu:
+                          description: CPU in cores, such as "500m".
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: a quantity such as "500m", "512Mi" or "10Gi"
+                        memory:
+                          description: Memory in bytes, such as "512Mi".
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: a quantity such as "500m", "512Mi" or "10Gi"
+                    limits:
+                      type: object
+                      description: Maximum resources that each pod may use.
+                      properties:
+                        cpu:
+                          description: CPU in cores, such as "500m".
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: a quantity such as "500m", "512Mi" or "10Gi"
+                        memory:
+                          description: Memory in bytes, such as "512Mi".
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                            - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: a quantity such as "500m", "512Mi" or "10Gi"
+                service:
+                  type: object
+                  description: Who may reach the testnet from outside of its cluster. With this field, the RPC of exposed validators is
+                    closed to all but these ranges and the testnet’s own clusters. Ignored for a local testnet.
+                  x-kubernetes-validations:
+                    - rule: self.type == 'ClusterIP' || size(self.sourceRanges) > 0
+                      message: the addresses that may reach the testnet, such as ["203.0.113.0/24"]
+                      fieldPath: .sourceRanges
+                  properties:
+                    type:
+                      type: string
+                      description: Type of the Service that leads to the RPC node and its page.
+                      default: ClusterIP
+                      enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                    sourceRanges:
+                      type: array
+                      description: Addresses that the NetworkPolicies and a load balancer admit. Whoever reaches an RPC can spend from the
+                        funded accounts.
+                      default: []
+                      maxItems: 64
+                      items:
+                        type: string
+                        maxLength: 18
+                        x-kubernetes-validations:
+                          - rule: self.matches("^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([/](3[0-2]|[12]?[0-9]))?$")
+                            message: an IPv4 address, or a range such as 203.0.113.0/24
+                    annotations:
+                      type: object
+                      description: Annotations of the Service, such as those for a cloud’s load balancer.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        maxLength: 1024
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$"))
+                          message: a key such as "disk" or "topology.kubernetes.io/zone"
+                suspend:
+                  type: boolean
+                  description: While true, the testnet has no pods and keeps its volumes, its URL and its chain ids. A running resharding
+                    ends first, and a deleted volume claim is replaced first.
+                paused:
+                  type: boolean
+                  description: While true, the operator starts, stops and changes nothing. Deletion still works.
+                  default: false
+                ttl:
+                  type: string
+                  description: Age at which the network and its ledger are removed, even if in use.
+                  maxLength: 32
+                  x-kubernetes-validations:
+                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                      message: a duration above zero
+                idleAfter:
+                  type: string
+                  description: Time without a committed transaction after which the network and its ledger are removed. It does not run
+                    during a resharding or while suspended.
+                  maxLength: 32
+                  x-kubernetes-validations:
+                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                      message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                      message: a duration above zero
                 simulation:
                   type: object
                   description: Machines, links and sampling of a run with --simulate. A real testnet refuses the field.

@@ -84,7 +84,7 @@ groups:
           description: Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.
           runbook_url: docs/how-to/runbooks.md#shardnetoperatordown
       - alert: ShardnetRpcNodeNotServing
-        expr: max by (namespace, testnet) (testnet:shardnet_lifecycle:phase == 1) unless on (namespace, testnet) (up{job="shardnet-rpc-node"} == 1 unless on (namespace, testnet) shardnet_rpcnode_chain_served == 0)
+        expr: max by (namespace, testnet) (testnet:shardnet_lifecycle:phase == 1) unless on (namespace, testnet) (up{job="shardnet-rpc-node"} == 1 unless on (namespace, testnet) shardnet_rpcnode_chain_served == 0) unless on (namespace, testnet) up{job="shardnet-program"}
         for: 5m
         labels:
           severity: warning

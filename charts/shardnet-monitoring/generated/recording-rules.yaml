@@ -29,7 +29,7 @@ groups:
       - record: shard:shardnet_validators_up:sum
         expr: sum by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count
       - record: shard:shardnet_committing:bool
-        expr: ((delta(shard:shardnet_height:max[1m]) > bool 0 or shard:shardnet_committing:bool) and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
+        expr: max by (namespace, testnet, generation, job, shard) (shardnet_program_idle) == 1 or ((delta(shard:shardnet_height:max[1m]) > bool 0 or shard:shardnet_committing:bool) and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
       - record: shard:shardnet_results:rate
         expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total{id=""}[2m]) or (irate(shardnet_ledger_results_total{id!=""}[2m]) and shardnet_ledger_results_total{id!=""}))
       - record: shard:shardnet_submitted:rate
@@ -91,7 +91,7 @@ groups:
       - record: instance:shardnet_dropped_frames:rate
         expr: sum without (purpose, reason) (rate(shardnet_network_dropped_frames_total{reason="queueFull"}[2m]))
       - record: testnet:shardnet_committed:rate
-        expr: sum by (namespace, testnet, job) (shard:shardnet_committed:rate)
+        expr: sum by (namespace, testnet, job) (shard:shardnet_committed:rate) or (sum by (namespace, testnet, job) (rate(shardnet_load_committed_transactions_total[2m])) and group by (namespace, testnet, job) (shardnet_program_idle))
       - record: testnet:shardnet_shards:count
         expr: sum by (namespace, testnet, job) ((generation:shardnet_shards:count) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
       - record: testnet:shardnet_validators:count

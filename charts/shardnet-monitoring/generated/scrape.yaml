@@ -7,6 +7,12 @@ jobs:
     port: http
     path: /metrics
     hasSampleLimit: true
+  - name: shardnet-program
+    match:
+      shardnet.dev/program: "true"
+    port: http
+    path: /program/metrics
+    hasSampleLimit: false
   - name: shardnet-rpc-node
     match:
       app.kubernetes.io/name: shardnet

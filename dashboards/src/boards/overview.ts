@@ -10,6 +10,7 @@ import {
   type Steps,
   tablePanel,
 } from './panel.ts'
+import { programRow } from './program.ts'
 import { rpcNodeRow } from './rpc-node.ts'
 import { clustersRow } from './clusters.ts'
 import { firingAlerts } from './firing-alerts.ts'
@@ -203,6 +204,7 @@ export const overview: Board = {
       ],
     },
     rpcNodeRow,
+    programRow,
     {
       title: 'What does a resharding change?',
       isDetail: true,

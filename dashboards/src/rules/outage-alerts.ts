@@ -10,6 +10,8 @@ const { phase, ready, leaders } = recorded.state
 const onShard = buildLevelClause('on', 'shard')
 const onTestnet = buildLevelClause('on', 'testnet')
 const TARGETS = 'up{job="shardnet-validator"}'
+/** The pods of programs, whose testnets have no RPC node. */
+const PROGRAMS = 'up{job="shardnet-program"}'
 
 /** The PromQL for testnets that are starting: phase 0, and some shard has had no block yet. */
 const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started.record})`
@@ -72,7 +74,7 @@ export function buildRpcNodeAlert({ long }: AlertDurations): Alert {
     name: 'ShardnetRpcNodeNotServing',
     severity: 'warning',
     for: long,
-    expression: `max by (namespace, testnet) (${phase.record} == 1) unless on (namespace, testnet) (${serving})`,
+    expression: `max by (namespace, testnet) (${phase.record} == 1) unless on (namespace, testnet) (${serving}) unless on (namespace, testnet) ${PROGRAMS}`,
     summary: 'The RPC node of testnet {{ $labels.testnet }} is down, or does not serve a chain',
     description:
       'Clients of the URL get errors, while the validators go on. Blocks that they prune meanwhile are missing from the history for good.',

@@ -23,8 +23,10 @@ const sources = {
  */
 export function renderScrapeFile(): string {
   // A hub has series for each shard of each testnet, and a scrape over its limit would lose all.
+  // A program has as many as it likes.
+  const unlimited = new Set(['shardnet-operator', 'shardnet-program'])
   const jobs = exporters.map(({ job, pods }) => {
-    return { name: job, ...pods, hasSampleLimit: job !== 'shardnet-operator' }
+    return { name: job, ...pods, hasSampleLimit: !unlimited.has(job) }
   })
   const head = '# Made by `npm run generate` from the labels and ports of the pods; do not edit.\n'
   return head + stringify({ jobs, labels: sources }, { lineWidth: 0, aliasDuplicateObjects: false })

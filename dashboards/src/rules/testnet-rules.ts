@@ -1,4 +1,4 @@
-import { validator } from '../catalogues.ts'
+import { agent, load, validator } from '../catalogues.ts'
 import { keepCurrentGeneration, buildReshardingPhaseRules } from './generation-rules.ts'
 import { buildLevelClause, type RecordingRule, type RuleWindows } from './recording-rule.ts'
 
@@ -13,14 +13,14 @@ export function buildTestnetRules(windows: RuleWindows) {
   return { ...ledgerRules(windows), ...buildReshardingPhaseRules(), ...resourceRules(windows) }
 }
 
-function ledgerRules({ steady }: RuleWindows) {
+function ledgerRules({ now, steady }: RuleWindows) {
   const hasResharded = `count ${byTestnet} (last_over_time(generation:shardnet_shards:count[${steady}])) > 1`
   const supplies = keepCurrentGeneration('shard:shardnet_supply:amount')
   return {
     committed: {
       record: 'testnet:shardnet_committed:rate',
-      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in its payer or coordinator shard.',
-      expression: `sum ${byTestnet} (shard:shardnet_committed:rate)`,
+      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in its payer or coordinator shard. For a program with a user’s driver, those that its load saw committed.',
+      expression: `sum ${byTestnet} (shard:shardnet_committed:rate) or (sum ${byTestnet} (rate(${load.committed.name}[${now}])) and group ${byTestnet} (${agent.idle.name}))`,
     },
     shards: {
       record: 'testnet:shardnet_shards:count',

@@ -1,4 +1,4 @@
-import { validator } from '../catalogues.ts'
+import { agent, validator } from '../catalogues.ts'
 import { buildLevelClause, type RecordingRule, type RuleWindows } from './recording-rule.ts'
 
 const byShard = buildLevelClause('by', 'shard')
@@ -110,9 +110,9 @@ function progressRules({ silence, now }: RuleWindows) {
     },
     committing: {
       record: 'shard:shardnet_committing:bool',
-      help: '1 if a shard got a new block within the last minute; 0 if not, or if none of its validators answers.',
+      help: '1 if a shard got a new block within the last minute, or is a program that need make none; 0 if not, or if none of its validators answers.',
       // The first answer after a silence has no delta, and must not resolve the page.
-      expression: `((delta(${HEIGHT}[${silence}]) > bool 0 or shard:shardnet_committing:bool) and ${HEIGHT}) or (0 * shard:shardnet_validators:count unless ${HEIGHT})`,
+      expression: `max ${byShard} (${agent.idle.name}) == 1 or ((delta(${HEIGHT}[${silence}]) > bool 0 or shard:shardnet_committing:bool) and ${HEIGHT}) or (0 * shard:shardnet_validators:count unless ${HEIGHT})`,
     },
   } as const satisfies Record<string, RecordingRule>
 }

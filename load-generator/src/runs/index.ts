@@ -1,3 +1,4 @@
 /** Loads on EVM and CometBFT chains. Ethereum's libraries are imported on first use. */
 export { generateFunderKey, refundSenders, runChainLoad } from './chain-load.ts'
 export { ValidatorWatch } from './validator-watch.ts'
+export { type NodeProgress, openNodeProbe } from './node-probe.ts'

@@ -1,6 +1,6 @@
 import { ChainSpec, ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
-import { duration, wholeNumberSchema } from './schema/field.ts'
+import { duration, patternTextSchema, wholeNumberSchema } from './schema/field.ts'
 
 const port = () => wholeNumberSchema(1_024, 65_535)
 const script = () =>
@@ -15,6 +15,14 @@ const variables = () =>
 
 /** The schema of a Testnet's `spec.program`: another chain's node in place of shardnet's own. */
 export const Program = z.strictObject({
+  image: z
+    .string({ error: 'the reference of an image' })
+    .min(1, { error: 'the reference of an image' })
+    .max(512, { error: 'the reference of an image of at most 512 characters' })
+    .optional()
+    .describe(
+      'Required in a cluster, and ignored on one machine: the container image in which the scripts run, as user 65532 in its working directory. It needs /bin/sh.',
+    ),
   chain: ChainSpec.describe('The RPC that the program speaks, and what the load sends.'),
   tolerates: z
     .enum(['third', 'minority'])
@@ -31,6 +39,15 @@ export const Program = z.strictObject({
       ),
     })
     .describe('The TCP ports on 127.0.0.1 by which the validators and the load reach a validator.'),
+  metrics: z
+    .strictObject({
+      port: port().describe('The port of validator 0; validator i has it plus i x ports.step.'),
+      path: patternTextSchema(/^\/[\x21-\x7e]*$/, 256, 'a path such as /metrics')
+        .optional()
+        .describe('The path of the metrics; /metrics by default.'),
+    })
+    .optional()
+    .describe('In a cluster: where the program serves its own metrics, for Prometheus.'),
   env: variables().optional().describe('Variables of all scripts.'),
   setup: script().describe(
     'Runs once, in the folder of the manifest, and writes keys and genesis below $NET. It also gets VALIDATORS and, for an EVM chain, the address FUNDER that the genesis has to fund.',
@@ -73,6 +90,9 @@ export const Program = z.strictObject({
 export type Program = z.infer<typeof Program>
 
 /** Computes the RPC port and the peer ports of one validator of a `spec.program`. */
-export function computeProgramPorts({ ports: { rpc, peers, step } }: Program, validator: number) {
+export function computeProgramPorts(
+  { ports: { rpc, peers, step } }: Pick<Program, 'ports'>,
+  validator: number,
+) {
   return { rpc: rpc + step * validator, peers: peers.map((first) => first + step * validator) }
 }

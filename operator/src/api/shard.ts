@@ -20,12 +20,18 @@ const NetworkOfShard = z.strictObject({
   ),
   seed: z.string().max(64).describe('Public seed of the accounts.'),
   shards: wholeNumberSchema(1, SHARDS_MAX).describe('Shards of the network.'),
-  validatorsPerShard: wholeNumberSchema(4, VALIDATORS_PER_SHARD_MAX).describe(
+  validatorsPerShard: wholeNumberSchema(3, VALIDATORS_PER_SHARD_MAX).describe(
     'Size of each committee.',
   ),
   protocol: ProtocolParameters.describe('Parameters of the protocol.'),
   keys: z.enum(['Distributed']).optional().describe('Absent if a dealer derives the keys.'),
   evm: EvmSettings.optional().describe('The Ethereum chains; absent if there are none.'),
+  setup: z
+    .string()
+    .max(64)
+    .optional()
+    .describe('Of a program: a hash of its setup and ports. The setup’s files are its genesis.'),
+  tolerates: z.enum(['minority']).optional().describe('Absent if less than a third may be away.'),
   predecessor: z
     .strictObject({
       generation: wholeNumberSchema(1, 2_147_483_647).describe('Generation of the predecessor.'),

@@ -1,6 +1,7 @@
 import { LISTED_VOTES_MAX } from '@shardnet/protocol/wire'
 import { CEREMONY_VALIDATORS_MAX, DEFAULT_PROTOCOL, transferBytesMax } from '@shardnet/node/config'
 import { podFieldCelRules, resourceLimitCelRules } from './pod-rules.ts'
+import { programRules } from './program-rules.ts'
 import { positiveDurationRule, type Rule } from './schema/rule.ts'
 import { type Testnet, VALIDATORS_MAX, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 
@@ -179,6 +180,7 @@ export const testnetRules: readonly Rule[] = [
   ...epochRules,
   ...reconfigurationRules,
   ...distributedKeysRules,
+  ...programRules,
   {
     at: ['spec', 'genesis', 'evm', 'chains'],
     cel: 'self in [1, 2, 4, 8, 16, 32]',
@@ -257,23 +259,6 @@ export const testnetRules: readonly Rule[] = [
     field: '.simulation',
     isClusterOnly: true,
     broken: { spec: { simulation: {} } },
-  },
-  {
-    at: ['spec'],
-    cel: '!has(self.program)',
-    message: 'no program in a cluster: it runs on one machine, with `shardnet start`',
-    field: '.program',
-    isClusterOnly: true,
-    broken: {
-      spec: {
-        program: {
-          chain: { kind: 'cometbft' },
-          setup: 'true',
-          start: 'true',
-          ports: { rpc: 26_657, peers: [26_656], step: 10 },
-        },
-      },
-    },
   },
   {
     at: ['spec', 'service'],

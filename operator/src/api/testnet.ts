@@ -146,6 +146,9 @@ export const ValidatorPod = z.object({
       'Origins whose web pages may call the validators’ JSON-RPC; "*" for all. None by default. A local validator takes a change when it starts again.',
     ),
   storage: Storage.prefault({}).describe('Disk of each validator.'),
+  program: Program.optional().describe(
+    'Runs another chain’s node in place of shardnet’s, by scripts. On one machine they run as the user, for start and sweep. In a cluster they run in program.image, and need the chart value programs.',
+  ),
 })
 export type ValidatorPod = z.infer<typeof ValidatorPod>
 
@@ -275,9 +278,6 @@ const TestnetSpec = z.strictObject({
     .describe(
       'Time without a committed transaction after which the network and its ledger are removed. It does not run during a resharding or while suspended.',
     ),
-  program: Program.optional().describe(
-    'Runs another chain’s node in place of shardnet’s, by scripts that run as the user. Only for start and sweep on one machine.',
-  ),
   simulation: Simulation.optional().describe(
     'Machines, links and sampling of a run with --simulate. A real testnet refuses the field.',
   ),

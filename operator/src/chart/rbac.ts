@@ -40,7 +40,12 @@ const hub: readonly Permission[] = [
   right('hub', 'shardnet.dev/clusters/status', ['patch'], 'reports whether they answer'),
   right('hub', 'shardnet.dev/loadtests', FOLLOW, 'runs them'),
   right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
-  right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators and safety checks'),
+  right(
+    'hub',
+    'batch/jobs',
+    [...FOLLOW, ...APPLY, 'delete'],
+    'load generators, safety checks and setups',
+  ),
   right('hub', '/services', [...FOLLOW, ...APPLY], 'where clients and load generators meet'),
   right('hub', 'apps/statefulsets', [...FOLLOW, ...APPLY, 'delete'], 'the RPC nodes'),
   right('hub', '/pods', ['list'], 'finds load generators, and validators of a deleted testnet'),

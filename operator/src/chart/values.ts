@@ -40,6 +40,11 @@ const OperatorValues = z.strictObject({
     .describe(
       'Lets LoadTests load EVM and CometBFT chains, with Secrets of their namespace and at any address.',
     ),
+  programs: z
+    .boolean()
+    .describe(
+      'Lets Testnets have spec.program, which runs images and scripts of their authors in pods.',
+    ),
   hubAccess: z
     .boolean()
     .describe(

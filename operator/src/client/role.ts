@@ -11,6 +11,8 @@ export interface RoleOptions {
   readonly logger: Logger
   readonly workers: number
   readonly defaultImage: string
+  /** Whether Testnets may have `spec.program`. */
+  readonly programs?: boolean
 }
 
 /** A group of controllers, as the operator process starts and stops it. */

@@ -114,7 +114,7 @@ export class HubRole implements Role {
       writer,
     })
     jobs.onChange((_key, job) => {
-      if (job.metadata.labels?.[LABEL.cut] !== undefined)
+      if (job.metadata.labels?.[LABEL.loadTest] === undefined)
         this.#testnets.add(TestnetController.keyOf(job))
     })
     const reconcile = (key: string) => controller.reconcile(key)

@@ -4,6 +4,7 @@ import type {
   V1StatefulSetSpec,
   V1StatefulSetStatus,
 } from '@kubernetes/client-node'
+import { AGENT_CONTAINER } from '../api/agent-config.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import type { SetReport } from '../plan/shard/shard-snapshot.ts'
@@ -24,7 +25,9 @@ export function summariseStatefulSet(set: KubernetesObject): SetReport {
   } = readStatefulSetStatus(set)
   const isCurrent = observedGeneration >= (set.metadata.generation ?? 0)
   const { template } = (set['spec'] ?? {}) as Partial<Wire<V1StatefulSetSpec>>
-  const image = template?.spec?.containers?.[0]?.image
+  // In a program's pod, shardnet's image only brings the agent.
+  const installer = template?.spec?.initContainers?.find(({ name }) => name === AGENT_CONTAINER)
+  const image = (installer ?? template?.spec?.containers?.[0])?.image
   const { updateRevision: revision, replicas: pods = 0 } = readStatefulSetStatus(set)
   return { pods, ready: readyReplicas, updated: updatedReplicas, isCurrent, image, revision }
 }

@@ -80,6 +80,7 @@ export interface ShardControllerOptions {
   readonly events: EventRecorder
   readonly metrics: OperatorMetrics
   readonly defaultImage: string
+  readonly programs?: boolean
   /** Asks for another reconciliation of a Shard. */
   readonly wake: (key: string) => void
 }
@@ -219,6 +220,7 @@ export class ShardController {
       activations: keys?.activations,
       arePodsDue: polling.dueInMs <= 0,
       ageMs: Date.now() - Date.parse(object.metadata.creationTimestamp ?? ''),
+      programs: this.#options.programs,
       defaultImage: this.#children.defaultImage(object, shard, before),
     }
   }

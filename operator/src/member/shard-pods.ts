@@ -27,11 +27,20 @@ export function summarisePod(pod: KubernetesObject): Pod {
   const { name, namespace, uid, resourceVersion, creationTimestamp, deletionTimestamp, labels } =
     pod.metadata
   const { spec, status } = pod as Wire<V1Pod>
-  const { conditions = [], containerStatuses = [] } = status ?? {}
+  const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status ?? {}
   const unscheduled = conditions.filter((each) => matchesCondition(each, 'PodScheduled', 'False'))
   const waiting = containerStatuses.flatMap(({ state, lastState = {} }) =>
     state?.waiting === undefined ? [] : [{ state, lastState }],
   )
+  const inits = initContainerStatuses.length > 0 && {
+    initContainerStatuses: initContainerStatuses.map(
+      ({ name: own, state = {}, lastState = {} }) => ({
+        name: own,
+        state,
+        lastState,
+      }),
+    ),
+  }
   const isSuspect = deletionTimestamp === undefined && unscheduled.length + waiting.length > 0
   const claims = (spec?.volumes ?? []).flatMap(
     (each) => each.persistentVolumeClaim?.claimName ?? [],
@@ -53,7 +62,7 @@ export function summarisePod(pod: KubernetesObject): Pod {
     ...(areContainersReady && isMarkedUnready && { isOnLostNode: true }),
     isUnscheduled: unscheduled.length > 0,
     ...(unscheduled.length > 0 && { claims }),
-    ...(isSuspect && { status: { conditions: unscheduled, containerStatuses: waiting } }),
+    ...(isSuspect && { status: { conditions: unscheduled, containerStatuses: waiting, ...inits } }),
   }
 }
 

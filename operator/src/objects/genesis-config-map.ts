@@ -2,6 +2,7 @@ import type { V1ConfigMap } from '@kubernetes/client-node'
 import { EVM_ALLOC_BYTES_MAX } from '@shardnet/client/genesis'
 import { type Genesis, computeNetworkId } from '@shardnet/node/config'
 import { gzipSync } from 'node:zlib'
+import { ARCHIVE_BYTES_MAX } from '../api/agent-config.ts'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { type BuildContext, buildMetadata } from './build-context.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../api/kubernetes-object.ts'
@@ -81,8 +82,9 @@ export function formatStartedSets(sets: ReadonlySet<string>): string {
  * size, so pods know it before the genesis exists.
  */
 export function countGenesisParts(
-  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'evm'>,
+  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'evm' | 'setup'>,
 ): number {
+  if (network.setup !== undefined) return Math.ceil(ARCHIVE_BYTES_MAX / PART_BYTES_MAX)
   const rest = REST_BYTES_MAX + (network.evm === undefined ? 0 : EVM_ALLOC_BYTES_MAX)
   const bytes = rest + network.shards * network.validatorsPerShard * VALIDATOR_BYTES_MAX
   return Math.ceil(bytes / PART_BYTES_MAX)

@@ -7,6 +7,7 @@ export const IMAGE_PROGRAMS = {
   validator: ['node/src/host/main.js', 'pod'],
   load: ['load-generator/src/pod/main.js'],
   safety: ['operator/src/safety/main.js'],
+  agent: ['operator/src/agent/main.js'],
   rpc: ['rpc-node/src/main.js'],
   operator: ['operator/src/main.js'],
 } as const

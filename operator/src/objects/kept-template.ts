@@ -1,7 +1,6 @@
 import type { V1PodTemplateSpec, V1StatefulSet } from '@kubernetes/client-node'
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import type { ValidatorPod } from '../api/testnet.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import type { KubernetesObject, Manifest } from '../api/kubernetes-object.ts'
 import { isObject } from '../common/is-object.ts'
@@ -22,7 +21,7 @@ const Kept = z.object({
  */
 export function withRecordedPodTemplate(
   set: Manifest<V1StatefulSet>,
-  pod: ValidatorPod,
+  pod: object,
   found: KubernetesObject | undefined,
 ): Manifest<V1StatefulSet> {
   if (set.spec === undefined) return set

@@ -48,7 +48,11 @@ export const COMPONENT = {
   load: 'load',
   safety: 'safety',
   rpc: 'rpc',
+  setup: 'setup',
 } as const
+
+/** The label of the validators' pods that run a program. */
+export const PROGRAM_LABEL = { 'shardnet.dev/program': 'true' } as const
 
 /**
  * Label selector, port name and path of each kind of pod that exports metrics. The scrape
@@ -63,6 +67,7 @@ export const METRICS_PODS = {
     port: 'http',
     path: '/metrics',
   },
+  program: { match: PROGRAM_LABEL, port: 'http', path: '/program/metrics' },
   load: {
     match: { 'app.kubernetes.io/name': 'shardnet', 'app.kubernetes.io/component': COMPONENT.load },
     port: 'metrics',

@@ -111,6 +111,8 @@ export function buildValidatorNetworkPolicy(
     'app.kubernetes.io/component': COMPONENT.validator,
   }
   const peers: Wire<V1NetworkPolicyPeer[]> = [{ podSelector: { matchLabels: validators } }]
+  // A load reaches a program through the tunnels of its agents.
+  const ofTestnet = [{ podSelector: { matchLabels: { [LABEL.testnet]: network.testnet } } }]
   // A successor fetches the ledger as a client of its predecessor.
   const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
     return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
@@ -138,7 +140,7 @@ export function buildValidatorNetworkPolicy(
       ingress: [
         isExposed
           ? { ports: networkPolicyTcpPorts(PORTS.p2p) }
-          : { from: peers, ports: networkPolicyTcpPorts(PORTS.p2p) },
+          : { from: network.setup ? ofTestnet : peers, ports: networkPolicyTcpPorts(PORTS.p2p) },
         ...(isExposed ? ofExposed() : [clients]),
         { from: [OPERATOR], ports: networkPolicyTcpPorts(PORTS.admin) },
       ],

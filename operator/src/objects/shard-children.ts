@@ -16,7 +16,8 @@
  * The hub gives each Shard a Secret (`shard-secret.ts`). For a network see `genesis-config-map.ts`,
  * `network-policy.ts` and `address-book-config-map.ts`, for a testnet `rpc-node.ts`, and for a
  * LoadTest `load-job.ts`, `load-faults.ts`, `safety-job.ts` and `result-config-map.ts`.
- * `cluster-access.ts` has the objects that `shardnet join` writes.
+ * `program-pod.ts` has the pods of `spec.program`, and `cluster-access.ts` the objects
+ * that `shardnet join` writes.
  *
  * `pod-fields.ts` adapts a user's pod fields for the pods built here, and `pod-security.ts` has
  * their security contexts. Shared names and labels are in `names.ts` and `labels.ts`.
@@ -30,9 +31,10 @@ import { buildExposedService } from './exposed-service.ts'
 import { buildHeadlessService } from './headless-service.ts'
 import { withRecordedPodTemplate } from './kept-template.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
+import { pickPodProgram } from './program-pod.ts'
 import { buildStatefulSet } from './stateful-set.ts'
 import { resolveClusterImage } from '../plan/kubernetes/cluster-image.ts'
-import { faultyMax } from '../plan/network/placement.ts'
+import { countTolerated } from '../plan/network/network-plan.ts'
 import { toShardPlan } from '../plan/network/shard-object.ts'
 
 /**
@@ -48,6 +50,7 @@ export function buildShardChildren(
   const plan = toShardPlan(shard)
   const { start } = plan.ordinals
   const { image = defaultImage } = plan
+  const program = plan.program && pickPodProgram(plan.program)
   const claims = resolveClaimTemplates(shard, set)
   const exposedServices = Array.from({ length: shard.spec.exposedValidators ?? 0 }, (_, index) =>
     buildExposedService(plan, start + index, context),
@@ -61,11 +64,11 @@ export function buildShardChildren(
     ...(disruptionBudgetOwnerName(plan) === plan.name
       ? [buildDisruptionBudget(plan, resolveMaxUnavailable(shard), context)]
       : []),
-    withRecordedPodTemplate(built, { ...pickValidatorPod(plan), image }, set),
+    withRecordedPodTemplate(built, { ...pickValidatorPod(plan), image, program }, set),
   ]
 }
 
 /** Returns the number of a Shard's validators that may be taken down at a time; f by default. */
 export function resolveMaxUnavailable({ spec }: Shard): number {
-  return spec.maxUnavailable ?? faultyMax(spec.network.validatorsPerShard)
+  return spec.maxUnavailable ?? countTolerated(spec.network)
 }

@@ -25,11 +25,12 @@ import { countGenesisParts } from './genesis-config-map.ts'
 import { buildGenesisVolume } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { Manifest } from '../api/kubernetes-object.ts'
-import { METRICS_PODS, shardLabels, shardSelector } from './labels.ts'
+import { METRICS_PODS, PROGRAM_LABEL, shardLabels, shardSelector } from './labels.ts'
 import { validatorHostPattern, PORTS } from './names.ts'
 import { podMetadata, podScheduling } from './pod-fields.ts'
 import { buildNodeOptionsEnvVar, podResources } from './pod-resources.ts'
 import { containerSecurityContext, podSecurityContext } from './pod-security.ts'
+import { toProgramPod } from './program-pod.ts'
 import { buildKeysVolume } from './shard-secret.ts'
 
 /** The mount paths in a validator's pod. */
@@ -66,6 +67,8 @@ export function buildStatefulSet(
   { image, claims }: SetParts,
   context: BuildContext,
 ): Manifest<V1StatefulSet> {
+  const { program } = shard
+  const pod = validatorPodSpec(shard, { image, claims })
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -83,8 +86,8 @@ export function buildStatefulSet(
       },
       selector: { matchLabels: shardSelector(shard) },
       template: {
-        metadata: podMetadata(shard, shardLabels(shard)),
-        spec: validatorPodSpec(shard, { image, claims }),
+        metadata: podMetadata(shard, { ...shardLabels(shard), ...(program && PROGRAM_LABEL) }),
+        spec: program === undefined ? pod : toProgramPod(pod, shard, program),
       },
       volumeClaimTemplates: claims,
     },

@@ -2,21 +2,10 @@
  * The process that runs a program's setup, or one of its validators, for `host.ts`. In a
  * validator's namespaces it also opens the sockets whose bytes the host carries.
  */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, openSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import { serveIpcCalls, sendToParent } from './calls.ts'
-import { signalScript } from './namespaces.ts'
-
-/** A shell script, with the file that gets its output. */
-export interface Script {
-  readonly text: string
-  readonly folder: string
-  readonly env: Readonly<Record<string, string>>
-  readonly log: string
-}
+import { type Script, ScriptRunner } from './script-runner.ts'
 
 /**
  * A message that the process running a validator's script sends unasked: a port that accepted a
@@ -27,14 +16,7 @@ export interface Notice {
   readonly group?: number | null
 }
 
-const GRACE_MS = 30_000
-
-let group: number | undefined
-let ended: Promise<unknown> = Promise.resolve()
-
-function signal(name: NodeJS.Signals): void {
-  if (group !== undefined) signalScript(group, name)
-}
+const runner = new ScriptRunner(process.pid === 1)
 
 const methods = {
   async listen(port: number): Promise<void> {
@@ -52,32 +34,16 @@ const methods = {
     )
   },
 
-  /** Runs a script until its shell exits, and returns the exit code or the signal. */
-  async run({ text, folder: cwd, env, log }: Script): Promise<number | string> {
-    const out = openSync(log, 'a')
-    // Every process of the script inherits the pipe, so it closes with the last one.
-    const stdio = ['ignore', out, out, 'pipe'] as const
-    const child = spawn('/bin/sh', ['-ec', text], { cwd, env, detached: true, stdio: [...stdio] })
-    closeSync(out)
-    group = child.pid
-    ended = new Promise((resolve) => child.on('close', resolve))
-    sendToParent({ group })
-    await once(child, 'exit')
-    return child.signalCode ?? child.exitCode ?? 0
+  run(script: Script): Promise<number | string> {
+    const ended = runner.run(script)
+    sendToParent({ group: runner.group })
+    return ended
   },
 
-  signal,
+  signal: (name: NodeJS.Signals): void => runner.signal(name),
 
-  /**
-   * Ends all processes of the `spec.program` script that this agent process runs. Returns whether
-   * they had to be killed after 30 seconds.
-   */
   async stop(name: 'SIGTERM' | 'SIGKILL'): Promise<boolean> {
-    signal(name)
-    signal('SIGCONT')
-    const wasForced = await Promise.race([ended.then(() => false), delay(GRACE_MS, true)])
-    signal('SIGKILL')
-    group = undefined
+    const wasForced = await runner.stop(name)
     sendToParent({ group: null })
     return wasForced
   },
@@ -90,4 +56,4 @@ const methods = {
 export type AgentMethods = typeof methods
 
 serveIpcCalls(methods, () => process.exit())
-process.on('exit', () => signal('SIGKILL'))
+process.on('exit', () => runner.signal('SIGKILL'))

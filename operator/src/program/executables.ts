@@ -41,6 +41,20 @@ export function mapChildProcesses(): ReadonlyMap<number, readonly number[]> {
   return Map.groupBy(pids.map(Number), (pid) => readStat(pid)[STAT.parent] ?? 0)
 }
 
+/** Lists the children of a process, their children, and so on. */
+export function listDescendants(
+  children: ReturnType<typeof mapChildProcesses>,
+  pid: number,
+): readonly number[] {
+  return (children.get(pid) ?? []).flatMap((child) => [child, ...listDescendants(children, child)])
+}
+
+/** Reads the resident memory of a process in bytes; 0 if it has ended. */
+export function readResidentBytes(pid: number): number {
+  const status = readOrDefault(() => readFileSync(`/proc/${pid}/status`, 'utf8'), '')
+  return 1_024 * Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0)
+}
+
 /** Reads the CPU time in ms of a process and of its children that have ended; 0 if it has ended. */
 export function readCpuMs(pid: number): number {
   const stat = readStat(pid)

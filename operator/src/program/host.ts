@@ -19,7 +19,7 @@ import { combineLinkRules } from '@shardnet/node/links'
 import { must } from '@shardnet/protocol/primitives'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, cpSync, existsSync, statSync } from 'node:fs'
+import { cpSync, existsSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { FaultPlan } from '../api/fault.ts'
@@ -31,10 +31,11 @@ import { type FaultStep, type LinkRuleShape, targetName } from '../plan/faults/f
 import type { AgentMethods, Notice } from './agent.ts'
 import { type BusySample, computeBusyShare, type Span } from './busy-share.ts'
 import { type Caller, createIpcCaller, serveIpcCalls } from './calls.ts'
-import { type Executable, hashExecutables, mapChildProcesses, readCpuMs } from './executables.ts'
-import { LOG_MARK } from './log-mark.ts'
+import { listDescendants, mapChildProcesses, readCpuMs } from './executables.ts'
+import { appendLogMark } from './log-mark.ts'
 import { wrapInNetworkNamespace, signalScript } from './namespaces.ts'
 import { type LinkCondition, Link } from './relay.ts'
+import { type ScriptRun, ValidatorScript } from './validator-script.ts'
 
 /**
  * The settings with which the host runs the validators of a `spec.program`: scripts, folders,
@@ -55,33 +56,6 @@ export interface ProgramPlan {
   readonly regions: Regions | undefined
   /** The index of the load generator's region. */
   readonly loadRegion: number
-}
-
-/** One run of a validator's `start` script of `spec.program`. Times are Unix milliseconds. */
-export interface ScriptRun {
-  readonly name: string
-  readonly validator: number
-  readonly log: string
-  readonly startedMs: number
-  /** The size of the validator's log file when this run of its script started. */
-  readonly fromByte: number
-  /** The number of upgrades of the validator before this run. */
-  readonly upgrades: number
-  /**
-   * The programs that the script was last seen to run; recorded only if the validator has an
-   * upgrade.
-   */
-  executables: readonly Executable[]
-  /**
-   * Why the validator's script was asked to stop, and the size of its log then; null without such a
-   * request.
-   */
-  stop: { readonly cause: 'kill' | 'upgrade' | 'shutdown'; readonly atByte: number } | null
-  /**
-   * The exit code or signal of a validator's script, and the size of its log then; null while it
-   * runs.
-   */
-  exit: { readonly end: number | string; readonly atMs: number; readonly atByte: number } | null
 }
 
 const BUSY_SAMPLE_MS = 1_000
@@ -149,10 +123,8 @@ class Agent {
 
   /** Lists the pids of the script's processes, as the host's namespace numbers them. */
   listProcesses(children: ReturnType<typeof mapChildProcesses>): readonly number[] {
-    const listBelow = (pid = -1): number[] =>
-      (children.get(pid) ?? []).flatMap((child) => [child, ...listBelow(child)])
     // `unshare` has the agent as its only child.
-    return listBelow(this.#pid).slice(this.#isIsolated ? 1 : 0)
+    return listDescendants(children, this.#pid ?? -1).slice(this.#isIsolated ? 1 : 0)
   }
 }
 
@@ -173,20 +145,33 @@ class Instance {
   readonly steps = new Map<string, FaultStep>()
   /** Whether this validator's links to its peers are cut, whatever the faults. */
   isCut = false
-  #env: Program['env'] = {}
-  #upgrades = 0
-  /**
-   * The current run of a validator's `start` script; null while it is stopped on purpose. A script
-   * that has exited by itself is not started again.
-   */
-  #current: { readonly run: ScriptRun; readonly ended: Promise<number | string> } | null = null
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly script: ValidatorScript
 
   constructor(validator: number, side: number, name = String(validator)) {
     this.validator = validator
     this.side = side
     this.name = name
     this.agent = new Agent(`validator ${name}`, plan.isIsolated)
+    const { agent } = this
+    const own = { INDEX: String(validator), DIR: join(plan.net, name) }
+    const build = (env = {}) =>
+      buildScript(plan.program.start, `validator-${name}`, { ...env, ...own })
+    const { log } = build()
+    this.script = new ValidatorScript(
+      { name, validator, log, runs, isHashed: hasUpgrade(this) },
+      {
+        run: (env) => agent.call('run', build(env)),
+        signal: (signal) => agent.call('signal', signal),
+        stop: (signal) => agent.call('stop', signal),
+        mark: (text) => appendLogMark(log, text),
+        listProcesses: (children) => agent.listProcesses(children),
+        want: () => {
+          const kinds = new Set(this.steps.values().map(({ kind }) => kind))
+          if (kinds.has('kill')) return 'kill'
+          return kinds.has('pause') ? 'pause' : 'run'
+        },
+      },
+    )
   }
 
   get rules() {
@@ -197,95 +182,6 @@ class Instance {
     return shapes.map((shape) => ({ ...defaults, ...shape })) as Parameters<
       typeof combineLinkRules
     >[0]
-  }
-
-  /** Starts, kills, pauses or resumes a validator's script, as the active faults require. */
-  settle(): Promise<unknown> {
-    return this.#enqueue(async () => {
-      const kinds = new Set(this.steps.values().map(({ kind }) => kind))
-      if (kinds.has('kill')) return this.#stop('kill')
-      if (this.#current === null) this.#runScript()
-      await this.agent.call('signal', kinds.has('pause') ? 'SIGSTOP' : 'SIGCONT')
-    })
-  }
-
-  async upgrade(env: Program['env']): Promise<void> {
-    await this.#enqueue(async () => {
-      await this.#stop('upgrade')
-      this.#env = { ...this.#env, ...env }
-      this.#upgrades += 1
-    })
-    await this.settle()
-  }
-
-  shutDown(): Promise<unknown> {
-    return this.#enqueue(() => this.#stop('shutdown'))
-  }
-
-  async noteExecutables(children = mapChildProcesses()): Promise<void> {
-    const run = this.#current?.run
-    if (run?.exit !== null || run.stop !== null || !hasUpgrade(this)) return
-    const found = await hashExecutables(this.agent.listProcesses(children))
-    if (found.length > 0) run.executables = found
-  }
-
-  #enqueue(work: () => Promise<void>): Promise<unknown> {
-    // An error means that the agent has ended, which its run records.
-    return (this.#queue = this.#queue.then(work).catch(() => undefined))
-  }
-
-  async #stop(cause: NonNullable<ScriptRun['stop']>['cause']): Promise<void> {
-    if (this.#current === null) return
-    const { run, ended } = this.#current
-    if (cause !== 'kill' && run.executables.length === 0) await this.noteExecutables()
-    const signal = cause === 'kill' ? 'SIGKILL' : 'SIGTERM'
-    this.#current = null
-    if (run.exit === null)
-      run.stop = { cause, atByte: appendLogMark(run.log, `${signal} (${cause})`) }
-    const wasForced = await this.agent.call('stop', signal).catch(() => false)
-    if (run.exit === null) recordExit(run, wasForced ? 'SIGKILL' : await ended)
-  }
-
-  #runScript(): void {
-    const { name, validator } = this
-    const own = { ...this.#env, INDEX: String(validator), DIR: join(plan.net, name) }
-    const script = buildScript(plan.program.start, `validator-${name}`, own)
-    const run: ScriptRun = {
-      name,
-      validator,
-      log: script.log,
-      startedMs: Date.now(),
-      fromByte: appendLogMark(script.log, `validator ${name} starts`),
-      upgrades: this.#upgrades,
-      executables: [],
-      stop: null,
-      exit: null,
-    }
-    runs.push(run)
-    const ended = this.agent.call('run', script).catch((error: Error) => error.message)
-    this.#current = { run, ended }
-    void ended.then((end) => run.stop ?? recordExit(run, end))
-  }
-}
-
-function recordExit(run: ScriptRun, end: number | string): void {
-  const atByte = appendLogMark(
-    run.log,
-    `ended with ${typeof end === 'number' ? `exit code ${end}` : end}`,
-  )
-  run.exit = { end, atMs: Date.now(), atByte }
-}
-
-/**
- * Appends a marked line with the time to a script's log, and returns the log's size. A full disk
- * stops no validator.
- */
-function appendLogMark(log: string, text: string): number {
-  try {
-    appendFileSync(log, `${LOG_MARK}${new Date().toISOString()} ${text}\n`)
-    return statSync(log).size
-  } catch {
-    return 0
   }
 }
 
@@ -378,7 +274,7 @@ async function apply(id: string, step: FaultStep, isInForce: boolean): Promise<v
   else hit.steps.delete(id)
   const links = updateLinks(hit)
   if (links.some(({ link, isPartitioned }) => isPartitioned && link.carried > 0)) effective.add(id)
-  await hit.settle()
+  await hit.script.settle()
 }
 
 /**
@@ -435,9 +331,9 @@ const methods = {
     const ports = plan.isIsolated
       ? await Promise.all(instances.map(connect))
       : all.map((validator) => computeProgramPorts(program, validator).rpc)
-    await Promise.all(instances.map((each) => each.settle()))
+    await Promise.all(instances.map((each) => each.script.settle()))
     const noteExecutables = (children = mapChildProcesses()) => {
-      for (const each of instances) void each.noteExecutables(children)
+      for (const each of instances) void each.script.noteExecutables(children)
     }
     if (instances.some(hasUpgrade)) setInterval(noteExecutables, EXECUTABLES_EVERY_MS).unref()
     return ports.slice(0, validators)
@@ -455,7 +351,7 @@ const methods = {
    * variables.
    */
   upgrade({ validator, env }: { readonly validator: number; readonly env: Program['env'] }) {
-    return must(instances[validator], 'an upgrade names a validator').upgrade(env)
+    return must(instances[validator], 'an upgrade names a validator').script.upgrade(env)
   },
 
   /** Cuts the links between a validator and its peers, or restores them. */
@@ -467,7 +363,7 @@ const methods = {
 
   /** Asks all validators of `spec.program` to stop, and waits until they have exited. */
   async shutDown(): Promise<void> {
-    await Promise.all(instances.map((each) => each.shutDown()))
+    await Promise.all(instances.map((each) => each.script.stop('shutdown')))
   },
 
   /**

@@ -6,7 +6,7 @@ import { LocalError } from '../local/state/local-error.ts'
 import { type Caller, createIpcCaller } from './calls.ts'
 import type { HostMethods } from './host.ts'
 
-export type { ScriptRun } from './host.ts'
+export type { ScriptRun } from './validator-script.ts'
 export { LOG_MARK } from './log-mark.ts'
 export { findMissingNamespaceSupport } from './namespaces.ts'
 

@@ -37,10 +37,11 @@ export function findMissingNamespaceSupport(): string | null {
 
 /**
  * Signals all processes of a script, also those in a process group of their own, as `timeout` makes
- * one. Process 1 reaches everything in its namespace; otherwise they are found by their session.
+ * one. They are found by their session.
+ * @param isAlone whether to signal everything else in the namespace of this process, which is 1.
  */
-export function signalScript(leader: number, signal: NodeJS.Signals): void {
-  const pids = process.platform === 'linux' && process.pid !== 1 ? readdirSync('/proc') : []
+export function signalScript(leader: number, signal: NodeJS.Signals, isAlone = false): void {
+  const pids = process.platform === 'linux' && !isAlone ? readdirSync('/proc') : []
   const groups = pids.flatMap((pid) => {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
@@ -53,7 +54,7 @@ export function signalScript(leader: number, signal: NodeJS.Signals): void {
       return [] // It is no process, or has ended.
     }
   })
-  for (const group of new Set([process.pid === 1 ? 1 : leader, ...groups])) {
+  for (const group of new Set([isAlone ? 1 : leader, ...groups])) {
     try {
       process.kill(-group, signal)
     } catch {

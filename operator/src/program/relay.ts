@@ -15,6 +15,14 @@ export interface LinkCondition {
   readonly bytesPerSecond: number
 }
 
+/** The condition of a link that no fault hits. */
+export const CLEAR_LINK: LinkCondition = {
+  isPartitioned: false,
+  latencyMs: 0,
+  jitterMs: 0,
+  bytesPerSecond: Infinity,
+}
+
 /**
  * The maximum number of bytes buffered in one direction of a connection; then its sender has to
  * wait.

@@ -10,9 +10,10 @@ import { parseServedStatus } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import { objectPath, type Resource, RESOURCES } from '../client/resource.ts'
-import { DRAFT_KEY, GENESIS_KEY } from '../objects/genesis-config-map.ts'
+import { DRAFT_KEY, GENESIS_KEY, NETWORK_ANNOTATION } from '../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS } from '../objects/labels.ts'
+import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { findOperators, isWatching, OPERATORS } from './operator-search.ts'
 import { listResults, readResult } from './stored-results.ts'
 import { listOtherClusters } from './served-testnet.ts'
@@ -168,6 +169,8 @@ async function saveGenesis(maps: readonly KubernetesObject[], dump: DumpTarget):
   if (parts.length === 0) dump.miss('the genesis', 'no ConfigMap with it was found')
   const byGeneration = Map.groupBy(parts, ({ metadata }) => metadata.labels?.[LABEL.generation])
   for (const [generation, own] of byGeneration) {
+    // In place of a genesis, a program has its setup's files, which are sealed and hold its keys.
+    if (own.some((map) => readRecordedSetup(map) !== undefined)) continue
     const bytes = own.map((map) => {
       const data = map['binaryData'] as V1ConfigMap['binaryData']
       return Buffer.from(data?.[GENESIS_KEY] ?? data?.[DRAFT_KEY] ?? '', 'base64')
@@ -175,6 +178,10 @@ async function saveGenesis(maps: readonly KubernetesObject[], dump: DumpTarget):
     const file = `generation-${generation}/genesis.json`
     await dump.save(file, () => gunzipSync(Buffer.concat(bytes)).toString())
   }
+}
+
+function readRecordedSetup({ metadata }: KubernetesObject): string | undefined {
+  return (JSON.parse(metadata.annotations?.[NETWORK_ANNOTATION] ?? '{}') as NetworkPlan).setup
 }
 
 async function saveResults(cluster: UserCluster, testnet: string, dump: DumpTarget) {

@@ -172,11 +172,16 @@ export class FakeApiServer {
     const one = this.#objects.get(url.pathname)
     if (one !== undefined) return send(response, 200, one)
     const wanted = /^metadata\.name=(.*)$/.exec(url.searchParams.get('fieldSelector') ?? '')?.[1]
+    const component = /\/component=(\w+)/.exec(url.searchParams.get('labelSelector') ?? '')?.[1]
     const shard = /\/shard=(\d+)/.exec(url.searchParams.get('labelSelector') ?? '')?.[1]
     const items = [...this.#objects]
       .filter(
         ([path]) => shard === undefined || (/-shard-(\d+)/.exec(path)?.[1] ?? shard) === shard,
       )
+      .filter(([, { metadata }]) => {
+        const own = metadata.labels?.['app.kubernetes.io/component']
+        return component === undefined || (own ?? component) === component
+      })
       .filter(([path]) => path.startsWith(`${url.pathname}/`))
       .filter(([path]) => wanted === undefined || path.endsWith(`/${wanted}`))
     const isCollection = url.pathname.endsWith('s')

@@ -174,6 +174,8 @@ test('every forbidden change is refused locally too, with the values and then th
   for (const { before, object, field, says } of changes) {
     // Disks of a laptop have no size or class of their own.
     if (field.startsWith('spec.storage.')) continue
+    // A program on a laptop lasts for one run, and is never edited.
+    if (Testnet.parse(object).spec.program !== undefined) continue
     const problems = findForbiddenChanges(Testnet.parse(before), Testnet.parse(object))
     const lines = problems.map((problem) => `${problem.path}: ${formatExpectedGot(problem)}`)
     assert.deepEqual(
@@ -207,7 +209,7 @@ test('an API server refuses another network under Never, and under Live without 
   const specOf = (spec: object) =>
     Testnet.parse({ ...buildMinimalValidDocument('Testnet'), spec }).spec
   const rules = rulesOfKind.Testnet.filter(({ cel: rule }) => rule.includes('self.reshard'))
-  assert.equal(rules.length, 8)
+  assert.equal(rules.length, 14)
   for (const { cel: rule, broken } of rules) {
     const { before = {}, spec } = broken
     const holds = (from: object, to: object): unknown =>

@@ -41,6 +41,7 @@ interface HubSettings {
   readonly addressOf?: (pod: string) => string
   readonly otherChains?: boolean
   readonly ownProfiles?: boolean
+  readonly programs?: boolean
   readonly metrics?: OperatorMetrics
   /** What is done before the hub begins. */
   readonly prepare?: (servers: HubServers) => void
@@ -75,6 +76,7 @@ export async function startHub(context: TestContext, settings: HubSettings = {})
       sessions,
       addressOf: settings.addressOf,
       otherChains: settings.otherChains ?? false,
+      programs: settings.programs ?? false,
       ownProfiles: settings.ownProfiles ?? false,
     },
     shards,

@@ -29,10 +29,14 @@ export class PlayedJobs {
   }
 
   /** Gives a Job a pod that has ended. */
-  async addPod(name: string, status: object, printed?: object): Promise<void> {
+  async addPod(name: string, status: object, printed?: unknown): Promise<void> {
     const { apiVersion, kind, metadata } = await this.job(name)
     const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }]
-    const labels = { ...metadata.labels, [COMPLETION_INDEX]: '0' }
+    const labels = {
+      ...metadata.labels,
+      [COMPLETION_INDEX]: '0',
+      'batch.kubernetes.io/job-name': name,
+    }
     const pod = { name, namespace: 'default', labels, ownerReferences }
     this.hub.put(`${CORE}/pods/${name}`, {
       apiVersion: 'v1',
@@ -45,7 +49,7 @@ export class PlayedJobs {
     this.#logs.set(`${CORE}/pods/${name}/log`, lines.join('\n'))
   }
 
-  async complete(name: string, printed?: object): Promise<void> {
+  async complete(name: string, printed?: unknown): Promise<void> {
     await this.addPod(name, { phase: 'Succeeded' }, printed)
     setStatus(this.hub, `${JOBS}/${name}`, COMPLETE)
   }

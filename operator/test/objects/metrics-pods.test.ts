@@ -105,8 +105,12 @@ test('each pod is scraped once, at a port that it has and that no policy shuts',
     }
     return job.name
   })
-  const operator = jobs.find(({ match }) => !('app.kubernetes.io/component' in match))
-  assert.deepEqual(new Set([...scraped, operator?.name]), new Set(jobs.map(({ name }) => name)))
+  const operator = jobs.find(({ name }) => name === 'shardnet-operator')
+  // A program's own metrics are a second job on its validators' port.
+  assert.deepEqual(
+    new Set([...scraped, operator?.name, 'shardnet-program']),
+    new Set(jobs.map(({ name }) => name)),
+  )
   // Its pods are the chart's.
   assert.match(textOf('shardnet-operator/templates/deployment.yaml'), /name: http, containerPort/)
   const [label] = Object.entries(operator?.match ?? {})

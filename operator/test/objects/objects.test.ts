@@ -158,7 +158,8 @@ function textOf(children: readonly KubernetesObject[]): string {
   return JSON.stringify(children, (key, field) => (key === TEMPLATE_ANNOTATION ? '' : field))
 }
 
-const podLeaves = Object.keys(ValidatorPod.shape).flatMap((name) =>
+// Only some fields of a program are settings of pods; see program-pod.test.ts.
+const podLeaves = Object.keys(ValidatorPod.omit({ program: true }).shape).flatMap((name) =>
   leavesOf(SPEC.properties?.[name] ?? {}, [name]),
 )
 

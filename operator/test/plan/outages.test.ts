@@ -334,7 +334,7 @@ function documented(heading: string): readonly string[] {
 /** The compiler asks for a new reason here, and the test then for its row. */
 const CAUSES: Record<
   | PodProblem['reason']
-  | Exclude<Blocker['reason'], 'RollingOut'>
+  | Exclude<Blocker['reason'], 'RollingOut' | 'SettingUp'>
   | Exclude<RecoveryPhase['reason'], 'ValidatorVoting'>
   | NonNullable<Resharding['problem']>['reason'],
   true
@@ -346,6 +346,8 @@ const CAUSES: Record<
   PodsRefused: true,
   KeysMissing: true,
   ImageMissing: true,
+  ProgramsOff: true,
+  SetupFailed: true,
   ExposedAddressesUnknown: true,
   NodePortsExhausted: true,
   DisksCannotGrow: true,

@@ -150,12 +150,6 @@ test('an edit is refused exactly where it would begin another network', () => {
     paused: true,
     ttl: '1h',
     idleAfter: '1h',
-    program: {
-      chain: { kind: 'cometbft' },
-      setup: 'true',
-      start: 'true',
-      ports: { rpc: 26_657, peers: [26_656], step: 10 },
-    },
     simulation: {},
   }
   const before = testnetWith({})

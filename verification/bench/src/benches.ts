@@ -5,6 +5,7 @@ import type { Figures } from './figures.ts'
 import { measureLight } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
+import { measureRelay } from './peers/relay-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 
 /**
@@ -16,6 +17,7 @@ export const benchNames = [
   'micro',
   'saturation',
   'peers',
+  'relay',
   'contracts',
   'light',
   'calibration',
@@ -52,6 +54,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'peak throughput beside CometBFT (3 minutes; needs Go)',
     options: ['warmUpMs', 'windowMs'],
     measure: measurePeers,
+  },
+  relay: {
+    summary: 'cost of the agents between a program’s pods (90 s a round; needs Go)',
+    options: ['warmUpMs', 'windowMs'],
+    repeat: 4,
+    measure: measureRelay,
   },
   contracts: {
     summary: 'token transfers beside anvil and geth (2 minutes a round; needs Go)',

@@ -34,6 +34,14 @@ export const figureDefinitions = {
   saturationP50Ms: { unit: 'ms', label: 'Latency with full queues, p50' },
   saturationP99Ms: { unit: 'ms', label: 'Latency with full queues, p99' },
   signatureChecksPerCommitted: { unit: 'checks', label: 'Signature checks per transaction' },
+  // relay
+  relayAddedMs: { unit: 'ms', label: 'Added to a round trip by two agents, p50' },
+  relayGigabits: { unit: 'Gbit', label: 'Carried by an agent in a second of CPU time' },
+  relayOfferedPerSecond: { unit: 'transactions/s', label: 'Half of CometBFT’s highest rate' },
+  relayDirectP50Ms: { unit: 'ms', label: 'Its latency with direct links, p50' },
+  relayRateRatio: { unit: 'ratio', label: 'Committed through agents, over direct links' },
+  relayLatencyRatio: { unit: 'ratio', label: 'Latency through agents, over direct links' },
+  relayCores: { unit: 'cores', label: 'CPU of the busiest agent' },
   // contracts
   tokenValidatorMicroseconds: { unit: 'CPU µs', label: 'One validator, per token transfer' },
   tokenRpcNodeMicroseconds: { unit: 'CPU µs', label: 'RPC node, per token transfer' },

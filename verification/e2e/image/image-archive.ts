@@ -19,7 +19,7 @@ export function shardnetImage(folder: string): Promise<string> {
   return build(['--name', SHARDNET_IMAGE, '--out', file], file)
 }
 
-/** An image of one static program, which starts with these arguments. */
+/** An image of a folder's files, or of one static program that starts with these arguments. */
 export function buildProgramImage(
   name: string,
   [program, ...words]: readonly [program: string, ...words: string[]],

@@ -24,6 +24,7 @@ export {
   UNREACHABLE_AFTER_MS,
   UNREACHABLE_MAX,
   excludeLoopback,
+  canConnect,
 } from './link-survey.ts'
 export { Poller, type PollTarget } from './poll.ts'
 export {

@@ -26,6 +26,8 @@ export interface AdminServerOptions {
   readonly pings?: () => PeerPings | undefined
   /** Carries out `POST /v1/pause`; `blockThread` by default. */
   readonly pause?: ((forMs: number) => void) | undefined
+  /** Is awaited after a hold was put or ended, before the answer. */
+  readonly onHold?: (isPut: boolean) => Promise<unknown>
 }
 
 /** Stops this thread, and with it the replica, the network and every server. */
@@ -170,6 +172,7 @@ export class AdminServer {
     }
     if (!(await holds.set(id, forMs))) return { status: 400, body: { message: 'too many holds' } }
     logger.warn({ id, forMs }, forMs === 0 ? 'hold released' : 'hold put')
+    await this.#options.onHold?.(forMs > 0)
     return { status: 200, body: { isRunning } }
   }
 

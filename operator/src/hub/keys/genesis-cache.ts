@@ -1,4 +1,12 @@
-import { NETWORK_ID_ANNOTATION, type NetworkGenesis } from '../../objects/genesis-config-map.ts'
+import { must } from '@shardnet/protocol/primitives'
+import { RESOURCES } from '../../client/resource.ts'
+import {
+  countGenesisParts,
+  NETWORK_ID_ANNOTATION,
+  type NetworkGenesis,
+  readPublishedGenesis,
+} from '../../objects/genesis-config-map.ts'
+import { LABEL } from '../../objects/labels.ts'
 import { genesisName, deriveGenesisInstance } from '../../objects/names.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import { buildGenesisInWorker } from './genesis.ts'
@@ -43,6 +51,8 @@ export class GenesisCache {
     const key = genesisCacheKey(network, snapshot)
     const known = this.#cached.get(key)
     if (known !== undefined) return known
+    if (network.setup !== undefined)
+      return this.keep(await this.#fetch(network, snapshot), snapshot)
     const secret = await ensureRootKey(this.#own.session.client, this.#own.writer, snapshot)
     const built = await buildGenesisInWorker({
       network,
@@ -57,10 +67,37 @@ export class GenesisCache {
         `the genesis of generation ${network.generation} cannot be built again, because the root Secret or spec.genesis is not the one that it was made with`,
       )
     }
+    return this.keep(built, snapshot)
+  }
+
+  /** Puts a genesis, or the files of a program's setup, into the cache. */
+  keep(built: NetworkGenesis, snapshot: TestnetSnapshot): NetworkGenesis {
     const [oldest] = this.#cached.keys()
     if (this.#cached.size >= CACHED_MAX && oldest !== undefined) this.#cached.delete(oldest)
-    this.#cached.set(key, built)
+    this.#cached.set(genesisCacheKey(built.network, snapshot), built)
     return built
+  }
+
+  /**
+   * Reads the files of a program's setup, which cannot be made again, from the hub's ConfigMaps.
+   */
+  async #fetch(network: NetworkPlan, { object }: TestnetSnapshot): Promise<NetworkGenesis> {
+    const labelSelector = `${LABEL.testnet}=${network.testnet},${LABEL.generation}=${network.generation},${LABEL.part}=genesis`
+    const { namespace = '' } = object.metadata
+    const maps = await this.#own.session.client.list(RESOURCES.configMaps, namespace, {
+      labelSelector,
+    })
+    const parts = Array.from({ length: countGenesisParts(network) }, (_, part) => {
+      const name = genesisName(network, part)
+      const map = maps.find(({ metadata }) => metadata.name === name)
+      const found = map && readPublishedGenesis(map, network)
+      if (found) return found
+      throw new RangeError(
+        `the ConfigMap ${name} with files of the setup was deleted, and has to be restored from a backup`,
+      )
+    })
+    const genesis = Buffer.concat(parts.map((part) => part.genesis))
+    return { ...must(parts[0], 'a genesis has a first part'), genesis }
   }
 
   forget(network: NetworkPlan, snapshot: TestnetSnapshot): void {

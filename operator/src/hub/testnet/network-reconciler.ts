@@ -75,7 +75,12 @@ export class NetworkReconciler {
    * Records a generation by writing its first genesis ConfigMap, before anything else is applied.
    */
   async record(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
-    await this.publish(await this.#options.genesisCache.get(network, snapshot), snapshot)
+    const { own, genesisCache } = this.#options
+    const built = await genesisCache.get(network, snapshot)
+    // The files of a setup cannot be made again, so all their parts are stored before the record.
+    if (network.setup !== undefined)
+      await replaceGenesisMaps(own, this.#buildGenesisMaps(own, built, snapshot).slice(1))
+    await this.publish(built, snapshot)
   }
 
   /**
@@ -235,12 +240,10 @@ export class NetworkReconciler {
     const missing = new Set(names.filter((name) => !isThere(name)))
     if (missing.size === 0) return
     const maps = this.#buildGenesisMaps(member, await genesisCache.get(network, snapshot), snapshot)
-    for (const map of maps.filter(({ metadata }) => missing.has(metadata.name))) {
-      // A genesis is immutable, so an existing one of this name belongs to a removed network.
-      const found = configMaps.get(objectKey(map))
-      if (found !== undefined) await member.writer.remove(found)
-      configMaps.note(await member.writer.apply(map, null))
-    }
+    await replaceGenesisMaps(
+      member,
+      maps.filter(({ metadata }) => missing.has(metadata.name)),
+    )
   }
 
   #buildGenesisMaps(member: MemberCluster, built: NetworkGenesis, snapshot: TestnetSnapshot) {
@@ -427,6 +430,18 @@ export class NetworkReconciler {
 
   #isOwn(member: MemberCluster): boolean {
     return member.session === this.#options.own.session
+  }
+}
+
+async function replaceGenesisMaps(
+  { writer, networks: { configMaps } }: MemberCluster,
+  maps: readonly KubernetesObject[],
+): Promise<void> {
+  for (const map of maps) {
+    // A genesis is immutable, so an existing one of this name belongs to a removed network.
+    const found = configMaps.get(objectKey(map))
+    if (found !== undefined) await writer.remove(found)
+    configMaps.note(await writer.apply(map, null))
   }
 }
 

@@ -75,6 +75,8 @@ export async function reconcileRpcNode(
   { informers, members: { own }, defaultImage }: RpcNodeHost,
 ): Promise<void> {
   const { object, desired, identity } = snapshot
+  // A program has an RPC of its own.
+  if (desired.spec.program !== undefined) return
   const { name, namespace = '' } = object.metadata
   const { configMaps, networkPolicies } = own.networks
   const key = `${namespace}/${rpcNodeName(name)}`

@@ -13,6 +13,7 @@
  * the version that the plan saw. So if one leader plans the mark and another an attempt from the
  * same version, only one of the two is written.
  *
+ * `program-setup.ts` runs the Job whose files are the genesis of a program, which has no RPC node.
  * `cut-checker.ts` runs the Job that checks a successor's inherited state. `rpc-nodes.ts` keeps the
  * RPC node in the hub's cluster. Its pod template names no generation, so that the pod can outlast
  * a resharding; the generations are in a ConfigMap (`rpc-description.ts`). `rpc-node-reports.ts`
@@ -30,7 +31,7 @@ import {
   mergeConditions,
   truncateConditionMessage,
 } from '../../plan/kubernetes/conditions.ts'
-import { type HubPlan, planHub } from '../../plan/testnet/hub-plan.ts'
+import { type Blocker, type HubPlan, planHub } from '../../plan/testnet/hub-plan.ts'
 import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import type { ObservedTestnet } from '../../plan/network/observed.ts'
 import type { ShardPlan } from '../../plan/network/shard-plan.ts'
@@ -56,6 +57,7 @@ import type { PodEvictions } from '../loads/pod-evictions.ts'
 import { CutChecker } from './cut-checker.ts'
 import { GenesisCache } from '../keys/genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
+import { ProgramSetup } from './program-setup.ts'
 import { LedgerKeeper } from './ledger-keeper.ts'
 import { hasPodsOfEarlierTestnet } from './older-validators.ts'
 import {
@@ -90,6 +92,7 @@ export interface TestnetControllerOptions {
   readonly writer: Writer
   readonly events: EventRecorder
   readonly defaultImage: string
+  readonly programs?: boolean
   readonly cacheFolder: string
   readonly rpcReports: RpcNodeReports
   readonly addressOf?: KeyCoordinatorOptions['addressOf']
@@ -113,6 +116,7 @@ export class TestnetController {
   readonly #networks: NetworkReconciler
   readonly #keys: KeyCoordinators
   readonly #cuts: CutChecker
+  readonly #setup: ProgramSetup
   readonly #ledger: LedgerKeeper
   readonly #refusedSets: FailedCreateEvents
   readonly #throttle = new StatusThrottle()
@@ -136,6 +140,7 @@ export class TestnetController {
     const failedCreates = new FailedCreateEvents(session.client, 'Job')
     this.#refusedSets = new FailedCreateEvents(session.client, 'StatefulSet')
     this.#cuts = new CutChecker({ ...options, session, failedCreates }, this.#networks)
+    this.#setup = new ProgramSetup({ ...options, session, failedCreates }, genesisCache)
   }
 
   async reconcile(key: string): Promise<number | null> {
@@ -283,9 +288,9 @@ export class TestnetController {
    */
   async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
     const key = objectKey(snapshot.object)
-    const planned = (observed: ObservedTestnet): HubPlan => {
+    const planned = (observed: ObservedTestnet, setup: Blocker | null = null): HubPlan => {
       const clusters = this.#capacity.withOthersUsage(key, snapshot.clusters)
-      const hub = planHub(snapshot.desired, { ...snapshot.hub, clusters, observed })
+      const hub = planHub(snapshot.desired, { ...snapshot.hub, clusters, observed, setup })
       this.#capacity.reserve(key, hub, observed)
       return hub
     }
@@ -294,7 +299,12 @@ export class TestnetController {
     if (!isCreating && hub.plan.resharding?.phase !== 'standby') return hub
     const root = await readRootSecret(this.#options.members.own.session.client, snapshot.object)
     const observed = withOwnerKeyProblems(snapshot.hub.observed, snapshot, root?.secret ?? null)
-    return planned({ ...observed, lastGeneration: root?.retired ?? 0 })
+    const numbered = { ...observed, lastGeneration: root?.retired ?? 0 }
+    const next = planned(numbered)
+    const { program } = snapshot.desired.spec
+    const creation = next.actions.find((action) => action.kind === 'createNetwork')
+    if (program === undefined || creation === undefined) return next
+    return planned(numbered, await this.#setup.advance(creation.network, program, snapshot))
   }
 
   /**
@@ -409,7 +419,10 @@ export class TestnetController {
     const events = listTestnetEvents(snapshot.desired, snapshot.hub.observed, change)
     for (const event of [...listConditionEvents(old, updates), ...events])
       await this.#options.events.report(object, event)
-    return Math.min(computeTestnetRequeueMs(snapshot.desired, conditions), waitMs)
+    // A Job does not change when its pod cannot start.
+    const isSettingUp = snapshot.desired.spec.program !== undefined && reports.length === 0
+    const setupMs = isSettingUp && hub.plan.ending === null ? LOOK_AGAIN_MS : Infinity
+    return Math.min(computeTestnetRequeueMs(snapshot.desired, conditions), waitMs, setupMs)
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   parseTargetNames,
   parseFaultWindow,
 } from './fault-plan.ts'
-import { hasDrawnSeats, type NetworkPlan } from '../network/network-plan.ts'
+import { countTolerated, hasDrawnSeats, type NetworkPlan } from '../network/network-plan.ts'
 import { computePlacement } from '../network/placement.ts'
 
 /**
@@ -23,7 +23,7 @@ const ONCE_WITHIN_MS = 120_000
  * that the hub and each member see the same.
  */
 export function describeCommittees(
-  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'protocol'>,
+  network: Pick<NetworkPlan, 'shards' | 'validatorsPerShard' | 'protocol' | 'setup' | 'tolerates'>,
   { placement, proposers = [] }: Pick<FaultOrder, 'placement' | 'proposers'>,
 ): readonly ObservedCommittee[] {
   const { shards, validatorsPerShard } = network
@@ -40,6 +40,7 @@ export function describeCommittees(
     size: validatorsPerShard,
     proposer: proposerOf.get(shard) ?? null,
     hasDrawnSeats: hasDrawnSeats(network),
+    ...(network.setup !== undefined && { hasOwnQuorum: true, tolerated: countTolerated(network) }),
     parts: parts.get(shard) ?? [],
   }))
 }

@@ -38,6 +38,8 @@ export interface ObservedCommittee {
    * follow from its size.
    */
   readonly hasOwnQuorum?: boolean
+  /** The number of validators that may be away; less than a third by default. */
+  readonly tolerated?: number
   /**
    * The ranges of a committee's validators that run in each cluster; absent for a local testnet.
    */
@@ -111,10 +113,10 @@ export function isDisablingFault(fault: FaultPlan): boolean {
 
 /**
  * One problem for each cluster, shard or validator that a fault's selector names and the testnet
- * lacks.
+ * lacks, and for what cannot be done to a program.
  */
 export function findSelectorProblems(
-  { selector }: Pick<FaultPlan, 'selector'>,
+  { selector, action }: Pick<FaultPlan, 'selector' | 'action'>,
   committees: readonly ObservedCommittee[],
 ): readonly Problem[] {
   const size = Math.max(0, ...committees.map((committee) => committee.size))
@@ -128,12 +130,24 @@ export function findSelectorProblems(
     ...findClusterProblems(selector.clusters ?? [], committees),
     ...beyond('shards', committees.length, 'shards'),
     ...beyond('validators', size, 'validators of each shard'),
+    ...(committees[0]?.hasOwnQuorum === true ? findProgramProblems({ selector, action }) : []),
+  ]
+}
+
+function findProgramProblems({ selector, action }: Pick<FaultPlan, 'selector' | 'action'>) {
+  const lossless = 'delay, bandwidth or partition with program: a TCP stream loses no part'
+  const named = 'validators in its place: the proposer of a program is unknown'
+  return [
+    ...(action === 'loss' ? [{ path: 'action', expected: lossless, got: action }] : []),
+    ...(selector.role === 'Proposer'
+      ? [{ path: 'selector.role', expected: named, got: selector.role }]
+      : []),
   ]
 }
 
 /** The problems of the selectors of a LoadTest's faults, with their paths in that document. */
 export function findFaultProblems(
-  faults: readonly Pick<FaultPlan, 'selector'>[],
+  faults: readonly Pick<FaultPlan, 'selector' | 'action'>[],
   committees: readonly ObservedCommittee[],
 ): readonly Problem[] {
   return faults.flatMap((fault, index) =>
@@ -230,7 +244,8 @@ function selectTargets(
     return proposers.filter((target) => isChosen(target, committees[target.shard]?.parts))
   }
   const [first] = committees
-  const most = selector.role === 'FaultyMinority' ? faultyMax(first?.size ?? 1) : Infinity
+  const tolerated = first?.tolerated ?? faultyMax(first?.size ?? 1)
+  const most = selector.role === 'FaultyMinority' ? tolerated : Infinity
   const targets = selected.flatMap(({ shard, size, parts }) =>
     Array.from({ length: size }, (_, validator) => ({ shard, validator }))
       .filter((target) => isChosen(target, parts))

@@ -1,4 +1,5 @@
 import { formatValidatorNames } from '@shardnet/node/observe'
+import { AGENT_CONTAINER, IMAGE_UNFIT_EXIT_CODE } from '../../api/agent-config.ts'
 import type { Shard } from '../../api/shard.ts'
 import type { Cause } from './conditions.ts'
 
@@ -24,11 +25,13 @@ export interface PodReport {
       readonly message?: string
       readonly lastTransitionTime?: string
     }[]
+    readonly initContainerStatuses?: readonly ContainerReport[]
     readonly containerStatuses?: readonly ContainerReport[]
   }
 }
 
 interface ContainerReport {
+  readonly name?: string
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string }
   }
@@ -53,6 +56,7 @@ export interface PodProblem {
     | 'PodsForbidden'
     | 'KeysMissing'
     | 'ImageMissing'
+    | 'ProgramsOff'
     | 'ExposedAddressesUnknown'
     | 'NodePortsExhausted'
     | 'DisksCannotGrow'
@@ -74,6 +78,13 @@ export function describePodProblem(
   if (command === undefined) return { reason, message }
   const context = remoteCluster === undefined ? '' : `--context CONTEXT-OF-${remoteCluster} `
   return { reason, message: `${message} See: kubectl ${context}${command}`.trim() }
+}
+
+/** The problem of a program in a cluster whose operator admits none. */
+export const PROGRAMS_OFF: PodProblem = {
+  reason: 'ProgramsOff',
+  message:
+    'spec.program is turned off, because it runs the scripts of a Testnet’s author in pods. The chart value programs=true turns it on, in the hub and in each cluster with validators.',
 }
 
 const IMAGE_REASONS = new Set([
@@ -205,8 +216,12 @@ function describeRefusal(pod: Refusal): PodProblem {
 }
 
 function diagnosePod({ metadata, machine, status }: PodReport): PodProblem | null {
-  for (const container of status?.containerStatuses ?? []) {
-    const podProblem = diagnoseContainer(metadata.name, machine, container)
+  const { initContainerStatuses: inits = [], containerStatuses = [] } = status ?? {}
+  const hasAgent = inits.some(({ name }) => name === AGENT_CONTAINER)
+  for (const container of [...inits, ...containerStatuses]) {
+    const isProgram = hasAgent && container.name !== AGENT_CONTAINER
+    const field = isProgram ? 'spec.program.image' : 'spec.image'
+    const podProblem = diagnoseContainer(metadata.name, machine, container, field)
     if (podProblem !== null) return podProblem
   }
   return null
@@ -216,26 +231,27 @@ function diagnoseContainer(
   pod: string,
   machine: string | undefined,
   container: ContainerReport,
+  field: string,
 ): PodProblem | null {
   const subject = machine === undefined ? pod : `${pod} on node ${machine}`
   const { reason = '', message = '' } = container.state?.waiting ?? {}
   if (IMAGE_REASONS.has(reason)) {
     return {
       reason: 'ImageCannotStart',
-      message: `The image of ${subject} cannot be pulled (${reason}): ${shortenMessage(message)} Check spec.image of the Testnet.`,
+      message: `The image of ${subject} cannot be pulled (${reason}): ${shortenMessage(message)} Check ${field} of the Testnet.`,
     }
   }
   if (START_REASONS.has(reason)) {
     return {
       reason: 'ImageCannotStart',
-      message: `${subject} cannot be started (${reason}): ${shortenMessage(message)} Check spec.image of the Testnet.`,
+      message: `${subject} cannot be started (${reason}): ${shortenMessage(message)} Check ${field} of the Testnet.`,
     }
   }
   const last = container.lastState?.terminated
   if (reason !== 'CrashLoopBackOff' || last === undefined) return null
   const words = shortenMessage(last.message ?? last.reason ?? '')
   return {
-    reason: 'ValidatorFails',
+    reason: last.exitCode === IMAGE_UNFIT_EXIT_CODE ? 'ImageCannotStart' : 'ValidatorFails',
     message: `${subject} exited with code ${last.exitCode ?? 0}: ${words}`,
     command: `logs ${pod} --previous`,
   }
@@ -312,7 +328,7 @@ export function podsNotCreatedProblem(words: string, field = 'spec.resources'): 
 export const AUXILIARY_FIELD = 'spec.auxiliaryResources of the Testnet'
 
 /** The last line of a message, shortened and ended as a sentence. */
-function shortenMessage(text: string): string {
+export function shortenMessage(text: string): string {
   const line = text.trim().split('\n').at(-1) ?? ''
   const cut = line.length <= WORDS_MAX ? line : `${line.slice(0, WORDS_MAX - 1)}…`
   return cut === '' || /[.!?…]$/.test(cut) ? cut : `${cut}.`

@@ -72,6 +72,7 @@ export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
   affinity: true,
   podMetadata: true,
   corsOrigins: true,
+  program: true,
   shards: false,
   validatorsPerShard: false,
   protocol: false,
@@ -84,7 +85,6 @@ export const IS_DEVIATION: Readonly<Record<keyof Testnet['spec'], boolean>> = {
   paused: false,
   ttl: false,
   idleAfter: false,
-  program: false,
   simulation: false,
 }
 

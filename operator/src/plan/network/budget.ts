@@ -1,6 +1,6 @@
-import { faultyMax, countValidatorsToExpose } from './placement.ts'
+import { countValidatorsToExpose } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
-import { hasDrawnSeats } from './network-plan.ts'
+import { countTolerated, hasDrawnSeats } from './network-plan.ts'
 
 /**
  * Computes how many validators of one part of a shard may be taken down on purpose. The parts of a
@@ -9,7 +9,7 @@ import { hasDrawnSeats } from './network-plan.ts'
  */
 export function computeDisruptionBudget(part: ShardPlan, parts: readonly ShardPlan[]): number {
   const ofShard = parts.filter(({ shard }) => shard === part.shard)
-  const f = faultyMax(part.network.validatorsPerShard)
+  const f = countTolerated(part.network)
   const index = ofShard.findIndex(({ cluster }) => cluster === part.cluster)
   const share = Math.floor(f / ofShard.length)
   return Math.min(part.ordinals.count, share + (index < f % ofShard.length ? 1 : 0))
@@ -32,6 +32,8 @@ export function countExposedValidators(
     return isCaller && cluster !== part.cluster
   })
   if (!isAsked && !isRemote) return 0
+  // A load watches every validator of a program.
+  if (part.network.setup !== undefined) return part.ordinals.count
   return countValidatorsToExpose(
     part.ordinals.count,
     validatorsPerShard,

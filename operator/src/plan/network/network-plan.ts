@@ -24,11 +24,14 @@ import {
   type DiskFactors,
   type ProtocolParameters,
 } from '@shardnet/node/config'
+import { hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { type EvmSettings, newChainId } from '../../api/evm.ts'
+import type { Program } from '../../api/program.ts'
 import { resolveTimeouts } from '../../api/regions.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { type Backend, chooseEpochBytes, computeDiskBytesMax } from './disk-budget.ts'
+import { faultyMax } from './placement.ts'
 
 /** The identity and size of a successor's predecessor, which stay known after that is removed. */
 export interface Predecessor {
@@ -66,6 +69,10 @@ export interface NetworkPlan {
    * it stays in the Testnet.
    */
   readonly evm?: EvmSettings | undefined
+  /** Of a program: a hash of its setup and ports. The files of the setup are its genesis. */
+  readonly setup?: string | undefined
+  /** Absent if less than a third of the validators may be away. */
+  readonly tolerates?: 'minority' | undefined
   /**
    * The network whose ledger this generation inherits; absent if it begins with the accounts of its
    * genesis.
@@ -187,7 +194,8 @@ export function describesNetwork(
     found.evm?.chainId,
   )
   const accounts = { ...found.accounts, ...asked.accounts }
-  return isDeepStrictEqual(found, { ...found, ...asked, accounts })
+  const isSame = isDeepStrictEqual(found, { ...found, ...asked, accounts })
+  return isSame && found.tolerates === asked.tolerates
 }
 
 function resolveDerivedFields(
@@ -202,7 +210,7 @@ function buildNetworkPlan(
   chosenEpochBytes: number,
   chosenChainId = 0,
 ): NetworkPlan {
-  const { genesis, shards, validatorsPerShard } = testnet.spec
+  const { genesis, shards, validatorsPerShard, program } = testnet.spec
   const { reconfiguration, ...protocol } = testnet.spec.protocol
   const { keys, evm } = genesis
   return {
@@ -216,7 +224,10 @@ function buildNetworkPlan(
       ...resolveDerivedFields(testnet.spec),
       epochBytes: protocol.epochBytes ?? chosenEpochBytes,
       reconfigureEveryMs: durationMs(reconfiguration?.every ?? '0s'),
+      // A program has no epoch after which a validator with an empty disk could vote again.
+      ...(program && { epochBlocks: 0 }),
     },
+    ...(program && describeProgram(program)),
     ...(keys === 'Distributed' && { keys }),
     ...(evm && {
       evm: {
@@ -228,6 +239,26 @@ function buildNetworkPlan(
     }),
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
   }
+}
+
+function describeProgram({ setup, ports, tolerates }: Program) {
+  const inputs = JSON.stringify([setup, ports.rpc, ports.peers, ports.step])
+  return { setup: hash('sha256', inputs), ...(tolerates === 'minority' && { tolerates }) }
+}
+
+/** Counts the validators of a shard that may be away while it goes on. */
+export function countTolerated({
+  validatorsPerShard: size,
+  tolerates,
+}: Pick<NetworkPlan, 'validatorsPerShard' | 'tolerates'>): number {
+  return tolerates === 'minority' ? Math.floor((size - 1) / 2) : faultyMax(size)
+}
+
+/** Counts the validators that a shard needs to go on. */
+export function countQuorum(
+  network: Pick<NetworkPlan, 'validatorsPerShard' | 'tolerates'>,
+): number {
+  return network.validatorsPerShard - countTolerated(network)
 }
 
 /**

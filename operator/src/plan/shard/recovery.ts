@@ -73,7 +73,7 @@ export function buildVolumeLostPhase(
 ): RecoveryPhase {
   const next =
     epochBlocks === 0
-      ? 'Its pod is left running: without epochs it could not vote on an empty disk.'
+      ? 'Its pod is left running, since it could not vote on an empty disk.'
       : 'It gets an empty disk as soon as enough other validators of its shard vote. Do not delete the pods of deleted claims, or the shard may stop for good.'
   return { reason: 'VolumeLost', note: `The volume claim of ${name} was deleted. ${next}` }
 }

@@ -61,7 +61,8 @@ export function computeShardFigures(
     ...(epochStartHeight === undefined ? {} : { epochStartHeight }),
     height,
     lag: height - Math.min(...heights),
-    committedPerSecond: committedPerSecond(earlier, now),
+    // The agent of a program with a user's driver sees no blocks.
+    committedPerSecond: height === 0 ? null : committedPerSecond(earlier, now),
     ...p99BetweenReadings(before, now),
     lastCommitMs: hasCommitted ? now.atMs : last.lastCommitMs,
   }

@@ -8,10 +8,10 @@ import {
   describeShardHealth,
   type ShardVerdict,
 } from '@shardnet/node/observe'
-import { faultyMaxOf, quorumOf } from '@shardnet/protocol/wire'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { Cause, ConditionUpdate } from '../kubernetes/conditions.ts'
 import { describePodProblem } from '../kubernetes/pod-problem.ts'
-import { hasValidatorMoves, type NetworkPlan } from '../network/network-plan.ts'
+import { countQuorum, hasValidatorMoves, type NetworkPlan } from '../network/network-plan.ts'
 import type { SeatsReport, ShardSnapshot } from './shard-snapshot.ts'
 
 /** The fields of a `ShardSnapshot` that decide whether the shard commits. */
@@ -33,7 +33,7 @@ export function judgeShardSnapshot(snapshot: ShardHealthInput, isRollOut = false
   const { network, ordinals } = shard.spec
   const size = network.validatorsPerShard
   // A part of a shard cannot count the others.
-  const quorum = ordinals.count < size ? 1 : quorumOf(size)
+  const quorum = ordinals.count < size ? 1 : countQuorum(network)
   const needed = areSeatsMixed(network, seats) ? 0 : quorum
   const ready = set?.ready ?? 0
   const hasRun = before.activated === true && before.suspended !== true

@@ -14,7 +14,7 @@
  */
 import type { Shard } from '../../api/shard.ts'
 import type { ShardStatus } from '../../api/testnet-status.ts'
-import type { PodProblem } from '../kubernetes/pod-problem.ts'
+import { type PodProblem, PROGRAMS_OFF } from '../kubernetes/pod-problem.ts'
 import type { SetReport } from './shard-snapshot.ts'
 import { isActivated } from './shard-health.ts'
 
@@ -40,6 +40,8 @@ export interface ShardObservation {
   readonly ageMs: number
   /** The image for a Shard that names none; empty if the operator has none either. */
   readonly defaultImage: string
+  /** Whether the operator's chart admits `spec.program`. */
+  readonly programs?: boolean | undefined
   /** The kinds of step that the current reconciliation of a Shard has already taken. */
   readonly done: ReadonlySet<ShardStep['kind']>
 }
@@ -130,7 +132,8 @@ function missingActivations({
   return (set?.ready ?? 0) === 0 ? 'open' : 'closed'
 }
 
-function imageProblem({ shard, defaultImage }: ShardObservation): PodProblem | null {
+function imageProblem({ shard, defaultImage, programs }: ShardObservation): PodProblem | null {
+  if (shard.spec.program !== undefined && programs !== true) return PROGRAMS_OFF
   return (shard.spec.image ?? defaultImage) === '' ? IMAGE_MISSING : null
 }
 

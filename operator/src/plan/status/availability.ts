@@ -3,7 +3,7 @@
  * shard, so the hub combines the parts in all clusters. It takes only a current status as proof.
  */
 import { type Availability, describeMissingQuorum } from '@shardnet/node/observe'
-import { quorumOf } from '@shardnet/protocol/wire'
+import { countQuorum } from '../network/network-plan.ts'
 import { areSeatsMixed } from '../shard/shard-health.ts'
 import { findStaleStatusCause } from './staleness.ts'
 import {
@@ -75,7 +75,7 @@ function findMissingQuorum(
   const uncounted = parts
     .filter((part) => !seen.includes(part))
     .reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
-  const needed = quorumOf(size)
+  const needed = countQuorum(hub.plan.serving)
   if (ready + uncounted >= needed) return null
   if (parts.some(({ plan, status }) => areSeatsMixed(plan.network, status))) return null
   const message = describeMissingQuorum({ ready, size, needed })

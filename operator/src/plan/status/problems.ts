@@ -74,6 +74,8 @@ const STALLED_REASONS: ReadonlySet<string> = new Set([
   'NoMember',
   'NodePortsExhausted',
   'PodsForbidden',
+  'ProgramsOff',
+  'SetupFailed',
   'ValidatorFails',
 ] satisfies (Blocker['reason'] | PodProblem['reason'] | 'NoMember' | 'KeyRefused')[])
 
@@ -116,7 +118,7 @@ function listProblems(
 ): readonly Problem[] {
   const { blockers, plan } = snapshot.hub
   const blocked = blockers
-    .filter(({ reason }) => reason !== 'RollingOut')
+    .filter(({ reason }) => reason !== 'RollingOut' && reason !== 'SettingUp')
     .map((blocker) => about('testnet', blocker, blocker.cluster))
   // Validators that are meant to be gone have no problems.
   if (plan.ending !== null || plan.isSuspended) return blocked.filter((each) => each !== null)

@@ -4,8 +4,7 @@
  * are drawn, any validators may come to share a shard, so the whole network counts as one.
  */
 import { PLACES_MAX, type ShardStatus } from '../../api/testnet-status.ts'
-import { hasDrawnSeats } from '../network/network-plan.ts'
-import { faultyMax } from '../network/placement.ts'
+import { countTolerated, hasDrawnSeats } from '../network/network-plan.ts'
 import type { ReportedShard } from './status-snapshot.ts'
 
 const KINDS = ['machine', 'zone', 'cluster'] as const
@@ -47,7 +46,7 @@ export function judgeOutageSurvival(
   const groups = Map.groupBy(parts, ({ plan }) => (hasDrawnSeats(network) ? null : plan.shard))
   const placed = parts.reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
   const isComplete = placed === network.shards * network.validatorsPerShard
-  const f = faultyMax(network.validatorsPerShard)
+  const f = countTolerated(network)
   const judge = (kind: Kind): Survival => {
     let survival: Survival = isComplete ? 'yes' : 'unknown'
     for (const [shard, group] of groups) {
@@ -95,7 +94,7 @@ export function summariseOutageSurvival(survival: Record<Kind, Survival>): strin
 export function warnOfFatalMachineLoss(parts: readonly ReportedShard[]): string | null {
   const machine = judgeOutageSurvival(parts)?.machine ?? 'unknown'
   if (typeof machine === 'string') return null
-  const f = faultyMax(parts[0]?.plan.network.validatorsPerShard ?? 0)
+  const f = countTolerated(parts[0]?.plan.network ?? { validatorsPerShard: 0 })
   const effect =
     machine.shard === null
       ? `could stop a shard: it has ${machine.validators} validators that may be drawn into one`

@@ -126,7 +126,9 @@ function explainUnreadyValidators(
  * while all validators are ready.
  */
 function findActivity(snapshot: StatusSnapshot, health: TestnetHealth): Cause | null {
-  const { actions, plan } = snapshot.hub
+  const { actions, plan, blockers } = snapshot.hub
+  const setup = blockers.find(({ reason }) => reason === 'SettingUp')
+  if (setup !== undefined) return setup
   const creation = actions.find((action) => action.kind === 'createNetwork')
   if (creation !== undefined) {
     const { generation, shards, validatorsPerShard, keys } = creation.network
@@ -246,6 +248,7 @@ function nameActivity(
   if (serving.generation !== network.generation) return { text: `Replacing ${ready}` }
   const isHeld = cutCheck?.held ? cutCheck.result !== 'Failed' : rpcNodeWait !== null
   if (isHeld) return pausing('Resharding: checking')
+  if (activity === 'SettingUp') return pausing('Starting: setup')
   if (activity === 'HoldingCeremony') return pausing('Starting: ceremony')
   const activated = servingShards(snapshot).filter(
     ({ status }) => status.activated === true && status.suspended !== true,

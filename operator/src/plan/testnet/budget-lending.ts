@@ -12,7 +12,7 @@
 import type { Action } from '../network/action.ts'
 import { computeDisruptionBudget } from '../network/budget.ts'
 import type { ObservedShard, ObservedTestnet } from '../network/observed.ts'
-import { faultyMax } from '../network/placement.ts'
+import { countTolerated } from '../network/network-plan.ts'
 import type { Plan } from './plan-testnet.ts'
 import { placementKey, type ShardPlan } from '../network/shard-plan.ts'
 
@@ -152,7 +152,7 @@ function findDrainingBorrower(parts: readonly Part[]): Part | undefined {
 
 function capacityBeside(part: Part, parts: readonly Part[]): number {
   const others = parts.filter((each) => each !== part)
-  const f = faultyMax(part.shard.network.validatorsPerShard)
+  const f = countTolerated(part.shard.network)
   return Math.max(0, f - others.reduce((sum, { reported }) => sum + reported, 0))
 }
 
@@ -185,9 +185,7 @@ export function fitsShardDisruptionBudget(
       (sum, part) => sum + (reportedBudget(part, observed) ?? computeDisruptionBudget(part, parts)),
       0,
     )
-  return (
-    maxUnavailable > 0 && others + maxUnavailable <= faultyMax(shard.network.validatorsPerShard)
-  )
+  return maxUnavailable > 0 && others + maxUnavailable <= countTolerated(shard.network)
 }
 
 function reportedBudget(shard: ShardPlan, observed: ObservedTestnet): number | undefined {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../../api/testnet.ts'
+import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import type { Action } from '../network/action.ts'
 import {
   type ApplyShard,
@@ -36,6 +37,8 @@ export interface HubSnapshot {
   readonly progress: readonly SetProgress[]
   /** Clusters in which sets of the testnet are, as far as anybody knows. */
   readonly placed: ReadonlySet<string | null>
+  /** Why the files of a program's new network are not there yet. */
+  readonly setup?: Blocker | null
 }
 
 /** Why a planned action has to wait. The action is taken as soon as the cause is gone. */
@@ -47,7 +50,10 @@ export interface Blocker {
     | 'MemoryTooSmall'
     | 'InsufficientCapacity'
     | 'RollingOut'
+    | 'SettingUp'
+    | 'SetupFailed'
     | 'StepFailed'
+    | PodProblem['reason']
   readonly message: string
   /** The Cluster that is missing or does not answer. */
   readonly cluster?: string | null
@@ -71,7 +77,8 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const plan = planTestnet(desired, snapshot.observed)
   const noCapacity = plan.ending === null ? findCapacityBlockers(plan, snapshot) : []
   const blockers: Blocker[] = [...noCapacity]
-  const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : sizeBlocker(desired, plan)
+  const creationBlocker =
+    noCapacity.length > 0 ? NO_CAPACITY : (snapshot.setup ?? sizeBlocker(desired, plan))
   const started = new Set<string>()
   const { observed, progress } = snapshot
   // Validators that are stopped, or are all to stop, need neither turns nor budgets.
@@ -120,6 +127,7 @@ function withExposedValidators(
 /** The blocker for disks or memory that are too small for a network about to be created. */
 function sizeBlocker({ spec }: Testnet, { actions, disk, network }: Plan): Blocker | null {
   if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
+  if (spec.program !== undefined) return null
   const message = findDiskSizeProblem(disk, spec.storage.size, 'pods')
   if (message !== null) return { reason: 'DisksTooSmall', message }
   const memory = findMemoryLimitProblem(network, spec.resources.limits?.memory)

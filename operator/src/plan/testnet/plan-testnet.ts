@@ -212,7 +212,7 @@ function planCourse(
     return alone(made?.network ?? wanted.fresh)
   }
   const situation = { wanted, observed, holder, next: null }
-  if (desired.spec.reshard !== 'Recreate') {
+  if (desired.spec.reshard !== 'Recreate' && desired.spec.program === undefined) {
     if (isGenerationWanted(wanted, holder) || holder.ceremony !== undefined)
       return planResharding(situation)
     const from = { ...holder, accounts: countGenerationAccounts(holder) }

@@ -29,6 +29,11 @@ export interface CometbftPlan {
   readonly validators: number
   readonly settings: Settings
   readonly signal: AbortSignal
+  /** Gives each node a loopback address of its own, with a relay, and names the way to its RPC. */
+  readonly relayed?: {
+    readonly hostOf: (validator: string) => string
+    readonly rpcPorts: readonly number[]
+  }
 }
 
 /** Validators of CometBFT on loopback that have committed a block. */
@@ -74,7 +79,8 @@ export async function withCometbft<Result>(
   const measure = async (): Promise<Result> => {
     const version = await pinnedVersion()
     await setUp(host, plan, folder)
-    const rpcAddresses = (await host.call('start')).map((port) => `${LOCAL_HOST}:${port}`)
+    const ports = await host.call('start')
+    const rpcAddresses = (plan.relayed?.rpcPorts ?? ports).map((port) => `${LOCAL_HOST}:${port}`)
     const startMs = performance.now()
     const starts = await Promise.all(rpcAddresses.map((each) => firstBlockAt(each, signal)))
     const blockMs = Math.min(...starts.map((each) => each.blockMs))
@@ -138,8 +144,12 @@ async function setUp(host: ProgramHost, plan: CometbftPlan, folder: string): Pro
       if (!(await isPortFree(port)))
         throw new BenchError(`CometBFT needs port ${port}, which is in use`)
   }
+  const own = plan.relayed?.hostOf('$INDEX') ?? LOCAL_HOST
+  const start = example.start
+    .replaceAll(LOCAL_HOST, own)
+    .replace('$(cat ', `$(sed s/${LOCAL_HOST}/${own}/g `)
   const end = await host.call('setUp', {
-    program: { ...example, env },
+    program: { ...example, env, start },
     validators,
     folder,
     logs: folder,

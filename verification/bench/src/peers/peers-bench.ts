@@ -115,7 +115,8 @@ function liveKernelsOf(scrapes: readonly Scrape[]): string {
   return ['native', 'webassembly'].filter(isLive).join(' and ') || 'unknown'
 }
 
-function measureCometbft(
+/** Measures the peak throughput of CometBFT in one tuning. */
+export function measureCometbft(
   { signal, note, warn }: BenchContext,
   timing: Timing,
   program: string,
