@@ -24,6 +24,9 @@ export type FinalStatus =
 /** The code of a transaction that failed because another client used its nonce. */
 export const DISPLACED = 'DISPLACED'
 
+/** The code of an operation that a resharding has ended by parting its cell from its payer. */
+export const CELL_MOVED = 'CELL_MOVED'
+
 /** A transaction at the moment, `nowMs`, at which its final status became known. */
 export interface Completion {
   readonly status: FinalStatus

@@ -21,6 +21,10 @@ export interface PauseRecord {
    * resharding pause.
    */
   latencyMaxMs: number
+  /** The length by the timestamps of blocks (`PauseMeter`); null if those were not seen. */
+  lengthMs: number | null
+  /** The number of transactions that the drain left without effect, and that were sent again. */
+  signedAgain: number
   expired: number
   dealsTimedOut: number
 }
@@ -40,8 +44,8 @@ export class PauseLog {
 
   begin(stage: number, nowMs: number): void {
     const times = { fromMs: this.#lastCommitMs ?? nowMs, stoppedMs: nowMs }
-    const counts = { waited: 0, latencyMaxMs: 0, expired: 0, dealsTimedOut: 0 }
-    const ends = { drainedMs: null, resumedMs: null, firstCommitsMs: [] }
+    const counts = { waited: 0, latencyMaxMs: 0, signedAgain: 0, expired: 0, dealsTimedOut: 0 }
+    const ends = { drainedMs: null, resumedMs: null, lengthMs: null, firstCommitsMs: [] }
     this.all.push({ stage, ...times, ...ends, ...counts })
     this.#lastCommitMs = null
   }
@@ -71,11 +75,14 @@ export class PauseLog {
       last.latencyMaxMs = Math.max(last.latencyMaxMs, nowMs - scheduledMs)
   }
 
-  onUnsuccessful(status: FinalStatus): void {
+  /** Counts a transaction that did not commit, and returns whether the drain is the cause. */
+  onUnsuccessful(status: FinalStatus): boolean {
     const { open } = this
-    if (open === null) return
+    if (open === null) return false
     if (status.kind === 'expired') open.expired += 1
-    if (status.kind === 'failed' && status.code === 'TIMED_OUT') open.dealsTimedOut += 1
+    const isTimedOut = status.kind === 'failed' && status.code === 'TIMED_OUT'
+    if (isTimedOut) open.dealsTimedOut += 1
+    return isTimedOut
   }
 
   /** Merges another generator's resharding pauses. Overlapping pauses of one stage become one. */
@@ -103,8 +110,10 @@ function mergePause(ours: PauseRecord, theirs: PauseRecord): void {
   ours.resumedMs = earlierTime(ours.resumedMs, theirs.resumedMs)
   for (const [shard, ms] of theirs.firstCommitsMs.entries())
     ours.firstCommitsMs[shard] = earlierTime(ours.firstCommitsMs[shard] ?? null, ms)
+  ours.lengthMs ??= theirs.lengthMs
   ours.latencyMaxMs = Math.max(ours.latencyMaxMs, theirs.latencyMaxMs)
-  for (const name of ['waited', 'expired', 'dealsTimedOut'] as const) ours[name] += theirs[name]
+  for (const name of ['waited', 'signedAgain', 'expired', 'dealsTimedOut'] as const)
+    ours[name] += theirs[name]
 }
 
 /** The earlier of two times; null if neither is known. */

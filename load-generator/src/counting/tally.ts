@@ -225,7 +225,8 @@ export class Tally {
     if (this.#isInWindow(scheduledMs)) this.scheduledInWindow += 1
     this.series.count('offered', scheduledMs)
     const { slices, fromMs } = this.stage
-    slices.offered(scheduledMs - fromMs)
+    // Those that have waited for a resharding are the backlog with which its stage begins.
+    slices.offered(Math.max(0, scheduledMs - fromMs))
   }
 
   /** Counts a transaction that was due but not yet sent when sending stopped. */
@@ -284,14 +285,26 @@ export class Tally {
     this.series.count('sent', nowMs)
   }
 
+  /**
+   * Moves a transaction that a drain has left without effect to the stage that has just begun. It
+   * stays one transaction of the run.
+   */
+  onSignedAgain(oldShard: number, newShard: number): void {
+    const before = must(this.stages.at(-2), 'a resharding has ended a stage').sentByShard
+    const { sentByShard, slices } = this.stage
+    before[oldShard] = (before[oldShard] ?? 0) - 1
+    sentByShard[newShard] = (sentByShard[newShard] ?? 0) + 1
+    slices.offered(0)
+    must(this.pauses.all.at(-1), 'a resharding has a pause').signedAgain += 1
+  }
+
   onFinalStatus(completion: Completion): void {
     const { status } = completion
     if (completion.nowMs >= this.#window.toMs) this.#onOpenAtEnd(completion)
     if (!completion.crossShard) this.#onInside(completion)
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
-      this.pauses.onUnsuccessful(status)
-      this.overdue.onFinalStatus(completion)
+      if (!this.pauses.onUnsuccessful(status)) this.overdue.onFinalStatus(completion)
     }
     switch (status.kind) {
       case 'committed':

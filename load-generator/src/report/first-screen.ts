@@ -10,7 +10,7 @@ import {
 import { isOtherChain } from '../result/terms.ts'
 import { needsKindLabels, appendKindLabel } from '../result/latency-shape.ts'
 import { describeValidatorMode } from '../analysis/mode.ts'
-import type { Resharding, Stage } from '../result/resharding-shape.ts'
+import { pauseLengthMs, type Resharding, type Stage } from '../result/resharding-shape.ts'
 import { formatStageSize } from '../result/resharding-text.ts'
 import { listStages, type LoadResult } from '../result/result.ts'
 import {
@@ -188,11 +188,11 @@ function stageFigures({ stages, pauses }: Resharding, result: LoadResult): reado
     const rate = `${formatRate(stage.committedPerSecond)}/s`
     return keyFigure(name, rate, `median ${medians.join(', ')}`, formatCaveats(stage, result))
   })
-  const longestMs = Math.max(...pauses.map(({ fromMs, untilMs }) => untilMs - fromMs))
+  const longestMs = Math.max(...pauses.map(pauseLengthMs))
   const name = pauses.length === 1 ? 'Pause' : `Longest of ${pauses.length} pauses`
   return [
     ...figures.toSpliced(1, figures.length - 2),
-    keyFigure(name, formatMs(longestMs), 'between commits'),
+    keyFigure(name, formatMs(longestMs), 'without transactions'),
   ]
 }
 

@@ -1,5 +1,5 @@
 import { describeFigures } from '../verdict/caveats.ts'
-import type { Resharding, Stage } from '../result/resharding-shape.ts'
+import { pauseLengthMs, type Resharding, type Stage } from '../result/resharding-shape.ts'
 import {
   formatReshardingTitle,
   listStageCaveats,
@@ -22,8 +22,8 @@ export function renderReshardingSection(result: LoadResult): Markup {
     'resharding',
     'Stages and pauses',
     markup`<p class="quiet">
-      Each network is a stage with a window of its own. A pause lasts from the last commit before it to the
-      first commit in every shard after it.
+      Each network is a stage with a window of its own. A pause lasts from the block that stops the old
+      network until every new shard takes transactions.
     </p>`,
     stageTable(resharding, result),
     pauseTable(resharding),
@@ -61,15 +61,16 @@ function pauseTable(resharding: Resharding): Markup {
   const rows = resharding.pauses.map((pause) => [
     formatReshardingTitle(pause, resharding),
     formatMs(pause.fromMs),
-    formatMs(pause.untilMs - pause.fromMs),
+    formatMs(pauseLengthMs(pause)),
     formatMs(pause.drainedMs === null ? null : pause.drainedMs - pause.fromMs),
     formatCount(pause.waited),
     formatMs(pause.latencyMaxMs),
+    formatCount(pause.signedAgain ?? 0),
     formatCount(pause.expired),
     formatCount(pause.dealsTimedOut),
   ])
-  const heads = ['Pause', 'From', 'Length', 'Drain', 'Waited', 'Longest latency', 'Expired']
-  return renderFigureTable('Pauses', [...heads, 'Deals timed out'], rows)
+  const heads = ['Pause', 'From', 'Length', 'Drain', 'Waited', 'Longest latency']
+  return renderFigureTable('Pauses', [...heads, 'Signed again', 'Expired', 'Deals timed out'], rows)
 }
 
 function stageNotes({ stages }: Resharding): Markup {

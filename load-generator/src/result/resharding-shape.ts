@@ -39,6 +39,13 @@ const Pause = z
     untilMs: ms.describe(
       'When every loaded shard had committed again; for an unfinished pause, the end of the run.',
     ),
+    lengthMs: ms
+      .optional()
+      .describe(
+        'Time from the block that stopped the old shard 0 until every new shard had a block that ' +
+          'could hold transactions, as in the status of the testnet. Absent if the load did not ' +
+          'see those blocks; the pause then lasts from fromMs to untilMs.',
+      ),
     waited: count.describe(
       'Number of arrivals that waited for the pause to end, whether or not they were sent ' +
         'afterwards.',
@@ -46,14 +53,22 @@ const Pause = z
     latencyMaxMs: ms
       .nullable()
       .describe('Longest latency of those arrivals, from their scheduled time.'),
-    expired: count.describe(
-      'Number of sent transactions that had not taken effect when the network ended.',
-    ),
+    signedAgain: count
+      .optional()
+      .describe(
+        'Number of transactions that the drain left without effect, and the successor got.',
+      ),
+    expired: count.describe('Number of transactions that expired during the pause.'),
     dealsTimedOut: count.describe('Number of deals that ended TIMED_OUT during the pause.'),
   })
   .describe('A time in which a resharding kept the testnet from taking transactions.')
 /** A time in which a resharding kept the testnet from taking transactions. */
 export type Pause = z.infer<typeof Pause>
+
+/** The length of a resharding's pause, as it is reported. */
+export function pauseLengthMs({ lengthMs, fromMs, untilMs }: Pause): number {
+  return lengthMs ?? untilMs - fromMs
+}
 
 /** Schema of the reason why a resharding ended a run early. */
 export const EarlyEnd = z.strictObject({

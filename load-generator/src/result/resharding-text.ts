@@ -1,5 +1,5 @@
 import { formatCount, formatMs } from './number-text.ts'
-import type { Pause, Resharding, Stage } from './resharding-shape.ts'
+import { type Pause, pauseLengthMs, type Resharding, type Stage } from './resharding-shape.ts'
 
 /** Formats the network size during a stage of a run, such as `4 shards × 4 validators`. */
 export function formatStageSize({ shards, validatorsPerShard }: Stage): string {
@@ -21,11 +21,12 @@ export function describeReshardingPause(
   pause: Pause,
   resharding: Pick<Resharding, 'stages'>,
 ): string {
-  const { fromMs, untilMs, drainedMs, waited, expired, dealsTimedOut } = pause
+  const { fromMs, drainedMs, waited, signedAgain = 0, expired, dealsTimedOut } = pause
   const drain = drainedMs === null ? '' : ` (drain ${formatMs(drainedMs - fromMs)})`
   const parts = [
-    `paused for ${formatMs(untilMs - fromMs)}${drain}`,
+    `paused for ${formatMs(pauseLengthMs(pause))}${drain}`,
     `${formatCountedNoun(waited, 'arrival')} waited`,
+    ...(signedAgain > 0 ? [`${formatCountedNoun(signedAgain, 'transaction')} signed again`] : []),
     ...(expired > 0 ? [`${formatCountedNoun(expired, 'transaction')} expired`] : []),
     ...(dealsTimedOut > 0 ? [`${formatCountedNoun(dealsTimedOut, 'deal')} timed out`] : []),
   ]

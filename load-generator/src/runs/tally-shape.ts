@@ -66,6 +66,8 @@ const Pause = z.strictObject({
   firstCommitsMs: z.array(count.nullable()).max(SHARDS_MAX),
   waited: count,
   latencyMaxMs: count,
+  lengthMs: count.nullable(),
+  signedAgain: count,
   expired: count,
   dealsTimedOut: count,
 })

@@ -1,4 +1,4 @@
-import { DISPLACED } from '../counting/final-status.ts'
+import { CELL_MOVED, DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Span } from '../common/spans.ts'
@@ -122,11 +122,43 @@ function explainFailures(
     return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
   if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
   if (name === DISPLACED) return [{ count, kind: 'foreign', why: DISPLACED_CAUSE }]
+  if (name === CELL_MOVED)
+    return [
+      {
+        count,
+        kind: 'planned',
+        why: 'a resharding put their cells and payers in different shards',
+      },
+    ]
   const overdue = explainOverdue(result, account, name)
-  if (name !== 'REFUSED') return overdue
+  if (name !== 'REFUSED')
+    return [...overdue, ...explainByPauses(result, name, count - sumCounts(overdue))]
   const all = result.counts.overdue.filter((group) => group.result === name)
   const withoutRoom = overdue.reduce((left, each) => left - each.count, sumCounts(all))
   return [...overdue, { count: withoutRoom, kind: 'unplanned', why: NO_ROOM }]
+}
+
+/** Attributes to reshardings the failures that their pauses have counted, of those `left`. */
+function explainByPauses({ resharding }: LoadFigures, name: string, left: number): Explanation[] {
+  const countIn = (field: 'dealsTimedOut' | 'expired'): number =>
+    Math.min(left, resharding?.pauses.reduce((sum, pause) => sum + pause[field], 0) ?? 0)
+  if (name === 'TIMED_OUT')
+    return [
+      {
+        count: countIn('dealsTimedOut'),
+        kind: 'planned',
+        why: 'the drain of a resharding ends open deals',
+      },
+    ]
+  if (name === 'expired')
+    return [
+      {
+        count: countIn('expired'),
+        kind: 'unplanned',
+        why: 'the pause of a resharding outlasted them',
+      },
+    ]
+  return []
 }
 
 function sumCounts(groups: readonly { readonly count: number }[]): number {
@@ -142,15 +174,14 @@ function explainOverdue(
   const { search, configuration } = result
   const overloads = search !== null || configuration.arrivals.process === 'saturation'
   const always = overloads ? [{ shard: null, fromMs: 0, untilMs: Infinity }] : []
-  const pauses = excuses.filter(({ cause }) => cause === 'pause')
+  const outages = excuses.filter(({ cause }) => cause !== 'pause')
   const blind = unobserved.map((each) => ({ ...each, untilMs: each.untilMs + RECOVERY_MS }))
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
-    ['planned', 'they were in flight during the pause of a resharding', pauses],
     [
       'planned',
       'they were in flight while a shard had lost more validators than it tolerates',
-      excuses,
+      outages,
     ],
     ['unclear', 'they were in flight while a shard was not observed', blind],
   ] as const
@@ -164,7 +195,7 @@ function explainOverdue(
       kind,
       why,
       count: sumCounts(met),
-      ...(times === excuses && { isExcused: true as const }),
+      ...(times === outages && { isExcused: true as const }),
     }
   })
 }

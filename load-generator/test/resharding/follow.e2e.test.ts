@@ -10,6 +10,7 @@ import {
 } from '../../src/runs/part-report.ts'
 import { runLoad, measureLoadShare, runSearch } from '../../src/runs/runs.ts'
 import { planSearch, resolveSearchRequest, SearchSpec } from '../../src/search/search-spec.ts'
+import { groupFailures } from '../../src/verdict/failures.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 import { Generations, progressWatch, sumOf } from './generations.ts'
 
@@ -30,10 +31,9 @@ test('a load goes on from 2 to 4 to 3 shards, and every arrival is sent and coun
   assert.equal(result.verdict.kind, 'passed', result.verdict.reasons.join('; '))
   const { scheduled, sent, failed, lost, expired } = result.counts
   assert.deepEqual(
-    { scheduled, sent, failed, lost },
-    { scheduled: 1_200, sent: 1_200, failed: 0, lost: 0 },
+    { scheduled, sent, failed, lost, expired },
+    { scheduled: 1_200, sent: 1_200, failed: 0, lost: 0, expired: 0 },
   )
-  assert.equal(expired, sumOf(pauses.map((pause) => pause.expired)))
   assert.deepEqual(
     stages.map(({ networkId, shards, validatorsPerShard }) => [
       networkId,
@@ -59,7 +59,7 @@ test('a load goes on from 2 to 4 to 3 shards, and every arrival is sent and coun
   assert.equal(result.admission.connectionsLost, 0)
 })
 
-test('deals and transfers that are under way are settled, timed out or expired, never lost', async (t) => {
+test('deals and transfers that are under way are settled, timed out or signed again', async (t) => {
   const net = await Generations.start(t)
   const run = runLoad(net.optionsOf(2_000, { deals: 0.5 })).then(judgeRun)
   await net.afterOrdered(200)
@@ -75,7 +75,8 @@ test('deals and transfers that are under way are settled, timed out or expired, 
   const [pause] = net.mustAgreeWith(result).pauses
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.sent, 600)
-  assert.ok(result.counts.expired > 0 && result.counts.expired === pause?.expired)
+  assert.equal(result.counts.expired, 0)
+  assert.ok(pause?.signedAgain !== undefined && pause.signedAgain > 0)
   assert.ok(pause.dealsTimedOut > 0)
   assert.equal(pause.dealsTimedOut, result.counts.failedByCode['TIMED_OUT'])
   const settled = (index: number) =>
@@ -87,6 +88,79 @@ test('deals and transfers that are under way are settled, timed out or expired, 
   assert.ok(settled(1) > 0)
   assert.equal(result.counts.committedDeals, settled(0) + settled(1))
   assert.equal(result.verdict.kind, 'passed', result.verdict.reasons.join('; '))
+})
+
+/** Drains a network whose shard 1 holds transactions that it has not ordered. */
+async function drainWithBacklog(net: Generations, shards: number, when: Promise<unknown>) {
+  net.newest.standing.add(1)
+  await when
+  const stopped = net.when(({ drain }) => isStopped(drain))
+  const drained = net.drain(shards)
+  await stopped
+  for (const seat of [0, 1, 2, 3]) net.newest.validator(1, seat).takePool()
+  net.newest.standing.clear()
+  await drained
+}
+
+test('what a drain leaves after the last arrival commits in the successor, late as that is', async (t) => {
+  const net = await Generations.start(t)
+  const progress = progressWatch()
+  const options = { ...net.optionsOf(1_000, { validityHeights: 400 }), ...progress }
+  const run = runLoad(options).then(judgeRun)
+  await net.afterOrdered(100)
+  await drainWithBacklog(
+    net,
+    3,
+    progress.when(({ sent }) => sent === 300),
+  )
+  net.isHidden = true
+  await net.inherit({ shards: 3, blockMs: 2 })
+  await net.when(({ height }) => height > 400)
+  net.isHidden = false
+  const result = await run
+  const [pause] = net.mustAgreeWith(result).pauses
+  assert.deepEqual([result.counts.sent, result.counts.committed], [300, 300])
+  assert.ok((pause?.signedAgain ?? 0) > 50 && pause?.waited === 0)
+  const pausedMs = (pause.resumedMs ?? 0) - pause.fromMs
+  assert.ok((pause.latencyMaxMs ?? 0) > pausedMs, 'latency counts from the first schedule')
+})
+
+test('an operation on a cell is signed again unless the cell has left its payer', async (t) => {
+  const net = await Generations.start(t)
+  const { workload, ...options } = net.optionsOf(2_000)
+  const { fee, validityHeights, seed } = workload
+  const cells = { profile: 'cells', cellsPerShard: 60_000, fee, validityHeights, seed } as const
+  const run = runLoad({ ...options, workload: cells }).then(judgeRun)
+  await net.afterOrdered(100)
+  await drainWithBacklog(net, 4, net.afterOrdered(60))
+  await net.inherit({ shards: 4 })
+  const result = await run
+  const [pause] = net.mustAgreeWith(result).pauses
+  const { expired, refused, lost, failedByCode } = result.counts
+  assert.deepEqual({ expired, refused, lost }, { expired: 0, refused: 0, lost: 0 })
+  assert.ok((pause?.signedAgain ?? 0) > 0 && (failedByCode['CELL_MOVED'] ?? 0) > 0)
+  assert.equal(result.verdict.kind, 'passed', result.verdict.reasons.join('; '))
+})
+
+test('a pause excuses no transaction that expires in it', async (t) => {
+  const net = await Generations.start(t, { shards: 1, blockMs: 10 })
+  const run = runLoad(net.optionsOf(600))
+  await net.afterOrdered(100)
+  await net.drain(2)
+  await net.inherit({ shards: 2 })
+  const figures = await run
+  const overdue = { result: 'expired', count: 30, shards: [0] as number[] } as const
+  const { fromMs, untilMs } = must(figures.resharding?.pauses[0], 'a pause')
+  const counts = {
+    ...figures.counts,
+    expired: 30,
+    overdue: [{ ...overdue, scheduledMs: fromMs, endedMs: untilMs }],
+  }
+  const failures = groupFailures({ ...figures, counts })
+  assert.deepEqual(
+    failures.map(({ kind, count }) => [kind, count]),
+    [['unplanned', 30]],
+  )
 })
 
 test('a cancelled attempt is a pause, after which the same bytes execute on the same network', async (t) => {

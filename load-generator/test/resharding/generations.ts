@@ -11,6 +11,8 @@ import { type FakeOptions, fakeTestnet, type FakeTestnet } from '../fake-testnet
 /** Fake networks over real ledgers, each the successor of the one before. */
 export class Generations {
   readonly all: FakeTestnet[] = []
+  /** Whether `findSuccessor` knows no successor. */
+  isHidden = false
   readonly #t: TestContext
   readonly #options: FakeOptions
   readonly #waiting = new Set<(event: CommitEvent, from: FakeTestnet) => void>()
@@ -33,7 +35,7 @@ export class Generations {
 
   readonly findSuccessor: FindSuccessor = (predecessor) => {
     const at = this.all.findIndex(({ network }) => network.networkId === predecessor)
-    return Promise.resolve(this.all[at + 1]?.targets ?? [])
+    return Promise.resolve(this.isHidden ? [] : (this.all[at + 1]?.targets ?? []))
   }
 
   /** A load of 300 transactions a second on the first generation. */

@@ -14,11 +14,10 @@
  *
  * A resharding is followed from confirmed commit events alone (`drain-watch.ts`), so f validators
  * can neither fake nor hide one. When it stops the network, the driver pauses the run, and if it is
- * cancelled, the driver goes on with the transactions in flight. When the network has drained, a
- * transaction that has had no effect is given up. It is not signed again, because its payer, payee
- * and cell may no longer share shards as they were drawn. A run that goes on then signs for the
- * successor while `successor-search.ts` looks for its validators, and resumes when every new shard
- * has a confirmed block. The run does not pause for a change of committees, which
+ * cancelled, the driver goes on with the transactions in flight. When the network has drained, the
+ * run signs for the successor, first those transactions that have had no effect (`carryover.ts`).
+ * Meanwhile `successor-search.ts` looks for its validators, and the run resumes when every new
+ * shard has a confirmed block. The run does not pause for a change of committees, which
  * `reconfiguration-log.ts` records.
  *
  * Before a run, `discover-network.ts` can identify a testnet from addresses, `feasibility.ts` can
@@ -31,6 +30,7 @@ import {
   ConnectionPool,
   type OpenStream,
   openWebSocketStream,
+  PauseMeter,
 } from '@shardnet/node/follow'
 import { must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, type Drain, faultyMaxOf } from '@shardnet/protocol/wire'
@@ -57,6 +57,7 @@ import { WorkloadError } from '../../common/workload-error.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
 import { hasAccountMoves } from '../../workload/moves.ts'
 import { readExecutedHeight, readNonceWindows } from './account-nonces.ts'
+import { Carryover, hasCellMoved } from './carryover.ts'
 import { Dispatcher } from './dispatcher.ts'
 import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
@@ -66,6 +67,7 @@ import { NonceTracker } from './nonces.ts'
 import { ReconfigurationLog } from './reconfiguration-log.ts'
 import { DEFAULT_PAUSES, type RetryPauses } from './router.ts'
 import { payingAccountsOf, SIGNED_BYTES_MAX, computeNonceCapacity } from './signing-plan.ts'
+import type { SignedFor } from './signing-job.ts'
 import { type Connected, SuccessorSearch } from './successor-search.ts'
 import { Supplier } from './supplier.ts'
 import { computeTransactionBytesMax } from './transaction-bytes.ts'
@@ -161,6 +163,11 @@ class ShardnetDriver implements Driver {
   #drains: DrainWatch
   #phase: Phase = 'sending'
   #search: SuccessorSearch | null = null
+  #carryover: Carryover | null = null
+  /** The meter of the pause that may end the current network. */
+  #pause = new PauseMeter()
+  /** Hands an event to the meter of the pause that began the current network. */
+  #measureLastPause: (event: CommitEvent) => void = () => undefined
   #heightsFirst: readonly number[] = []
   #addressTimer: NodeJS.Timeout | undefined
 
@@ -207,12 +214,17 @@ class ShardnetDriver implements Driver {
   }
 
   send(due: DueArrivals): boolean {
+    return this.#abortIfProfileFails(() => this.#send(due))
+  }
+
+  #abortIfProfileFails(step: () => boolean): boolean {
     try {
-      return this.#send(due)
+      return step()
     } catch (error) {
       // A user's profile was checked only against the size of the first network.
       const isForSuccessor = this.#phase === 'drained' || this.#logs.length > 1
       if (!(error instanceof WorkloadError) || !isForSuccessor) throw error
+      if (this.#phase === 'drained') this.#statuses.abandon()
       const problems = error.message.replaceAll('\n', '; ')
       this.#context.changes.onAbort(`The profile failed after a resharding: ${problems}`)
       return true
@@ -283,6 +295,10 @@ class ShardnetDriver implements Driver {
   }
 
   drain(): boolean {
+    return this.#abortIfProfileFails(() => this.#drain())
+  }
+
+  #drain(): boolean {
     this.#followResharding(false)
     this.#sendLane()
     return this.#flight.count === 0 && (this.#lane?.isIdle !== false || this.#phase === 'drained')
@@ -330,6 +346,7 @@ class ShardnetDriver implements Driver {
     const { connections } = this.#current
     const { connectionsLost, contradictions } = connections
     const nowMs = this.#context.clock.nowMs()
+    if (this.#phase === 'drained') this.#statuses.abandon()
     const hadItsChance = (shard: number, sentMs: number): boolean =>
       sentMs <= sentByMs && connections.wasWatched(shard, sentByMs, nowMs)
     // A transfer that has waited for a move counts as sent from its arrival.
@@ -406,11 +423,14 @@ class ShardnetDriver implements Driver {
   }
 
   /**
-   * Advances the run through a resharding. It looks for the successor only if `sendsMore` is set.
+   * Advances the run through a resharding. It looks for the successor only if `sendsMore` is set,
+   * or the drain has left transactions.
    */
   #followResharding(sendsMore: boolean): void {
     const { changes, clock } = this.#context
-    const next = this.#search?.take(clock.nowMs()) ?? null
+    const isReady = (heights: readonly number[]): boolean =>
+      this.#carryover?.isReady(heights, this.#supplier.isStale(heights)) ?? true
+    const next = this.#search?.take(clock.nowMs(), isReady) ?? null
     if (next !== null) {
       this.#earlier.connectionsLost += this.#current.connections.connectionsLost
       this.#earlier.contradictions += this.#current.connections.contradictions
@@ -422,15 +442,27 @@ class ShardnetDriver implements Driver {
       this.#supplier.onResume()
       changes.onResume(next)
     }
+    if (next !== null) this.#sendCarryover()
     this.#pauseIfStopped()
     const decision = this.#phase === 'stopped' ? this.#drains.decision : null
     if (decision === null) return
     this.#phase = 'drained'
-    this.#statuses.onDrained()
+    this.#statuses.onDrained((row) => hasCellMoved(this.#flight.bytesOf(row), decision.shards))
     this.#earlier.unseen = this.#unseen(clock.nowMs())
     this.#current.connections.close()
     changes.onDrained(this.heights())
-    if (sendsMore) this.#switchToSuccessor(decision)
+    if (sendsMore || this.#flight.count > 0) this.#switchToSuccessor(decision)
+  }
+
+  #sendCarryover(): void {
+    const { tally, clock } = this.#context
+    const { dispatcher, connections } = this.#current
+    for (const row of this.#carryover?.replaceInFlight(tally) ?? []) {
+      this.#flight.sentMs[row] = clock.nowMs()
+      dispatcher.dispatch(row)
+    }
+    this.#carryover = null
+    connections.flush()
   }
 
   #pauseIfStopped(): void {
@@ -453,13 +485,18 @@ class ShardnetDriver implements Driver {
       shards === network.shards
         ? 'got a new network'
         : `went from ${network.shards} to ${shards} shards`
-    const abort = (why: string): void =>
+    const abort = (why: string): void => {
+      this.#statuses.abandon()
       this.#context.changes.onAbort(`The testnet ${change} in a resharding, and ${why}`)
+    }
     if (this.#lane !== null) return abort('a load that moves accounts cannot follow it')
     if (find === undefined) return abort('this run knows only the validators of the old network')
+    // First, so that the workers do not sign the rest of the schedule before them.
+    this.#carryover = this.#createCarryover(successor)
     const problem = this.#supplier.switchNetwork(successor)
     if (problem !== null) return abort(problem)
     this.#drains = new DrainWatch(shards)
+    this.#handOverPauseMeter(shards)
     const createPool = this.#createPool.bind(this)
     this.#search = new SuccessorSearch({
       predecessor: network.networkId,
@@ -469,8 +506,29 @@ class ShardnetDriver implements Driver {
     })
   }
 
+  #createCarryover(successor: SignedFor): Carryover {
+    return new Carryover({
+      flight: this.#flight,
+      successor,
+      validityHeights: this.#context.workload.validityHeights,
+      sign: (unsigned) => this.#supplier.signEncoded(unsigned, successor),
+    })
+  }
+
+  #handOverPauseMeter(shards: number): void {
+    const meter = this.#pause
+    const pause = must(this.#context.tally.pauses.open, 'a network drains in a pause')
+    this.#pause = new PauseMeter()
+    this.#measureLastPause = (event) => {
+      meter.onSuccessorEvent(event)
+      pause.lengthMs ??= meter.lengthMs(shards)
+    }
+  }
+
   #onConfirmed(event: CommitEvent): void {
     const { tally, clock } = this.#context
+    this.#pause.onPredecessorEvent(event)
+    this.#measureLastPause(event)
     this.#drains.onEvent(event)
     if (this.#phase === 'drained') return
     // First, because the block that stops a shard also times out its deals.

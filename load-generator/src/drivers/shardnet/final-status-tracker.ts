@@ -8,7 +8,7 @@ import {
   type CommitEvent,
   type Decision,
 } from '@shardnet/protocol/wire'
-import { DISPLACED, type FinalStatus } from '../../counting/final-status.ts'
+import { CELL_MOVED, DISPLACED, type FinalStatus } from '../../counting/final-status.ts'
 import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 import type { NonceTracker } from './nonces.ts'
 
@@ -28,6 +28,7 @@ export interface FinalStatusListener {
 const COMMITTED: FinalStatus = { kind: 'committed' }
 const EXPIRED: FinalStatus = { kind: 'expired' }
 const BY_OTHER_CLIENT: FinalStatus = { kind: 'failed', code: DISPLACED }
+const TIMED_OUT: FinalStatus = { kind: 'failed', code: 'TIMED_OUT' }
 const LOST: FinalStatus = { kind: 'lost' }
 const UNOBSERVED: FinalStatus = { kind: 'unobserved' }
 
@@ -133,25 +134,6 @@ export class FinalStatusTracker {
       const answer = refusalNameOf(this.#flight.lastRefusal[row] ?? 0)
       return answer === null ? LOST : { kind: 'lost', answer }
     }
-    this.#endAll(classifyLost, hadItsChance)
-  }
-
-  /**
-   * Ends all open transactions once the network has drained and all its events were seen. Those
-   * without effect are expired. A drain leaves no credit and no deal open, so any that is open is
-   * lost.
-   */
-  onDrained(): void {
-    this.#endAll(
-      () => EXPIRED,
-      () => true,
-    )
-  }
-
-  #endAll(
-    withoutEffect: (row: number) => FinalStatus,
-    hadItsChance: (row: number, shard: number) => boolean,
-  ): void {
     const { state, payerShard, payeeShard, rowsUsed } = this.#flight
     const classifyMissing = (row: number, shards: Uint16Array): FinalStatus =>
       hadItsChance(row, shards[row] ?? 0) ? LOST : UNOBSERVED
@@ -160,11 +142,40 @@ export class FinalStatusTracker {
       if (state[row] !== flightState.pending) continue
       const isKnown = hadItsChance(row, payerShard[row] ?? 0)
       if (!isKnown) this.#flight.tracelessResult[row] = 0
-      this.#endWithoutTrace(row, isKnown ? withoutEffect(row) : UNOBSERVED)
+      this.#endWithoutTrace(row, isKnown ? classifyLost(row) : UNOBSERVED)
     }
     for (let row = 0; row < rowsUsed; row++) {
       if (state[row] === flightState.locked)
         this.#end(row, this.#unpaid.get(row) ?? classifyMissing(row, payerShard))
+    }
+  }
+
+  /**
+   * Ends the transactions that cannot go on in a successor, once the network has drained and all
+   * its events were seen. A drain leaves no credit and no deal open, so any that is open is lost.
+   * It has returned the deposit of a deal of which only the second lock executed. The transactions
+   * that stay in flight have had no effect.
+   * @param hasCellMoved whether a row's cell and payer are in different shards of the successor.
+   */
+  onDrained(hasCellMoved: (row: number) => boolean): void {
+    const flight = this.#flight
+    for (const row of flight.listRows())
+      if (flight.state[row] !== flightState.pending) this.#end(row, LOST)
+    for (const row of flight.listRows()) {
+      const isLone = flight.role[row] !== flightRole.single && flight.partner[row] === NO_ROW
+      if (isLone) this.#endWithoutTrace(row, this.#unpaid.get(row) ?? TIMED_OUT)
+      else if (hasCellMoved(row)) this.#endWithoutTrace(row, { kind: 'failed', code: CELL_MOVED })
+    }
+  }
+
+  /**
+   * Ends the transactions that a drain has left, when the run ends before it reaches the successor.
+   * Their time is not up, so they count neither for nor against the testnet.
+   */
+  abandon(): void {
+    for (const row of this.#flight.listRows()) {
+      this.#listener.onNonce(row, false)
+      this.#end(row, UNOBSERVED)
     }
   }
 
@@ -205,7 +216,7 @@ export class FinalStatusTracker {
         this.#listener.onTraceless(row)
         return
       case resultCode.stopped:
-        // The same bytes execute if the resharding is cancelled, and expire if it is not.
+        // The same bytes execute if the resharding is cancelled, and are replaced if it is not.
         return this.#listener.onTraceless(row)
       case resultCode.expired:
         this.#listener.onNonce(row, false)

@@ -179,6 +179,12 @@ export class FlightTable {
     return this.#rowsTouched
   }
 
+  /** Lists the rows that hold a transaction. */
+  listRows(): number[] {
+    const rows = Array.from({ length: this.#rowsTouched }, (_, row) => row)
+    return rows.filter((row) => this.state[row] !== flightState.free)
+  }
+
   /**
    * Whether the table of transactions in flight has room for one more of a given length, or for the
    * two locks of a deal.

@@ -19,20 +19,14 @@ import {
   PLAN_COLUMNS,
   planColumn,
   readPlannedTransactionField,
-  plannedTransactionBytes,
   type PlanRows,
 } from './plan-row.ts'
 import { CELL_VALUE_BYTES, draftKind } from '../../workload/api/profile.ts'
-import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
+import type { EncodedJob, SignedFor, SigningJob, SigningSettings, Unsigned } from './signing-job.ts'
 
 const KEY_BYTES = 32
 /** The most private keys that are cached. A key object costs as much to make as a signature. */
 const KEYS_MAX = 65_536
-
-interface Unsigned {
-  readonly payer: number
-  readonly transaction: Uint8Array
-}
 
 /** Encodes and signs planned transactions: same plan, same bytes. */
 export class Signer {
@@ -48,22 +42,26 @@ export class Signer {
   }
 
   sign({ network, rows, seeds }: SigningJob): Uint8Array<ArrayBuffer> {
+    const unsigned: Unsigned[] = []
+    for (let i = 0; i < rows.length / PLAN_COLUMNS; i++)
+      unsigned.push(...this.#buildUnsigned(network, rows, i))
+    return this.signEncoded({ network, unsigned, seeds })
+  }
+
+  /** Signs encoded transactions, and returns their bytes concatenated. */
+  signEncoded({ network, unsigned, seeds }: EncodedJob): Uint8Array<ArrayBuffer> {
     const networkBytes = bytesOfHash(network.networkId)
-    const count = rows.length / PLAN_COLUMNS
-    let bytes = 0
-    for (let i = 0; i < count; i++) bytes += plannedTransactionBytes(rows, i)
+    const bytes = unsigned.reduce((sum, { transaction }) => sum + transaction.length, 0)
     const transactions = new Uint8Array(bytes)
     let offset = 0
     let seedAt = 0
-    for (let i = 0; i < count; i++) {
-      for (const { payer, transaction } of this.#buildUnsigned(network, rows, i)) {
-        const key = this.#ensurePrivateKey(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
-        const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
-        const message = Buffer.concat([networkBytes, signedBytes])
-        transaction.set(sign(null, message, key), signedBytes.length)
-        transactions.set(transaction, offset)
-        offset += transaction.length
-      }
+    for (const { payer, transaction } of unsigned) {
+      const key = this.#ensurePrivateKey(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
+      const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
+      const message = Buffer.concat([networkBytes, signedBytes])
+      transaction.set(sign(null, message, key), signedBytes.length)
+      transactions.set(transaction, offset)
+      offset += transaction.length
     }
     return transactions
   }

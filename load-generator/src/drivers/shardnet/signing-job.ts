@@ -27,3 +27,14 @@ export interface SigningJob {
   readonly rows: PlanRows
   readonly seeds: Uint8Array<ArrayBuffer>
 }
+
+/** An encoded transaction whose signature is yet to be written, and its payer's account. */
+export interface Unsigned {
+  readonly payer: number
+  readonly transaction: Uint8Array
+}
+
+/** A job of a signing worker whose transactions are encoded already, with their payers' seeds. */
+export interface EncodedJob extends Omit<SigningJob, 'rows'> {
+  readonly unsigned: readonly Unsigned[]
+}

@@ -8,12 +8,13 @@ import {
   readPlannedTransactionField,
   type PlanRows,
 } from './plan-row.ts'
-import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
+import type { EncodedJob, SignedFor, SigningJob, SigningSettings, Unsigned } from './signing-job.ts'
 import { computePayloadBytesMax, type Workload } from '../../workload/workload.ts'
 
 const WORKER_FILE = new URL('./signing-worker.ts', import.meta.url)
 /** The jobs queued at each worker, so that it never waits for a busy main thread. */
 const JOBS_PER_WORKER = 16
+const ENCODED_PER_JOB = 256
 
 /** Signs planned transactions in worker threads, so that signing never delays a send. */
 export class SigningPool {
@@ -42,8 +43,30 @@ export class SigningPool {
    * Signs planned transactions in a worker thread, and returns their bytes concatenated.
    * @throws {LoadError} when a worker failed, or the pool was closed meanwhile.
    */
-  async sign(rows: PlanRows, signedFor: SignedFor): Promise<Uint8Array<ArrayBuffer>> {
-    const job = createSigningJob(rows, this.#network, signedFor)
+  sign(rows: PlanRows, signedFor: SignedFor): Promise<Uint8Array<ArrayBuffer>> {
+    return this.#run(createSigningJob(rows, this.#network, signedFor))
+  }
+
+  /**
+   * Signs encoded transactions in worker threads, and returns the bytes of each.
+   * @throws {LoadError} like `sign`.
+   */
+  async signEncoded(all: readonly Unsigned[], signedFor: SignedFor): Promise<Uint8Array[]> {
+    const network = { networkId: signedFor.networkId, shards: signedFor.shards }
+    const jobs = Array.from({ length: Math.ceil(all.length / ENCODED_PER_JOB) }, async (_, job) => {
+      const unsigned = all.slice(job * ENCODED_PER_JOB, (job + 1) * ENCODED_PER_JOB)
+      const payers = unsigned.map(({ payer }) => payer)
+      const seeds = deriveSeeds(payers, this.#network)
+      const bytes = await this.#run({ network, unsigned, seeds })
+      let offset = 0
+      return unsigned.map(({ transaction }) =>
+        bytes.subarray(offset, (offset += transaction.length)),
+      )
+    })
+    return (await Promise.all(jobs)).flat()
+  }
+
+  async #run(job: SigningJob | EncodedJob): Promise<Uint8Array<ArrayBuffer>> {
     try {
       if (this.#failure !== null) throw this.#failure
       // Tinypool takes a list, but infers its type from another overload of `postMessage`.
@@ -64,19 +87,23 @@ export class SigningPool {
  */
 export function createSigningJob(
   rows: PlanRows,
-  { genesisSeed, accounts }: LoadNetwork,
+  network: LoadNetwork,
   { networkId, shards }: SignedFor,
 ): SigningJob {
-  const seeds: Uint8Array[] = []
-  const deriveSeed = (account: number): Uint8Array =>
-    accountSeed(genesisSeed, Math.floor(account / accounts.perShard), account % accounts.perShard)
+  const payers: number[] = []
   for (let i = 0; i < rows.length / PLAN_COLUMNS; i++) {
-    seeds.push(deriveSeed(readPlannedTransactionField(rows, i, planColumn.payer)))
-    if (isPlannedDeal(rows, i))
-      seeds.push(deriveSeed(readPlannedTransactionField(rows, i, planColumn.payee)))
+    payers.push(readPlannedTransactionField(rows, i, planColumn.payer))
+    if (isPlannedDeal(rows, i)) payers.push(readPlannedTransactionField(rows, i, planColumn.payee))
   }
+  return { network: { networkId, shards }, rows, seeds: deriveSeeds(payers, network) }
+}
+
+function deriveSeeds(payers: readonly number[], { genesisSeed, accounts }: LoadNetwork) {
+  const seeds = payers.map((account) =>
+    accountSeed(genesisSeed, Math.floor(account / accounts.perShard), account % accounts.perShard),
+  )
   // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
-  return { network: { networkId, shards }, rows, seeds: new Uint8Array(Buffer.concat(seeds)) }
+  return new Uint8Array(Buffer.concat(seeds))
 }
 
 export function buildSigningSettings(network: LoadNetwork, workload: Workload): SigningSettings {

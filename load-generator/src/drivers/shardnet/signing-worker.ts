@@ -1,6 +1,6 @@
 import { Tinypool } from 'tinypool'
 import { Signer } from './signer.ts'
-import type { SigningJob, SigningSettings } from './signing-job.ts'
+import type { EncodedJob, SigningJob, SigningSettings } from './signing-job.ts'
 
 // Started by SigningPool only, which passes exactly these.
 const signer = new Signer(Tinypool.workerData as SigningSettings)
@@ -9,6 +9,6 @@ const signer = new Signer(Tinypool.workerData as SigningSettings)
 Error.stackTraceLimit = 0
 
 /** Signs a job in a worker of the pool. The result moves to the main thread without a copy. */
-export function sign(job: SigningJob): unknown {
-  return Tinypool.move(signer.sign(job))
+export function sign(job: SigningJob | EncodedJob): unknown {
+  return Tinypool.move('rows' in job ? signer.sign(job) : signer.signEncoded(job))
 }

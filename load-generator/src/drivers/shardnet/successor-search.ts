@@ -44,12 +44,13 @@ export class SuccessorSearch {
 
   /**
    * Returns the connections to the successor network, and ends the search for it, once each of its
-   * shards has a confirmed block; null until then.
+   * shards has a confirmed block and `isReady` holds for their heights; null until then.
    */
-  take(nowMs: number): Connected | null {
+  take(nowMs: number, isReady: (heights: readonly number[]) => boolean): Connected | null {
     const candidate = this.#candidate
     if (candidate === null || candidate.connections.pollUnstartedShards(nowMs).length > 0)
       return null
+    if (!isReady(candidate.connections.heights())) return null
     this.#candidate = null
     this.close()
     return candidate

@@ -21,7 +21,7 @@ import { AccountLayout } from '../../workload/account-layout.ts'
 import type { NonceTracker } from './nonces.ts'
 import { Planner } from './planner.ts'
 import { SignedSupply } from './signed-supply.ts'
-import type { SignedFor } from './signing-job.ts'
+import type { SignedFor, Unsigned } from './signing-job.ts'
 import { SigningPool } from './signing-pool.ts'
 import { findPayerShortage, planTransactionSupply, type SupplyPlan } from './supply-plan.ts'
 
@@ -97,11 +97,20 @@ export class Supplier {
    * Signs the unsent transactions anew if a resharding pause used up too much of their validity.
    */
   onResume(): void {
+    if (this.isStale(this.#heights())) this.#signAnew()
+  }
+
+  /** Whether these heights leave too little validity to what was signed for a pause's end. */
+  isStale(heights: readonly number[]): boolean {
     const validity = Math.min(this.#context.workload.validityHeights, DEADLINE_HEIGHTS_MAX)
-    const isStale = this.#heights().some(
+    return heights.some(
       (height, shard) => height - (this.#signedAt[shard] ?? 0) > STALE_SHARE * validity,
     )
-    if (isStale) this.#signAnew()
+  }
+
+  /** Has transactions signed that are no part of the supply. */
+  signEncoded(unsigned: readonly Unsigned[], network: SignedFor): Promise<Uint8Array[]> {
+    return this.#signers.signEncoded(unsigned, network)
   }
 
   close(): Promise<void> {

@@ -6,6 +6,7 @@
 export { type Availability, chooseValidator, SILENT_MS } from './choose-validator.ts'
 export { ConfirmationTracker } from './confirmation-tracker.ts'
 export { ConnectError, ConnectionPool, type ValidatorAnswer } from './connection-pool.ts'
+export { FIRST_OPEN_HEIGHT, PauseMeter } from './pause-meter.ts'
 export type { Seating } from './seating.ts'
 export { type OpenStream, stripUrlPath, type StreamHandlers, type Target } from './stream.ts'
 export { NO_ROW, ValidatorLink } from './validator-link.ts'
