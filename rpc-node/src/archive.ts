@@ -7,7 +7,7 @@ import {
   type GenesisTrust,
   provesLedgerHandover,
 } from '@shardnet/client/proofs'
-import { RpcCallError } from '@shardnet/client/rpc'
+import { nullIfCallFailed } from '@shardnet/client/rpc'
 import { createNativeTrust } from '@shardnet/node/client'
 import { buildConfigurationPage } from '@shardnet/node/rpc'
 import { bytesOfHex, decodeWith } from '@shardnet/protocol/primitives'
@@ -22,6 +22,8 @@ import type { KnownNetworks, ValidatorClient } from './ports.ts'
 const NETWORKS_MAX = 32
 /** Minimum time between two requests for one network's genesis or handover proof. */
 const RETRY_MS = 500
+/** The validators that are asked for a handover proof at once, since one may lag behind. */
+const ASKED_AT_ONCE = 3
 
 /** One generation of a testnet, as stored in the archive. All of it was verified. */
 export interface ArchivedNetwork {
@@ -96,22 +98,24 @@ export class Archive implements KnownNetworks {
   /**
    * Fetches a running network's genesis and the proof of its predecessor's handover, until both are
    * stored.
+   * @param isStandby whether the network has yet to serve, and so cannot have that proof.
    */
-  updateFromNetwork(network: Network): void {
+  updateFromNetwork(network: Network, isStandby: boolean): void {
     const known = this.get(network.id)
     const predecessor = this.get(known?.genesis.predecessor)
-    if (known !== undefined && (predecessor === undefined || predecessor.end !== undefined)) return
+    const needsEnd = predecessor !== undefined && predecessor.end === undefined && !isStandby
+    if (known !== undefined && !needsEnd) return
     if (performance.now() < (this.#notBeforeMs.get(network) ?? 0)) return
-    const client = network.pickClient(Math.floor(Math.random() * network.description.shards))
-    if (client === null) return
+    const shard = Math.floor(Math.random() * network.description.shards)
+    const asked = Array.from({ length: needsEnd ? ASKED_AT_ONCE : 1 }, async () => {
+      const client = network.pickClient(shard)
+      if (client === null) return
+      await (needsEnd ? this.#learnEnd(network, client) : this.#learnGenesis(network, client))
+    })
     this.#notBeforeMs.set(network, Infinity)
-    void (
-      known === undefined ? this.#learnGenesis(network, client) : this.#learnEnd(network, client)
+    void Promise.all(asked.map((each) => each.catch(nullIfCallFailed))).finally(() =>
+      this.#notBeforeMs.set(network, performance.now() + RETRY_MS),
     )
-      .catch((error: unknown) => {
-        if (!(error instanceof RpcCallError)) throw error
-      })
-      .finally(() => this.#notBeforeMs.set(network, performance.now() + RETRY_MS))
   }
 
   async #learnGenesis({ id, description }: Network, client: ValidatorClient): Promise<void> {
@@ -133,7 +137,7 @@ export class Archive implements KnownNetworks {
     const link = succession === null ? null : decodeWith(bytesOfHex(succession), readEpochLink)
     const known = this.get(id)
     const trust = this.trustOf(id)
-    if (succession === null || link?.kind !== 'value' || !known || !trust) return
+    if (succession === null || link?.kind !== 'value' || !known || known.end || !trust) return
     const problem = await fetchPredecessorConfigurations(
       trust,
       { client },

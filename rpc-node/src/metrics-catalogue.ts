@@ -37,6 +37,11 @@ export const rpcNodeCatalogue = {
     name: 'shardnet_rpcnode_index_missed_transactions_total',
     help: 'Transactions that were seen in blocks and left out of the index.',
   },
+  pause: {
+    kind: 'gauge',
+    name: 'shardnet_rpcnode_resharding_pause_seconds',
+    help: 'Pause of the resharding that began the serving network: from the block that stopped the old shard 0 until every new shard took transactions. 0 if the RPC node has seen none since its start.',
+  },
   residentBytes: {
     kind: 'gauge',
     name: 'shardnet_rpcnode_resident_bytes',

@@ -8,8 +8,13 @@ const MICROSECONDS = 1e6
  * Renders the RPC node's metrics in Prometheus' text format. It keeps no state, so no series
  * outlives its chain.
  * @param missed the number of transactions that the index has left out.
+ * @param pauseMs of the resharding that began the serving network; null if there is none to report.
  */
-export function renderMetrics(chains: readonly ChainRow[], missed: number): Promise<string> {
+export function renderMetrics(
+  chains: readonly ChainRow[],
+  missed: number,
+  pauseMs: number | null,
+): Promise<string> {
   const { handles, render } = createMetrics(rpcNodeCatalogue)
   for (const { index, failure, head, confirmed, pool, gap } of chains) {
     const labels = { chain: String(index) }
@@ -21,6 +26,7 @@ export function renderMetrics(chains: readonly ChainRow[], missed: number): Prom
   }
   const { user, system } = process.cpuUsage()
   handles.missed.total(missed)
+  if (pauseMs !== null) handles.pause.set(pauseMs / 1_000)
   handles.residentBytes.set(process.memoryUsage.rss())
   handles.cpuSeconds.total((user + system) / MICROSECONDS)
   return render()

@@ -8,6 +8,7 @@ import { Core } from './core.ts'
 import { DescriptionFile } from './description-file.ts'
 import type { RpcNodeReport } from './description.ts'
 import { type ChainThread, startChainThreads } from './evm/chain-thread.ts'
+import { Pauses } from './follow/pauses.ts'
 import { processClock } from './host/clock.ts'
 import { createLevelDisk } from './host/level-disk.ts'
 import { createValidatorsPort } from './host/validators.ts'
@@ -51,13 +52,19 @@ export class RpcNode {
     const { descriptionFile, dataFolder, log } = options
     const file = new DescriptionFile(descriptionFile, log)
     const archive = new Archive(join(dataFolder, 'networks'), log)
-    const core = new Core(segments, {
+    const pauses = new Pauses(archive)
+    const core: Core<ChainThread> = new Core(segments, {
       ...machine,
       validators: createValidatorsPort(),
       archive,
       log,
       startChains: (parameters) => startChainThreads(parameters, dataFolder, log),
-      onBlock: (...block) => testnet.onBlock(...block),
+      onBlock: (network, event, confirmedAtMs) => {
+        testnet.onBlock(network, event, confirmedAtMs)
+        pauses.onBlock(network.id, event)
+        // Clients wait for the switch, so it does not wait for the timer.
+        if (network === networks.successor && network.hasBlocks) queueMicrotask(this.#tick)
+      },
       problemOf: (networkId, shard) => testnet.problemOf(networkId, shard),
     })
     const { networks, submissions, search, chains } = core
@@ -65,7 +72,8 @@ export class RpcNode {
     const calls = new Calls({ networks, archive, submissions, search })
     this.#core = core
     const report = () => this.report()
-    const metrics = () => renderMetrics(chains.rows(), core.indexer.missed)
+    const metrics = () =>
+      renderMetrics(chains.rows(), core.indexer.missed, pauses.lengthMsBefore(networks.serving?.id))
     this.#server = new Server({ testnet, calls, search, chains, report, metrics, log })
     this.#tick = () => {
       const description = file.read()
@@ -73,7 +81,8 @@ export class RpcNode {
       testnet.tick(description)
       const { serving } = networks
       this.#serving = serving && archive.get(serving.id) ? serving.description.generation : null
-      for (const network of networks.all) archive.updateFromNetwork(network)
+      for (const network of networks.all)
+        archive.updateFromNetwork(network, network === networks.successor)
     }
   }
 

@@ -163,7 +163,11 @@ export class Testnet {
 
   #buildHealthContext(nowMs: number): HealthContext {
     const { serving } = this
-    const { faults = [], resharding = null, links } = this.#description ?? {}
+    const { faults = [], links } = this.#description ?? {}
+    // The description has yet to learn that the successor serves.
+    const isOver =
+      serving !== undefined && serving.description.generation !== this.#description?.serving
+    const resharding = isOver ? null : (this.#description?.resharding ?? null)
     const histories = (serving && this.#pollers.get(serving)?.histories) ?? new Map()
     return { faults, resharding, links, histories, nowMs, sinceMs: serving?.startedAtMs ?? nowMs }
   }

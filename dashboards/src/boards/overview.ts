@@ -1,4 +1,4 @@
-import { load, state, validator } from '../catalogues.ts'
+import { load, rpcNode, state, validator } from '../catalogues.ts'
 import { PHASES } from '../rules/generation-rules.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
@@ -218,6 +218,10 @@ export const overview: Board = {
           },
           PHASES.map((name, value) => [name, ['green', 'blue'][value] ?? 'yellow']),
           { expression: selectRecordedSeries(testnet.phase), legend: '{{namespace}} {{testnet}}' },
+        ),
+        statPanel(
+          { title: 'Pause of the last resharding', description: rpcNode.pause.help, unit: 's' },
+          { expression: `${selectMetric(rpcNode.pause)} > 0`, legend: '{{namespace}} {{testnet}}' },
         ),
         plotPanel(
           { title: 'Drain round by shard', description: shard.drainRound.help, unit: 'none' },

@@ -9,7 +9,8 @@
  * `networks.ts` keeps one `Network` for each generation whose validators run, and `../core.ts`
  * passes their blocks on to the index and the chains. The other files derive the page's data, for
  * `../testnet.ts`: `activity.ts` has the rates and latencies, `health.ts` the states of shards and
- * validators, and `periods.ts` the recent faults and reshardings.
+ * validators, and `periods.ts` the recent faults and reshardings. `pauses.ts` measures the pause of
+ * a resharding for the metrics.
  */
 import { nullIfCallFailed } from '@shardnet/client/rpc'
 import type { Hash } from '@shardnet/protocol/primitives'
@@ -91,6 +92,11 @@ export class Network {
    */
   get configuration(): number | null {
     return this.#feed?.seating.newest ?? null
+  }
+
+  /** Whether each of the network's shards has a confirmed block. */
+  get hasBlocks(): boolean {
+    return this.#feed?.heights().every((height) => height > 0) ?? false
   }
 
   /** The height that f + 1 connected validators of the shard have; null if fewer are connected. */

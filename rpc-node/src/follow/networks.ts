@@ -3,7 +3,12 @@ import type { TestnetDescription } from '../description.ts'
 import type { Ports } from '../ports.ts'
 import { type BlockListener, Network } from './network.ts'
 
-/** Keeps a `Network` for each running generation in the testnet's description. */
+/**
+ * Keeps a `Network` for each running generation in the testnet's description, and chooses the one
+ * that serves. A successor has a block only after its predecessor has decided for it, so it serves
+ * as soon as each of its shards has a confirmed one. The description says so later, in a cluster by
+ * the time that the operator and the kubelet take.
+ */
 export class Networks {
   /** The running generations, oldest first. */
   all: readonly Network[] = []
@@ -39,9 +44,19 @@ export class Networks {
     return this.#ports.archive.get(this.ledger.at(-1) ?? '') !== undefined
   }
 
+  /** The running successor of the serving generation; undefined if there is none. */
+  get successor(): Network | undefined {
+    const { serving } = this
+    const { archive } = this.#ports
+    return (
+      serving && this.all.findLast(({ id }) => archive.get(id)?.genesis.predecessor === serving.id)
+    )
+  }
+
   /** Applies the testnet's current description, and keeps following each generation's blocks. */
   tick(description: TestnetDescription): void {
     if (description !== this.#description) this.#update(description)
+    if (this.successor?.hasBlocks === true) this.serving = this.successor
     for (const network of this.all) network.tick()
   }
 
@@ -60,6 +75,9 @@ export class Networks {
           new Network(each, this.#listener, this.#ports),
       )
     for (const network of before) if (!this.all.includes(network)) network.close()
-    this.serving = this.all.find((each) => each.description.generation === description.serving)
+    const described = this.all.find((each) => each.description.generation === description.serving)
+    const present = this.all.find(({ id }) => id === this.serving?.id)
+    const predecessor = this.#ports.archive.get(present?.id)?.genesis.predecessor
+    this.serving = described !== undefined && predecessor === described.id ? present : described
   }
 }

@@ -41,14 +41,20 @@ export class RpcProcess {
   readonly task: Task
   /** Null until its index is open. */
   core: Core<ChainTask> | null = null
-  /** The generation that serves by the description which it read last. */
-  serving: Generation | undefined
+  /** The generations that ran when it last read the description. */
+  #running: readonly Generation[] = []
   readonly #machine: RpcMachine
 
   constructor(machine: RpcMachine) {
     this.#machine = machine
     this.task = new Task(machine.timeline)
     this.task.defer(() => void this.#start())
+  }
+
+  /** The generation that the RPC node serves. */
+  get serving(): Generation | undefined {
+    const generation = this.core?.networks.serving?.description.generation
+    return this.#running.find(({ known }) => known.generation === generation)
   }
 
   /** The thread of a chain, if the RPC node would pass it a request now. */
@@ -73,7 +79,7 @@ export class RpcProcess {
     this.core = core
     task.every(TICK_MS, () => {
       const { description } = machine
-      this.serving = network.running.find(({ known }) => known.generation === description.serving)
+      this.#running = [...network.running]
       core.tick(description)
       for (const each of network.running) if (network.reaches(each)) archived.add(each)
     })
