@@ -176,6 +176,7 @@ export class Connection {
     this.#network = this.#createNetwork(found.genesis, [url, ...old.directory.entryPoints()])
     this.#predecessors.add(old.id)
     old.decidedAttempt = drain.attempt
+    old.handedOver.abort()
     return true
   }
 

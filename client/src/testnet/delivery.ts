@@ -8,6 +8,7 @@ import {
   findAgreeingAnswers,
   type Context,
   computeLongestPollPauseMs,
+  notePause,
   pollCommittee,
 } from './poll.ts'
 import type { Survey } from './reading.ts'
@@ -186,7 +187,7 @@ async function watch(context: Context, delivery: Delivery): Promise<FinalStatus>
         ) ?? []
       const isDecided = verdict?.kind === 'drained' && verdict.attempt === network.decidedAttempt
       if (verdict?.kind !== 'paused' && (verdict?.kind !== 'drained' || isDecided)) return verdict
-      context.progress.waitsFor = 'a resharding to end'
+      notePause(context, network)
       notify('paused')
       return undefined
     },

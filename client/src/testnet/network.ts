@@ -9,6 +9,8 @@ import { type Access, Validator } from './validator.ts'
 
 /** Interval between polls for new configurations in a network whose validators do not move. */
 const KEYS_CHECK_MS = 60_000
+/** The time for which a report of a resharding's pause holds. */
+const PAUSE_KNOWN_MS = 2_000
 /** The maximum milliseconds by which the local clock may be ahead of the validators' clocks. */
 const CLOCK_SKEW_MS_MAX = 60_000
 
@@ -25,6 +27,10 @@ export class Network {
    * proved.
    */
   decidedAttempt: number | null = null
+  /** Aborted as `decidedAttempt` is set, for the polls that wait for a resharding to end. */
+  readonly handedOver = new AbortController()
+  /** The time at which f + 1 validators last reported that a resharding had stopped their shard. */
+  pausedAtMs = -Infinity
   /** The time at which the client last asked for a shard's validator addresses, by shard. */
   readonly lookedAtMs = new Map<number, number>()
   /** The time at which a validator last reported the newest configuration. */
@@ -55,6 +61,11 @@ export class Network {
   /** The number of the newest configuration that has been proved. */
   get configuration(): number {
     return this.trust.configurations.newest
+  }
+
+  /** Whether a resharding has stopped this network, and no successor is proved yet. */
+  get awaitsSuccessor(): boolean {
+    return this.decidedAttempt === null && performance.now() - this.pausedAtMs < PAUSE_KNOWN_MS
   }
 
   /** Whether seats or keys may have changed since a validator was last asked. */

@@ -24,7 +24,7 @@ import type { Validator } from './validator.ts'
 
 /** A poll's pause between two requests to one validator. A large committee is polled less often. */
 const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
-const REFRESH_EVERY_MS = 1_000
+const REFRESH_EVERY_MS = { usually: 1_000, inPause: 200 }
 /** The time that a poll waits for slow validators before its answers count as settled. */
 const SETTLE_MS = 1_000
 /**
@@ -127,6 +127,12 @@ export async function pollCommittee<Answer, Result>(
   }
 }
 
+/** Notes that a call waits for a resharding to end, so that the successor is looked for eagerly. */
+export function notePause({ progress }: Context, network: Network): undefined {
+  progress.waitsFor = 'a resharding to end'
+  network.pausedAtMs = performance.now()
+}
+
 type Asked = Pick<Question<never, never>, 'network' | 'shard' | 'patience' | 'believesNobody'>
 
 function mayBeDecided({ network, shard, believesNobody }: Asked): boolean {
@@ -217,12 +223,12 @@ class Poll<Answer, Result> {
   async #watch(): Promise<never> {
     const { connection, signal } = this.#context
     const { network, shard } = this.#question
-    for (; ; await pause(REFRESH_EVERY_MS, signal)) {
+    for (; ; await pause(REFRESH_EVERY_MS.inPause / 2, signal)) {
       signal.throwIfAborted()
       const [origin = shard] = shuffled(network.listMemberIdShards(shard))
       const ageMs = performance.now() - (network.lookedAtMs.get(origin) ?? -Infinity)
       // Not awaited, or a validator that hangs would slow down the search for all.
-      if (ageMs >= REFRESH_EVERY_MS)
+      if (ageMs >= REFRESH_EVERY_MS[network.awaitsSuccessor ? 'inPause' : 'usually'])
         void Promise.allSettled(connection.refreshEndpoints(network, origin, signal))
     }
   }
@@ -239,7 +245,10 @@ class Poll<Answer, Result> {
       const result = this.#result()
       if (result !== undefined) return result
       await this.#giveUpIfHopeless()
-      await pause(Math.max(ms, leastMs), signal)
+      const ends = network.awaitsSuccessor
+        ? AbortSignal.any([signal, network.handedOver.signal])
+        : signal
+      await pause(Math.max(ms, leastMs), ends)
       signal.throwIfAborted()
     }
   }

@@ -3,7 +3,7 @@ import { shuffled } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { type NonceWindow, findNthHighest } from './nonces.ts'
-import { findAgreeingAnswers, type Context, pollCommittee } from './poll.ts'
+import { findAgreeingAnswers, type Context, notePause, pollCommittee } from './poll.ts'
 import type { Validator } from './validator.ts'
 import { isShardDrained, isPaused } from './verdict.ts'
 
@@ -44,7 +44,6 @@ export interface Survey {
 }
 
 const STATUS = ['shardnet_status', {}] as const
-const RESUMED = 'a resharding to end'
 
 export function readAccount(
   context: Context,
@@ -102,8 +101,7 @@ async function read<Value extends AccountState | Uint8Array | null>(
       decide: ({ answers, isSettled }) => {
         const all = [...answers.values()]
         const live = all.filter(({ status }) => !isShardDrained(status))
-        if (all.length - live.length >= network.needed)
-          return void (context.progress.waitsFor = RESUMED)
+        if (all.length - live.length >= network.needed) return notePause(context, network)
         if (!isSettled) return undefined
         // A validator that is cut off reports an old state, which a Byzantine one could confirm.
         const heights = live.map(({ height }) => height)
@@ -151,7 +149,7 @@ export async function fetchPayerNoncesAndHeight(
       },
       decide: ({ answers, isSettled }): Survey | undefined => {
         const open = [...answers.values()].filter(({ status }) => !isPaused(status))
-        if (answers.size - open.length >= needed) return void (context.progress.waitsFor = RESUMED)
+        if (answers.size - open.length >= needed) return notePause(context, network)
         if (!isSettled) return undefined
         const windows = open.flatMap(({ account }) => account ?? [])
         const heights = open.map(({ status }) => status.executedHeight)
