@@ -2,7 +2,7 @@ import type { ReshardingStatus } from '@shardnet/operator/local'
 import { formatReshardingPhase } from './resharding-text.ts'
 import { splitSentences, buildTitledRows, formatWrappedTable } from './wrap.ts'
 
-/** Minimum time without progress before the supervisor's own message is printed. */
+/** Minimum time after the last line before the supervisor's own message is printed. */
 const LONG_WAIT_MS = 10_000
 /** The width of the printed column with a resharding's phase, which fits `cancelling 128/128`. */
 const PHASE_COLUMNS = 18
@@ -19,12 +19,12 @@ const PHASE_SENTENCES: Partial<Record<ReshardingStatus['phase'], string>> = {
 }
 
 /**
- * Prints a line for each phase of a resharding, and the reason for the wait if a phase is stuck.
+ * Prints a line for each phase of a resharding, and how far a long phase is or why it waits.
  */
 export class PhaseLog {
   readonly #say: (text: string) => void
   readonly #startMs: number
-  #last: { readonly step: ReshardingStatus; readonly atMs: number } | null = null
+  #last: ReshardingStatus | null = null
   #explained = ''
   #elapsedMs = 0
   readonly #outages = new Set<string>()
@@ -40,8 +40,8 @@ export class PhaseLog {
 
   /** Takes the next step of the resharding, and prints it if it begins a phase. */
   reportStep(step: ReshardingStatus, atMs: number): void {
-    const isNewPhase = step.phase !== this.#last?.step.phase
-    this.#last = { step, atMs }
+    const isNewPhase = step.phase !== this.#last?.phase
+    this.#last = step
     if (!isNewPhase || step.message === step.problem) return
     const sentence = PHASE_SENTENCES[step.phase]
     this.#explained = sentence === undefined ? step.message : ''
@@ -49,12 +49,12 @@ export class PhaseLog {
   }
 
   /**
-   * Prints the supervisor's message for the latest resharding step once, if no other step has
-   * followed it for long.
+   * Prints the supervisor's message for the latest resharding step once, if nothing was printed for
+   * long.
    */
   explainWait(nowMs: number): void {
-    if (this.#last === null || nowMs - this.#last.atMs < LONG_WAIT_MS) return
-    const { step } = this.#last
+    const step = this.#last
+    if (step === null || nowMs - this.#startMs - this.#elapsedMs < LONG_WAIT_MS) return
     if (step.message === this.#explained) return
     this.#explained = step.message
     this.#print(nowMs, formatReshardingPhase(step), step.message)

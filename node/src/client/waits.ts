@@ -11,6 +11,7 @@ import type { Logger } from 'pino'
 export type WaitReason = () => string | null
 
 const POLL_SECONDS = 5
+const PROGRESS_SECONDS = 3
 /** Minimum time before the first report of a wait, and between two reports. */
 const PAUSE_SECONDS_MIN = 10
 const REPEAT_SECONDS_MAX = 300
@@ -60,4 +61,15 @@ export function printWaits(reason: string | WaitReason): Disposable {
     if (text !== null)
       process.stderr.write(`Waiting (${seconds} s): ${text.replace(/\.?$/, '.')}\n`)
   })
+}
+
+/** Prints how far a long task is on standard error, every few seconds until disposed. */
+export function printProgress(describe: WaitReason): Disposable {
+  const startMs = performance.now()
+  const timer = setInterval(() => {
+    const text = describe()
+    const seconds = Math.round((performance.now() - startMs) / 1_000)
+    if (text !== null) process.stderr.write(`Working (${seconds} s): ${text}.\n`)
+  }, PROGRESS_SECONDS * 1_000).unref()
+  return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -1,5 +1,6 @@
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { createAccountSeeder, accountSlot } from '@shardnet/client/genesis'
 import {
   mustHold,
@@ -34,8 +35,14 @@ const KEYS_PER_CALL = 4_096
 
 /** Derives the table of a genesis' funded accounts: rows of key and address, by shard and index. */
 export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): Uint8Array {
+  const table = new Uint8Array(plan.shards * plan.perShard * ACCOUNT_ROW_BYTES)
+  fillAccountTable(table, plan, deriveKeys).toArray()
+  return table
+}
+
+/** Fills an account table in steps, and yields the number of finished accounts after each. */
+function* fillAccountTable(table: Uint8Array, plan: AccountPlan, deriveKeys: KeyDeriver) {
   const { shards, perShard } = plan
-  const table = new Uint8Array(shards * perShard * ACCOUNT_ROW_BYTES)
   const seedOf = createAccountSeeder(plan.seed)
   for (let shard = 0; shard < shards; shard++) {
     for (let first = 0; first < perShard; first += KEYS_PER_CALL) {
@@ -50,9 +57,9 @@ export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): U
         table.set(key, row)
         table.set(deriveAccountAddress(accountSlot(shard, shards, first + i), key), row + KEY_BYTES)
       }
+      yield shard * perShard + first + count
     }
   }
-  return table
 }
 
 /** Computes the `tableHash` of a genesis: `domainHash('shardnet/accounts/v1', table)`. */
@@ -77,16 +84,22 @@ export interface CachedAccountTable {
 /**
  * Loads an account table from the cache folder, or derives and stores it if it is missing or
  * damaged. Two launchers may do so at once: both write the same bytes atomically.
+ * @param onProgress gets the number of accounts derived so far. The event loop runs in between.
  */
 export async function ensureAccountTable(
   folder: string,
   plan: AccountPlan,
   deriveKeys: KeyDeriver,
+  onProgress?: (accounts: number) => void,
 ): Promise<CachedAccountTable> {
   const pointer = join(folder, `accounts-of-${hashAccountPlan(plan)}`)
   const cached = await readCached(folder, pointer)
   if (cached !== null) return cached
-  const table = deriveAccountTable(plan, deriveKeys)
+  const table = new Uint8Array(plan.shards * plan.perShard * ACCOUNT_ROW_BYTES)
+  for (const accounts of fillAccountTable(table, plan, deriveKeys)) {
+    onProgress?.(accounts)
+    await setImmediate()
+  }
   const tableHash = hashAccountTable(table)
   const file = tableFile(folder, tableHash)
   await writeFileDurably(file, table)

@@ -11,13 +11,14 @@ export async function loadGenesisInputs(
   network: NetworkPlan,
   alloc: Alloc | undefined,
   cacheFolder: string,
+  onProgress?: (accounts: number) => void,
 ) {
   const { seed, shards, validatorsPerShard, protocol, accounts, predecessor, evm } = network
   const plan = { seed, shards: accounts.shards ?? shards, perShard: accounts.perShard }
   let kernel: SignatureKernel | undefined
-  const table = await ensureAccountTable(cacheFolder, plan, (seeds) =>
-    (kernel ??= SignatureKernel.load()).derivePublicKeys(seeds),
-  )
+  const deriveKeys = (seeds: Uint8Array) =>
+    (kernel ??= SignatureKernel.load()).derivePublicKeys(seeds)
+  const table = await ensureAccountTable(cacheFolder, plan, deriveKeys, onProgress)
   const stated = {
     seed,
     shards,

@@ -82,6 +82,7 @@ interface Finding extends Pick<Health, 'state' | 'message' | 'commits'> {
 
 /** Consecutive early exits after which a validator counts as crash-looping. */
 export const CRASH_LOOP_DEATHS = 3
+const LARGE_LEDGER_ACCOUNTS = 100_000
 /** The phases of a resharding in which no generation takes transactions. */
 export const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
 
@@ -344,6 +345,25 @@ function faultSentences({ status, nowMs }: Observation): string[] {
     const names = status.validators.filter(({ name }) => targets.includes(name)).map(seatName)
     return describeActiveFault({ id, text: formatFault(fault), names }, endsAtMs - nowMs)
   })
+}
+
+/**
+ * Describes in a clause how far the start of a testnet with a large ledger is; null for a small
+ * ledger, which takes no time worth telling, and once all validators are up.
+ */
+export function describeLedgerProgress(status: TestnetStatus): string | null {
+  const { document, derivedAccounts, validators, ceremony } = status
+  const { shards, genesis } = document.spec
+  const { accounts = { shards, perShard: genesis.accountsPerShard } } = status.network ?? {}
+  const total = (accounts.shards ?? shards) * accounts.perShard
+  if (total < LARGE_LEDGER_ACCOUNTS || ceremony !== undefined) return null
+  const all = `${total.toLocaleString('en-US')} accounts`
+  if (derivedAccounts !== undefined && derivedAccounts < total)
+    return `deriving the keys of ${all}, ${Math.floor((100 * derivedAccounts) / total)} % done`
+  if (validators.length === 0) return `writing the genesis of ${all}`
+  const up = validators.filter(({ state }) => state === 'running').length
+  if (up === validators.length) return null
+  return `the validators build their ledgers of ${all}, ${up} of ${validators.length} done`
 }
 
 /**

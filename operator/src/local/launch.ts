@@ -1,5 +1,5 @@
 import { originSnapshotPath, resolveProgramPath } from '@shardnet/node/config'
-import { printWaits } from '@shardnet/node/waits'
+import { printProgress, printWaits } from '@shardnet/node/waits'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -12,6 +12,7 @@ import { askSupervisor } from './state/control.ts'
 import {
   CRASH_LOOP_DEATHS,
   isHealthUnrecoverable,
+  describeLedgerProgress,
   describeRpcNodeProblem,
   computeStartupStallMs,
   describeStartupWait,
@@ -303,7 +304,12 @@ export class LaunchedTestnet {
   ): Promise<TestnetStatus> {
     let first: TestnetStatus | null = null
     let last: TestnetStatus | null = null
-    using _ = printWaits(() => (last ? describeStartupWait(last) : 'the supervisor is starting'))
+    const describeProgress = () => last && describeLedgerProgress(last)
+    using _progress = printProgress(describeProgress)
+    using _ = printWaits(() => {
+      if (last === null) return 'the supervisor is starting'
+      return describeProgress() === null ? describeStartupWait(last) : null
+    })
     for (;;) {
       const status = await this.status()
       if (status !== null) {

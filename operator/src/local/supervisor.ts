@@ -235,6 +235,7 @@ export class Supervisor {
       state: this.#isEnding ? 'ending' : state,
       supervisor: readOwnProcessIdentity(),
       steps: this.#steps,
+      derivedAccounts: this.#backend.derivedAccounts,
       faults: this.#faults.list().filter((fault) => fault.state === 'active'),
       problem: this.#problem,
     }

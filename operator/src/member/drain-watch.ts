@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ProvedDrain } from '../api/resharding.ts'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
+import { StopSearch } from '../common/pause-times.ts'
 import {
   compareDrains,
   chooseDrainSubmission,
@@ -15,7 +16,6 @@ import {
 } from '../plan/resharding/drain.ts'
 import type { ReshardingReport } from '../plan/shard/shard-phase.ts'
 import { updateKnownDrain, toProvedDrain } from '../plan/resharding/validator-reports.ts'
-import { StopSearch } from './stop-search.ts'
 
 type Client = Pick<RpcClient, 'call'>
 

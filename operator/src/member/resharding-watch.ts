@@ -2,6 +2,7 @@ import { nullIfCallFailed, RpcCallError, RpcClient } from '@shardnet/client/rpc'
 import { isDeepStrictEqual } from 'node:util'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
+import { fetchResumeTime } from '../common/pause-times.ts'
 import { PORTS, validatorHost } from '../objects/names.ts'
 import { toShardPlan } from '../plan/network/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard/shard-phase.ts'
@@ -38,16 +39,6 @@ const STANDBY_BACK_OFF_MAX = 8
  * or fake validators never report their inherited state.
  */
 const INHERITED_BACK_OFF_MAX = 2_048
-/**
- * The first height of a successor that can hold transactions. Block 1 only closes its first epoch.
- */
-const FIRST_OPEN_HEIGHT = 2
-/**
- * The height above which a successor's validators that do not return its first block for
- * transactions are taken to have pruned it.
- */
-const GIVE_UP_HEIGHT = 200
-const WITNESSES_MAX = 4
 
 /**
  * Follows one Shard through a resharding: as a predecessor by its drain, as a successor by its
@@ -136,9 +127,8 @@ export class ReshardingWatch {
     const reports = heirs === undefined ? ofSet : await this.#fetchReports(shard, heirs)
     const standby = summariseStandby(ofSet.map(([name, status]) => [name, status]))
     const taken = findAgreedInheritance(reports.map(([, status]) => status))
-    const witnesses = reports.flatMap(([, status, client]) => {
-      const height = status?.committedHeight ?? 0
-      return height >= FIRST_OPEN_HEIGHT ? [{ height, client }] : []
+    const witnesses = reports.map(([, status, client]) => {
+      return { height: status?.committedHeight ?? 0, client }
     })
     const before = this.#successor
     this.#successor = { ...before, standby }
@@ -164,23 +154,6 @@ interface Successor {
 }
 
 type Validator = readonly [name: string, client: Pick<RpcClient, 'call'>]
-
-/**
- * Fetches the time at which a successor's shard resumed: null if it is not known yet, empty if it
- * never will be.
- */
-async function fetchResumeTime(
-  witnesses: readonly { readonly height: number; readonly client: Validator[1] }[],
-): Promise<{ readonly resumedAtMs?: number } | null> {
-  for (const { client } of witnesses.slice(0, WITNESSES_MAX)) {
-    const block = await client
-      .call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT })
-      .catch(nullIfCallFailed)
-    if (block !== null) return { resumedAtMs: block.timeMs }
-  }
-  const isLate = witnesses.length > 0 && witnesses.every(({ height }) => height > GIVE_UP_HEIGHT)
-  return isLate ? {} : null
-}
 
 function createHttpClient(host: string): RpcClient {
   return new RpcClient(`${host}:${PORTS.http}`, { timeoutMs: ANSWER_MS })

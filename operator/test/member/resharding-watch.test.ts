@@ -6,7 +6,7 @@ import { API_VERSION, Shard } from '../../src/api/index.ts'
 import { exampleShardSpec } from '../../src/api/rules.ts'
 import { GenesisTrustCache } from '../../src/member/drain-watch.ts'
 import { ReshardingWatch } from '../../src/member/resharding-watch.ts'
-import { StopSearch } from '../../src/member/stop-search.ts'
+import { StopSearch } from '../../src/common/pause-times.ts'
 import { drainTimeoutMs } from '../../src/plan/resharding/drain.ts'
 import {
   updateKnownDrain,

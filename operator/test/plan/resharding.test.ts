@@ -191,3 +191,15 @@ test('an operator that was away during the pause reports the result once it has 
   assert.equal(lastAfter(RUNNING), undefined)
   assert.equal(lastAfter({ ...DECIDED, stoppedAtMs: 1_000 })?.pause, '2.0s')
 })
+
+test('clients move once every new shard has a block, while the predecessor stays for the pods', () => {
+  const resumed = observedWith({ next: { hasResumed: true }, attempt: DECIDED })
+  const { serving, resharding, actions } = planTestnet(THREE, resumed)
+  assert.deepEqual([serving.generation, resharding?.phase, actions], [2, 'starting', []])
+  assert.equal(statusOf(resumed).state, 'Resharding: starting 0/12')
+  const generations = resumed.generations.map((each) => {
+    const shards = each.shards.map((set) => ({ ...set, hasResumed: set.plan.shard < 2 }))
+    return { ...each, shards }
+  })
+  assert.equal(planTestnet(THREE, { ...resumed, generations }).serving.generation, 1)
+})

@@ -361,6 +361,7 @@ function observedShard({ object, spec, plan, status }: FoundShard): ObservedShar
     drain,
     isGoing: object.metadata.deletionTimestamp !== undefined,
     isCommitting: status.conditions?.some(({ reason }) => reason === 'Committing') ?? false,
+    hasResumed: status.inherited !== undefined,
     standbyValidators: standby?.validators,
     waitsFor: standby?.waitsFor,
     drainRequest: order && {

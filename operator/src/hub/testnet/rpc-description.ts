@@ -63,7 +63,7 @@ export function describeTestnetForRpcNode(
       .slice(-FAULTS_MAX),
     resharding: resharding && {
       shards: resharding.to.shards,
-      isPaused: resharding.phase !== 'standby',
+      isPaused: resharding.phase !== 'standby' && serving.generation !== resharding.to.generation,
       message: resharding.problem?.message ?? resharding.message,
     },
   }

@@ -42,6 +42,13 @@ export interface CreatedNetwork {
   readonly ceremony?: string
 }
 
+interface CreationOptions {
+  readonly origin: Origin | undefined
+  readonly alloc: Alloc | undefined
+  /** Gets the number of accounts whose keys are derived so far, unless they are cached. */
+  readonly onAccounts?: (accounts: number) => void
+}
+
 /**
  * Creates the genesis, the account table and all validators' keys of one generation, with an
  * instance id of its own. Without a dealer it creates the table and the parameters of the ceremony.
@@ -50,9 +57,9 @@ export async function createNetwork(
   folder: TestnetFolder,
   cacheFolder: string,
   network: NetworkPlan,
-  { origin, alloc }: { readonly origin: Origin | undefined; readonly alloc: Alloc | undefined },
+  { origin, alloc, onAccounts }: CreationOptions,
 ): Promise<CreatedNetwork> {
-  const { table, stated } = await loadGenesisInputs(network, alloc, cacheFolder)
+  const { table, stated } = await loadGenesisInputs(network, alloc, cacheFolder, onAccounts)
   await writeIfChanged(accountTableFile(folder, network), table.table)
   const options = {
     ...stated,

@@ -95,16 +95,21 @@ export class DrainDriver {
       const { RpcClient } = await import('@shardnet/client/rpc')
       const { verifyDrain } = await import('@shardnet/client/proofs')
       const { createNativeTrust } = await import('@shardnet/node/client')
+      const { StopSearch } = await import('../../common/pause-times.ts')
       const { genesisFile, onProved } = this.#context
       this.#trust ??= createNativeTrust(
         parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile),
       )
       // An outcome is final, however old its header is.
       const limits = { timeoutMs: ANSWER_MS, ageMsMax: Number.POSITIVE_INFINITY }
-      const found = await verifyDrain(0, this.#trust, { client: new RpcClient(address), ...limits })
+      const client = new RpcClient(address, { timeoutMs: ANSWER_MS })
+      const found = await verifyDrain(0, this.#trust, { client, ...limits })
       if (found.kind === 'invalid' || found.drain === null) return
       const drain = toProvedDrain(found.drain)
-      onProved({ ...drain, waitsFor: this.waitsFor(drain.attempt) })
+      const search = new StopSearch(drain.attempt, found.header.height)
+      const stoppedAtMs = drain.round === 'decided' ? await search.ask(client) : null
+      const waitsFor = this.waitsFor(drain.attempt)
+      onProved({ ...drain, waitsFor, ...(stoppedAtMs !== null && { stoppedAtMs }) })
     } catch (error) {
       console.error(`No proof of the drain from ${address}: ${errorMessage(error)}`)
     } finally {

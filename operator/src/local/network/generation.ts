@@ -167,7 +167,12 @@ export class Generation {
    * Summarises a successor's inherited accounts and supply, and the pause, as it begins to serve.
    */
   summariseHandover(): Handover {
-    const { attemptAtMs, network } = this.state
+    const { attempt, network } = this.state
+    const resumed = this.sets.map(({ plan }) => {
+      const times = this.#listReports(plan.shard).flatMap(({ report }) => report.resumedAtMs ?? [])
+      return times[0] ?? Number.NaN
+    })
+    const pauseMs = Math.max(...resumed) - (attempt?.stoppedAtMs ?? Number.NaN)
     const shares = this.sets.flatMap(
       ({ plan }) =>
         this.#listReports(plan.shard).find(({ report }) => report.inherited)?.report.inherited ??
@@ -175,7 +180,7 @@ export class Generation {
     )
     const isWhole = shares.length === network.shards
     return {
-      pauseMs: attemptAtMs === undefined ? null : Date.now() - attemptAtMs,
+      pauseMs: pauseMs >= 0 ? pauseMs : null,
       accounts: isWhole ? shares.reduce((sum, { accounts }) => sum + accounts, 0) : null,
       supply: isWhole ? String(shares.reduce((sum, { balance }) => sum + balance, 0n)) : null,
     }

@@ -69,6 +69,8 @@ export interface LocalBackendOptions extends SetContext {
 const LOADING_MS_MAX = 3_000
 
 export class LocalBackend {
+  /** The number of accounts whose keys are derived, while a network is being created. */
+  derivedAccounts: number | undefined
   readonly #options: LocalBackendOptions
   readonly #state: TestnetState
   readonly #generations = new WeakMap<GenerationState, Generation>()
@@ -263,7 +265,11 @@ export class LocalBackend {
     if (listShardnetFiles(root, GENERATION_FILES).length > 0)
       await rename(root, `${root}.kept-${Date.now()}`)
     const first = { origin: this.#originOf(network), alloc: genesis.evm?.alloc }
-    const created = await createNetwork(folder, cacheFolder, network, first)
+    const onAccounts = (accounts: number) => void (this.derivedAccounts = accounts)
+    const created = await createNetwork(folder, cacheFolder, network, {
+      ...first,
+      onAccounts,
+    }).finally(() => (this.derivedAccounts = undefined))
     const predecessor = this.find(network.predecessor)
     if (predecessor !== undefined)
       await writePredecessorAddressBook(folder, network, predecessor.state.sets)
@@ -313,14 +319,13 @@ export class LocalBackend {
 
   #recordAttempt(network: NetworkPlan, record: AttemptRecord): void {
     const { state } = this.#requireGeneration(network)
-    const { attempt, attemptAtMs } = state
-    if (record.attempt !== attempt?.attempt) state.attemptAtMs = Date.now()
+    const { attempt } = state
     state.attempt = record
     try {
       this.#save()
     } catch (error) {
       // The next plan would have a request signed for a record that is not on the disk.
-      Object.assign(state, { attempt, attemptAtMs })
+      state.attempt = attempt
       throw error
     }
   }

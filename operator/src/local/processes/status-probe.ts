@@ -6,8 +6,13 @@ export type ValidatorReport = Pick<
   Answer,
   'shard' | 'accounts' | 'drain' | 'standby' | 'inherited' | 'votesFromEpoch'
 > & {
-  /** Whether the validator is ready, as `/readyz` would report it. */
+  /**
+   * Whether the validator is ready, as `/readyz` would report it. One that has inherited a state
+   * also needs a block that can hold transactions.
+   */
   readonly isReady: boolean
+  /** The Unix milliseconds of that block, if the validator had it. */
+  readonly resumedAtMs?: number | undefined
 }
 
 /** Minimum time between two status requests to one validator. */
@@ -25,7 +30,9 @@ export class StatusProbe {
   readonly #address: string
   readonly #onChange: () => void
   #notBeforeMs = 0
+  /** The time at which the phase of the validator's standby last changed. */
   #changedAtMs = 0
+  #resumed: { readonly resumedAtMs?: number } | null = null
 
   constructor(address: string, onChange: () => void) {
     this.#address = address
@@ -33,8 +40,8 @@ export class StatusProbe {
   }
 
   /**
-   * The reason why a successor's validator has not reached standby, once it has lasted 8 s; else
-   * null. A normal start passes through many such states.
+   * The reason why a successor's validator has not reached standby, such as the progress of its
+   * copy of the state; null in its first 8 s, in which a normal start passes through many reasons.
    */
   get obstacle(): string | null {
     const standby = this.report?.standby
@@ -49,11 +56,11 @@ export class StatusProbe {
     this.#notBeforeMs = Number.POSITIVE_INFINITY
     const report = await this.#read()
     const isNews = !isDeepStrictEqual(report, this.report)
+    if (report?.standby?.phase !== this.report?.standby?.phase)
+      this.#changedAtMs = performance.now()
     this.report = report
     this.#notBeforeMs = nowMs + PROBE_EVERY_MS
-    if (!isNews) return
-    this.#changedAtMs = performance.now()
-    this.#onChange()
+    if (isNews) this.#onChange()
   }
 
   async #read(): Promise<ValidatorReport | null> {
@@ -62,14 +69,22 @@ export class StatusProbe {
     const answer = this.#poller.latestAnswer(address)
     if (answer === undefined) return null
     const { shard, accounts, drain, standby, inherited, votesFromEpoch, notReady } = answer
+    if (inherited !== null) this.#resumed ??= await this.#fetchResumed(answer.committedHeight)
     return {
+      ...this.#resumed,
       shard,
       accounts,
       drain,
       standby,
       inherited,
       votesFromEpoch,
-      isReady: notReady === null,
+      isReady: notReady === null && (inherited === null || this.#resumed !== null),
     }
+  }
+
+  async #fetchResumed(height: number) {
+    const { RpcClient } = await import('@shardnet/client/rpc')
+    const { fetchResumeTime } = await import('../../common/pause-times.ts')
+    return fetchResumeTime([{ height, client: new RpcClient(this.#address) }])
   }
 }

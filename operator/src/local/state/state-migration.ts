@@ -51,15 +51,15 @@ const Format1 = z.looseObject({
 
 /**
  * Converts the content of a `testnet.json` of format 1 to format 2, and returns any other as it is.
- * Format 1 has the absolute path of a table of accounts, and does not say which values are
- * defaults.
+ * Format 1 has the absolute path of a table of accounts and the time of a drain request, and does
+ * not say which values are defaults.
  */
 export function migrateTestnetState(stored: unknown): unknown {
   const old = Format1.safeParse(stored).data
   if (old === undefined) return stored
   const document = keepRoundTrips(old.document, old.generations.at(-1)?.regions)
   const generations = old.generations.map((each) => {
-    const { accountsFile: _, ...generation } = each
+    const { accountsFile: _, attemptAtMs: _began, ...generation } = each
     return { ...generation, overridden: listOverriddenFields(document, generation.network) }
   })
   const defaulted = listEqualFields(document, FORMAT_1_DEFAULTS)

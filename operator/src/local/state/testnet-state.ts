@@ -83,7 +83,7 @@ export type SignedRequest = z.infer<typeof SignedRequest>
 
 /** The pause, accounts and supply of a resharding's handover. Unobserved figures are null. */
 export const Handover = z.strictObject({
-  /** The time from the owner's request until each new shard had a quorum of ready validators. */
+  /** The time from the block that stopped shard 0 until every new shard took transactions. */
   pauseMs: z.number().nullable(),
   /** The number of inherited accounts, as one validator of each shard reports it. */
   accounts: z.number().nullable(),
@@ -126,8 +126,6 @@ const GenerationState = z.strictObject({
   isEnding: z.boolean().default(false),
   /** A successor's latest drain attempt, saved before the request is signed. */
   attempt: AttemptRecord.optional(),
-  /** The start time of a successor's latest drain attempt, in Unix milliseconds. */
-  attemptAtMs: z.number().optional(),
   handover: Handover.optional(),
   /** The signed drain request that a predecessor has to carry out. */
   signed: SignedRequest.optional(),

@@ -136,6 +136,8 @@ export const TestnetStatus = z.strictObject({
   /** The time of a local testnet's latest launch, in Unix milliseconds; `ttl` counts from then. */
   createdAtMs: z.number(),
   supervisor: ProcessIdentity.nullable(),
+  /** The number of genesis accounts whose keys are derived so far; absent at other times. */
+  derivedAccounts: z.number().optional(),
   /**
    * The URL of a local testnet's page and JSON-RPC, such as `http://127.0.0.1:7400`; null when
    * stopped.

@@ -12,6 +12,8 @@ export interface ObservedShard {
   readonly readyValidators: number
   /** Whether the validator set's shard was seen to commit; absent where nobody monitors that. */
   readonly isCommitting?: boolean | undefined
+  /** Whether a successor's shard was seen to have a block that can hold transactions. */
+  readonly hasResumed?: boolean | undefined
   /** The number of a successor's validators that stand by for the ledger. */
   readonly standbyValidators?: number | undefined
   /** A sentence that says why one of the set's validators does not stand by yet. */

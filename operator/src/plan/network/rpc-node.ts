@@ -35,7 +35,8 @@ export function planRpcNodeWait(observed: ObservedTestnet, serving: number): Rpc
  * testnet that is too large to follow are never served, so nobody waits for them.
  */
 export function explainRpcNodeNotServing(report: RpcNodeReport, serving: number): string | null {
-  if (report.serving !== serving)
+  // It turns to a successor by itself, and may be ahead of the plan.
+  if (report.serving === null || report.serving < serving)
     return `The RPC node does not have the genesis of generation ${serving} yet.`
   return report.isFollowing ? failedChainText(report) : null
 }

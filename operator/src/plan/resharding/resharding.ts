@@ -8,8 +8,8 @@
  * A signed request never expires, and whoever has seen it can submit it. As long as the ledger is
  * to be kept, a successor with a recorded attempt therefore stays until the old shard 0 proves an
  * outcome, and taking the edit back asks for a cancel. If the outcome is the handover, the
- * successor has the ledger, and serves once each of its shards has a quorum. After any other
- * outcome it may be removed or tried again.
+ * successor has the ledger, and serves once each of its shards has a block. After any other outcome
+ * it may be removed or tried again.
  *
  * A backend must store a record only if neither it nor the generation's removal mark has changed
  * since they were observed. Then, of two operators with different views, only one succeeds. A new
@@ -32,7 +32,12 @@ import {
   findLatestProvedDrain,
   settleAttempt,
 } from './drain.ts'
-import { isGenerationLiving, findShardsWithoutQuorum, isSuccessor } from '../network/generations.ts'
+import {
+  findShardsBelowCount,
+  isGenerationLiving,
+  findShardsWithoutQuorum,
+  isSuccessor,
+} from '../network/generations.ts'
 import type { NetworkPlan } from '../network/network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from '../network/observed.ts'
 import {
@@ -82,8 +87,7 @@ export function planResharding(situation: ReshardingInput): GenerationPlan {
   const predecessor = living.find((each) => isSuccessor(holder, each))
   // A successor that has served does not start again when it loses a quorum.
   const isStarting = holder.cut === undefined && findShardsWithoutQuorum(holder).length > 0
-  if (predecessor !== undefined && isStarting)
-    return courseOfPair({ from: predecessor, to: holder }, describeStartingPhase)
+  if (predecessor !== undefined && isStarting) return planStart({ from: predecessor, to: holder })
   const successors = living
     .filter((each) => isSuccessor(each, holder))
     .map((each) => withKnownAttempt(each, holder, observed))
@@ -111,6 +115,17 @@ function courseOfPair(
   const from = pair.from.network
   const to = pair.to.network
   return { network: to, serving: from, kept: [from, to], actions, resharding: stateOf(pair) }
+}
+
+/**
+ * Plans a resharding that is decided. Clients move once every new shard has a block or a quorum of
+ * ready validators, because a kubelet reports readiness seconds late.
+ */
+function planStart(pair: GenerationPair, actions: readonly Action[] = []): GenerationPlan {
+  const course = courseOfPair(pair, describeStartingPhase, actions)
+  const silent = findShardsBelowCount(pair.to, 1, ({ hasResumed }) => Number(hasResumed === true))
+  const isLate = findShardsWithoutQuorum(pair.to).some((shard) => silent.includes(shard))
+  return isLate ? course : { ...course, serving: pair.to.network }
 }
 
 /**
@@ -201,11 +216,8 @@ function planAttempt(
     { kind: 'recordAttempt', network, record: changed },
   ]
   const outcome = settleAttempt(record, networkId, findLatestProvedDrain(holder, 0), observed.ageMs)
-  if (outcome?.state === 'decided') {
-    const course = courseOfPair(pair, describeStartingPhase, store(outcome))
-    // The record is not written while the testnet is paused; clients move all the same.
-    return findShardsWithoutQuorum(successor).length > 0 ? course : { ...course, serving: network }
-  }
+  // The record is not written while the testnet is paused; clients move all the same.
+  if (outcome?.state === 'decided') return planStart(pair, store(outcome))
   if (outcome !== null)
     return courseOfPair(pair, () => describeStandbyPhase(pair, null), store(outcome))
   if (record.state === 'running' && (next === null || !isGenerationWanted(wanted, successor)))

@@ -22,10 +22,24 @@ export interface ShardAvailability {
 
 type Found = Omit<ShardAvailability, 'shard'>
 
-/** Whether a resharding has closed the serving network to transactions. */
-export function isPaused({ hub }: StatusSnapshot): boolean {
-  const { serving, resharding } = hub.plan
+/**
+ * Whether a resharding has closed the serving network to transactions, or has moved the clients to
+ * a successor whose pods are not reported ready yet.
+ */
+export function isPaused(snapshot: StatusSnapshot): boolean {
+  const { serving, resharding } = snapshot.hub.plan
+  if (resharding?.phase === 'starting' && lacksReadyPods(snapshot)) return true
   return resharding?.phase !== 'standby' && resharding?.from.generation === serving.generation
+}
+
+function lacksReadyPods(snapshot: StatusSnapshot): boolean {
+  const needed = quorumOf(snapshot.hub.plan.serving.validatorsPerShard)
+  const byShard = Map.groupBy(servingShards(snapshot), ({ plan }) => plan.shard)
+  return byShard.values().some((parts) => countReady(parts) < needed)
+}
+
+function countReady(parts: readonly ReportedShard[]): number {
+  return parts.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
 }
 
 /** Judges the availability of each shard of the serving network. */
@@ -71,7 +85,7 @@ function findMissingQuorum(
   seen: readonly ReportedShard[],
 ): Found | null {
   const { validatorsPerShard: size, predecessor } = hub.plan.serving
-  const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
+  const ready = countReady(seen)
   const uncounted = parts
     .filter((part) => !seen.includes(part))
     .reduce((sum, { plan }) => sum + plan.ordinals.count, 0)

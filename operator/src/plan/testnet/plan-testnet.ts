@@ -58,8 +58,8 @@ export interface Plan {
   /** The generation that should run. An edit that has to wait does not change it. */
   readonly network: NetworkPlan
   /**
-   * The generation for clients. A successor takes over when each of its shards has a quorum of
-   * ready validators, and a recreated network when all of them are ready.
+   * The generation for clients. A successor takes over when each of its shards has a block or a
+   * quorum of ready validators, and a recreated network when all of them are ready.
    */
   readonly serving: NetworkPlan
   /** All sets of validators of the generation that should run, one for each shard and cluster. */

@@ -1,4 +1,17 @@
-import type { RpcClient } from '@shardnet/client/rpc'
+/**
+ * Finds the two ends of a resharding's pause in the blocks of validators: the block that stopped
+ * the old shard 0, and each new shard's first that can hold transactions. They are those of
+ * `PauseMeter`, by which a load and the RPC node measure the pause as they follow the blocks.
+ */
+import { nullIfCallFailed, type RpcClient } from '@shardnet/client/rpc'
+import { FIRST_OPEN_HEIGHT } from '@shardnet/node/follow'
+
+/**
+ * The height above which a successor's validators that do not return its first block for
+ * transactions are taken to have pruned it.
+ */
+const GIVE_UP_HEIGHT = 200
+const WITNESSES_MAX = 4
 
 type Client = Pick<RpcClient, 'call'>
 
@@ -53,4 +66,22 @@ export class StopSearch {
     const first = await fetchBlock(this.#stopped)
     return (await fetchBlock(first.executed.height)).timeMs
   }
+}
+
+/**
+ * Fetches the time at which a successor's shard resumed from validators with these committed
+ * heights: null if it is not known yet, empty if it never will be.
+ */
+export async function fetchResumeTime(
+  validators: readonly { readonly height: number; readonly client: Client }[],
+): Promise<{ readonly resumedAtMs?: number } | null> {
+  const witnesses = validators.filter(({ height }) => height >= FIRST_OPEN_HEIGHT)
+  for (const { client } of witnesses.slice(0, WITNESSES_MAX)) {
+    const block = await client
+      .call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT })
+      .catch(nullIfCallFailed)
+    if (block !== null) return { resumedAtMs: block.timeMs }
+  }
+  const isLate = witnesses.length > 0 && witnesses.every(({ height }) => height > GIVE_UP_HEIGHT)
+  return isLate ? {} : null
 }
