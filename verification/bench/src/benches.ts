@@ -6,6 +6,7 @@ import { measureLight } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureRelay } from './peers/relay-bench.ts'
+import { measureResharding } from './resharding/resharding-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 
 /**
@@ -20,6 +21,7 @@ export const benchNames = [
   'relay',
   'contracts',
   'light',
+  'resharding',
   'calibration',
 ] as const
 export type BenchName = (typeof benchNames)[number]
@@ -72,6 +74,11 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     options: ['warmUpMs', 'windowMs', 'rows', 'against'],
     repeat: 3,
     measure: measureLight,
+  },
+  resharding: {
+    summary: 'the pause from one shard to two, beside a baseline (6 minutes a pair)',
+    options: ['warmUpMs', 'accounts', 'against'],
+    measure: measureResharding,
   },
   calibration: {
     summary: 'CPU time of a simulated member against a real validator',

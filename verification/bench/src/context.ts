@@ -12,6 +12,8 @@ export type ContractsPart = (typeof contractsParts)[number]
 export interface BenchOptions extends Partial<Timing> {
   readonly rows?: readonly LightRowName[]
   readonly parts?: readonly ContractsPart[]
+  /** The sizes of the ledgers that are resharded. */
+  readonly accounts?: readonly number[]
   /** A commit, or the folder of a checkout. */
   readonly against?: string
 }

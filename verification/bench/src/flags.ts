@@ -39,6 +39,7 @@ interface Flags {
   readonly window?: number
   readonly rows?: readonly LightRowName[]
   readonly parts?: readonly ContractsPart[]
+  readonly accounts?: readonly number[]
   readonly against?: string
 }
 
@@ -49,6 +50,7 @@ const FLAG_OF = {
   windowMs: '--window',
   rows: '--rows',
   parts: '--parts',
+  accounts: '--accounts',
   against: '--against',
 } as const satisfies Record<keyof BenchOptions, string>
 
@@ -77,10 +79,12 @@ export function parseCommand(
     return { kind: 'page', names: names.length > 0 ? names : all }
   }
   const names = program.args.map((text) => parseName(benchNames, text))
-  if (flags.against === undefined || names.join() === 'light')
+  if (flags.against === undefined || ['light', 'resharding'].includes(names.join()))
     return measureCommand(names.length > 0 ? names : defaultBenches, flags)
   if (names.some((name) => name !== 'saturation'))
-    throw new InputError([`--against: expected saturation or light alone, got ${names.join(' ')}`])
+    throw new InputError([
+      `--against: expected saturation, light or resharding alone, got ${names.join(' ')}`,
+    ])
   refuseOthers('saturation --against', ['against', 'repeat'])
   return { kind: 'against', commit: flags.against, pairs: flags.repeat ?? 6 }
 }
@@ -105,7 +109,7 @@ function createProgram(): Command {
     .option('--record', 'save the named benches for verification/docs/parts.md')
     .option(
       '--warm-up <SECONDS>',
-      'peers, contracts, light: unmeasured load',
+      'peers, contracts, light, resharding: unmeasured load',
       wholeUpTo(SIGNED_SECONDS_MAX),
     )
     .option(
@@ -119,7 +123,15 @@ function createProgram(): Command {
       `contracts: only some of ${contractsParts.join(',')}`,
       someOf(contractsParts),
     )
-    .option('--against <COMMIT>', 'saturation, light: compare with a commit or a checkout')
+    .option(
+      '--accounts <LIST>',
+      'resharding: sizes of the ledger (default: 10000,500000)',
+      (list) => list.split(',').map(wholeUpTo(1_000_000)),
+    )
+    .option(
+      '--against <COMMIT>',
+      'saturation, light, resharding: compare with a commit or a checkout',
+    )
     .option('--page', 'run and record the benchmarks page instead, or the sections named')
     .option('--operator', 'test the operator at scale instead; see --operator --help')
     .helpOption('--help', 'print this help')
@@ -133,13 +145,14 @@ function createProgram(): Command {
 }
 
 function measureCommand(names: readonly BenchName[], flags: Flags): MeasureCommand {
-  const { json, record, warmUp, window, rows, parts, against } = flags
+  const { json, record, warmUp, window, rows, parts, accounts, against } = flags
   const repeat = flags.repeat ?? Math.max(...names.map((name) => benches[name].repeat ?? 1))
   const options: BenchOptions = {
     ...(warmUp === undefined ? {} : { warmUpMs: 1_000 * warmUp }),
     ...(window === undefined ? {} : { windowMs: 1_000 * window }),
     ...(rows === undefined ? {} : { rows }),
     ...(parts === undefined ? {} : { parts }),
+    ...(accounts === undefined ? {} : { accounts }),
     ...(against === undefined ? {} : { against }),
   }
   // A flag that no named bench reads would be ignored silently.

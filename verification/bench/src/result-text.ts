@@ -31,6 +31,7 @@ export function resultText(result: BenchResult): string {
     formatColumns(figures),
     ...tables,
     formatPeerRatios(result),
+    formatPauseRatios(result),
     light,
     ...problems,
   ]
@@ -46,6 +47,21 @@ function formatPeerRatios({ tables: { peers } }: BenchResult): string {
       estimatePairedChange(rounds.map(({ ratio }): Pair => [1, Number(ratio)])),
     ),
   ])
+  return formatColumns(rows)
+}
+
+/** Formats shardnet's pause in a resharding over that of the baseline, for each size of ledger. */
+function formatPauseRatios({ tables: { resharding } }: BenchResult): string {
+  const rows = [...Map.groupBy(resharding, ({ accounts }) => accounts)].flatMap(([size, runs]) => {
+    const pauseOf = (system: string, pair: number) =>
+      runs.find((run) => run.system === system && run.pair === pair)?.pauseSeconds ?? Number.NaN
+    const pairs = runs
+      .filter(({ system }) => system === 'baseline')
+      .map(({ pair, pauseSeconds }): Pair => [pauseSeconds, pauseOf('shardnet', pair)])
+    if (pairs.length === 0) return []
+    const label = `Pause of shardnet over the baseline, ${cellText(size)} accounts`
+    return [[label, formatRatioWithInterval(estimatePairedChange(pairs))]]
+  })
   return formatColumns(rows)
 }
 

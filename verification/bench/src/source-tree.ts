@@ -66,13 +66,13 @@ function resolveCommit(commit: string): string {
 
 /**
  * Runs the launcher of a side until it exits, and returns all that it printed.
- * @param onOutput is called whenever it writes to standard output.
+ * @param onOutput is called with its standard output so far, whenever that grows.
  * @throws {BenchError} when it fails.
  */
 export async function launch(
   { tree, home, signal }: Side,
   args: readonly string[],
-  onOutput?: () => void,
+  onOutput?: (text: string) => void,
 ): Promise<string> {
   signal.throwIfAborted()
   const child = spawn(process.execPath, [join(tree, LAUNCHER), ...args], {
@@ -86,7 +86,7 @@ export async function launch(
   let output = ''
   child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
     output += chunk
-    onOutput?.()
+    onOutput?.(output)
   })
   const [errors] = await Promise.all([text(child.stderr), once(child, 'close')])
   signal.removeEventListener('abort', stop)

@@ -57,6 +57,17 @@ export const rowShapes = {
     ratio: numberOrNull('ratio', 'The first figure over the second.'),
   }),
   lightRuns: lightRun,
+  resharding: z.strictObject({
+    pair,
+    accounts: number('accounts', 'Of the ledger.'),
+    system: text('system', 'shardnet or baseline.'),
+    pauseSeconds: number('pause s', 'From a client’s last payment on the old network to its next.'),
+    reportedSeconds: numberOrNull('reported s', 'The pause that scale printed.'),
+    otherWaitSeconds: number('other wait s', 'The longest time between two other payments.'),
+    sent: number('sent', 'Transfers of the load.'),
+    expired: number('expired', 'Those that expired.'),
+    otherwiseMissing: number('lost or failed', 'Those that did not commit for another reason.'),
+  }),
   certificates: z.strictObject({
     validators: number('validators', 'Of one shard.'),
     listMs: number('Ed25519 ms', 'CPU time of a member for the votes of one block, with lists.'),
@@ -82,6 +93,7 @@ export const Tables = z.strictObject({
   peers: z.array(rowShapes.peers),
   light: z.array(rowShapes.light),
   lightRuns: z.array(rowShapes.lightRuns),
+  resharding: z.array(rowShapes.resharding),
   certificates: z.array(rowShapes.certificates),
   calibration: z.array(rowShapes.calibration),
 })

@@ -50,7 +50,7 @@ test('a malformed value, an unknown word, and a flag that no named bench reads a
 test('a comparison with a commit is of saturation, and refuses flags that clash', () => {
   const defaults = { kind: 'against', commit: 'main', pairs: 6 }
   assert.deepEqual(parse('--against main'), defaults)
-  assert.throws(() => parse('peers --against main'), /--against: expected saturation or light/)
+  assert.throws(() => parse('peers --against main'), /--against: expected saturation, light or/)
   assert.throws(() => parse('--against main --record'), /--record: expected none with saturation/)
 })
 
