@@ -55,6 +55,7 @@ export class ValidatorLink implements Availability {
   readonly #listener: LinkListener
   #stream: ValidatorStream | null = null
   #isReady = false
+  #acceptedMs = 0
   #isClosed = false
   #heardMs = 0
   /** The number of calls of `probe` since the validator's last frame. */
@@ -134,6 +135,7 @@ export class ValidatorLink implements Availability {
   accept(seat: Seat = this.target): void {
     this.seat = seat
     this.#isReady = true
+    this.#acceptedMs = performance.now()
     this.#pauseMs = RECONNECT_MS_MIN
   }
 
@@ -198,7 +200,9 @@ export class ValidatorLink implements Availability {
     this.welcome = null
     this.#queueBytes = 0
     if (this.#isClosed) return
-    this.#timer = setTimeout(() => this.connect(), this.#pauseMs)
+    // A validator closes its streams as it leaves a standby or takes another seat, and serves on.
+    const hasLasted = wasReady && performance.now() - this.#acceptedMs >= RECONNECT_MS_MIN
+    this.#timer = setTimeout(() => this.connect(), hasLasted ? 0 : this.#pauseMs)
     if (performance.now() >= this.#expectedUntilMs)
       this.#pauseMs = Math.min(RECONNECT_MS_MAX, this.#pauseMs * 2)
     if (wasReady) this.#listener.onLost(this)
