@@ -33,7 +33,7 @@ export function isPaused(snapshot: StatusSnapshot): boolean {
 }
 
 function lacksReadyPods(snapshot: StatusSnapshot): boolean {
-  const needed = quorumOf(snapshot.hub.plan.serving.validatorsPerShard)
+  const needed = countQuorum(snapshot.hub.plan.serving)
   const byShard = Map.groupBy(servingShards(snapshot), ({ plan }) => plan.shard)
   return byShard.values().some((parts) => countReady(parts) < needed)
 }
