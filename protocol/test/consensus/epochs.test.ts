@@ -300,3 +300,14 @@ test('the view of a filler gets a second PREPARE, but only in the next epoch', (
   machine.disk.unshift({ kind: 'vote', vote: { ...must(first, 'a vote'), value: ZERO_HASH } })
   assert.throws(() => cluster.checkOwnVotes(), /two prepare votes/)
 })
+
+test('an idle successor makes its first block for transactions at once, and then rests', () => {
+  class Successor extends Cluster {
+    override optionsOf(index: number) {
+      return { ...super.optionsOf(index), isSuccessor: true }
+    }
+  }
+  const cluster = new Successor(4, 1, [], { epochBlocks: 100, epochBytes: 2 ** 30 })
+  cluster.run(cluster.optionsOf(0).timing.idleBlockIntervalMs / 2)
+  for (const { committed } of cluster.machines) assert.equal(committed.length, 2)
+})

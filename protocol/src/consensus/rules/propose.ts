@@ -73,9 +73,11 @@ export function tryPropose(replica: Replica): void {
   const isAwaited =
     obeysPing(replica, parent, ordering) || isCommitInDoubt(replica, parent, ordering)
   const isNeeded = isPressed || hasProof || hasLoss || isAwaited
-  // The first block is proposed at once: it shows that the committee is up.
+  // The first block is proposed at once: it shows that the committee is up. So is a successor's
+  // second, which is the first that can hold transactions, and ends the pause of a resharding.
+  const isFirst = parent.height <= 1 && parent.height === replica.parameters.base.height
   const earliestMs =
-    parent.height === 0 || draft.hasWork || isNeeded || hasParcels(replica)
+    isFirst || draft.hasWork || isNeeded || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
   // Nothing is ordered until the epoch has ended, so its end does not wait for the pace.
