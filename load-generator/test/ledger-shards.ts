@@ -13,6 +13,8 @@ export class LedgerShards {
   /** Every event so far, in the order in which they were made. */
   readonly events: CommitEvent[] = []
   tamper: Tampering = (transaction) => transaction
+  /** A successor's blocks are later than those of its predecessor. */
+  readonly #beginsAtMs: number
 
   /** `origin`: the balance of each account, or the predecessor. */
   constructor(
@@ -20,6 +22,7 @@ export class LedgerShards {
     origin: number | LedgerShards,
   ) {
     const bytes = accounts.perShard * ACCOUNT_ROW_BYTES
+    this.#beginsAtMs = typeof origin === 'number' ? 0 : (origin.events.at(-1)?.timeMs ?? 0)
     this.ledgers = Array.from({ length: shards }, (_, shard) => {
       const parameters = { networkId, shard, shards, outboxWindow: 4_096, accountsMax: 10_000 }
       if (typeof origin !== 'number') return ledgerAfter(origin.ledgers, parameters)
@@ -35,7 +38,8 @@ export class LedgerShards {
     const batch = { author: 0, sequence: ledger.height + 1, digest: ZERO_HASH, body }
     const imports = this.ledgers.flatMap((source) => bundleOf(source, ledger) ?? [])
     const block = blockOf(ledger, { imports, batches: kept.length > 0 ? [batch] : [] })
-    const { event } = ledger.executeBlock(block)
+    const executed = ledger.executeBlock(block).event
+    const event = { ...executed, timeMs: this.#beginsAtMs + executed.timeMs }
     this.events.push(event)
     return event
   }

@@ -15,7 +15,7 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
   const output = textOf(await load.ended)
   const { counts, resharding, verdict, events } = testnet.resultIn('across')
   assert.equal(counts.lost, 0)
-  assert.equal(counts.committed + counts.failed + counts.expired, counts.sent, output)
+  assert.equal(counts.committed + counts.failed, counts.sent, output)
   assert.deepEqual(
     Object.keys(counts.failedByCode).filter((code) => code !== 'TIMED_OUT'),
     [],
@@ -28,6 +28,11 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
     resharding.stages.map(({ shards }) => shards.filter(({ committed }) => committed > 0).length),
     [1, 2],
   )
+  const { handover, url } = await testnet.status()
+  const pauseMs = handover?.pauseMs ?? assert.fail('the status has no pause')
+  assert.equal(resharding.pauses[0]?.lengthMs, pauseMs)
+  const metrics = await (await fetch(`${url}/metrics`)).text()
+  assert.ok(metrics.includes(`\nshardnet_rpcnode_resharding_pause_seconds ${pauseMs / 1_000}\n`))
   // A validator may answer a scrape too late. But each stage asks its own, and none has restarted.
   for (const { resources, shards } of resharding.stages.filter((each) => each.resources !== null))
     assert.equal(

@@ -101,9 +101,7 @@ test(`${MINUTES} minutes of payments, calls, faults, moves and reshardings lose 
   })
   const diskMib = Math.round(Math.max(...readings.map(({ disk }) => disk)) / 2 ** 20)
   context.diagnostic(`largest disk of a validator: ${diskMib} of ${DISK_MIB} MiB`)
-  // What meets the stop of a resharding expires, and nothing else may.
-  const stopped = (resharding?.pauses ?? []).reduce((sum, { expired }) => sum + expired, 0)
-  assert.deepEqual([counts.lost, counts.committed + stopped], [0, counts.sent], output)
+  assert.deepEqual([counts.lost, counts.committed], [0, counts.sent], output)
   assert.equal(resharding?.stages.length, SHARDS_AT.length + 1)
   assert.ok(reconfigurations.length >= MINUTES / 2, 'reconfigurations went on')
   await testnet.expect('down --check', /^0 .*Safety check passed/s)

@@ -125,6 +125,27 @@ test('what a drain leaves after the last arrival commits in the successor, late 
   assert.ok((pause.latencyMaxMs ?? 0) > pausedMs, 'latency counts from the first schedule')
 })
 
+test('a load that finds the successor a few blocks late still measures the pause by them', async (t) => {
+  const net = await Generations.start(t, { shards: 1, blockMs: 200 })
+  const run = runLoad(net.optionsOf(1_000))
+  await net.afterOrdered(50)
+  net.isHidden = true
+  await net.reshard(1)
+  await net.when(({ height }) => height === 3)
+  net.isHidden = false
+  const { resharding } = await run
+  const [old = [], next = []] = net.all.map(({ shards }) => must(shards, 'ledgers').events)
+  const stop = must(
+    old.find(({ drain }) => isStopped(drain)),
+    'a stop',
+  )
+  const open = must(
+    next.find(({ height }) => height === 2),
+    'a second block',
+  )
+  assert.equal(resharding?.pauses[0]?.lengthMs, open.timeMs - stop.timeMs)
+})
+
 test('an operation on a cell is signed again unless the cell has left its payer', async (t) => {
   const net = await Generations.start(t)
   const { workload, ...options } = net.optionsOf(2_000)

@@ -22,6 +22,7 @@ import { LagWatch } from '@shardnet/client/lag-watch'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
 import { chooseValidator } from './choose-validator.ts'
+import { FIRST_OPEN_HEIGHT } from './pause-meter.ts'
 import { type NetworkLayout, Seating } from './seating.ts'
 import { ShardFeed } from './shard-feed.ts'
 import type { UnobservedPeriod } from './shard-visibility.ts'
@@ -33,6 +34,8 @@ import { ValidatorLink } from './validator-link.ts'
  * their welcome frame.
  */
 const GRACE_MS = 500
+/** The height up to which a network that has just started surely has all its commit events. */
+const YOUNG_HEIGHT_MAX = 16
 
 /**
  * The error of a pool that cannot connect: too few validators of a shard answer, or one belongs to
@@ -225,12 +228,15 @@ export class ConnectionPool {
 
   /**
    * Returns the shards that have no confirmed block yet. After `open`, call it until the list is
-   * empty.
+   * empty. A young shard is followed from its second block, which ends the pause of a resharding.
    */
   pollUnstartedShards(nowMs: number): number[] {
     const unreached = this.#feeds.length === 0 ? this.#listFailingShards(hasEnough) : []
     if (unreached.length > 0) return unreached
-    if (this.#feeds.length === 0) this.#follow()
+    if (this.#feeds.length === 0)
+      this.#follow((height) =>
+        height <= YOUNG_HEIGHT_MAX ? Math.min(height, FIRST_OPEN_HEIGHT - 1) : height,
+      )
     this.tick(nowMs)
     return this.#feeds.filter(({ height }) => height === 0).map(({ shard }) => shard)
   }
@@ -262,9 +268,9 @@ export class ConnectionPool {
     return { atWelcome: this.#findStartHeight(shard), now }
   }
 
-  #follow(): void {
+  #follow(chooseHeight = (reached: number) => reached): void {
     for (const shard of this.#committees.keys())
-      this.followFrom(shard, this.#findStartHeight(shard))
+      this.followFrom(shard, chooseHeight(this.#findStartHeight(shard)))
   }
 
   #listMembers(shard: number): readonly number[] {
