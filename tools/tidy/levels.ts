@@ -55,8 +55,8 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['objects', 'keys'],
     ['client', 'local', 'chart'],
     ['hub', 'member', 'program'],
-    ['agent'],
-    ['run', 'user'],
+    ['agent', 'logs'],
+    ['run', 'user', 'program-run'],
     ['.'],
   ],
   'cli/src': [

@@ -9,9 +9,8 @@ import {
   findChainKind,
   findChainProblems,
 } from '@shardnet/load-generator/schema'
-import { defaultLoadTest, type LoadTest } from '@shardnet/operator/api'
+import { hasOwnWorkload, type LoadTest } from '@shardnet/operator/api'
 import { basename } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { type ChainFlags, formatFlagName } from './chain-flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { resolveUserPath } from '../process/place.ts'
@@ -158,15 +157,6 @@ function readSecret(
     problems.push(formatFlagProblem(flag, 'the name of a readable file, or -', 'something else'))
     return undefined
   }
-}
-
-/**
- * Whether a LoadTest sets a workload field other than the seed, the only one that applies to an EVM
- * or CometBFT chain.
- */
-export function hasOwnWorkload({ spec }: LoadTest): boolean {
-  const { workload } = defaultLoadTest('chain').spec
-  return !isDeepStrictEqual({ ...spec.workload, seed: workload.seed }, workload)
 }
 
 function checkShardnetOnlyInput(flags: Flags, loadTest: LoadTest): string[] {

@@ -1,22 +1,15 @@
 /** Checks a run with a `spec.program` before any of its scripts runs. */
-import {
-  resolveArrivals,
-  durationMs,
-  ENDPOINTS_MAX,
-  needsFunder,
-  findChainProblems,
-  scheduleMs,
-} from '@shardnet/load-generator/schema'
+import { ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
 import {
   defaultTestnet,
   computeProgramPorts,
+  findProgramLoadProblems,
   type Program,
   type RunDocuments,
 } from '@shardnet/operator/api'
 import { findMissingNamespaceSupport } from '@shardnet/operator/program'
 import { isDeepStrictEqual } from 'node:util'
 import { formatFlagProblem } from '../process/input-error.ts'
-import { hasOwnWorkload } from './chain-input.ts'
 
 /** The fields of a Testnet's spec that have an effect when it has a `program`. */
 const USED = new Set(['program', 'shards', 'validatorsPerShard', 'placement'])
@@ -28,9 +21,8 @@ const PORT_MAX = 65_535
  */
 export function checkProgramRun(program: Program, documents: RunDocuments): readonly string[] {
   const { spec } = documents.testnet
-  const { faults, arrivals, search } = documents.loadTest.spec
   const size = spec.validatorsPerShard
-  const { twins = [], upgrades = [] } = program
+  const { twins = [] } = program
   const problems: string[] = []
   const expect = (holds: boolean, path: string, expected: string, got: unknown): void => {
     if (!holds) problems.push(formatFlagProblem(`spec.${path}`, expected, String(got)))
@@ -45,50 +37,14 @@ export function checkProgramRun(program: Program, documents: RunDocuments): read
   const clusters = spec.placement.clusters.map(({ name }) => name)
   const emulated = 'none with program, or cloud regions of equal weight, which are emulated'
   expect(clusters.length === 0, 'placement.clusters', emulated, clusters)
-  const { profile } = program.chain
-  const sending = 'one that sends something in a search'
-  expect(search === undefined || profile !== 'none', 'program.chain.profile', sending, profile)
-  const isOwn = hasOwnWorkload(documents.loadTest)
-  expect(!isOwn, 'workload', 'only a seed with program: set program.chain.profile', 'more')
-  for (const [index, { action, selector }] of faults.entries()) {
-    const lossless = 'delay, bandwidth or partition with program: a TCP stream loses no part'
-    expect(action !== 'loss', `faults[${index}].action`, lossless, action)
-    const named = 'validators in its place: the proposer of a program is unknown'
-    expect(selector.role !== 'Proposer', `faults[${index}].selector.role`, named, selector.role)
-    const isThird = selector.role !== 'FaultyMinority' || program.tolerates !== 'minority'
-    const listed = 'validators in its place with program.tolerates: minority'
-    expect(isThird, `faults[${index}].selector.role`, listed, selector.role)
-  }
-  const loadMs = search === undefined ? scheduleMs(resolveArrivals(arrivals)) : 0
-  const during = search
-    ? 'no upgrade in a search'
-    : `a time before the load ends at ${loadMs / 1_000}s`
-  for (const [index, { at, atHeight, validators }] of upgrades.entries()) {
-    const last = Math.max(...validators)
-    expect(last < size, `program.upgrades[${index}].validators`, `indexes below ${size}`, last)
-    const path = `program.upgrades[${index}]`
-    const hasOneTrigger = (at === undefined) !== (atHeight === undefined)
-    expect(hasOneTrigger, path, 'either at or atHeight', at === undefined ? 'neither' : 'both')
-    const isInTime = at === undefined ? search === undefined : durationMs(at) < loadMs
-    expect(isInTime, `${path}.${at === undefined ? 'atHeight' : 'at'}`, during, at ?? atHeight)
-  }
   expect(Math.max(0, ...twins) < size, 'program.twins', `indexes below ${size}`, twins)
   const honest = size - new Set(twins).size
   expect(honest >= 2, 'program.twins', 'a list that leaves two honest validators', twins)
   expect(!/(?<!\\)\\u0000/.test(JSON.stringify(program)), 'program', 'text without a NUL', 'one')
   const clash = findPortProblem(program, size)
   expect(clash === null, 'program.ports', `ports that differ, up to ${PORT_MAX}`, clash)
-  // Placeholders for the inputs that the run supplies.
-  const isSigned = profile === 'signed'
-  const inputs = {
-    endpoints: Array.from(
-      { length: Math.min(ENDPOINTS_MAX, Math.max(1, honest)) },
-      (_, index) => `127.0.0.1:${index + 1}`,
-    ),
-    ...(isSigned ? { file: '' } : needsFunder(program.chain) && { funder: '' }),
-  }
-  for (const { path, expected, got } of findChainProblems(program.chain, inputs))
-    expect(false, `program.chain.${path}`, expected, got)
+  for (const { path, expected, got } of findProgramLoadProblems(program, size, documents.loadTest))
+    expect(false, path, expected, got)
   return problems
 }
 

@@ -17,7 +17,7 @@
  * operator does the work, and the backend writes objects and reads their status.
  *
  * A failed run explains itself from its folder: `save-logs.ts` copies the validators' logs there,
- * and `log-quotes.ts` finds the lines that the verdict quotes.
+ * and has the verdict quote them.
  *
  * The folder also holds the work of `dump` (`dump.ts`, `dump-local.ts`), `validator replace`
  * (`replace.ts`) and `doctor` (`machine-checks.ts`).

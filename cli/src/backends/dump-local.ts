@@ -9,7 +9,7 @@ import {
 import type { DumpTarget } from '@shardnet/operator/user'
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { LogTail } from '../process/log-tail.ts'
+import { LogTail } from '@shardnet/operator/logs'
 import { formatLocalStatus } from '../view/status-text.ts'
 import { listReports } from '../results/stored-reports.ts'
 

@@ -1,10 +1,9 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { findFailureLogLines, type LogPart, parseLogLine } from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
 import { writeLogFile } from '../results/report-files.ts'
-import { parseLogLine } from '../view/log-lines.ts'
 import type { Backend, Load, Logs, RunContext } from './backend.ts'
-import { type LogPart, findFailureLogLines } from './log-quotes.ts'
 
 const LOGS_MAX = 64
 const LINES_MAX = 20_000

@@ -6,6 +6,7 @@ import {
 } from '@shardnet/load-generator/schema'
 import {
   defaultLoadTest,
+  hasOwnWorkload,
   type LoadTest,
   parseDocuments,
   parseLoadTest,
@@ -13,7 +14,6 @@ import {
 } from '@shardnet/operator/api'
 import { listGivenChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
 import {
-  hasOwnWorkload,
   requireReadableFile,
   readChainInput,
   convertChainInputErrors,

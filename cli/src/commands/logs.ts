@@ -18,7 +18,7 @@ import {
   formatLogLine,
   mergeLogsByTime,
   parseLogLine,
-} from '../view/log-lines.ts'
+} from '@shardnet/operator/logs'
 
 interface LogFlags extends PlaceFlags {
   readonly name?: string

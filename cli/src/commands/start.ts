@@ -14,6 +14,7 @@
  * own validators leaves its data, so that `up` can resume it.
  */
 
+import { LOGS_FOLDER } from '@shardnet/operator/logs'
 import type { Command } from 'commander'
 import { isEvmWorkload } from '@shardnet/load-generator/schema'
 import { measureFolderBytes } from '@shardnet/node/folder-size'
@@ -37,7 +38,6 @@ import { readLoadInput } from '../arguments/load-input.ts'
 import type { TestnetData } from '../backends/backend.ts'
 import { checkBackendFlags, openBackend } from '../backends/open-backend.ts'
 import { chooseBackend } from '../backends/program.ts'
-import { LOGS_FOLDER } from '../results/report-files.ts'
 import { formatByteSize } from '../view/format.ts'
 import { formatTestnetSize } from '../view/resharding-text.ts'
 import { formatCommand } from '../process/command-text.ts'

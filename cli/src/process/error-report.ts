@@ -10,7 +10,7 @@
  * `input-error.ts` formats a problem with a flag. `interrupt.ts` turns the first Ctrl-C into an
  * aborted signal, and the second into an exit. `place.ts` knows where testnets, reports and caches
  * lie in a clone and for the installed package, and resolves the user's paths. `command-text.ts`
- * quotes a command line for messages and results, and `log-tail.ts` reads the end of a log file.
+ * quotes a command line for messages and results.
  */
 
 import { ConfigError } from '@shardnet/node/config'

@@ -1,4 +1,5 @@
 import { type OwnFiles, removeShardnetFiles } from '@shardnet/operator/local'
+import { LOGS_FOLDER } from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
 import { randomUUID } from 'node:crypto'
 import {
@@ -26,8 +27,6 @@ const PAGE_TITLE = / · shardnet load report<\/title>/
 /** Matches the start of `summary.md` and `junit.xml`. */
 const CI_HEAD = /^(?:<\?xml.*\n)?<!-- shardnet report -->/
 
-/** The name of the subfolder of a report that holds its validators' logs. */
-export const LOGS_FOLDER = 'logs'
 /** The name of the subfolder that holds the outputs of the run before. */
 export const EARLIER = '.earlier'
 const PROGRAM_LOGS = '{setup,check,validator-*}.log'

@@ -7,8 +7,8 @@
  *
  * `summary.ts` is the summary at the end of a run, with `search-text.ts` for a search.
  * `status-text.ts` and `cluster-status-text.ts` are the output of `status`, and `launch-text.ts`
- * that of `up`. `phase-log.ts` follows a resharding, `outcome-text.ts` and `ethereum-text.ts`
- * describe transactions, and `log-lines.ts` parses, merges and formats logs. `explained-yaml.ts` is
+ * that of `up`. `phase-log.ts` follows a resharding, and `outcome-text.ts` and `ethereum-text.ts`
+ * describe transactions. `explained-yaml.ts` is
  * `config print`, and `completion-script.ts` is `completion`. The other files named `*-text.ts`
  * each format one subject. `format.ts` has numbers and tables, and `wrap.ts` breaks lines.
  */

@@ -3,14 +3,14 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { LogTail } from '../../src/process/log-tail.ts'
 import { shortenValidatorNames } from '../../src/arguments/typed-validator.ts'
 import {
   formatLogJson,
   formatLogLine,
   mergeLogsByTime,
   parseLogLine,
-} from '../../src/view/log-lines.ts'
+  LogTail,
+} from '@shardnet/operator/logs'
 
 const SOURCE = 'a-g1-shard-0-2'
 const own = { level: 40, time: 1_000, shard: 0, validator: 2 }

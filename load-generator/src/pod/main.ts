@@ -3,6 +3,7 @@
  * generator, and describes the load in the variable `SHARDNET_LOAD` (`load-pod.ts`). A testnet's
  * genesis and the workload's files (`mounted-load.ts`) are mounted. The pod runs its part of the
  * load with the functions of `runs/`, on a testnet or, through `chain-pod.ts`, on another chain.
+ * `run-pod.ts` has what every such pod does, also the operator's own for a `spec.program`.
  *
  * Several pods have to start together and give one result. The first pod is the `coordinator.ts`,
  * and each other one a `member.ts` that sends it HTTP requests. The first pod merges the counts of
@@ -18,24 +19,18 @@
 import type { Target } from '@shardnet/node/follow'
 import { followHttpAddresses, loadMountedGenesis } from '@shardnet/node/cluster-book'
 import {
-  ConfigError,
   ensureAccountTable,
   type Genesis,
   computeNetworkId,
   parseGenesis,
-  parseJson,
-  parseWithSchema,
 } from '@shardnet/node/config'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ChainInputError } from '../workload/profiles/chain-spec.ts'
 import { resolveCriteria } from '../analysis/criteria.ts'
-import { LoadMeter } from '../metrics/load-meter.ts'
-import { type ListTargets, LoadError } from '../common/network.ts'
+import type { ListTargets } from '../common/network.ts'
 import type { LoadFigures } from '../result/result.ts'
-import type { Trial } from '../result/search-shape.ts'
 import {
   type LoadOptions,
   runLoadInGeneratorTeam,
@@ -53,84 +48,25 @@ import { isEvmProfile } from '../workload/profiles/evm.ts'
 import { isEvmWorkload } from '../workload/workload.ts'
 import type { Share } from '../workload/share.ts'
 import { runChainPod } from './chain-pod.ts'
-import { Coordinator } from './coordinator.ts'
-import { alone, type Rendezvous, RunAborted } from '../runs/rendezvous.ts'
-import {
-  BOOK_FOLDER,
-  GENESIS_FOLDER,
-  LOAD_METRICS_PORT,
-  LOAD_PORT,
-  loadExitCode as exitCode,
-  LoadPod,
-} from './load-pod.ts'
-import { Member } from './member.ts'
-import { PodServer } from './pod-server.ts'
-import { encodeResultLines } from './result-lines.ts'
-import { WorkloadError } from '../common/workload-error.ts'
+import type { Rendezvous } from '../runs/rendezvous.ts'
+import { BOOK_FOLDER, GENESIS_FOLDER, type LoadPod } from './load-pod.ts'
+import { onTrial, type PodRun, runLoadPod } from './run-pod.ts'
 import { readMountedLoad } from './mounted-load.ts'
 
-/** The longest wait of a finished pod for a last scrape; Prometheus scrapes every 15 seconds. */
-const END_SHOWN_WITHIN_MS = 20_000
-
-/**
- * Runs a pod's part of a LoadTest; the first pod prints the figures of all for the operator.
- */
-async function main(): Promise<void> {
-  const pod = parseWithSchema(
-    'SHARDNET_LOAD',
-    LoadPod,
-    parseJson('SHARDNET_LOAD', process.env['SHARDNET_LOAD'] ?? ''),
-  )
-  const share: Share = { index: readPodIndex(pod), of: pod.generators }
-  const stop = new AbortController()
-  for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort())
-  const { signal } = stop
-  const { run, coordinator } = pod
-  const first =
-    share.of > 1 && share.index === 0 ? new Coordinator({ run, of: share.of, signal }) : null
-  const server = new PodServer(run, first)
-  await server.listen(LOAD_PORT)
-  const meter = new LoadMeter()
-  await meter.start(LOAD_METRICS_PORT)
-  const rendezvous =
-    share.of === 1 ? alone : (first ?? new Member({ coordinator, run, index: share.index, signal }))
-  const place = share.of === 1 ? 'a pod of the cluster' : `${share.of} pods of the cluster`
-  const host: Host = {
-    facts: [{ name: 'place', value: place }],
-    findSuccessor: server.findSuccessor,
-    listTargets: server.listTargets,
-    signal,
-    onProgress: (progress) => {
-      meter.onProgress(progress)
-      reportProgress(progress.elapsedMs)
-    },
-    beforeStart: async () => {
-      await rendezvous.start()
-      server.started()
-    },
-  }
-  const result =
+async function runLoad(run: PodRun): Promise<string | null> {
+  const { pod, team, host } = run
+  const figures =
     pod.chain === undefined
-      ? await runOnTestnet(pod, share, rendezvous, host)
-      : await runChainPod(pod, pod.chain, { share, rendezvous }, { ...host, onTrial })
-  if (result === null) return
-  for (const line of encodeResultLines(JSON.stringify(result))) process.stdout.write(`${line}\n`)
-  server.ended()
-  meter.onEnd()
-  if (meter.isWatched) await meter.waitForScrape(END_SHOWN_WITHIN_MS)
+      ? await runOnTestnet(pod, team.share, team.rendezvous, host)
+      : await runChainPod(run, pod.chain)
+  return figures && JSON.stringify(figures)
 }
-
-/** The options that a pod adds to a load of any kind. */
-type Host = Pick<
-  LoadOptions,
-  'facts' | 'findSuccessor' | 'listTargets' | 'signal' | 'onProgress' | 'beforeStart'
->
 
 async function runOnTestnet(
   pod: LoadPod,
   share: Share,
   rendezvous: Rendezvous,
-  host: Host,
+  host: PodRun['host'],
 ): Promise<LoadFigures | null> {
   // On Ethereum chains the generators meet later, when the first has funded the senders.
   const { profile } = pod.workload
@@ -138,7 +74,8 @@ async function runOnTestnet(
   const options: LoadOptions = { ...host, ...(await readLoadOptions(pod, host.listTargets)) }
   // Only its file tells which kind of transactions a user's profile sends.
   if (profile === 'module' && !isEvmWorkload(options.workload)) await rendezvous.present()
-  if (pod.search !== undefined) return runSearch(buildSearchOptions(options, pod.search))
+  if (pod.search !== undefined)
+    return runSearch({ ...buildSearchOptions(options, pod.search), onTrial })
   return runLoadInGeneratorTeam(options, { share, rendezvous })
 }
 
@@ -154,25 +91,11 @@ function buildSearchOptions(options: LoadOptions, spec: SearchSpec): RunSearchOp
     ...options,
     ...planSearch(request),
     criteria: applySearchObjective(options.criteria, request),
-    onTrial,
   }
 }
 
 function say(text: string): void {
   process.stdout.write(`${text}\n`)
-}
-
-function onTrial({ number, rate, outcome, reason }: Trial): void {
-  process.stdout.write(`trial ${number}: ${rate}/s ${outcome}: ${reason}\n`)
-}
-
-/** This pod's index among the generators, which its Job assigns. */
-function readPodIndex({ generators }: LoadPod): number {
-  const text = process.env['JOB_COMPLETION_INDEX'] ?? '0'
-  const index = Number(text)
-  if (Number.isInteger(index) && index >= 0 && index < generators) return index
-  const expected = `a number from 0 to ${generators - 1}`
-  throw new ConfigError('environment', [{ path: 'JOB_COMPLETION_INDEX', expected, got: text }])
 }
 
 async function readLoadOptions(
@@ -216,15 +139,6 @@ async function readLoadOptions(
   }
 }
 
-let reportedAtMs = Number.NEGATIVE_INFINITY
-const REPORT_EVERY_MS = 10_000
-
-function reportProgress(elapsedMs: number): void {
-  if (elapsedMs - reportedAtMs < REPORT_EVERY_MS) return
-  reportedAtMs = elapsedMs
-  process.stdout.write(`${Math.round(elapsedMs / 1_000)} s of load\n`)
-}
-
 /**
  * Returns a function that lists the current addresses of the validators of the network on which the
  * load begins.
@@ -239,21 +153,4 @@ async function followTargets({ httpHost }: LoadPod, genesis: Genesis) {
     })
 }
 
-try {
-  await main()
-  process.exit(exitCode.ok)
-} catch (error) {
-  const [code, text] = describeExit(error)
-  process.stderr.write(`${text}\n`)
-  process.exit(code)
-}
-
-function describeExit(error: unknown): readonly [code: number, text: string] {
-  if (!(error instanceof Error)) return [exitCode.failed, String(error)]
-  if (error instanceof RunAborted) return [exitCode.aborted, error.message]
-  if (error.name === 'AbortError') return [exitCode.aborted, 'stopped before the start']
-  if ([ConfigError, ChainInputError, WorkloadError].some((kind) => error instanceof kind))
-    return [exitCode.badInput, error.message]
-  if (error instanceof LoadError) return [exitCode.platform, error.message]
-  return [exitCode.failed, error.stack ?? error.message]
-}
+await runLoadPod(runLoad)

@@ -17,6 +17,7 @@ export {
   type Sourced,
 } from './parse-documents.ts'
 export { computeProgramPorts, type Program } from './program.ts'
+export { findProgramLoadProblems, hasOwnWorkload } from './program-load.ts'
 export { quantityToNumber, quantityBytes } from './schema/quantity.ts'
 export {
   oneWayMs,

@@ -89,6 +89,13 @@ export const Program = z.strictObject({
 /** A validated `spec.program`. */
 export type Program = z.infer<typeof Program>
 
+/** The schema of a program without the scripts that make its validators, which a load ignores. */
+export const LoadedProgram = Program.omit({ setup: true, start: true })
+export type LoadedProgram = z.infer<typeof LoadedProgram>
+
+/** The default of `catchUp`. */
+export const CATCH_UP = '60s'
+
 /** Computes the RPC port and the peer ports of one validator of a `spec.program`. */
 export function computeProgramPorts(
   { ports: { rpc, peers, step } }: Pick<Program, 'ports'>,

@@ -45,5 +45,6 @@ export async function toolFolder(
   signal.removeEventListener('abort', end)
   signal.throwIfAborted()
   if (child.exitCode !== 0) throw new BenchError(`${name} could not be built; see above`)
-  return folder.trim()
+  // Kubernetes has a second set, which is compiled.
+  return folder.trim().replace(/\n.*/s, '')
 }

@@ -13,10 +13,11 @@
  */
 import type { ProgramResult } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'
-import type { Program } from '@shardnet/operator/api'
-import type { ProgramHost, ScriptRun } from '@shardnet/operator/program'
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Program } from '../api/program.ts'
+import type { ScriptRun } from '../program/host.ts'
+import type { ProgramNodes } from './nodes.ts'
 
 const TICK_MS = 100
 /** The time for which a process stands at the height of its upgrade before it counts as halted. */
@@ -31,6 +32,8 @@ const CUT_MS_MAX = 30_000
 
 /** A planned upgrade of another chain's validators: an item of `spec.program.upgrades`. */
 export type Upgrade = NonNullable<Program['upgrades']>[number]
+
+type UpgradedNodes = Pick<ProgramNodes, 'listRuns' | 'upgrade' | 'cut'>
 
 /** The upgrade of one validator. Times are Unix milliseconds. */
 export interface UpgradeStep {
@@ -61,7 +64,7 @@ export interface UpgradeStep {
  */
 export class Upgrades {
   readonly steps: readonly UpgradeStep[]
-  readonly #host: Pick<ProgramHost, 'call'>
+  readonly #nodes: UpgradedNodes
   /** Each validator's highest reported block height, and its rise over the previous one. */
   readonly #heads = new Map<number, { readonly head: number; readonly rise: number }>()
   readonly #underWay: Promise<unknown>[] = []
@@ -69,8 +72,8 @@ export class Upgrades {
   #loadStartMs = Infinity
   #isClosed = false
 
-  constructor(upgrades: readonly Upgrade[], host: Pick<ProgramHost, 'call'>) {
-    this.#host = host
+  constructor(upgrades: readonly Upgrade[], nodes: UpgradedNodes) {
+    this.#nodes = nodes
     this.steps = upgrades.flatMap((upgrade) =>
       [...new Set(upgrade.validators)].map((validator) => ({ upgrade, validator })),
     )
@@ -168,7 +171,7 @@ export class Upgrades {
         (step) => step.fromMs !== undefined && step.untilMs === undefined,
       )
       const isBusy = new Set(busy.map(({ validator }) => validator))
-      this.#runs = (await this.#host.call('state')).runs
+      this.#runs = await this.#nodes.listRuns()
       for (const step of this.steps) {
         const isWaiting = step.fromMs === undefined && !isBusy.has(step.validator)
         if (this.#isClosed || !isWaiting || !this.#isDue(step)) continue
@@ -201,12 +204,12 @@ export class Upgrades {
   async #carryOut(step: UpgradeStep): Promise<void> {
     const { upgrade, validator } = step
     const isCut = isInDoubt(step)
-    if (isCut) await this.#host.call('cut', { validator, isCut })
-    await this.#host.call('upgrade', { validator, env: upgrade.env })
+    if (isCut) await this.#nodes.cut(validator, true)
+    await this.#nodes.upgrade(validator, upgrade.env)
     step.lastBlock ??= this.findHead(validator)
     const untilMs = Date.now() + CUT_MS_MAX
     while (isInDoubt(step) && !this.#isClosed && Date.now() < untilMs) await delay(TICK_MS)
-    if (isCut) await this.#host.call('cut', { validator, isCut: false })
+    if (isCut) await this.#nodes.cut(validator, false)
     step.untilMs = Date.now()
   }
 }

@@ -8,14 +8,15 @@
  * It knows no program's format, and reads a bounded part of the log on each side of that block.
  */
 import type { Quote } from '@shardnet/load-generator'
-import { LOG_MARK } from '@shardnet/operator/program'
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { LogTail } from '../process/log-tail.ts'
-import { LOGS_FOLDER } from '../results/report-files.ts'
-import { formatLogLine, parseLogLine } from '../view/log-lines.ts'
+import { LOG_MARK } from '../program/log-mark.ts'
+import { formatLogLine, parseLogLine } from './log-lines.ts'
+import { LogTail } from './log-tail.ts'
 
+/** The folder below a report that has the logs of its run. */
+export const LOGS_FOLDER = 'logs'
 const READ_BYTES_MAX = 8 << 20
 const LINE_LENGTH_MAX = 400
 const QUOTES_MAX = 4
@@ -53,6 +54,8 @@ interface Range {
 export interface LogPart extends Pick<Range, 'from'> {
   readonly validator: string
   readonly file: string
+  /** Where a user finds the log, if that is not the report's folder. */
+  readonly source?: string
   readonly until?: number
   readonly skipped?: readonly Range[]
   /**
@@ -78,17 +81,25 @@ interface Line {
  * with the same kind of line share a quote.
  */
 export function findFailureLogLines(parts: readonly LogPart[]): Quote[] {
-  const found = parts.flatMap((part) => {
-    const line = findCause(part)
-    return line === undefined ? [] : { ...part, line }
-  })
-  const groups = [...Map.groupBy(found, ({ line }) => findKind(line.text)).values()]
+  return mergeQuotes(parts.flatMap(quoteLog))
+}
+
+/** Quotes the line of a log's range that best explains a failure; empty if there is none. */
+export function quoteLog(part: LogPart): Quote[] {
+  const { validator, file, source = `${LOGS_FOLDER}/${basename(file)}` } = part
+  const cause = findCause(part)
+  if (cause === undefined) return []
+  const line = countLines(file, cause.at) + 1
+  return [{ validators: [validator], file: source, line, text: cause.text }]
+}
+
+/** Joins the quotes with the same kind of line, and keeps the first few. */
+export function mergeQuotes(quotes: readonly Quote[]): Quote[] {
+  const groups = [...Map.groupBy(quotes, ({ text }) => findKind(text)).values()]
   return groups.slice(0, QUOTES_MAX).flatMap((group) =>
-    group.slice(0, 1).map(({ file, line }) => ({
-      validators: [...new Set(group.map(({ validator }) => validator))],
-      file: `${LOGS_FOLDER}/${basename(file)}`,
-      line: countLines(file, line.at) + 1,
-      text: line.text,
+    group.slice(0, 1).map((first) => ({
+      ...first,
+      validators: [...new Set(group.flatMap(({ validators }) => validators))],
     })),
   )
 }

@@ -1,13 +1,14 @@
 import type { Quote, Recovery } from '@shardnet/load-generator'
 import { isCrash } from '@shardnet/load-generator/schema'
-import type { ScriptRun } from '@shardnet/operator/program'
-import { statSync } from 'node:fs'
-import { join } from 'node:path'
-import { type LogPart, findFailureLogLines } from './log-quotes.ts'
+import { type LogPart, mergeQuotes, quoteLog } from '../logs/log-quotes.ts'
+import type { ScriptRun } from '../program/host.ts'
+import type { ProgramNodes } from './nodes.ts'
 import { findExitCause } from './program-events.ts'
 import type { Upgrades } from './program-upgrades.ts'
 
 const BLOCKS_MAX = 100_000
+
+type Part = Omit<LogPart, 'file'>
 
 /**
  * The sizes of a validator's log file: when its RPC last answered, and before each of its latest
@@ -23,15 +24,11 @@ interface Positions {
  * seen.
  */
 export class ProgramLogs {
-  readonly folder: string
+  readonly #nodes: ProgramNodes
   readonly #positions = new Map<number, Positions>()
 
-  constructor(folder: string) {
-    this.folder = folder
-  }
-
-  locate(validator: number): string {
-    return join(this.folder, `validator-${validator}.log`)
+  constructor(nodes: ProgramNodes) {
+    this.#nodes = nodes
   }
 
   /**
@@ -44,11 +41,11 @@ export class ProgramLogs {
     const { bytes, blocks } = positions
     if (height > (blocks.at(-1)?.height ?? 0)) blocks.push({ height, bytes })
     if (blocks.length > BLOCKS_MAX) blocks.splice(0, BLOCKS_MAX / 2)
-    positions.bytes = statSync(this.locate(validator), { throwIfNoEntry: false })?.size ?? 0
+    positions.bytes = this.#nodes.countLogBytes(validator)
   }
 
   /** Quotes the logs of the validators that crashed, are stuck, or sign no more. */
-  quote(runs: readonly ScriptRun[], upgrades: Upgrades, recovery: Recovery | undefined): Quote[] {
+  async quote(runs: readonly ScriptRun[], upgrades: Upgrades, recovery: Recovery | undefined) {
     const crashes = runs
       .filter(
         (run) => run.exit && isCrash({ cause: findExitCause(run, upgrades), end: run.exit.end }),
@@ -61,14 +58,12 @@ export class ProgramLogs {
       runs.flatMap(({ name: own, stop, exit }) =>
         own === name && stop !== null ? { from: stop.atByte, until: exit?.atByte ?? Infinity } : [],
       )
-    const ofCrashes = crashes.map(
-      ({ name, validator, log: file, fromByte, stop, exit }): LogPart => {
-        const until = exit?.atByte ?? Infinity
-        const lastBlock = this.#findBytes(validator, ({ bytes }) => bytes < until)
-        const from = stop?.atByte ?? Math.max(fromByte, name === String(validator) ? lastBlock : 0)
-        return { validator: name, file, from, until, hasEnded: true }
-      },
-    )
+    const ofCrashes = crashes.map(({ name, validator, fromByte, stop, exit }): Part => {
+      const until = exit?.atByte ?? Infinity
+      const lastBlock = this.#findBytes(validator, ({ bytes }) => bytes < until)
+      const from = stop?.atByte ?? Math.max(fromByte, name === String(validator) ? lastBlock : 0)
+      return { validator: name, from, until, hasEnded: true }
+    })
     const { lagging = [], silent = [], finality = null } = recovery ?? {}
     const lastGood = [
       ...lagging.map(({ validator }) => ({ validator, height: Infinity })),
@@ -78,14 +73,16 @@ export class ProgramLogs {
       })),
       ...(finality?.stuck ?? []).map((validator) => ({ validator, height: finality?.height ?? 0 })),
     ]
-    const ofStuck = lastGood.map(({ validator, height }): LogPart => ({
+    const ofStuck = lastGood.map(({ validator, height }): Part => ({
       validator: String(validator),
-      file: this.locate(validator),
       from: this.#findBytes(validator, (block) => block.height <= height),
       skipped: listStops(String(validator)),
       isBlocked: lagging.some((each) => each.validator === validator && each.round === 'blocked'),
     }))
-    return findFailureLogLines([...ofCrashes, ...ofStuck])
+    const quotes: Quote[] = []
+    for (const part of [...ofCrashes, ...ofStuck])
+      quotes.push(...quoteLog({ ...part, ...(await this.#nodes.openLog(part.validator)) }))
+    return mergeQuotes(quotes)
   }
 
   #findBytes(validator: number, isEarly: (block: Positions['blocks'][number]) => boolean): number {

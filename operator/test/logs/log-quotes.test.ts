@@ -3,11 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import {
-  type LogPart,
-  findFailureLogLines,
-  readScriptError,
-} from '../../src/backends/log-quotes.ts'
+import { type LogPart, findFailureLogLines, readScriptError } from '../../src/logs/log-quotes.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'shardnet-quotes-'))
 after(() => rmSync(folder, { recursive: true }))

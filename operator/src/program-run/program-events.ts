@@ -1,11 +1,9 @@
 /** Turns the history of a program's processes into the parts of a result. Pure. */
 import type { LoadFigures, ProcessEnd, ProgramResult, TestnetEvent } from '@shardnet/load-generator'
 import { describeProcessExit, isCrash } from '@shardnet/load-generator/schema'
-import type { LoadTest } from '@shardnet/operator/api'
-import { listPlannedFaultEvents } from '@shardnet/operator/plan'
-import type { EndedLoad, ScriptRun } from '@shardnet/operator/program'
+import type { ScriptRun } from '../program/host.ts'
+import type { LoadConditions } from './nodes.ts'
 import type { Upgrade, Upgrades, UpgradeStep } from './program-upgrades.ts'
-import { buildTimelineFault } from './run-watch.ts'
 
 /**
  * The utilisation above which the relay that carries the traffic between another chain's validators
@@ -80,28 +78,26 @@ export function listUpgradedExecutables(runs: readonly ScriptRun[]): ProgramResu
 }
 
 /**
- * The record of a load on another chain's validators: its injected faults, its upgrades and its
+ * The record of a load on another chain's validators: its conditions, its upgrades and its
  * start time.
  */
 interface RunHistory {
-  readonly ended: EndedLoad
+  readonly ended: LoadConditions
+  readonly deviations: readonly string[]
   readonly upgrades: Pick<Upgrades, 'steps' | 'findHead'>
   /** The start of the load, or of a search's first trial, in Unix milliseconds. */
   readonly beganMs: number
 }
 
 /**
- * Lists the events of a run of another chain's validators: faults, upgrades, changes of the
+ * Lists the events of a run of another chain's validators: upgrades, changes of the
  * validator set, and departures from the plan.
  */
 export function listProgramEvents(
   figures: LoadFigures,
-  loadTest: LoadTest,
-  { ended, upgrades, beganMs }: RunHistory,
+  { ended, deviations: others, upgrades, beganMs }: RunHistory,
 ): readonly TestnetEvent[] {
-  const { faults, idlePartitions, busyShare } = ended
-  const planned = faults.length === 0 && figures.interrupted ? [] : loadTest.spec.faults
-  const courses = faults.map((status) => buildTimelineFault(status, []).course)
+  const { idlePartitions, busyShare } = ended
   const twinEnds = figures.chain?.program?.ends.filter((end) => end.isTwin && isCrash(end)) ?? []
   const busy = `The relay between the validators was ${Math.round(100 * busyShare)} % busy, and slowed them. Lower the rate`
   const deviations = [
@@ -110,10 +106,10 @@ export function listProgramEvents(
         `faults[${index}] cut no link that had carried bytes: check spec.program.ports.peers`,
     ),
     ...(busyShare > BUSY_SHARE_MAX ? [busy] : []),
+    ...others,
   ]
   const byUpgrade = [...Map.groupBy(upgrades.steps, ({ upgrade }) => upgrade)]
   return [
-    ...listPlannedFaultEvents(planned, courses, figures),
     ...byUpgrade.flatMap(([upgrade, steps], index) => [
       ...describeUpgrade(upgrade, steps, figures),
       ...checkUpgrade(index, steps, upgrades, figures),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { buildTwinExitEvent } from '../../src/backends/program-events.ts'
+import { buildTwinExitEvent } from '../../src/program-run/program-events.ts'
 
 test('the exit of a twin counts from the first trial of a search, not from the one shown', () => {
   const startedAt = new Date(160_000).toISOString()

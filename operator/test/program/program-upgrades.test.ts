@@ -1,9 +1,9 @@
 import { describeUpgradeStops } from '@shardnet/load-generator/schema'
 import { until } from '@shardnet/node/until'
-import type { ProgramHost, ScriptRun } from '@shardnet/operator/program'
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { Upgrades } from '../../src/backends/program-upgrades.ts'
+import type { ScriptRun } from '../../src/program/index.ts'
+import { Upgrades } from '../../src/program-run/program-upgrades.ts'
 
 /** One validator with an upgrade at block 8, whose process runs. */
 function start(context: TestContext) {
@@ -22,10 +22,12 @@ function start(context: TestContext) {
   const call = async (method: string) => {
     calls.push(method)
     if (method === 'upgrade' && run.exit === null) run.stop = { cause: 'upgrade', atByte: 0 }
-    return { runs: [run] }
+    return [run]
   }
   const upgrades = new Upgrades([{ validators: [0], atHeight: 8, env: {} }], {
-    call: call as unknown as ProgramHost['call'],
+    listRuns: () => call('state'),
+    upgrade: () => call('upgrade'),
+    cut: () => call('cut'),
   })
   context.after(() => upgrades.close())
   const countLooks = () => calls.filter((method) => method === 'state').length
