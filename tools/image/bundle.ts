@@ -19,6 +19,7 @@ const ENTRIES = [
   'operator/src/main.ts',
   'operator/src/safety/main.ts',
   'operator/src/agent/main.ts',
+  'operator/src/program-run/main.ts',
   'operator/src/hub/keys/genesis-worker.ts',
 ] as const
 

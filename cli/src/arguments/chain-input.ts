@@ -9,8 +9,8 @@ import {
   findChainKind,
   findChainProblems,
 } from '@shardnet/load-generator/schema'
-import { hasOwnWorkload, type LoadTest } from '@shardnet/operator/api'
-import { basename } from 'node:path'
+import { hasOwnWorkload, type LoadTest, type Program } from '@shardnet/operator/api'
+import { basename, isAbsolute, join } from 'node:path'
 import { type ChainFlags, formatFlagName } from './chain-flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { resolveUserPath } from '../process/place.ts'
@@ -71,20 +71,16 @@ export function readChainInput(
 }
 
 /**
- * Reads the driver of a LoadTest's `spec.chain` for a ConfigMap; null if it has none, or names a
- * ConfigMap itself.
- */
-export function packDriver({ spec: { chain, workloadConfigMap } }: LoadTest) {
-  if (!chain || !findChainKind(chain.kind).isDriver || workloadConfigMap !== undefined) return null
-  return readDriverFiles(chain.kind, 'spec.chain.kind')
-}
-
-/**
- * Reads a driver as the data of a ConfigMap.
+ * Reads the driver of a LoadTest's chain, or of its testnet's program, as the data of a ConfigMap.
+ * Returns null if there is none, or the LoadTest names a ConfigMap itself.
+ * @param folder that of the program's manifest.
  * @throws {InputError} if it cannot be read, or no ConfigMap holds it.
  */
-export function readDriverFiles(file: string, field: string): Record<string, Uint8Array> {
-  const bytes = Buffer.from(readFileArgument(file, field))
+export function packDriver({ spec }: LoadTest, program: Program | undefined, folder = '.') {
+  const file = (spec.chain ?? program?.chain)?.kind
+  if (!file || !findChainKind(file).isDriver || spec.workloadConfigMap !== undefined) return null
+  const field = spec.chain ? 'spec.chain.kind' : 'spec.program.chain.kind'
+  const bytes = Buffer.from(readFileArgument(isAbsolute(file) ? file : join(folder, file), field))
   const key = basename(file)
   if (bytes.length <= DRIVER_BYTES_MAX && /^[-.\w]+$/.test(key)) return { [key]: bytes }
   const expected = 'for a cluster a file below 1 MB, named with letters, digits and -._'

@@ -121,13 +121,11 @@ export function readRunDocuments(
   let loadTest = applyLoadTestFlags(base.loadTest, flags, settings, problems)
   if (loadTest && testnet) loadTest = addRandomFaults(loadTest, testnet, flags, problems)
   if (testnet?.spec.program !== undefined && loadTest !== null) {
-    const others = (['simulate', 'cluster', 'mode', 'listen'] as const).filter(
-      (name) => flags[name],
-    )
-    const expected = 'none with spec.program, whose own processes run on this machine'
+    const others = (['simulate', 'mode', 'listen'] as const).filter((name) => flags[name])
+    const expected = 'none with spec.program, which runs its own processes'
     problems.push(...others.map((name) => formatFlagProblem(`--${name}`, expected, 'one')))
     if (others.length === 0)
-      problems.push(...checkProgramRun(testnet.spec.program, { testnet, loadTest }))
+      problems.push(...checkProgramRun(testnet.spec.program, { testnet, loadTest }, flags.cluster))
   } else if (loadTest !== null && hasLocalFiles(loadTest, flags)) {
     const ofFiles = checkLoadInput(loadTest, flags, null)
     problems.push(...ofFiles)

@@ -4,6 +4,7 @@ import {
   defaultTestnet,
   computeProgramPorts,
   findProgramLoadProblems,
+  PodFields,
   type Program,
   type RunDocuments,
 } from '@shardnet/operator/api'
@@ -13,13 +14,22 @@ import { formatFlagProblem } from '../process/input-error.ts'
 
 /** The fields of a Testnet's spec that have an effect when it has a `program`. */
 const USED = new Set(['program', 'shards', 'validatorsPerShard', 'placement'])
+/** The further fields that have an effect on a program in a cluster. */
+const USED_IN_CLUSTER = new Set([
+  ...Object.keys(PodFields.shape),
+  ...'image storage reshard suspend paused ttl'.split(' '),
+])
 const PORT_MAX = 65_535
 
 /**
  * Returns an error line for each field of the run that a `spec.program` does not support or would
  * ignore.
  */
-export function checkProgramRun(program: Program, documents: RunDocuments): readonly string[] {
+export function checkProgramRun(
+  program: Program,
+  documents: RunDocuments,
+  isInCluster = false,
+): readonly string[] {
   const { spec } = documents.testnet
   const size = spec.validatorsPerShard
   const { twins = [] } = program
@@ -29,14 +39,23 @@ export function checkProgramRun(program: Program, documents: RunDocuments): read
   }
   expect(spec.shards === 1, 'shards', '1 with program', spec.shards)
   expect(size <= ENDPOINTS_MAX, 'validatorsPerShard', `at most ${ENDPOINTS_MAX} with program`, size)
+  // A manifest with an image is meant for clusters too.
+  const hasImage = program.image !== undefined
+  expect(hasImage || !isInCluster, 'program.image', 'the image in which the scripts run', 'none')
+  expect(twins.length === 0 || !isInCluster, 'program.twins', 'none in a cluster', twins)
   const ignored = 'none with program, on which it has no effect'
   for (const [name, value] of Object.entries(spec)) {
     const isDefault = isDeepStrictEqual(value, Reflect.get(defaultTestnet().spec, name))
-    expect(USED.has(name) || isDefault, name, ignored, 'one')
+    expect(
+      USED.has(name) || isDefault || (hasImage && USED_IN_CLUSTER.has(name)),
+      name,
+      ignored,
+      'one',
+    )
   }
   const clusters = spec.placement.clusters.map(({ name }) => name)
   const emulated = 'none with program, or cloud regions of equal weight, which are emulated'
-  expect(clusters.length === 0, 'placement.clusters', emulated, clusters)
+  expect(hasImage || clusters.length === 0, 'placement.clusters', emulated, clusters)
   expect(Math.max(0, ...twins) < size, 'program.twins', `indexes below ${size}`, twins)
   const honest = size - new Set(twins).size
   expect(honest >= 2, 'program.twins', 'a list that leaves two honest validators', twins)

@@ -1,6 +1,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import { resolveArrivals, durationMs, scheduleMs } from '@shardnet/load-generator/schema'
-import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
+import type { FaultPlan, LoadTest, Program, Testnet } from '@shardnet/operator/api'
 import {
   createWithGeneratedName,
   createLoadTest,
@@ -62,6 +62,8 @@ import { reportHubStatus, reportMemberStatus } from '../testnet/status-report.ts
 const TTL_MARGIN_MS = 60 * 60_000
 /** The number of trials that a Testnet's `ttl` allows for a search, whose length is unknown. */
 const TRIALS_ALLOWED = 100
+/** The time for new machines, images and the setup of a program, beside its `catchUp`. */
+const PROGRAM_START_MS = 15 * 60_000
 const POLL_EVERY_MS = 1_000
 
 /** One namespace of a Kubernetes cluster, whose operator runs the Testnets and LoadTests. */
@@ -75,6 +77,8 @@ export class ClusterBackend implements PersistentBackend {
   readonly #singleLoadTestnets = new Set<string>()
   /** Those of them whose safety check failed, and whose volumes are the evidence. */
   readonly #unsafeTestnets = new Set<string>()
+  /** By Testnet, the folder in which its program's driver is looked for. */
+  readonly #manifestFolders = new Map<string, string | undefined>()
 
   /**
    * Opens the cluster and namespace that the flags choose.
@@ -90,7 +94,8 @@ export class ClusterBackend implements PersistentBackend {
     return `in ${this.#cluster.place}`
   }
 
-  check({ testnet, load }: Run): void {
+  check({ testnet, load, manifestFolder }: Run): void {
+    packDriver(load.loadTest, testnet.spec.program, manifestFolder)
     this.#requireSameNamespace(testnet)
     throwIfProblems(checkNotSuspended(testnet, 'a load'))
     throwIfProblems(
@@ -107,6 +112,7 @@ export class ClusterBackend implements PersistentBackend {
   async create(launch: Launch, { view }: RunContext) {
     const name = await createWithGeneratedName(this.#cluster, withTtl(launch))
     if (launch.load !== undefined) this.#singleLoadTestnets.add(name)
+    this.#manifestFolders.set(name, launch.manifestFolder)
     view.say(`Testnet ${name} was created.`)
     return { name }
   }
@@ -123,15 +129,21 @@ export class ClusterBackend implements PersistentBackend {
       await this.#requireFeasibleLoad(loadTest)
     const target = workload.accountPlacement ? await readTestnet(cluster, testnet) : null
     const packed = packLoadInput(loadTest, target?.document.spec.shards)
-    const files = packed ? { [PACKED_LOAD_KEY]: packed } : packDriver(loadTest)
+    const program = chain ? undefined : (await this.document(testnet))?.spec.program
+    const driver = packDriver(loadTest, program, this.#manifestFolders.get(testnet))
+    const files = packed ? { [PACKED_LOAD_KEY]: packed } : driver
     const name = await (files === null
       ? createLoadTest(cluster, loadTest)
       : createPackedLoadTest(cluster, loadTest, files))
     context.steps.say(`LoadTest ${name} was created.`)
+    const isOwnProgram = program !== undefined && this.#singleLoadTestnets.has(testnet)
+    const onWait = isOwnProgram ? this.#watchProgramStart(testnet, program) : undefined
     let isKept = !this.#singleLoadTestnets.has(loadTest.spec.testnet)
     try {
-      const result = await this.#awaitResult(name, context)
-      if (!isKept && result.safety.kind === 'failed') this.#unsafeTestnets.add(testnet)
+      const result = await this.#awaitResult(name, context, onWait)
+      const hasForked = (result.chain?.agreement.findings.length ?? 0) > 0
+      if (!isKept && (result.safety.kind === 'failed' || hasForked))
+        this.#unsafeTestnets.add(testnet)
       return result
     } catch (error) {
       if (isInterruption(error, context.signal)) {
@@ -148,7 +160,7 @@ export class ClusterBackend implements PersistentBackend {
     if (this.#unsafeTestnets.delete(name)) {
       await keepTestnetSuspended(this.#cluster, name)
       view.say(
-        `Testnet ${name} failed its safety check. It is suspended, and keeps its volumes until you delete it.`,
+        `Testnet ${name} failed its safety or agreement check. It is suspended, and keeps its volumes until you delete it.`,
       )
       return null
     }
@@ -333,9 +345,26 @@ export class ClusterBackend implements PersistentBackend {
     return stored.filter(({ name }) => names.length === 0 || names.includes(name))
   }
 
-  async #awaitResult(name: string, { view, signal }: RunContext): Promise<LoadResult> {
+  /**
+   * Returns a check that throws when the new Testnet of a program will not become ready, so that
+   * the command ends as it does on one machine.
+   */
+  #watchProgramStart(name: string, { catchUp = '0s' }: Program): () => Promise<void> {
+    const untilMs = performance.now() + PROGRAM_START_MS + durationMs(catchUp)
+    return async () => {
+      const found = await findTestnet(this.#cluster, name).catch(() => null)
+      const { conditions = [], state, message } = found?.status ?? {}
+      const isStalled = conditions.some((each) => each.type === 'Stalled' && each.status === 'True')
+      if (!isStalled && (found === null || performance.now() < untilMs)) return
+      const expected = 'validators that become ready'
+      throwIfProblems([formatFlagProblem('spec.program', expected, `${state}. ${message}`)])
+    }
+  }
+
+  async #awaitResult(name: string, { view, signal }: RunContext, onWait?: () => Promise<void>) {
     const ended = await followLoadTest(this.#cluster, name, {
       signal,
+      onWait,
       onState: (text) => view.phase(text),
       onEvent: (text) => view.say(text),
     })
@@ -366,7 +395,7 @@ export class ClusterBackend implements PersistentBackend {
     // During a resharding, either network may get the load.
     if (formatTestnetSize(network) !== formatTestnetSize(document.spec)) return
     throwIfProblems(checkFaultTargets(loadTest.spec.faults, document.spec, document.spec.placement))
-    if (loadTest.spec.workloadConfigMap !== undefined) return
+    if (loadTest.spec.workloadConfigMap !== undefined || document.spec.program) return
     const place = deriveLoadLimits(document)
     if (network.generation === 1)
       return throwIfProblems(checkLoadFeasibility(loadTest, place, Infinity))

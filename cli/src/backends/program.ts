@@ -6,11 +6,11 @@ import type { Backend, Launch, Load, Run, RunContext } from './backend.ts'
 import type { ProgramRun } from './program-run.ts'
 
 /**
- * Chooses the backend of one run: a new one for another chain's validators (`spec.program`), and
- * otherwise the one that the flags chose.
+ * Chooses the backend of one run: a new one for another chain's validators (`spec.program`) on
+ * this machine, and otherwise the one that the flags chose.
  */
 export function chooseBackend(ofFlags: Backend, { testnet }: Pick<Launch, 'testnet'>): Backend {
-  return testnet.spec.program === undefined ? ofFlags : new ProgramBackend()
+  return testnet.spec.program === undefined || ofFlags.hasPods ? ofFlags : new ProgramBackend()
 }
 
 /** The backend that runs another chain's nodes on this machine, for one run. */

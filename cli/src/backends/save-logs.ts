@@ -36,7 +36,10 @@ export async function saveFailureLogs(
   try {
     for await (const logs of backend.logs?.(load.loadTest.spec.testnet) ?? []) {
       const quotes = findFailureLogLines(await copyLogs(logs, result, folder))
-      return quotes.length === 0 ? result : { ...result, verdict: { ...result.verdict, quotes } }
+      // A program's run has its own quotes.
+      return quotes.length === 0 || result.chain?.program
+        ? result
+        : { ...result, verdict: { ...result.verdict, quotes } }
     }
   } catch (error) {
     if (!(error instanceof Error)) throw error

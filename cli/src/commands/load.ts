@@ -183,7 +183,7 @@ function readBaseLoadTest(file: string | undefined, name: string | undefined): L
   const documents = parseDocuments(text, file).map(({ document }) => document)
   if (name === undefined && documents.some((each) => each.kind === 'Testnet' && each.spec.program))
     throwIfProblems([
-      formatFlagProblem('spec.program', 'none', 'one. A program runs only with start and sweep'),
+      formatFlagProblem('spec.program', 'none', 'one. Use start, or --cluster with --name'),
     ])
   const kinds = new Set(documents.map(({ kind }) => kind))
   const isManifest = kinds.has('Testnet') && !kinds.has('LoadTest')

@@ -9,7 +9,7 @@
  *
  * `start` reads a Testnet and a LoadTest from FILE and the flags, and lets the backend refuse them
  * before anything runs. Then it makes one run on a new testnet (`../backends/run.ts`), on this
- * machine or, with `--simulate`, in the model. Without FILE and flags, the rate rises over the
+ * machine, in a cluster or in the model. Without FILE and flags, the rate rises over the
  * first six seconds, because the validators' code is still cold then. A local testnet of shardnet's
  * own validators leaves its data, so that `up` can resume it.
  */
@@ -22,6 +22,7 @@ import type { LoadTest } from '@shardnet/operator/api'
 import { buildSuggestedCommands, chooseDefaultMode } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { join } from 'node:path'
+import { withClusterFlags } from '../arguments/cluster-flags.ts'
 import {
   withListenFlag,
   withLoadFlags,
@@ -36,7 +37,12 @@ import type { ExitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, readRunDocuments } from '../arguments/flags.ts'
 import { readLoadInput } from '../arguments/load-input.ts'
 import type { TestnetData } from '../backends/backend.ts'
-import { checkBackendFlags, openBackend } from '../backends/open-backend.ts'
+import {
+  type BackendFlags,
+  checkBackendFlags,
+  openBackend,
+  printTargetCluster,
+} from '../backends/open-backend.ts'
 import { chooseBackend } from '../backends/program.ts'
 import { formatByteSize } from '../view/format.ts'
 import { formatTestnetSize } from '../view/resharding-text.ts'
@@ -49,8 +55,7 @@ import { parseMode } from '../arguments/typed-mode.ts'
 /** The default load: a ramp while the validators' code is cold, and then the measured rate. */
 const DEFAULT_PHASES = { ramp: '20s', level: '24s' }
 
-interface StartFlags extends DocumentFlags {
-  readonly simulate?: true
+interface StartFlags extends DocumentFlags, BackendFlags {
   readonly out?: string
   readonly json?: string
 }
@@ -65,11 +70,10 @@ export function addStartCommand(program: Command, end: (code: ExitCode) => void)
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
   withSloFlag(withLoadFlags(withTestnetFlags(command)))
-  withSetFlag(command).option(
-    '--simulate',
-    'simulate the run, with a modelled machine for each validator',
-  )
-  withOutputFlags(withListenFlag(withModeFlag(withNameFlag(command)))).action(
+  withSetFlag(command)
+    .option('--simulate', 'simulate the run, with a modelled machine for each validator')
+    .option('--cluster', 'make the run in a Kubernetes cluster that has the operator')
+  withClusterFlags(withOutputFlags(withListenFlag(withModeFlag(withNameFlag(command))))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )
 }
@@ -93,14 +97,16 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     manifestFolder: findManifestFolder(file),
     load: { loadTest },
   }
-  const backend = chooseBackend(await openBackend(flags), run)
+  const backend = chooseBackend(await openBackend(flags, testnet.metadata.namespace), run)
   backend.check(run)
+  await printTargetCluster(backend, flags).dryRun?.(run)
   await refuseUnavailableListen(listen)
   const stream = chooseTextOutputStream(json)
   const { program, validatorsPerShard } = testnet.spec
-  const what = program
-    ? `running the scripts of spec.program as your user, for ${validatorsPerShard} validators`
-    : formatTestnetSize(testnet.spec)
+  const what =
+    program && !backend.hasPods
+      ? `running the scripts of spec.program as your user, for ${validatorsPerShard} validators`
+      : formatTestnetSize(testnet.spec)
   stream.write(`shardnet ${softwareVersion()}: ${what}\n`)
   const { measureAndReport, runOnNewTestnet } = await import('../backends/run.ts')
   const hasShards = !program && !isEvmWorkload(readLoadInput(loadTest).workload)

@@ -174,7 +174,8 @@ function formatSweepHeader({ sweep, planned, backend }: SweepJob, done: number):
   const [one, many] = sweep.isSearch ? ['search', 'searches'] : ['run', 'runs']
   const place = backend.place([...new Set(planned.map(({ mode }) => mode))])
   const count = `Sweep of ${length} ${length === 1 ? one : many} ${place}.`
-  const hasProgram = planned.some(({ testnet }) => testnet.spec.program !== undefined)
+  const hasProgram =
+    !backend.hasPods && planned.some(({ testnet }) => testnet.spec.program !== undefined)
   const head = hasProgram ? `${count} It runs the scripts of spec.program as your user.` : count
   if (done === 0) return head
   return `${head}\nResults of ${done} are in its folder already. To measure them again, choose another --out.`
@@ -249,6 +250,7 @@ async function executeRun(
   const isEvidence = result?.safety.kind === 'failed' || result?.safety.reason !== undefined
   if (
     run.testnet.spec.program &&
+    data !== null &&
     ['failed', 'invalid', 'undecided'].includes(result?.verdict.kind ?? '')
   )
     view.say(`The program's data stays in ${data?.folder}.`)

@@ -21,7 +21,10 @@ const REFUSED: readonly (readonly [line: string, said: RegExp])[] = [
   ['start --simulate --set suspend=true', /spec\.suspend: expected none in a simulation/],
   ['start --simulate --evm', /spec\.genesis\.evm: expected none in a simulation/],
   ['up examples/cometbft.yaml', /spec\.program: expected none/],
-  ['load examples/cometbft.yaml', /spec\.program: expected none.* only with start and sweep/],
+  [
+    'load examples/cometbft.yaml',
+    /spec\.program: expected none.* Use start, or --cluster with --name/,
+  ],
   [`load --target 127.0.0.1:1 --set ${killAt('1s')}`, /expected no faults with --target/],
   [
     'start --set search.rateMax=5000 --random-faults 10s',

@@ -46,7 +46,9 @@ export const VERDICT_MEANINGS: Readonly<Record<(typeof verdictKinds)[number], st
 
 const Quote = z.strictObject({
   validators: z.array(z.string()).describe('Those whose logs have such a line.'),
-  file: z.string().describe('The log of the first of them, below the folder of the report.'),
+  file: z
+    .string()
+    .describe('The log of the first of them, below the folder of the report, or in its pod.'),
   line: z.int().min(1),
   text: z.string(),
 })

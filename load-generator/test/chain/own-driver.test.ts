@@ -14,9 +14,10 @@ import { runChainLoad } from '../../src/runs/chain-load.ts'
 import { judgeRun } from '../../src/verdict/verdict.ts'
 import { WHOLE } from '../../src/workload/share.ts'
 
-/** A log of ids, which nodes 0 and 1 serve below their paths. */
+/** A log of ids, which its nodes serve below their paths. */
 class Log {
   readonly ids: string[] = []
+  nodes = 2
   readonly puts: string[] = []
   /** Whether an acknowledged write is dropped, given how many came before it. */
   drops = (_count: number) => false
@@ -33,7 +34,7 @@ class Log {
     await once(server.listen(0, '127.0.0.1'), 'listening')
     context.after(() => server.close().closeAllConnections())
     const { port } = server.address() as AddressInfo
-    return [0, 1].map((node) => `http://127.0.0.1:${port}/${node}`)
+    return Array.from({ length: this.nodes }, (_, node) => `http://127.0.0.1:${port}/${node}`)
   }
 }
 
@@ -54,11 +55,11 @@ function writeDriver(context: TestContext, changes = ''): string {
   return join(folder, 'log.js')
 }
 
-async function load(context: TestContext, log: Log, changes = '') {
+async function load(context: TestContext, log: Log, changes = '', rate = 10) {
   const figures = await runChainLoad({
     spec: { kind: writeDriver(context, changes) },
     inputs: { endpoints: await log.listen(context), names: ['one', 'two'] },
-    arrivals: { process: 'constant', schedule: [{ rate: 10, forMs: 3_000 }] },
+    arrivals: { process: 'constant', schedule: [{ rate, forMs: 3_000 }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
     seed: 1,
     search: null,
@@ -126,6 +127,15 @@ describe('a load through a driver', { concurrency: true }, () => {
   ] as const)
     test(`has no result if the driver ${what}`, (context) =>
       assert.rejects(load(context, new Log(), changes), error))
+})
+
+test('a load compares the blocks of a hundred nodes', async (context) => {
+  const log = new Log()
+  log.nodes = 100
+  log.shows = (node, height) => (node === '99' && height === 4 ? 'other' : log.ids[height - 1])
+  const { chain } = await load(context, log, '', 2)
+  assert.equal(chain?.quorum, 34)
+  assert.match(chain?.agreement.findings.join() ?? '', /^block 4 .* \(other\) at http/)
 })
 
 describe('the rehearsal names the function that is wrong', { concurrency: 3 }, () => {

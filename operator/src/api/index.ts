@@ -16,6 +16,7 @@ export {
   formatDocumentProblem,
   type Sourced,
 } from './parse-documents.ts'
+export { PodFields } from './pod.ts'
 export { computeProgramPorts, type Program } from './program.ts'
 export { findProgramLoadProblems, hasOwnWorkload } from './program-load.ts'
 export { quantityToNumber, quantityBytes } from './schema/quantity.ts'

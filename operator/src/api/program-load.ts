@@ -2,6 +2,7 @@
 import {
   durationMs,
   ENDPOINTS_MAX,
+  findChainKind,
   findChainProblems,
   type LoadProblem,
   needsFunder,
@@ -81,6 +82,21 @@ export function findProgramLoadProblems(
   for (const { path, expected, got } of findChainProblems(program.chain, inputs))
     expect(false, `program.chain.${path}`, expected, got)
   return problems
+}
+
+/** Lists why a cluster cannot run a LoadTest on a program, with whole paths. Pure. */
+export function findClusterLoadProblems(
+  program: LoadedProgram,
+  { validatorsPerShard }: { readonly validatorsPerShard: number },
+  loadTest: LoadTest,
+): readonly LoadProblem[] {
+  const { kind } = program.chain
+  const lacksDriver = findChainKind(kind).isDriver && !loadTest.spec.workloadConfigMap
+  const expected = `the ConfigMap that has the driver ${kind}`
+  return [
+    ...findProgramLoadProblems(program, validatorsPerShard, loadTest),
+    ...(lacksDriver ? [{ path: 'workloadConfigMap', expected, got: 'none' }] : []),
+  ].map((each) => ({ ...each, path: `spec.${each.path}` }))
 }
 
 /**

@@ -6,6 +6,7 @@
 export const IMAGE_PROGRAMS = {
   validator: ['node/src/host/main.js', 'pod'],
   load: ['load-generator/src/pod/main.js'],
+  programLoad: ['operator/src/program-run/main.js'],
   safety: ['operator/src/safety/main.js'],
   agent: ['operator/src/agent/main.js'],
   rpc: ['rpc-node/src/main.js'],

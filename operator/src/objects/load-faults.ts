@@ -1,3 +1,4 @@
+import { durationMs, resolveArrivals, scheduleMs } from '@shardnet/load-generator/schema'
 import { createHash } from 'node:crypto'
 import type { Fault } from '../api/fault.ts'
 import { API_VERSION } from '../api/schema/field.ts'
@@ -21,6 +22,17 @@ export function buildLoadTestFaults(
     metadata: buildMetadata(faultName(name, index), labels, context),
     spec: { testnet, ...fault },
   }))
+}
+
+/** Shortens the faults that would outlast a load, after which a program has to recover. Pure. */
+export function endFaultsWithLoad(loadTest: LoadTest): LoadTest {
+  const loadMs = scheduleMs(resolveArrivals(loadTest.spec.arrivals))
+  const faults = loadTest.spec.faults.map((fault) => {
+    const restSeconds = Math.ceil((loadMs - durationMs(fault.at ?? '0s')) / 1_000) + 1
+    const isLonger = durationMs(fault.for ?? '0s') > 1_000 * restSeconds
+    return isLonger ? { ...fault, for: `${restSeconds}s` } : fault
+  })
+  return { ...loadTest, spec: { ...loadTest.spec, faults } }
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   WORKLOAD_FOLDER,
 } from '@shardnet/load-generator/pod'
 import type { LoadTest } from '../api/load-test.ts'
+import type { Program } from '../api/program.ts'
 import { type Wire, withoutUndefined } from '../api/schema/wire.ts'
 import type { AddressBook } from '../plan/network/address-book.ts'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
@@ -39,6 +40,7 @@ import { ADMITTED, OPERATOR } from './network-policy.ts'
 import { jobPodMetadata, podScheduling } from './pod-fields.ts'
 import { buildNodeOptionsEnvVar, podResources } from './pod-resources.ts'
 import { containerSecurityContext, podSecurityContext } from './pod-security.ts'
+import { countProgramSeconds, toProgramLoadPod } from './program-load.ts'
 
 /**
  * The seconds that a load Job's deadline allows beyond the load's schedule, for startup, signing,
@@ -74,6 +76,7 @@ export function buildLoadObjects(
 export interface LoadedNetwork {
   readonly network: NetworkPlan
   readonly book: AddressBook
+  readonly program?: Program | undefined
 }
 
 /** Whether some validators run in other clusters, so that generators need an address book. */
@@ -81,7 +84,7 @@ export function hasValidatorsElsewhere({ book }: LoadedNetwork): boolean {
   return book.exposedValidators.length > 0
 }
 
-/** Name of the Job of a LoadTest, and of its headless Service. */
+/** Name of the Job of a LoadTest, of its headless Service, and of its Secret for a program. */
 export function loadJobName(loadTest: string): string {
   return `${loadTest}-load`
 }
@@ -100,6 +103,9 @@ function buildLoadJob(
   const { generators } = loadTest.spec
   const name = loadJobName(loadTest.metadata.name)
   const labels = generatorLabels(loadTest, network)
+  const program = loaded?.program
+  const pod = generatorPodSpec(loadTest, loaded, image, context)
+  const besideSeconds = BESIDE_SCHEDULE_SECONDS + (program ? countProgramSeconds(program) : 0)
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -109,11 +115,14 @@ function buildLoadJob(
       completionMode: 'Indexed',
       completions: generators,
       parallelism: generators,
-      activeDeadlineSeconds: longestSeconds(loadTest) + BESIDE_SCHEDULE_SECONDS,
+      activeDeadlineSeconds: longestSeconds(loadTest) + besideSeconds,
       ttlSecondsAfterFinished: KEPT_SECONDS,
       template: {
         metadata: jobPodMetadata(loadTest.spec, labels),
-        spec: generatorPodSpec(loadTest, loaded, image, context),
+        spec:
+          network && program
+            ? toProgramLoadPod(pod, loadTest, { network, program, secretName: name })
+            : pod,
       },
     },
   }

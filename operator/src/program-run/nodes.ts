@@ -1,6 +1,6 @@
 import type { Program } from '../api/program.ts'
 import type { Span } from '../program/busy-share.ts'
-import type { ScriptRun } from '../program/host.ts'
+import type { ScriptRun } from '../program/validator-script.ts'
 
 /**
  * The running validators of a `spec.program`, as a run needs them. The command implements this by

@@ -1,7 +1,7 @@
 /** Turns the history of a program's processes into the parts of a result. Pure. */
 import type { LoadFigures, ProcessEnd, ProgramResult, TestnetEvent } from '@shardnet/load-generator'
 import { describeProcessExit, isCrash } from '@shardnet/load-generator/schema'
-import type { ScriptRun } from '../program/host.ts'
+import type { ScriptRun } from '../program/validator-script.ts'
 import type { LoadConditions } from './nodes.ts'
 import type { Upgrade, Upgrades, UpgradeStep } from './program-upgrades.ts'
 

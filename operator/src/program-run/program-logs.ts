@@ -1,7 +1,7 @@
 import type { Quote, Recovery } from '@shardnet/load-generator'
 import { isCrash } from '@shardnet/load-generator/schema'
 import { type LogPart, mergeQuotes, quoteLog } from '../logs/log-quotes.ts'
-import type { ScriptRun } from '../program/host.ts'
+import type { ScriptRun } from '../program/validator-script.ts'
 import type { ProgramNodes } from './nodes.ts'
 import { findExitCause } from './program-events.ts'
 import type { Upgrades } from './program-upgrades.ts'

@@ -16,7 +16,7 @@ import { durationMs } from '@shardnet/load-generator/schema'
 import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Program } from '../api/program.ts'
-import type { ScriptRun } from '../program/host.ts'
+import type { ScriptRun } from '../program/validator-script.ts'
 import type { ProgramNodes } from './nodes.ts'
 
 const TICK_MS = 100

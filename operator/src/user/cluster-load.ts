@@ -119,6 +119,8 @@ export interface Follower {
   readonly onState: (text: string) => void
   /** Called once for each event that the operator observed in the testnet. */
   readonly onEvent: (text: string) => void
+  /** Called at each poll while the load has no generators yet. It throws to end the wait. */
+  readonly onWait?: (() => Promise<void>) | undefined
 }
 
 /**
@@ -130,7 +132,7 @@ export interface Follower {
 export async function followLoadTest(
   cluster: UserCluster,
   name: string,
-  { signal, onState, onEvent }: Follower,
+  { signal, onState, onEvent, onWait }: Follower,
   { pollMs, claimedWithinMs } = TIMING,
 ): Promise<LoadTestStatus | { readonly problem: string }> {
   const startMs = performance.now()
@@ -159,6 +161,7 @@ export async function followLoadTest(
           `deleted. ${advice}`,
       }
     }
+    if (status.generators === undefined) await onWait?.()
     const { seenUntil = '' } = status.observations ?? {}
     for (const { from, text } of listTimelineEvents(status.observations)) {
       if (!told.has(from + text)) onEvent(text)

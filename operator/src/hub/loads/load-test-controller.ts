@@ -14,7 +14,8 @@
  * adds the outcome of any safety check (`load-safety.ts`) and makes the result, for a ConfigMap
  * that outlives the LoadTest. `safety-jobs.ts` runs the Job of that check, and also the one that
  * checks the inherited state after a resharding. A load of another chain has no safety check and no
- * observations.
+ * observations. On a Testnet with a program the first generator does all that takes the place of
+ * that check (`program-run/main.ts`).
  */
 import { findChainKind } from '@shardnet/load-generator/schema'
 import {

@@ -10,6 +10,11 @@ import { buildResultConfigMap } from '../../objects/result-config-map.ts'
 import { type Cause, formatApiTimestamp } from '../../plan/kubernetes/conditions.ts'
 import { judgeFailedLoad, listPodFailures } from '../../plan/loads/generator-end.ts'
 import { summariseResultForStatus, RUNNING } from '../../plan/loads/load-test-plan.ts'
+import {
+  decodeLoadOutput,
+  judgeProgramOutcome,
+  type ProgramFindings,
+} from '../../plan/loads/program-outcome.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { fetchLoadLog, listJobPods } from './load-pods.ts'
 import { runLoadSafetyCheck } from './load-safety.ts'
@@ -38,7 +43,8 @@ export async function collectLoadTestResult(
 ): Promise<number | null> {
   const { status } = test
   const text = await readMeasured(host, test)
-  const reading = text === null ? null : parseStoredFigures(text)
+  const output = text === null ? null : decodeLoadOutput(text, status.generatorAheadMs)
+  const reading = output && parseStoredFigures(output.figures)
   if (text === null && step === 'pollResult') {
     await writeLoadTestProgress(host, test, RUNNING)
     return POLL_FAST_MS
@@ -55,7 +61,8 @@ export async function collectLoadTestResult(
     )
   }
   const figures = withEviction(reading.result, host.evictions.find(test.job))
-  const result = await judgeEndedLoad(host, test, dateByHubClock(figures, status.generatorAheadMs))
+  const dated = dateByHubClock(figures, status.generatorAheadMs)
+  const result = await judgeEndedLoad(host, test, dated, output?.findings ?? null)
   if ('reason' in result) {
     const isNew = status.loadEndTime === undefined
     if (isNew) await keepMeasured(host, test, JSON.stringify(figures))
@@ -102,8 +109,13 @@ async function judgeEndedLoad(
   host: LoadTestHost,
   test: RunningTest,
   measured: LoadFigures,
+  findings: ProgramFindings | null,
 ): Promise<LoadResult | Cause> {
   if (test.loadTest.spec.chain !== undefined) return judgeRun(measured)
+  if (findings !== null) {
+    const { figures, events } = await host.observer.finish(test, measured)
+    return judgeProgramOutcome(figures, findings, events)
+  }
   const safety = await runLoadSafetyCheck(host, test, measured)
   if (!('kind' in safety)) return safety
   const { figures, events } = await host.observer.finish(test, measured)

@@ -1,12 +1,16 @@
 import { resolveArrivals, peakRate, scheduleMs } from '@shardnet/load-generator'
 import { parseServedDocument } from '../../api/cluster-object.ts'
+import { findClusterLoadProblems } from '../../api/program-load.ts'
 import { isInCluster } from '../../client/cluster-access.ts'
-import { buildLoadTestFaults } from '../../objects/load-faults.ts'
-import { buildLoadObjects } from '../../objects/load-job.ts'
+import { buildLoadTestFaults, endFaultsWithLoad } from '../../objects/load-faults.ts'
+import { LABEL } from '../../objects/labels.ts'
+import { buildProgramKeySecret } from '../../objects/program-pod.ts'
+import { buildLoadObjects, loadJobName } from '../../objects/load-job.ts'
 import { describeCommittees } from '../../plan/faults/fault-order.ts'
 import { findFaultProblems, findLateFaultProblems } from '../../plan/faults/fault-plan.ts'
 import { formatApiTimestamp } from '../../plan/kubernetes/conditions.ts'
 import { RUNNING, STARTING } from '../../plan/loads/load-test-plan.ts'
+import { readRootKey } from '../keys/root-secret.ts'
 import { measureClockAheadMs } from './generator-clock.ts'
 import { findFirstLoadPod } from './load-pods.ts'
 import {
@@ -20,7 +24,7 @@ import { writeLoadTestProgress, writeLoadTestVerdict } from './load-test-status.
 
 /**
  * Creates the Job of the load generators and the objects that it mounts. A LoadTest with a fault
- * that comes too late, or selects validators that its testnet does not have, gets the verdict Error
+ * that comes too late, or that asks for what its testnet does not have, gets the verdict Error
  * instead.
  */
 export async function createLoadJob(host: LoadTestHost, test: RunningTest): Promise<number | null> {
@@ -34,11 +38,19 @@ export async function createLoadJob(host: LoadTestHost, test: RunningTest): Prom
   const [problem] = [
     ...(committees ? findFaultProblems(faults, committees) : []),
     ...findLateFaultProblems(faults, scheduleMs(resolveArrivals(arrivals))),
+    ...(spec?.program ? findClusterLoadProblems(spec.program, spec, loadTest) : []),
   ]
   if (problem !== undefined) {
     const message = `${problem.path}: expected ${problem.expected}, got ${problem.got}.`
     await writeLoadTestVerdict(host, test, { verdict: 'Error', message }, 'Invalid')
     return null
+  }
+  if (testnet !== undefined && spec?.program !== undefined) {
+    const root = await readRootKey(host.session.client, testnet)
+    if (root === null) return POLL_MS
+    const name = loadJobName(object.metadata.name)
+    const labels = { [LABEL.loadTest]: object.metadata.name }
+    await host.writer.apply(buildProgramKeySecret(name, labels, root, buildContextForOwner(object)))
   }
   const image = host.defaultImage
   // A testnet's Secrets for a private registry usually serve for the operator's image too.
@@ -74,7 +86,9 @@ export async function deleteUnstartedLoadJob(
 
 /** Records the start of the load and creates the LoadTest's Faults, whose times count from now. */
 export async function recordLoadStart(host: LoadTestHost, test: RunningTest): Promise<number> {
-  for (const fault of buildLoadTestFaults(test.loadTest, buildContextForOwner(test.object)))
+  const isProgram = test.loaded?.serving?.program !== undefined
+  const loadTest = isProgram ? endFaultsWithLoad(test.loadTest) : test.loadTest
+  for (const fault of buildLoadTestFaults(loadTest, buildContextForOwner(test.object)))
     await host.writer.apply(fault)
   const startTime = formatApiTimestamp(Date.now())
   // An operator outside of the cluster cannot reach pods.

@@ -81,7 +81,11 @@ export function observeLoadedTestnet(
       isResharding: listSuccessors(generation).length > 0,
       outOfReach: desired === null ? [] : findUnreachableShards(desired, book, countUnready),
     },
-    serving: desired && { network: found ?? planFreshNetwork(desired, generation), book },
+    serving: desired && {
+      network: found ?? planFreshNetwork(desired, generation),
+      book,
+      program: desired.spec.program,
+    },
     ledger: () =>
       [...networks.values()]
         .filter((network) => network.generation <= generation || network.predecessor !== undefined)

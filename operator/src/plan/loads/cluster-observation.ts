@@ -299,7 +299,9 @@ function setFacts({ sets, clusters, spec }: ClusterObservation): readonly Result
   const each = (of: (set: ClusterObservation['sets'][number]) => unknown) =>
     distinct(sets.map(of).map(formatManifestValue))
   const facts = {
-    image: each(({ plan, status }) => plan.image ?? status.defaultImage ?? UNKNOWN),
+    image: each(
+      ({ plan, status }) => spec.program?.image ?? plan.image ?? status.defaultImage ?? UNKNOWN,
+    ),
     clusters: clusters.map(placeText).join('; '),
     placement: `spread ${spec.placement.spread}: ${clusters.map(({ name }) => shareText(name, sets)).join('; ')}`,
     requests: each(({ plan }) => plan.resources.requests),
@@ -312,8 +314,10 @@ function setFacts({ sets, clusters, spec }: ClusterObservation): readonly Result
         ? `${UNKNOWN} (no Cluster with spec.pricePerHour)`
         : `$${pricePerHour}`,
     ),
-    keys: first.plan.network.keys ?? 'Dealer',
-    ...first.plan.network.protocol,
+    ...(spec.program === undefined && {
+      keys: first.plan.network.keys ?? 'Dealer',
+      ...first.plan.network.protocol,
+    }),
   }
   return Object.entries(facts).map(([name, value]) => ({ name, value: String(value) }))
 }

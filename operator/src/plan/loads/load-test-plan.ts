@@ -13,7 +13,11 @@
  * `timeline.ts` records what happens to a testnet under load, in a cluster or on one machine, and
  * `cluster-observation.ts` feeds it from Shards and pods.
  */
-import { listResultCaveats, formatVerdictMessage } from '@shardnet/load-generator/schema'
+import {
+  listResultCaveats,
+  describeQuoteSource,
+  formatVerdictMessage,
+} from '@shardnet/load-generator/schema'
 import { resolveArrivals, type LoadResult, scheduleMs } from '@shardnet/load-generator'
 import type { LoadTest } from '../../api/load-test.ts'
 import type { LoadTestStatus } from '../../api/testnet-status.ts'
@@ -241,12 +245,13 @@ export function summariseResultForStatus(
   // A search always runs on one generator.
   const mayShare = kind === 'GeneratorLimited' && !search
   const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
+  const quotes = (verdict.quotes ?? []).map((each) => `${describeQuoteSource(each)}: ${each.text}`)
   const knee = search?.knee
   const caveats = listResultCaveats(result).join(', ')
   return {
     verdict: kind,
     ...(caveats === '' ? {} : { caveats }),
-    message: truncateMessage(formatVerdictMessage({ ...verdict, reasons })),
+    message: truncateMessage([formatVerdictMessage({ ...verdict, reasons }), ...quotes].join(' ')),
     committedPerSecond: Math.round(committedPerSecond),
     ...(knee ? { knee: Math.round(knee.value) } : {}),
     ...(percentiles.length === 0 ? {} : { latency: Object.fromEntries(percentiles) }),

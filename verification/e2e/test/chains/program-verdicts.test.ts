@@ -1,6 +1,7 @@
 /** Chains on real CometBFT that are broken, or unusual, in a known way, and their verdicts. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { ABCI_BUGS, assertBugFound } from './abci-bugs.ts'
 import { IS_EXHAUSTIVE, type Scenario, start } from './program.ts'
 
 const SHORT = '--rate 20 --duration 14s --set program.catchUp=20s'
@@ -121,20 +122,14 @@ describe('a broken chain fails, with its cause', { concurrency: 3 }, () => {
     assert.match(verdict.reasons.join('\n'), /^Consensus is blocked at validator 2,/m, output)
   })
 
-  const bugs = {
-    restart: ['recovery', /wrong Block.Header.AppHash/],
-    clock: ['recovery', /wrong Block.Header.AppHash/],
-    exit: ['crashes', /^RangeError: the table of ids is full(?: at execute \(.*\))?$/],
-    twice: ['check', /ran more than once/],
-  } as const
-  for (const [bug, [criterion, cause]] of Object.entries(bugs))
+  for (const [bug, [, cause]] of Object.entries(ABCI_BUGS))
     test(`the example’s bug ${bug}`, async (context) => {
       const flags = `--set program.env.BUG=${bug}`
       const { report, read } = await start(context, { example: 'abci', flags, faults: null })
-      const { code, output, verdict, missed } = await report()
-      assert.deepEqual([code, missed[0]], [1, criterion], output)
+      const { code, output, verdict } = await report()
+      assert.equal(code, 1, output)
+      assertBugFound(bug, { verdict }, output)
       const [quote] = verdict.quotes ?? []
-      assert.match(quote?.text ?? verdict.notes.join(), cause)
       if (quote !== undefined)
         assert.match(read(quote.file).split('\n')[quote.line - 1] ?? '', cause)
     })
