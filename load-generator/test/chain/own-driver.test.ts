@@ -110,6 +110,15 @@ describe('a load through a driver', { concurrency: true }, () => {
     assert.match(chain?.agreement.findings.join() ?? '', finding)
   })
 
+  test('fails for a last write that all nodes forget', async (context) => {
+    const log = new Log()
+    let last: string | undefined
+    log.shows = (_, height) => (height === 32 ? (last ??= log.ids.pop()) : log.ids[height - 1])
+    const { chain, verdict } = await load(context, log)
+    assert.equal(verdict.kind, 'failed')
+    assert.match(chain?.agreement.findings.join() ?? '', /^block 32 was .* no node has it any more$/)
+  })
+
   test('does not pass when block begins to throw', async (context) => {
     const changes = 'block: (url, h) => h > 10 ? h.no.such : correct.block(url, h)'
     const { verdict, events } = await load(context, new Log(), changes)

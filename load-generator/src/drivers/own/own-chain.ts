@@ -161,7 +161,7 @@ export class OwnChain implements Chain {
     const partly = `Only ${formatCount(read)} of the nodes’ ${formatCount(all)} blocks could be read again after the load`
     const busy = `The driver used ${formatPercent(busyShare)} of a core, and so limited the load. Lower the rate`
     return {
-      findings: reads.flatMap(({ finding }) => finding ?? []),
+      findings: [...reads.flatMap(({ finding }) => finding ?? []), ...this.#findLostEnd(reads)],
       events: [
         ...(read < all ? [note(partly)] : []),
         ...(busyShare > BUSY_SHARE_MAX ? [{ ...note(busy), deviation: true as const }] : []),
@@ -188,7 +188,7 @@ export class OwnChain implements Chain {
   async #readAgain(endpoint: Endpoint, goesOn: () => boolean) {
     const head = await this.head(endpoint).catch(() => -1)
     const heights = [...this.#seen.keys()].filter((each) => each <= head).sort((a, b) => a - b)
-    const result = { count: 0, finding: null as string | null }
+    const result = { head, count: 0, finding: null as string | null }
     while (heights.length > 0 && goesOn()) {
       const reads = heights.splice(-this.callsMax).map(async (height) => {
         return [height, await this.#readBlock(endpoint, height).catch(catchRpcError)] as const
@@ -202,6 +202,15 @@ export class OwnChain implements Chain {
       }
     }
     return result
+  }
+
+  /** Describes a block above the heads of all nodes, if all have answered. */
+  #findLostEnd(reads: readonly { readonly head: number }[]): readonly string[] {
+    const heads = reads.map(({ head }) => head)
+    const height = Math.max(...heads) + 1
+    const lost = this.#seen.get(height)
+    if (lost === undefined || heads.includes(-1)) return []
+    return [`block ${height} was ${lost.hash} at ${lost.endpoint.name}, and no node has it any more`]
   }
 
   #measureBusyShare({ startedAt, window }: LoadFigures): number {
