@@ -74,11 +74,9 @@ export class ClusterBackend implements PersistentBackend {
   readonly reportsPlace: string
   readonly #cluster: UserCluster
   /** The Testnets that were created for a single load. Their LoadTests are deleted after it. */
-  readonly #singleLoadTestnets = new Set<string>()
+  readonly #singleLoadTestnets = new Map<string, Launch>()
   /** Those of them whose safety check failed, and whose volumes are the evidence. */
   readonly #unsafeTestnets = new Set<string>()
-  /** By Testnet, the folder in which its program's driver is looked for. */
-  readonly #manifestFolders = new Map<string, string | undefined>()
 
   /**
    * Opens the cluster and namespace that the flags choose.
@@ -111,8 +109,7 @@ export class ClusterBackend implements PersistentBackend {
 
   async create(launch: Launch, { view }: RunContext) {
     const name = await createWithGeneratedName(this.#cluster, withTtl(launch))
-    if (launch.load !== undefined) this.#singleLoadTestnets.add(name)
-    this.#manifestFolders.set(name, launch.manifestFolder)
+    if (launch.load !== undefined) this.#singleLoadTestnets.set(name, launch)
     view.say(`Testnet ${name} was created.`)
     return { name }
   }
@@ -125,20 +122,20 @@ export class ClusterBackend implements PersistentBackend {
     const cluster = this.#cluster
     this.#requireSameNamespace(loadTest)
     const { workload, testnet, chain } = loadTest.spec
-    if (chain === undefined && !this.#singleLoadTestnets.has(testnet))
-      await this.#requireFeasibleLoad(loadTest)
+    const launch = this.#singleLoadTestnets.get(testnet)
+    const found = chain || launch ? null : await this.#findSeenTestnet(testnet)
+    if (found !== null) requireFeasibleLoad(loadTest, found)
     const target = workload.accountPlacement ? await readTestnet(cluster, testnet) : null
     const packed = packLoadInput(loadTest, target?.document.spec.shards)
-    const program = chain ? undefined : (await this.document(testnet))?.spec.program
-    const driver = packDriver(loadTest, program, this.#manifestFolders.get(testnet))
+    const program = (launch?.testnet ?? found?.document)?.spec.program
+    const driver = packDriver(loadTest, program, launch?.manifestFolder)
     const files = packed ? { [PACKED_LOAD_KEY]: packed } : driver
     const name = await (files === null
       ? createLoadTest(cluster, loadTest)
       : createPackedLoadTest(cluster, loadTest, files))
     context.steps.say(`LoadTest ${name} was created.`)
-    const isOwnProgram = program !== undefined && this.#singleLoadTestnets.has(testnet)
-    const onWait = isOwnProgram ? this.#watchProgramStart(testnet, program) : undefined
-    let isKept = !this.#singleLoadTestnets.has(loadTest.spec.testnet)
+    const onWait = launch && program && this.#watchProgramStart(testnet, program)
+    let isKept = launch === undefined
     try {
       const result = await this.#awaitResult(name, context, onWait)
       const hasForked = (result.chain?.agreement.findings.length ?? 0) > 0
@@ -378,31 +375,14 @@ export class ClusterBackend implements PersistentBackend {
   }
 
   /**
-   * Refuses a load that a Testnet of the cluster cannot take. The generators and the operator check
-   * the rest.
+   * Finds a Testnet that an operator has seen. A LoadTest waits for any other, or says why it
+   * cannot.
    */
-  async #requireFeasibleLoad(loadTest: LoadTest): Promise<void> {
-    // The LoadTest waits for a Testnet that no operator has seen yet, or says why it cannot.
-    const found = await findTestnet(this.#cluster, loadTest.spec.testnet).catch(
-      (error: unknown) => {
-        if (error instanceof ClusterError) return null
-        throw error
-      },
-    )
-    if (found === null) return
-    const { document, network } = found
-    throwIfProblems(checkNotSuspended(document, 'a load'))
-    // During a resharding, either network may get the load.
-    if (formatTestnetSize(network) !== formatTestnetSize(document.spec)) return
-    throwIfProblems(checkFaultTargets(loadTest.spec.faults, document.spec, document.spec.placement))
-    if (loadTest.spec.workloadConfigMap !== undefined || document.spec.program) return
-    const place = deriveLoadLimits(document)
-    if (network.generation === 1)
-      return throwIfProblems(checkLoadFeasibility(loadTest, place, Infinity))
-    // A successor may have inherited other accounts than its document describes.
-    const { replay, module } = readLoadInput(loadTest).workload
-    if (replay === undefined && module === undefined)
-      throwIfProblems(checkLoadFeasibility(loadTest, { ...place, balance: Infinity }, Infinity))
+  #findSeenTestnet(name: string) {
+    return findTestnet(this.#cluster, name).catch((error: unknown) => {
+      if (error instanceof ClusterError) return null
+      throw error
+    })
   }
 
   #requireSameNamespace({ metadata: { namespace } }: Testnet | LoadTest): void {
@@ -412,6 +392,25 @@ export class ClusterBackend implements PersistentBackend {
         formatFlagProblem('--namespace', `${namespace}, the namespace in the file`, here),
       ])
   }
+}
+
+/** Refuses a load that a Testnet cannot take. The generators and the operator check the rest. */
+function requireFeasibleLoad(
+  loadTest: LoadTest,
+  { document, network }: Awaited<ReturnType<typeof readTestnet>>,
+): void {
+  throwIfProblems(checkNotSuspended(document, 'a load'))
+  // During a resharding, either network may get the load.
+  if (formatTestnetSize(network) !== formatTestnetSize(document.spec)) return
+  throwIfProblems(checkFaultTargets(loadTest.spec.faults, document.spec, document.spec.placement))
+  if (loadTest.spec.workloadConfigMap !== undefined || document.spec.program) return
+  const place = deriveLoadLimits(document)
+  if (network.generation === 1)
+    return throwIfProblems(checkLoadFeasibility(loadTest, place, Infinity))
+  // A successor may have inherited other accounts than its document describes.
+  const { replay, module } = readLoadInput(loadTest).workload
+  if (replay === undefined && module === undefined)
+    throwIfProblems(checkLoadFeasibility(loadTest, { ...place, balance: Infinity }, Infinity))
 }
 
 function checkNotSuspended({ spec }: Testnet, work: string): readonly string[] {

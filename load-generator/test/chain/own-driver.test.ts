@@ -116,7 +116,10 @@ describe('a load through a driver', { concurrency: true }, () => {
     log.shows = (_, height) => (height === 32 ? (last ??= log.ids.pop()) : log.ids[height - 1])
     const { chain, verdict } = await load(context, log)
     assert.equal(verdict.kind, 'failed')
-    assert.match(chain?.agreement.findings.join() ?? '', /^block 32 was .* no node has it any more$/)
+    assert.match(
+      chain?.agreement.findings.join() ?? '',
+      /^block 32 was .* no node has it any more$/,
+    )
   })
 
   test('does not pass when block begins to throw', async (context) => {

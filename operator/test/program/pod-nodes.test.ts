@@ -38,10 +38,16 @@ async function connect(context: TestContext) {
 test('the runs and upgrades of earlier loads are left out, and times are this clock’s', async (context) => {
   const { nodes } = await connect(context)
   const runs = await nodes.listRuns()
-  assert.deepEqual(runs.map(({ startedMs }) => Math.round(startedMs / HOUR_MS)), [1])
+  assert.deepEqual(
+    runs.map(({ startedMs }) => Math.round(startedMs / HOUR_MS)),
+    [1],
+  )
   const upgrade = { validators: [0], env: {} }
   const open = nodes.selectOpenUpgrades([upgrade, upgrade])
-  assert.deepEqual(open.map(({ validators }) => validators), [[], [0]])
+  assert.deepEqual(
+    open.map(({ validators }) => validators),
+    [[], [0]],
+  )
 })
 
 test('an upgrade whose answer is lost takes place once', async (context) => {

@@ -210,7 +210,9 @@ export class OwnChain implements Chain {
     const height = Math.max(...heads) + 1
     const lost = this.#seen.get(height)
     if (lost === undefined || heads.includes(-1)) return []
-    return [`block ${height} was ${lost.hash} at ${lost.endpoint.name}, and no node has it any more`]
+    return [
+      `block ${height} was ${lost.hash} at ${lost.endpoint.name}, and no node has it any more`,
+    ]
   }
 
   #measureBusyShare({ startedAt, window }: LoadFigures): number {

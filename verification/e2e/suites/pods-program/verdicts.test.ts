@@ -19,7 +19,10 @@ describe('a load on a program in pods', { concurrency: 2 }, () => {
 
   async function type(context: TestContext, words: readonly string[], sets: readonly string[]) {
     const out = `run${++runs}`
-    const all = [`program.image=${TEAM_IMAGE}`, ...SMALL, ...sets].flatMap((each) => ['--set', each])
+    const all = [`program.image=${TEAM_IMAGE}`, ...SMALL, ...sets].flatMap((each) => [
+      '--set',
+      each,
+    ])
     const flags = ['--cluster', '-n', NAMESPACE, '--out', out, ...all]
     const { code, text } = await fixture.shardnet(...words, ...flags)
     context.diagnostic(text)
@@ -27,7 +30,11 @@ describe('a load on a program in pods', { concurrency: 2 }, () => {
   }
 
   async function start(context: TestContext, example: string, sets: string[], flags = '') {
-    const words = ['start', join(ROOT, 'examples', example, 'chain.yaml'), ...(flags.match(/\S+/g) ?? [])]
+    const words = [
+      'start',
+      join(ROOT, 'examples', example, 'chain.yaml'),
+      ...(flags.match(/\S+/g) ?? []),
+    ]
     const { code, output, folder } = await type(context, words, sets)
     const file = join(folder, 'result.json')
     if (!existsSync(file)) assert.fail(`${output}\n${await fixture.account()}`)
@@ -63,12 +70,18 @@ describe('a load on a program in pods', { concurrency: 2 }, () => {
     ]
     const { code, output, chain } = await start(context, 'abci', sets, '--rate 20 --duration 80s')
     assert.equal(code, 0, output)
-    assert.deepEqual(chain?.program?.upgrades.map(({ validator }) => validator), [0, 1])
+    assert.deepEqual(
+      chain?.program?.upgrades.map(({ validator }) => validator),
+      [0, 1],
+    )
     assert.equal(chain?.program?.check?.end, 0)
   })
 
   test('etcd without two of three is beyond its tolerance, for two generators', async (context) => {
-    const sets = ['faults=[{ action: kill, selector: { validators: [0, 1] }, at: 5s, for: 5s }]', 'generators=2']
+    const sets = [
+      'faults=[{ action: kill, selector: { validators: [0, 1] }, at: 5s, for: 5s }]',
+      'generators=2',
+    ]
     const { code, output } = await start(context, 'etcd', sets, '--rate 20 --duration 30s')
     assert.equal(code, 0, output)
     assert.match(output, /no block for .* when more validators were away than it tolerates/)

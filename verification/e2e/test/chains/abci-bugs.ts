@@ -10,7 +10,11 @@ export const ABCI_BUGS = {
 } as const
 
 /** Asserts the verdict of a run with a bug, which is the same on one machine and on pods. */
-export function assertBugFound(bug: string, { verdict }: Pick<LoadResult, 'verdict'>, output: string): void {
+export function assertBugFound(
+  bug: string,
+  { verdict }: Pick<LoadResult, 'verdict'>,
+  output: string,
+): void {
   const [criterion, cause] = ABCI_BUGS[bug as keyof typeof ABCI_BUGS]
   const missed = verdict.criteria.find(({ outcome }) => outcome === 'missed')
   assert.deepEqual([verdict.kind, missed?.name], ['failed', criterion], output)
