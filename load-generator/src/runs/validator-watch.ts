@@ -30,6 +30,8 @@ import { openChainEndpoints } from './connect.ts'
 import { openChain } from './open-chain.ts'
 
 const POLL_MS = 100
+/** The least time between two polls of any validators, which counts in a large network. */
+const POLL_GAP_MS = 4
 /** The time without an answer after which a validator has no height in the plot of heights. */
 const SILENT_MS = 1_000
 const RECOVERY_POLL_MS = 250
@@ -221,7 +223,7 @@ export class ValidatorWatch {
         this.#heads[validator] = { head, answeredMs: Date.now() }
         this.#options.onHead(validator, head, askedMs)
       }
-      await delay(POLL_MS)
+      await delay(Math.max(POLL_MS, POLL_GAP_MS * this.#heads.length))
     }
   }
 

@@ -11,6 +11,8 @@ import type { Endpoint } from './endpoint.ts'
 export interface Chain {
   /** The maximum number of calls in one JSON-RPC batch that nodes accept by default. */
   readonly callsMax: number
+  /** The least time between two polls of any endpoints, where a poll is dearer than JSON-RPC. */
+  readonly pollGapMs?: number
   /**
    * Whether a node keeps an accepted transaction until a block has it, and accepts a repeat as new.
    */

@@ -41,7 +41,7 @@ const ASSUMED_BLOCK_MS = 1_000
 /** The blocks within which a finality tag must advance; Ethereum finalizes within 3 × 32. */
 const TAG_BLOCKS_MAX = 100
 const POLLS_PER_BLOCK = 40
-const POLL_MS = { min: 10, max: 250, ofTag: 100, perEndpoint: 1 }
+const POLL_MS = { min: 10, max: 250, ofTag: 100, gap: 1 }
 
 /** A chain's RPC and endpoints, with the finality rule by which a block counts. */
 export interface ChainEndpoints extends ComparedEndpoints {
@@ -407,7 +407,7 @@ export function buildChainNetwork(
   const { identities, tag, blockMs } = found
   // The answer for a tag is a whole block.
   const ofOne = tag === 'latest' ? POLL_MS.min : POLL_MS.ofTag
-  const pollMsMin = Math.max(ofOne, POLL_MS.perEndpoint * found.endpoints.length)
+  const pollMsMin = Math.max(ofOne, (found.chain.pollGapMs ?? POLL_MS.gap) * found.endpoints.length)
   return {
     ...found,
     chainId: must(identities[0], 'a chain has endpoints').chainId,

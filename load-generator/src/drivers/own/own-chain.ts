@@ -44,6 +44,7 @@ const ERROR_CODES = { threw: 'silent', late: 'silent', form: 'malformed' } as co
 /** The chain behind a user's driver. The caller closes it. */
 export class OwnChain implements Chain {
   readonly callsMax = 16
+  readonly pollGapMs = 5
   readonly broken: AbortSignal
   readonly #thread: DriverThread
   readonly #identity: { readonly chainId: string; readonly client: string }

@@ -13,7 +13,7 @@ import { createProgramFixture } from './program-fixture.ts'
 
 const SMALL = ['resources.requests.cpu=50m', 'resources.requests.memory=128Mi']
 
-describe('a load on a program in pods', { concurrency: 2 }, () => {
+describe('a load on a program in pods', () => {
   let fixture: PodFixture
   let runs = 0
 
