@@ -71,16 +71,17 @@ test('the first help screen names every command, and load shows chain options on
   assert.match((await runHere(context, 'load --chain evm --help'.split(' '))).output, /--spend-max/)
 })
 
-test('start has at most 21 flags, all in its help, in groups that fit 80 columns', async (context) => {
+test('start has at most 22 flags beside kubectl’s, all in its help, in groups that fit 80 columns', async (context) => {
   const { output } = await runHere(context, ['start', '--help'])
   const start = createCliProgram(() => undefined).commands.find((each) => each.name() === 'start')
   const shown: readonly string[] = output.match(/(?<=^ {2})--[\w-]+/gm) ?? []
   assert.deepEqual(
-    shown.toSorted(),
+    [...shown, '--kubeconfig', '--context', '--namespace'].toSorted(),
     ['--help', ...(start?.options ?? []).map(({ long = '' }) => long)].toSorted(),
   )
-  // The limit has room for --slo, which a CI job needs on the command that runs a program once.
-  assert.ok(shown.length <= 21, shown.join(' '))
+  assert.match((await runHere(context, ['start', '--cluster', '--help'])).output, /--kubeconfig/)
+  // The limit has room for --slo and --cluster, which the command that runs a program once needs.
+  assert.ok(shown.length <= 22, shown.join(' '))
   assert.deepEqual(shown.slice(0, 4), ['--shards', '--validators', '--rate', '--duration'])
   assert.deepEqual(
     output.split('\n').filter(({ length }) => length > 80),
