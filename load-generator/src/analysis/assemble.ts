@@ -161,14 +161,15 @@ export function assembleFigures(
   return addDerivedEvents(addChainObservation(result, end.chain))
 }
 
-/** Lists the queue of each shard, unless the run's own series is that of its only shard. */
-function listShardQueues({ insideByShard }: Tally): Pick<LoadFigures['series'], 'byShard'> {
+/** Lists the queues of each shard, unless the run's own series is that of its only shard. */
+function listShardQueues({ insideByShard, acrossByShard }: Tally) {
   if (insideByShard.length < 2) return {}
-  const byShard = insideByShard.map((series) => {
-    const { intervalMs, offered, backlog } = series.columns()
-    return { intervalMs, offered, backlog }
-  })
-  return { byShard }
+  const list = (all: Tally['insideByShard']) =>
+    all.map((series) => {
+      const { intervalMs, offered, committed, backlog } = series.columns()
+      return { intervalMs, offered, committed, backlog }
+    })
+  return { byShard: list(insideByShard), acrossByShard: list(acrossByShard) }
 }
 
 function addDerivedEvents(figures: LoadFigures): LoadFigures {

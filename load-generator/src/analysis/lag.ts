@@ -12,10 +12,11 @@ import type { Span } from '../common/spans.ts'
 import { movingAverage } from './block-average.ts'
 import { meanOf } from './moments.ts'
 
-/** The arrivals in each interval of a run, and the mean number without a final status in it. */
+/** The arrivals and commits in each interval, and the mean number without a final status in it. */
 export interface Queue {
   readonly intervalMs: number
   readonly offered: readonly number[]
+  readonly committed: readonly number[]
   readonly backlog: readonly number[]
 }
 
@@ -25,6 +26,7 @@ export interface Lag extends Span {
   /** The change of the lag that counting by intervals and blocks may cause by itself. */
   readonly errorMs: number
   readonly backlog: number
+  readonly committed: number
 }
 
 /** The slowest growth of the lag that matters, in seconds per second. */
@@ -46,28 +48,26 @@ const WAITING_MIN = 5
  * Measures the lag in each interval of a queue.
  * @param blockMs the block interval, over which the lag is averaged, since each block lowers it.
  */
-export function measureLags({ intervalMs, offered, backlog }: Queue, blockMs = 0): readonly Lag[] {
+export function measureLags(queue: Queue, blockMs = 0): readonly Lag[] {
+  const { intervalMs, offered, committed, backlog } = queue
   const lagsMs = backlog.map((open, row) => intervalMs * countIntervalsBack(offered, row, open))
   const perMs = meanOf(offered.slice(0, offered.findLastIndex(Boolean) + 1)) / intervalMs
   return movingAverage(lagsMs, blockMs / intervalMs).map((lagMs, row) => {
     const arrivals = perMs * Math.min(lagMs, Math.max(intervalMs, blockMs))
-    return {
-      fromMs: row * intervalMs,
-      untilMs: (row + 1) * intervalMs,
-      lagMs,
-      errorMs: (ERROR_SIGMAS * Math.sqrt(arrivals + 1)) / perMs,
-      backlog: backlog[row] ?? 0,
-    }
+    const span = { fromMs: row * intervalMs, untilMs: (row + 1) * intervalMs }
+    const errorMs = (ERROR_SIGMAS * Math.sqrt(arrivals + 1)) / perMs
+    return { ...span, lagMs, errorMs, backlog: backlog[row] ?? 0, committed: committed[row] ?? 0 }
   })
 }
 
 /** Counts the intervals, back from the middle of `row`, in which the last `open` arrivals came. */
 function countIntervalsBack(offered: readonly number[], row: number, open: number): number {
+  const half = (offered[row] ?? 0) / 2
   let left = open
   let intervals = 0
-  for (let at = row; at >= 0 && left > 0; at--) {
-    const width = at === row ? 0.5 : 1
-    const count = width * (offered[at] ?? 0)
+  // All of the row's own arrivals may have come early, so a small rest crosses no empty interval.
+  for (let at = row; at >= 0 && left > (offered[at] ? 0 : half); at--) {
+    const [width, count] = at === row ? [0.5, half] : [1, offered[at] ?? 0]
     intervals += width * Math.min(1, left / count)
     left -= count
   }
@@ -76,21 +76,28 @@ function countIntervalsBack(offered: readonly number[], row: number, open: numbe
 
 /**
  * Finds the times in which the lag rose with the clock, so that nothing or next to nothing
- * finished. Each is as many whole intervals long as the lag rose.
+ * finished. Each is as many whole seconds long as the lag rose, also in its first interval.
  */
 export function findStandstills(lags: readonly Lag[]): readonly Span[] {
-  const runs: { readonly first: Lag; peak: Lag }[] = []
-  for (const lag of lags) {
+  const runs: { readonly base: Lag; first: Lag; peak: Lag; most: number }[] = []
+  for (const [row, lag] of lags.entries()) {
     const run = runs.at(-1)
     const leastMs = run && run.first.lagMs + STANDSTILL_MIN * (lag.fromMs - run.first.fromMs)
-    if (run === undefined || lag.lagMs < (leastMs ?? 0)) runs.push({ first: lag, peak: lag })
-    else if (lag.lagMs > run.peak.lagMs) run.peak = lag
+    if (run === undefined || (lag.committed > 0 && lag.lagMs < (leastMs ?? 0)))
+      runs.push({ base: findLowest([lag, lags[row - 1] ?? lag]), first: lag, peak: lag, most: 0 })
+    else {
+      if (lag.lagMs < (leastMs ?? 0)) run.first = lag
+      if (lag.lagMs > run.peak.lagMs) run.peak = lag
+      run.most = Math.max(run.most, lag.backlog)
+    }
   }
   return runs
-    .filter(({ first, peak }) => peak.backlog - first.backlog >= WAITING_MIN)
-    .map(({ first, peak: { fromMs, untilMs, lagMs } }) => {
-      const intervals = Math.floor((lagMs - first.lagMs) / (untilMs - fromMs) + 1e-6)
-      return { fromMs: untilMs - intervals * (untilMs - fromMs), untilMs }
+    .filter(({ base, most }) => most - base.backlog >= WAITING_MIN)
+    .map(({ base, peak }) => {
+      // The second half of a long interval may lie after it.
+      const untilMs = (peak.fromMs + peak.untilMs + 1_000) / 2
+      const forMs = 1_000 * Math.floor((peak.lagMs - base.lagMs) / 1_000 + 1e-6)
+      return { fromMs: Math.max(base.fromMs, untilMs - forMs), untilMs }
     })
 }
 

@@ -150,6 +150,7 @@ export function listReshardingPauses({ tally, end }: CountedRun): Pause[] {
       stage,
       outcome: resumedMs === null ? 'unfinished' : isCancelled(pause) ? 'cancelled' : 'resharded',
       fromMs,
+      stoppedMs: pause.stoppedMs,
       drainedMs,
       resumedMs,
       untilMs: Math.max(resumedMs ?? end.elapsedMs, ...commitsMs),

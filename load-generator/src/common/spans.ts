@@ -19,16 +19,14 @@ export function subtractSpans<Each extends Span>(
   spans: readonly Each[],
   holes: readonly Span[],
 ): readonly Each[] {
-  return holes.reduce(
-    (left, hole) =>
-      left
-        .flatMap((span) => [
-          { ...span, untilMs: Math.min(span.untilMs, hole.fromMs) },
-          { ...span, fromMs: Math.max(span.fromMs, hole.untilMs) },
-        ])
-        .filter((span) => lengthMs(span) > 0),
-    spans,
-  )
+  const joined = joinSpans(holes)
+  return spans.flatMap((span) => {
+    const own = joined.filter((hole) => overlaps(hole, span))
+    if (own.length === 0) return [span]
+    return [span.fromMs, ...own.map(({ untilMs }) => untilMs)]
+      .map((fromMs, i) => ({ ...span, fromMs, untilMs: own[i]?.fromMs ?? span.untilMs }))
+      .filter((part) => lengthMs(part) > 0)
+  })
 }
 
 /** Joins the spans that overlap, and returns them in the order of their starts. */

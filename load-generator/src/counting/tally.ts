@@ -64,7 +64,7 @@ type Counter = (typeof counters)[number]
  */
 export const CODE_LENGTH_MAX = 256
 
-/** The most rows that the series of all shards have together during the schedule. */
+/** The most rows that one kind of series of all shards has together during the schedule. */
 const SHARD_ROWS_MAX = 16_384
 
 export const codeCounters = [
@@ -83,6 +83,7 @@ export interface TallyRecord {
   readonly lateness: HistogramRecord
   readonly series: SeriesRecord
   readonly insideByShard: readonly SeriesRecord[]
+  readonly acrossByShard: readonly SeriesRecord[]
   readonly stages: readonly StageRecord[]
   readonly pauses: readonly PauseRecord[]
   readonly overdue: readonly OverdueGroup[]
@@ -96,6 +97,8 @@ export class Tally {
   readonly series = new Series()
   /** By shard, the arrivals and ends of the transactions that no other shard can delay. */
   readonly insideByShard: Series[] = []
+  /** Those of the other transactions, by their payer's shard. */
+  readonly acrossByShard: Series[] = []
   /** The counts of each stage. A run has one stage for each network that it has sent to. */
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
@@ -166,7 +169,8 @@ export class Tally {
   #addShardSeries(shards: number): void {
     const rows = (shards * this.#window.toMs) / 1_000
     const intervalMs = 1_000 * 2 ** Math.max(0, Math.ceil(Math.log2(rows / SHARD_ROWS_MAX)))
-    while (this.insideByShard.length < shards) this.insideByShard.push(new Series(intervalMs))
+    for (const all of [this.insideByShard, this.acrossByShard])
+      while (all.length < shards) all.push(new Series(intervalMs))
   }
 
   get window(): MeasuredWindow {
@@ -188,6 +192,7 @@ export class Tally {
       lateness: this.lateness.record(),
       series: this.series.record(),
       insideByShard: this.insideByShard.map((series) => series.record()),
+      acrossByShard: this.acrossByShard.map((series) => series.record()),
       stages: this.stages.map((stage) => stage.record()),
       pauses: structuredClone(this.pauses.all),
       overdue: this.overdue.groups,
@@ -213,8 +218,8 @@ export class Tally {
         this.beginStage(stage.successor, stage.fromMs)
       this.stages[index]?.add(stage)
     }
-    for (const [shard, series] of record.insideByShard.entries())
-      this.insideByShard[shard]?.add(series)
+    for (const name of ['insideByShard', 'acrossByShard'] as const)
+      for (const [shard, series] of record[name].entries()) this[name][shard]?.add(series)
     this.pauses.add(record.pauses)
     for (const group of record.overdue) this.overdue.add(group)
   }
@@ -301,7 +306,7 @@ export class Tally {
   onFinalStatus(completion: Completion): void {
     const { status } = completion
     if (completion.nowMs >= this.#window.toMs) this.#onOpenAtEnd(completion)
-    if (!completion.crossShard) this.#onInside(completion)
+    this.#countForShard(completion)
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       if (!this.pauses.onUnsuccessful(status)) this.overdue.onFinalStatus(completion)
@@ -362,8 +367,8 @@ export class Tally {
     this.series.latency(kind, scheduledMs, untilMs)
   }
 
-  #onInside({ status, payerShard, scheduledMs, nowMs }: Completion): void {
-    const series = this.insideByShard[payerShard]
+  #countForShard({ status, payerShard, crossShard, scheduledMs, nowMs }: Completion): void {
+    const series = (crossShard ? this.acrossByShard : this.insideByShard)[payerShard]
     series?.count('offered', scheduledMs)
     if (status.kind === 'lost' || status.kind === 'unobserved') return
     series?.count(status.kind === 'committed' ? 'committed' : 'failed', nowMs)

@@ -34,6 +34,7 @@ const Pause = z
       .enum(['resharded', 'cancelled', 'unfinished'])
       .describe('Whether the load continued on the successor, on the same network, or not at all.'),
     fromMs: ms.describe('Time of the load’s last commit before a shard stopped.'),
+    stoppedMs: ms.optional().describe('When a shard was confirmed to have stopped.'),
     drainedMs: ms.nullable().describe('When all shards had drained; null if they did not.'),
     resumedMs: ms.nullable().describe('When the generator resumed sending.'),
     untilMs: ms.describe(

@@ -2,6 +2,17 @@ import { z } from 'zod'
 import { latencyKinds } from './latency-shape.ts'
 import { count, ms } from './shapes.ts'
 
+const Queues = z
+  .array(
+    z.strictObject({
+      intervalMs: ms,
+      offered: z.array(count),
+      committed: z.array(count),
+      backlog: z.array(z.number().min(0)),
+    }),
+  )
+  .optional()
+
 /** Schema of a run's time series: counts, backlog, latency and heights per interval. */
 export const Series = z
   .strictObject({
@@ -40,18 +51,10 @@ export const Series = z
     heights: z
       .array(z.array(count))
       .describe('Block heights by shard; they start again with each stage.'),
-    byShard: z
-      .array(
-        z.strictObject({
-          intervalMs: ms,
-          offered: z.array(count),
-          backlog: z.array(z.number().min(0)),
-        }),
-      )
-      .optional()
-      .describe(
-        'With several shards: offered and backlog of the sent transactions that stay inside each.',
-      ),
+    byShard: Queues.describe(
+      'With several shards: the series of the sent transactions that stay inside each.',
+    ),
+    acrossByShard: Queues.describe('The same of the other transactions, by their payer’s shard.'),
   })
   .describe('The run over time; counts are per interval.')
 export type SeriesColumns = z.infer<typeof Series>

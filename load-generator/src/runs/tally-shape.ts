@@ -105,6 +105,7 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   lateness: Histogram,
   series: Series,
   insideByShard: z.array(Series).max(SHARDS_MAX),
+  acrossByShard: z.array(Series).max(SHARDS_MAX),
   stages: z
     .array(Stage)
     .min(1)

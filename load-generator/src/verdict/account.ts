@@ -1,7 +1,7 @@
 /**
  * Accounts for the time of a run. A run is a list of stages, and a stage has one **track** for its
- * network and one for each shard. Every moment of a track is excused by a named cause, or
- * unobserved, or else judged. The criteria read the tracks, and find no excuses of their own.
+ * network, one for each shard, and one for the transfers between shards. Every moment of a track is
+ * excused by a named cause, or unobserved, or else judged. The criteria find no excuses themselves.
  *
  * An outage (`tolerance.ts`) excuses its shard, and the network, which waits for that shard. The
  * shard then has a short time to resume, and goes on being excused while its lag falls. A new stall
@@ -12,7 +12,7 @@ import { coveredMs, lengthMs, type Span, subtractSpans } from '../common/spans.t
 import { unusualGapMs } from '../counting/block-intervals.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import { listStages, type LoadFigures, seriesLengthMs } from '../result/result.ts'
-import { findOutages, type Outage, selectForShard } from './tolerance.ts'
+import { findOutages, indexByShard, type Outage } from './tolerance.ts'
 
 /** The length above which an unusual gap between blocks is a stall; a view change takes less. */
 export const STALL_MS = 10_000
@@ -24,6 +24,8 @@ const PROGRESS = { byMs: 300, withinMs: 3_000 }
 /** A time in which transactions waited, and no block came, or the blocks took none of them. */
 export interface Wait extends Span {
   readonly kind: 'noBlock' | 'noCommit'
+  /** Set if only the transfers from this shard to others waited. */
+  readonly payer?: number
   /** Set if it lasted until the run ended. */
   readonly isOpen?: true | undefined
 }
@@ -33,16 +35,13 @@ export interface Excuse extends Outage {
   readonly healedMs: number
 }
 
-/** A time in which the generator could not see a shard, or did not run. */
-export interface Unobserved extends Span {
-  readonly cause: 'sight' | 'suspension'
-  readonly shard: number | null
-}
+/** A time in which the generator could not see a shard, or did not run (null). */
+type Unobserved = Span & { readonly shard: number | null }
 
 /** One shard, or the whole network, during one stage. */
 export interface Track {
   readonly stage: Stage
-  /** Null for the network. */
+  /** Null for the network, and for the transfers between its shards, which have only waits. */
   readonly shard: number | null
   readonly blockMs: number
   /** The latency without a queue. */
@@ -68,31 +67,24 @@ export interface Account {
 export function accountForRun(figures: LoadFigures): Account {
   const stages = listStages(figures)
   const observed = stages.flatMap((stage) => observeStage(stage, figures))
-  const excuses = findOutages(figures).map((outage) => addRecovery(outage, observed))
-  const unobserved = listUnobserved(figures)
-  const tracks = observed.map((track) => ({
-    ...track,
-    excuses: selectForShard(excuses, track.shard),
-    unobserved: selectForShard(unobserved, track.shard),
-  }))
+  const tracksOf = indexByShard(observed.filter(({ shard, lags }) => shard !== null || lags[0]))
+  const excuses = findOutages(figures).map((outage) => addRecovery(outage, tracksOf(outage.shard)))
+  const endMs = seriesLengthMs(figures)
+  const unobserved = [
+    ...figures.unseen.map((each) => ({ ...each, untilMs: each.untilMs ?? endMs })),
+    ...(figures.generator.suspensions ?? []).map((span) => ({ ...span, shard: null })),
+  ]
+  const excusesOf = indexByShard(excuses)
+  const unobservedOf = indexByShard(unobserved)
+  const tracks = observed.map((track) => {
+    return { ...track, excuses: excusesOf(track.shard), unobserved: unobservedOf(track.shard) }
+  })
   return { stages, tracks, excuses, unobserved }
 }
 
 /** Whether a track's time to recover from an outage may not be over at a given time. */
 export function isRecovering({ excuses }: Track, atMs: number): boolean {
   return excuses.some(({ cause, healedMs }) => cause !== 'pause' && healedMs + RECOVERY_MS > atMs)
-}
-
-function listUnobserved(figures: LoadFigures): readonly Unobserved[] {
-  const { unseen, generator } = figures
-  return [
-    ...unseen.map(({ shard, fromMs, untilMs }): Unobserved => {
-      return { cause: 'sight', shard, fromMs, untilMs: untilMs ?? seriesLengthMs(figures) }
-    }),
-    ...(generator.suspensions ?? []).map((span): Unobserved => {
-      return { cause: 'suspension', shard: null, ...span }
-    }),
-  ]
 }
 
 function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[] {
@@ -105,12 +97,15 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
   const rows = series.committed.findLastIndex((count, row) => count + (series.failed[row] ?? 0) > 0)
   const endMs = Math.min(stage.toMs, Math.max(stage.window.toMs, (rows + 1) * series.intervalMs))
   const isInStage = ({ fromMs }: Span) => fromMs >= stage.fromMs && fromMs < endMs
+  const gapsOf = indexByShard(stage.blockGaps ?? [])
   const observe = (shard: number | null, queue: Queue | undefined): Observed => {
     const measure = (overMs: number) => (queue ? measureLags(queue, overMs).filter(isInStage) : [])
-    const gaps = selectForShard(stage.blockGaps ?? [], shard)
+    const gaps = gapsOf(shard)
+    const leastMs = unusualGapMs(blockMs)
     const standstills = findStandstills(measure(0))
       .filter((span) => lengthMs(span) >= unusualGapMs(usualMs))
-      .filter((span) => coveredMs(subtractSpans([span], gaps)) >= unusualGapMs(blockMs))
+      // One adds nothing to a single gap, but blocks that take nothing do not divide it.
+      .filter((span) => gaps.every((gap) => coveredMs(subtractSpans([span], [gap])) >= leastMs))
     const waits = [
       ...(shard === null ? [] : gaps).map((gap): Wait => ({ ...gap, kind: 'noBlock' })),
       ...standstills.map((span): Wait => ({ ...span, kind: 'noCommit' })),
@@ -118,14 +113,19 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
     return { stage, shard, blockMs, usualMs, lags: measure(blockMs), waits }
   }
   const shards = stage.shards.map(({ shard }) => observe(shard, series.byShard?.[shard]))
-  return [observe(null, series), ...shards]
+  const waits = (series.acrossByShard ?? []).flatMap((queue, payer) =>
+    observe(null, queue).waits.map((wait) => ({ ...wait, payer })),
+  )
+  return [observe(null, series), ...shards, { ...observe(null, undefined), waits }]
 }
 
-/** Extends an outage by the recovery that follows it. */
-function addRecovery(outage: Outage, all: readonly Observed[]): Excuse {
+/** Extends an outage by the recovery that follows it in the tracks of its shard and network. */
+function addRecovery(outage: Outage, tracks: readonly Observed[]): Excuse {
   const { cause, shard, fromMs, untilMs: healedMs } = outage
-  const tracks = all.filter((track) => (track.shard ?? shard) === (shard ?? track.shard))
-  const network = tracks.findLast((track) => track.shard === null && track.stage.fromMs <= healedMs)
+  // Another shard's outage may raise the network's lag while this shard's falls.
+  const [network, own] = [null, shard].map((wanted) =>
+    tracks.findLast((track) => track.shard === wanted && track.stage.fromMs <= healedMs),
+  )
   const unusualMs = unusualGapMs(network?.blockMs ?? 0)
   // A wait that begins as the outage ends is a new one, but nothing is sent during a pause.
   const lastOnsetMs =
@@ -136,8 +136,12 @@ function addRecovery(outage: Outage, all: readonly Observed[]): Excuse {
     .flatMap(({ waits }) => waits)
     .filter((wait) => wait.fromMs > lastOnsetMs && lengthMs(wait) >= unusualMs)
     .map((wait) => Math.max(healedMs, wait.fromMs))
-  const lagAt = (ms: number) => network?.lags.find((lag) => lag.untilMs > ms)?.lagMs ?? Number.NaN
+  const lagAt = (ms: number, of?: Observed) =>
+    of?.lags.find((lag) => lag.untilMs > ms)?.lagMs ?? NaN
+  const falls = (ms: number, of?: Observed) =>
+    lagAt(ms + PROGRESS.withinMs, of) < lagAt(ms, of) - PROGRESS.byMs
   let untilMs = healedMs + Math.max(STALL_MS, unusualMs)
-  while (lagAt(untilMs + PROGRESS.withinMs) < lagAt(untilMs) - PROGRESS.byMs) untilMs += 1_000
-  return { ...outage, healedMs, untilMs: Math.min(untilMs, healedMs + RECOVERY_MS, ...onsetsMs) }
+  const endMs = Math.min(healedMs + RECOVERY_MS, ...onsetsMs)
+  while (untilMs < endMs && (falls(untilMs, network) || falls(untilMs, own))) untilMs += 1_000
+  return { ...outage, healedMs, untilMs: Math.min(untilMs, endMs) }
 }

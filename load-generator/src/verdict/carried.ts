@@ -1,5 +1,5 @@
 import { formatMs, formatPercent } from '../result/number-text.ts'
-import { isRecovering } from './account.ts'
+import { STALL_MS } from './account.ts'
 import { type Finding, findIf, type Judgement } from './finding.ts'
 import { formatStagePrefix, type JudgedRun } from './judged-run.ts'
 import { CARRIED_SHARE_MIN, type Pace } from './pace.ts'
@@ -15,9 +15,12 @@ export function judgeCarried(run: JudgedRun): Judgement {
       (a.track.shard ?? -1) - (b.track.shard ?? -1),
   )
   if (worst === undefined) {
-    const isExcused = run.excuses.length > 0
-    const measured = isExcused ? 'excused throughout' : 'not checked: too short'
-    return { expected, measured, findings: findIf(!isExcused, 'unchecked', 'tooShort') }
+    if (run.excuses.length > 0) return { expected, measured: 'excused throughout', findings: [] }
+    // An overload lengthens the first latencies, until nothing is due in a short run.
+    const isSlow = (run.figures.latency.summary?.maxMs ?? 0) > STALL_MS
+    const word = () => (isSlow ? 'The load was too short to tell its latency from an overload' : [])
+    const findings = findIf(true, isSlow ? 'undecided' : 'unchecked', 'tooShort', word)
+    return { expected, measured: 'not checked: too short', findings }
   }
   const without = failures.length > 0 ? ', not counting what failed' : ''
   const feeRises = stages.flatMap(({ steadyState: { causes, reasons } }) =>
@@ -41,8 +44,7 @@ function findShortfall(pace: Pace, run: JudgedRun, without: string): readonly Fi
   const { stage, shard, excuses } = track
   const prefix = formatStagePrefix(stage, run.stages)
   const subject = shard === null ? `The ${run.terms.network}` : run.terms.shard(shard)
-  const healedMs = Math.max(...excuses.map((excuse) => excuse.healedMs))
-  if (isRecovering(track, stage.window.toMs) && pace.judgedUntilMs > healedMs)
+  if (pace.isRecovering)
     return findIf(isOverloaded || growth > 0, 'undecided', 'slowRecovery', () => {
       return `${prefix}When blocks had resumed after a fault, only ${formatPercent(share)} of what was offered committed. Let the load go on for longer after the fault, to tell a slow recovery from an overload`
     })

@@ -14,12 +14,12 @@ const EFFECT_INTERVALS_MIN = 3
  * Measures an event's effect on the load: the lowest rate, the longest gap between blocks and the
  * time to catch up. Returns undefined without one interval of load before the event and three
  * after.
- * @param events all events of the run. The effect ends where a later fault begins.
+ * @param events the run's events, in order. The effect ends where a later fault begins.
  */
 export function measureEventEffect(
   { atMs, untilMs = atMs }: RunEvent,
   figures: LoadFigures,
-  events: readonly RunEvent[] = [],
+  events: readonly RunEvent[],
 ): RunEvent['effect'] {
   const { timeMs, intervalMs, committed, blockGapMs: gapsMs } = figures.series
   const loadEndMs = findLoadEndMs(figures)
@@ -37,8 +37,8 @@ export function measureEventEffect(
   const before = rows.filter(({ endMs }) => endMs <= atMs)
   const after = rows.slice(before.length)
   if (before.length === 0 || after.length < EFFECT_INTERVALS_MIN) return undefined
-  const later = events.filter((each) => each.kind === 'fault' && each.atMs > untilMs)
-  const nextMs = Math.min(...later.map((each) => each.atMs))
+  const next = events.find((each) => each.atMs > untilMs && each.kind === 'fault')
+  const nextMs = next?.atMs ?? Infinity
   const during = after.filter(
     ({ endMs }, i) =>
       i === 0 || (endMs - intervalMs <= untilMs + EFFECT_DELAY_MS && endMs <= nextMs),

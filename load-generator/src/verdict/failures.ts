@@ -3,7 +3,6 @@ import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
 import type { Span } from '../common/spans.ts'
 import { type Account, accountForRun, RECOVERY_MS } from './account.ts'
-import { selectForShard } from './tolerance.ts'
 
 /**
  * A group of transactions that failed, were refused or expired with one code and one likely cause.
@@ -208,8 +207,10 @@ function wasInFlight(
   { shards, scheduledMs, endedMs }: LoadFigures['counts']['overdue'][number],
   times: readonly (Span & { readonly shard: number | null })[],
 ): boolean {
-  const own = shards.flatMap((shard) => selectForShard(times, shard))
-  return [...own, ...times.filter(({ shard }) => shard === null)].some(
+  const own = times.filter(
+    ({ shard }) => shard === null || shards.some((of) => (of ?? shard) === shard),
+  )
+  return own.some(
     ({ fromMs, untilMs }) =>
       fromMs <= Math.min(endedMs, scheduledMs + RECOVERY_MS) && scheduledMs <= untilMs,
   )

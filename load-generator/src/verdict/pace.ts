@@ -7,8 +7,7 @@ import { chooseRiseMsMin, measureLagGrowth, measureLagRiseMs } from '../analysis
 import { sumOf } from '../analysis/moments.ts'
 import { lengthMs, overlaps, type Span, subtractSpans } from '../common/spans.ts'
 import type { LoadFigures } from '../result/result.ts'
-import type { Track } from './account.ts'
-import { selectForShard } from './tolerance.ts'
+import { isRecovering, type Track } from './account.ts'
 
 /** The minimum share of a run's offered load that has to commit. */
 export const CARRIED_SHARE_MIN = 0.8
@@ -25,8 +24,9 @@ export interface Pace {
   readonly isOverloaded: boolean
   /** The growth of the lag at the end, in seconds per second; 0 if it did not grow. */
   readonly growth: number
-  /** The end of the judged time, and the lag then. */
-  readonly judgedUntilMs: number
+  /** Whether the judged time ends during the recovery from an outage. */
+  readonly isRecovering: boolean
+  /** The lag at the end of the judged time. */
   readonly lagMs: number
 }
 
@@ -35,12 +35,18 @@ export interface Pace {
  * @param isStrict whether figures are judged, which even a small growth spoils.
  */
 export function measurePace(track: Track, figures: LoadFigures, isStrict: boolean): Pace | null {
-  const { stage, shard, blockMs } = track
+  const { stage, shard, blockMs, excuses } = track
   const { fromMs, toMs } = stage.window
   // The criterion on progress judges the waits. One that has passed must have been made up for.
-  const waits = [...track.waits, ...selectForShard(stage.blockGaps ?? [], shard)]
+  const waits = [...track.waits, ...(shard === null ? (stage.blockGaps ?? []) : [])]
   const last = waits.filter((wait) => wait.untilMs >= toMs - blockMs)
-  const stretches = listJudgedLags(track, last).filter((lags) => lags.length > 1)
+  const healedMs = Math.max(...excuses.map((excuse) => excuse.healedMs))
+  const listStretches = (holes: readonly Span[]) =>
+    listJudgedLags(track, [...holes, ...last]).filter((lags) => lags.length > 1)
+  let stretches = listStretches(excuses)
+  // Without other time, the recovery has to show that the load can be carried.
+  if (stretches.length === 0 && isRecovering(track, toMs))
+    stretches = listStretches([{ fromMs: 0, untilMs: healedMs }])
   const end = stretches.at(-1)?.at(-1)
   if (end === undefined) return null
   const spans = stretches.map((lags) => {
@@ -55,31 +61,31 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const due = spans.flatMap((span) =>
     rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs),
   )
-  const offered = Math.max(1, sumOf(due))
-  const overdueShare = shard === null ? sumOf(overdue.map(({ count }) => count)) / offered : 0
+  const overdueShare = shard === null ? sumOf(overdue.map((of) => of.count)) / (sumOf(due) || 1) : 0
   const lostMs = Math.min(judgedMs, riseMs + overdueShare * judgedMs)
   const share = 1 - lostMs / judgedMs
+  const calm = listJudgedLags(track, [...excuses, ...waits]).flat()
   const riseMsMin = isStrict ? chooseRiseMsMin(toMs - fromMs) : HICCUP_MS.growth
   return {
     track,
     share,
     overdueShare,
     isOverloaded: share < CARRIED_SHARE_MIN && lostMs > HICCUP_MS.overload + blockMs / 2,
-    growth: measureLagGrowth(listJudgedLags(track, waits).flat(), blockMs, riseMsMin),
-    judgedUntilMs: end.untilMs,
+    growth: measureLagGrowth(calm, blockMs, riseMsMin),
+    isRecovering: isRecovering(track, toMs) && end.untilMs > healedMs,
     lagMs: end.lagMs,
   }
 }
 
-/** Lists the lags of each judged stretch of a track's window, without the given times. */
-function listJudgedLags(track: Track, without: readonly Span[]) {
-  const { stage, lags, usualMs, excuses, unobserved } = track
+/** Lists the lags of each observed stretch of a track's window, without the given times. */
+function listJudgedLags({ stage, lags, usualMs, unobserved }: Track, holes: readonly Span[]) {
   // Nothing is due before the first transactions have had their time.
-  const fromMs = Math.max(stage.window.fromMs, stage.fromMs + usualMs)
-  const holes = [...excuses, ...unobserved, ...without]
-  return subtractSpans([{ fromMs, untilMs: stage.window.toMs }], holes).map((span) =>
-    lags.filter(
-      (lag) => lag.fromMs + lag.untilMs >= 2 * span.fromMs && lag.untilMs <= span.untilMs,
-    ),
+  const dueMs = Math.max(stage.window.fromMs, stage.fromMs + usualMs)
+  const spans = subtractSpans(
+    [{ fromMs: dueMs, untilMs: stage.window.toMs }],
+    holes.concat(unobserved),
+  )
+  return spans.map(({ fromMs, untilMs }) =>
+    lags.filter((lag) => lag.fromMs + lag.untilMs >= 2 * fromMs && lag.untilMs <= untilMs),
   )
 }

@@ -36,7 +36,7 @@ const GAP_MAX = { ms: 30_000, intervals: 10 }
 /** Judges whether every shard kept making blocks, and committing transactions. */
 export function judgeProgress(run: JudgedRun): Judgement {
   const { figures, terms } = run
-  const limit = formatLimit(figures.steadyState.blockIntervalMs ?? 0, run)
+  const limit = formatDuration(chooseLimitMs(figures.steadyState.blockIntervalMs ?? 0, run))
   const expected = `no gap between blocks above ${limit}, and stalls for less than a third of the run`
   const all = sortByGravity(listProgressFindings(run))
   const gravest = all.filter(({ gravity }) => gravity === all[0]?.gravity)
@@ -44,7 +44,7 @@ export function judgeProgress(run: JudgedRun): Judgement {
     truncateSentences([...new Set(gravest.flatMap((each) => each.word()))], 'such shards')
   const isMet = all.every(({ gravity }) => gravity === 'note')
   const otherwise = isMet ? `${terms.everyShard} kept making blocks` : terms.notAllObserved
-  const findings = gravest.map((each) => ({ ...each, word }))
+  const findings = gravest.map((each, i) => ({ ...each, word: i === 0 ? word : () => [] }))
   return { expected, measured: word().join('; ') || otherwise, findings }
 }
 
@@ -89,19 +89,13 @@ function listWaits(track: Track, run: JudgedRun, which: Sight): readonly Wait[] 
     return { kind: 'noBlock', ...waits.findLast((wait) => overlaps(wait, span)), ...span }
   })
   const shortestMs = Math.min(unusualGapMs(blockMs), chooseLimitMs(blockMs, run))
-  return subtractSpans(
-    // The network is unobserved when a shard is, whose track tells that.
-    which === 'seen' || shard === null ? subtractSpans(waits, unobserved) : possible,
-    excuses,
-  ).filter((wait) => lengthMs(wait) >= shortestMs)
+  // The network is unobserved when a shard is, whose track tells that.
+  const all = which === 'seen' || shard === null ? subtractSpans(waits, unobserved) : possible
+  return subtractSpans(all, excuses).filter((wait) => lengthMs(wait) >= shortestMs)
 }
 
 function chooseLimitMs(blockMs: number, { criteria }: JudgedRun): number {
-  return criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, GAP_MAX.intervals * blockMs)
-}
-
-function formatLimit(blockMs: number, run: JudgedRun): string {
-  return formatDuration(Math.round(chooseLimitMs(blockMs, run)))
+  return criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, Math.round(GAP_MAX.intervals * blockMs))
 }
 
 function isStall(wait: Wait, { blockMs }: Track): boolean {
@@ -138,8 +132,9 @@ function findMiss(which: Sight, track: Track, run: JudgedRun): readonly Finding[
     })
   const longest = findLongest(waits)
   if (longest === undefined) return []
-  return findIf(lengthMs(longest) > chooseLimitMs(track.blockMs, run), gravity, 'stalled', () => {
-    return `${describeWait(longest, track, run)}${doubt}, and criteria.blockGapMax allows ${formatLimit(track.blockMs, run)}`
+  const limitMs = chooseLimitMs(track.blockMs, run)
+  return findIf(lengthMs(longest) > limitMs, gravity, 'stalled', () => {
+    return `${describeWait(longest, track, run)}${doubt}, and criteria.blockGapMax allows ${formatDuration(limitMs)}`
   })
 }
 
@@ -220,9 +215,9 @@ function nameOf({ stage, shard }: Track, { stages, terms }: JudgedRun): string {
 
 function describeWait(wait: Wait, track: Track, run: JudgedRun): string {
   const from = wait.fromMs < 1_000 ? 'the start' : formatMs(wait.fromMs)
+  const payer = wait.payer === undefined ? null : run.terms.shard(wait.payer).toLowerCase()
+  const whose = payer === null ? 'its transactions' : `the transfers from ${payer} to others`
   const what =
-    wait.kind === 'noBlock'
-      ? 'confirmed no block'
-      : 'made blocks, but left its transactions waiting'
+    wait.kind === 'noBlock' ? 'confirmed no block' : `made blocks, but left ${whose} waiting`
   return `${nameOf(track, run)} ${what} for ${formatMs(lengthMs(wait))} from ${from}`
 }

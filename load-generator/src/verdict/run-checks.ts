@@ -174,12 +174,10 @@ function hasUnexplainedUnseen({ figures: { unseen, events }, stages }: JudgedRun
 /** Describes the gaps in the generator's observation, first those that lasted until the end. */
 function describeUnseen({ figures: { unseen, counts }, terms }: JudgedRun): readonly string[] {
   const ordered = unseen.toSorted((a, b) => Number(b.untilMs === null) - Number(a.untilMs === null))
-  const texts = truncateSentences(
-    [...Map.groupBy(ordered, ({ shard }) => shard).values()].flatMap((periods) =>
-      periods.slice(0, 1).map((each) => describeUnseenPeriod(each, terms)),
-    ),
-    'shards that were not observed',
+  const all = [...Map.groupBy(ordered, ({ shard }) => shard).values()].flatMap((periods) =>
+    periods.slice(0, 1).map((each) => describeUnseenPeriod(each, terms)),
   )
+  const texts = truncateSentences(all, 'shards that were not observed')
   if (counts.unobserved === 0) return texts
   const why =
     unseen.length > 0

@@ -26,38 +26,34 @@ export function findOutages(figures: LoadFigures): readonly Outage[] {
   const stops = figures.events.filter(({ stopped }) => stopped !== undefined)
   const planned = stops.filter(({ kind }) => kind !== 'eviction')
   const byFaults = findStoppages(figures, planned, 'fault')
-  const withEvictions =
-    planned.length === stops.length ? [] : findStoppages(figures, stops, 'eviction')
-  const byEvictions = withEvictions.filter(
-    (outage) => subtractSpans([outage], selectForShard(byFaults, outage.shard)).length > 0,
+  const faultsOf = indexByShard(byFaults)
+  const byEvictions = findStoppages(figures, stops, 'eviction').filter(
+    (outage) => planned.length < stops.length && subtractSpans([outage], faultsOf(outage.shard))[0],
   )
-  const pauses = listPauseSpans(figures).map((span): Outage => {
-    return { cause: 'pause', shard: null, ...span }
-  })
-  return [...pauses, ...byFaults, ...byEvictions]
+  return [...listPauses(figures), ...byFaults, ...byEvictions]
 }
 
-/** Selects the periods that concern a shard; all of them for the whole network (null). */
-export function selectForShard<Each extends Pick<Outage, 'shard'>>(
-  periods: readonly Each[],
-  shard: number | null,
-): readonly Each[] {
-  return periods.filter((each) => shard === null || (each.shard ?? shard) === shard)
+/** Returns a function that lists the periods of a shard; all of them for the network (null). */
+export function indexByShard<Each extends Pick<Outage, 'shard'>>(periods: readonly Each[]) {
+  const groups = Map.groupBy(periods, ({ shard }) => shard)
+  return (shard: number | null): readonly Each[] =>
+    shard === null ? periods : [null, shard].flatMap((each) => groups.get(each) ?? [])
 }
 
 /**
- * Lists the resharding pauses. A pause ends when the successor takes transactions, however long it
- * then needs to commit them.
+ * Lists the resharding pauses. A pause begins when a shard stops for it, and ends when the
+ * successor takes transactions, however long before and after that nothing commits.
  */
-function listPauseSpans({ resharding, events }: LoadFigures): readonly Span[] {
+function listPauses({ resharding, events }: LoadFigures): readonly Outage[] {
+  const all = { cause: 'pause', shard: null } as const
   if (resharding !== null)
-    return resharding.pauses.map(({ fromMs, resumedMs, untilMs }) => {
-      return { fromMs, untilMs: resumedMs ?? untilMs }
+    return resharding.pauses.map(({ fromMs, stoppedMs = fromMs, resumedMs, untilMs }) => {
+      return { ...all, fromMs: stoppedMs, untilMs: resumedMs ?? untilMs }
     })
   // A load on Ethereum chains has no stages.
   return events
     .filter(({ kind }) => kind === 'pause')
-    .map(({ atMs, untilMs = atMs }) => ({ fromMs: atMs, untilMs }))
+    .map(({ atMs, untilMs = atMs }) => ({ ...all, fromMs: atMs, untilMs }))
 }
 
 /**
@@ -90,42 +86,42 @@ function findStoppages(
   cause: Outage['cause'],
 ): readonly Outage[] {
   const parts = figures.chain?.program?.tolerates === 'minority' ? 2 : 3
-  // The number of validators that are away rises only with an event, or with a new committee.
-  const startsMs = new Set([...stops, ...(figures.committees ?? [])].map(({ atMs }) => atMs))
-  return [...startsMs].flatMap((fromMs) => {
-    const returns = findReturns(stops, fromMs)
-    if (returns.size === 0) return []
-    return listCommittees(figures, fromMs).flatMap((members, shard) => {
+  const absences = stops.flatMap(({ atMs, untilMs = atMs, stopped = [] }) =>
+    stopped.map((id) => ({ id, atMs, untilMs })),
+  )
+  const byId = Map.groupBy(absences, ({ id }) => id)
+  const outages = listCommittees(figures).flatMap(({ shard, members, atMs: sinceMs, endMs }) => {
+    const own = members.flatMap((id) => byId.get(id) ?? []).sort((a, b) => b.untilMs - a.untilMs)
+    // The number of validators that are away rises only with an event, or with a new committee.
+    const startsMs = new Set(own.map(({ atMs }) => Math.max(atMs, sinceMs)))
+    return [...startsMs].flatMap((fromMs) => {
       const { total, absent, weigh } = findVotingPowers(figures, fromMs, members.length)
-      const backMs = (id: string) => returns.get(id) ?? 0
-      const away = members.filter((id) => returns.has(id)).sort((a, b) => backMs(b) - backMs(a))
+      const now = own.filter(
+        ({ atMs, untilMs }) => atMs === fromMs || (atMs < fromMs && untilMs > fromMs),
+      )
+      const away = [...Map.groupBy(now, ({ id }) => id)]
       // The outage ends with the return that leaves a tolerated share away.
       let weight = absent
-      const last = away.find((id) => parts * (weight += weigh(id)) >= total)
-      return last === undefined ? [] : [{ cause, shard, fromMs, untilMs: backMs(last) }]
+      const last = away.find(([id]) => parts * (weight += weigh(id)) >= total)?.[1][0]
+      return last && fromMs < endMs ? [{ cause, shard, fromMs, untilMs: last.untilMs }] : []
     })
   })
+  return outages.sort((a, b) => a.fromMs - b.fromMs)
 }
 
-/** Finds when each validator that is down at a given time comes back, by its id. */
-function findReturns(stops: readonly RunEvent[], nowMs: number): ReadonlyMap<string, number> {
-  const returns = new Map<string, number>()
-  for (const { atMs, untilMs = atMs, stopped = [] } of stops) {
-    if (atMs !== nowMs && (atMs > nowMs || untilMs <= nowMs)) continue
-    for (const id of stopped) returns.set(id, Math.max(untilMs, returns.get(id) ?? 0))
-  }
-  return returns
-}
-
-/** Lists the ids of the validators that serve each of a run's shards at a given time. */
-function listCommittees(figures: LoadFigures, nowMs: number): readonly (readonly string[])[] {
-  const stage = listStages(figures).findLast(({ fromMs }) => fromMs <= nowMs)
-  if (stage === undefined) return []
-  const seen = figures.committees?.filter(({ atMs }) => atMs >= stage.fromMs && atMs <= nowMs)
-  const newest = new Map(seen?.map(({ shard, members }) => [shard, members]))
-  // A chain's place in the load says nothing about its shard.
-  const length = figures.chain?.testnet === undefined ? stage.validatorsPerShard : 0
-  return stage.shards.map(
-    ({ shard }) => newest.get(shard) ?? Array.from({ length }, (_, seat) => `${shard}/${seat}`),
-  )
+/** Lists the committees of a run's shards, with the ids of their members and their terms. */
+function listCommittees(figures: LoadFigures) {
+  const seenOf = indexByShard(figures.committees ?? [])
+  return listStages(figures).flatMap(({ fromMs, shards, validatorsPerShard }, index, stages) => {
+    const endMs = stages[index + 1]?.fromMs ?? Infinity
+    // A chain's place in the load says nothing about its shard.
+    const length = figures.chain?.testnet === undefined ? validatorsPerShard : 0
+    return shards.flatMap(({ shard }) => {
+      const members = Array.from({ length }, (_, seat) => `${shard}/${seat}`)
+      const seen = seenOf(shard).filter(({ atMs }) => atMs >= fromMs && atMs < endMs)
+      return [{ shard, members, atMs: fromMs }, ...seen].map((each, i) => {
+        return { ...each, endMs: seen[i]?.atMs ?? endMs }
+      })
+    })
+  })
 }

@@ -107,8 +107,7 @@ function withGap(stage: Stage, { tracks }: JudgedRun) {
   const gap = tracks
     .filter((track) => track.stage === stage)
     .flatMap(({ waits, excuses }) => subtractSpans(waits, excuses))
-    .filter(({ kind }) => kind === 'noBlock')
-    .filter(({ fromMs, untilMs }) => fromMs < window.toMs && untilMs > window.fromMs)
+    .filter((of) => of.kind === 'noBlock' && of.fromMs < window.toMs && of.untilMs > window.fromMs)
     .find((wait) => lengthMs(wait) >= unusualGapMs(steadyState.blockIntervalMs ?? 0))
   if (gap === undefined) return steadyState
   const reason = `no block was confirmed for ${formatMs(lengthMs(gap))}`
@@ -117,10 +116,9 @@ function withGap(stage: Stage, { tracks }: JudgedRun) {
 
 function reviseBottleneck(stage: Stage, run: JudgedRun) {
   const { events, latency, generator, counts } = run.figures
-  const { window, steadyState, bottleneck } = stage
-  const isInWindow = ({ atMs, untilMs = atMs }: RunEvent) =>
-    atMs <= window.toMs && untilMs >= window.fromMs
-  const inside = events.filter(isInWindow)
+  const { steadyState, bottleneck } = stage
+  const { fromMs, toMs } = stage.window
+  const inside = events.filter(({ atMs, untilMs = atMs }) => atMs <= toMs && untilMs >= fromMs)
   if (inside.some(({ kind, process }) => kind === 'restart' && process === undefined))
     return blame('Validators exited while the load ran')
   if (inside.some(({ kind }) => kind === 'fault') && hasStalled(run))

@@ -483,3 +483,88 @@ test('another client on the load’s nonces never fails the chain', async (t) =>
   assertVerdict(await displace(20_200), 'passed', /Note: .*another client/)
   assertVerdict(await displace(40_000), 'invalid', /another client/)
 })
+
+const LONG = { schedule: [{ rate: 50, forMs: 150_000 }] }
+
+test('transfers between shards that stand still fail a run, unless a fault excuses it', async (t) => {
+  useSimulatedTime(t)
+  const delayMs = (atMs: number, isCredit: boolean) =>
+    isCredit && atMs > 30_000 && atMs < 90_000 ? 90_000 - atMs : 20
+  const held = { shards: 2, crossShare: 0.3, delayMs }
+  assertVerdict(await run(held, LONG), 'failed', /transfers from shard \d to others waiting for 5/)
+  const events = [stop(['1/0', '1/1'], 30_000, 90_000)]
+  assertVerdict(await run(held, { ...LONG, events }), 'passed')
+  const slowdowns = [{ shard: 2, fromMs: 30_000, untilMs: 90_000, capacity: 0 }]
+  const starved = await run({ shards: 8, crossShare: 1, slowdowns }, LONG)
+  assertVerdict(starved, 'failed', /transfers from shard 2 to others/)
+})
+
+test('an empty block does not divide a stall', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ fromMs: 40_000, untilMs: 85_000, capacity: 0 }]
+  const stalls = [
+    { fromMs: 40_000, untilMs: 62_000 },
+    { fromMs: 62_300, untilMs: 85_000 },
+  ]
+  assertVerdict(await run({ slowdowns, stalls }, LONG), 'failed', /waiting for 4\d/)
+})
+
+test('empty blocks fail a run also in its last second, and in the coarse series of a long run', async (t) => {
+  useSimulatedTime(t)
+  const last = [{ fromMs: 59_000, untilMs: 110_000, capacity: 0 }]
+  for (const seed of [1, 2, 3, 4])
+    assertVerdict(await run({ seed, slowdowns: last }), 'failed', /waiting for [45]\d/)
+  const slowdowns = [{ shard: 2, fromMs: 1_001_000, untilMs: 1_054_000, capacity: 0 }]
+  const schedule = [{ rate: 8, forMs: 2_100_000 }]
+  const result = await run({ blockMs: 1_000, shards: 32, slowdowns }, { schedule })
+  assert.equal(result.series.byShard?.[2]?.intervalMs, 8_000)
+  assertVerdict(result, 'failed', /^Shard 2/)
+})
+
+test('the pause of a resharding does not excuse a stall that began before it', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 20_000, untilMs: 61_000 }]
+  const pause = { fromMs: 60_000, untilMs: 63_000 }
+  assertVerdict(await run({ stalls, pause }, LONG), 'failed', /stage 1 confirmed no block for 40/)
+})
+
+test('a shard’s recovery is excused while another shard’s outage raises the whole lag', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [
+    { shard: 0, fromMs: 20_000, untilMs: 50_000 },
+    { shard: 1, fromMs: 45_000, untilMs: 90_000 },
+  ]
+  const events = stalls.map(({ shard, fromMs, untilMs }) =>
+    stop([`${shard}/0`, `${shard}/1`], fromMs, untilMs),
+  )
+  const drops = [{ shard: 0, fromMs: 65_000, untilMs: 67_000, kind: 'expired' } as const]
+  const chain = { shards: 2, capacity: 45, stalls, drops }
+  assertVerdict(await run(chain, { ...LONG, events }), 'passed')
+})
+
+test('an overload does not pass for lack of judged time', async (t) => {
+  useSimulatedTime(t)
+  const brief = { schedule: [{ rate: 50, forMs: 5_000 }] }
+  assertVerdict(await run({ capacity: 5 }, brief), 'undecided', /too short/)
+  const events = [stop(['0/0', '0/1'], 1_000, 2_000)]
+  const excused = { schedule: [{ rate: 50, forMs: 12_000 }], events }
+  const stalls = [{ fromMs: 1_000, untilMs: 6_000 }]
+  assertVerdict(await run({ capacity: 25, stalls }, excused), 'undecided', /from an overload/)
+  assertVerdict(await run({ stalls }, excused), 'passed')
+})
+
+test('rare arrivals in each of many shards are no overload', async (t) => {
+  useSimulatedTime(t)
+  const chain = { shards: 64, blockMs: 1_000, crossShare: 0.3, delayMs: () => 500 }
+  const schedule = [{ rate: 64, forMs: 12_000 }]
+  for (const seed of [1, 2, 3]) assertVerdict(await run({ ...chain, seed }, { schedule }), 'passed')
+})
+
+test('a search stops where one of many shards is overloaded, whatever latency it allows', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ shard: 2, fromMs: 0, untilMs: Infinity, capacity: 5 }]
+  const chain = { blockMs: 400, seed: 1, shards: 32, capacity: 50, slowdowns }
+  const { knee } = await search(chain, { rateMin: 100, p99Max: '60s' })
+  // That shard is full at 160/s.
+  assert.ok(knee !== null && knee.value > 120 && knee.value < 260, JSON.stringify(knee))
+})
