@@ -20,7 +20,7 @@ import {
 } from '../../wire/block.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
-import { isSameDrain } from '../../wire/drain.ts'
+import { isSameDrain, isStopped } from '../../wire/drain.ts'
 import { type Proposal, SKIPS_PER_PROPOSAL_MAX } from '../../wire/proposal.ts'
 import { BLOCK_BYTES_TARGET } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
@@ -80,8 +80,7 @@ export function tryPropose(replica: Replica): void {
     isFirst || draft.hasWork || isNeeded || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
-  // Nothing is ordered until the epoch has ended, so its end does not wait for the pace.
-  if (replica.nowMs >= earliestMs || draft.body.mark?.kind === 'end') propose(replica, draft)
+  if (replica.nowMs >= earliestMs || draft.isUnpaced) propose(replica, draft)
   else scheduleProposal(replica, earliestMs)
 }
 
@@ -114,6 +113,8 @@ interface Draft {
   readonly body: BlockBody
   readonly executed: { readonly height: number; readonly roots: Roots }
   readonly hasWork: boolean
+  /** Whether all transactions wait for it: it ends the epoch, or takes a drain a step further. */
+  readonly isUnpaced: boolean
 }
 
 function draftBlock(replica: Replica, parent: BlockEntry, ordering: Ordering): Draft {
@@ -124,9 +125,9 @@ function draftBlock(replica: Replica, parent: BlockEntry, ordering: Ordering): D
     ordering.epoch.kind === 'open' ? HINT_LEAD_MAX : Infinity,
   )
   const closing = buildEpochClosingBody(ordering.epoch, executed.height, replica.parameters)
+  const isEnd = closing?.mark?.kind === 'end'
   // mutant: closing-orders-1
-  if (closing !== null)
-    return { parent, body: closing, executed, hasWork: closing.mark?.kind === 'end' }
+  if (closing !== null) return { parent, body: closing, executed, hasWork: isEnd, isUnpaced: isEnd }
   const body = chooseBody(replica, parent, ordering, executed.height)
   const showsResults =
     Math.min(computeResultsHeight(replica, ordering), executed.height) > parent.executed.height
@@ -137,7 +138,8 @@ function draftBlock(replica: Replica, parent: BlockEntry, ordering: Ordering): D
   const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
   const hasWork =
     showsResults || orders || drains || hasReconfigurationWork(replica, parent, executed.roots)
-  return { parent, body, executed, hasWork }
+  const takesMarkers = isStopped(drain) && body.imports.some(({ count }) => count > 0)
+  return { parent, body, executed, hasWork, isUnpaced: drains || takesMarkers }
 }
 
 /**
