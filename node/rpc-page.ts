@@ -41,6 +41,7 @@ const WITHOUT_FIELDS: ReadonlySet<string> = new Set<RpcMethod>([
   'shardnet_callSigned',
   'shardnet_findTag',
   'shardnet_fetchState',
+  'shardnet_fetchCopy',
   'shardnet_getEvmBlocks',
 ])
 

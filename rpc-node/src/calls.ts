@@ -84,7 +84,11 @@ export class Calls {
 
   /** Carries out one call of a client. */
   async call(method: string, raw: unknown, caller: Caller): Promise<RpcResult> {
-    if (!isRpcMethod(method) || method === 'shardnet_fetchState') {
+    if (
+      !isRpcMethod(method) ||
+      method === 'shardnet_fetchState' ||
+      method === 'shardnet_fetchCopy'
+    ) {
       const advice = /^(eth|net|web3)_/.test(method) ? '; Ethereum chain N is at /evm/N' : ''
       const message = `the RPC node has no method ${JSON.stringify(method)} at this URL${advice}`
       return errorResult(rpcErrorCode.methodNotFound, message)

@@ -75,7 +75,7 @@ export const committeeMethods = {
       'network id, the shard in which it sits (u16) ' +
       'and the SHA-256 of both texts; a random `id` in the request makes it fresh. ' +
       'The calls may be those of this page but for blocks of either kind, certificates, peers, genesis, ' +
-      '`shardnet_getReceipts`, `shardnet_fetchState` and this one.',
+      '`shardnet_getReceipts`, `shardnet_fetchState`, `shardnet_fetchCopy` and this one.',
     params: z.strictObject({
       shard: ShardNumber,
       validator: SeatNumber,

@@ -6,6 +6,7 @@ import { amount, bytes32, boundedBytes, hash, listOf, whole } from './rpc-shapes
 /** Maximum `waitMs` of a call. It is below the time after which a connection counts as idle. */
 const WAIT_MS_MAX = 10_000
 const STATE_REQUEST_BYTES_MAX = 13
+const COPY_REQUEST_BYTES_MAX = 57
 /** Schema of a count of accounts or cells. Its bound keeps the sum over all shards exact. */
 const rows = whole.max(2 ** 32)
 
@@ -22,10 +23,25 @@ export function drainSchema() {
   })
 }
 
-/**
- * The definition of the JSON-RPC method that serves snapshots to a successor network and to the RPC
- * node.
- */
+function waitSchema(awaited: string) {
+  const text = `how long to wait for ${awaited}, at most ${WAIT_MS_MAX}`
+  return z.int().min(0).max(WAIT_MS_MAX).default(0).describe(text)
+}
+
+function stateReplySchema(text: string) {
+  const state = z
+    .string()
+    .max(2 * FRAME_BYTES_MAX)
+    .meta({ title: 'bytes in base64' })
+  return z.object({
+    networkId: hash,
+    shard: whole,
+    validator: whole,
+    state: state.nullable().describe(text),
+  })
+}
+
+/** The JSON-RPC methods that serve the state to a successor network and to the RPC node. */
 export const reshardingMethods = {
   shardnet_fetchState: {
     text:
@@ -36,26 +52,22 @@ export const reshardingMethods = {
     params: z.strictObject({
       successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }).optional(),
       request: boundedBytes(STATE_REQUEST_BYTES_MAX),
-      waitMs: z
-        .int()
-        .min(0)
-        .max(WAIT_MS_MAX)
-        .default(0)
-        .describe(`how long to wait for such a snapshot, at most ${WAIT_MS_MAX}`),
+      waitMs: waitSchema('such a snapshot'),
     }),
     result: z.lazy(() =>
-      z.object({
-        networkId: hash,
-        shard: whole,
-        validator: whole,
-        state: z
-          .string()
-          .max(2 * FRAME_BYTES_MAX)
-          .meta({ title: 'bytes in base64' })
-          .nullable()
-          .describe('null for a malformed request, or a snapshot that cannot be read'),
-      }),
+      stateReplySchema('null for a malformed request, or a snapshot that cannot be read'),
     ),
+  },
+  shardnet_fetchCopy: {
+    text:
+      "How a successor's validators keep an [early copy](../../protocol/spec/snapshot-format.md#the-early-copy) " +
+      'of the state.',
+    params: z.strictObject({
+      successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
+      request: boundedBytes(COPY_REQUEST_BYTES_MAX),
+      waitMs: waitSchema("the drain's last round"),
+    }),
+    result: z.lazy(() => stateReplySchema('null for a malformed request')),
   },
 } as const
 

@@ -60,6 +60,7 @@ const questions: Readonly<Record<Method, Question | null>> = {
   shardnet_getReceipts: null,
   shardnet_sendTransaction: null,
   shardnet_fetchState: null,
+  shardnet_fetchCopy: null,
   shardnet_getEvmBlocks: null,
   shardnet_getEndpoints: null,
   shardnet_callSigned: null,

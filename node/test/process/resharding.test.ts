@@ -219,6 +219,7 @@ test('after the decision the successor proves the inherited state, and the old n
   const status = await clientOf(next.seat(0, 0)).status()
   assert.deepEqual(status.inherited, { ...inherited, balance: BigInt(inherited.balance) })
   assert.equal(status.standby, null)
+  for (const seat of present) assert.match(next.logOf(seat), /"from":"copy"/)
 
   assert.deepEqual(await proved(old), ['resharded', 'resharded', 'resharded'])
   const stale = await verifyAccount(

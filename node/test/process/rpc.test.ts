@@ -250,6 +250,7 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_callSigned: { shard: 0, validator: 2, request: '[]' },
     shardnet_findTag: { tag: '00'.repeat(8) },
     shardnet_getBlock: { height },
+    shardnet_fetchCopy: { successor: '00'.repeat(32), request: '01' },
     shardnet_fetchState: { successor: '00'.repeat(32), request: '000000000000000100' },
     shardnet_getEvmBlocks: { chain: 0 },
     shardnet_getCertificate: { height: await certifiedHeightOf(must(clients[1], 'a client')) },

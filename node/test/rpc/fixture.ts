@@ -35,6 +35,7 @@ const nothing = Object.fromEntries(
 export class FakeApi implements ValidatorApi {
   joining = (): string | null => null
   succession = (): string | null => null
+  awaitCopy = (): Promise<void> => Promise.resolve()
   awaitOffer = (_successor: string, _waitMs: number): Promise<void> => Promise.resolve()
   readonly identity = {
     networkId: NETWORK_ID,

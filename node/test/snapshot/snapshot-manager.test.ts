@@ -152,10 +152,10 @@ test('a successor waits for a snapshot of the present attempt, and is offered no
   const waits = [ZERO_HASH, 'other'].map((id) => offers.wait(id, 1e9).then(() => ended.push(id)))
   await endEpochs(1)
   await endEpochs(1, drainOf(1))
-  offers.onWritten()
+  offers.wake()
   await endEpochs(1, drainOf(2))
   assert.deepEqual([offered(ZERO_HASH), offered('other'), ended], [[3], [], []])
-  offers.onWritten()
+  offers.wake()
   await waits[0]
   await offers.wait(ZERO_HASH, 1e9)
   assert.deepEqual(ended, [ZERO_HASH])

@@ -13,6 +13,7 @@ import { EvmHistory } from '../../src/host/chain/evm-history.ts'
 import { ResultHistory } from '../../src/host/chain/result-history.ts'
 import { RootsHistory } from '../../src/host/chain/roots-history.ts'
 import { StateStore } from '../../src/host/storage/state-store.ts'
+import { until } from '../until.ts'
 import { withFolder } from '../with-folder.ts'
 
 const parameters = {
@@ -60,7 +61,7 @@ test('a ledger that was saved comes back with the same roots, and one that lost 
 })
 
 /** A checkpointer on a real store. Its log is synced once `durable` is resolved. */
-async function checkpointerFor(context: TestContext) {
+async function checkpointerFor(context: TestContext, isUnstored = false) {
   const directory = await mkdtemp(join(tmpdir(), 'shardnet-checkpoint-'))
   const store = await StateStore.open({ directory, networkId: parameters.networkId, shard: 1 })
   context.after(async () => {
@@ -73,15 +74,20 @@ async function checkpointerFor(context: TestContext) {
     1_000,
     tableHash,
   )
+  // So that it counts as stored, like an inherited ledger.
+  if (isUnstored) ledger.takeDirty()
   const roots = new RootsHistory()
   const events = new EventHistory()
   const durable = Promise.withResolvers<void>()
   const log = { synced: () => durable.promise }
   const results = new ResultHistory(0)
   const histories = { roots, events, results, evmBlocks: new EvmHistory(store) }
-  const checkpointer = new Checkpointer({ ledger, store, log, ...histories }, (error) => {
-    throw error
-  })
+  const checkpointer = new Checkpointer(
+    { ledger, store, log, isUnstored, ...histories },
+    (error) => {
+      throw error
+    },
+  )
   const execute = (height: number): void =>
     roots.add({ height, roots: ledger.executeBlock(emptyBlock(height)).roots })
   return { checkpointer, store, durable, execute, ...histories }
@@ -104,6 +110,25 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   const restored = Ledger.restore(parameters, history.load(results.load(stored.entries)), tableHash)
   assert.equal(restored.height, 1)
   assert.equal(history.entries.at(-1)?.height, 1)
+})
+
+test('an inherited ledger gets its first checkpoint only after all of its rows', async (context) => {
+  const early = await checkpointerFor(context, true)
+  early.durable.resolve()
+  early.execute(1)
+  await early.checkpointer.finish()
+  assert.equal(early.store.height, null)
+
+  const { checkpointer, store, durable, execute, results } = await checkpointerFor(context, true)
+  durable.resolve()
+  for (let height = 1; height <= 512; height++) execute(height)
+  await until('a checkpoint', () => {
+    checkpointer.saveIfDue()
+    return store.height === 512
+  })
+  await checkpointer.finish()
+  const entries = new RootsHistory().load(results.load((await store.load())?.entries ?? []))
+  assert.equal(Ledger.restore(parameters, entries, tableHash).accountCount, plan.perShard)
 })
 
 test('a compaction follows a checkpoint and delays the next one, but not a shutdown', async (context) => {

@@ -107,13 +107,7 @@ export class Checkpoint {
    * last.
    */
   *all(height: number, roots: Roots): Iterable<readonly StateEntry[]> {
-    for (const pages of sliceRange(0, Math.ceil(this.#accounts.count / PAGE_ROWS)))
-      yield [
-        ...buildCheckpointBalancePages(this.#accounts, pages),
-        ...buildCheckpointAddressPages(this.#accounts, pages),
-      ]
-    for (const rows of sliceRange(0, this.#cells.count))
-      yield rows.map((row) => this.#cellEntry(row))
+    yield* this.rows()
     const { places } = this.#escrows
     for (const slice of sliceRange(0, places.length))
       yield slice.flatMap((place) => (places[place] ? [escrowEntry(place, places[place])] : []))
@@ -125,6 +119,17 @@ export class Checkpoint {
         yield sequences.map((sequence) => messageEntry(other, outbox, sequence))
     }
     yield [...pairs, this.#headEntry(height, roots)]
+  }
+
+  /** Yields all accounts and cells as checkpoint entries, in slices that are read when taken. */
+  *rows(): Iterable<readonly StateEntry[]> {
+    for (const pages of sliceRange(0, Math.ceil(this.#accounts.count / PAGE_ROWS)))
+      yield [
+        ...buildCheckpointBalancePages(this.#accounts, pages),
+        ...buildCheckpointAddressPages(this.#accounts, pages),
+      ]
+    for (const rows of sliceRange(0, this.#cells.count))
+      yield rows.map((row) => this.#cellEntry(row))
   }
 
   #takePair(

@@ -1,6 +1,7 @@
 import type { Hash } from '../primitives/hash.ts'
 import type { AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
+import type { CellTree } from './cell-tree.ts'
 import type { EscrowTable } from './escrow-table.ts'
 import type { PairTable } from './pair-table.ts'
 import type { StateTree } from './state-tree.ts'
@@ -20,8 +21,6 @@ export interface ExecutedState {
 export interface LedgerParts extends ExecutedState {
   readonly height: number
   readonly resultRoot: Hash
-  /**
-   * A state tree over the same accounts, which the new ledger copies instead of computing its own.
-   */
-  readonly tree?: StateTree
+  /** Up-to-date trees over these very tables, which the ledger takes instead of computing them. */
+  readonly trees?: { readonly accounts: StateTree; readonly cells?: CellTree }
 }

@@ -30,6 +30,7 @@ export abstract class KeyTable {
   readonly #rowsMax: number
   #keyView: DataView
   #index: Int32Array
+  /** By row, the value that `#stamp`, which counts blocks, had when the row last changed. */
   #stamps: Int32Array
   #stamp = 1
 
@@ -89,6 +90,19 @@ export abstract class KeyTable {
     if (this.#stamps[row] === this.#stamp) return
     this.#stamps[row] = this.#stamp
     this.touched[this.touchedCount++] = row
+  }
+
+  /**
+   * Finds the first row from `first` on that one of the newest `blocks` blocks changed; `count` if
+   * there is none. Loaded rows count as changed by the block that they were loaded after.
+   */
+  findChanged(first: Row, blocks: number): Row {
+    const { count } = this
+    const stamps = this.#stamps
+    const unchanged = Math.max(-1, this.#stamp - blocks)
+    let row = Math.min(first, count)
+    while (row < count && (stamps[row] ?? 0) <= unchanged) row += 1
+    return row
   }
 
   /**

@@ -20,8 +20,8 @@
  *
  * Accounts and cells are rows in typed arrays (`key-table.ts`), and are never removed.
  * `ledger-parameters.ts` and `cell-limits.ts` bound their numbers. The ledger does no I/O: it gives
- * the host the entries of a checkpoint (`checkpoint.ts`), and a frozen view from which a snapshot
- * is written (`frozen-state.ts`).
+ * the host the entries of a checkpoint (`checkpoint.ts`), a frozen view from which a snapshot is
+ * written (`frozen-state.ts`), and the rows that a successor has yet to copy (`changed-rows.ts`).
  */
 import type { ReadCell } from '../evm/engine.ts'
 import type { DrawProgress } from '../membership/draw.ts'
@@ -32,7 +32,7 @@ import type { Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { BatchOutcome } from '../wire/commit-event.ts'
-import { shardOfKey } from '../wire/committee.ts'
+import { shardOfKey, type SlotRange } from '../wire/committee.ts'
 import type { PairState } from '../wire/import-bundle.ts'
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
@@ -41,6 +41,7 @@ import { NO_ACCOUNT, AccountTable, type AccountRow } from './account-table.ts'
 import type { CellProof } from './cell-proof.ts'
 import type { CellTable } from './cell-table.ts'
 import { CellTree } from './cell-tree.ts'
+import { packChangedRows, type ChangedRows, type RowsQuery } from './changed-rows.ts'
 import { Checkpoint } from './checkpoint.ts'
 import { executeImport } from './execute-import.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
@@ -90,13 +91,12 @@ export class Ledger {
     this.#cells = parts.cells
     this.#escrows = parts.escrows
     this.#height = parts.height
-    this.#tree = new StateTree(parameters, parts.accounts)
-    this.#cellTree = new CellTree(parts.cells, parameters.hashRows)
+    this.#tree = parts.trees?.accounts ?? new StateTree(parameters, parts.accounts)
+    this.#cellTree = parts.trees?.cells ?? new CellTree(parts.cells, parameters.hashRows)
     this.#executor = new TransactionExecutor(parameters, parts)
     this.#prover = new StateProver(parts, this.#tree, this.#cellTree)
     this.#checkpoint = new Checkpoint(parameters, parts)
-    if (parts.tree !== undefined) {
-      this.#tree.copyFrom(parts.tree)
+    if (parts.trees !== undefined) {
       // The touched rows are yet to be stored, and hashed already.
       this.#checkpoint.noteTouched()
       this.#accounts.beginBlock()
@@ -129,7 +129,9 @@ export class Ledger {
       const table = new AccountTable(hash, parameters.accountsMax)
       table.copyFrom(original.#accounts)
       const parts = buildGenesisLedgerState(parameters, table, hash)
-      return new Ledger(parameters, { ...parts, tree: original.#tree })
+      const tree = new StateTree(parameters, table)
+      tree.copyFrom(original.#tree)
+      return new Ledger(parameters, { ...parts, trees: { accounts: tree } })
     }
   }
 
@@ -370,6 +372,25 @@ export class Ledger {
       mustHold(this.#height === height, 'no block executes while all entries are taken')
       yield slice
     }
+  }
+
+  /**
+   * The checkpoint's entries of accounts and cells, in slices between which blocks may execute.
+   * With the first `takeDirty` after them, they fill the empty store of a ledger that counts as
+   * stored.
+   */
+  rowEntries(): Iterable<readonly StateEntry[]> {
+    return this.#checkpoint.rows()
+  }
+
+  /** Reads a page of the accounts and cells that the newest blocks changed. */
+  readChangedRows(query: RowsQuery): ChangedRows {
+    return packChangedRows({ accounts: this.#accounts, cells: this.#cells }, query)
+  }
+
+  /** The nodes of the accounts' tree that cover all slots outside a range of this shard. */
+  listOuterNodes(slots: SlotRange): Hash[] {
+    return this.#tree.listOuterNodes(slots)
   }
 
   /** An immutable view of the current state, for a snapshot. Copies 24 bytes per account. */

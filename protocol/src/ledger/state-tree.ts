@@ -15,13 +15,14 @@
  * these trees.
  */
 import { must } from '../primitives/errors.ts'
-import { HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
-import { computeSlotRange } from '../wire/committee.ts'
+import { HASH_BYTES, hashOfBytes, sha256, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import { computeSlotRange, type SlotRange } from '../wire/committee.ts'
 import { ACCOUNT_TAG } from './account-leaf.ts'
 import type { AccountRow, AccountTable } from './account-table.ts'
 import { copyDigest, RowHasher, SLICE_ROWS } from './row-hasher.ts'
 import { KeyTries, type TrieNode } from './key-trie.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
+import { packHashes } from './merkle.ts'
 
 /** The number of levels of the accounts' tree above its 2^16 slots. */
 export const SLOT_DEPTH = 16
@@ -102,6 +103,26 @@ export class StateTree {
     return path
   }
 
+  /** Lists the fewest nodes that cover all slots outside a range of this shard, left to right. */
+  listOuterNodes(slots: SlotRange): Hash[] {
+    const outer: Hash[] = []
+    this.#foldRange(slots, (depth, index) => {
+      outer.push(this.#nodeAt(depth, index))
+      return ZERO_HASH
+    })
+    return outer
+  }
+
+  /**
+   * Computes the root of a tree that has this one's accounts in a range of slots, and around them
+   * the result of its `listOuterNodes`. Returns null if those are too few or too many.
+   */
+  computeRootBetween(slots: SlotRange, outer: readonly Hash[]): Hash | null {
+    let used = 0
+    const root = this.#foldRange(slots, () => outer[used++] ?? ZERO_HASH)
+    return used === outer.length ? root : null
+  }
+
   /** The root node of the trie at a slot of this shard. */
   headOf(slot: number): TrieNode {
     return this.#heads[slot - this.#slotFirst] ?? 0
@@ -109,6 +130,19 @@ export class StateTree {
 
   get tries(): KeyTries {
     return this.#tries
+  }
+
+  #foldRange({ first, end }: SlotRange, outerAt: (depth: number, index: number) => Hash): Hash {
+    const fold = (depth: number, index: number): Hash => {
+      const width = 2 ** (SLOT_DEPTH - depth)
+      const from = index * width
+      if (from >= end || from + width <= first) return outerAt(depth, index)
+      if (from >= first && from + width <= end) return this.#nodeAt(depth, index)
+      const children = [fold(depth + 1, 2 * index), fold(depth + 1, 2 * index + 1)]
+      const isEmpty = children.every((child) => child === ZERO_HASH)
+      return isEmpty ? ZERO_HASH : hashOfBytes(sha256(packHashes(children)))
+    }
+    return fold(0, 0)
   }
 
   #offsetAt(depth: number): number {

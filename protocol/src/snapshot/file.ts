@@ -13,8 +13,9 @@
  * This file has the layout: a head, the pieces, and a tail with link, manifest and checksums
  * (protocol/spec/snapshot-format.md). `draft.ts` cuts a frozen ledger in short steps, and
  * `read-snapshot.ts` verifies a file and builds its ledger. `join.ts` fetches a snapshot, and
- * `state-server.ts` answers it. `inheritance.ts` tells how a new network begins with the snapshots
- * of another. Nothing here does I/O; `node/src/host/snapshot` has the files and timers.
+ * `state-server.ts` answers it. `early-copy.ts` and `inheritance.ts` tell how a new network begins
+ * with the state of another. Nothing here does I/O; `node/src/host/snapshot` has the files and
+ * timers.
  */
 import type { Checksum } from '../log/format.ts'
 import { ByteReader, decodeWith, FormatError, type Decoded } from '../primitives/byte-reader.ts'

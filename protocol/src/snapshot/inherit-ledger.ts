@@ -1,6 +1,7 @@
 import { AccountTable, NO_ACCOUNT } from '../ledger/account-table.ts'
 import { CellTable } from '../ledger/cell-table.ts'
 import { EscrowTable } from '../ledger/escrow-table.ts'
+import type { LedgerParts } from '../ledger/executed-state.ts'
 import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
 import { Inboxes } from '../ledger/inboxes.ts'
 import { Ledger } from '../ledger/ledger.ts'
@@ -152,41 +153,55 @@ export function buildInheritedLedger(
   const accounts = new AccountTable(hash, parameters.accountsMax)
   const cells = new CellTable(hash, parameters)
   for (const source of sources) {
-    const own = (kind: TreeKind, places: number) =>
-      selectOwnRows(source[kind], kind, parameters, places)
+    const own = (kind: TreeKind, places: number): Uint8Array => {
+      const rows = selectOwnRows(source[kind], kind, parameters)
+      // Shard 0 decides by the counts that the others report, which a captured one can falsify.
+      if (rows.length > places * ROW_BYTES[kind]) throw overfullError(shard, kind)
+      return rows
+    }
     // mutant: dropped-nonces
     addAccountRows(accounts, own('accounts', accounts.freeRows))
     // mutant: dropped-cells
     addCellRows(cells, own('cells', cells.clientPlaces))
   }
-  const hasPlace = (address: Uint8Array) =>
-    accounts.freeRows > 0 || accounts.find(arenaOf(address).view, 0) !== NO_ACCOUNT
   for (const { address, amount } of payments) {
     if (shardOfKey(address, shards) !== shard) continue
-    if (!hasPlace(address)) throw overfullError(shard, 'accounts')
+    if (!hasPlace(accounts, address)) throw overfullError(shard, 'accounts')
     const row = accounts.findOrAdd(arenaOf(address).view, 0)
     accounts.balances[row] = (accounts.balances[row] ?? 0) + amount
     accounts.touch(row)
   }
-  if (!hasPlace(feeAddressOf(shard, shards))) throw overfullError(shard, 'accounts')
   const inboxes = new Inboxes(parameters, cells)
   for (const fragment of fragments)
     if (shardOfKey(fragment.to, shards) === shard) inboxes.append(fragment)
-  const pairs = new PairTable(parameters)
-  const escrows = new EscrowTable(parameters.escrowsMax)
-  const parts = { accounts, cells, pairs, escrows, height: 0, resultRoot: ZERO_HASH }
-  return Ledger.ofStored(parameters, parts)
+  return createFirstLedger({ accounts, cells }, parameters)
 }
 
 /**
- * Selects from a predecessor's snapshot the accounts or cells of this shard's slots, without system
- * cells.
+ * Creates a successor's ledger at height 0 from its accounts and cells.
+ * @throws SnapshotError when the shard has no room for its fee account.
  */
-function selectOwnRows(
+export function createFirstLedger(
+  rows: Pick<LedgerParts, 'accounts' | 'cells' | 'trees'>,
+  parameters: LedgerParameters,
+): Ledger {
+  const { shard, shards } = parameters
+  if (!hasPlace(rows.accounts, feeAddressOf(shard, shards))) throw overfullError(shard, 'accounts')
+  const pairs = new PairTable(parameters)
+  const escrows = new EscrowTable(parameters.escrowsMax)
+  const parts = { ...rows, pairs, escrows, height: 0, resultRoot: ZERO_HASH }
+  return Ledger.ofStored(parameters, parts)
+}
+
+function hasPlace(accounts: AccountTable, address: Uint8Array): boolean {
+  return accounts.freeRows > 0 || accounts.find(arenaOf(address).view, 0) !== NO_ACCOUNT
+}
+
+/** Selects from a predecessor's rows those of this shard's slots, without system cells. */
+export function selectOwnRows(
   rows: Uint8Array,
   kind: TreeKind,
   { shard, shards }: LedgerParameters,
-  places: number,
 ): Uint8Array {
   const { view } = arenaOf(rows)
   const rowBytes = ROW_BYTES[kind]
@@ -199,8 +214,6 @@ function selectOwnRows(
     own.set(rows.subarray(at, at + rowBytes), length)
     length += rowBytes
   }
-  // Shard 0 decides by the counts that the others report, which a captured one can falsify.
-  if (length > places * rowBytes) throw overfullError(shard, kind)
   return own.subarray(0, length)
 }
 

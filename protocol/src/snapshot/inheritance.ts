@@ -4,7 +4,8 @@
  * old shard 0 decides to hand over to this network. Then it fetches, by a `Join` each, a snapshot
  * of every old shard that has some of those slots. These must be from the end of that same attempt
  * to reshard, because a shard may have drained in an attempt that was cancelled, and executed
- * transactions since. `node/src/host/snapshot/standby.ts` carries the requests.
+ * transactions since. `node/src/host/snapshot/standby.ts` carries the requests. This is the slow
+ * way, for which a standby does not wait unless its `EarlyCopy` fails.
  *
  * `inherit-ledger.ts` verifies the files and builds the ledger at height 0. It keeps the accounts
  * and cells of the shard's slots without the system cells, and starts outboxes and escrows empty.

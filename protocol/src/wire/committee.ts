@@ -78,14 +78,17 @@ export const committeeHashOf = memoize((committee: Committee): Hash => {
  * Computes the range of the 65,536 slots that a shard owns: first <= slot < end, from owner[slot] =
  * floor(slot x shards / 65,536).
  */
-export function computeSlotRange(
-  shard: number,
-  shards: number,
-): { readonly first: number; readonly end: number } {
+export function computeSlotRange(shard: number, shards: number): SlotRange {
   return {
     first: Math.ceil((shard * SLOTS) / shards),
     end: Math.ceil(((shard + 1) * SLOTS) / shards),
   }
+}
+
+/** The slots from `first` up to, but without, `end`. */
+export interface SlotRange {
+  readonly first: number
+  readonly end: number
 }
 
 const SLOTS = 65_536

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { StateStoreError, type StateEntry } from '../../src/ledger/state-entry.ts'
+import { ENTRY_KIND, StateStoreError, type StateEntry } from '../../src/ledger/state-entry.ts'
 import { Ledger } from '../../src/ledger/ledger.ts'
 import { hexOf } from '../../src/primitives/bytes.ts'
 import {
@@ -188,5 +188,29 @@ test('a store of another shard is refused', () => {
   assert.throws(
     () => Ledger.restore(parametersOf(1, 2), stored().entries, TABLE_HASH),
     StateStoreError,
+  )
+})
+
+test('rows that are stored while blocks execute are whole with the next changes', () => {
+  const before = stored()
+  const ledger = Ledger.restore(parametersOf(0, 2), before.entries, TABLE_HASH)
+  const store = new Map<string, StateEntry>()
+  const put = (entries: Iterable<StateEntry>): void => {
+    for (const entry of entries) store.set(hexOf(entry.key), entry)
+  }
+  const pay = (nonce: number) => {
+    const to = [{ address: testAccount(0, 2, 100 + nonce).address, amount: 1 }]
+    executeTransfers(ledger, [{ from: alice, nonce, to }])
+  }
+  // An inherited ledger has no messages, so `rowEntries` leaves them out.
+  put(before.entries.filter(({ key }) => key[0] === ENTRY_KIND.message))
+  pay(7)
+  for (const slice of ledger.rowEntries()) put(slice)
+  pay(8)
+  put(ledger.takeDirty().puts)
+  const restored = Ledger.restore(parametersOf(0, 2), store.values(), TABLE_HASH)
+  assert.deepEqual(
+    [restored.roots, restored.accountCount],
+    [ledger.roots, before.ledger.accountCount + 2],
   )
 })

@@ -1,12 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
+import { createWorld } from '../src/adversary/byzantine-world.ts'
+import { withContracts } from '../src/contracts/contract-plan.ts'
 import { RESHARD_MUTANTS } from '../src/mutants/reshard-mutants.ts'
+import { reconfiguring } from '../src/reconfigure/reconfiguring-plans.ts'
 import { drawDirectedWorld } from '../src/reshard/generation-plans.ts'
-import { runGenerations } from '../src/reshard/generations.ts'
+import { runGenerations, successionOf } from '../src/reshard/generations.ts'
 import { isForkSeed, planOfSeed, reshardSeedAt } from '../src/run/seed-rule.ts'
 import { World } from '../src/world/world.ts'
 import type { WorldPlan } from '../src/world/world-plan.ts'
+
+/** The old validators of seed 1 serve no early copy, and those of this one do. */
+const COPYING_SEED = 3
 
 /** Runs a plan that must be clean, and returns what its reshardings met. */
 function metIn(plan: WorldPlan): (name: string) => number {
@@ -45,6 +51,37 @@ test('a ledger passes through three generations, and leaves one trace', () => {
   assert.deepEqual([first?.violation, first?.faults['reshard: generation 3 ran']], [null, 1])
   assert.equal(again?.traceHash, first?.traceHash)
 })
+
+test('after a cancelled attempt, a ledger with contracts and moves is copied from liars', () => {
+  const plan = drawDirectedWorld(COPYING_SEED, { shards: [2, 3], cancels: ['drained'] })
+  const met = metIn(withContracts(reconfiguring(plan, 1_000)))
+  assert.ok(met('shards that resumed after they had drained') > 0)
+  assert.ok(
+    met('wrong copies found before the decision') + met('wrong copies found after the decision') >
+      0,
+  )
+  assert.ok(met('validators that inherited by an early copy') > 0)
+})
+
+for (const name of ['copy stored', 'decision learned', 'copy verified', 'inheritance saved']) {
+  test(`a successor begins although all its validators lose power at the edge "${name}"`, () => {
+    const old = createWorld(drawDirectedWorld(COPYING_SEED, { shards: [1, 1] }))
+    assert.equal(old.run().violation, null)
+    const next = successionOf(old)
+    assert.ok('plan' in next)
+    const world = createWorld(next.plan, null, next.predecessor)
+    let crashes = 0
+    for (const machine of world.machines.flat()) {
+      machine.armCrash({ edges: 1, name }, 'power', () => {
+        crashes += 1
+        world.queue.at(world.queue.nowMs + 100, () => machine.start())
+      })
+    }
+    assert.equal(world.run().violation, null)
+    // A validator that was lied to may get its state in another way.
+    assert.ok(crashes >= 3, `${crashes} crashes`)
+  })
+}
 
 test('a successor without room leaves the ledger where it is, for one that has room', () => {
   const met = metIn(drawDirectedWorld(1, { shards: [2, 1], world: { accountsSpare: 4 } }))

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { setTimeout as delay } from 'node:timers/promises'
 import { concatStateEntries, type Ledger } from '@shardnet/protocol/ledger'
 import type { StateStore } from '../storage/state-store.ts'
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts'
@@ -8,6 +9,8 @@ const PAUSE_MS = 5_000
 const BLOCKS_MAX = 512
 /** Minimum blocks between two checkpoints, so that a sleeping shard does not save after each. */
 const BLOCKS_MIN = 4
+/** The pause between two slices of an inherited ledger, each of which takes some 20 ms. */
+const SLICE_PAUSE_MS = 100
 
 /**
  * Saves the executed state periodically, so that a restart executes only the last seconds again. A
@@ -23,11 +26,17 @@ export class Checkpointer {
   #saving = Promise.resolve()
   /** Whether a checkpoint is being saved, or the state store compacted after that. */
   #isBusy = false
+  /** Whether the store lacks the accounts and cells that the ledger began with. */
+  #isUnstored: boolean
+  #isFinishing = false
   #savedHeight: number
   #savedAtMs = performance.now()
 
   constructor(
-    chain: Pick<OpenedChain, 'ledger' | 'store' | 'roots' | 'events' | 'results' | 'evmBlocks'> & {
+    chain: Pick<
+      OpenedChain,
+      'ledger' | 'store' | 'roots' | 'events' | 'results' | 'evmBlocks' | 'isUnstored'
+    > & {
       readonly log: Pick<WriteAheadLog, 'synced'>
     },
     fatal: (error: unknown) => void,
@@ -38,6 +47,7 @@ export class Checkpointer {
     this.#log = log
     this.#histories = chain
     this.#fatal = fatal
+    this.#isUnstored = chain.isUnstored === true
     this.#savedHeight = store.height ?? 0
   }
 
@@ -48,7 +58,8 @@ export class Checkpointer {
       performance.now() - this.#savedAtMs >= PAUSE_MS || height - this.#savedHeight >= BLOCKS_MAX
     if (this.#isBusy || !isDue || height - this.#savedHeight < BLOCKS_MIN) return
     this.#isBusy = true
-    this.#saving = this.#save()
+    // After the rows, a later call saves: an epoch end may hold checkpoints back by then.
+    this.#saving = this.#isUnstored ? this.#storeRows().catch(this.#fatal) : this.#save()
     // A shutdown does not wait for this, because it may be queued behind other validators' stores.
     void this.#saving
       .then(() => this.#histories.evmBlocks.compact())
@@ -57,8 +68,20 @@ export class Checkpointer {
 
   /** Saves a last checkpoint at shutdown, unless a restart has to execute an epoch end again. */
   async finish(isHeld = false): Promise<void> {
+    this.#isFinishing = true
     await this.#saving
-    if (!isHeld && this.#ledger.height > this.#savedHeight) await this.#save()
+    if (isHeld || this.#isUnstored) return
+    if (this.#ledger.height > this.#savedHeight) await this.#save()
+  }
+
+  /** Blocks execute between the slices, and the save that follows has all rows that they change. */
+  async #storeRows(): Promise<void> {
+    for (const slice of this.#ledger.rowEntries()) {
+      if (this.#isFinishing) return
+      await this.#store.putAhead(slice)
+      await delay(SLICE_PAUSE_MS)
+    }
+    this.#isUnstored = false
   }
 
   async #save(): Promise<void> {

@@ -4,7 +4,11 @@ import type { Roots } from '@shardnet/protocol/wire'
 import { readFundedBalance } from '@shardnet/client/genesis'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { releaseBytes } from '../../runtime/release-bytes.ts'
-import { InheritanceFiles, type Inherited } from '../snapshot/inheritance-files.ts'
+import {
+  InheritanceFiles,
+  type Inherited,
+  type InheritedLedger,
+} from '../snapshot/inheritance-files.ts'
 import { tableHash } from '../crypto/table-hash.ts'
 import { buildLedgerParameters } from '../crypto/ledger-parameters.ts'
 
@@ -64,14 +68,17 @@ export async function withGenesisAccounts<Made>(
 
 /**
  * Loads the state that a successor inherited, and may write `inherited.json`.
+ * @param copied the state that this process has just saved, which need not be read again.
  * @throws LogError or ConfigError.
  */
 export async function loadInheritedState(
   setup: NodeSetup,
   warn: (sentence: string) => void,
+  copied: InheritedLedger | null,
 ): Promise<FirstState> {
   const files = new InheritanceFiles(setup)
   const load = async () => (await files.loadLedger(warn))?.ledger ?? null
+  if (copied !== null) return createFirstState(copied.ledger, copied.inherited, load)
   // Snapshots that a network began with stay, and a later start seldom needs them.
   const known = setup.genesis.snapshots === undefined ? null : await files.loadSummary()
   const loaded = known === null ? await files.loadLedger(warn) : null

@@ -55,7 +55,7 @@ import {
 } from '../storage/write-ahead-log.ts'
 import { readSeatAssignment } from '../membership/mover.ts'
 import type { SharedWork } from './shared-work.ts'
-import type { Inherited } from '../snapshot/inheritance-files.ts'
+import type { Inherited, InheritedLedger } from '../snapshot/inheritance-files.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-manager.ts'
@@ -95,6 +95,8 @@ interface OpenOptions extends SharedWork {
    * building the ledger of the genesis.
    */
   readonly hasMoved?: boolean
+  /** The ledger that a standby has just copied and saved in this folder. */
+  readonly copied?: InheritedLedger | null
 }
 
 /**
@@ -105,8 +107,9 @@ export async function restoreReplicaAndLedger(
   byId: NodeSetup,
   onSync: (group: GroupSynced) => void,
   warn: (sentence: string) => void,
-  { shareChecks = (crypto) => crypto, loadFirstLedger, configurations, hasMoved }: OpenOptions = {},
+  given: OpenOptions = {},
 ): Promise<OpenedChain> {
+  const { shareChecks = (crypto) => crypto, configurations, hasMoved, copied = null } = given
   const { config, networkId } = byId
   const setup = { ...byId, config: { ...config, ...findFirstSeat(byId.genesis, config) } }
   const diskBytesMax =
@@ -116,14 +119,14 @@ export async function restoreReplicaAndLedger(
   const isSuccessor = setup.genesis.predecessor !== undefined
   // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
   const loadFunded = async () =>
-    hasMoved ? NO_FIRST_STATE : loadFundedState(setup, loadFirstLedger)
+    hasMoved ? NO_FIRST_STATE : loadFundedState(setup, given.loadFirstLedger)
   const funded = isSuccessor ? null : await loadFunded()
   const opened = await openLog({ directory: folders.log, networkId, onSync }, folder)
   // In the dense mode the process outlives a failure, and the next start needs the locks.
   await using onFailure = new AsyncDisposableStack()
   onFailure.defer(() => opened.log.close().catch(() => {}))
   await markFolderFormat(config.dataDirectory, VALIDATOR_FOLDER_FORMAT, warn)
-  const first = funded ?? (await loadInheritedState(setup, warn))
+  const first = funded ?? (await loadInheritedState(setup, warn, copied))
   const scheme = resolveCertificateScheme(setup.genesis)
   const crypto = shareChecks(createCrypto(setup.keys, scheme), scheme)
   const options = { ...buildReplicaOptions(setup, first.roots, crypto), configurations }
@@ -146,7 +149,7 @@ export async function restoreReplicaAndLedger(
   if (files.length > 0) first.drop()
   const genesis = () => first.take()
   const sources = { index, store, folder, context, genesis, isSuccessor, configuration }
-  const state = await openLedgerState({ ...sources, join, warn })
+  const state = await openLedgerState({ ...sources, isInPause: copied !== null, join, warn })
   onFailure.defer(() => state.store.close())
   // The closures below outlive this call, and must not keep the first ledger alive.
   first.drop()
@@ -162,17 +165,7 @@ export async function restoreReplicaAndLedger(
   const replica = recovery.finish()
   const { inherited } = first
   onFailure.move()
-  return {
-    ...state,
-    seated,
-    log,
-    index,
-    snapshots,
-    reserve,
-    replica,
-    inherited,
-    summary,
-  }
+  return { ...state, seated, log, index, snapshots, reserve, replica, inherited, summary }
 }
 
 /**

@@ -24,6 +24,8 @@ export interface OpenedState {
    */
   readonly hasState: boolean
   readonly ledger: Ledger
+  /** Whether the ledger counts as stored, while the store has yet to get its accounts and cells. */
+  readonly isUnstored?: boolean
   readonly roots: RootsHistory
   readonly events: EventHistory
   readonly results: ResultHistory
@@ -44,6 +46,8 @@ export interface StateOptions {
    * snapshot's.
    */
   readonly isSuccessor?: boolean
+  /** Whether clients wait for this start, so that an inherited ledger is stored only later. */
+  readonly isInPause?: boolean
   /**
    * The number of the configuration in which the log ends. A snapshot ahead of the log must have
    * the same number.
@@ -101,6 +105,8 @@ async function restoreState(
     if (source.kind === 'genesis') {
       const ledger = await options.genesis()
       if (ledger === null) continue
+      if (options.isInPause === true)
+        return { ...(await startWithEmptyStore(ledger)), isUnstored: true }
       return options.isSuccessor === true
         ? startWithFilledStore(ledger)
         : startWithEmptyStore(ledger)

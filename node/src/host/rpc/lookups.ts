@@ -45,6 +45,7 @@ export interface LookupSources {
   readonly headers: CertifiedHeaders
   readonly snapshots: {
     answerCall(request: Uint8Array, successor?: string): Promise<Uint8Array | null>
+    answerCopy(request: Uint8Array, successor: string): Uint8Array | null
   }
 }
 
@@ -68,6 +69,11 @@ export function createReadOnlyRpcHandlers(sources: LookupSources): Lookups {
     ...createTagLookups(sources.ring, ledger),
     ...createBlockLookups(reader),
     ...createEvmLookups(ledger, genesis.evm === undefined ? null : sources.chain.evmBlocks),
+    shardnet_fetchCopy: ({ successor, request }) => {
+      const bytes = sources.snapshots.answerCopy(request, successor)
+      const { shard, validator } = identity
+      return { networkId, shard, validator, state: bytes && encodeBytes(bytes, 'base64') }
+    },
     shardnet_fetchState: async ({ successor, request }) => {
       // Apart from a successor, only an RPC node that follows Ethereum chains needs a snapshot.
       const isServed = successor !== undefined || genesis.evm !== undefined

@@ -55,6 +55,11 @@ export function createRpcDispatch(context: MethodContext, client: ClientConnecti
         if (successor !== undefined) await context.api.awaitOffer(successor, waitMs)
         return runLookup(name, context.api.lookups[name], params, mine)
       })
+    if (name === 'shardnet_fetchCopy')
+      return withValidParams(rpcMethods[name].params, params, async (call) => {
+        await context.api.awaitCopy(call.request, call.successor, call.waitMs)
+        return runLookup(name, context.api.lookups[name], params, mine)
+      })
     if (name === 'shardnet_getEndpoints')
       return withValidParams(rpcMethods[name].params, params, ({ shard }) =>
         context.reads.run(client, () => okResult(committee.endpoints(api, shard))),

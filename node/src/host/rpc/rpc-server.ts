@@ -244,7 +244,8 @@ export class RpcServer {
         return { kind: 'error', code: rpcErrorCode.internal, message: 'internal error' }
       })
       const seconds = (performance.now() - startedMs) / 1000
-      this.#meter.called(classifyOutcome(result), method === 'shardnet_fetchState' ? null : seconds)
+      const mayWait = method === 'shardnet_fetchState' || method === 'shardnet_fetchCopy'
+      this.#meter.called(classifyOutcome(result), mayWait ? null : seconds)
       return result
     }
   }

@@ -53,6 +53,8 @@ export interface ValidatorApi {
    * Resolves when `shardnet_fetchState` has a snapshot for a successor network, or after a timeout.
    */
   awaitOffer(successor: string, waitMs: number): Promise<void>
+  /** Resolves when a request of `shardnet_fetchCopy` is due, or after a timeout. */
+  awaitCopy(request: Uint8Array, successor: string, waitMs: number): Promise<void>
   readonly lookups: Lookups
   /** The first commit notice from a height on that is still in memory; there is no gap after it. */
   eventFrom(height: number): CommitNotice | null

@@ -4,11 +4,14 @@ import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
-import { ByteReader, ByteWriter, type Hash, must } from '@shardnet/protocol/primitives'
+import { ByteReader, ByteWriter, decodeWith, type Hash, must } from '@shardnet/protocol/primitives'
 import {
   inheritLedger,
   buildCutLedger,
+  restoreCopiedLedger,
   SnapshotError,
+  type FinishedCopy,
+  type InheritanceContext,
   type InheritedFiles,
 } from '@shardnet/protocol/snapshot'
 import { decodeMembershipFile, encodeMembershipFile } from '@shardnet/protocol/membership'
@@ -39,6 +42,7 @@ import { realFiles } from '../storage/real-files.ts'
 import { removeIfExists } from '../storage/replace-file.ts'
 import { encodeCanonicalHex } from '../common/canonical-hex.ts'
 import { tableHash } from '../crypto/table-hash.ts'
+import { decodeCopyFile, isCopyFile, type CopyFile } from './copy-file.ts'
 import { readOriginSnapshots } from './origin.ts'
 
 const CHECKSUM_BYTES = 4
@@ -83,7 +87,7 @@ export function buildInheritanceContext(setup: NodeSetup, predecessor: Genesis) 
 }
 
 /** The ledger at height 0, with its summary for `inherited.json`. */
-interface InheritedLedger {
+export interface InheritedLedger {
   readonly ledger: Ledger
   readonly inherited: Inherited
 }
@@ -117,12 +121,14 @@ export function checkPredecessor(predecessor: Genesis, { config, genesis }: Node
 export class InheritanceFiles {
   readonly #setup: NodeSetup
   readonly #fetched: string
+  readonly #earlyCopy: string
   readonly #summary: string
 
   constructor(setup: NodeSetup) {
     const folders = resolveDataPaths(setup.config.dataDirectory)
     this.#setup = setup
     this.#fetched = folders.inheritance
+    this.#earlyCopy = folders.earlyCopy
     this.#summary = folders.inherited
   }
 
@@ -135,21 +141,37 @@ export class InheritanceFiles {
     { decision, snapshots }: InheritedFiles,
     configurations: readonly ConfigurationProof[] = [],
   ): Promise<void> {
-    const genesis = Buffer.from(JSON.stringify(predecessor))
-    const length = snapshots.reduce((sum, bytes) => sum + bytes.length, genesis.length)
-    const writer = new ByteWriter(length + 65_536).u32(0).sized(genesis)
-    writer.sized(encodeMembershipFile({ configurations, link: null }, crc32))
-    writeEpochLink(writer, decision)
+    const length = snapshots.reduce((sum, bytes) => sum + bytes.length, 0)
+    const writer = new ByteWriter(length + 65_536).u32(0)
+    writeSuccession(writer, { predecessor, configurations, decision })
     for (const bytes of snapshots) writer.sized(bytes)
     const bytes = writer.finish()
     new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, crc32(bytes.subarray(CHECKSUM_BYTES)))
     return saveDataFile(this.#fetched, bytes)
   }
 
+  /**
+   * Completes the file of an early copy, whose pages are all written, and saves `inherited.json`.
+   * Afterwards no start needs the predecessor, and the validator may vote with this ledger.
+   */
+  async saveCopy(
+    predecessor: Genesis,
+    { ledger, decision, links }: FinishedCopy,
+    configurations: readonly ConfigurationProof[],
+    file: CopyFile,
+  ): Promise<InheritedLedger> {
+    const writer = new ByteWriter()
+    writeSuccession(writer, { predecessor, configurations, decision })
+    for (const link of links) writeEpochLink(writer, link)
+    await file.finish(writer.finish())
+    return this.#saveSummary(summarizeInheritance(ledger, decision, configurations))
+  }
+
   async removeFetched(): Promise<void> {
-    await removeIfExists(realFiles, dirname(this.#fetched), basename(this.#fetched)).catch(
-      (error: unknown) => Promise.reject(asLogError(error, this.#fetched)),
-    )
+    for (const file of [this.#fetched, this.#earlyCopy])
+      await removeIfExists(realFiles, dirname(file), basename(file)).catch((error: unknown) =>
+        Promise.reject(asLogError(error, file)),
+      )
   }
 
   /**
@@ -164,14 +186,17 @@ export class InheritanceFiles {
   }
 
   /**
-   * Builds a successor's ledger at height 0 from the predecessor's snapshots, and makes
+   * Builds a successor's ledger at height 0 from the saved copy or snapshots, and makes
    * `inherited.json` durable. Returns null if nothing was fetched, or if the file is corrupt and
    * has to be fetched again.
    */
   async loadLedger(warn: (sentence: string) => void): Promise<InheritedLedger | null> {
     const { snapshots } = this.#setup.genesis
     const loaded = await (snapshots ? this.#loadOrigin(snapshots, warn) : this.#loadFetched(warn))
-    if (loaded === null) return null
+    return loaded && this.#saveSummary(loaded)
+  }
+
+  async #saveSummary(loaded: InheritedLedger): Promise<InheritedLedger> {
     const known = await this.loadSummary()
     if (known === null)
       await saveDataFile(this.#summary, Buffer.from(`${JSON.stringify(loaded.inherited)}\n`))
@@ -207,31 +232,71 @@ export class InheritanceFiles {
   async #loadFetched(warn: (sentence: string) => void): Promise<InheritedLedger | null> {
     const bytes = await loadDataFile(this.#fetched)
     if (bytes === null) return null
-    const rest = bytes.subarray(CHECKSUM_BYTES)
-    if (rest.length > 0 && bytes.readUInt32BE(0) === crc32(rest))
-      return this.#inherit(new ByteReader(rest))
+    const loaded = isCopyFile(bytes) ? this.#readCopy(bytes) : this.#readSnapshots(bytes)
+    if (loaded !== null) return loaded
     warn(`thrown away: ${this.#fetched} has another checksum`)
     await this.removeFetched()
     return null
   }
 
-  #inherit(reader: ByteReader): InheritedLedger {
-    // Checked against the network id when it was fetched, and by the checksum since.
-    const predecessor = JSON.parse(new TextDecoder().decode(reader.sized(reader.left))) as Genesis
-    const { configurations } = decodeMembershipFile(reader.sized(reader.left), crc32)
-    const decision = readEpochLink(reader)
-    const snapshots: Uint8Array[] = []
-    while (reader.left > 0) snapshots.push(reader.sized(reader.left))
+  #readCopy(bytes: Buffer): InheritedLedger | null {
+    const file = decodeCopyFile(bytes, this.#fetched)
+    if (file === null) return null
+    const succession = decodeWith(file.proof, (from) => {
+      const head = readSuccession(from)
+      const links: EpochLink[] = []
+      while (from.left > 0) links.push(readEpochLink(from))
+      return { ...head, links }
+    })
+    // A file that is cut off between two records ends with a page.
+    if (succession.kind === 'malformed') return null
+    const files = { ...succession.value, pages: file.pages }
+    return this.#inherit(files, (context) => restoreCopiedLedger(files, context, tableHash))
+  }
+
+  #readSnapshots(bytes: Buffer): InheritedLedger | null {
+    const rest = bytes.subarray(CHECKSUM_BYTES)
+    if (rest.length === 0 || bytes.readUInt32BE(0) !== crc32(rest)) return null
+    const reader = new ByteReader(rest)
+    const files = { ...readSuccession(reader), snapshots: [] as Uint8Array[] }
+    while (reader.left > 0) files.snapshots.push(reader.sized(reader.left))
+    return this.#inherit(files, (context) => inheritLedger(files, context, tableHash))
+  }
+
+  #inherit(
+    { predecessor, configurations, decision }: Succession,
+    build: (context: InheritanceContext) => Ledger,
+  ): InheritedLedger {
     try {
       const context = buildInheritanceContext(this.#setup, predecessor)
       for (const proof of configurations) context.predecessor.configurations.add(proof)
-      const ledger = inheritLedger({ decision, snapshots }, context, tableHash)
-      return summarizeInheritance(ledger, decision, configurations)
+      return summarizeInheritance(build(context), decision, configurations)
     } catch (error) {
       if (!(error instanceof SnapshotError)) throw error
       throw new LogError('damaged', `${this.#fetched}: ${error.message}.`, { cause: error })
     }
   }
+}
+
+/** The proof that a predecessor has handed its ledger to this network. */
+interface Succession {
+  readonly predecessor: Genesis
+  readonly configurations: readonly ConfigurationProof[]
+  readonly decision: EpochLink
+}
+
+function writeSuccession(writer: ByteWriter, succession: Succession): void {
+  const { predecessor, configurations, decision } = succession
+  writer.sized(Buffer.from(JSON.stringify(predecessor)))
+  writer.sized(encodeMembershipFile({ configurations, link: null }, crc32))
+  writeEpochLink(writer, decision)
+}
+
+function readSuccession(reader: ByteReader): Succession {
+  // Checked against the network id when it was fetched, and by a checksum since.
+  const predecessor = JSON.parse(new TextDecoder().decode(reader.sized(reader.left))) as Genesis
+  const { configurations } = decodeMembershipFile(reader.sized(reader.left), crc32)
+  return { predecessor, configurations, decision: readEpochLink(reader) }
 }
 
 function summarizeInheritance(

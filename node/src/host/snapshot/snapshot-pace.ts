@@ -3,6 +3,8 @@ import type { DiskStep } from './retention.ts'
 
 /** The fraction of the consensus thread's time that writing a snapshot may take. */
 const SHARE = 1 / 16
+/** The fraction for a successor's first snapshot, without which its predecessor has to stay. */
+const FIRST_SHARE = 1 / 4
 /**
  * Milliseconds of work on a snapshot before its writing is slowed by pauses, so that a small state
  * is written at once.
@@ -17,9 +19,11 @@ const PAUSE_MAX_MS = 500
 /** Spreads the writing of a large snapshot, so that throughput has no dip after an epoch end. */
 export class SnapshotPace {
   readonly #isUrgent: () => boolean
+  readonly #isFirst: () => boolean
   #workMs = 0
 
-  constructor(isUrgent: () => boolean) {
+  constructor(isUrgent: () => boolean, isFirst = () => false) {
+    this.#isFirst = isFirst
     this.#isUrgent = isUrgent
   }
 
@@ -27,7 +31,7 @@ export class SnapshotPace {
   computePauseMs({ kind }: Pick<DiskStep, 'kind'>, workMs: number): number {
     this.#workMs = kind === 'write' ? this.#workMs + workMs : 0
     if (this.#workMs <= FREE_MS || this.#isUrgent()) return 0
-    return Math.min(PAUSE_MAX_MS, workMs / SHARE - workMs)
+    return Math.min(PAUSE_MAX_MS, workMs / (this.#isFirst() ? FIRST_SHARE : SHARE) - workMs)
   }
 }
 

@@ -4,8 +4,8 @@ import type { ChainIndex } from '../../runtime/chain/chain-index.ts'
 import type { Retention, SnapshotFile } from './retention.ts'
 
 /**
- * Maximum number of successors' requests that wait for a snapshot, each with a timer. Further ones
- * are answered at once.
+ * Maximum number of successors' requests that wait, each with a timer. Further ones are answered
+ * at once.
  */
 const WAITING_MAX = 4_096
 
@@ -16,18 +16,16 @@ interface Sources {
 }
 
 /**
- * Selects the snapshots that are offered to a successor, and lets its validators wait for one.
+ * Selects the snapshots that are offered to a successor, and lets its validators wait for one,
+ * or for the end of their early copy.
  *
  * None is pinned against pruning: from the last round on every snapshot of a shard has the same
  * accounts and cells, so a fetch goes on with the next one and keeps its pieces.
  */
 export class SuccessorOffers {
   readonly #sources: Sources
-  /**
-   * The successors' requests that wait for a snapshot: the callback that ends each wait, with the
-   * successor.
-   */
-  readonly #waiting = new Map<() => void, string>()
+  /** The successors' requests that wait: the callback that ends each wait, with its condition. */
+  readonly #waiting = new Map<() => void, () => boolean>()
 
   constructor(sources: Sources) {
     this.#sources = sources
@@ -50,8 +48,13 @@ export class SuccessorOffers {
 
   /** Resolves when there is a snapshot for a successor network, or after a timeout. */
   wait(successor: string, waitMs: number): Promise<void> {
+    return this.waitUntil(() => this.selectFiles(successor).length > 0, waitMs)
+  }
+
+  /** Resolves when `isDue` holds, now or at a call of `wake`, or after a timeout. */
+  waitUntil(isDue: () => boolean, waitMs: number): Promise<void> {
     const isFull = this.#waiting.size >= WAITING_MAX
-    if (waitMs === 0 || isFull || this.selectFiles(successor).length > 0) return Promise.resolve()
+    if (waitMs === 0 || isFull || isDue()) return Promise.resolve()
     return new Promise((resolve) => {
       const end = (): void => {
         clearTimeout(timer)
@@ -59,17 +62,17 @@ export class SuccessorOffers {
         resolve()
       }
       const timer = setTimeout(end, waitMs).unref()
-      this.#waiting.set(end, successor)
+      this.#waiting.set(end, isDue)
     })
   }
 
   /**
-   * Wakes the successors' waiting requests for which there is a snapshot now, and returns their
-   * number. Call it after a snapshot may have become durable.
+   * Ends the waits that are due. Call it after a block, an epoch start and a snapshot. Nothing is
+   * due before the drain's last round, so waiting requests cost a running shard nothing.
    */
-  onWritten(): number {
-    const due = [...this.#waiting].filter(([, successor]) => this.selectFiles(successor).length > 0)
-    for (const [end] of due) end()
-    return due.length
+  wake(): void {
+    const { roots, parameters } = this.#sources.ledger
+    if (!isInLastDrainRound(roots.drain, parameters.shard)) return
+    for (const [end, isDue] of this.#waiting) if (isDue()) end()
   }
 }

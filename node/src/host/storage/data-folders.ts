@@ -19,6 +19,8 @@ export function resolveDataPaths(dataDirectory: string): {
    * has its own snapshot.
    */
   readonly inheritance: string
+  /** The path of a standby's early copy, which becomes `inheritance` when it is complete. */
+  readonly earlyCopy: string
   /** The path of `inherited.json`, the summary of the inherited state. */
   readonly inherited: string
   /**
@@ -45,6 +47,7 @@ export function resolveDataPaths(dataDirectory: string): {
     ceremony: join(dataDirectory, 'ceremony'),
     join: join(dataDirectory, 'join'),
     inheritance: join(dataDirectory, 'inheritance'),
+    earlyCopy: join(dataDirectory, 'inheritance.copy'),
     inherited: join(dataDirectory, 'inherited.json'),
     linkRules: join(dataDirectory, 'link-rules.json'),
     holds: join(dataDirectory, 'holds.json'),

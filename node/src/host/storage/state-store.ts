@@ -206,13 +206,18 @@ export class StateStore {
    * does not count.
    */
   async fill(height: number, slices: Iterable<readonly StateEntry[]>): Promise<void> {
+    for (const puts of slices) await this.putAhead(puts)
+    await this.save({ height, puts: [], deletes: [] })
+  }
+
+  /** Writes entries into a store without a height. They count only with the first `save`. */
+  async putAhead(puts: readonly StateEntry[]): Promise<void> {
     mustHold(this.#height === null, 'only an empty store is filled')
     try {
-      for (const puts of slices) await this.#buildBatch(puts).write({ sync: false })
+      await this.#buildBatch(puts).write({ sync: false })
     } catch (error) {
       throw asStateError(error, this.#options.directory)
     }
-    await this.save({ height, puts: [], deletes: [] })
   }
 
   #buildBatch(puts: Iterable<StateEntry>) {

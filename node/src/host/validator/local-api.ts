@@ -148,6 +148,10 @@ export class LocalApi implements ValidatorApi {
     return this.#parts.snapshots.awaitOffer(successor, waitMs)
   }
 
+  awaitCopy(request: Uint8Array, successor: string, waitMs: number): Promise<void> {
+    return this.#parts.snapshots.awaitCopy(request, successor, waitMs)
+  }
+
   submit(submission: Submission): SubmitAnswer {
     return this.#parts.runtime.submit(submission)
   }

@@ -117,12 +117,15 @@ export class ShardHost {
 
   /**
    * Opens the data folder, and restores replica and ledger from it.
+   * @param previous the closed host that this one replaces.
    * @throws LogError or StateFolderError, with one sentence for the operator.
    */
-  static async open(setup: NodeSetup, services: ProcessServices, hasMoved = false) {
+  static async open(setup: NodeSetup, services: ProcessServices, previous?: ShardHost) {
     const { metrics, logger, resources, membership } = services
     const warn = (sentence: string) => logger.warn(sentence)
-    const options = { ...resources, configurations: membership?.configurations, hasMoved }
+    const hasMoved = previous?.isMoving ?? false
+    const copied = previous ? previous.#snapshots.copied : null
+    const options = { ...resources, configurations: membership?.configurations, hasMoved, copied }
     const chain = await restoreReplicaAndLedger(
       setup,
       (group) => metrics.onSync(group),

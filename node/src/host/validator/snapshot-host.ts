@@ -1,9 +1,19 @@
 import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
 import { LogError } from '@shardnet/protocol/log'
-import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
+import { decodeWith } from '@shardnet/protocol/primitives'
+import {
+  answerCopyRequest,
+  type CopySource,
+  encodeCopyAnswer,
+  isCopyRequestDue,
+  Join,
+  readCopyRequest,
+  type SnapshotDraft,
+} from '@shardnet/protocol/snapshot'
 import {
   encodePeerMessage,
+  isInLastDrainRound,
   type EpochStart,
   type PeerMessage,
   type Proposal,
@@ -14,7 +24,7 @@ import type { OpenedChain } from '../chain/opened-chain.ts'
 import { resolveDataPaths } from '../storage/data-folders.ts'
 import { asLogError } from '../storage/disk-error.ts'
 import { readSeatAssignment } from '../membership/mover.ts'
-import { InheritanceFiles } from '../snapshot/inheritance-files.ts'
+import { InheritanceFiles, type InheritedLedger } from '../snapshot/inheritance-files.ts'
 import { Standby, type StandbyStatus } from '../snapshot/standby.ts'
 import { SuccessorOffers } from '../snapshot/successor-offers.ts'
 import { JoinHost } from '../snapshot/join-host.ts'
@@ -32,6 +42,13 @@ const TIMEOUT_MIN_MS = 2_000
 const ARRIVAL_POLL_MS = 50
 /** The pause before another try at a snapshot that a resharding or a newcomer waits for. */
 const RETRY_MS = 1_000
+/**
+ * How long the snapshot of a handover is put off, so that it does not lengthen the pause. The old
+ * network cannot see the pause end, while a successor counts from its first certified block.
+ */
+const PUT_OFF_MS = { predecessor: 5_000, successor: 1_000 }
+/** How long a request for a snapshot keeps it urgent: longer than any request may wait. */
+const ASKED_MS = 15_000
 
 interface Reports {
   readonly logger: Logger
@@ -60,6 +77,11 @@ export class SnapshotHost {
   /** The files fetched from the predecessor; null once a snapshot has made them unnecessary. */
   #inheritance: InheritanceFiles | null
   #retry: NodeJS.Timeout | undefined
+  #copied: InheritedLedger | null = null
+  /** The last time at which a successor waited for a snapshot, or an RPC node asked for one. */
+  #askedAtMs = -Infinity
+  /** The time until which the snapshot of a handover is put off; null if none is due. */
+  #putOffUntilMs: number | null = null
   #isStopped = false
 
   constructor(setup: NodeSetup, chain: OpenedChain, reports: Reports) {
@@ -71,9 +93,10 @@ export class SnapshotHost {
     const pace = new SnapshotPace(
       () =>
         this.#join !== null ||
-        retention.isOwing ||
         retention.isShort ||
-        hasPassedMidEpoch(dueEpoch(), chain.replica),
+        (this.#findUnhurriedSide() === null &&
+          (retention.isOwing || hasPassedMidEpoch(dueEpoch(), chain.replica))),
+      () => this.#findUnhurriedSide() === 'successor',
     )
     this.#offers = new SuccessorOffers({ ...chain, retention })
     this.#inheritance = setup.genesis.predecessor === undefined ? null : new InheritanceFiles(setup)
@@ -86,6 +109,11 @@ export class SnapshotHost {
   /** Resolves when a state that came from peers or from the predecessor is durable. */
   get joined(): Promise<void> {
     return this.#joined.promise
+  }
+
+  /** The ledger that a standby has copied and made durable, for the next shard host; or null. */
+  get copied(): InheritedLedger | null {
+    return this.#copied
   }
 
   /** The progress of a join, as a sentence; null without one. */
@@ -113,6 +141,8 @@ export class SnapshotHost {
 
   /** Starts the snapshot writes and the pruning that are due, in the background. */
   work(): void {
+    const putOffMs = this.#computePutOffMs()
+    if (putOffMs > 0) return this.#workLater(putOffMs)
     this.#manager
       .work()
       .then(() => this.#afterWork())
@@ -123,6 +153,7 @@ export class SnapshotHost {
   onExecuted(proposal: Proposal): void {
     const { retention } = this.#chain.snapshots
     retention.onExecuted(proposal)
+    this.#offers.wake()
     if (proposal.body.mark?.kind === 'end') this.work()
     if (!retention.isHoldingCheckpoint) this.#checkpointer.saveIfDue()
   }
@@ -135,6 +166,7 @@ export class SnapshotHost {
       votes: this.#chain.replica.canVote,
     }
     this.#reports.logger.info(facts, 'epoch begun')
+    this.#offers.wake()
     this.work()
     // Left by a join that was interrupted, if the next start needed none.
     if (this.#join === null)
@@ -150,7 +182,23 @@ export class SnapshotHost {
 
   /** Resolves when a snapshot can be offered to a successor network, or after a timeout. */
   awaitOffer(successor: string, waitMs: number): Promise<void> {
+    if (waitMs > 0) this.#hurry()
     return this.#offers.wait(successor, waitMs)
+  }
+
+  /** Resolves when a standby's request for its early copy is due, or after a timeout. */
+  async awaitCopy(request: Uint8Array, successor: string, waitMs: number): Promise<void> {
+    const decoded = decodeWith(request, readCopyRequest)
+    if (decoded.kind === 'malformed') return
+    const isDue = () => isCopyRequestDue(decoded.value, successor, this.#copySource())
+    await this.#offers.waitUntil(isDue, waitMs)
+  }
+
+  /** Answers a standby's request for its early copy; null if the request is malformed. */
+  answerCopy(request: Uint8Array, successor: string): Uint8Array | null {
+    const decoded = decodeWith(request, readCopyRequest)
+    if (decoded.kind === 'malformed') return null
+    return encodeCopyAnswer(answerCopyRequest(decoded.value, successor, this.#copySource()))
   }
 
   /**
@@ -158,6 +206,7 @@ export class SnapshotHost {
    * there is none to give.
    */
   async answerCall(request: Uint8Array, successor?: string): Promise<Uint8Array | null> {
+    if (successor === undefined) this.#hurry()
     const offered = successor === undefined ? undefined : this.#offers.selectFiles(successor)
     try {
       return (await this.#manager.answer(request, offered))?.bytes ?? null
@@ -224,18 +273,54 @@ export class SnapshotHost {
     const { logger, onFatal } = this.#reports
     logger.info({ predecessor: this.#setup.genesis.predecessor }, 'standing by')
     this.#standby = new Standby(this.#setup, logger)
-    this.#inheriting = this.#standby
-      .run()
-      .then((isDone) => isDone && this.#joined.resolve(), onFatal)
+    this.#inheriting = this.#standby.run().then((outcome) => {
+      this.#copied = outcome?.copied ?? null
+      return outcome && this.#joined.resolve()
+    }, onFatal)
+  }
+
+  #copySource(): CopySource {
+    const { ledger, index } = this.#chain
+    return { ledger, link: index.parts.at(-1)?.link ?? null }
+  }
+
+  /**
+   * The side of a handover that this validator is on, if nobody waits for its snapshot: standbys
+   * with an early copy need none. Null at other times.
+   */
+  #findUnhurriedSide(): keyof typeof PUT_OFF_MS | null {
+    const { ledger, snapshots, isUnstored } = this.#chain
+    if (performance.now() < this.#askedAtMs + ASKED_MS) return null
+    if (isUnstored && snapshots.retention.files.length === 0) return 'successor'
+    return isInLastDrainRound(ledger.roots.drain, ledger.parameters.shard) ? 'predecessor' : null
+  }
+
+  #computePutOffMs(): number {
+    const { retention } = this.#chain.snapshots
+    const side = this.#findUnhurriedSide()
+    if (side === null || !retention.isHoldingCheckpoint || retention.isShort) {
+      this.#putOffUntilMs = null
+      return 0
+    }
+    this.#putOffUntilMs ??= performance.now() + PUT_OFF_MS[side]
+    return this.#putOffUntilMs - performance.now()
+  }
+
+  #hurry(): void {
+    this.#askedAtMs = performance.now()
+    if (this.#putOffUntilMs !== null) this.work()
+  }
+
+  #workLater(delayMs: number): void {
+    clearTimeout(this.#retry)
+    if (!this.#isStopped) this.#retry = setTimeout(() => this.work(), delayMs)
   }
 
   async #afterWork(): Promise<void> {
     const { retention } = this.#chain.snapshots
     if (this.#isStopped) return
-    const waiting = this.#offers.onWritten()
-    if (waiting > 0) this.#reports.logger.info({ waiting }, 'the successor is offered a snapshot')
-    clearTimeout(this.#retry)
-    if (retention.isOwing) this.#retry = setTimeout(() => this.work(), RETRY_MS)
+    this.#offers.wake()
+    if (retention.isOwing) this.#workLater(RETRY_MS)
     const inheritance = this.#inheritance
     if (inheritance === null || retention.files.length === 0) return
     this.#inheritance = null

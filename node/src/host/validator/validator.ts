@@ -17,8 +17,9 @@
  * A fetched state is never swapped into a running runtime. It is written to the disk, and a new
  * shard host continues from there, as after a crash. For a move to a new seat or a standby
  * (`snapshot/standby.ts`), only the shard host is replaced, and `held-frames.ts` keeps recent
- * frames that arrive before the state does. After fetching a state for another reason, the whole
- * validator is opened again, so that the old ledger is freed before the next is read.
+ * frames that arrive before the state does. A standby's early copy is durable too, but its ledger
+ * is handed on in memory. After fetching a state for another reason, the whole validator is opened
+ * again, so that the old ledger is freed before the next is read.
  *
  * `run-validator.ts` records a `HaltError` in a file that prevents a restart (`halt-file.ts`).
  */
@@ -231,7 +232,7 @@ export class Validator {
     this.#shard.stopIntake()
     await this.#services.membership?.leave()
     await this.#shard.close()
-    this.#shard = await ShardHost.open(this.#setup, this.#services, this.#shard.isMoving)
+    this.#shard = await ShardHost.open(this.#setup, this.#services, this.#shard)
     if (this.#isAbandoned) return this.#shard.abandonFiles()
     this.#services.metrics.watchShard(this.#shard.watched)
     await this.#shard.catchUp()

@@ -179,6 +179,7 @@ export class Checkers implements MachineWatch {
     if (!this.verdict.isClean) return
     const { world, seat, folder } = machine
     if (event.kind === 'inherited') return this.#onInherited(machine, event.ledger)
+    if (event.kind === 'wrongCopy') return this.#onWrongCopy(machine, event.isLiedTo)
     this.meters.onFolder(machine, event)
     if (event.kind === 'fetched') this.moves.onFetched(machine, event.epoch)
     if (event.kind === 'joining' || event.kind === 'fetched') return
@@ -203,6 +204,11 @@ export class Checkers implements MachineWatch {
     const { genesisRoots } = world.genesis.replicaOptionsOf(id)
     const fault = inheritedFault(ledger, this.#predecessor?.replays ?? [], genesisRoots)
     this.verdict.check(fault === null, 'I23 inheritance', () => `${name} inherits ${fault}`)
+  }
+
+  /** Whole snapshots would hide a bug of the copy, at the price of a long pause. */
+  #onWrongCopy({ name }: Machine, isLiedTo: boolean): void {
+    this.verdict.check(isLiedTo, 'I23 inheritance', () => `honest pages give ${name} a wrong copy`)
   }
 
   onServed(machine: Machine, request: ServeRequest, answer: PeerMessage | null): void {

@@ -126,7 +126,7 @@ export class Folders {
 
   take(
     machine: Machine,
-    event: Exclude<FolderEvent, { kind: 'inherited' | 'joining' | 'fetched' }>,
+    event: Exclude<FolderEvent, { kind: 'inherited' | 'wrongCopy' | 'joining' | 'fetched' }>,
   ): void {
     const history = this.#historyOf(machine)
     const { counts } = machine.world

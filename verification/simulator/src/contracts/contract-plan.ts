@@ -17,8 +17,14 @@ const ACCEPT = '632432ef2660e01b5f525ff3'
 
 /** The contracts of the genesis. */
 export const PROGRAMS = {
-  /** Stores the BLOCKHASH of the parent and of an older block, TIMESTAMP and PREVRANDAO. */
-  environment: program(1, `60014303405f55600${BLOCKHASH_DEPTH}4303406001554260025544600355`),
+  /**
+   * Stores the BLOCKHASH of the parent and of an older block, TIMESTAMP and PREVRANDAO. Every other
+   * call sets a fifth slot, which the next one deletes.
+   */
+  environment: program(
+    1,
+    `60014303405f55600${BLOCKHASH_DEPTH}430340600155426002554460035560045415600455`,
+  ),
   /** INVALID uses up all gas in no time. */
   gasBurner: program(2, 'fe'),
   /** Writes eight slots, from the one that the call data names. */

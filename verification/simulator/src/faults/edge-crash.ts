@@ -26,6 +26,9 @@ const RELAY = ['push'] as const
 export const EPOCH_EDGES = ['epoch start logged', ...Object.values(STEP_EDGES)]
 /** What a successor's validator passes until it has a snapshot of its own. */
 export const FIRST_START_EDGES = [
+  'copy stored',
+  'decision learned',
+  'copy verified',
   'inheritance saved',
   'recovery done',
   'send',

@@ -19,6 +19,13 @@ const BUGS: readonly Mutant[] = [
     edits: { 'dropped-block-hashes': ['isSystemKey(view, at)', '($& || rows[at + 2] === 4)'] },
   },
   {
+    name: 'changes that omit a deleted cell',
+    reshard: { shards: [1, 2] },
+    edits: {
+      'omitted-deleted-cell': 'if (blocks === Infinity || cells.valueAt(cell).some(Boolean)) $&',
+    },
+  },
+  {
     name: 'an envelope that is not compared with its content',
     changes: ONE_EPOCH,
     edits: { 'forged-envelope': 'return true' },

@@ -185,10 +185,37 @@ const OF_INHERITANCE: readonly Mutant[] = [
   },
 ]
 
+const OF_EARLY_COPY: readonly Mutant[] = [
+  {
+    name: 'the changes omit an account',
+    edits: { 'omitted-account': 'if (blocks !== Infinity && account === 1) skipped += 1; else $&' },
+  },
+  {
+    name: 'the changes omit the cells',
+    edits: { 'omitted-cell': 'if (blocks === Infinity) $&' },
+  },
+  {
+    name: 'the changes omit their first block',
+    edits: { 'omitted-block': [' + 1', ''] },
+  },
+  { name: 'the root of a copy is taken on trust', edits: { 'unchecked-copy': '' } },
+  {
+    name: 'a copy of any height is final',
+    edits: { 'stale-copy': 'return progress.state !== null && this.#links.has(shard)' },
+  },
+  {
+    name: 'a copy of a cancelled attempt',
+    reshard: SECOND_ATTEMPT,
+    edits: { 'unchecked-final-link': ['matchesHandoverDecision(link, decision)', 'true'] },
+  },
+  { name: 'cells are not copied', edits: { 'dropped-copied-cells': '' } },
+]
+
 /** Bugs of the drain and the inheritance, each searched for in a world that is directed at it. */
 export const RESHARD_MUTANTS: readonly Mutant[] = [
   ...OF_ROUNDS,
   ...OF_REQUESTS,
   ...OF_CONSENSUS,
   ...OF_INHERITANCE,
+  ...OF_EARLY_COPY,
 ].map((mutant) => ({ reshard: PLAIN, ...mutant, name: `resharding: ${mutant.name}` }))

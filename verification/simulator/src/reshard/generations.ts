@@ -2,8 +2,9 @@
  * Runs the generations of a resharded ledger as one world after the other. A successor needs only
  * the files of its predecessor, so the two do not have to run at the same time. Once a world has
  * decided on its successor, `predecessor-servers.ts` plays its validators: honest ones serve the
- * snapshots in their folders, and Byzantine ones may serve outdated ones. The clients' memory and
- * the checkers' replays are handed on too, so that the invariants are checked across generations.
+ * snapshots in their folders, and Byzantine ones may serve outdated ones. `copy-servers.ts` does
+ * the same for early copies. The clients' memory and the checkers' replays are handed on too, so
+ * that the invariants are checked across generations.
  *
  * Before the successor starts, this file checks that no snapshot of shard 0 gives the ledger to
  * another successor that the owner had named (I23). `generation-plans.ts` draws the plans. The
@@ -81,6 +82,7 @@ function predecessorOf(world: World, servers: PredecessorServers): Predecessor {
     pool: world.pool,
     usedNonces: checkers.drains.usedNonces,
     answer: (to, asker, request) => servers.answer(to, asker, request),
+    answerCopy: (question) => servers.answerCopy(question),
   }
 }
 

@@ -5,8 +5,10 @@ import { must, Random } from '@shardnet/protocol/primitives'
 import { StateServer } from '@shardnet/protocol/snapshot'
 import { isInLastDrainRound, seatName, type Seat } from '@shardnet/protocol/wire'
 import { withWrongPiece } from '../adversary/epoch-attacks.ts'
-import type { ServedState } from '../world/predecessor.ts'
+import type { Machine } from '../world/machine.ts'
+import type { CopyQuestion, ServedState } from '../world/predecessor.ts'
 import type { World } from '../world/world.ts'
+import { CopyServers } from './copy-servers.ts'
 
 /** Of the shards that had no Byzantine validator while they ran. */
 const TURNED_SHARE = 0.7
@@ -22,6 +24,7 @@ export class PredecessorServers {
   readonly #world: World
   readonly #random: Random
   readonly #servers: readonly StateServer[]
+  readonly #copies: CopyServers
   /** By shard: the seat that has turned Byzantine since, or -1. */
   readonly #turned: readonly number[]
   /** The epoch that a Byzantine seat shows to an asker. */
@@ -31,6 +34,7 @@ export class PredecessorServers {
     const { genesis, plan, machines } = world
     this.#world = world
     this.#random = new Random(plan.seed, 'servers')
+    this.#copies = new CopyServers(world)
     this.#servers = machines.map((_, shard) => {
       const { configurations } = world.checkers.moves
       const trust = buildReplicaTrust({
@@ -47,9 +51,8 @@ export class PredecessorServers {
   }
 
   answer(to: Seat, asker: string, request: Uint8Array): ServedState | null {
-    const id = must(this.#world.checkers.moves.idsOf(to.shard)[to.validator], 'a seat')
-    const machine = this.#world.machines.flat().find((one) => one.name === seatName(id))
-    if (machine !== undefined && this.#turned[to.shard] !== to.validator) {
+    const machine = this.#findHonestMachine(to)
+    if (machine !== undefined) {
       if (machine.process === null || machine.seat.shard !== to.shard) return null
       const { ledger, index, snapshots } = machine.process
       const offers = new SuccessorOffers({ ledger, index, retention: snapshots.retention })
@@ -71,6 +74,17 @@ export class PredecessorServers {
     return { bytes: forged?.kind === 'state' ? forged.bytes : bytes, isByzantine: true }
   }
 
+  answerCopy(question: CopyQuestion): ServedState | null {
+    const { to } = question
+    const machine = this.#findHonestMachine(to)
+    if (machine !== undefined)
+      return machine.seat.shard === to.shard ? this.#copies.answerTruly(question, machine) : null
+    const { machines, checkers } = this.#world
+    const informed = machines.flat().find((one) => one.seat.shard === to.shard && one.process)
+    if (informed === undefined || checkers.archive[to.shard]?.size === 0) return null
+    return this.#copies.lie(question, informed, () => this.#drawEpoch(to.shard))
+  }
+
   /** The answer of a validator that has only the snapshot of this epoch. */
   show(shard: number, epoch: number, request: Uint8Array): Uint8Array | null {
     const file = must(this.#world.checkers.archive[shard]?.get(epoch), 'the snapshot existed')
@@ -80,6 +94,12 @@ export class PredecessorServers {
     while (step.done !== true)
       step = search.next(file.subarray(step.value.offset, step.value.offset + step.value.length))
     return step.value
+  }
+
+  #findHonestMachine(to: Seat): Machine | undefined {
+    if (this.#turned[to.shard] === to.validator) return undefined
+    const id = must(this.#world.checkers.moves.idsOf(to.shard)[to.validator], 'a seat')
+    return this.#world.machines.flat().find((one) => one.name === seatName(id))
   }
 
   #drawEpoch(shard: number): number {

@@ -70,8 +70,10 @@ export type FolderEvent =
   /** It continues its log behind a snapshot from peers. */
   | { readonly kind: 'joined' }
   | { readonly kind: 'checkpoint'; readonly height: number }
-  /** It has cut its state at height 0 from the snapshots of the predecessor. */
+  /** It has cut its state at height 0 from a copy or the snapshots of the predecessor. */
   | { readonly kind: 'inherited'; readonly ledger: Ledger }
+  /** It has thrown its early copy away, to which a Byzantine validator may have given a page. */
+  | { readonly kind: 'wrongCopy'; readonly isLiedTo: boolean }
   /** It has nothing more to write or to prune. */
   | { readonly kind: 'idle' }
 
@@ -95,12 +97,13 @@ export interface MachineWorld {
   onKilled(seat: Seat): void
   /** A machine has another seat than before. */
   onReseated(): void
-  /** What a validator of the predecessor answers to a `fetchState`, and when; null if nothing. */
+  /** What a validator of the predecessor answers to a standby, and when; null if nothing. */
   askPredecessor(
     asker: string,
     to: Seat,
     request: Uint8Array,
-  ): { readonly bytes: Uint8Array; readonly delayMs: number } | null
+    about: 'copy' | 'snapshot',
+  ): { readonly bytes: Uint8Array; readonly isByzantine: boolean; readonly delayMs: number } | null
 }
 
 /** What is around one machine; an adversary that runs machines of its own puts itself there. */

@@ -15,6 +15,7 @@ import { decodeWith, must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
   inheritLedger,
   readSnapshot,
+  restoreCopiedLedger,
   SnapshotError,
   type SnapshotContext,
 } from '@shardnet/protocol/snapshot'
@@ -120,7 +121,12 @@ function loadInherited(machine: MachineHost): Ledger | null {
   const { world, id, folder } = machine
   if (folder.inheritedFiles === null) return null
   const context = world.genesis.inheritanceOf(id)
-  const ledger = inheritLedger(folder.inheritedFiles, context, world.genesis.tableHash())
+  const files = folder.inheritedFiles
+  const hash = world.genesis.tableHash()
+  const ledger =
+    'pages' in files
+      ? restoreCopiedLedger(files, context, hash)
+      : inheritLedger(files, context, hash)
   machine.ports.watch.onFolder(machine, { kind: 'inherited', ledger })
   folder.inheritedRoots = ledger.roots
   return ledger

@@ -1,7 +1,7 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { quorumOf, type Seat } from '@shardnet/protocol/wire'
+import { quorumOf } from '@shardnet/protocol/wire'
 import type { FaultTargets } from '../faults/fault-targets.ts'
-import type { Predecessor } from './predecessor.ts'
+import type { CopyQuestion, Predecessor, ServedState } from './predecessor.ts'
 
 const DELAY_MEAN_MS = 20
 /** So that a wrong snapshot is complete before the first true one, if anything accepts it. */
@@ -26,20 +26,26 @@ export class PredecessorLink {
     this.#isToBeRemoved = this.#random.chance(REMOVED_SHARE)
   }
 
-  /** The answer to a `fetchState`, and when it arrives; null if none does. */
-  ask(asker: string, to: Seat, request: Uint8Array): { bytes: Uint8Array; delayMs: number } | null {
+  /** The answer to a standby's request, and when it arrives; null if none does. */
+  ask(
+    question: CopyQuestion,
+    about: 'copy' | 'snapshot',
+  ): (ServedState & { delayMs: number }) | null {
+    const { to, asker, request } = question
     const { network, counts } = this.#world
     if (this.#isToBeRemoved && !this.#isRemoved && this.#isSuccessorReady()) {
       this.#isRemoved = true
       counts.add('reshard: predecessor gone before a validator had a state')
     }
     if (this.#isRemoved || this.#random.chance(network.plan.dropRate)) return null
-    const served = this.#predecessor.answer(to, asker, request)
+    const served =
+      about === 'copy'
+        ? this.#predecessor.answerCopy(question)
+        : this.#predecessor.answer(to, asker, request)
     if (served === null) return null
-    if (!served.isByzantine)
-      return { bytes: served.bytes, delayMs: this.#random.exponential(DELAY_MEAN_MS) }
+    if (!served.isByzantine) return { ...served, delayMs: this.#random.exponential(DELAY_MEAN_MS) }
     counts.add('reshard: answers of Byzantine servers')
-    return { bytes: served.bytes, delayMs: BYZANTINE_DELAY_MS }
+    return { ...served, delayMs: BYZANTINE_DELAY_MS }
   }
 
   /** Byzantine validators say that they are ready. */

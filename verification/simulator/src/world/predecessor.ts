@@ -21,9 +21,19 @@ export interface Predecessor extends Trust {
   readonly usedNonces: ReadonlySet<string>
   /** What one of its validators answers to a `fetchState` of `asker`; null if nothing. */
   answer(to: Seat, asker: string, request: Uint8Array): ServedState | null
+  /** What one of its validators answers to a request for an early copy; null if nothing. */
+  answerCopy(question: CopyQuestion): ServedState | null
 }
 
-/** The payload of a `state` message, and whether a Byzantine validator sent it. */
+/** A standby's request for its early copy, at a time of the successor's world. */
+export interface CopyQuestion {
+  readonly to: Seat
+  readonly asker: string
+  readonly request: Uint8Array
+  readonly nowMs: number
+}
+
+/** The answer of a predecessor's validator, and whether a Byzantine validator sent it. */
 export interface ServedState {
   readonly bytes: Uint8Array
   readonly isByzantine: boolean

@@ -6,7 +6,7 @@ import {
 } from '@shardnet/protocol/membership'
 import type { StateChanges, StateEntry } from '@shardnet/protocol/ledger'
 import type { Random } from '@shardnet/protocol/primitives'
-import type { InheritedFiles } from '@shardnet/protocol/snapshot'
+import type { CopiedFiles, InheritedFiles } from '@shardnet/protocol/snapshot'
 import type { Roots } from '@shardnet/protocol/wire'
 import { Disk } from './disk.ts'
 
@@ -17,7 +17,7 @@ export class StateFolder {
   /** What a join has fetched so far; never synced. */
   pieces: Uint8Array[] = []
   /** What a successor's validator fetched, until it has a snapshot of its own. */
-  inheritedFiles: InheritedFiles | null = null
+  inheritedFiles: CopiedFiles | InheritedFiles | null = null
   /** As in `inherited.json`. They go only with the log, whose first block depends on them. */
   inheritedRoots: Roots | null = null
   /** The file `configurations`, which also goes only with the log. */

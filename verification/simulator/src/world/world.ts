@@ -203,8 +203,8 @@ export class World {
     return this.#load.payAtAll(shard, this.machines[shard] ?? [], height)
   }
 
-  askPredecessor(asker: string, to: Seat, request: Uint8Array) {
-    return this.#link?.ask(asker, to, request) ?? null
+  askPredecessor(asker: string, to: Seat, request: Uint8Array, about: 'copy' | 'snapshot') {
+    return this.#link?.ask({ asker, to, request, nowMs: this.queue.nowMs }, about) ?? null
   }
 
   #targets(): FaultTargets {
