@@ -91,6 +91,7 @@ describe('a load through a driver', { concurrency: true }, () => {
     assert.deepEqual([verdict.kind, missed, counts.lost], ['failed', ['lost'], 1])
     assert.deepEqual(chain?.lostByCause, { 'a node acknowledged them, and no block has them': 1 })
     assert.equal(log.puts.length, 32)
+    assert.doesNotMatch([...verdict.reasons, ...verdict.notes].join(), /confirmed no block/)
   })
 
   test('sends a copy of what a pool has dropped', async (context) => {

@@ -121,6 +121,8 @@ export class ChainDriver implements Driver {
   #next: Signed | null = null
   #firstFailure: string | null = null
   #heightFirst = 0
+  /** The latest time at which a transaction was queued that a block has. */
+  #includedMs = 0
   #roundMs = 0
   /**
    * The chain's head at the end of the last round of blocks that counted towards resending
@@ -242,8 +244,13 @@ export class ChainDriver implements Driver {
   }
 
   inFlight(): InFlight {
-    const count = this.#outbox.flights.size
-    return { count, acknowledged: 0, receipts: 0, isFull: count >= this.#context.inFlightMax }
+    const { flights } = this.#outbox
+    const isFull = flights.size >= this.#context.inFlightMax
+    // A system without empty blocks has not stalled if it only lacks a write that it has passed by.
+    const isPassedBy = (flight: Flight) => isPromised(flight) && flight.queuedMs < this.#includedMs
+    const isOnlyLoss = flights.size > 0 && flights.values().every(isPassedBy)
+    const counts = { count: flights.size, acknowledged: 0, receipts: 0, isFull }
+    return isOnlyLoss ? { ...counts, awaited: [false] } : counts
   }
 
   *listWaiting(): Iterable<number> {
@@ -331,6 +338,7 @@ export class ChainDriver implements Driver {
     })
     for (const { flight, failure } of entries) {
       flight.mayBeHeld = true
+      this.#includedMs = Math.max(this.#includedMs, flight.queuedMs)
       if (failure !== null) continue
       this.provisional.committed += 1
       if (!isFinal) this.provisional.latency.onCommitted('inside', flight.scheduledMs, seenMs)
