@@ -9,7 +9,11 @@ const EXAMPLES = join(import.meta.dirname, '..', '..', '..', '..', 'examples')
 
 /** Starts a cluster that admits programs under Pod Security `restricted`, and has their images. */
 export async function createProgramFixture(name: string, signal: AbortSignal): Promise<PodFixture> {
-  const fixture = await PodFixture.create(name, { programs: true, ownProfiles: true })
+  const fixture = await PodFixture.create(name, {
+    programs: true,
+    ownProfiles: true,
+    otherChains: true,
+  })
   try {
     const label = 'pod-security.kubernetes.io/enforce=restricted'
     await fixture.kubectl('label', '--overwrite', 'namespace', NAMESPACE, label)

@@ -98,6 +98,37 @@ describe('a load on a program in pods', () => {
     assert.match(`${code} ${output}`, /^1 .*FAILED: The agreement check/s)
   })
 
+  test('a driver loads a system that already runs', async (context) => {
+    const url = 'http://0.0.0.0:2379'
+    const command = `etcd --data-dir /data/etcd --listen-client-urls ${url} --advertise-client-urls ${url}`
+    const securityContext = {
+      runAsNonRoot: true,
+      runAsUser: 65_532,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    }
+    const volumeMounts = [{ name: 'data', mountPath: '/data' }]
+    const container = { name: 'own', image: TEAM_IMAGE, securityContext, volumeMounts }
+    const containers = [{ ...container, command: ['/bin/sh', '-c', command] }]
+    const spec = { containers, volumes: [{ name: 'data', emptyDir: {} }] }
+    await fixture.kubectl(
+      'run',
+      'own',
+      `--image=${TEAM_IMAGE}`,
+      `--overrides=${JSON.stringify({ spec })}`,
+    )
+    await fixture.until('condition=Ready', 'pod/own')
+    const address = await fixture.kubectl('get', 'pod/own', '-o', 'jsonpath={.status.podIP}')
+    const kind = join(ROOT, 'examples', 'etcd', 'etcd.js')
+    const { code, text, result } = await fixture.load('own', {
+      chain: { kind, chainId: 'own', endpoints: [`http://${address.trim()}:2379`] },
+      arrivals: { process: 'constant', schedule: [{ rate: 5, for: '10s' }] },
+    })
+    context.diagnostic(text)
+    assert.deepEqual([code, result.counts.committed], [0, 50], text)
+  })
+
   test('a sweep makes a testnet for each point', async (context) => {
     const file = join(ROOT, 'examples', 'etcd', 'chain.yaml')
     const words = ['sweep', file, '--vary', 'rate=10,20', '--duration', '10s']
