@@ -4,7 +4,6 @@ import { canConnect } from '@shardnet/node/observe'
 import { must } from '@shardnet/protocol/primitives'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
@@ -121,13 +120,9 @@ async function serve(parts: AgentParts, cleanUp: AsyncDisposableStack): Promise<
     if (service.kind === 'control') control.emit('connection', socket)
     else links.accept(socket, service)
   })
-  const http = createHttpServer(parts)
-  // A port-forward tries IPv6 after 127.0.0.1, whose ports are left to the program.
-  const forwarded = createServer((socket) => http.emit('connection', socket)).unref()
-  if (process.pid === 1) forwarded.on('error', () => undefined).listen(PORTS.http, '::1')
   const servers = [
     [tunnel, PORTS.p2p],
-    [http, PORTS.http],
+    [createHttpServer(parts), PORTS.http],
   ] as const
   for (const [server, port] of servers) {
     await once(server.listen(port, place.host), 'listening')

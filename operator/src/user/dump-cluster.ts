@@ -243,9 +243,11 @@ async function savePod(cluster: UserCluster, pod: Wire<V1Pod>, dump: DumpTarget)
   if (state === undefined || state.waiting !== undefined)
     return dump.miss(`logs/${name}.log`, `it does not run (${state?.waiting?.reason ?? 'Pending'})`)
   await saveLog(name, false)
-  const scrape = Object.values(METRICS_PODS).find(({ match }) =>
-    Object.entries(match).every(([label, value]) => labels[label] === value),
-  )
+  const fits = ({ match }: { readonly match: object }) =>
+    Object.entries(match).every(([label, value]) => labels[label] === value)
+  // A port-forward leads to loopback, which an agent leaves to its program.
+  if (fits(METRICS_PODS.program)) return
+  const scrape = Object.values(METRICS_PODS).find(fits)
   if (scrape === undefined || state.running === undefined) return
   const port = ports.find((each) => each.name === scrape.port)?.containerPort
   if (port === undefined) return

@@ -8,6 +8,7 @@ const PHASE = `shardnet_testnet_phase{${HUB}, testnet="demo"}`
 const WEST_OPERATOR = 'cluster="west", job="shardnet-operator", instance="member-0"'
 const WEST_VALIDATOR =
   'cluster="west", job="shardnet-validator", testnet="demo", shard="0", instance="0-0"'
+const PROGRAM = 'cluster="hub", testnet="demo", generation="1", shard="0", instance="0-0"'
 const FLAPPING = '1 1 1 0 '.repeat(15).trim()
 
 /**
@@ -96,6 +97,27 @@ export const hubAlertCases: readonly AlertCase[] = [
       ['16m', 0],
     ],
   },
+  ...(
+    [
+      ['ShardnetShardNotCommitting', 1],
+      ['ShardnetRpcNodeNotServing', 0],
+    ] as const
+  ).map(([alert, later]) => ({
+    alert,
+    title: 'a program that needs no blocks stands for ten minutes, and then its node fails',
+    series: {
+      [PHASE]: '1x80',
+      [`shardnet_shard_desired_validators{${SHARD}}`]: '1x80',
+      [`up{job="shardnet-program", ${PROGRAM}}`]: '1x80',
+      [`up{job="shardnet-validator", ${PROGRAM}}`]: '1x80',
+      [`shardnet_consensus_committed_height{job="shardnet-validator", ${PROGRAM}}`]: '0x80',
+      [`shardnet_program_idle{job="shardnet-validator", ${PROGRAM}}`]: '1x40 0x40',
+    },
+    expected: [
+      ['9m', 0],
+      ['15m', later],
+    ] as const,
+  })),
   {
     alert: 'ShardnetTestnetNotStarting',
     title: 'a start that takes forty minutes',

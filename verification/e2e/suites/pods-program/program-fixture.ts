@@ -33,3 +33,14 @@ export function readExampleSpec(name: 'abci' | 'etcd', program: object = {}) {
   }
   return { ...spec, program: { ...spec.program, image: TEAM_IMAGE, ...program } }
 }
+
+/** The fields of the ABCI example's program with which CometBFT serves its metrics. */
+export function withOwnMetrics() {
+  const { env, start } = readExampleSpec('abci').program
+  const address = 'CMT_INSTRUMENTATION_PROMETHEUS_LISTEN_ADDR=127.0.0.1:$((26660 + 10 * INDEX))'
+  return {
+    start: `export ${address}\n${start}`,
+    env: { ...env, CMT_INSTRUMENTATION_PROMETHEUS: 'true' },
+    metrics: { port: 26_660 },
+  }
+}

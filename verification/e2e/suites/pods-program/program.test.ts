@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { BARE_IMAGE } from '../../image/team-image.ts'
 import { MAX_MS, type PodFixture } from '../pods/pod-fixture.ts'
-import { createProgramFixture, readExampleSpec } from './program-fixture.ts'
+import { createProgramFixture, readExampleSpec, withOwnMetrics } from './program-fixture.ts'
 
 const IS_SHORT = process.env['SHARDNET_SHORT'] === '1'
 const WITHIN = { withinMs: MAX_MS, everyMs: 1_000 }
@@ -47,14 +47,7 @@ describe('a program on pods', () => {
   after(async () => fixture?.stop())
 
   test('becomes ready from the example’s scripts, and shows its own metrics', async (context) => {
-    const { env } = readExampleSpec('abci').program
-    const start = `export CMT_INSTRUMENTATION_PROMETHEUS_LISTEN_ADDR=127.0.0.1:$((26660 + 10 * INDEX))\n${readExampleSpec('abci').program.start}`
-    const own = { start, env: { ...env, CMT_INSTRUMENTATION_PROMETHEUS: 'true' } }
-    await fixture.apply(
-      'Testnet',
-      'abci',
-      readExampleSpec('abci', { ...own, metrics: { port: 26_660 } }),
-    )
+    await fixture.apply('Testnet', 'abci', readExampleSpec('abci', withOwnMetrics()))
     await fixture.until('condition=Ready', 'testnet/abci')
     context.diagnostic(await fixture.kubectl('get', 'testnets,shards,pods,jobs'))
     assert.match(await inPod(0, 'cat /proc/1/cmdline'), /agent\/main\.js/)
@@ -66,14 +59,13 @@ describe('a program on pods', () => {
     assert.ok(!(stored + setupLog).includes(JSON.parse(key).priv_key.value))
   })
 
-  test('a dump has its logs and metrics', { skip: IS_SHORT }, async (context) => {
+  test('a dump has its logs, and misses nothing', { skip: IS_SHORT }, async (context) => {
     const words = ['abci', '--cluster', '-n', fixture.namespace, '--out', 'dump']
     const { code, text } = await fixture.shardnet('dump', ...words)
     context.diagnostic(text)
     assert.equal(code, 0, text)
-    assert.doesNotMatch(text, /genesis/)
+    assert.doesNotMatch(text, /Not saved/)
     const read = (file: string) => readFileSync(join(fixture.folder, 'dump', file), 'utf8')
-    assert.match(read(`metrics/${pod(0)}.txt`), /^shardnet_program_starts_total/m)
     assert.match(read(`logs/${pod(0)}.log`), /validator 0 starts/)
   })
 
