@@ -71,3 +71,9 @@ export function resolveCriteria({
     steady: spec.steady ?? false,
   }
 }
+
+/** Whether criteria ask for rate, latency or steadiness, as all do but the three named here. */
+export function asksForFigures(criteria: Criteria): boolean {
+  const { lostMax: _, failedShareMax: __, blockGapMaxMs: ___, ...limits } = criteria
+  return Object.values(limits).some(Boolean)
+}

@@ -150,3 +150,9 @@ export function measureLagRiseMs(lags: readonly Lag[]): number {
   const startMs = Math.min(lags[0]?.lagMs ?? 0, sortedMs[Math.floor(lags.length / 4)] ?? 0)
   return last.lagMs - startMs > last.errorMs ? last.lagMs - startMs : 0
 }
+
+/** Measures by how much the lag of consecutive intervals has at most exceeded an earlier one. */
+export function measureLagPeakMs(lags: readonly Lag[]): number {
+  let lowestMs = Infinity
+  return Math.max(0, ...lags.map(({ lagMs }) => lagMs - (lowestMs = Math.min(lowestMs, lagMs))))
+}

@@ -4,7 +4,7 @@ import type { Volume } from '../drivers/evm/plan.ts'
 import { findTransactionShortage } from '../drivers/shardnet/feasibility.ts'
 import { formatDuration } from '../common/duration.ts'
 import { formatMs } from '../result/number-text.ts'
-import type { Criteria } from '../analysis/criteria.ts'
+import { asksForFigures, type Criteria } from '../analysis/criteria.ts'
 import { planSearch, type SearchRequest } from '../search/search-spec.ts'
 import {
   type Arrivals,
@@ -82,8 +82,7 @@ export function mustSpanEnoughBlocks(
   criteria: Criteria,
   timing: BlockTiming,
 ): void {
-  const { steady, committedPerSecondMin, p99MaxMs } = criteria
-  if (!steady && committedPerSecondMin === null && p99MaxMs === null) return
+  if (!asksForFigures(criteria)) return
   const neededMs = shortestRunMs(timing)
   const runMs = scheduleMs(arrivals)
   if (runMs >= TIMING_TOLERANCE * neededMs) return

@@ -1,7 +1,8 @@
 /**
  * Accounts for the time of a run. A run is a list of stages, and a stage has one **track** for its
- * network, one for each shard, and one for the transfers between shards. Every moment of a track is
- * excused by a named cause, or unobserved, or else judged. The criteria find no excuses themselves.
+ * network, one for each shard, and one for each shard's transfers to others. Every moment of a
+ * track is excused by a named cause, unobserved, or judged. The criteria find no excuses
+ * themselves.
  *
  * An outage (`tolerance.ts`) excuses its shard, and the network, which waits for that shard. The
  * shard then has a short time to resume, and goes on being excused while its lag falls. A new stall
@@ -24,8 +25,6 @@ const PROGRESS = { byMs: 300, withinMs: 3_000 }
 /** A time in which transactions waited, and no block came, or the blocks took none of them. */
 export interface Wait extends Span {
   readonly kind: 'noBlock' | 'noCommit'
-  /** Set if only the transfers from this shard to others waited. */
-  readonly payer?: number
   /** Set if it lasted until the run ended. */
   readonly isOpen?: true | undefined
 }
@@ -41,8 +40,9 @@ type Unobserved = Span & { readonly shard: number | null }
 /** One shard, or the whole network, during one stage. */
 export interface Track {
   readonly stage: Stage
-  /** Null for the network, and for the transfers between its shards, which have only waits. */
+  /** Null for the network, and for the transfers from the shard `payer` to others. */
   readonly shard: number | null
+  readonly payer?: number
   readonly blockMs: number
   /** The latency without a queue. */
   readonly usualMs: number
@@ -67,7 +67,7 @@ export interface Account {
 export function accountForRun(figures: LoadFigures): Account {
   const stages = listStages(figures)
   const observed = stages.flatMap((stage) => observeStage(stage, figures))
-  const tracksOf = indexByShard(observed.filter(({ shard, lags }) => shard !== null || lags[0]))
+  const tracksOf = indexByShard(observed.filter(({ payer }) => payer === undefined))
   const excuses = findOutages(figures).map((outage) => addRecovery(outage, tracksOf(outage.shard)))
   const endMs = seriesLengthMs(figures)
   const unobserved = [
@@ -113,10 +113,8 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
     return { stage, shard, blockMs, usualMs, lags: measure(blockMs), waits }
   }
   const shards = stage.shards.map(({ shard }) => observe(shard, series.byShard?.[shard]))
-  const waits = (series.acrossByShard ?? []).flatMap((queue, payer) =>
-    observe(null, queue).waits.map((wait) => ({ ...wait, payer })),
-  )
-  return [observe(null, series), ...shards, { ...observe(null, undefined), waits }]
+  const across = series.acrossByShard?.map((queue, payer) => ({ ...observe(null, queue), payer }))
+  return [observe(null, series), ...shards, ...(across ?? [])]
 }
 
 /** Extends an outage by the recovery that follows it in the tracks of its shard and network. */

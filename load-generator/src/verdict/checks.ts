@@ -10,6 +10,7 @@ import { describeLastAnswers } from './observations.ts'
 
 /** The note that is added to the verdict of a run without a safety check. */
 export const SAFETY_NOTE = 'Safety was not checked'
+const OUTLASTED = 'A shard was still beyond its tolerance then. Let the fault end during the load'
 
 function countFindings({ length }: readonly string[]): string {
   return `${formatCount(length)} ${length === 1 ? 'finding' : 'findings'}`
@@ -93,16 +94,22 @@ export function judgeFailures({ figures, failures, criteria }: JudgedRun): Judge
   return { expected, measured: `${formatCount(unplanned)} (${share})`, findings }
 }
 
-export function judgeLosses({ figures, criteria: { lostMax }, terms }: JudgedRun): Judgement {
+export function judgeLosses({
+  figures,
+  criteria: { lostMax },
+  terms,
+  excuses,
+}: JudgedRun): Judgement {
   const { counts, bottleneck, chain } = figures
   const { lost, unobserved, sent } = counts
   const allowed = lostMax === 0 ? '' : `, and criteria.lostMax allows ${formatCount(lostMax)}`
-  // An endpoint that limits requests keeps transactions from the chain.
-  const gravity = bottleneck.kind === 'requestLimit' ? 'unobserved' : 'failed'
+  // An outage that outlasts the run keeps transactions from the chain, as a limit on requests does.
+  const isOut = excuses.some((of) => of.cause !== 'pause' && of.healedMs >= figures.elapsedMs)
+  const gravity = isOut || bottleneck.kind === 'requestLimit' ? 'unobserved' : 'failed'
   const findings = [
     ...findIf(lost > lostMax, gravity, 'tooMany', () => [
       `${formatCount(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`,
-      ...describeLastAnswers(counts.lostByAnswer),
+      ...(isOut ? [OUTLASTED] : describeLastAnswers(counts.lostByAnswer)),
     ]),
     ...findIf(sent === 0 || unobserved > 0, 'unobserved', 'unknown'),
     ...findIf(lost > 0 && lost <= lostMax, 'note', 'allowed', () => {

@@ -1,3 +1,4 @@
+import { sumOf } from '../analysis/moments.ts'
 import { CELL_MOVED, DISPLACED } from '../counting/final-status.ts'
 import { formatCount } from '../result/number-text.ts'
 import type { LoadFigures } from '../result/result.ts'
@@ -19,7 +20,7 @@ export interface Failure {
    */
   readonly kind: 'planned' | 'unclear' | 'foreign' | 'unplanned'
   /** Set if a shard was beyond its tolerance while they were in flight. */
-  readonly isExcused?: true
+  readonly isExcused?: boolean
   /** The likely cause, in plain words. */
   readonly why: string
 }
@@ -60,6 +61,17 @@ const OTHER_CAUSES = {
   expired: TOO_LATE,
 }
 
+/** The results that a run plans, with their causes. */
+const PLANNED = new Map([
+  ['CAS_MISMATCH', 'they lost a race for a cell'],
+  [LOST_RACE, 'another call came first'],
+  [CELL_MOVED, 'a resharding put their cells and payers in different shards'],
+])
+/** The results that the pauses of reshardings count, with their field, kind and cause. */
+const IN_PAUSES = [
+  ['TIMED_OUT', 'dealsTimedOut', 'planned', 'the drain of a resharding ends open deals'],
+  ['expired', 'expired', 'unplanned', 'the pause of a resharding outlasted them'],
+] as const
 /** Profiles whose writers race for cells on purpose. */
 const RACING = new Set(['cells', 'mix', 'module'])
 
@@ -117,18 +129,10 @@ function explainFailures(
   name: string,
   count: number,
 ): readonly Explanation[] {
-  if (name === 'CAS_MISMATCH' && RACING.has(result.configuration.workload.profile))
-    return [{ count, kind: 'planned', why: 'they lost a race for a cell' }]
-  if (name === LOST_RACE) return [{ count, kind: 'planned', why: 'another call came first' }]
   if (name === DISPLACED) return [{ count, kind: 'foreign', why: DISPLACED_CAUSE }]
-  if (name === CELL_MOVED)
-    return [
-      {
-        count,
-        kind: 'planned',
-        why: 'a resharding put their cells and payers in different shards',
-      },
-    ]
+  const isMeant = name !== 'CAS_MISMATCH' || RACING.has(result.configuration.workload.profile)
+  const why = isMeant ? PLANNED.get(name) : undefined
+  if (why !== undefined) return [{ count, kind: 'planned', why }]
   const overdue = explainOverdue(result, account, name)
   if (name !== 'REFUSED')
     return [...overdue, ...explainByPauses(result, name, count - sumCounts(overdue))]
@@ -139,25 +143,10 @@ function explainFailures(
 
 /** Attributes to reshardings the failures that their pauses have counted, of those `left`. */
 function explainByPauses({ resharding }: LoadFigures, name: string, left: number): Explanation[] {
-  const countIn = (field: 'dealsTimedOut' | 'expired'): number =>
-    Math.min(left, resharding?.pauses.reduce((sum, pause) => sum + pause[field], 0) ?? 0)
-  if (name === 'TIMED_OUT')
-    return [
-      {
-        count: countIn('dealsTimedOut'),
-        kind: 'planned',
-        why: 'the drain of a resharding ends open deals',
-      },
-    ]
-  if (name === 'expired')
-    return [
-      {
-        count: countIn('expired'),
-        kind: 'unplanned',
-        why: 'the pause of a resharding outlasted them',
-      },
-    ]
-  return []
+  return IN_PAUSES.filter(([result]) => result === name).map(([, field, kind, why]) => {
+    const counted = sumOf(resharding?.pauses.map((pause) => pause[field]) ?? [])
+    return { count: Math.min(left, counted), kind, why }
+  })
 }
 
 function sumCounts(groups: readonly { readonly count: number }[]): number {
@@ -175,14 +164,11 @@ function explainOverdue(
   const always = overloads ? [{ shard: null, fromMs: 0, untilMs: Infinity }] : []
   const outages = excuses.filter(({ cause }) => cause !== 'pause')
   const blind = unobserved.map((each) => ({ ...each, untilMs: each.untilMs + RECOVERY_MS }))
+  const meanwhile = 'they were in flight while a shard'
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
-    [
-      'planned',
-      'they were in flight while a shard had lost more validators than it tolerates',
-      outages,
-    ],
-    ['unclear', 'they were in flight while a shard was not observed', blind],
+    ['planned', `${meanwhile} had lost more validators than it tolerates`, outages],
+    ['unclear', `${meanwhile} was not observed`, blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)
   return causes.map(([kind, why, times]) => {
@@ -190,12 +176,7 @@ function explainOverdue(
       wasInFlight(group, times) ? 'met' : 'rest',
     )
     left = rest
-    return {
-      kind,
-      why,
-      count: sumCounts(met),
-      ...(times === outages && { isExcused: true as const }),
-    }
+    return { kind, why, count: sumCounts(met), isExcused: times === outages }
   })
 }
 
@@ -207,11 +188,8 @@ function wasInFlight(
   { shards, scheduledMs, endedMs }: LoadFigures['counts']['overdue'][number],
   times: readonly (Span & { readonly shard: number | null })[],
 ): boolean {
-  const own = times.filter(
-    ({ shard }) => shard === null || shards.some((of) => (of ?? shard) === shard),
-  )
-  return own.some(
-    ({ fromMs, untilMs }) =>
-      fromMs <= Math.min(endedMs, scheduledMs + RECOVERY_MS) && scheduledMs <= untilMs,
-  )
+  return times
+    .filter(({ shard }) => shard === null || shards.some((of) => (of ?? shard) === shard))
+    .filter(({ untilMs }) => scheduledMs <= untilMs)
+    .some(({ fromMs }) => fromMs <= Math.min(endedMs, scheduledMs + RECOVERY_MS))
 }

@@ -1,10 +1,10 @@
-import type { Criteria } from '../analysis/criteria.ts'
+import { asksForFigures, type Criteria } from '../analysis/criteria.ts'
 import { isWatchOnlyRun } from '../result/chain-shape.ts'
 import type { Stage } from '../result/resharding-shape.ts'
 import { formatStageSize } from '../result/resharding-text.ts'
 import type { LoadFigures, SafetyCheck } from '../result/result.ts'
 import { chooseVerdictWording, type VerdictWording } from '../result/terms.ts'
-import { type Account, accountForRun } from './account.ts'
+import { type Account, accountForRun, type Track } from './account.ts'
 import { type Failure, groupFailures } from './failures.ts'
 import { measurePace, type Pace } from './pace.ts'
 
@@ -37,8 +37,7 @@ export function prepareRun(
   const { search, configuration } = figures
   const { criteria, arrivals } = configuration
   const account = accountForRun(figures)
-  const hasLimit = criteria.committedPerSecondMin !== null || criteria.p99MaxMs !== null
-  const needsFigures = hasLimit || criteria.steady || search !== null
+  const needsFigures = asksForFigures(criteria) || search !== null
   const isScheduled =
     search === null && arrivals.process !== 'saturation' && !isWatchOnlyRun(figures)
   const paces = isScheduled
@@ -61,6 +60,13 @@ export function prepareRun(
 /** Whether a track fell behind its load. */
 export function isBehind({ isOverloaded, growth }: Pace): boolean {
   return isOverloaded || growth > 0
+}
+
+/** Names the transfers that a track has; null if it is a shard's or the network's. */
+export function describeTransfers({ payer }: Track, { terms }: JudgedRun): string | null {
+  return payer === undefined
+    ? null
+    : `the transfers from ${terms.shard(payer).toLowerCase()} to others`
 }
 
 /** Names a stage, as in `stage 2 (4 shards × 7 validators)`. */

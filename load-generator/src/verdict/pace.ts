@@ -3,7 +3,12 @@
  * the warm-up. A track is overloaded if its lag rose by a fifth of that time. A smaller shortfall
  * shows as a lag that is still growing at the end.
  */
-import { chooseRiseMsMin, measureLagGrowth, measureLagRiseMs } from '../analysis/lag.ts'
+import {
+  chooseRiseMsMin,
+  measureLagGrowth,
+  measureLagPeakMs,
+  measureLagRiseMs,
+} from '../analysis/lag.ts'
 import { sumOf } from '../analysis/moments.ts'
 import { lengthMs, overlaps, type Span, subtractSpans } from '../common/spans.ts'
 import type { LoadFigures } from '../result/result.ts'
@@ -28,6 +33,8 @@ export interface Pace {
   readonly isRecovering: boolean
   /** The lag at the end of the judged time. */
   readonly lagMs: number
+  /** The largest rise of the lag without a wait, even if it was made up for. */
+  readonly peakMs: number
 }
 
 /**
@@ -61,17 +68,19 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const due = spans.flatMap((span) =>
     rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs),
   )
-  const overdueShare = shard === null ? sumOf(overdue.map((of) => of.count)) / (sumOf(due) || 1) : 0
+  const isWhole = shard === null && track.payer === undefined
+  const overdueShare = isWhole ? sumOf(overdue.map((of) => of.count)) / (sumOf(due) || 1) : 0
   const lostMs = Math.min(judgedMs, riseMs + overdueShare * judgedMs)
   const share = 1 - lostMs / judgedMs
-  const calm = listJudgedLags(track, [...excuses, ...waits]).flat()
+  const calm = listJudgedLags(track, [...excuses, ...waits])
   const riseMsMin = isStrict ? chooseRiseMsMin(toMs - fromMs) : HICCUP_MS.growth
   return {
     track,
     share,
     overdueShare,
     isOverloaded: share < CARRIED_SHARE_MIN && lostMs > HICCUP_MS.overload + blockMs / 2,
-    growth: measureLagGrowth(calm, blockMs, riseMsMin),
+    growth: measureLagGrowth(calm.flat(), blockMs, riseMsMin),
+    peakMs: Math.max(0, ...calm.map(measureLagPeakMs)),
     isRecovering: isRecovering(track, toMs) && end.untilMs > healedMs,
     lagMs: end.lagMs,
   }

@@ -26,7 +26,7 @@ import {
   sortByGravity,
   truncateSentences,
 } from './finding.ts'
-import { type JudgedRun, prepareRun } from './judged-run.ts'
+import { describeTransfers, type JudgedRun, prepareRun } from './judged-run.ts'
 
 /** The share of a run's length from which stalls fail the run. */
 const STALLED_SHARE_MAX = 1 / 3
@@ -94,7 +94,8 @@ function listWaits(track: Track, run: JudgedRun, which: Sight): readonly Wait[] 
   return subtractSpans(all, excuses).filter((wait) => lengthMs(wait) >= shortestMs)
 }
 
-function chooseLimitMs(blockMs: number, { criteria }: JudgedRun): number {
+/** The longest time for which a track with this block interval may leave transactions waiting. */
+export function chooseLimitMs(blockMs: number, { criteria }: JudgedRun): number {
   return criteria.blockGapMaxMs ?? Math.max(GAP_MAX.ms, Math.round(GAP_MAX.intervals * blockMs))
 }
 
@@ -215,8 +216,7 @@ function nameOf({ stage, shard }: Track, { stages, terms }: JudgedRun): string {
 
 function describeWait(wait: Wait, track: Track, run: JudgedRun): string {
   const from = wait.fromMs < 1_000 ? 'the start' : formatMs(wait.fromMs)
-  const payer = wait.payer === undefined ? null : run.terms.shard(wait.payer).toLowerCase()
-  const whose = payer === null ? 'its transactions' : `the transfers from ${payer} to others`
+  const whose = describeTransfers(track, run) ?? 'its transactions'
   const what =
     wait.kind === 'noBlock' ? 'confirmed no block' : `made blocks, but left ${whose} waiting`
   return `${nameOf(track, run)} ${what} for ${formatMs(lengthMs(wait))} from ${from}`

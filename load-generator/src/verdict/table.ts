@@ -193,7 +193,7 @@ export const CRITERIA: readonly Criterion[] = [
   {
     name: 'p99',
     label: 'Latency, 99th percentile',
-    rule: 'The p99 keeps `p99Max`, if set, even if latency rose once more as it has.',
+    rule: 'The p99 is within `p99Max`, if set, also with the run’s rise of latency added again.',
     // A search has judged a trial with few transactions by the longest latency.
     applies: ({ criteria, figures, stages }) =>
       criteria.p99MaxMs !== null && (figures.search === null || stages.some(findP99)),

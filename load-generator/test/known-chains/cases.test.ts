@@ -568,3 +568,30 @@ test('a search stops where one of many shards is overloaded, whatever latency it
   // That shard is full at 160/s.
   assert.ok(knee !== null && knee.value > 120 && knee.value < 260, JSON.stringify(knee))
 })
+
+test('one of many shards that carries half of its transfers to others is overloaded', async (t) => {
+  useSimulatedTime(t)
+  const slowdowns = [{ shard: 2, fromMs: 0, untilMs: Infinity, capacity: 2.5 }]
+  const load = { schedule: [{ rate: 320, forMs: 40_000 }] }
+  const chain = { shards: 64, blockMs: 400, crossShare: 1 }
+  assertVerdict(await run({ ...chain, slowdowns }, load), 'overloaded', /from shard 2 to others/)
+  assertVerdict(await run(chain, load), 'passed')
+})
+
+test('a chain that falls far behind does not pass by catching up later', async (t) => {
+  useSimulatedTime(t)
+  const slowFor = (ms: number) => {
+    const slowdowns = [{ fromMs: 20_000, untilMs: 20_000 + ms, capacity: 10 }]
+    return run({ capacity: 1_000, slowdowns }, LONG)
+  }
+  assertVerdict(await slowFor(90_000), 'overloaded', /fell .* behind with its load/)
+  assertVerdict(await slowFor(15_000), 'passed')
+})
+
+test('an outage that outlasts the run is not told as the chain’s loss', async (t) => {
+  useSimulatedTime(t)
+  const stalls = [{ fromMs: 30_000, untilMs: Infinity }]
+  const events = [stop(['0/0', '0/1'], 30_000, 3_600_000)]
+  assertVerdict(await run({ stalls }, { events }), 'undecided', /still beyond its tolerance/)
+  assertVerdict(await run({ stalls }), 'failed')
+})
