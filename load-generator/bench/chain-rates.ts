@@ -46,7 +46,7 @@ export function saturateCometbft(
   const target: ChainTarget = { ...load, inputs: { endpoints }, signal: loop.signal, say() {} }
   const outcomes: Chain['outcomes'] = (endpoint, headers) =>
     Promise.all(headers.map((each) => readBlockTransactions(endpoint, each)))
-  const chain = { ...cometbftChain, callsMax: CALLS_MAX, outcomes }
+  const chain = { ...cometbftChain, callsMax: CALLS_MAX, outcomes, async checkNodes() {} }
   return withConnectedChain(target, chain, (found) => {
     const network = { ...found, pollMs: POLL_MS }
     const session = { network, source: createKvstoreSource(bytes), senders: null }
