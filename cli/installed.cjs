@@ -65,8 +65,10 @@ function typedCommand() {
 /** Whether the first `shardnet` in these folders is this file. */
 function leadsHere(folders) {
   const bins = folders.map((folder) => path.join(folder, 'shardnet'))
+  // In an install from git, the command is a file that loads this one (git-install.cjs).
+  const typed = path.join(path.dirname(require.main.filename), 'launch.cjs')
   const first = bins.find((bin) => fs.existsSync(bin))
-  return first !== undefined && fs.realpathSync(first) === __filename
+  return first !== undefined && fs.realpathSync(first) === typed
 }
 
 function binFoldersAbove(folder) {

@@ -96,7 +96,10 @@ async function install(phase) {
 function isInstalled(phase) {
   const wanted = readPackages('package-lock.json')
   const installed = readPackages('node_modules/.package-lock.json')
-  if (!wanted) return processes.fail('package-lock.json cannot be read: is this a complete clone?')
+  if (!wanted)
+    return processes.fail(
+      'package-lock.json cannot be read: is this a complete clone? An install from git needs its build script, so leave out --ignore-scripts.',
+    )
   if (!installed) return false
   return Object.entries(wanted).every(([place, entry]) => {
     const found = installed[place]

@@ -4,8 +4,8 @@ name: chain
 on: pull_request
 permissions: { contents: read }
 env:
-  # The address of shardnet's package, from the files of a release.
-  SHARDNET_PACKAGE: ${{ vars.SHARDNET_PACKAGE }}
+  # The address of shardnet's git repository. Add #TAG to stay with one release.
+  SHARDNET_REPOSITORY: ${{ vars.SHARDNET_REPOSITORY }}
 jobs:
   faults:
     runs-on: ubuntu-latest
@@ -20,7 +20,7 @@ jobs:
         run: go install github.com/cometbft/cometbft/cmd/cometbft@v0.40.1
       - name: Install shardnet
         run: |
-          npm install --global "$SHARDNET_PACKAGE"
+          npm install --global "git+$SHARDNET_REPOSITORY"
           # Partitions need network namespaces.
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run it under random faults
@@ -46,7 +46,7 @@ jobs:
       - name: Build the chain
         run: go install github.com/cometbft/cometbft/cmd/cometbft@v0.40.1
       - name: Install shardnet
-        run: npm install --global "$SHARDNET_PACKAGE"
+        run: npm install --global "git+$SHARDNET_REPOSITORY"
       - name: Compare the two commits
         # The job passes if the change is shown to cost less than the tolerance.
         run: |
