@@ -158,7 +158,7 @@ describe('a testnet of real pods that is resharded', () => {
       JSON.stringify(safety.facts),
       /generation \d","value":"passed: the operator checked/,
     )
-    assert.equal(counts.lost, 0)
+    assert.deepEqual([counts.lost, counts.expired], [0, 0])
     assert.deepEqual(
       resharding?.stages.map(({ shards }) => shards.length),
       [2, 4, 2],
