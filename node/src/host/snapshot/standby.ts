@@ -120,6 +120,7 @@ export class Standby {
       }
     }
     const { isDecided, missing, unheard } = inheritance
+    if (this.#copy?.finished) return { phase: 'inheriting', waitsFor: 'the copy is being saved' }
     const copy = this.#copy?.isPromising(performance.now()) === true ? this.#copy : null
     if (copy?.isDecided === true)
       return {
