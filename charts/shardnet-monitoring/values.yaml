@@ -5,6 +5,9 @@ cluster: ''
 # Address that /docs/how-to/runbooks.md is appended to in alerts, such as https://git.example/shardnet/blob/main.
 runbookBase: ''
 
+# Secrets by which Prometheus and Grafana are pulled from a private mirror: [{name: mirror}].
+imagePullSecrets: []
+
 scrape:
   # At most 30s: the rules use a window of two minutes and need four scrapes in it.
   interval: 15s
@@ -78,5 +81,5 @@ grafana:
   resources:
     requests: { cpu: 100m, memory: 384Mi }
     limits: { cpu: '1', memory: 1Gi }
-  # Secret with the keys admin-user and admin-password. Empty: anonymous access, read-only.
+  # Secret with the keys admin-user and admin-password, for a login that may use Explore. Empty: anonymous access, read-only.
   adminSecret: ''

@@ -225,3 +225,13 @@ describe('the rules fire on planted boards', () => {
     assert.deepEqual(lintRateUsage(query('sum(rate(shardnet_consensus_votes_total[5m]))')), [])
   })
 })
+
+test('the link to the other boards has no placement, so Grafana shows it above the panels', () => {
+  for (const board of allBoards) {
+    const { links = [] } = renderDashboard(board)
+    assert.deepEqual(
+      links.map(({ title, placement }) => [title, placement]),
+      [['Other boards', undefined]],
+    )
+  }
+})

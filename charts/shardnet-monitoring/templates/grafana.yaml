@@ -68,6 +68,9 @@ spec:
         checksum/config: {{ print (include (print $.Template.BasePath "/dashboards.yaml") .) .Values.scrape.interval | sha256sum }}
     spec:
       automountServiceAccountToken: false
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 472

@@ -91,7 +91,9 @@ export function renderDashboard({ uid, title, description, rows }: Board): Dashb
     if (!row.isDetail) for (const panel of row.panels) builder.withPanel(panel)
   }
   const dashboard = builder.build()
-  return { ...dashboard, panels: layOutPanels((dashboard.panels ?? []).map(assignIds)) }
+  // The SDK places every link in a menu, and Grafana shows one without a place above the panels.
+  const links = (dashboard.links ?? []).map(({ placement: _placement, ...link }) => link)
+  return { ...dashboard, links, panels: layOutPanels((dashboard.panels ?? []).map(assignIds)) }
 }
 
 /** Gives ids to a panel, or to a row and the panels in it. */

@@ -115,6 +115,10 @@ export const ChartValues = z.strictObject({
     labels: labels.describe("Labels by which Grafana's sidecar finds the dashboards."),
     folder: z.string(),
   }),
+  imagePullSecrets: z
+    .array(z.strictObject({ name: z.string().min(1) }))
+    .optional()
+    .describe('Secrets by which Prometheus and Grafana are pulled.'),
   budget: z
     .number()
     .min(0)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
-import { stringify } from 'yaml'
+import { parseAllDocuments, stringify } from 'yaml'
 import { type ChartObject, helm, renderChart, type Rendering } from '../../monitoring/chart.ts'
 import { capture } from '../../cluster/process/capture.ts'
 import { looseEndsOf } from '../../operator/restricted-pod.ts'
@@ -98,6 +98,32 @@ describe('the chart of the monitoring', () => {
       return [file]
     })
     await promtool('check', 'rules', ...files)
+  })
+
+  // kube-prometheus-stack 97, templates/prometheus/prometheus.yaml and its values for the sidecar.
+  test('with the how-to’s flag, kube-prometheus-stack selects every object by default', async () => {
+    const page = readFileSync(
+      join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md'),
+      'utf8',
+    )
+    const flag = /`(--set podMonitor\S+)`/.exec(page)?.[1] ?? assert.fail('no flag')
+    const { text } = await helm('template', { kinds: stack }, ...flag.split(' '))
+    const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? [])
+    assert.equal(objects.length, 15)
+    for (const { kind, metadata } of objects) {
+      const labels = kind === 'ConfigMap' ? { grafana_dashboard: '1' } : { release: 'NAME' }
+      assert.partialDeepStrictEqual(metadata.labels, labels)
+    }
+  })
+
+  test('both pods take the pull secrets, and an admin’s Secret opens Grafana’s login', async () => {
+    const imagePullSecrets = [{ name: 'mirror' }]
+    const { values } = renderings['with a Prometheus and a Grafana of its own']
+    const objects = await renderChart({ values: { ...values, imagePullSecrets } })
+    const pods = objects.flatMap(({ spec }) => spec?.template?.spec ?? [])
+    assert.partialDeepStrictEqual(pods, [{ imagePullSecrets }, { imagePullSecrets }])
+    assert.match(JSON.stringify(pods), /GF_SECURITY_ADMIN_PASSWORD.*"admin-password"/)
+    assert.doesNotMatch(JSON.stringify(pods), /DISABLE_LOGIN_FORM|DISABLE_INITIAL_ADMIN/)
   })
 
   test('labels series with a cluster only if it has a name, or members', async () => {
