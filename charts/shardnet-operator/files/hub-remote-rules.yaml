@@ -50,6 +50,12 @@
 - apiGroups:
     - ""
   resources:
+    - pods/proxy
+  verbs:
+    - get
+- apiGroups:
+    - ""
+  resources:
     - pods
   verbs:
     - list

@@ -70,6 +70,7 @@ const hubEverywhere: readonly Permission[] = [
   right(EVERYWHERE, '/configmaps', [...FOLLOW, ...APPLY, 'delete'], 'genesis and address books'),
   right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys, and tokens of safety checks'),
   right(EVERYWHERE, '/persistentvolumeclaims', ['list'], 'the volumes that a Testnet takes over'),
+  right('hubRemote', '/pods/proxy', ['get'], 'learns its outgoing address from a validator'),
   right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
   {
     ...right(

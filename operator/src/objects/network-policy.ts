@@ -94,16 +94,22 @@ export function readAdmittedMachines(policy: KubernetesObject | undefined): read
   return machines
 }
 
+/** Lists all address ranges that an existing NetworkPolicy of validators admits. */
+export function readAdmittedRanges(policy: KubernetesObject | undefined): readonly string[] {
+  const { ingress = [] } = (policy?.['spec'] ?? {}) as Partial<Wire<V1NetworkPolicySpec>>
+  return ingress.flatMap(({ from = [] }) => from.flatMap(({ ipBlock }) => ipBlock?.cidr ?? []))
+}
+
 /**
  * Builds the NetworkPolicy with the ingress and egress rules of a network's validators.
  * @param isExposed false if the network and its clients are all in this cluster.
- * @param callers null if everybody may call its exposed validators.
+ * @param callers who may call its exposed validators from a public address.
  */
 export function buildValidatorNetworkPolicy(
   network: NetworkPlan,
   isExposed: boolean,
   context: BuildContext,
-  callers: Callers | null = null,
+  callers: Callers = { listed: [], machines: [] },
 ): Manifest<V1NetworkPolicy> {
   const validators = {
     [LABEL.testnet]: network.testnet,
@@ -117,15 +123,12 @@ export function buildValidatorNetworkPolicy(
   const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
     return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
   })
-  const ofExposed = (): Wire<V1NetworkPolicyIngressRule[]> =>
-    callers === null
-      ? [{ ports: networkPolicyTcpPorts(PORTS.http) }]
-      : [
-          // The API server's proxy, by which a hub reads metrics, may call from any pod.
-          { from: [{ namespaceSelector: {} }], ports: networkPolicyTcpPorts(PORTS.http) },
-          ...buildRangeIngressRules([...PRIVATE_RANGES, ...callers.listed]),
-          ...buildRangeIngressRules(callers.machines),
-        ]
+  const ofExposed = [
+    // The API server's proxy, by which a hub reads metrics, may call from any pod.
+    { from: [{ namespaceSelector: {} }], ports: networkPolicyTcpPorts(PORTS.http) },
+    ...buildRangeIngressRules([...PRIVATE_RANGES, ...callers.listed]),
+    ...buildRangeIngressRules(callers.machines),
+  ]
   const clients = {
     from: listClientPolicyPeers(network.testnet),
     ports: networkPolicyTcpPorts(PORTS.http),
@@ -141,7 +144,7 @@ export function buildValidatorNetworkPolicy(
         isExposed
           ? { ports: networkPolicyTcpPorts(PORTS.p2p) }
           : { from: network.setup ? ofTestnet : peers, ports: networkPolicyTcpPorts(PORTS.p2p) },
-        ...(isExposed ? ofExposed() : [clients]),
+        ...(isExposed ? ofExposed : [clients]),
         { from: [OPERATOR], ports: networkPolicyTcpPorts(PORTS.admin) },
       ],
       egress: [

@@ -1,8 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
+import { PORTS } from '../../src/objects/names.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, POLICY, setStatus, startHub, TESTNET, trueConditions } from './hub-fixture.ts'
+import { COMMITTING } from '../plan/hub-snapshot.ts'
+import {
+  OWN,
+  playRpcNode,
+  POLICY,
+  setStatus,
+  startHub,
+  TESTNET,
+  trueConditions,
+} from './hub-fixture.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 const FORBIDDEN = { kind: 'Status', code: 403, reason: 'Forbidden', message: 'nodes is forbidden' }
@@ -48,6 +58,49 @@ test('exposed validators follow spec.service though a cluster does not list its 
     '192.0.2.2',
     '192.0.2.3',
   ])
+})
+
+test('exposed validators admit only the clusters’ machines by default, also under a hub that may not list its own', async (context) => {
+  const { hub, east } = await startHub(context, {
+    prepare(servers) {
+      playNodes(servers.hub, null)
+      playNodes(servers.east, '192.0.2.2')
+      playNodes(servers.west, '192.0.2.3')
+    },
+  })
+  await until('the machines', () => /192\.0\.2\.2.*192\.0\.2\.3/.test(specOf(east, POLICY)))
+  const { ingress }: { ingress: readonly object[] } = JSON.parse(specOf(east, POLICY))
+  const open = ingress.filter((rule) => !('from' in rule))
+  assert.deepEqual(open, [{ ports: [{ protocol: 'TCP', port: PORTS.p2p }] }])
+  await until('a status', () => hub.get(TESTNET)?.['status'] !== undefined)
+  assert.doesNotMatch(JSON.stringify(hub.get(TESTNET)?.['status']), /forbidden/)
+})
+
+test('a hub whose RPC node is not admitted is told the range to add, and no longer once it is', async (context) => {
+  const unreachable = [0, 1].map((shard) => ({ shard, validator: 0, address: '192.0.2.2:31000' }))
+  const report = { serving: 1, generation: 1, isFollowing: true, chains: [], unreachable }
+  const { addressOf } = await playRpcNode(context, report)
+  const { hub, east, west } = await startHub(context, { addressOf })
+  let caller = 'not found'
+  const observedTime = new Date().toISOString()
+  const running = { activated: true, readyValidators: 4, updatedValidators: 4, observedTime }
+  for (const [shard, server] of [east, west].entries()) {
+    const { interfere } = server
+    const path = `/api/v1/namespaces/default/pods/demo-g1-shard-${shard}-0:8080/proxy/caller`
+    server.interfere = (...request) =>
+      request[1] === path ? { status: 200, body: `${caller}\n` } : interfere(...request)
+    const own = `${OWN}/shards/demo-g1-shard-${shard}`
+    await until(own, () => server.get(own) !== undefined)
+    setStatus(server, own, { ...running, conditions: COMMITTING })
+  }
+  const said = () => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
+  const says = (text: string) => until(text, () => said().includes(text), { explain: said })
+  await says('A hub behind a NAT needs its outgoing address in spec.service.sourceRanges')
+  caller = '198.51.100.7'
+  edit(hub, { service: { sourceRanges: ['203.0.113.0/24'] } })
+  await says('add 198.51.100.7/32 to spec.service.sourceRanges')
+  edit(hub, { service: { sourceRanges: ['198.51.100.0/24'] } })
+  await says('Check firewalls, routes and network policies.')
 })
 
 test('a testnet that has ended keeps no load balancer', async (context) => {

@@ -91,11 +91,16 @@ export async function renumberMachines(site: CloudSite): Promise<void> {
   }
 }
 
-async function reportAddresses({ api }: Cluster, node: RealNode, external: string): Promise<void> {
+/** Gives a node the addresses that its cloud would report. */
+export async function reportAddresses(
+  { api }: Cluster,
+  node: RealNode,
+  external: string | null,
+): Promise<void> {
   const addresses = [
     { type: 'Hostname', address: node.name },
     { type: 'InternalIP', address: node.address },
-    { type: 'ExternalIP', address: external },
+    ...(external === null ? [] : [{ type: 'ExternalIP', address: external }]),
   ]
   await api.merge(`/api/v1/nodes/${node.name}/status`, { status: { addresses } })
 }

@@ -53,8 +53,14 @@ const GET_HANDLERS = new Map<string, GetHandler>([
     async (parts, _request, response) =>
       sendText(response, 200, await parts.renderMetrics(), METRICS_TEXT),
   ],
+  ['/caller', (_parts, request, response) => sendText(response, 200, `${nameCaller(request)}\n`)],
   [DATA_PATH, serveData],
 ])
+
+/** The address from which a request came, before any proxy. It decides nothing here. */
+function nameCaller({ headers, socket }: IncomingMessage): string {
+  return String(headers['x-forwarded-for'] ?? socket.remoteAddress).replace(/,.*/, '')
+}
 
 /** Every plain HTTP request that the RPC port serves, as method and path. */
 export const HTTP_ROUTES: readonly string[] = [

@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { AttemptRecord, CutRecord } from '../../api/resharding.ts'
 import { listSourceRanges } from '../../api/testnet.ts'
+import { isApiError } from '../../client/api-error.ts'
 import {
   buildAddressBookConfigMaps,
   countAddressBooks,
@@ -186,12 +187,11 @@ export class NetworkReconciler {
     const { networkPolicies } = member.networks
     const context = this.#buildContext(member, snapshot)
     const found = networkPolicies.get(`${context.namespace}/${networkName(network)}`)
-    const isGuarded = !isAlone && snapshot.desired.spec.service !== undefined
-    const lists = isGuarded ? await this.#listMachineAddresses(snapshot) : []
+    const lists = isAlone ? [] : await this.#listMachineAddresses(snapshot)
     // If a cluster's machines cannot be listed, the addresses that are already in the policy stay.
     const kept = lists.some(({ ranges }) => ranges === null) ? readAdmittedMachines(found) : []
     const machines = [...kept, ...lists.flatMap(({ ranges }) => ranges ?? [])].sort()
-    const callers = isGuarded ? { listed: listSourceRanges(snapshot.desired), machines } : null
+    const callers = { listed: listSourceRanges(snapshot.desired), machines }
     const policy = this.#annotateOwner(
       member,
       buildValidatorNetworkPolicy(network, !isAlone, context, callers),
@@ -199,9 +199,7 @@ export class NetworkReconciler {
     )
     if (found === undefined || findDrift(policy, found) !== null)
       await applyAtCachedVersion(networkPolicies, member, policy)
-    const refused = lists.find(
-      ({ of, error }) => error && (of === member || of === this.#options.own),
-    )
+    const refused = lists.find(({ of, error }) => error && of === member)
     if (refused?.error) throw refused.error
   }
 
@@ -211,10 +209,15 @@ export class NetworkReconciler {
     return Promise.all(
       clusters
         .filter(({ name }) => name === null || used.has(name))
-        .map(({ member: of }) =>
+        .map(({ name, member: of }) =>
           this.#machines.list(of).then(
             (ranges) => ({ of, ranges, error: null }),
-            (error: Error) => ({ of, ranges: null, error }),
+            // A cluster without `exposeValidators` hides its nodes. A member then says so itself,
+            // and for a hub `findLockout` names the address.
+            (error: Error) =>
+              isApiError(error, 403)
+                ? { of, ranges: name === null ? [] : null, error: null }
+                : { of, ranges: null, error },
           ),
         ),
     )

@@ -59,6 +59,7 @@ import { GenesisCache } from '../keys/genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
 import { ProgramSetup } from './program-setup.ts'
 import { LedgerKeeper } from './ledger-keeper.ts'
+import { findLockout } from './lockout.ts'
 import { hasPodsOfEarlierTestnet } from './older-validators.ts'
 import {
   type HubInformers,
@@ -389,6 +390,7 @@ export class TestnetController {
       keyProblem: this.#keys.findProblem(snapshot),
       rpcProblem: await diagnoseRpcNode(object, this.#options.informers, this.#refusedSets),
       rpcReport: snapshot.rpcReport,
+      lockout: await findLockout(snapshot, this.#options.members.own),
       hubCluster: snapshot.clusters.find(
         ({ member }) => member?.session === this.#options.members.own.session,
       )?.name,

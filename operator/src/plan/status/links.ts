@@ -14,7 +14,12 @@ import { type BrokenLink, STATUS_NAMES_MAX } from '../../api/testnet-status.ts'
 import { hasDrawnSeats } from '../network/network-plan.ts'
 import { PARTITION_WITNESSES } from '../shard/shard-links.ts'
 import { findStaleStatusCause } from './staleness.ts'
-import { listKeptShards, type ReportedShard, type StatusSnapshot } from './status-snapshot.ts'
+import {
+  listKeptShards,
+  type Lockout,
+  type ReportedShard,
+  type StatusSnapshot,
+} from './status-snapshot.ts'
 
 /**
  * A validator set or the RPC node as the source of network links, with the addresses that it cannot
@@ -167,6 +172,7 @@ function nameDirection(from: ReportedShard | undefined, to: ReportedShard | unde
 export function describeBrokenLinks(
   links: readonly BrokenLink[],
   isPartition: boolean,
+  lockout?: Lockout,
 ): LinkProblem | null {
   const [first] = links
   if (first === undefined) return null
@@ -183,11 +189,19 @@ export function describeBrokenLinks(
       ? `${others} more ${others === 1 ? 'link is' : 'links are'} down; see status.brokenLinks.`
       : [],
     isPartition ? 'No transfer can cross between their shards.' : [],
-    'Check firewalls, routes and network policies.',
+    describeCure(lockout),
   ]
   return { isPartition, message: sentences.flat().join(' ') }
 }
 
 function nameCluster(name: string): string {
   return name === '' ? '(the hub)' : `"${name}"`
+}
+
+function describeCure(lockout: Lockout | undefined): string {
+  const check = 'Check firewalls, routes and network policies.'
+  if (lockout === undefined) return check
+  if (lockout.address === null)
+    return `${check} A hub behind a NAT needs its outgoing address in spec.service.sourceRanges.`
+  return `The validators do not admit the hub’s address: add ${lockout.address}/32 to spec.service.sourceRanges. If each of its machines has a public address, install the hub with exposeValidators=true instead.`
 }

@@ -93,7 +93,7 @@ export function isStalled(problem: Problem): boolean {
 /** Judges a testnet from the findings of the member clusters and of the hub. */
 export function judgeHealth(snapshot: StatusSnapshot): TestnetHealth {
   const { links, isPartition, isRpcNodeCutOff } = findBrokenLinks(snapshot)
-  const broken = describeBrokenLinks(links, isPartition)
+  const broken = describeBrokenLinks(links, isPartition, snapshot.lockout)
   const link = about(
     'link',
     broken && { reason: 'LinkDown', message: broken.message },

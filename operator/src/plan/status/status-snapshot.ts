@@ -22,6 +22,11 @@ export interface ActiveFault {
   readonly endMs: number
 }
 
+/** The hub's outgoing address, which exposed validators do not admit; null if it is unknown. */
+export interface Lockout {
+  readonly address: string | null
+}
+
 /** The plan and observations from which a Testnet's status is computed. */
 export interface StatusSnapshot {
   readonly desired: Testnet
@@ -40,6 +45,8 @@ export interface StatusSnapshot {
   readonly rpcProblem?: Cause | undefined
   /** The RPC node's report: null if it does not answer, and absent if the hub has not asked. */
   readonly rpcReport?: RpcNodeReport | null | undefined
+  /** Set if the RPC node misses another cluster's validators, which may be refusing it. */
+  readonly lockout?: Lockout | undefined
   /** The name of the hub's own cluster, where the RPC node runs, if it has one. */
   readonly hubCluster?: string | null | undefined
   readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: number | null })[]

@@ -29,7 +29,21 @@ spec:
     - ports:
         - protocol: TCP
           port: 9000
-    - ports:
+    - from:
+        - namespaceSelector: {}
+      ports:
+        - protocol: TCP
+          port: 8080
+    - from:
+        - ipBlock:
+            cidr: 10.0.0.0/8
+        - ipBlock:
+            cidr: 172.16.0.0/12
+        - ipBlock:
+            cidr: 192.168.0.0/16
+        - ipBlock:
+            cidr: 100.64.0.0/10
+      ports:
         - protocol: TCP
           port: 8080
     - from:

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { mustCapture } from '../process/capture.ts'
+import { capture, mustCapture } from '../process/capture.ts'
 import type { Processes } from '../process/processes.ts'
 import { lanNames } from './addresses.ts'
 
@@ -55,6 +55,12 @@ export class Internet {
     await mustCapture('ip', [...words, 'address', 'add', `${RANGE}.254/24`, 'dev', BRIDGE])
     await mustCapture('ip', [...words, 'link', 'set', BRIDGE, 'up'])
     return new Internet(namespace)
+  }
+
+  /** Whether somebody who is in none of the clusters can open a connection to `HOST:PORT`. */
+  async admitsStranger(address: string): Promise<boolean> {
+    const open = ['timeout', '3', 'bash', '-c', `exec 3<>/dev/tcp/${address.replace(':', '/')}`]
+    return (await capture('nsenter', [`--net=/run/netns/${this.namespace}`, ...open])).code === 0
   }
 
   /** Gives a network namespace a public address. */

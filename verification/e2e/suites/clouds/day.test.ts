@@ -82,7 +82,7 @@ describe('a day of a testnet whose committees span three clouds', () => {
 
   test('names a link that is cut in both directions', async () => {
     const message =
-      /Clusters (?=[^:]*gcp-europe-west4)(?=[^:]*azure-westeurope)[^:]* each other: 203/
+      /Clusters (?=[^:]*gcp-europe-west4)(?=[^:]*azure-swedencentral)[^:]* each other: 203/
     const directions = [
       [GCP, AZURE],
       [AZURE, GCP],

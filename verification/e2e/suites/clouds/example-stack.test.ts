@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { capture } from '../../cluster/process/capture.ts'
 import { renumberMachines } from '../../pulumi/cloud-machines.ts'
 import { succeeded } from '../../pulumi/pulumi-stack.ts'
 import { AWS, ExampleStack, GCP, STEP_MS } from './example-stack.ts'
+import { expectRpcClosed } from './open-ports.ts'
 import { checkFaults, FAULTS } from './remote-faults.ts'
 
 const LOAD = { workload: { crossShard: '30%' }, criteria: { lostMax: 0 } }
@@ -27,18 +27,8 @@ describe('the example stack with shard 0 on AWS and shard 1 on GCP', () => {
   })
 
   test('has exposed validators whose RPC a stranger cannot call, unlike their port for peers', async () => {
-    const exposed = '{.items[0].status.exposedValidators[0]'
-    const text = await stack.kubectl(
-      'get',
-      'shards',
-      `-o=jsonpath=${exposed}.address} ${exposed}.http}`,
-    )
-    const opens = async (address: string): Promise<boolean> => {
-      const inside = `--net=/run/netns/${stack.site(AWS).site.internet.namespace}`
-      const open = `exec 3<>/dev/tcp/${address.replace(':', '/')}`
-      return (await capture('nsenter', [inside, 'timeout', '3', 'bash', '-c', open])).code === 0
-    }
-    assert.deepEqual(await Promise.all(text.split(' ').map(opens)), [true, false], text)
+    for (const { site, cluster } of [AWS, GCP].map((name) => stack.site(name)))
+      await expectRpcClosed(site.internet, cluster)
   })
 
   test('is unavailable while its two shards cannot reach each other', async () => {

@@ -19,7 +19,7 @@ import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
 /** The names of the clusters. The first is the hub. */
 export const AWS = 'aws-us-east-1'
 export const GCP = 'gcp-europe-west4'
-export const AZURE = 'azure-westeurope'
+export const AZURE = 'azure-swedencentral'
 
 /** The defaults of a new cluster in each cloud. EKS has no default StorageClass. */
 const CLOUDS = [
@@ -44,7 +44,7 @@ const CLOUDS = [
 ] as const
 
 /** A testnet that two cores carry beside three control planes. */
-const TESTNET = {
+export const TESTNET = {
   name: 'demo',
   validatorsPerShard: 4,
   genesis: { seed: 'demo', accountsPerShard: 100 },
@@ -213,7 +213,7 @@ export class ExampleStack {
 }
 
 /** As everybody reaches its API server, and not this machine alone. */
-function accessTo({ cluster, site }: CloudSite) {
+export function accessTo({ cluster, site }: Pick<CloudSite, 'cluster' | 'site'>) {
   const { access, ports } = cluster.controlPlane
   return { ...access, url: `https://${apiAddressOf(site)}:${ports.api}` }
 }
