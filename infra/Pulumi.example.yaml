@@ -19,8 +19,8 @@ config:
       }
     - {
         cloud: azure,
-        region: westeurope,
+        region: swedencentral,
         machines: 3,
-        machineType: Standard_D8s_v4,
+        machineType: Standard_D8s_v6,
         subscription: 00000000-0000-0000-0000-000000000000,
       }

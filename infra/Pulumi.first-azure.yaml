@@ -6,12 +6,12 @@ config:
   shardnet:apiAllowedCidrs: [my-address]
   shardnet:testnet: { name: demo, shards: 2, validatorsPerShard: 4, storage: { size: 1Gi } }
   shardnet:load: { workload: { crossShard: 30% }, arrivals: { schedule: [{ rate: 50, for: 5m }] } }
-  # With the system pool, room for a resharding from two shards to four and its 26 volumes.
+  # With the system pool, each validator of a shard has its own machine.
   shardnet:clouds:
     - {
         cloud: azure,
         subscription: 00000000-0000-0000-0000-000000000000,
         region: eastus,
         machines: 2,
-        machineType: Standard_D4s_v4,
+        machineType: Standard_D4s_v6,
       }

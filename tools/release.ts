@@ -11,6 +11,7 @@ import { packCharts, writeManifests } from './release/charts.ts'
 import { findHelm, type Helm } from './release/helm.ts'
 import { packClient } from './release/pack-client.ts'
 import { packCommand } from './release/pack-command.ts'
+import { packComponent } from './release/pack-component.ts'
 import { ReleaseError } from './release/release-error.ts'
 import { deliver, filesOf, replaceableIn } from './release/release-folder.ts'
 import { sbomOf } from './release/sbom.ts'
@@ -19,9 +20,9 @@ import { projectRoot } from './run.ts'
 
 const USAGE = `usage: npm run release [-- OPTIONS]
 
-Writes a release into one folder: the command and the client as npm packages, the image, the charts, install.yaml,
-examples, the SBOM and SHA256SUMS. It publishes nothing, and replaces only the files of an earlier release. It needs
-Linux, Helm or micromamba, and for another architecture than this machine's, Debian.
+Writes a release into one folder: the command, the client and the Pulumi component as npm packages, the image, the
+charts, install.yaml, examples, the SBOM and SHA256SUMS. It publishes nothing, and replaces only the files of an
+earlier release. It needs Linux, Helm or micromamba, and for another architecture than this machine's, Debian.
 
   --out FOLDER            where the files go (default: dist)
   --registry HOST         where the image will be published (default: none, and it is called localhost/shardnet)
@@ -29,6 +30,7 @@ Linux, Helm or micromamba, and for another architecture than this machine's, Deb
   --platform LIST         of the image (default: linux/amd64,linux/arm64)
   --command-package NAME  npm's name of the command (default: shardnet)
   --client-package NAME   npm's name of the client (default: @shardnet/client)
+  --pulumi-package NAME   npm's name of the component (default: @shardnet/pulumi)
   --repository URL        the git repository that the npm packages name
   --version VERSION       instead of that of package.json, to test an upgrade
 
@@ -43,6 +45,7 @@ const options = {
   owner: text,
   'command-package': text,
   'client-package': text,
+  'pulumi-package': text,
   repository: text,
   version: text,
 } as const
@@ -91,7 +94,12 @@ async function build(folder: string, settings: Settings, helm: Helm): Promise<vo
   const common = { version, image, repository }
   renameSync(await packCommand(packed, { ...common, name: settings.commandPackage }), command)
   renameSync(await packClient(packed, { ...common, name: settings.clientPackage }), client)
-  writeFileSync(join(folder, files.sbom), await sbomOf({ version, images, command, client }))
+  const component = join(folder, files.component)
+  const parts = { command, charts: files.charts.map((name) => join(folder, name)) }
+  const named = { ...common, name: settings.pulumiPackage }
+  renameSync(await packComponent(packed, parts, named), component)
+  const bill = await sbomOf({ version, images, command, client, component })
+  writeFileSync(join(folder, files.sbom), bill)
 }
 
 try {

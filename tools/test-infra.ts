@@ -10,10 +10,10 @@ function isInstalled(): boolean {
   const copy = join(folder, 'node_modules', '.package-lock.json')
   if (!existsSync(copy)) return false
   const versionsOf = (path: string): string => {
-    const { packages }: { packages: Record<string, { version?: string }> } = JSON.parse(
-      readFileSync(path, 'utf8'),
-    )
-    const pairs = Object.entries(packages).filter(([place]) => place !== '')
+    const { packages }: { packages: Record<string, { version?: string; optional?: true }> } =
+      JSON.parse(readFileSync(path, 'utf8'))
+    // npm installs only this platform's optional packages.
+    const pairs = Object.entries(packages).filter(([place, each]) => place !== '' && !each.optional)
     return JSON.stringify(pairs.map(([place, { version }]) => [place, version]))
   }
   return versionsOf(copy) === versionsOf(join(folder, 'package-lock.json'))

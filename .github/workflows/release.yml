@@ -17,6 +17,8 @@ env:
   OWNER: ${{ vars.OWNER }}
   NPM_COMMAND: ${{ vars.NPM_COMMAND }}
   NPM_CLIENT: ${{ vars.NPM_CLIENT }}
+  NPM_PULUMI: ${{ vars.NPM_PULUMI }}
+  NPM_PUBLISH: ${{ vars.NPM_PUBLISH }}
   NPM_REGISTRY: ${{ vars.NPM_REGISTRY }}
 
 jobs:
@@ -33,11 +35,11 @@ jobs:
       # The image takes Debian's libraries, with their latest security updates.
       - run: |
           docker run --rm --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
-            --env TAG --env REGISTRY --env OWNER --env NPM_COMMAND --env NPM_CLIENT \
+            --env TAG --env REGISTRY --env OWNER --env NPM_COMMAND --env NPM_CLIENT --env NPM_PULUMI \
             --env GITHUB_REPOSITORY --env GITHUB_SERVER_URL --workdir /shardnet node:26-bookworm \
             sh -ec "apt-get update && apt-get install --yes libc6 libgcc-s1 libstdc++6
               git config --global safe.directory /shardnet && .ci/release build dist"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: dist
@@ -71,7 +73,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: dist
@@ -94,7 +96,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: dist
@@ -108,11 +110,19 @@ jobs:
     needs: registry
     runs-on: ubuntu-24.04
     timeout-minutes: 15
+    permissions:
+      contents: read
+      id-token: write # npm's trusted publishing
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      # Trusted publishing needs npm 11.5.1, which the runner's Node lacks.
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
+          package-manager-cache: false
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: dist
@@ -130,7 +140,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
           path: dist

@@ -12,8 +12,8 @@
  * Then it saves its decisions for the next run, and declares the clusters (`clusters`). The hub,
  * which will hold the Testnet, comes first, because the other API servers must admit its address.
  * Unless the setting `image` names one to pull, each cluster that the stack creates gets a registry
- * with the image (`image`). Last come the charts on each cluster, and the Testnet (`platform`). The
- * operator takes over from there: the program creates no validator itself.
+ * with the image (`image`). Last comes the component with the charts and the Testnet (`platform`,
+ * `stack-testnet.ts`). The operator takes over from there: the program creates no validator itself.
  *
  * `pulumi destroy` does not run the program, so whatever has to happen at a deletion must be in the
  * stack's state. The parameters of `program` let tests replace the state, the clouds' commands, the
@@ -22,29 +22,18 @@
 
 import * as pulumi from '@pulumi/pulumi'
 import { z } from 'zod'
-import type { Cluster } from './clusters/cluster.ts'
-import { type SharedClusterSettings, createCluster } from './clusters/make-cluster.ts'
+import { type HubPart, type SharedClusterSettings, createCluster } from './clusters/make-cluster.ts'
 import { type ClusterLayout, buildClusterLayouts } from './config/layout.ts'
 import { parseConfig } from './config/parse-config.ts'
 import { formatConfigKey, type Problem, formatConfigProblems } from './config/problem.ts'
 import { checkForeignConfigKeys, readStackConfig } from './config/read-config.ts'
-import {
-  clusterNameOf,
-  hubNameOf,
-  isManagedCloud,
-  type StackConfig,
-} from './config/stack-config.ts'
+import { isManagedCloud, type StackConfig } from './config/stack-config.ts'
 import { requireCostEstimate, formatCostEstimate, type Estimate } from './cost/estimate.ts'
 import { estimateWholeCost, formatWholeCost } from './cost/whole-cost.ts'
-import { LaunchedTestnet, type Member } from './platform/launch-testnet.ts'
-import { type Monitoring, NAMESPACE, Platform } from './platform/platform.ts'
-import {
-  describeRpcAccess,
-  DASHBOARDS_TEXT,
-  describePageAccess,
-  buildTestnetService,
-} from './platform/reach.ts'
-import { checkAksSystemPoolChanges } from './preflight/aks-check.ts'
+import { NAMESPACE } from './platform/platform.ts'
+import { describeRpcAccess, DASHBOARDS_TEXT, describePageAccess } from './platform/reach.ts'
+import { Testnet } from './platform/testnet.ts'
+import { checkAksSystemPoolChanges, withDeployedSystemPools } from './preflight/aks-check.ts'
 import { checkStackChange } from './preflight/change-check.ts'
 import {
   type DeployedTestnet,
@@ -52,12 +41,22 @@ import {
   parseDeployedTestnet,
   fetchLiveTestnet,
 } from './preflight/deployed.ts'
+import {
+  checkPoolAddresses,
+  listInterruptedCreations,
+  parseDeployedPools,
+  warnOfRetyping,
+} from './preflight/deployed-pools.ts'
 import { type CheckedImage, checkImageIsLoaded } from './preflight/image-check.ts'
 import { checkLaunchPrerequisites } from './preflight/launch-check.ts'
+import { checkMachineOffers } from './preflight/machine-offers.ts'
+import { checkNamespacesAreFree } from './preflight/namespace-check.ts'
 import { runPreflight } from './preflight/preflight.ts'
-import { runCloudCommand } from './preflight/quota-answers.ts'
+import { type CloudCommandRunner, runCloudCommand } from './preflight/quota-answers.ts'
 import { checkQuotas } from './preflight/quotas.ts'
 import { parseStackRecord, saveStackRecord } from './preflight/stack-record.ts'
+import { checkZoneShares, chooseZoneCounts } from './preflight/zones.ts'
+import { buildTestnetArgs, type CheckedConfig, type Member } from './stack-testnet.ts'
 
 /**
  * The Pulumi program. It reports every detectable problem before it touches the first resource.
@@ -72,10 +71,11 @@ export async function program(
   read = fetchLiveTestnet,
 ): Promise<Record<string, unknown>> {
   const state = await readState()
+  refuseInterrupted(listInterruptedCreations(state))
   const known = parseDeployedTestnet(state)
   const recorded = parseStackRecord(state)
   const deployed = known && parseDeployedTestnet(state, await read(known.name))
-  const raw = await withRunningShards(readStackConfig(), deployed)
+  const raw = await withRunningShards(withDeployedSystemPools(readStackConfig(), state), deployed)
   const parsed = parseConfig(raw, now.toISOString(), deployed, recorded)
   const { problems: ofMachine, image, blocks } = await checkLaunchPrerequisites(raw)
   const ofLaunch = [...checkForeignConfigKeys(), ...ofMachine]
@@ -95,25 +95,20 @@ export async function program(
   }
   const { problems, kubeconfigs, servers } = await runPreflight(config, ask)
   if (problems.length > 0) refuse([...ofLaunch, ...problems])
-  const quotas = await checkQuotas(config, recorded.taken, ask)
-  for (const text of quotas.unknown) await pulumi.log.warn(text)
   const layouts = buildClusterLayouts(config, servers)
-  const ofChange = [
-    ...checkAksSystemPoolChanges(config, state),
-    ...checkStackChange(config, layouts, deployed),
-  ]
-  refuse([...ofLaunch, ...quotas.problems, ...ofChange])
+  const checks = await checkAgainstState(config, { state, deployed }, layouts, ask)
+  refuse([...ofLaunch, ...checks.problems])
   if (image === null) throw new Error('a launch without problems has an image')
   for (const { name, place } of layouts.filter((_, index) => servers.has(index)))
     await pulumi.log.info(`${name} is the existing cluster at ${place}.`)
   for (const text of await checkImageIsLoaded(config, image)) await pulumi.log.warn(text)
   await warnOfRollout(image, deployed)
-  const decided = { end, zones: chooseZoneCounts(config, recorded.zones) }
-  if (hasEnd) await saveStackRecord({ ...decided, taken: quotas.taken })
+  const { zones, pools, taken } = checks
+  if (hasEnd) await saveStackRecord({ end, zones, taken })
   const checked = { ...config, image: image.name, apiAllowedCidrs: [...blocks] }
   await pulumi.log.info(describeRpcAccess(checked))
-  const found = { kubeconfigs, layouts, deployed, decided: { ...decided, archive: image.archive } }
-  const outputs = await launch(checked, found, estimated)
+  const decided = { end, zones, pools, archive: image.archive }
+  const outputs = await launch(checked, { kubeconfigs, layouts, deployed, decided }, estimated)
   return { ...outputs, expires: hasEnd ? end.at : null }
 }
 
@@ -134,20 +129,41 @@ async function withRunningShards(raw: Record<string, unknown>, deployed: Deploye
   return { ...raw, testnet: { ...testnet, shards } }
 }
 
-/**
- * Chooses the number of zones of each cluster on AWS. A cluster keeps the zones that it began with,
- * because its volumes are there.
- */
-function chooseZoneCounts(
-  { clouds }: StackConfig,
-  before: SharedClusterSettings['zones'],
-): SharedClusterSettings['zones'] {
-  return Object.fromEntries(
-    clouds.flatMap((cloud) => {
-      const name = clusterNameOf(cloud)
-      return cloud.cloud === 'aws' ? [[name, before[name] ?? Math.min(cloud.machines, 3)]] : []
-    }),
+/** Refuses to go on after a killed `up` that may have created what Pulumi does not know of. */
+function refuseInterrupted(creations: readonly string[]): void {
+  if (creations.length === 0) return
+  throw new pulumi.RunError(
+    `Nothing was changed: an earlier \`up\` was killed while it created ${creations.join(', ')}. Pulumi does not know whether that succeeded. Delete each that exists (a Release with \`helm uninstall\`, the others in the cloud's console), then run \`pulumi refresh --clear-pending-creates\` and \`pulumi up\`.`,
   )
+}
+
+/** Checks the accounts and the change against the state, and decides on the zones. */
+async function checkAgainstState(
+  config: StackConfig,
+  { state, deployed }: { readonly state: string; readonly deployed: DeployedTestnet | null },
+  layouts: readonly ClusterLayout[],
+  ask: CloudCommandRunner,
+) {
+  const recorded = parseStackRecord(state)
+  const pools = parseDeployedPools(state)
+  const zones = chooseZoneCounts(config, { ...recorded, pools, hasTestnet: deployed !== null })
+  const [quotas, offers, ofNamespaces] = await Promise.all([
+    checkQuotas(config, { ...recorded, pools }, ask),
+    checkMachineOffers(config, { pools, zones }, ask),
+    checkNamespacesAreFree(config, state),
+  ])
+  const warnings = [...offers.unknown, ...quotas.unknown, ...warnOfRetyping(config, pools)]
+  for (const text of warnings) await pulumi.log.warn(text)
+  const problems = [
+    ...offers.problems,
+    ...quotas.problems,
+    ...ofNamespaces,
+    ...checkZoneShares(config, zones),
+    ...checkPoolAddresses(config, pools),
+    ...checkAksSystemPoolChanges(config, state),
+    ...checkStackChange(config, layouts, deployed),
+  ]
+  return { problems, zones, pools, taken: quotas.taken }
 }
 
 /**
@@ -163,9 +179,6 @@ async function warnOfRollout(
     `The image changes from ${String(deployed.spec['image'])} to ${name}. The validators are replaced a few at a time and keep their ledger; a LoadTest that runs meanwhile is Invalid.`,
   )
 }
-
-/** A configuration with the image that the pods run, and with `my-address` written out. */
-type CheckedConfig = StackConfig & { readonly image: string }
 
 function refuse(problems: readonly Problem[]): void {
   if (problems.length > 0) throw new pulumi.RunError(formatConfigProblems(problems))
@@ -183,100 +196,31 @@ async function launch(
   { kubeconfigs, layouts, deployed, decided }: LaunchInputs,
   estimated: Estimate,
 ): Promise<Record<string, unknown>> {
-  const names = config.clouds.map(clusterNameOf)
-  const hubName = hubNameOf(config)
-  const hubIndex = names.indexOf(hubName)
-  const asHub = { kubeconfig: kubeconfigs.get(hubIndex), hub: { isHub: true } } as const
-  const hubCluster = createCluster(config, hubIndex, asHub, decided)
-  const toMember = { isHub: false, exit: (await hubCluster).hubExit } as const
-  const clusters = await Promise.all(
-    config.clouds.map((_, index) =>
-      index === hubIndex
-        ? hubCluster
-        : createCluster(
-            config,
-            index,
-            { kubeconfig: kubeconfigs.get(index), hub: toMember },
-            decided,
-          ),
-    ),
-  )
-  const { hub, others } = createPlatforms(
-    config,
-    new Map(
-      names.flatMap((name, index) =>
-        clusters[index] === undefined ? [] : [[name, clusters[index]]],
-      ),
-    ),
-    hubName,
-  )
-  const members = layouts.map((layout, index): Member => {
-    const { name } = layout
-    const { cloud: kind = 'other', region = '' } = clusters[index] ?? {}
-    return {
-      name,
-      cloud: kind,
-      region,
-      layout,
-      usdPerHour: estimated.clusters.find((each) => each.name === name)?.usdPerHour ?? 0,
-      platform: others.get(name) ?? hub,
-    }
-  })
-  const parts = {
-    config,
-    members,
-    hub,
-    deployed,
-    service: buildTestnetService(config, await hubCluster),
+  const join = async (layout: ClusterLayout, index: number, hub: HubPart): Promise<Member> => {
+    const cloud = config.clouds[index]
+    if (cloud === undefined) throw new Error(`no entry ${index} in shardnet:clouds`)
+    const place = { kubeconfig: kubeconfigs.get(index), hub }
+    const cluster = await createCluster(config, index, place, decided)
+    const { usdPerHour = 0 } = estimated.clusters.find(({ name }) => name === layout.name) ?? {}
+    return { cloud, cluster, layout, usdPerHour }
   }
-  const launched = new LaunchedTestnet(config.testnet.name, parts)
+  const hubLayout = layouts.find(({ isHub }) => isHub)
+  if (hubLayout === undefined) throw new Error('a checked configuration has a hub')
+  const hub = await join(hubLayout, layouts.indexOf(hubLayout), { isHub: true })
+  const toMember = { isHub: false, exit: hub.cluster.hubExit } as const
+  const members = await Promise.all(
+    layouts.map(async (layout, index) => (layout.isHub ? hub : join(layout, index, toMember))),
+  )
+  const args = buildTestnetArgs(config, { hub, members }, deployed)
   return {
-    testnet: launched.name,
-    hub: hubName,
+    testnet: new Testnet(config.testnet.name, args).name,
+    hub: hubLayout.name,
     usdPerHour: estimated.usdPerHour,
     pricesOf: estimated.asOf,
     kubeconfigs: Object.fromEntries(
-      members.map(({ name }, index) => [name, clusters[index]?.kubeconfig]),
+      members.map(({ layout, cluster }) => [layout.name, cluster.kubeconfig]),
     ),
     page: describePageAccess(config),
     dashboards: config.monitoring ? DASHBOARDS_TEXT : null,
   }
-}
-
-/**
- * Declares the installation of the CRDs, the operator and monitoring on each cluster. The members
- * come first, because the hub reads their metrics.
- */
-function createPlatforms(
-  config: CheckedConfig,
-  clusters: ReadonlyMap<string, Cluster>,
-  hubName: string,
-): { readonly hub: Platform; readonly others: ReadonlyMap<string, Platform> } {
-  const createPlatform = (name: string, monitoring: Monitoring): Platform => {
-    const cluster = clusters.get(name)
-    if (cluster === undefined) throw new Error(`no cluster was made for ${name}`)
-    return new Platform(`${name}-platform`, {
-      cluster,
-      role: name === hubName ? 'both' : 'member',
-      image: config.image,
-      imageCredentials: config.imageCredentials,
-      monitoring: config.monitoring ? monitoring : { kind: 'none' },
-    })
-  }
-  const others = new Map(
-    [...clusters.keys()]
-      .filter((name) => name !== hubName)
-      .map((name) => [name, createPlatform(name, { kind: 'member' })]),
-  )
-  const members = [...others].flatMap(([cluster, { metricsAccess: access }]) =>
-    access === null ? [] : [{ cluster, access }],
-  )
-  const hub = createPlatform(hubName, {
-    kind: 'hub',
-    cluster: hubName,
-    budget: config.budget?.usd ?? 0,
-    alertmanager: config.alertmanager,
-    members,
-  })
-  return { hub, others }
 }

@@ -26,7 +26,11 @@ export function allBefore({ asked }: MockRun, resource: Asked): readonly Asked[]
 /** What `pulumi stack export` prints after a run that succeeded. */
 export function stateAfter({ asked, error }: MockRun): string {
   assert.equal(error, null)
-  return JSON.stringify({ deployment: { resources: asked } })
+  const resources = asked.map((each) => ({
+    ...each,
+    urn: `urn:pulumi:test::shardnet::${placeOf(each)}`,
+  }))
+  return JSON.stringify({ deployment: { resources } })
 }
 
 /** The line by which a run refused a key, before its first resource. */

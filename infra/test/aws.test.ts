@@ -7,6 +7,14 @@ const runner = new MockRunner()
 after(() => runner.close())
 
 describe('EKS', () => {
+  test('has a kubeconfig that asks `aws` for JSON, whatever the user’s setting', async () => {
+    const { outputs } = await runner.launch({
+      ...threeClouds,
+      clouds: threeClouds.clouds.slice(0, 1),
+    })
+    assert.match(JSON.stringify(outputs['kubeconfigs']), /get-token.*--output\W+json/)
+  })
+
   test('grants the admins access before anything is installed in the cluster', async () => {
     const [aws] = threeClouds.clouds
     const admins = ['arn:aws:iam::123456789012:role/ops', 'arn:aws:iam::123456789012:user/eve']

@@ -49,10 +49,11 @@ test('an estimate is machines, spot machines, the hub’s and disks, and says wh
 test('the price table and its function load without any installed package', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-cost-'))
   try {
-    const source = join(import.meta.dirname, '..', '..', 'load-generator', 'src', 'cost')
-    for (const name of ['cost.ts', 'price-table.ts']) cpSync(join(source, name), join(folder, name))
+    const source = join(import.meta.dirname, '..', '..', 'load-generator', 'src')
+    for (const name of ['cost/cost.ts', 'cost/price-table.ts', 'analysis/moments.ts'])
+      cpSync(join(source, name), join(folder, name))
     const alone: { priceBill: typeof priceBill } = await import(
-      pathToFileURL(join(folder, 'cost.ts')).href
+      pathToFileURL(join(folder, 'cost/cost.ts')).href
     )
     assert.equal(alone.priceBill(buildStackBill(configOf(threeClouds))).kind, 'priced')
   } finally {

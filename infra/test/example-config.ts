@@ -25,7 +25,7 @@ export const threeClouds = {
     {
       cloud: 'azure',
       region: 'westeurope',
-      machineType: 'Standard_D8s_v4',
+      machineType: 'Standard_D8s_v5',
       subscription: '5b1c7e2a-93d4-4f60-8a17-c2e9d0b4f638',
       machines,
     },

@@ -64,7 +64,7 @@ describe('an existing cluster', () => {
     assert.equal(error, null)
     assert.ok(
       asked.every(({ type }) =>
-        /^(?:kubernetes:|pulumi:providers:kubernetes|shardnet:)/.test(type),
+        /^(?:kubernetes:|pulumi:providers:kubernetes|shardnet:|command:)/.test(type),
       ),
     )
     assert.ok(asked.some(({ type }) => type.endsWith(':Testnet')))

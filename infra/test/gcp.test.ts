@@ -23,7 +23,7 @@ describe('GKE', () => {
       assert.equal(error, null)
       const pools = asked
         .filter(({ type }) => type === 'gcp:container/nodePool:NodePool')
-        .map(({ inputs }) => [inputs['initialNodeCount'], inputs['nodeLocations']])
+        .map(({ inputs }) => [inputs['nodeCount'], inputs['nodeLocations']])
       const named = ['europe-west4-a', 'europe-west4-b', 'europe-west4-c']
       assert.deepEqual(pools, [
         [machines / zones, named.slice(0, zones)],

@@ -26,6 +26,7 @@ const KINDS = {
     'ec2-volumes',
     'elb-load-balancers',
     'elbv2-load-balancers',
+    'elbv2-target-groups',
     'ec2-network-interfaces',
     'ec2-security-groups',
   ],

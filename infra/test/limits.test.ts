@@ -203,11 +203,11 @@ describe('machines that cannot hold all pods are refused', () => {
     [one(aws, 't3.small'), /leave 7 pods, and 4 validators with the other pods need 13/],
     [
       one(azure, 'Standard_B2s', requesting({ memory: '8Gi' }), 2),
-      /and 2 × Standard_D4s_v4 leave .* GiB of memory/,
+      /and 2 × Standard_D4s_v6 leave .* GiB of memory/,
     ],
     [one(gcp, 'e2-standard-4', requesting({ cpu: '0.9' })), /3\.6 vCPUs, .* need 4\.6/],
     [one(gcp, 'e2-standard-4', { genesis: { evm: { chains: 32 } } }), /memory, .* need 17/],
-    [one(azure, 'Standard_D4s_v4', requesting({ memory: '7Gi' }), 1), /do not divide/],
+    [one(azure, 'Standard_D4s_v5', requesting({ memory: '7Gi' }), 1), /do not divide/],
   ] as const)
     test(text.source, async () => {
       assert.match(refusalOf(await runner.run(config), 'clouds[0].machines'), text)
@@ -311,7 +311,7 @@ describe('a quota', () => {
     [
       `${AZURE}.familyVcpus`,
       withClouds(azure),
-      { quotas: { standardDSv4Family: [0, 0] } },
+      { quotas: { standardDSv5Family: [0, 0] } },
       'needs 32',
     ],
     [
@@ -361,6 +361,6 @@ describe('a quota', () => {
     assert.equal(error, null)
     for (const place of [AWS, GCP, AZURE])
       assert.ok(said.includes(`${place} could not be read in full (Please log in.)`), place)
-    assert.match(said, /needs 32 of cores, 32 of standardDSv4Family/)
+    assert.match(said, /needs 32 of cores, 32 of standardDSv5Family/)
   })
 })

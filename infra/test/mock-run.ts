@@ -13,6 +13,8 @@ export interface Asked {
   /** The name (type::name) of its parent. */
   readonly parent: string | null
   readonly isCustom: boolean
+  /** The URNs under which a state may know it. */
+  readonly aliases: readonly string[]
   readonly inputs: Readonly<Record<string, unknown>>
   /** Names (type::name) of resources that must be there first, and go away after. */
   readonly after: readonly string[]
@@ -171,6 +173,7 @@ class RecordingMonitor extends MockMonitor {
       name: request.getName(),
       parent: parent === '' ? null : placeOfUrn(parent),
       isCustom: request.getCustom(),
+      aliases: request.getAliasurnsList(),
       inputs: request.getObject()?.toJavaScript() ?? {},
       after: [...request.getDependenciesList(), parent, request.getProvider()]
         .filter((urn: string) => urn !== '')

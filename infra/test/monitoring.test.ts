@@ -40,3 +40,14 @@ test('an Alertmanager that could not be used is refused before anything is made,
     assert.doesNotMatch(error ?? '', /sesame/)
   }
 })
+
+test('Grafana’s admin gets the password by a Secret with the keys that the chart reads', async () => {
+  const { asked } = await runner.launch({ ...threeClouds, grafanaPassword: 'open sesame' })
+  const [secret, ...others] = asked.filter(({ inputs }) =>
+    JSON.stringify(inputs).includes('sesame'),
+  )
+  assert.deepEqual(others, [])
+  assert.match(JSON.stringify(secret?.inputs), /"admin-password":.*sesame.*"admin-user":"admin"/)
+  const release = asked.find(({ name }) => name === 'aws-us-east-1-platform-monitoring')
+  assert.ok(release?.after.includes(`${secret?.type}::${secret?.name}`))
+})

@@ -61,7 +61,7 @@ describe('a first stack', () => {
   })
 
   for (const [file = '', machines, running, ended] of rows)
-    test(`${file} has the machines and the prices of the page, and just the room for the README’s resharding`, async () => {
+    test(`${file} has the machines and the prices of the page, and the fewest that carry the README’s resharding and survive a loss`, async () => {
       const name = file.split('.')[1] ?? ''
       const config = fileOf(name)
       const run = await runner.launch(config)
@@ -77,7 +77,9 @@ describe('a first stack', () => {
       const both = { ...config, testnet: { ...record(stackOf(name)['testnet']), shards: 6 } }
       await runner.launch(both)
       const clouds = [{ ...cloud, machines: Number(cloud?.machines) - 1 }]
-      assert.match((await runner.run({ ...both, clouds })).error ?? '', /shardnet:clouds/)
+      // With fewer than four machines, one has two validators of a shard. AKS adds two.
+      if (cloud?.cloud === 'azure') assert.equal(cloud.machines, 2)
+      else assert.match((await runner.run({ ...both, clouds })).error ?? '', /shardnet:clouds/)
     })
 
   test('leaves room for what the charts request', () => {
@@ -117,7 +119,7 @@ describe('“Quotas”', () => {
   async function readNeed(stack: string, quota: string): Promise<unknown> {
     const [saved] = matching(await runner.launch(fileOf(stack)), /:Record$/)
     const taken = Object.entries(record(saved?.inputs['taken']))
-    return taken.find(([key]) => key.endsWith(`/${quota}`))?.[1] ?? 0
+    return taken.find(([key]) => key.toLowerCase().endsWith(`/${quota.toLowerCase()}`))?.[1] ?? 0
   }
 
   /** The fields of `quotas` that a run names in an account with the lowest limits of the page. */
@@ -186,7 +188,7 @@ describe('“What it creates”', () => {
     const cells = new Set<string>()
     const note = (asked: readonly Asked[], rowOf: (place: string) => string): void => {
       for (const each of asked.filter((one) => isOfCloud(one) || one.type.startsWith('command:')))
-        if (!each.name.startsWith('other'))
+        if (!/^(?:other|demo)/.test(each.name))
           cells.add(`${rowOf(placeOf(each))} | ${each.name.split('-')[0]} | ${kindOf(each)}`)
     }
     const alone = new Set<string>()

@@ -13,6 +13,8 @@ const GCP_PROJECT: Quotas = { NETWORKS: [5, 1] }
 const AZURE_COMPUTE: Quotas = {
   cores: [350, 0],
   standardDSv4Family: [350, 0],
+  standardDSv5Family: [350, 0],
+  StandardDsv6Family: [350, 0],
   standardBSFamily: [10, 0],
   lowPriorityCores: [100, 0],
 }
@@ -23,6 +25,9 @@ export interface Accounts {
   readonly quotas?: Quotas
   /** What `aws ec2` prints for its queries, by its verb. */
   readonly ec2?: Readonly<Record<string, unknown>>
+  /** Machine types that the account may not use; on AWS and GCP, not in the second zone. */
+  readonly withheld?: readonly string[]
+  readonly isOnFreePlan?: boolean
   /** Every question for quotas fails with this message. */
   readonly failure?: string
   /** The command that nobody has logged in to. */
@@ -35,6 +40,8 @@ export function answerCommand(command: string, words: readonly string[], found: 
   const isLogin = first === 'sts' || first === 'auth'
   const stderr = found.loggedOut === command ? 'no account' : isLogin ? undefined : found.failure
   if (stderr !== undefined) throw Object.assign(new Error('exit 1'), { stderr })
+  const offer = answerOffer(words, found)
+  if (offer !== undefined) return JSON.stringify(offer)
   const rowsOf = (quotas: Quotas) =>
     Object.entries(quotas).map(
       ([name, usual]) => [name, ...(found.quotas?.[name] ?? usual)] as const,
@@ -54,4 +61,41 @@ export function answerCommand(command: string, words: readonly string[], found: 
       return { name: { value }, limit: String(limit), currentValue: String(used) }
     }),
   )
+}
+
+const OFFERED = {
+  aws: ['t3.small', 't3.medium', 't3.large', 't3.xlarge', 't3.2xlarge', 'm7i.2xlarge'],
+  gcp: ['e2-standard-2', 'e2-standard-4', 'e2-standard-8', 'n2-standard-4'],
+  azure: [
+    ...['B2s', 'B8ms'].map((size) => [`Standard_${size}`, 'standardBSFamily']),
+    ...[2, 4, 8].flatMap((vcpus) => [
+      [`Standard_D${vcpus}s_v4`, 'standardDSv4Family'],
+      [`Standard_D${vcpus}s_v5`, 'standardDSv5Family'],
+      [`Standard_D${vcpus}s_v6`, 'StandardDsv6Family'],
+    ]),
+  ],
+}
+
+/** What the commands print when they are asked for machine types. */
+function answerOffer(words: readonly string[], { withheld = [], isOnFreePlan }: Accounts): unknown {
+  const inZones = (types: readonly string[]) =>
+    ['z-a', 'z-b', 'z-c'].flatMap((zone) =>
+      types
+        .filter((name) => zone !== 'z-b' || !withheld.includes(name))
+        .map((name) => ({ name, zone })),
+    )
+  const answers: Record<string, () => unknown> = {
+    'describe-availability-zones': () => ['a', 'b', 'c'].map((end) => [`z-${end}`, `id-${end}`]),
+    'describe-instance-type-offerings': () =>
+      inZones(OFFERED.aws).map((each) => Object.values(each)),
+    'get-account-plan-state': () => (isOnFreePlan === true ? 'FREE' : 'PAID'),
+    'describe-instance-types': () => ['t3.micro', 't3.small'],
+    'machine-types': () => inZones(OFFERED.gcp),
+    'list-skus': () =>
+      OFFERED.azure.map(([name = '', family]) => {
+        const type = withheld.includes(name) ? 'Location' : 'Zone'
+        return { name, family, restrictions: [{ type, reasonCode: 'NotAvailableForSubscription' }] }
+      }),
+  }
+  return answers[words[1] ?? '']?.()
 }

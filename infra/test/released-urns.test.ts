@@ -17,9 +17,14 @@ assert.ok(files.length > 0, `${CORPUS} has no URNs`)
 
 for (const file of files) {
   const recorded = UrnsByStack.parse(JSON.parse(readFileSync(join(CORPUS, file), 'utf8')))
+  const settings = JSON.parse(
+    readFileSync(join(CORPUS, dirname(file), 'pulumi-stacks.json'), 'utf8'),
+  )
   for (const [stack, urns] of Object.entries(recorded))
     test(`the stack ${stack} of ${dirname(file)} keeps the URN of every resource`, async () => {
-      const present = new Set(await listStackUrns(runner, stack))
+      const present = new Set(
+        Object.values(await listStackUrns(runner, stack, settings[stack])).flat(),
+      )
       const lost = urns.filter((urn) => !present.has(urn))
       assert.deepEqual(lost, [], 'an update would delete these resources')
     })

@@ -235,7 +235,7 @@ describe('a resharding that does not succeed', () => {
   const endings = {
     stalled: [{ outputs: { status: STALLED } }, []],
     'timed out': [{ initErrors: ['timed out waiting for the condition'] }, []],
-    killed: [{}, [{ resource: { type: TESTNET } }]],
+    killed: [{}, [{ type: 'updating', resource: { type: TESTNET } }]],
     'seen under way': [{ outputs: { status: statusWith('Progressing', 'Resharding') } }, []],
   } as const
   for (const [how, [testnet, pending]] of Object.entries(endings))

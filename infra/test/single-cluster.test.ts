@@ -75,9 +75,9 @@ describe('what AKS cannot change is refused before anything is touched', () => {
   test('another size of the system pool, also if the ledger is given up', async () => {
     const first = await runner.run(withClouds(azure))
     const state = stateAfter(first)
-    const larger = { ...azure, systemMachineType: 'Standard_D8s_v4' }
+    const larger = { ...azure, systemMachineType: 'Standard_D8s_v5' }
     const refused = await runner.run({ ...withClouds(larger), testnet: recreating }, { state })
-    assert.match(refusalOf(refused, 'clouds[0].systemMachineType'), /set it to Standard_D4s_v4/)
+    assert.match(refusalOf(refused, 'clouds[0].systemMachineType'), /set it to Standard_D4s_v5/)
     await runner.launch(
       { ...withClouds({ ...larger, name: 'new' }), testnet: recreating },
       { state },

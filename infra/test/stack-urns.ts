@@ -19,14 +19,18 @@ export function listShippedStacks(): readonly string[] {
 }
 
 /**
- * Lists the URNs by which Pulumi's state knows the resources of a shipped stack. Pulumi replaces a
- * resource whose URN changes.
+ * Lists the URNs by which Pulumi's state knows the resources of a stack. Pulumi replaces a
+ * resource whose URN changes, unless it has the old one as an alias.
  */
-export async function listStackUrns(runner: MockRunner, stack: string): Promise<readonly string[]> {
+export async function listStackUrns(
+  runner: MockRunner,
+  stack: string,
+  settings: Record<string, unknown>,
+): Promise<Record<'urns' | 'aliases', readonly string[]>> {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'shardnet-urns-'))
   await using server = createServer((_, response) => response.end('{"major":"1","minor":"36"}'))
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  const config = completeConfig(stackOf(stack), folder.path, server.address() as AddressInfo)
+  const config = completeConfig(settings, folder.path, server.address() as AddressInfo)
   const { asked } = await runner.launch(config, { stack })
   const byPlace = new Map(asked.map((each) => [`${each.type}::${each.name}`, each]))
   // The mocks put only the nearest parent's type into a URN, and the engine those of all.
@@ -35,9 +39,10 @@ export async function listStackUrns(runner: MockRunner, stack: string): Promise<
     if (above === undefined || above.type === 'pulumi:pulumi:Stack') return type
     return `${qualifyType(above)}$${type}`
   }
-  return asked
+  const urns = asked
     .map((each) => `urn:pulumi:${stack}::shardnet::${qualifyType(each)}::${each.name}`)
     .toSorted()
+  return { urns, aliases: asked.flatMap(({ aliases }) => aliases) }
 }
 
 /** Adds what a user brings: the archive of an image, or the kubeconfig of an existing cluster. */

@@ -9,6 +9,7 @@
  * `pack-command.ts` and `pack-client.ts` make the two npm packages, also for `npm run pack`, and
  * the former lists the files that the installed command reads. They share `npm-archive.ts` for the
  * archive, `declarations.ts` for the types, and `notices.ts` for the licences of bundled code.
+ * `pack-component.ts` makes the Pulumi component's package of the command and the charts.
  * `charts.ts` packs the charts with the Helm of `helm.ts`, and writes `install.yaml` and the
  * example manifests. `sbom.ts` lists what the image and the packages contain. The image itself
  * comes from `../image`.
@@ -28,12 +29,13 @@ export function filesOf(version: string) {
   const named = {
     command: `shardnet-${version}.tgz`,
     client: `shardnet-client-${version}.tgz`,
+    component: `shardnet-pulumi-${version}.tgz`,
     image: `shardnet-image-${version}.tar`,
     sbom: `shardnet-${version}.cdx.json`,
   }
   const charts = CHARTS.map((chart) => `${chart}-${version}.tgz`)
   const all = [...Object.values(named), ...charts, 'install.yaml', ...EXAMPLES]
-  return { ...named, all: all.sort() }
+  return { ...named, charts, all: all.sort() }
 }
 
 /**

@@ -22,10 +22,12 @@ export interface Built {
   /** Paths of the npm packages. */
   readonly command: string
   readonly client: string
+  readonly component: string
 }
 
-/** What the image of each platform and both npm packages contain, as CycloneDX 1.6. */
-export async function sbomOf({ version, images, command, client }: Built): Promise<string> {
+/** What the image of each platform and the npm packages contain, as CycloneDX 1.6. */
+export async function sbomOf(built: Built): Promise<string> {
+  const { version, images, command, client } = built
   const crates = nativeCrates()
   const parts: readonly Part[] = [
     ...images.map(({ platform, bill }): Part => {
@@ -38,6 +40,11 @@ export async function sbomOf({ version, images, command, client }: Built): Promi
       components: [...(await packagesIn(command)), ...crates],
     },
     { type: 'library', name: basename(client), components: await packagesIn(client) },
+    {
+      type: 'library',
+      name: basename(built.component),
+      components: [...(await packagesIn(built.component)), ...crates],
+    },
   ]
   const referenceOf = (component: Component): string => component['bom-ref']
   const others = new Map(

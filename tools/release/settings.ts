@@ -11,6 +11,7 @@ export interface Flags {
   readonly repository?: string
   readonly 'command-package'?: string
   readonly 'client-package'?: string
+  readonly 'pulumi-package'?: string
 }
 
 /** What a release is called, and what it runs on. */
@@ -23,6 +24,7 @@ export interface Settings {
   readonly repository: string | undefined
   readonly commandPackage: string
   readonly clientPackage: string
+  readonly pulumiPackage: string
 }
 
 const NUMBER = '(?:0|[1-9]\\d*)'
@@ -54,6 +56,7 @@ const FORMS = {
   repository: { form: /^https:\/\/[^\s/@]+\/\S+$/, expected: 'an https address without a user' },
   'command-package': PACKAGE,
   'client-package': PACKAGE,
+  'pulumi-package': PACKAGE,
 } as const
 
 /** @throws {ReleaseError} with the flag, and what was expected of it. */
@@ -70,6 +73,9 @@ export function parseSettings(flags: Flags): Settings {
   const clientPackage = checked('client-package') ?? '@shardnet/client'
   if (commandPackage === clientPackage)
     throw new ReleaseError(`--client-package: expected another name than the command's`)
+  const pulumiPackage = checked('pulumi-package') ?? '@shardnet/pulumi'
+  if ([commandPackage, clientPackage].includes(pulumiPackage))
+    throw new ReleaseError('--pulumi-package: expected another name than those of the other two')
   return {
     version: checked('version') ?? projectVersion(),
     platforms: parsePlatforms(flags.platform),
@@ -77,5 +83,6 @@ export function parseSettings(flags: Flags): Settings {
     repository: checked('repository'),
     commandPackage,
     clientPackage,
+    pulumiPackage,
   }
 }

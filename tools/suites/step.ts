@@ -3,6 +3,7 @@ export type Need =
   | 'alertmanager'
   | 'buildah'
   | 'chromium'
+  | 'cloud-tools'
   | 'fake-nodes'
   | 'grafana'
   | 'kubernetes'

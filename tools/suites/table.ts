@@ -198,6 +198,8 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
   infra: {
     mocks: { command: 'npm run test:infra', short: {} },
     engine: e2e('infra-engine', 'kubernetes', 'fake-nodes', 'pulumi'),
+    makers: e2e('infra-makers', 'pulumi', 'cloud-tools'),
+    component: onPods('infra-component', 'pulumi'),
     local: onPods('infra-local', 'pulumi', 'prometheus', 'grafana', 'chromium'),
     clouds: onPods('clouds', 'pulumi', 'prometheus'),
   },

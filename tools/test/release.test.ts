@@ -31,6 +31,7 @@ describe('the settings of a release', () => {
       repository: ['team/shardnet', 'https://token@git.example/team'],
       'command-package': ['Shardnet', '@team', 'a/b'],
       'client-package': ['../client', 'shardnet'],
+      'pulumi-package': ['../pulumi', 'shardnet'],
     }
     for (const [flag, values] of Object.entries(refused))
       for (const value of ['', 'a b', ...values])

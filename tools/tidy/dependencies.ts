@@ -25,6 +25,8 @@ const SHARED_BY_PATH: ReadonlySet<string> = new Set([
   'infra: rpc-node/src/size.ts',
   'verification/e2e: tools/recently-used.ts',
   'verification/e2e: tools/release/charts.ts',
+  'verification/e2e: tools/release/pack-component.ts',
+  'verification/e2e: tools/release/release-folder.ts',
   'verification/e2e: tools/release/settings.ts',
   'verification/e2e: tools/suites/step.ts',
   'verification/e2e: tools/user-cache-folder.ts',

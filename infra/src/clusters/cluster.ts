@@ -162,3 +162,12 @@ export const NODE_PORTS = { from: 30_000, to: 32_767 } as const
  * It does not overlap the machines' networks.
  */
 export const PODS_BLOCK = '10.128.0.0/11'
+
+/**
+ * Zones of us-east-1, ca-central-1 and us-west-1 that take no control plane of EKS. Letters differ
+ * by account, ids do not.
+ */
+export const ZONES_WITHOUT_EKS = ['use1-az3', 'cac1-az3', 'usw1-az2']
+
+/** An ordinary zone of GCP. AI zones, such as europe-west4-ai1a, are for accelerators. */
+export const ORDINARY_GCP_ZONE = /-[a-z]$/

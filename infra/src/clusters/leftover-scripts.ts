@@ -14,6 +14,8 @@ sweep() {
   for id in $ids; do call elb delete-load-balancer --load-balancer-name "$id" || left=1; done
   ids=$(call elbv2 describe-load-balancers --query "LoadBalancers[?VpcId=='$VPC'].LoadBalancerArn") || exit
   for id in $ids; do call elbv2 delete-load-balancer --load-balancer-arn "$id" || left=1; done
+  ids=$(call elbv2 describe-target-groups --query "TargetGroups[?VpcId=='$VPC'].TargetGroupArn") || exit
+  for id in $ids; do call elbv2 delete-target-group --target-group-arn "$id" || left=1; done
   ids=$(call ec2 describe-network-interfaces --filters "Name=vpc-id,Values=$VPC" Name=status,Values=available --query 'NetworkInterfaces[].NetworkInterfaceId') || exit
   for id in $ids; do call ec2 delete-network-interface --network-interface-id "$id" || left=1; done
   ids=$(call ec2 describe-security-groups --filters "Name=vpc-id,Values=$VPC" 'Name=group-name,Values=k8s-*,eks-cluster-sg-*' --query 'SecurityGroups[].GroupId') || exit

@@ -11,6 +11,8 @@ import {
   type StackConfig,
 } from '../config/stack-config.ts'
 import { listRpcAllowedCidrs } from '../platform/reach.ts'
+import type { DeployedPools } from '../preflight/deployed-pools.ts'
+import type { ZoneCounts } from '../preflight/zones.ts'
 import { STACK_TAG, type Cluster, type ClusterArgs } from './cluster.ts'
 import { bootDiskGib } from './disk-size.ts'
 import { planNodePools, describeSystemPool, lookUpVcpus } from './pools.ts'
@@ -33,15 +35,17 @@ class ExistingCluster implements Cluster {
 }
 
 /** A cluster's relation to the hub: it is the hub, or must admit it. */
-type HubPart =
+export type HubPart =
   | { readonly isHub: true }
   | { readonly isHub: false; readonly exit: Cluster['hubExit'] }
 
-/** The expiry and the zone counts that an `up` has chosen for all of its clusters. */
+/**
+ * The expiry and the zones that an `up` has chosen for all clusters, and the pools that it found.
+ */
 export interface SharedClusterSettings {
   readonly end: Expiry
-  /** The number of zones for the validators' machines on AWS, by the name of the cluster. */
-  readonly zones: Readonly<Record<string, number>>
+  readonly zones: ZoneCounts
+  readonly pools: DeployedPools
 }
 
 /**
@@ -52,7 +56,7 @@ export async function createCluster(
   config: StackConfig,
   index: number,
   { kubeconfig, hub }: { readonly kubeconfig: string | undefined; readonly hub: HubPart },
-  { end, zones, archive }: SharedClusterSettings & Pick<ClusterArgs, 'archive'>,
+  { end, zones, pools, archive }: SharedClusterSettings & Pick<ClusterArgs, 'archive'>,
 ): Promise<Cluster> {
   const cloud = config.clouds[index]
   if (cloud === undefined) throw new Error(`no entry ${index} in shardnet:clouds`)
@@ -67,7 +71,8 @@ export async function createCluster(
     case 'gcp': {
       const { GcpCluster } = await import('./gcp/gcp-cluster.ts')
       const { project, billingAccount = '' } = cloud
-      return new GcpCluster(name, { ...args, project, billingAccount })
+      const countZones = (pool: string): number => zones[`${name}/${pool}`] ?? 1
+      return new GcpCluster(name, { ...args, project, billingAccount, countZones })
     }
     case 'azure': {
       const { AzureCluster } = await import('./azure/azure-cluster.ts')
@@ -75,7 +80,8 @@ export async function createCluster(
       return new AzureCluster(name, {
         ...args,
         subscription: cloud.subscription,
-        systemMachineType: cloud.systemMachineType,
+        systemMachineType: describeSystemPool(cloud).machineType,
+        deployedPools: pools,
         systemDiskGib: bootDiskGib(lookUpVcpus(describeSystemPool(cloud))),
         hasPublicAddresses: hasPublicAddresses(cloud, config),
         serviceRanges: hasLoadBalancer(cloud, config) ? listRpcAllowedCidrs(config) : [],

@@ -64,10 +64,20 @@ export function describeSystemOrHubMachines(
  * name of its size.
  */
 export function describeSystemPool(cloud: AzureCloud): ManagedCloud {
-  const { systemMachineType: machineType } = cloud
+  const { systemMachineType: machineType = chooseSystemMachineType(cloud.machineType) } = cloud
   const vcpus = Number(/\d+/.exec(machineType)?.[0])
   const machines = AZURE_SYSTEM_MACHINES
   return { ...cloud, machineType, vcpus, machines, machinesMax: machines }
+}
+
+/**
+ * Chooses the size of a system pool: the four vCPUs that AKS requires, in the series of the other
+ * machines if that is a general one, because a subscription has its quota by series.
+ */
+function chooseSystemMachineType(machineType: string): string {
+  const [, family = 'D', series = 's_v6'] =
+    /^Standard_([DE])\d+([a-z]*_v[3-9])$/.exec(machineType) ?? []
+  return `Standard_${family}4${series}`
 }
 
 /** Builds the node pool with the one machine on which a hub's operator runs. */

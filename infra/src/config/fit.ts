@@ -121,9 +121,17 @@ function computeAllocatable(cloud: ManagedCloud): Amounts {
   const known = findRegionPrices(cloud.cloud, cloud.region)?.machines.find(
     ({ machineType }) => machineType === cloud.machineType,
   )
-  const volumes = { aws: 23, gcp: 127, azure: Math.min(2 * vcpus, 32) }[cloud.cloud]
+  const volumes = { aws: 23, gcp: 127, azure: countAzureDisks(cloud.machineType, vcpus) }[
+    cloud.cloud
+  ]
   const memory = known === undefined ? Infinity : allocatableGib(known.memoryGigabytes)
   return [EKS_PODS[cloud.machineType] ?? PODS_MAX, volumes, vcpus - 0.1, memory]
+}
+
+/** The data disks that a machine of Azure takes at least. From v6 on they attach by NVMe. */
+function countAzureDisks(machineType: string, vcpus: number): number {
+  if (!/^Standard_[DE].*_v[6-9]$/.test(machineType)) return Math.min(2 * vcpus, 32)
+  return Math.min(Math.max(8, 3 * vcpus), 64)
 }
 
 /**

@@ -12,7 +12,6 @@ import {
   hubNameOf,
   isManagedCloud,
   resolveNetworkIndex,
-  PULL_SECRET,
   type CloudConfig,
   type ManagedCloud,
   type StackConfig,
@@ -48,11 +47,10 @@ export function buildStackTestnetSpec(config: StackConfig): Readonly<Record<stri
       cloud.weight ??
       Math.max(1, Math.round((computeValidatorCapacity(cloud) / largest) * WEIGHT_MAX)),
   }))
-  const { image, imageCredentials } = config
+  const { image } = config
   return {
     ...spec,
     ...(image === undefined ? {} : { image }),
-    ...(imageCredentials === undefined ? {} : { imagePullSecrets: [{ name: PULL_SECRET }] }),
     placement: { spread, clusters },
   }
 }

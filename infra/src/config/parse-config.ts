@@ -18,7 +18,8 @@ import {
 } from '../../../operator/src/plan/network/placement.ts'
 import { NODE_PORTS } from '../clusters/cluster.ts'
 import { checkMachineCount, checkMachineType } from '../clusters/pools.ts'
-import { estimateStackCost, type Estimate } from '../cost/estimate.ts'
+import { estimateStackCost, type Estimate, formatUsd } from '../cost/estimate.ts'
+import { estimateCostAtMost } from '../cost/whole-cost.ts'
 import { checkAllowedCidrs } from './address-blocks.ts'
 import { type Expiry, type PreviousExpiry, resolveExpiry } from './expiry.ts'
 import { checkAgainstCrd, withoutEmptyFields } from './kind-schema.ts'
@@ -93,6 +94,8 @@ export function parseConfig(
         })),
   ]
   if (problems.length > 0 || typeof end === 'string') return { kind: 'problems', problems }
+  const ofCeiling = checkCeiling(config, Date.parse(end.at) - Date.parse(now))
+  if (ofCeiling.length > 0) return { kind: 'problems', problems: ofCeiling }
   return { kind: 'config', config, end }
 }
 
@@ -294,4 +297,12 @@ function checkBudget(config: StackConfig, { usdPerHour }: Estimate): readonly Pr
   return perDay <= usd || config.estimateOnly
     ? []
     : [{ key: formatConfigKey(['budget', 'usd']), text }]
+}
+
+function checkCeiling(config: StackConfig, untilEndMs: number): readonly Problem[] {
+  if (config.usdMax === undefined || config.estimateOnly) return []
+  const usd = estimateCostAtMost(config, untilEndMs)
+  if (usd <= config.usdMax) return []
+  const text = `is ${formatUsd(config.usdMax)}, and the stack may cost ${formatUsd(usd)} until its end. Use fewer or smaller machines, set an earlier \`expires\`, or raise it`
+  return [{ key: formatConfigKey(['usdMax']), text }]
 }

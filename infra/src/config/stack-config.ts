@@ -7,8 +7,6 @@ import { DURATION } from './expiry.ts'
 
 /** In `apiAllowedCidrs`, the public address of the machine that runs `pulumi up`. */
 export const MY_ADDRESS = 'my-address'
-/** The name of the pull Secret that holds `imageCredentials`. */
-export const PULL_SECRET = 'shardnet-image'
 
 const cidr = z
   .string()
@@ -115,10 +113,10 @@ const Cloud = z.discriminatedUnion('cloud', [
     subscription: z.guid('the id of a subscription, not its name: `az account list`'),
     systemMachineType: z
       .string()
-      .regex(/^Standard_[A-Z]+\d+\w*$/, 'a size such as Standard_D4s_v4')
-      .default('Standard_D4s_v4')
+      .regex(/^Standard_[A-Z]+\d+\w*$/, 'a size such as Standard_D4s_v6')
+      .optional()
       .describe(
-        'Size of the two machines of the system pool. It is fixed once the cluster exists.',
+        'Size of the two machines of the system pool; four vCPUs of the series of `machineType` when left out. It is fixed once the cluster exists.',
       ),
     publicAddresses: z
       .literal(true)
@@ -249,6 +247,11 @@ export const StackConfig = z.strictObject({
   expires: Expires.default('8h').describe(
     'When the machines expire. A duration counts from the `up` that first sees this value; a day alone means its beginning in UTC.',
   ),
+  usdMax: z
+    .number()
+    .positive()
+    .optional()
+    .describe('`up` refuses a stack whose estimate from now until its end exceeds these dollars.'),
   budget: z
     .strictObject({
       usd: z.number().positive(),
@@ -286,6 +289,11 @@ export const StackConfig = z.strictObject({
         'first `up`.',
     ),
   monitoring: z.boolean().default(true),
+  grafanaPassword: z
+    .string('text that is not only digits')
+    .min(8)
+    .optional()
+    .describe('The password of Grafana’s user admin, who may use Explore. Set it with `--secret`.'),
   alertmanager: z
     .strictObject({
       url: z
@@ -310,7 +318,7 @@ export const StackConfig = z.strictObject({
     .default({})
     .describe('Quotas by `cloud/region`. Those that are left out are read from the clouds.'),
   skipChecks: z
-    .array(z.enum(['image', 'address', 'placeholders']))
+    .array(z.enum(['image', 'address', 'placeholders', 'machineType']))
     .default([])
     .describe(
       'Preflight checks to skip, because they cannot run from this machine or give a misleading ' +
@@ -351,7 +359,7 @@ export function hasLoadBalancer(cloud: CloudConfig, config: StackConfig): boolea
 }
 
 /** The name of the cluster of an entry of `clouds`. */
-export function clusterNameOf(cloud: CloudConfig): string {
+export function clusterNameOf(cloud: Pick<CloudConfig, 'cloud' | 'region' | 'name'>): string {
   return cloud.name ?? `${cloud.cloud}-${cloud.region}`.slice(0, 20).replace(/-$/, '')
 }
 

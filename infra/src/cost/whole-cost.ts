@@ -7,7 +7,7 @@ import {
 import type { Expiry } from '../config/expiry.ts'
 import { computeVolumesGib } from '../config/layout.ts'
 import { isManagedCloud, type ManagedCloud, type StackConfig } from '../config/stack-config.ts'
-import { type Estimate, formatUsd } from './estimate.ts'
+import { type Estimate, formatUsd, requireCostEstimate } from './estimate.ts'
 
 /**
  * The hourly cost of all of a stack's resources in US dollars, before and after its machines
@@ -57,6 +57,15 @@ export function estimateWholeCost(config: StackConfig, machines: Estimate): Whol
     },
     { running: machines.usdPerHour, ended: 0 },
   )
+}
+
+/** Estimates a stack's cost over a time in US dollars, with every autoscaler at its maximum. */
+export function estimateCostAtMost(config: StackConfig, durationMs: number): number {
+  const clouds = config.clouds.map((cloud) =>
+    isManagedCloud(cloud) ? { ...cloud, machines: cloud.machinesMax ?? cloud.machines } : cloud,
+  )
+  const grown = { ...config, clouds }
+  return (estimateWholeCost(grown, requireCostEstimate(grown)).running * durationMs) / 3_600_000
 }
 
 function computePersistentCost(cloud: ManagedCloud, config: StackConfig): number {

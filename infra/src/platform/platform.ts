@@ -4,11 +4,6 @@
  * need the cloud's command, so a member cluster instead gets service accounts, by which the hub's
  * operator and Prometheus reach it. Objects in a cluster that the stack created are deleted with
  * that cluster, so `destroy` does not have to reach its API server.
- *
- * `launch-testnet.ts` then creates in the hub a Cluster object for each cluster, the Testnet, and a
- * LoadTest if the stack has a `load`. It leaves the number of shards to kubectl once the Testnet
- * exists. `testnet-outcome.ts` says which conditions of the Testnet `up` waits for and which fail
- * it, and `reach.ts` says who may reach its RPC.
  */
 
 import { readFileSync } from 'node:fs'
@@ -24,51 +19,33 @@ import {
 } from '@pulumi/kubernetes/rbac/v1/index.js'
 import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
 import { parse } from 'yaml'
-import { POOL_LABEL, TAINTS, type Cluster } from '../clusters/cluster.ts'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { renderKubeconfig, parseKubeconfig } from '../clusters/kubeconfig.ts'
-import { PULL_SECRET, type StackConfig } from '../config/stack-config.ts'
 import { renderDockerConfig } from '../image/docker-config.ts'
+import { findShippedPath } from './shipped-path.ts'
+import type { MonitoringArgs, TestnetArgs, TestnetCluster } from './testnet-args.ts'
 
 /** Namespace of the operator, of the hub's access, and of testnets. */
 export const NAMESPACE = 'shardnet'
-const MONITORING_NAMESPACE = 'shardnet-monitoring'
-const CHARTS = '../charts'
+/** Namespace of Prometheus and Grafana. */
+export const MONITORING_NAMESPACE = 'shardnet-monitoring'
 /** The name of the operator's chart and of its release. */
 const OPERATOR = 'shardnet-operator'
 const KINDS = 'shardnet-crds'
 const HUB_ACCOUNT = 'shardnet-hub'
 const HELM_TIMEOUT_SECONDS = 600
 
+/** The name of the pull Secret that holds `imageCredentials`. */
+export const PULL_SECRET = 'shardnet-image'
+
 /** The arguments for installing the CRDs, the operator and monitoring on one cluster. */
-export interface PlatformArgs {
-  readonly cluster: Cluster
-  /** The operator's role. The hub also runs the shards of its own cluster, so it is `both`. */
-  readonly role: 'both' | 'member'
-  /** The operator's container image, for a cluster that has no registry of its own. */
-  readonly image: string
-  readonly imageCredentials: StackConfig['imageCredentials']
-  readonly monitoring: Monitoring
+interface PlatformArgs extends Pick<TestnetArgs, 'image' | 'imageCredentials' | 'monitoring'> {
+  /** The platforms of the other clusters if this one is the hub, and else null. */
+  readonly members: readonly Platform[] | null
 }
 
-/**
- * The monitoring to install: in the hub one Prometheus and one Grafana for all clusters, and in a
- * member an account for them.
- */
-export type Monitoring =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'member' }
-  | {
-      readonly kind: 'hub'
-      /** The name of the Cluster object, which each Prometheus series carries as a label. */
-      readonly cluster: string
-      readonly budget: number
-      readonly alertmanager: StackConfig['alertmanager']
-      readonly members: readonly { readonly cluster: string; readonly access: ApiServerAccess }[]
-    }
-
 /** The address of a cluster's API server, with the credentials of a service account there. */
-export interface ApiServerAccess {
+interface ApiServerAccess {
   readonly server: pulumi.Output<string>
   /** The PEM of the authority that signed a Kubernetes API server's certificate. */
   readonly authority: pulumi.Output<string>
@@ -82,6 +59,7 @@ interface ChartArgs {
 }
 
 export class Platform extends pulumi.ComponentResource {
+  readonly clusterName: string
   /** The Pulumi options for every resource that is created in this cluster. */
   readonly inCluster: pulumi.CustomResourceOptions
   /** Kubeconfig of the hub's own account in this cluster; null in the hub. */
@@ -93,49 +71,54 @@ export class Platform extends pulumi.ComponentResource {
   readonly metricsAccess: ApiServerAccess | null
   readonly #own: pulumi.CustomResourceOptions
 
-  constructor(name: string, args: PlatformArgs, options?: pulumi.ComponentResourceOptions) {
+  constructor(
+    cluster: TestnetCluster,
+    args: PlatformArgs,
+    options: pulumi.ComponentResourceOptions,
+  ) {
+    const name = `${cluster.name}-platform`
     super('shardnet:platform:Platform', name, {}, options)
+    const { members, monitoring } = args
+    const { deletedWith, image = args.image } = cluster
     const provider = new Provider(
       name,
-      // Charts and custom objects are applied server-side, as the operator does it.
-      { kubeconfig: args.cluster.kubeconfig, enableServerSideApply: true },
-      { parent: this, dependsOn: [...args.cluster.ready] },
+      {
+        kubeconfig: pulumi.secret(cluster.kubeconfig),
+        // Charts and custom objects are applied server-side, as the operator does it.
+        enableServerSideApply: true,
+        upsertExistingObjects: cluster.adoptsObjects ?? false,
+      },
+      { parent: this, dependsOn: [...(cluster.dependsOn ?? [])] },
     )
-    const { controlPlane } = args.cluster
-    this.inCluster = { provider, ...(controlPlane === null ? {} : { deletedWith: controlPlane }) }
+    this.clusterName = cluster.name
+    this.inCluster = { provider, ...(deletedWith && { deletedWith }) }
     this.#own = { parent: this, ...this.inCluster }
-    if (args.cluster.disks !== null) this.#createStorageClass(name, args.cluster.disks)
+    if (cluster.storageClass !== undefined) this.#createStorageClass(name, cluster.storageClass)
     const namespace = this.#createNamespace(name, NAMESPACE)
     const crds = this.#installChart(`${name}-crds`, KINDS, { namespace })
     const pullSecrets = this.#createPullSecrets(name, namespace, args)
     this.#installChart(`${name}-operator`, OPERATOR, {
       namespace,
       values: {
-        role: args.role,
-        image: args.cluster.image?.apply(buildImageValues) ?? buildImageValues(args.image),
+        // The hub also runs the shards of its own cluster.
+        role: members === null ? 'member' : 'both',
+        ...(image !== undefined && { image: pulumi.output(image).apply(buildImageValues) }),
         imagePullSecrets: pullSecrets.map(({ metadata }) => ({ name: metadata.name })),
         // A single cluster exposes no validators, but its results name its machines.
         exposeValidators: true,
-        ...(args.cluster.hubExit === null ? {} : onHubMachine),
+        ...cluster.operatorPlacement,
       },
       after: [crds],
     })
-    const { monitoring, cluster } = args
-    if (monitoring.kind === 'hub') this.#installMonitoring(name, cluster, monitoring)
+    if (members !== null && monitoring) this.#installMonitoring(name, cluster, monitoring, members)
     const createAccount = (account: string, rules: Rule[]): ApiServerAccess =>
       this.#createServiceAccount(name, cluster, { account, namespace, rules })
+    const isMember = members === null
     this.metricsAccess =
-      monitoring.kind === 'member' ? createAccount('shardnet-monitoring', METRICS_RULES) : null
-    this.hubAccess =
-      args.role === 'member'
-        ? {
-            kubeconfig: buildAccountKubeconfig(
-              name,
-              createAccount(HUB_ACCOUNT, loadRbacRules('hub-remote')),
-            ),
-          }
-        : null
-    if (args.role === 'member') this.#grantNodeListing(`${name}-hub-nodes`, namespace)
+      isMember && monitoring ? createAccount('shardnet-monitoring', METRICS_RULES) : null
+    const ofHub = isMember ? createAccount(HUB_ACCOUNT, loadRbacRules('hub-remote')) : null
+    this.hubAccess = ofHub && { kubeconfig: buildAccountKubeconfig(name, ofHub) }
+    if (isMember) this.#grantNodeListing(`${name}-hub-nodes`, namespace)
     this.registerOutputs({})
   }
 
@@ -160,7 +143,7 @@ export class Platform extends pulumi.ComponentResource {
     new ClusterRoleBinding(resource, { metadata, roleRef, subjects: [subject] }, this.#own)
   }
 
-  #createStorageClass(name: string, disks: NonNullable<Cluster['disks']>): void {
+  #createStorageClass(name: string, disks: NonNullable<TestnetCluster['storageClass']>): void {
     const metadata = {
       name: 'shardnet',
       annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
@@ -193,7 +176,9 @@ export class Platform extends pulumi.ComponentResource {
 
   #createPullSecrets(name: string, namespace: Namespace, args: PlatformArgs): readonly Secret[] {
     if (args.imageCredentials === undefined) return []
-    const text = pulumi.secret(renderDockerConfig(args.image, args.imageCredentials))
+    const text = pulumi
+      .secret(args.imageCredentials)
+      .apply((login) => renderDockerConfig(`${login.registry}/image`, login))
     const secret = {
       metadata: { name: PULL_SECRET, namespace: namespace.metadata.name },
       type: 'kubernetes.io/dockerconfigjson',
@@ -208,7 +193,7 @@ export class Platform extends pulumi.ComponentResource {
       name,
       {
         name: chart,
-        chart: `${CHARTS}/${chart}`,
+        chart: findShippedPath(`charts/${chart}`),
         namespace: namespace.metadata.name,
         values: { ...values },
         atomic: true,
@@ -222,11 +207,14 @@ export class Platform extends pulumi.ComponentResource {
 
   #installMonitoring(
     name: string,
-    { hubExit }: Cluster,
-    { cluster, budget, alertmanager, members }: Extract<Monitoring, { kind: 'hub' }>,
+    cluster: TestnetCluster,
+    { budget = 0, alertmanager, grafanaPassword }: MonitoringArgs,
+    members: readonly Platform[],
   ): void {
     const namespace = this.#createNamespace(name, MONITORING_NAMESPACE)
-    const scraped = members.map(({ cluster: member, access: { server, authority, token } }) => {
+    const scraped = members.flatMap(({ clusterName: member, metricsAccess }) => {
+      if (metricsAccess === null) return []
+      const { server, authority, token } = metricsAccess
       const secret = new Secret(
         `${name}-metrics-of-${member}`,
         {
@@ -240,7 +228,7 @@ export class Platform extends pulumi.ComponentResource {
     this.#installChart(`${name}-monitoring`, 'shardnet-monitoring', {
       namespace,
       values: {
-        cluster,
+        cluster: cluster.name,
         budget,
         prometheus: {
           enabled: true,
@@ -250,18 +238,31 @@ export class Platform extends pulumi.ComponentResource {
             : [],
           storage: { size: `${METRICS_GIB}Gi` },
           // Members' API servers admit the outbound address of the hub's own machine.
-          ...(hubExit === null ? {} : onHubMachine),
+          ...cluster.operatorPlacement,
         },
-        grafana: { enabled: true },
+        grafana: { enabled: true, ...this.#createGrafanaLogin(name, namespace, grafanaPassword) },
       },
     })
+  }
+
+  /** Pulumi names the Secret anew for another password, which Grafana reads only in a new pod. */
+  #createGrafanaLogin(name: string, namespace: Namespace, password?: pulumi.Input<string>): object {
+    if (password === undefined) return {}
+    const stringData = { 'admin-user': 'admin', 'admin-password': pulumi.secret(password) }
+    const metadata = { namespace: namespace.metadata.name }
+    const secret = new Secret(
+      `${name}-grafana`,
+      { metadata, stringData },
+      { ...this.#own, replaceOnChanges: ['stringData'] },
+    )
+    return { adminSecret: secret.metadata.name }
   }
 
   /** An entry of the chart's `prometheus.alertmanagers`; the password goes into a Secret. */
   #buildAlertmanagerEntry(
     name: string,
     namespace: Namespace,
-    { url, username, password }: NonNullable<StackConfig['alertmanager']>,
+    { url, username, password }: NonNullable<MonitoringArgs['alertmanager']>,
   ): object {
     if (password === undefined) return { url }
     const secret = new Secret(
@@ -281,7 +282,7 @@ export class Platform extends pulumi.ComponentResource {
    */
   #createServiceAccount(
     name: string,
-    cluster: Cluster,
+    cluster: TestnetCluster,
     {
       account,
       namespace,
@@ -318,7 +319,7 @@ export class Platform extends pulumi.ComponentResource {
     )
     const readSecretValue = (key: string): pulumi.Output<string> =>
       secret.data.apply((data) => Buffer.from(data?.[key] ?? '', 'base64').toString('utf8'))
-    const server = cluster.kubeconfig.apply(parseServerUrl)
+    const server = pulumi.output(cluster.kubeconfig).apply(parseServerUrl)
     return { server, authority: readSecretValue('ca.crt'), token: readSecretValue('token') }
   }
 }
@@ -334,8 +335,6 @@ function buildAccountKubeconfig(
     user: token.apply((text) => ({ token: text })),
   })
 }
-
-const onHubMachine = { nodeSelector: { [POOL_LABEL]: 'hub' }, tolerations: TAINTS.hub }
 
 /** The RBAC rules that let Prometheus find pods and read their metrics. */
 const METRICS_RULES: Rule[] = [
@@ -354,12 +353,7 @@ interface Rule {
  * nodes.
  */
 function loadRbacRules(name: 'hub-remote' | 'exposure'): Rule[] {
-  return parse(
-    readFileSync(
-      new URL(`../../${CHARTS}/${OPERATOR}/files/${name}-rules.yaml`, import.meta.url),
-      'utf8',
-    ),
-  )
+  return parse(readFileSync(findShippedPath(`charts/${OPERATOR}/files/${name}-rules.yaml`), 'utf8'))
 }
 
 function parseServerUrl(kubeconfig: string): string {
@@ -376,5 +370,7 @@ function buildImageValues(image: string): Readonly<Record<string, string>> {
   const [name = '', digest] = image.split('@')
   if (digest !== undefined) return { repository: name, digest }
   const colon = name.lastIndexOf(':')
+  if (colon <= name.lastIndexOf('/'))
+    throw new pulumi.RunError(`image: expected a tag or digest, got ${image}`)
   return { repository: name.slice(0, colon), tag: name.slice(colon + 1) }
 }

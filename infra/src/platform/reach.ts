@@ -2,7 +2,6 @@
  * The addresses that may reach a stack's testnet, and the instructions for opening its page and
  * dashboards.
  */
-import type * as pulumi from '@pulumi/pulumi'
 import type { Cluster } from '../clusters/cluster.ts'
 import type { StackConfig } from '../config/stack-config.ts'
 import { NAMESPACE } from './platform.ts'
@@ -26,13 +25,10 @@ export function listRpcAllowedCidrs({
 }
 
 /**
- * The Testnet's `spec.service`. A stack of several clusters always has one, because without it the
- * RPC of exposed validators is open to every address.
+ * The Testnet's `spec.service`. A stack of several clusters always has one, which names the hub's
+ * outgoing address.
  */
-export function buildTestnetService(
-  config: StackConfig,
-  hub: Cluster,
-): pulumi.Input<object> | undefined {
+export function buildTestnetService(config: StackConfig, hub: Cluster): object | undefined {
   const { service } = config.testnet
   if (service === undefined && config.clouds.length === 1) return undefined
   const isOnEks = hub.cloud === 'aws' && service?.type === 'LoadBalancer'

@@ -31,7 +31,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
  * The configuration keys that are not searched for placeholders: a password must not be printed,
  * and a file is checked by reading it.
  */
-const NOT_SEARCHED = new Set(['password', 'kubeconfigFile', 'imageArchive'])
+const NOT_SEARCHED = new Set(['password', 'grafanaPassword', 'kubeconfigFile', 'imageArchive'])
 
 /** Returns a problem for each sample value anywhere in a configuration, even a malformed one. */
 export function findPlaceholders(

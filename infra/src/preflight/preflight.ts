@@ -5,12 +5,16 @@
  * `launch-check.ts` checks placeholders, programs, the image and this machine's address.
  * `quotas.ts` compares what the stack needs (`quota-needs.ts`) with the quotas that the settings or
  * the clouds state (`quota-answers.ts`), and warns of one that stays unknown.
+ * `machine-offers.ts` asks whether the account may use the machine types, and `namespace-check.ts`
+ * whether an existing cluster has the stack's namespaces already.
  *
  * `change-check.ts` guards a running testnet's ledger against accidents. Pulumi changes machines
  * before the Testnet that depends on them, so an `up` could remove validators that a resharding
  * still needs. The check compares the settings with what `deployed.ts` reads from the stack's state
  * and from the hub. `stack-record.ts` keeps in that state what one `up` decides and the next has to
- * know, such as when the machines expire. `aks-check.ts` refuses what Azure cannot change.
+ * know, such as when the machines expire. `aks-check.ts` refuses what Azure cannot change,
+ * `deployed-pools.ts` reads the pools that exist, and `zones.ts` keeps them where their volumes
+ * are.
  */
 
 import { formatConfigKey, type Problem } from '../config/problem.ts'

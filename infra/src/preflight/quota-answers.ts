@@ -12,7 +12,8 @@ export type CloudCommandRunner = (command: string, words: readonly string[]) => 
  * cannot report an account's usage of quotas.
  */
 export const runCloudCommand: CloudCommandRunner = async (command, words) => {
-  const options = { timeout: 60_000, maxBuffer: Infinity }
+  // `az vm list-skus` can take more than a minute.
+  const options = { timeout: 180_000, maxBuffer: Infinity }
   return (await promisify(execFile)(command, words, options)).stdout
 }
 

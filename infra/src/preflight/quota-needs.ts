@@ -14,6 +14,8 @@ export interface QuotaNeed {
   /** The field of `quotas` that overrides the quota's limit. */
   readonly field: keyof StackConfig['quotas'][string]
   readonly amount: number
+  /** The part of the amount for new machines that start beside those which they replace. */
+  readonly replacing?: number
   /** Set if a cloud quota counts all regions together. */
   readonly isGlobal?: true
 }
@@ -36,23 +38,29 @@ interface Machines {
   readonly vcpus: number
   readonly diskGib: number
   readonly isSpot: boolean
+  /** The vCPUs of those that start beside machines of another type. */
+  readonly replacing: number
 }
 
 /**
  * Lists the amounts of cloud quotas that an entry of `clouds` needs, with the volumes of a
  * resharding, which `kubectl scale` starts without this check. One quota may come several times.
- * @param hasSpotQuota without one, Google Cloud counts spot machines as it does the others.
+ * Without a quota for spot machines, Google Cloud counts them as it does the others.
  */
 export function listQuotaNeeds(
   config: StackConfig,
   cloud: ManagedCloud,
-  hasSpotQuota: boolean,
+  { hasSpotQuota, isRetyped }: { readonly hasSpotQuota: boolean; readonly isRetyped: boolean },
 ): readonly QuotaNeed[] {
   const extra = describeSystemOrHubMachines(cloud, config)
   const hubs = extra.machines
   const describeMachines = (of: ManagedCloud, count: number, isSpot = false): Machines => {
     const diskGib = count * bootDiskGib(lookUpVcpus(of))
-    return { type: of.machineType, count, isSpot, vcpus: count * lookUpVcpus(of), diskGib }
+    // GKE replaces one machine at a time, and the others a whole pool.
+    const atOnce = cloud.cloud === 'gcp' ? Math.min(count, 1) : count
+    const replacing = isRetyped && of === cloud ? atOnce * lookUpVcpus(of) : 0
+    const vcpus = count * lookUpVcpus(of)
+    return { type: of.machineType, count, isSpot, vcpus, diskGib, replacing }
   }
   const machines = [
     describeMachines(cloud, cloud.machines),
@@ -66,23 +74,25 @@ export function listQuotaNeeds(
   )
   const balancers = hasLoadBalancer(cloud, config) ? 1 : 0
   const reserved = listPublicIpPrefixSizes(cloud, config).reduce((sum, size) => sum + size, 0)
+  const listVcpuNeeds = (list: (each: Machines) => QuotaNeed[]): QuotaNeed[] =>
+    machines.flatMap((each) => list(each).map((need) => ({ ...need, replacing: each.replacing })))
   const needs = {
     aws: (): readonly QuotaNeed[] => [
-      ...machines.map(buildAwsVcpuNeed),
+      ...listVcpuNeeds((each) => [buildAwsVcpuNeed(each)]),
       // Only the address of the NAT gateway is an Elastic IP.
       { name: AWS_QUOTAS.addresses, field: 'addresses', amount: hubs },
       { name: AWS_QUOTAS.networks, field: 'networks', amount: 1 },
       { name: AWS_QUOTAS.diskGib, field: 'diskGib', amount: disks },
     ],
     gcp: (): readonly QuotaNeed[] => [
-      ...machines.flatMap((each) => listGcpVcpuNeeds(each, hasSpotQuota)),
+      ...listVcpuNeeds((each) => listGcpVcpuNeeds(each, hasSpotQuota)),
       { name: 'IN_USE_ADDRESSES', field: 'addresses', amount: count + balancers },
       { name: 'NETWORKS', field: 'networks', amount: 1, isGlobal: true },
       // Balanced disks count as SSD.
       { name: 'SSD_TOTAL_GB', field: 'diskGib', amount: disks },
     ],
     azure: (): readonly QuotaNeed[] => [
-      ...machines.flatMap(listAzureVcpuNeeds),
+      ...listVcpuNeeds(listAzureVcpuNeeds),
       // The cluster leaves by one address, and a prefix counts with all of its own.
       { name: 'PublicIPAddresses', field: 'addresses', amount: 1 + reserved + balancers },
       { name: 'VirtualNetworks', field: 'networks', amount: 1 },

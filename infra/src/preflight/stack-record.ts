@@ -18,7 +18,7 @@ const StackRecord = z.object({
     })
     .nullable()
     .default(null),
-  /** The number of zones of the validators' machines in each EKS cluster, by its name. */
+  /** The numbers of zones, as `zones.ts` chose them. */
   zones: z.record(z.string(), z.int()).default({}),
   /** The amount of each cloud quota that the stack uses. */
   taken: z.record(z.string(), z.number()).default({}),

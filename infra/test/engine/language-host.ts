@@ -9,6 +9,7 @@ import { Server, ServerCredentials, type sendUnaryData, type ServerUnaryCall } f
 import languageServices from '@pulumi/pulumi/proto/language_grpc_pb.js'
 import language from '@pulumi/pulumi/proto/language_pb.js'
 import plugin from '@pulumi/pulumi/proto/plugin_pb.js'
+import { endWithEngine } from './orphan.ts'
 
 /** What `cmd/run` ends with when it has told the engine itself why. */
 const EXIT_AFTER_SAYING_WHY = 32
@@ -41,7 +42,8 @@ function versionOf(name: string): string {
 async function run(request: language.RunRequest): Promise<language.RunResponse> {
   const info = request.getInfo()
   const words = [
-    require.resolve('@pulumi/pulumi/cmd/run'),
+    // The program and its runner have to share one copy of the SDK.
+    require.resolve('@pulumi/pulumi/cmd/run', { paths: [request.getPwd()] }),
     `--organization=${request.getOrganization()}`,
     `--project=${request.getProject()}`,
     `--stack=${request.getStack()}`,
@@ -69,6 +71,7 @@ async function run(request: language.RunRequest): Promise<language.RunResponse> 
 function exitOf(words: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>()
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
+  process.on('exit', () => child.kill('SIGKILL'))
   child.on('error', reject)
   child.on('exit', (code, by) => resolve(by === null ? (code ?? 1) : 128 + constants.signals[by]))
   return promise
@@ -87,6 +90,7 @@ function answering<Request, Response>(
   return ({ request }, done) => void answer(request, done)
 }
 
+endWithEngine()
 const server = new Server()
 server.addService(languageServices.LanguageRuntimeService, {
   getRequiredPackages: answering(requiredPackages),

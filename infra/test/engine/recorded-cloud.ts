@@ -13,9 +13,10 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { main, type Provider } from '@pulumi/pulumi/provider/index.js'
 import { answerCall, outputsOf, placeOfUrn, type RealCluster } from '../recorded-outputs.ts'
+import { endWithEngine } from './orphan.ts'
+import { diffInputs, isSameResource, nameOf, withMachines } from './provider-rules.ts'
 
 type Properties = Record<string, unknown>
 
@@ -37,13 +38,28 @@ function failIfPlanned(verb: 'create' | 'delete', urn: string): void {
   throw new Error(`${planned.place}: the cloud is out of order`)
 }
 
-/** Inputs that no provider changes in place. */
-const REPLACING: ReadonlySet<string> = new Set(['name', 'nodeGroupName', 'triggers'])
+/** A file of this name kills the engine once a resource exists, before it has learnt of that. */
+async function killIfPlanned(urn: string): Promise<void> {
+  const file = join(folder, 'kill-once.json')
+  if (!existsSync(file) || jsonOf(file) !== placeOfUrn(urn)) return
+  rmSync(file)
+  process.kill(process.ppid, 'SIGKILL')
+  await new Promise(() => undefined)
+}
+
+const typeOf = (urn: string): string => placeOfUrn(urn).split('::')[0] ?? ''
+
+/** The engine sends a secret as an object with its `value`. */
+const reveal = (given: unknown): string => String(Object(given).value ?? given)
 
 function runCommand(verb: 'create' | 'delete', inputs: Properties): void {
   const script = inputs[verb]
   if (name !== 'command' || typeof script !== 'string') return
-  const env = { ...process.env, ...(inputs['environment'] as NodeJS.ProcessEnv) }
+  const given = Object.entries(Object(inputs['environment'])).map(([key, each]) => [
+    key,
+    reveal(each),
+  ])
+  const env = { ...process.env, ...Object.fromEntries(given) }
   execFileSync('/bin/sh', ['-c', script], { env })
 }
 
@@ -59,23 +75,29 @@ function removePoolsOf(urn: string): void {
 const cloud: Provider = {
   version,
   check: async (_urn, _olds, inputs) => ({ inputs }),
-  diff: async (_id, urn, olds, news: Properties) => {
-    const before = inputsOf(urn) ?? olds
-    const changed = Object.keys(news).filter((key) => !isDeepStrictEqual(before[key], news[key]))
-    return { changes: changed.length > 0, replaces: changed.filter((key) => REPLACING.has(key)) }
-  },
+  diff: async (_id, urn, olds, news: Properties) =>
+    diffInputs(typeOf(urn), inputsOf(urn) ?? olds, news),
   create: async (urn, inputs: Properties) => {
     failIfPlanned('create', urn)
+    const type = typeOf(urn)
+    const wanted = nameOf(type, inputs)
+    if (
+      /Cluster$|Group$|Pool$/.test(type) &&
+      wanted &&
+      wanted === nameOf(type, inputsOf(urn) ?? {})
+    )
+      throw new Error(`${placeOfUrn(urn)} already exists`)
     runCommand('create', inputs)
-    const { id, state } = keep(urn, inputs)
+    const { id, state } = keep(urn, withMachines(type, null, inputs))
     note('create', urn)
+    await killIfPlanned(urn)
     return { id, outs: state }
   },
   read: async (id, urn, props) =>
     inputsOf(urn) === null ? { id: '', props: {} } : { id, props: props ?? {} },
   update: async (_id, urn, _olds, news: Properties) => {
     note('update', urn)
-    return { outs: keep(urn, news).state }
+    return { outs: keep(urn, withMachines(typeOf(urn), inputsOf(urn), news)).state }
   },
   delete: async (_id, urn, props: Properties) => {
     failIfPlanned('delete', urn)
@@ -83,9 +105,7 @@ const cloud: Provider = {
     removePoolsOf(urn)
     // The file may be of the resource that has replaced this one, or a timer may have deleted it.
     const now = inputsOf(urn)
-    const isSame = (key: string) =>
-      now?.[key] === undefined || isDeepStrictEqual(now[key], props[key])
-    if (now !== null && [...REPLACING].every(isSame)) rmSync(fileOf(urn))
+    if (now !== null && isSameResource(typeOf(urn), now, props)) rmSync(fileOf(urn))
     note('delete', urn)
   },
   invoke: async (token, inputs: Properties) => ({ outputs: answerCall(token, inputs, clusters()) }),
@@ -102,7 +122,8 @@ function keep(urn: string, inputs: Properties): { id: string; state: Properties 
 
 /** API servers that stand in for those of the clouds, by the name of the cluster. */
 function clusters(): Readonly<Record<string, RealCluster>> {
-  return jsonOf(join(folder, 'clusters.json'))
+  const file = join(folder, 'clusters.json')
+  return existsSync(file) ? jsonOf(file) : {}
 }
 
 function inputsOf(urn: string): Properties | null {
@@ -117,5 +138,6 @@ function jsonOf(file: string) {
   return JSON.parse(readFileSync(file, 'utf8'))
 }
 
+endWithEngine()
 process.title = `recorded ${name}`
 await main(cloud, process.argv.slice(5))

@@ -59,7 +59,7 @@ export const priceSources: Readonly<Record<string, PriceSource>> = {
   azureList: {
     title:
       'Azure retail prices as karpenter-provider-azure generates them (zz_generated.pricing.go)',
-    date: '2026-06-18',
+    date: '2026-10-16',
   },
   egress: {
     title:
@@ -131,22 +131,25 @@ type AzureRow = readonly [
   continent: RegionPrices['continent'],
   b1s: number,
   b2s: number,
-  d2s: number,
-  d4s: number,
+  v5: DsPrices,
+  v6: DsPrices,
+  v7?: DsPrices,
 ]
+type DsPrices = readonly [d2s: number, d4s: number]
 
 const azureRows: readonly AzureRow[] = [
-  ['eastus', 'america', 0.0104, 0.0416, 0.096, 0.192],
-  ['eastus2', 'america', 0.0104, 0.0416, 0.096, 0.192],
-  ['westus2', 'america', 0.0104, 0.0416, 0.096, 0.192],
-  ['centralus', 'america', 0.0125, 0.0499, 0.108, 0.217],
-  ['westeurope', 'europe', 0.012, 0.048, 0.115, 0.23],
-  ['northeurope', 'europe', 0.0113, 0.045, 0.107, 0.214],
-  ['uksouth', 'europe', 0.0118, 0.0472, 0.111, 0.222],
-  ['germanywestcentral', 'europe', 0.012, 0.048, 0.115, 0.23],
-  ['southeastasia', 'asia', 0.0132, 0.0528, 0.12, 0.24],
-  ['japaneast', 'asia', 0.0136, 0.0544, 0.124, 0.248],
-  ['australiaeast', 'oceania', 0.0132, 0.0528, 0.12, 0.24],
+  ['eastus', 'america', 0.0104, 0.0416, [0.096, 0.192], [0.101, 0.202], [0.132, 0.265]],
+  ['eastus2', 'america', 0.0104, 0.0416, [0.096, 0.192], [0.101, 0.202], [0.132, 0.265]],
+  ['westus2', 'america', 0.0104, 0.0416, [0.096, 0.192], [0.101, 0.202], [0.132, 0.265]],
+  ['centralus', 'america', 0.0125, 0.0499, [0.108, 0.217], [0.114, 0.228], [0.127, 0.254]],
+  ['westeurope', 'europe', 0.012, 0.048, [0.115, 0.23], [0.121, 0.242], [0.165, 0.33]],
+  ['northeurope', 'europe', 0.0113, 0.045, [0.107, 0.214], [0.112, 0.225], [0.153, 0.305]],
+  ['swedencentral', 'europe', 0.0108, 0.0432, [0.102, 0.204], [0.107, 0.214], [0.135, 0.269]],
+  ['uksouth', 'europe', 0.0118, 0.0472, [0.111, 0.222], [0.117, 0.233], [0.16, 0.319]],
+  ['germanywestcentral', 'europe', 0.012, 0.048, [0.115, 0.23], [0.121, 0.242], [0.152, 0.305]],
+  ['southeastasia', 'asia', 0.0132, 0.0528, [0.12, 0.24], [0.126, 0.252]],
+  ['japaneast', 'asia', 0.0136, 0.0544, [0.124, 0.248], [0.13, 0.26]],
+  ['australiaeast', 'oceania', 0.0132, 0.0528, [0.12, 0.24], [0.126, 0.252], [0.159, 0.318]],
 ]
 
 /** All prices, by region. */
@@ -225,7 +228,7 @@ function gcpRegion([region, continent, standard2, standard2Spot]: GcpRow): Regio
   }
 }
 
-function azureRegion([region, continent, b1s, b2s, d2s, d4s]: AzureRow): RegionPrices {
+function azureRegion([region, continent, b1s, b2s, v5, v6, v7]: AzureRow): RegionPrices {
   const isFar = continent === 'asia' || continent === 'oceania'
   const machine = (
     size: Pick<MachinePrice, 'machineType' | 'cores' | 'memoryGigabytes'>,
@@ -244,8 +247,8 @@ function azureRegion([region, continent, b1s, b2s, d2s, d4s]: AzureRow): RegionP
     machines: [
       machine({ machineType: 'Standard_B1s', cores: 1, memoryGigabytes: 1 }, b1s),
       machine({ machineType: 'Standard_B2s', cores: 2, memoryGigabytes: 4 }, b2s),
-      // The source has the same prices for both versions in each of these regions.
-      ...['v4', 'v5'].flatMap((version) => [
+      // The source has the same prices for v4 and v5 in each of these regions.
+      ...Object.entries({ v4: v5, v5, v6, ...(v7 && { v7 }) }).flatMap(([version, [d2s, d4s]]) => [
         machine({ machineType: `Standard_D2s_${version}`, cores: 2, memoryGigabytes: 8 }, d2s),
         machine({ machineType: `Standard_D4s_${version}`, cores: 4, memoryGigabytes: 16 }, d4s),
         // The sizes double in price as they double in cores, as the two above show.

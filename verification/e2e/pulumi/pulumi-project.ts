@@ -8,10 +8,10 @@
  * `recorded-clouds.ts` is the test's side of the stand-in clouds. `infra-fixture.ts` adds clusters
  * with fake nodes, and reports a Testnet's status in place of the operator. `cloud-registry.ts` is
  * a real registry with a cloud's login, and `cloud-machines.ts` applies the program's pools and
- * firewalls to real nodes.
+ * firewalls to real nodes. `recorded-stack.ts` is a stack for which Kubernetes is a stand-in too.
  */
 
-import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { ensureTools } from '../cluster/build/build-tools.ts'
@@ -40,8 +40,12 @@ export interface PulumiProject {
 /**
  * Creates a Pulumi project in an empty folder, with links to the real program. Stack files and
  * state stay in that folder.
+ * @param kubernetes whether its provider is the real one, or a stand-in that needs no cluster.
  */
-export async function makeProject(folder: string): Promise<PulumiProject> {
+export async function makeProject(
+  folder: string,
+  kubernetes: 'real' | 'recorded' = 'real',
+): Promise<PulumiProject> {
   const tools = await ensureTools(pulumiTools)
   const [project, home, bin, state, clouds] = ['infra', 'home', 'bin', 'state', 'clouds'].map(
     (name) => join(folder, name),
@@ -49,21 +53,16 @@ export async function makeProject(folder: string): Promise<PulumiProject> {
   const temporary = join(folder, 'temporary')
   for (const each of [project, join(home, 'plugins'), bin, state, clouds, temporary])
     await mkdir(each, { recursive: true })
-  for (const name of ['guard.mjs', 'package.json', 'node_modules', 'src'])
-    await symlink(join(INFRA, name), join(project, name))
-  await symlink(join(ROOT, 'charts'), join(folder, 'charts'))
+  await linkProgram(project)
   await cp(join(INFRA, 'Pulumi.yaml'), join(project, 'Pulumi.yaml'))
   await writeProgram(
     join(bin, 'pulumi-language-nodejs'),
     `exec ${nodeRunning('language-host.ts')} "$@"`,
   )
   await symlink(join(tools, 'pulumi'), join(bin, 'pulumi'))
-  await installPlugin(
-    home,
-    'kubernetes',
-    `exec '${join(tools, 'pulumi-resource-kubernetes')}' "$@"`,
-  )
-  for (const name of RECORDED)
+  const real = `exec '${join(tools, 'pulumi-resource-kubernetes')}' "$@"`
+  if (kubernetes === 'real') await installPlugin(home, 'kubernetes', real)
+  for (const name of [...RECORDED, ...(kubernetes === 'real' ? [] : ['kubernetes'])])
     await installPlugin(
       home,
       name,
@@ -93,9 +92,21 @@ export async function makeProject(folder: string): Promise<PulumiProject> {
   }
 }
 
-/** The configuration in `Pulumi.example.yaml`, without the project's prefix. */
-export async function exampleConfig(): Promise<Record<string, unknown>> {
-  const text = await readFile(join(INFRA, 'Pulumi.example.yaml'), 'utf8')
+/** Makes a project's folder run the program of a clone. */
+export async function linkProgram(project: string, root = ROOT): Promise<void> {
+  const own = ['guard.mjs', 'package.json', 'node_modules', 'src']
+  for (const path of [...own, '../charts']) {
+    await rm(join(project, path), { force: true })
+    await symlink(join(root, 'infra', path), join(project, path))
+  }
+}
+
+/** The configuration in a clone's stack file, without the project's prefix. */
+export async function exampleConfig(
+  stack = 'example',
+  root = ROOT,
+): Promise<Record<string, unknown>> {
+  const text = await readFile(join(root, 'infra', `Pulumi.${stack}.yaml`), 'utf8')
   const { config }: { config: Record<string, unknown> } = parse(text)
   return Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key.replace('shardnet:', ''), value]),

@@ -85,12 +85,29 @@ export class PulumiStack {
     return this.#change('up', ['--skip-preview', ...words])
   }
 
+  /** What a person reads in a preview, which has no steps here. */
+  async preview(): Promise<PulumiRun> {
+    const { code, text } = await this.#run(['preview', '--stack', this.#name, '--non-interactive'])
+    return { code, steps: [], said: text }
+  }
+
   refresh(...words: readonly string[]): Promise<PulumiRun> {
     return this.#change('refresh', ['--skip-preview', ...words])
   }
 
   destroy(...words: readonly string[]): Promise<PulumiRun> {
     return this.#change('destroy', ['--skip-preview', ...words])
+  }
+
+  /** Removes the lock that a killed command has left. */
+  async cancel(): Promise<void> {
+    await this.#must(['cancel', '--yes', '--stack', this.#name])
+  }
+
+  /** The stack's outputs, with their secrets. */
+  async outputs(): Promise<Record<string, unknown>> {
+    const words = ['stack', 'output', '--json', '--show-secrets', '--stack', this.#name]
+    return JSON.parse(await this.#must(words))
   }
 
   /** Replaces the state by an edit of its text. */

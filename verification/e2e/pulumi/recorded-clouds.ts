@@ -64,6 +64,11 @@ export class RecordedClouds {
     await this.#write('fail-once.json', { verb, place })
   }
 
+  /** Kills the engine when a resource has been created, before the engine has learnt of it. */
+  async killOnceAt(place: string): Promise<void> {
+    await this.#write('kill-once.json', place)
+  }
+
   /** As if somebody had deleted it by hand. */
   async vanish(place: string): Promise<void> {
     await rm(join(this.#resources, `${encodeURIComponent(place)}.json`))

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises'
 import { machine } from 'node:os'
 import { join } from 'node:path'
 import { userCacheFolder } from '../../../tools/user-cache-folder.ts'
@@ -8,6 +8,14 @@ import { ARCHITECTURE, readRelease, type Release, ROOT, withHelm } from './relea
 
 /** The commit of the newest published release, 0.5.0. */
 const COMMIT = '42678f3c7eaeac7a0c5df650ae44f0ba4bf8c823'
+
+/** Writes the sources of the previous release into a folder, with the packages of this clone. */
+export async function checkOutPreviousRelease(folder: string): Promise<void> {
+  await mustCapture('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, folder])
+  await mustCapture('git', ['checkout', '--quiet', COMMIT], { cwd: folder })
+  for (const path of ['node_modules', 'infra/node_modules'])
+    await symlink(join(ROOT, path), join(folder, path))
+}
 
 /**
  * The files of the previous release, as its own programs build them from its commit. They are built

@@ -118,6 +118,9 @@ export class AwsCluster extends pulumi.ComponentResource implements Cluster {
           clusterName,
           '--region',
           args.region,
+          // Without it the command follows the user's setting, such as `text`.
+          '--output',
+          'json',
         ]),
       ),
     })

@@ -1,14 +1,9 @@
 import * as pulumi from '@pulumi/pulumi'
 import * as ec2 from '@pulumi/aws/ec2/index.js'
 import { getAvailabilityZonesOutput } from '@pulumi/aws/getAvailabilityZones.js'
-import { NODE_PORTS } from '../cluster.ts'
+import { NODE_PORTS, ZONES_WITHOUT_EKS } from '../cluster.ts'
 
 const ZONES = 3
-/**
- * Zones of us-east-1, ca-central-1 and us-west-1 that take no control plane of EKS. Letters differ
- * by account, ids do not.
- */
-const ZONES_WITHOUT_EKS = ['use1-az3', 'cac1-az3', 'usw1-az2']
 
 /**
  * The arguments of a cluster's VPC: the index of its address block, whether it has a hub, and the

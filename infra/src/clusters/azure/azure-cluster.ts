@@ -10,12 +10,14 @@
  * in Azure is deleted with the cluster, so no clean-up is needed here.
  */
 
+import { createHash } from 'node:crypto'
 import * as pulumi from '@pulumi/pulumi'
 import { Budget } from '@pulumi/azure-native/consumption/index.js'
 import * as container from '@pulumi/azure-native/containerservice/index.js'
 import type { PublicIPPrefix } from '@pulumi/azure-native/network/index.js'
 import { Provider } from '@pulumi/azure-native/provider.js'
 import { ResourceGroup } from '@pulumi/azure-native/resources/index.js'
+import type { DeployedPool, DeployedPools } from '../../preflight/deployed-pools.ts'
 import {
   BUDGET_THRESHOLDS,
   NODE_PORTS,
@@ -37,6 +39,7 @@ const PODS_PER_MACHINE = 110
 export interface AzureClusterArgs extends AzureNetworkArgs {
   readonly systemMachineType: string
   readonly systemDiskGib: number
+  readonly deployedPools: DeployedPools
   /**
    * First day of the month from which an AKS cluster's cost budget counts; Azure refuses another
    * day.
@@ -118,7 +121,8 @@ export class AzureCluster extends pulumi.ComponentResource implements Cluster {
         identity: { type: 'UserAssigned', userAssignedIdentities: [network.identity.id] },
         sku: { name: 'Base', tier: 'Standard' },
         enableRBAC: true,
-        autoUpgradeProfile: { upgradeChannel: 'stable' },
+        // By default AKS replaces every machine's image once a week.
+        autoUpgradeProfile: { upgradeChannel: 'none', nodeOSUpgradeChannel: 'None' },
         apiServerAccessProfile: {
           // The cluster's own machines also reach the API server from public addresses.
           authorizedIPRanges: [...args.apiAllowedCidrs, ...ownAddresses],
@@ -172,7 +176,10 @@ export class AzureCluster extends pulumi.ComponentResource implements Cluster {
           {
             resourceGroupName: place.group.name,
             resourceName: place.cluster.name,
-            agentPoolName: pool.name,
+            agentPoolName: chooseAgentPoolName(
+              pool,
+              args.deployedPools.get(`${name}-${pool.name}`),
+            ),
             mode: 'User',
             vnetSubnetID: place.network.subnetId,
             osDiskSizeGB: pool.diskGib,
@@ -182,8 +189,13 @@ export class AzureCluster extends pulumi.ComponentResource implements Cluster {
             ...buildAgentPoolSettings(pool),
           },
           // The autoscaler moves the count; it is not drift. A stopped cluster can be deleted, but
-          // none of its pools.
-          { ...this.#own, ignoreChanges: ['count'], deletedWith: place.cluster },
+          // none of its pools. The provider would delete a pool before it creates its replacement.
+          {
+            ...this.#own,
+            ignoreChanges: ['count'],
+            deletedWith: place.cluster,
+            deleteBeforeReplace: false,
+          },
         ),
     )
   }
@@ -222,6 +234,15 @@ export class AzureCluster extends pulumi.ComponentResource implements Cluster {
       { ...this.#own, ignoreChanges: ['timePeriod'] },
     )
   }
+}
+
+/**
+ * Chooses the name of a pool in Azure. It has a hash of the machine type, so that a pool of another
+ * type can start beside the old one. A pool that exists keeps its name, whatever that is.
+ */
+function chooseAgentPoolName({ name, machineType }: NodePool, deployed?: DeployedPool): string {
+  const kept = deployed?.machineType === machineType ? deployed.agentPoolName : undefined
+  return kept ?? name + createHash('sha256').update(machineType).digest('hex').slice(0, 5)
 }
 
 /**

@@ -22,6 +22,7 @@ import { Provider } from '@pulumi/gcp/provider.js'
 import { Account } from '@pulumi/gcp/serviceaccount/index.js'
 import {
   BUDGET_THRESHOLDS,
+  ORDINARY_GCP_ZONE,
   POOL_LABEL,
   STACK_TAG,
   TAINTS,
@@ -38,15 +39,31 @@ import { createGcpRegistry } from './gcp-registry.ts'
 
 /** The Google Cloud APIs to enable; a new project has none of them. */
 const APIS = ['compute', 'container', 'iam', 'cloudresourcemanager', 'cloudscheduler']
-/** The maximum number of zones of a GKE node pool, which is as many as GKE chooses by itself. */
-const ZONES_MAX = 3
-/** An ordinary zone. AI zones, such as europe-west4-ai1a, are for accelerators. */
-const ORDINARY_ZONE = /-[a-z]$/
+
+/**
+ * Keeps GKE from upgrading machines while their version is supported, which is longer than a stack
+ * may last. The provider takes an exclusion only with a window.
+ */
+const NO_UPGRADES = {
+  dailyMaintenanceWindow: { startTime: '03:00' },
+  maintenanceExclusions: [
+    {
+      exclusionName: 'testnet',
+      startTime: '2026-01-01T00:00:00Z',
+      exclusionOptions: {
+        scope: 'NO_MINOR_OR_NODE_UPGRADES',
+        endTimeBehavior: 'UNTIL_END_OF_SUPPORT',
+      },
+    },
+  ],
+}
 
 /** The arguments of a GKE cluster: the common ones, its project and its billing account. */
 export interface GcpClusterArgs extends ClusterArgs {
   readonly project: string
   readonly billingAccount: string
+  /** The number of zones of a pool, by its name. It divides the pool's size. */
+  readonly countZones: (pool: string) => number
 }
 
 interface Place {
@@ -98,7 +115,7 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
     const network = createGcpNetwork(name, args, this.#own)
     this.hubExit = network.hub?.exit ?? null
     const zones = getZonesOutput({ region }, this.#own).names.apply((names) =>
-      names.filter((zone) => ORDINARY_ZONE.test(zone)),
+      names.filter((zone) => ORDINARY_GCP_ZONE.test(zone)),
     )
     const cluster = this.#createControlPlane(name, args, { network, zones })
     this.controlPlane = cluster
@@ -142,6 +159,7 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
         initialNodeCount: 1,
         deletionProtection: false,
         releaseChannel: { channel: 'REGULAR' },
+        maintenancePolicy: NO_UPGRADES,
         workloadIdentityConfig: { workloadPool: `${args.project}.svc.id.goog` },
         masterAuthorizedNetworksConfig: {
           cidrBlocks: args.apiAllowedCidrs.map((cidrBlock) => ({
@@ -199,9 +217,10 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
           name: poolName,
           cluster: cluster.id,
           location: args.region,
-          ...(pool.kind === 'hub'
-            ? { nodeCount: pool.count, nodeLocations: zones.apply((names) => names.slice(0, 1)) }
-            : buildNodePoolSettings(pool, zones)),
+          ...buildNodePoolSettings(
+            pool,
+            zones.apply((names) => names.slice(0, args.countZones(pool.name))),
+          ),
           management: { autoRepair: true, autoUpgrade: true },
           upgradeSettings: { maxSurge: 1, maxUnavailable: 0 },
           networkConfig: { enablePrivateNodes: pool.kind === 'hub' },
@@ -217,13 +236,7 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
             workloadMetadataConfig: { mode: 'GKE_METADATA' },
           },
         },
-        // The autoscaler moves the count; it is not drift. Another count leaves the zones as they
-        // are, because validators' disks are there.
-        {
-          ...this.#own,
-          dependsOn: [...before, createTimer(poolName)],
-          ignoreChanges: ['initialNodeCount', 'nodeLocations'],
-        },
+        { ...this.#own, dependsOn: [...before, createTimer(poolName)] },
       )
     })
     return { pools: made, account }
@@ -253,29 +266,20 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
 }
 
 /**
- * Returns the zones and autoscaling settings of a GKE node pool. A regional pool starts with the
- * same number of machines in each zone, so the number of its zones must divide its size.
+ * Returns the zones and the size of a GKE node pool. The size is always stated, because the
+ * autoscaler adds machines only for pending pods, even below its minimum.
  */
-function buildNodePoolSettings(
-  { kind, count, countMax }: NodePool,
-  zones: pulumi.Output<string[]>,
-) {
-  const nodeLocations = zones.apply((names) => {
-    const most = Math.min(ZONES_MAX, names.length)
-    const fitting = Array.from({ length: most }, (_, index) => most - index)
-    return names.slice(
-      0,
-      fitting.find((each) => count % each === 0),
-    )
-  })
+function buildNodePoolSettings({ count, countMax }: NodePool, zones: pulumi.Output<string[]>) {
+  const autoscaling = {
+    totalMinNodeCount: count,
+    totalMaxNodeCount: countMax,
+    locationPolicy: 'BALANCED',
+  }
   return {
-    nodeLocations,
-    initialNodeCount: nodeLocations.apply(({ length }) => count / length),
-    autoscaling: {
-      totalMinNodeCount: count,
-      totalMaxNodeCount: countMax,
-      locationPolicy: kind === 'spot' ? 'ANY' : 'BALANCED',
-    },
+    nodeLocations: zones,
+    nodeCount: zones.apply(({ length }) => count / length),
+    // What the autoscaler does to the count is not drift.
+    ...(countMax > count && { autoscaling, ignoreNodeCountChanges: true }),
   }
 }
 

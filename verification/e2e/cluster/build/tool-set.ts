@@ -154,6 +154,22 @@ export const pulumiTools: ToolSet = {
   data: {},
 }
 
+/** The `aws` command, moto, which plays AWS, and Google's descriptions of its APIs. */
+export const cloudTools: ToolSet = {
+  kind: 'packaged',
+  name: 'clouds',
+  packages: ['awscli==2.36.47', 'moto==5.1.22', 'google-api-python-client==2.193.0'],
+  // The scripts of these packages name their prefix, so they are run as arguments of Python.
+  programs: ['python', 'aws'],
+}
+
+/** Azure's SDK for AKS. */
+export const azureSdkTools: ToolSet = {
+  kind: 'npm',
+  name: 'azure-sdk',
+  module: join(import.meta.dirname, '..', 'azure-sdk'),
+}
+
 /** The node that `npm run bench -- peers` runs beside ours, and the suite `chains` loads. */
 const cometbftTools: ToolSet = {
   kind: 'compiled',
@@ -223,6 +239,8 @@ export const toolSets: readonly ToolSet[] = [
   prometheusTools,
   grafanaTools,
   pulumiTools,
+  cloudTools,
+  azureSdkTools,
   cometbftTools,
   oldCometbftTools,
   cosmosTools,

@@ -11,7 +11,7 @@ import { exampleConfig } from '../../pulumi/pulumi-project.ts'
 import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
 import { changes, PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
 
-const NAMES = ['aws-us-east-1', 'gcp-europe-west4', 'azure-westeurope'] as const
+const NAMES = ['aws-us-east-1', 'gcp-europe-west4', 'azure-swedencentral'] as const
 const POOL = 'gcp:container/nodePool:NodePool::gcp-europe-west4-floor'
 const NETWORK = 'aws:ec2/vpc:Vpc::aws-us-east-1-network'
 /** What the EBS driver would make for the claim of Prometheus, whose release waits for its pod. */
@@ -95,7 +95,7 @@ describe('infra/ on three recorded clouds', () => {
       items.map(({ metadata, spec }) => [metadata.name, spec.cloud]),
       [
         ['aws-us-east-1', 'aws'],
-        ['azure-westeurope', 'azure'],
+        ['azure-swedencentral', 'azure'],
         ['gcp-europe-west4', 'gcp'],
       ],
     )
@@ -168,7 +168,10 @@ describe('infra/ on three recorded clouds', () => {
     const again = await stack.destroy()
     succeeded(again)
     const order = [...changes(failed), ...changes(again)].map((step) => step.replace('delete ', ''))
-    assert.equal(order[0], 'kubernetes:shardnet.dev/v1alpha1:Testnet::demo')
+    assert.deepEqual(order.slice(0, 2), [
+      'command:local:Command::demo-reports',
+      'kubernetes:shardnet.dev/v1alpha1:Testnet::demo',
+    ])
     for (const name of NAMES) inOrder(order, name)
     assert.deepEqual(await stack.resources(), [])
     assert.deepEqual(await clouds.left(), [])

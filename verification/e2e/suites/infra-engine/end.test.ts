@@ -88,7 +88,7 @@ describe('a stack that was forgotten', () => {
 
   test('can have its testnet deleted alone with `destroy --target`', async () => {
     const testnet = (await stack.resources()).find(({ type }) => type.endsWith('v1alpha1:Testnet'))
-    succeeded(await stack.destroy('--target', testnet?.urn ?? ''))
+    succeeded(await stack.destroy('--target', testnet?.urn ?? '', '--target-dependents'))
     assert.equal(await inHub('testnets.shardnet.dev'), '')
   })
 

@@ -238,7 +238,10 @@ describe('infra/ on two clusters that are there already', () => {
     const run = await stack.destroy()
     succeeded(run)
     const order = changes(run)
-    assert.equal(order[0], `delete ${TESTNET}`)
+    assert.deepEqual(order.slice(0, 2), [
+      'delete command:local:Command::demo-reports',
+      `delete ${TESTNET}`,
+    ])
     const lastOf = (pattern: RegExp) => {
       const last = order.findLastIndex((step) => pattern.test(step))
       assert.notEqual(last, -1, `no step is ${pattern}`)

@@ -34,7 +34,7 @@ describe('the files of a release', () => {
 
   test('are all in SHA256SUMS', async () => {
     const { version, folder } = release
-    const packages = ['shardnet', 'shardnet-client', ...CHARTS]
+    const packages = ['shardnet', 'shardnet-client', 'shardnet-pulumi', ...CHARTS]
     const names = [
       ...packages.map((name) => `${name}-${version}.tgz`),
       `shardnet-image-${version}.tar`,
@@ -51,7 +51,7 @@ describe('the files of a release', () => {
     const { version, image } = release
     assert.ok(image.endsWith(`/shardnet:${version}`), image)
     const manifest = await run('cat', 'install.yaml')
-    assert.deepEqual(manifest.match(/[^"\s]+\/shardnet:[^"\s]+/g), [image, image])
+    assert.deepEqual(manifest.match(/[^"\s]+\/shardnet:[^"\s]+/g), [image])
     const command = await run('tar', '-xzOf', `shardnet-${version}.tgz`, 'package/package.json')
     assert.partialDeepStrictEqual(JSON.parse(command), { version, shardnet: { image } })
     const notes = CHARTS.map((chart) =>

@@ -83,8 +83,10 @@ describe('the steps of the release workflow', () => {
     assert.match(await publish(''), /no NPM_TOKEN/)
     assert.equal(uploads.length, 0)
     await publish('token')
-    assert.equal((await publish('token')).match(/is published already/g)?.length, 2)
-    const files = ['shardnet-client', 'shardnet'].map((name) => `${name}-${release.version}.tgz`)
+    assert.equal((await publish('token')).match(/is published already/g)?.length, 3)
+    const files = ['shardnet-client', 'shardnet', 'shardnet-pulumi'].map(
+      (name) => `${name}-${release.version}.tgz`,
+    )
     const contents = await Promise.all(files.map((file) => readFile(join(release.folder, file))))
     assert.deepEqual(uploads, contents.map(sha256))
   })
