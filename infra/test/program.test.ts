@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { allBefore, placeOf, record } from './asked.ts'
+import { parseAllDocuments } from 'yaml'
+import { allBefore, matching, placeOf, record } from './asked.ts'
 import { threeClouds, threeHubs } from './example-config.ts'
 import type { Asked, MockRun } from './mock-run.ts'
 import { MockRunner } from './mock-runner.ts'
@@ -329,4 +332,16 @@ test('a failed launch names the resource that failed, and the next launch reques
     assert.equal(again.error, null)
     assert.deepEqual(again.asked.map(place).toSorted(), whole.asked.map(place).toSorted())
   }
+})
+
+test('a program’s image reaches the Testnet, and only then may the operators run programs', async () => {
+  const text = readFileSync(join(import.meta.dirname, '../../examples/abci/chain.yaml'), 'utf8')
+  const { spec } = parseAllDocuments(text)[0]?.toJS() ?? {}
+  const program = { ...spec.program, image: 'registry.example/abci:1' }
+  const testnet = { name: 'abci', shards: 1, validatorsPerShard: 4, program }
+  const countAllowing = ({ asked }: MockRun) =>
+    asked.filter(({ inputs }) => record(inputs['values'])['programs'] === true).length
+  const own = await runner.launch({ ...threeClouds, testnet })
+  assert.partialDeepStrictEqual(matching(own, /v1alpha1:Testnet$/)[0]?.inputs['spec'], { program })
+  assert.deepEqual([own, await runner.launch(threeClouds)].map(countAllowing), [3, 0])
 })

@@ -39,7 +39,10 @@ const HELM_TIMEOUT_SECONDS = 600
 export const PULL_SECRET = 'shardnet-image'
 
 /** The arguments for installing the CRDs, the operator and monitoring on one cluster. */
-interface PlatformArgs extends Pick<TestnetArgs, 'image' | 'imageCredentials' | 'monitoring'> {
+interface PlatformArgs extends Pick<
+  TestnetArgs,
+  'spec' | 'image' | 'imageCredentials' | 'monitoring'
+> {
   /** The platforms of the other clusters if this one is the hub, and else null. */
   readonly members: readonly Platform[] | null
 }
@@ -106,6 +109,7 @@ export class Platform extends pulumi.ComponentResource {
         imagePullSecrets: pullSecrets.map(({ metadata }) => ({ name: metadata.name })),
         // A single cluster exposes no validators, but its results name its machines.
         exposeValidators: true,
+        ...(args.spec['program'] !== undefined && { programs: true }),
         ...cluster.operatorPlacement,
       },
       after: [crds],
