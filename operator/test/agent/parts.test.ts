@@ -1,3 +1,4 @@
+import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { appendFileSync, mkdirSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { sealFolder, unsealFolder } from '../../src/agent/archive.ts'
 import { parseBypasses } from '../../src/agent/bypasses.ts'
+import { followAgentAddresses } from '../../src/agent/peer-addresses.ts'
 import { advanceProgress, beginProgress } from '../../src/agent/progress.ts'
 import { RotatingLog } from '../../src/agent/rotating-log.ts'
 
@@ -97,4 +99,24 @@ test('a connection to a peer port is a bypass unless it comes from loopback', ()
     `   5: ${mapped}0500F40A:6820 ${mapped}0900F40A:A004 01`,
   ]
   assert.deepEqual(parseBypasses(table.join('\n'), [26_656]), ['10.244.0.7', '10.244.0.9'])
+})
+
+test('an agent finds peers of other clusters in the address book, and keeps their last address', async () => {
+  using folder = createFolder()
+  const find = await followAgentAddresses({
+    validators: 3,
+    peerHost: 'pod-{shard}-{validator}',
+    bookFolder: folder.path,
+  })
+  const publish = async (validator: number, address: string) => {
+    const local = [{ shard: 0, start: 0, count: 1 }]
+    const exposedValidators = [{ shard: 0, validator, address, rpcPort: 30_009 }]
+    const book = JSON.stringify({ format: 1, local, exposedValidators })
+    writeFileSync(join(folder.path, 'peers.json'), book)
+    await until(address, () => find(validator) === address)
+    return [0, 1, 2].map(find)
+  }
+  const [own, first, second] = ['pod-0-0:9000', '203.0.113.1:30001', '203.0.113.2:30002']
+  assert.deepEqual(await publish(1, first), [own, first, undefined])
+  assert.deepEqual(await publish(2, second), [own, first, second])
 })
