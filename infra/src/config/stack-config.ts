@@ -148,7 +148,7 @@ const reservedField = z.never('this program sets this field').optional()
 const Testnet = z.looseObject({
   name: resourceName,
   shards: z.int().min(1).max(1024).describe('At creation; from then on `kubectl scale` sets it.'),
-  validatorsPerShard: z.int().min(4).max(512),
+  validatorsPerShard: z.int().min(3).max(512),
   spread: z.enum(['Shards', 'Validators']).default('Shards'),
   // Written out, so that no value that somebody set in the cluster decides over the ledger.
   reshard: z.enum(['Live', 'Recreate', 'Never']).default('Live'),

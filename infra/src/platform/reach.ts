@@ -46,7 +46,8 @@ export function describeRpcAccess(config: StackConfig): string {
 }
 
 /** Formats the stack's output `page`, the instructions for opening the testnet's page. */
-export function describePageAccess({ testnet: { name, service } }: StackConfig): string {
+export function describePageAccess({ testnet: { name, service, program } }: StackConfig): string {
+  if (program !== undefined) return 'A program has no page.'
   const kubectl = `kubectl -n ${NAMESPACE}`
   if (service?.type === 'LoadBalancer')
     return `${kubectl} get service ${name}, then http://EXTERNAL-IP:8080/`

@@ -10,7 +10,10 @@
  */
 import * as pulumi from '@pulumi/pulumi'
 import { CustomResource } from '@pulumi/kubernetes/apiextensions/index.js'
-import { Secret } from '@pulumi/kubernetes/core/v1/index.js'
+import { ConfigMap, Secret } from '@pulumi/kubernetes/core/v1/index.js'
+import { existsSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { z } from 'zod'
 import { checkAgainstCrd } from '../config/kind-schema.ts'
 import { NAMESPACE, Platform, PULL_SECRET } from './platform.ts'
 import { saveReportsOnDeletion } from './saved-reports.ts'
@@ -33,7 +36,9 @@ export class Testnet extends pulumi.ComponentResource {
     super('shardnet:platform:Testnet', name, {}, options)
     const hubCluster = findHub(args)
     const spec = completeSpec(args)
-    const load = args.load && { ...args.load, testnet: name }
+    const driver = readDriver(name, args)
+    const ofDriver = driver && { workloadConfigMap: driver.metadata.name }
+    const load = args.load && { ...args.load, ...ofDriver, testnet: name }
     requireValid('testnets', 'spec', spec)
     if (load !== undefined) requireValid('loadtests', 'load', load)
     const { hub, platforms } = createPlatforms(args, hubCluster, this)
@@ -63,7 +68,8 @@ export class Testnet extends pulumi.ComponentResource {
     )
     // A preview has an old status, or none.
     this.name = pulumi.runtime.isDryRun() ? pulumi.output(name) : requireSuccess(name, testnet)
-    const dependsOn = this.name.apply(() => [testnet])
+    const files = driver ? [new ConfigMap(`${name}-driver`, driver, installed)] : []
+    const dependsOn = this.name.apply(() => [testnet, ...files])
     const loadTest =
       load &&
       new CustomResource(
@@ -95,6 +101,25 @@ function completeSpec({ spec, clusters, imageCredentials }: TestnetArgs): object
     ...(imageCredentials && { imagePullSecrets: [{ name: PULL_SECRET }] }),
     ...spec,
   }
+}
+
+const WithDriver = z.object({
+  program: z.object({ chain: z.object({ kind: z.string().regex(/\.m?[jt]s$/) }) }),
+})
+
+/**
+ * Reads the driver of a program from the project's folder into a ConfigMap; undefined if there is
+ * none, or if the load names a ConfigMap itself.
+ */
+function readDriver(name: string, { spec, load }: TestnetArgs) {
+  const file = WithDriver.safeParse(spec).data?.program.chain.kind
+  if (file === undefined || load?.['workloadConfigMap'] !== undefined) return undefined
+  if (!existsSync(file))
+    throw new pulumi.RunError(
+      `spec.program.chain.kind: expected a file of the project, got ${file}`,
+    )
+  const data = { [basename(file)]: readFileSync(file, 'utf8') }
+  return { metadata: { name: `${name}-driver`, namespace: NAMESPACE }, data }
 }
 
 /** Fails the preview for a spec that the API server would refuse only after the installation. */

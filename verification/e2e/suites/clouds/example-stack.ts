@@ -65,7 +65,11 @@ export const STEP_MS = 600_000
 /** The settings in which the suites differ. */
 export interface Variant {
   readonly monitoring: boolean
-  readonly testnet: { readonly shards: number; readonly spread: 'Shards' | 'Validators' }
+  readonly testnet: {
+    readonly shards: number
+    readonly spread: 'Shards' | 'Validators'
+    readonly program?: object
+  }
   readonly load: object
 }
 
