@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { type Command, Help } from 'commander'
 
 /** The commands of the first help screen, by heading. All others are only named below them. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -26,7 +26,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   logs: ['0/1 --follow', '--lines 100'],
   down: ['--check', '--all'],
   load: ['--rate 200 --duration 1m --slo p99=2s', '--search'],
-  sweep: ['--vary shards=1,2,4 --simulate', '--vary protocol.batchAgeMs=10,50 --repeat 3'],
+  sweep: ['--vary shards=1,2,4 --simulate', '--vary protocol.blockIntervalMs=10,100 --repeat 3'],
   report: ['show', 'diff before after'],
   fault: ['kill 0/1 --for 30s', 'delay --shard 1 --latency 100ms --for 1m'],
   'fault kill': ['0/1 --for 30s', '--role proposer'],
@@ -44,6 +44,27 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   open: ['demo --cluster'],
 }
 
+/**
+ * The groups of options that a command's help folds into one line, unless their flag is given too.
+ */
+const FOLDED = [
+  {
+    heading: /^Kubernetes/,
+    flag: 'cluster',
+    line: 'For the options of Kubernetes, add: --cluster --help',
+  },
+  {
+    heading: /^Options for/,
+    flag: 'chain',
+    line: 'For Ethereum transactions and other chains, add: --chain evm --help',
+  },
+  {
+    heading: /^Cost/,
+    flag: 'pricePerHour',
+    line: 'To price a load, add: --price-per-hour USD [--budget USD]',
+  },
+]
+
 const FIELDS = '\nFor the fields that --set takes, see: shardnet config print'
 
 /** Groups the commands of the program's help, and adds the examples to each help. */
@@ -59,6 +80,7 @@ export function arrangeHelp(program: Command, all: readonly Command[]): void {
     .addHelpText('after', `\nMore commands: ${others.map((each) => each.name()).join(', ')}`)
   for (const command of [program, ...all]) {
     const path = commandPath(command)
+    if (command !== program) foldOptions(command)
     if (command.options.some(({ long }) => long === '--set')) command.addHelpText('after', FIELDS)
     const lines = EXAMPLES[path.join(' ')]?.map((rest) => ['  $ shardnet', ...path, rest].join(' '))
     if (lines !== undefined) command.addHelpText('after', `\nExamples:\n${lines.join('\n')}`)
@@ -67,6 +89,25 @@ export function arrangeHelp(program: Command, all: readonly Command[]): void {
     'after',
     '\nEach command has its own --help. SHARDNET_HOME sets the folder for testnets.',
   )
+}
+
+function foldOptions(command: Command): void {
+  const own = FOLDED.filter(
+    ({ heading, flag }) =>
+      command.options.some((option) => option.attributeName() === flag) &&
+      command.options.some(({ helpGroupHeading = '' }) => heading.test(helpGroupHeading)),
+  )
+  if (own.length === 0) return
+  const listFolded = () => own.filter(({ flag }) => command.getOptionValue(flag) === undefined)
+  const isShown = ({ helpGroupHeading = '' }) =>
+    !listFolded().some(({ heading }) => heading.test(helpGroupHeading))
+  command
+    .configureHelp({ visibleOptions: () => new Help().visibleOptions(command).filter(isShown) })
+    .addHelpText('after', () =>
+      listFolded()
+        .map(({ line }) => `\n${line}`)
+        .join(''),
+    )
 }
 
 /** The words that name a command, such as `fault` and `kill`. */

@@ -340,7 +340,8 @@ spec:
                       format: int32
                     batchAgeMs:
                       type: integer
-                      description: A batch is sent when it reaches this age, at the latest.
+                      description: A batch is sent when it reaches this age, at the latest. Below about 200 kB a second a shard needs no
+                        batches, and this has no effect.
                       default: 50
                       minimum: 1
                       maximum: 10000

@@ -1,5 +1,5 @@
 import { chainProfiles, type ChainSpec } from '@shardnet/load-generator/schema'
-import { type Command, Help } from 'commander'
+import type { Command } from 'commander'
 
 /** The flags of a load on an EVM or CometBFT chain, as unparsed text. */
 export type ChainFlags = {
@@ -53,17 +53,7 @@ export function withChainFlags(command: Command): Command {
     const heading = WORKLOAD_FLAGS.has(name) ? 'Options for Ethereum transactions:' : HEADING
     command.addOption(command.createOption(flags, text).helpGroup(heading))
   }
-  const hasChainFlag = () => command.getOptionValue('chain') !== undefined
   return command
-    .configureHelp({
-      visibleOptions: () =>
-        new Help()
-          .visibleOptions(command)
-          .filter((option) => hasChainFlag() || option.helpGroupHeading !== HEADING),
-    })
-    .addHelpText('after', () =>
-      hasChainFlag() ? '' : '\nFor the options of EVM and CometBFT chains, add: --chain evm --help',
-    )
 }
 
 /** Lists the flags for an EVM or CometBFT chain that the user passed, such as `--key-file`. */

@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander'
-import { profileNames } from '@shardnet/load-generator/schema'
 import type { ExitCode } from '../process/exit-code.ts'
 
 /** Adds one command to the program. Heavy modules are imported only when its action runs. */
@@ -40,7 +39,7 @@ export function withFlags(
 }
 
 /** Declares `--set`, for a command that reads manifests. */
-export function withSetFlag(command: Command, example = 'protocol.batchAgeMs=10'): Command {
+export function withSetFlag(command: Command, example = 'protocol.blockIntervalMs=50'): Command {
   return command.option(
     '--set <PATH=VALUE>',
     `set any field below spec, such as ${example}; may be repeated`,
@@ -97,24 +96,20 @@ export function withLoadFlags(command: Command, duration = '30s'): Command {
     .option('--duration <TIME>', `how long the load lasts, such as 5m (default: ${duration})`)
   return withFlags(command, 'workload', {
     '--cross-shard <SHARE>': 'share of transactions that touch two shards (default: 30%)',
-    '--profile <NAME>': `a .js file of your own, or one of ${profileNames.join(', ')}`,
+    '--profile <NAME>':
+      'payments, hot-account, cells, blob, ether, erc20, a .js file of your own, or another that config print lists',
     '--replay <FILE...>': 'CSV files of recorded Ethereum transfers to send, plain or in gzip',
     '--seed <N>': 'the same seed draws the same transactions and faults',
-    '--random-faults <TIME>': 'draw one fault in each such time, and write them to faults.yaml',
+    '--random-faults <TIME>':
+      'draw a fault for each such time but the first 5s and the last 30s, and write them to faults.yaml',
   })
 }
 
 /** Declares `--search` and the latency limits. */
 export function withSearchFlags(command: Command): Command {
-  return withSloFlag(command.option('--search', 'find the highest rate, beginning at --rate'))
-}
-
-/** Declares `--slo`, the latency limits. */
-export function withSloFlag(command: Command): Command {
-  return command.option(
-    '--slo <LIMITS>',
-    'latency limit for each kind of transaction, such as p99=2s',
-  )
+  return command
+    .option('--search', 'find the highest rate, beginning at --rate')
+    .option('--slo <LIMITS>', 'latency limit for each kind of transaction, such as p99=2s')
 }
 
 /** Declares the flags for the hourly price of a run's machines and for its budget. */

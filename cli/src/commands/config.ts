@@ -18,11 +18,15 @@ export function addConfigCommand(program: Command, end: (code: ExitCode) => void
     .description(
       'print the effective Testnet and LoadTest, with all defaults and a comment on each field',
     )
-  withSetFlag(withNameFlag(withLoadFlags(withTestnetFlags(print)))).action(
-    async (file: string | undefined, flags: DocumentFlags) => {
+  withSetFlag(withNameFlag(withLoadFlags(withTestnetFlags(print))))
+    .option('--cluster', 'also explain the fields of pods and Services')
+    .action(async (file: string | undefined, flags: DocumentFlags) => {
       const { renderCommentedYaml } = await import('../view/explained-yaml.ts')
-      process.stdout.write(readDocuments(file, flags).map(renderCommentedYaml).join('---\n'))
+      process.stdout.write(
+        readDocuments(file, flags)
+          .map((each) => renderCommentedYaml(each, flags.cluster))
+          .join('---\n'),
+      )
       end(exitCode.passed)
-    },
-  )
+    })
 }

@@ -15,7 +15,7 @@
  */
 
 import { LOGS_FOLDER } from '@shardnet/operator/logs'
-import { type Command, Help } from 'commander'
+import type { Command } from 'commander'
 import { isEvmWorkload } from '@shardnet/load-generator/schema'
 import { measureFolderBytes } from '@shardnet/node/folder-size'
 import type { LoadTest } from '@shardnet/operator/api'
@@ -29,8 +29,8 @@ import {
   withModeFlag,
   withOutputFlags,
   withNameFlag,
+  withSearchFlags,
   withSetFlag,
-  withSloFlag,
   withTestnetFlags,
 } from '../arguments/command.ts'
 import type { ExitCode } from '../process/exit-code.ts'
@@ -55,9 +55,6 @@ import { parseMode } from '../arguments/typed-mode.ts'
 /** The default load: a ramp while the validators' code is cold, and then the measured rate. */
 const DEFAULT_PHASES = { ramp: '20s', level: '24s' }
 
-/** The flags that the help shows only with `--cluster`. */
-const KUBECTL_FLAGS = new Set(['--kubeconfig', '--context', '--namespace'])
-
 interface StartFlags extends DocumentFlags, BackendFlags {
   readonly out?: string
   readonly json?: string
@@ -72,16 +69,10 @@ export function addStartCommand(program: Command, end: (code: ExitCode) => void)
     .command('start')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
-  withSloFlag(withLoadFlags(withTestnetFlags(command)))
+  withSearchFlags(withLoadFlags(withTestnetFlags(command)))
   withSetFlag(command)
     .option('--simulate', 'simulate the run, with a modelled machine for each validator')
-    .option('--cluster', 'make the run in Kubernetes; add --help for its flags')
-  command.configureHelp({
-    visibleOptions: () =>
-      new Help()
-        .visibleOptions(command)
-        .filter(({ long = '' }) => command.getOptionValue('cluster') || !KUBECTL_FLAGS.has(long)),
-  })
+    .option('--cluster', 'make the run in Kubernetes')
   withClusterFlags(withOutputFlags(withListenFlag(withModeFlag(withNameFlag(command))))).action(
     async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
   )

@@ -49,7 +49,7 @@ export function addSweepCommand(program: Command, end: (code: ExitCode) => void)
     .description('run a new testnet for each value of one or two parameters, and plot the results')
     .option(
       '--vary <NAME=LIST>',
-      'a flag or manifest field and its values, such as shards=1,2,4 or protocol.batchAgeMs=10,50; the first is the x axis, a second gives the lines; "VALUE as NAME" names a value',
+      'a flag or manifest field and its values, such as shards=1,2,4 or protocol.blockIntervalMs=10,100; the first is the x axis, a second gives the lines; "VALUE as NAME" names a value',
       collectFlagValues,
     )
     .option(

@@ -87,16 +87,27 @@ async function createTimestampedFolder(): Promise<string> {
   }
 }
 
-/** Writes a result, its page and its files for CI. */
-export async function writeReport(files: ReportFiles, result: LoadResult): Promise<void> {
+/**
+ * Writes a result, its page and its files for CI.
+ * @param sweepPage the relative URL of its sweep's page, if it is a run of one.
+ */
+export async function writeReport(
+  files: ReportFiles,
+  result: LoadResult,
+  sweepPage?: string,
+): Promise<void> {
   await writeReportFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
-  await writeRenderedFiles(files, result)
+  await writeRenderedFiles(files, result, sweepPage)
 }
 
-async function writeRenderedFiles(files: ReportFiles, result: LoadResult): Promise<void> {
+async function writeRenderedFiles(
+  files: ReportFiles,
+  result: LoadResult,
+  sweepPage?: string,
+): Promise<void> {
   const { renderJunit, renderReport, renderMarkdownSummary } =
     await import('@shardnet/load-generator')
-  await writeReportFile(files.reportFile, renderReport(result))
+  await writeReportFile(files.reportFile, renderReport(result, sweepPage))
   await writeReportFile(files.summaryFile, renderMarkdownSummary(result))
   await writeReportFile(files.junitFile, renderJunit(result))
 }

@@ -1,6 +1,6 @@
 /** The figures of each epoch of a sweep's traces: `epochs.csv`, and a plot. */
 import type { LoadResult } from '@shardnet/load-generator'
-import { estimateMean, listWholeReplayEpochs } from '@shardnet/load-generator/report'
+import { estimateMean } from '@shardnet/load-generator/report'
 import { formatCsv } from './csv.ts'
 import {
   buildPlotFootnotes,
@@ -18,9 +18,14 @@ type Epoch = NonNullable<LoadResult['epochs']>[number]
 /** The columns of `epochs.csv` that follow the varied values. */
 export const EPOCH_COLUMNS = ['repeat', 'epoch', 'transfers', 'crossing', 'moves', 'busiestShard']
 
-const PANELS: readonly (readonly [title: string[], format: string, (epoch: Epoch) => number])[] = [
+/**
+ * Reads a figure of an epoch. `whole` is the length of an epoch that the load did not cut short.
+ */
+type Read = (epoch: Epoch, whole: number) => number
+
+const PANELS: readonly (readonly [title: string[], format: string, Read])[] = [
   [['Transfers', 'across shards'], '.0%', ({ crossing, transfers }) => crossing / transfers],
-  [['Moves per', 'transfer'], '~f', ({ moves, transfers }) => moves / transfers],
+  [['Moves per', 'transfer'], '~f', ({ moves }, whole) => moves / whole],
   [['Busiest shard', '÷ mean'], '~f', ({ busiestShard }) => busiestShard],
 ]
 
@@ -50,20 +55,22 @@ export function plotSweepEpochs(sweep: Sweep, all: readonly Point[]): Figure | n
   const points = all.filter(({ values }) => second === undefined || values[0] === shown)
   const listEpochs = ({ results }: Point) =>
     Map.groupBy(
-      results.flatMap((result) => [...listWholeReplayEpochs(result).entries()]),
+      results.flatMap((result) => [...(result.epochs ?? []).entries()]),
       ([index]) => index,
     )
   if (points.every((point) => listEpochs(point).size < 2)) return null
   const { color, strokeDash } = buildLineStyleEncodings(axis)
+  const lengths = points.flatMap(({ results }) => results.flatMap(({ epochs = [] }) => epochs))
+  const transfers = Math.max(...lengths.map((epoch) => epoch.transfers))
+  const isCutShort = lengths.some((epoch) => 2 * epoch.transfers < transfers)
   const vconcat = PANELS.map(([title, format, read], panel) => {
     const values = points.flatMap((point) =>
       [...listEpochs(point)].map(([index, same]) => {
         const line = labelValue(axis, point.values.at(-1) ?? '')
-        const { mean } = estimateMean(same.map(([, epoch]) => read(epoch)))
+        const { mean } = estimateMean(same.map(([, epoch]) => read(epoch, transfers)))
         return { epoch: index + 1, line, dash: line, mean }
       }),
     )
-    const transfers = points.flatMap(({ results }) => results)[0]?.epochs?.[0]?.transfers ?? 0
     const isLast = panel === PANELS.length - 1
     const x = {
       field: 'epoch',
@@ -73,11 +80,12 @@ export function plotSweepEpochs(sweep: Sweep, all: readonly Point[]): Figure | n
       axis: { labels: isLast, tickMinStep: 1, tickCount: 6, grid: false, format: 'd' },
     }
     const y = { field: 'mean', type: 'quantitative', title, axis: { format, tickCount: 3 } }
-    const mark = { type: 'line', strokeWidth: 1.5 }
+    const mark = { type: 'line', strokeWidth: 1.5, point: { size: 12 } }
     const encoding = { x, y, color, strokeDash }
     return { width: WIDTH - 20, height: 70, data: { values }, mark, encoding }
   })
   const where = second === undefined ? [] : [`${labelAxis(first)}: ${labelValue(first, shown)}.`]
-  const footnotes = [...where, ...buildPlotFootnotes(points, 'Some runs').slice(1)]
+  const rest = isCutShort ? ['A last epoch is short, and its figures vary by chance.'] : []
+  const footnotes = [...where, ...rest, ...buildPlotFootnotes(points, 'Some runs').slice(1)]
   return buildFigure(sweep, points, { footnotes }, { spacing: 8, vconcat })
 }

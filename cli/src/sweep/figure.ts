@@ -2,6 +2,7 @@ import type { LoadResult } from '@shardnet/load-generator'
 import { labelAxis, labelValue } from './labels.ts'
 import {
   type Mark,
+  locateReport,
   MARKS,
   sortUniqueCaveatMarks,
   type Point,
@@ -15,7 +16,13 @@ import type { XAxis } from './x-axis.ts'
 export const WIDTH = 290
 
 /** The neutral colours of the plots. `sweep.html` replaces most of them in its dark scheme. */
-export const COLOURS = { paper: '#ffffff', ink: '#000000', faint: '#8c8c8c', grid: '#e0e0e0' }
+export const COLOURS = {
+  paper: '#ffffff',
+  ink: '#000000',
+  faint: '#8c8c8c',
+  footnote: '#5b6470',
+  grid: '#e0e0e0',
+}
 
 /**
  * The styles of a plot's lines. The colours are those of Okabe and Ito for colour-blind readers;
@@ -39,7 +46,7 @@ const FOOTNOTE = {
   frame: 'bounds',
   fontSize: 10,
   fontWeight: 'normal',
-  color: '#666666',
+  color: COLOURS.footnote,
   offset: 8,
 }
 const CONFIG = {
@@ -70,6 +77,7 @@ export function buildPlotRow(point: Point, given: Spread | null) {
     low: spread?.low ?? null,
     high: spread?.high ?? null,
     runs: point.results.length,
+    report: point.runs.flatMap((run) => locateReport(run) ?? [])[0] ?? null,
     isHollow: point.marks.some((mark) => mark !== 'sampled'),
     isOnLine: spread !== null && !point.marks.some((mark) => OFF_LINE.has(mark)),
   }
@@ -114,6 +122,7 @@ export function buildLinePlotLayers(
   const at = (field: string) => ({ ...place, y: { ...y, field, type: 'quantitative' } })
   const where = (filter: string) => ({ transform: [{ filter }] })
   const point = { type: 'point', size: 48, opacity: 1, strokeWidth: 1.4 }
+  const href = { field: 'report' }
   const line = {
     transform: [
       // A null breaks the line, which would otherwise claim a figure for the point.
@@ -131,12 +140,15 @@ export function buildLinePlotLayers(
       encoding: { ...at('low'), y2: { field: 'high' }, color },
     },
     // A symbol in the background colour hides the line inside each hollow symbol.
-    { mark: { ...point, filled: true, color: COLOURS.paper }, encoding: { ...at('mean'), shape } },
-    { mark: point, encoding: { ...at('mean'), color, shape } },
+    {
+      mark: { ...point, filled: true, color: COLOURS.paper },
+      encoding: { ...at('mean'), shape, href },
+    },
+    { mark: point, encoding: { ...at('mean'), color, shape, href } },
     {
       ...where('!datum.isHollow'),
       mark: { ...point, filled: true },
-      encoding: { ...at('mean'), color, shape },
+      encoding: { ...at('mean'), color, shape, href },
     },
     {
       transform: [{ filter: 'datum.isMissing' }, { calculate: '0', as: 'zero' }],

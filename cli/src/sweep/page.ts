@@ -16,6 +16,7 @@ import { labelAxis } from './labels.ts'
 import { COLOURS, describeSweepDataSource } from './figure.ts'
 import {
   listRunCaveats,
+  locateReport,
   MARKS,
   splitMetricsByVariation,
   findSearchLimitReason,
@@ -25,6 +26,7 @@ import {
   formatRunVerdict,
 } from './points.ts'
 import type { Sweep, SweepRun } from './sweep.ts'
+import { listRateNotes } from './text.ts'
 
 /** A rendered plot. Vega has escaped all text in its SVG, so a page can embed it. */
 export interface DrawnPlot {
@@ -47,6 +49,7 @@ const STYLES = trustHtml(`
 #plots [stroke='${COLOURS.paper}'] { stroke: var(--paper); }
 #plots :is([fill='${COLOURS.ink}'], [fill='#000'], [fill='black']) { fill: var(--ink); }
 #plots [stroke='${COLOURS.ink}'] { stroke: var(--ink); }
+#plots [fill='${COLOURS.footnote}'] { fill: var(--quiet); }
 #plots [stroke='${COLOURS.grid}'] { stroke: var(--rule); }
 #marks li { overflow-wrap: anywhere; }`)
 
@@ -68,7 +71,7 @@ export function renderSweepPage(
       <a href="./sweep.csv">sweep.csv</a> has a row for each.</p>
   </header>
   <main id="main" tabindex="-1">
-    ${renderComparisonSection(sweep)} ${renderPlotsSection(plots)} ${renderMarksSection(sweep, points)} ${renderRunsSection(sweep, points)}
+    ${renderComparisonSection(sweep)} ${renderPlotsSection(plots, listRateNotes(sweep, points))} ${renderMarksSection(sweep, points)} ${renderRunsSection(sweep, points)}
     ${renderHtmlSection(
       'again',
       'Resume or repeat it',
@@ -92,7 +95,7 @@ function renderComparisonSection(sweep: Sweep): Markup {
   return parts.length === 0 ? markup`` : renderHtmlSection('comparison', 'Comparison', ...parts)
 }
 
-function renderPlotsSection(plots: readonly DrawnPlot[]): Markup {
+function renderPlotsSection(plots: readonly DrawnPlot[], rateNotes: readonly string[]): Markup {
   const common = (plots[0]?.notes ?? []).filter((note) =>
     plots.every(({ notes }) => notes.includes(note)),
   )
@@ -116,7 +119,7 @@ function renderPlotsSection(plots: readonly DrawnPlot[]): Markup {
   const content =
     plots.length === 0
       ? markup`<p class="quiet">No run has figures to plot.</p>`
-      : markup`<p class="quiet">${common.join(' ')}</p>
+      : markup`<p class="quiet">${[...new Set([...common, ...rateNotes])].join(' ')} A point leads to the report of its first run.</p>
         ${renderColumns(shown)} ${alike.length === 0 ? markup`` : folded}`
   return renderHtmlSection('plots', 'Plots', content)
 }
@@ -173,6 +176,5 @@ function renderRunsSection(sweep: Sweep, points: readonly Point[]): Markup {
 function renderVerdictLink(run: SweepRun): Markup {
   const result = resultOf(run)
   if (result === null) return markup`<span class="outcome missed">${formatRunVerdict(run)}</span>`
-  const folder = run.folder.split('/').map(encodeURIComponent).join('/')
-  return markup`<a class="outcome ${verdictClass(result.verdict.kind)}" href="./${folder}/report.html">${formatRunVerdict(run)}</a>`
+  return markup`<a class="outcome ${verdictClass(result.verdict.kind)}" href="${locateReport(run) ?? ''}">${formatRunVerdict(run)}</a>`
 }

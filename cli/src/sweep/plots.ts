@@ -258,14 +258,18 @@ function drawLatency(sweep: Sweep, points: readonly Point[]): Figure | null {
   )
   const percentiles = hasP99 ? (['p50', 'p99'] as const) : (['p50'] as const)
   const buildRows = (point: Point, kind: Kind) =>
-    percentiles.map((percentile) => ({
-      x: x.xOf(point.values[0] ?? ''),
-      line: locatePoint(sweep, x, point).line || KIND_NAMES[kind],
-      kind: KIND_NAMES[kind],
-      percentile: PERCENTILE_LABELS[percentile],
-      ...buildPlotRow(point, computeMeanAndRange(point, createLatencyMeasure(kind, percentile))),
-      isMissing: listCommittedTransactionKinds([point]).length === 0,
-    }))
+    percentiles.map((percentile) => {
+      const spread = computeMeanAndRange(point, createLatencyMeasure(kind, percentile))
+      const own = listCommittedTransactionKinds([point])
+      return {
+        x: x.xOf(point.values[0] ?? ''),
+        line: locatePoint(sweep, x, point).line || KIND_NAMES[kind],
+        kind: KIND_NAMES[kind],
+        percentile: PERCENTILE_LABELS[percentile],
+        ...buildPlotRow(point, spread),
+        isMissing: own.length === 0 || (spread === null && own.includes(kind)),
+      }
+    })
   const values = points.flatMap((point) => kinds.flatMap((kind) => buildRows(point, kind)))
   const hasRows = second !== undefined && kinds.length > 1
   const top = { title: 'Latency (ms)', scale: { zero: true }, axis: { tickCount: 4 } }

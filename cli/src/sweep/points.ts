@@ -347,3 +347,9 @@ function describeSaturation(result: LoadResult): readonly string[] | false {
 export function isDoubtfulRun(run: SweepRun, mode: Sweep['mode']): boolean {
   return listRunCaveats(run, mode).some(({ mark }) => mark !== 'sampled')
 }
+
+/** The URL of a run's report, relative to its sweep's folder; null if the run has no result. */
+export function locateReport(run: SweepRun): string | null {
+  const folder = run.folder.split('/').map(encodeURIComponent).join('/')
+  return resultOf(run) === null ? null : `./${folder}/report.html`
+}

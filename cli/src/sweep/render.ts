@@ -82,7 +82,9 @@ async function renderSvg(spec: TopLevelSpec): Promise<string> {
   const { textMetrics } = vega as unknown as { textMetrics: TextMetrics }
   textMetrics.width = ({ fontSize = 11 }, text) => CHARACTER_EMS * fontSize * String(text).length
   vega.resetSVGDefIds()
-  const view = new vega.View(vega.parse(compile(spec).spec), { renderer: 'none' })
+  // Vega would turn the relative link of a point into one to a file of this machine.
+  const loader = { ...vega.loader(), sanitize: (href: string) => Promise.resolve({ href }) }
+  const view = new vega.View(vega.parse(compile(spec).spec), { renderer: 'none', loader })
   try {
     return await view.toSVG()
   } finally {

@@ -53,6 +53,9 @@ import { isSweepOutputFile, renderSweep, SWEEP_FILES } from './render.ts'
 import type { RunOutcome, Sweep, SweepRun } from './sweep.ts'
 import { formatRunSummary, formatSweepTable } from './text.ts'
 
+/** The sweep's page, as seen from a run's folder in `runs/`. */
+const SWEEP_PAGE = '../../sweep.html'
+
 /** A planned sweep with its output folder and the backend that makes its runs. */
 export interface SweepJob {
   readonly sweep: Omit<Sweep, 'runs'>
@@ -106,7 +109,7 @@ export async function runSweep(job: SweepJob): Promise<ExitCode> {
       if (job.retries && isDoubtfulRun(buildSweepRun(run, { result }), backend.kind)) continue
       outcomes.set(run, { result })
       const files = resolveReportFiles(join(folder, run.folder))
-      if (!existsSync(files.reportFile)) await writeReport(files, result)
+      if (!existsSync(files.reportFile)) await writeReport(files, result, SWEEP_PAGE)
     }
     dropBrokenRounds(job, outcomes)
     for (const run of planned) if (!outcomes.has(run)) clearReportFolder(join(folder, run.folder))
@@ -261,7 +264,7 @@ async function executeRun(
   }
   if (result === null || (result.interrupted && signal.aborted)) return null
   if (run.hasDrawnFaults) await writeFaultsFile(files, run.load.loadTest.spec.faults)
-  await writeReport(files, result)
+  await writeReport(files, result, SWEEP_PAGE)
   return { result }
 }
 

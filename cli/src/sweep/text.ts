@@ -67,7 +67,8 @@ export function formatSweepTable(sweep: Sweep): string {
 /** The share of the offered rate that must commit for a run of a sweep to count as keeping up. */
 const KEPT_UP_SHARE = 0.95
 
-function listRateNotes({ isSearch }: Sweep, points: readonly Point[]): readonly string[] {
+/** Lists what a reader has to know about the rates of a sweep's points. */
+export function listRateNotes({ isSearch }: Sweep, points: readonly Point[]): readonly string[] {
   if (isSearch)
     return [
       ...describeSearchEndings(points),

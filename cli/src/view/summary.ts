@@ -21,6 +21,9 @@ import {
   listVerdictCaveats,
   listWorkloadRows,
   appendKindLabel,
+  asksForFigures,
+  findPooledLatency,
+  TOGETHER,
 } from '@shardnet/load-generator/schema'
 import { formatClockTime, formatWholeNumber, formatLatencyMs } from './format.ts'
 import { applyTextStyle } from './run-view.ts'
@@ -104,7 +107,11 @@ function buildFigureRows(result: LoadResult): readonly (readonly string[])[] {
   const isOutside = committedPerSecond === 0 && result.counts.committed > 0
   const outside = isOutside ? 'all commits came before or after that time' : []
   const beside = [offered, outside, describeResentShare(result) ?? []].flat().join('; ')
-  const latencies = formatPercentiles(latency.byKind).map((text) => [text, ...marks].join(', '))
+  const pooled = findPooledLatency(latency)
+  const latencies = [
+    ...formatPercentiles(latency.byKind),
+    ...(pooled === null ? [] : [`${formatSummary(pooled)} ${TOGETHER}`]),
+  ].map((text) => [text, ...marks].join(', '))
   return [
     ['Committed', `${rate.join(', ')} (${beside})`],
     ...buildTitledRows('Latency', latencies.length === 0 ? ['–'] : latencies),
@@ -116,8 +123,12 @@ function buildFigureRows(result: LoadResult): readonly (readonly string[])[] {
  * applies.
  */
 function buildCaveatRows(result: LoadResult): readonly (readonly string[])[] {
-  const { steadyState, bottleneck, chain } = result
-  const isUnexplained = steadyState.kind !== 'steady' && !isInVerdict(steadyState, result)
+  const { steadyState, bottleneck, chain, configuration } = result
+  // Advice on how to show a steady state is of no use to a run that asks for no figure.
+  const matters =
+    steadyState.kind === 'notSteady' ||
+    (steadyState.kind === 'unknown' && asksForFigures(configuration.criteria))
+  const isUnexplained = matters && !isInVerdict(steadyState, result)
   return [
     ...(isUnexplained ? [['Steady', formatSteadiness(steadyState, result)]] : []),
     ...((chain && !chain.testnet) || isFull(bottleneck) ? [['Bottleneck', bottleneck.text]] : []),
@@ -148,9 +159,11 @@ type ByKind = LoadResult['latency']['byKind']
  * a shard".
  */
 function formatPercentiles(kinds: readonly Pick<ByKind[number], 'kind' | 'summary'>[]): string[] {
-  return kinds.map(({ kind, summary: { p50Ms, p99Ms } }) =>
-    appendKindLabel(`p50 ${formatLatencyMs(p50Ms)}  p99 ${formatLatencyMs(p99Ms)}`, kind, kinds),
-  )
+  return kinds.map(({ kind, summary }) => appendKindLabel(formatSummary(summary), kind, kinds))
+}
+
+function formatSummary({ p50Ms, p99Ms }: ByKind[number]['summary']): string {
+  return `p50 ${formatLatencyMs(p50Ms)}  p99 ${formatLatencyMs(p99Ms)}`
 }
 
 function formatTransactionCounts(result: LoadResult): string {

@@ -66,12 +66,15 @@ test('the first help screen names every command, and load shows chain options on
   for (const name of paths.filter((path) => !path.includes(' ')))
     assert.match(output, new RegExp(`^(?:  ${name} |More commands:.* ${name}\\b)`, 'm'))
   const ofLoad = (await runHere(context, ['load', '--help'])).output
-  assert.match(ofLoad, /--contract/)
-  assert.doesNotMatch(ofLoad, /--spend-max/)
-  assert.match((await runHere(context, 'load --chain evm --help'.split(' '))).output, /--spend-max/)
+  assert.match(ofLoad, /--price-per-hour USD/)
+  assert.doesNotMatch(ofLoad, /--contract|--spend-max|--kubeconfig/)
+  const helpWith = async (flags: string) =>
+    (await runHere(context, `load ${flags} --help`.split(' '))).output
+  assert.match(await helpWith('--chain evm'), /^(?=[^]*--contract)(?=[^]*--spend-max)/)
+  assert.match(await helpWith('--cluster'), /--kubeconfig/)
 })
 
-test('start has at most 22 flags beside kubectl’s, all in its help, in groups that fit 80 columns', async (context) => {
+test('start has at most 23 flags beside kubectl’s, all in its help, in groups that fit 80 columns', async (context) => {
   const { output } = await runHere(context, ['start', '--help'])
   const start = createCliProgram(() => undefined).commands.find((each) => each.name() === 'start')
   const shown: readonly string[] = output.match(/(?<=^ {2})--[\w-]+/gm) ?? []
@@ -80,8 +83,9 @@ test('start has at most 22 flags beside kubectl’s, all in its help, in groups 
     ['--help', ...(start?.options ?? []).map(({ long = '' }) => long)].toSorted(),
   )
   assert.match((await runHere(context, ['start', '--cluster', '--help'])).output, /--kubeconfig/)
-  // The limit has room for --slo and --cluster, which the command that runs a program once needs.
-  assert.ok(shown.length <= 22, shown.join(' '))
+  // The limit has room for --search, --slo and --cluster, which the command that runs a program
+  // once needs.
+  assert.ok(shown.length <= 23, shown.join(' '))
   assert.deepEqual(shown.slice(0, 4), ['--shards', '--validators', '--rate', '--duration'])
   assert.deepEqual(
     output.split('\n').filter(({ length }) => length > 80),

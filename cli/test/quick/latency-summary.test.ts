@@ -64,7 +64,7 @@ test('a rate of zero beside committed transactions is explained', () => {
   assert.doesNotMatch(textOf(1), /all commits/)
 })
 
-test('a summary says once why a run was not steady, whatever the verdict', () => {
+test('a summary says once why a run was not steady, and advises only if a criterion asks', () => {
   const { steadyState, configuration } = exampleFigures()
   for (const kind of ['notSteady', 'unknown'] as const)
     for (const [steady, interrupted] of [
@@ -75,9 +75,10 @@ test('a summary says once why a run was not steady, whatever the verdict', () =>
       const figures = exampleFigures({
         interrupted,
         steadyState: { ...steadyState, kind, reasons: ['because'] },
-        configuration: { ...configuration, criteria: { ...configuration.criteria, steady } },
+        configuration: { ...configuration, criteria: { ...configuration.criteria, committedPerSecondMin: null, p99MaxMs: null, steady } },
       })
       const text = formatResultSummary(judgeRun(figures), process.stdout)
-      assert.equal(text.match(/because/g)?.length, 1, text)
+      const times = kind === 'unknown' && !steady ? undefined : 1
+      assert.equal(text.match(/because/g)?.length, times, text)
     }
 })

@@ -52,7 +52,9 @@ export const ProtocolParameters = z
       .describe('A batch of transactions is sent when it reaches this size, at the latest.'),
     batchAgeMs: milliseconds(1, 10_000)
       .default(50)
-      .describe('A batch is sent when it reaches this age, at the latest.'),
+      .describe(
+        'A batch is sent when it reaches this age, at the latest. Below about 200 kB a second a shard needs no batches, and this has no effect.',
+      ),
     payloadBytesMax: z
       .int()
       .min(0)

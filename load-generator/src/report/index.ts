@@ -28,4 +28,3 @@ export {
   OUTCOME_WORDS,
 } from './comparison-text.ts'
 export { escapeMarkdown, formatTable } from './markdown.ts'
-export { listWholeReplayEpochs } from '../result/workload-text.ts'

@@ -1,4 +1,9 @@
-import { appendKindLabel, type KindSummary, type Legs } from '../result/latency-shape.ts'
+import {
+  appendKindLabel,
+  findPooledLatency,
+  type KindSummary,
+  type Legs,
+} from '../result/latency-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { renderChart, type Line } from './chart.ts'
 import { formatCount, formatPercent, formatMs } from '../result/number-text.ts'
@@ -33,7 +38,8 @@ export function buildLatencyLines(
  * Renders the report's section with the latency histogram and percentiles of each kind of
  * transaction; empty without commits.
  */
-export function renderLatencyByKind({ latency: { bins, byKind } }: LoadResult): Markup {
+export function renderLatencyByKind({ latency }: LoadResult): Markup {
+  const { bins, byKind } = latency
   if (byKind.length === 0) return markup``
   const middles = bins.map(({ fromMs, toMs }) => Math.sqrt(Math.max(fromMs, 0.001) * toMs))
   const lines = byKind.map(({ kind, bins: own }) => ({
@@ -45,11 +51,15 @@ export function renderLatencyByKind({ latency: { bins, byKind } }: LoadResult): 
     if (p50Ms === null) return []
     return { from: p50Ms, color: KIND_COLORS[kind], name: `median ${formatMs(p50Ms)}` }
   })
-  const rows = byKind.map(({ kind, summary: { count, p50Ms, p99Ms, p999Ms, maxMs } }) => [
-    appendKindLabel('Transactions', kind, byKind),
-    formatCount(count),
-    ...[p50Ms, p99Ms, p999Ms, maxMs].map(formatMs),
-  ])
+  const buildRow = (
+    name: string,
+    { count, p50Ms, p99Ms, p999Ms, maxMs }: KindSummary['summary'],
+  ) => [name, formatCount(count), ...[p50Ms, p99Ms, p999Ms, maxMs].map(formatMs)]
+  const rows = byKind.map((of) =>
+    buildRow(appendKindLabel('Transactions', of.kind, byKind), of.summary),
+  )
+  const pooled = findPooledLatency(latency)
+  if (pooled !== null) rows.push(buildRow('All kinds together', pooled))
   const x = { label: 'Latency', unit: 'ms', values: middles } as const
   const title = 'Latency by kind'
   return renderHtmlSection(

@@ -14,6 +14,7 @@
  * and `compare.ts` judges their changes for sweeps and `report diff`. `ci-files.ts` renders the
  * files for CI.
  */
+import { CRITERIA } from '../verdict/table.ts'
 import type { LoadResult } from '../result/result.ts'
 import { renderBottleneckSection } from './bottleneck-section.ts'
 import { renderChainSections } from './chain-sections.ts'
@@ -59,10 +60,15 @@ import {
  */
 const TITLE_LENGTH_MAX = 200
 
-/** Renders `report.html`: one page that loads nothing else. Every text of the result is escaped. */
-export function renderReport(result: LoadResult): string {
+/**
+ * Renders `report.html`: one page that loads nothing else. Every text of the result is escaped.
+ * @param sweepPage the relative URL of the page of the sweep to which the run belongs.
+ */
+export function renderReport(result: LoadResult, sweepPage?: string): string {
+  const back =
+    sweepPage === undefined ? '' : markup`<p><a href="${sweepPage}">← All runs of its sweep</a></p>`
   const body = markup`${renderReportHeader(result)}
-<main id="main" tabindex="-1">
+<main id="main" tabindex="-1">${back}
 ${renderSections(result)}
 </main>
 <script>${loadInlineAsset(import.meta.resolve('uplot/dist/uPlot.iife.min.js'))}</script>
@@ -78,7 +84,11 @@ ${renderSections(result)}
 function renderSections(result: LoadResult): readonly Markup[] {
   const { chain } = result
   const noteMainStage = (part: Markup): Markup => withStageNote(part, describeMainStage(result))
-  const hasFailed = result.verdict.kind === 'failed'
+  const missed = result.verdict.criteria.filter(({ outcome }) => outcome === 'missed')
+  const isLimit = (name: string) => CRITERIA.some((each) => each.name === name && each.isLimit)
+  // The validators' heights do not explain a run that only missed a limit on its figures.
+  const isOnlySlow = missed.length > 0 && missed.every(({ name }) => isLimit(name))
+  const hasFailed = result.verdict.kind === 'failed' && !isOnlySlow
   return [
     hasFailed ? renderFailureCause(result) : markup``,
     renderKeyFigures(result),

@@ -1,3 +1,4 @@
+import { movingAverage } from '../analysis/block-average.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isOtherChain, chooseVerdictWording } from '../result/terms.ts'
 import { describeShardSample } from '../result/simulated-shape.ts'
@@ -46,6 +47,7 @@ export function renderTimeCharts(result: LoadResult): Markup {
   const sentences = [
     search === null ? '' : 'The charts show one trial of the search.',
     describeShardSample(simulated) ?? '',
+    countSmoothedRows(result) > 1 ? 'The committed rate is a mean over two block intervals.' : '',
     'Grey times are outside the measured window.',
     stage === '' ? '' : `The legends have the figures of ${stage}.`,
     lines.length === 0
@@ -59,6 +61,14 @@ export function renderTimeCharts(result: LoadResult): Markup {
   </section>`
 }
 
+/**
+ * The rows over which commits are averaged, so that the time between blocks looks like no outage.
+ */
+function countSmoothedRows({ steadyState, series }: LoadResult): number {
+  const blockMs = steadyState.blockIntervalMs ?? 0
+  return 2 * blockMs > series.intervalMs ? (2 * blockMs) / series.intervalMs : 1
+}
+
 function buildRateLines(result: LoadResult): readonly Line[] {
   const { series, simulated } = result
   // The series of a sampled simulation are those of the sample, but its rates are scaled up.
@@ -70,7 +80,12 @@ function buildRateLines(result: LoadResult): readonly Line[] {
   const failed = series.failed.reduce((sum, count) => sum + count, 0)
   return [
     line('Offered/s', 'grey', series.offered, formatRate(share * result.offeredPerSecond)),
-    line('Committed/s', 'ink', series.committed, formatRate(share * result.committedPerSecond)),
+    line(
+      'Committed/s',
+      'ink',
+      movingAverage(series.committed, countSmoothedRows(result)),
+      formatRate(share * result.committedPerSecond),
+    ),
     ...(failed === 0 ? [] : [line('Failed/s', 'bad', series.failed, '')]),
   ]
 }
@@ -141,7 +156,7 @@ export function renderFailureCause(result: LoadResult): Markup {
   )
   const chart = plotValidators(result)
   if (quotes.length === 0 && chart === null) return markup``
-  return markup`<section id="cause" aria-label="Cause of the failure">${quotes}${chart ?? ''}</section>`
+  return markup`<section id="cause" aria-label="Cause of the failure">${quotes}${chart === null ? '' : markup`<h2>Height of each validator</h2>${chart}`}</section>`
 }
 
 /** Renders the chart of each validator's height, for a run that did not fail. */
@@ -156,9 +171,14 @@ function plotValidators(result: LoadResult): Markup | null {
   const { timeMs = [], validators = [] } = result.validatorHeights ?? {}
   if (timeMs.length < 2) return null
   const quoted = new Set(result.verdict.quotes?.flatMap((quote) => quote.validators))
-  // Lines lie on top of each other, so the quoted validators come last, and alone have colours.
-  const suspects = validators.filter(({ name }) => quoted.has(name))
-  const others = validators.filter(({ name }) => !quoted.has(name))
+  const lastHeight = ({ heights }: (typeof validators)[number]) => heights.at(-1) ?? -1
+  const lowest = validators.toSorted((a, b) => lastHeight(a) - lastHeight(b))
+  const hasTooMany = quoted.size === 0 && validators.length > SHARD_COLORS.length
+  // Lines lie on top of each other, so the suspects come last, and alone have colours.
+  const suspects = hasTooMany
+    ? lowest.slice(0, SUSPECT_COLORS.length)
+    : validators.filter(({ name }) => quoted.has(name))
+  const others = validators.filter((each) => !suspects.includes(each))
   const lines = [...others, ...suspects].map(({ name, heights }, index): Line => {
     const place = suspects.length === 0 ? index : index - others.length
     const colors = suspects.length === 0 ? SHARD_COLORS : SUSPECT_COLORS
@@ -177,5 +197,5 @@ function plotValidators(result: LoadResult): Markup | null {
     hasFreeBase: true,
   })
   return markup`${chart}
-    <p class="quiet">The height of each validator. A line is missing while it did not answer.</p>`
+    <p class="quiet">A validator’s line is missing while it did not answer.</p>`
 }

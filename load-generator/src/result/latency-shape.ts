@@ -109,6 +109,15 @@ export function pickPercentiles(kinds: readonly KindSummary[]): KindPercentiles[
   return kinds.map(({ kind, summary: { p50Ms, p99Ms } }) => ({ kind, p50Ms, p99Ms }))
 }
 
+/** The label of the latency of all kinds, by which a limit judges a kind with too few samples. */
+export const TOGETHER = 'for all kinds together'
+
+/** Finds the latency of all kinds together, if only that has a p99 for one of them; else null. */
+export function findPooledLatency({ byKind, summary }: z.infer<typeof Latency>) {
+  const isNeeded = byKind.length > 1 && byKind.some((each) => each.summary.p99Ms === null)
+  return isNeeded && summary !== null && summary.p99Ms !== null ? summary : null
+}
+
 /** The latency to which a limit applies, and the label of its kind, such as ` across shards`. */
 export interface JudgedLatency {
   readonly ms: number
@@ -130,7 +139,9 @@ export function findHighestPercentile(
     const own = each[name]
     if (own !== null) return [{ ms: own, kindWords: appendKindLabel('', each.kind, kinds) }]
     const pooled = together?.[name] ?? null
-    return pooled === null ? [] : [{ ms: pooled, kindWords: '' }]
+    return pooled === null
+      ? []
+      : [{ ms: pooled, kindWords: kinds.length > 1 ? ` ${TOGETHER}` : '' }]
   })
   return candidates.toSorted((a, b) => b.ms - a.ms)[0] ?? null
 }

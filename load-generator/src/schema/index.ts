@@ -63,6 +63,8 @@ export {
   latencyKinds,
   legNames,
   appendKindLabel,
+  findPooledLatency,
+  TOGETHER,
 } from '../result/latency-shape.ts'
 export {
   describeKnee,
@@ -121,3 +123,4 @@ export {
 } from '../workload/workload.ts'
 export { isWatchOnlyRun } from '../result/chain-shape.ts'
 export { describeResultRefusal, parseStoredResult } from '../result/stored-result.ts'
+export { asksForFigures } from '../analysis/criteria.ts'

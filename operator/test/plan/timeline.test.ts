@@ -205,7 +205,7 @@ const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
   ],
   'a Fault of somebody else, deleted before the end': [
     [[-5], [10, faultAt(6, 'pause', false)], [12, faultAt(6, 'pause', false)], [31]],
-    'fault 6-8 Fault f, which does not belong to this load test: pause for 2s on validator 2 of shard 1',
+    'fault 6-8 pause for 2s on validator 2 of shard 1 (Fault f, which does not belong to this load test)',
   ],
   'a Fault before the run': [[[-5, faultAt(-60, 'pause', false)], [31]]],
   'a rollout': [

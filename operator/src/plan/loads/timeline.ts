@@ -284,7 +284,7 @@ function unplannedFaults({ faults }: Observation, since: string): readonly Obser
     const { startMs, endMs, hit, whom } = course
     if (index !== null || startMs === undefined || hit === 0) return []
     if (endMs !== undefined && endMs < Date.parse(since)) return []
-    const text = `Fault ${name}, which does not belong to this load test: ${formatFault(plan)} on ${whom}`
+    const text = `${formatFault(plan)} on ${whom} (Fault ${name}, which does not belong to this load test)`
     const until = endMs === undefined ? {} : { until: formatTimestampMs(endMs) }
     const from = formatTimestampMs(startMs)
     return [{ kind: 'fault', subject: id, from, ...until, text, unplanned: true }]
