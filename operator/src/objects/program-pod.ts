@@ -145,7 +145,7 @@ export interface SetupPlan {
 }
 
 /** The name of the Job of a generation's setup. */
-export function setupJobName(network: NetworkPlan): string {
+function setupJobName(network: NetworkPlan): string {
   return `${networkName(network)}-setup`
 }
 
