@@ -9,7 +9,8 @@ import {
   findChainKind,
   findChainProblems,
 } from '@shardnet/load-generator/schema'
-import { hasOwnWorkload, type LoadTest, type Program } from '@shardnet/operator/api'
+import type { LoadTest, Program } from '@shardnet/operator/api'
+import { hasOwnWorkload } from '@shardnet/operator/plan'
 import { basename, isAbsolute, join } from 'node:path'
 import { type ChainFlags, formatFlagName } from './chain-flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'

@@ -3,11 +3,11 @@ import { ENDPOINTS_MAX } from '@shardnet/load-generator/schema'
 import {
   defaultTestnet,
   computeProgramPorts,
-  findProgramLoadProblems,
   PodFields,
   type Program,
   type RunDocuments,
 } from '@shardnet/operator/api'
+import { findProgramLoadProblems } from '@shardnet/operator/plan'
 import { findMissingNamespaceSupport } from '@shardnet/operator/program'
 import { isDeepStrictEqual } from 'node:util'
 import { formatFlagProblem } from '../process/input-error.ts'

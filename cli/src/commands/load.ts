@@ -6,12 +6,12 @@ import {
 } from '@shardnet/load-generator/schema'
 import {
   defaultLoadTest,
-  hasOwnWorkload,
   type LoadTest,
   parseDocuments,
   parseLoadTest,
   parseRunDocuments,
 } from '@shardnet/operator/api'
+import { hasOwnWorkload } from '@shardnet/operator/plan'
 import { listGivenChainFlags, withChainFlags } from '../arguments/chain-flags.ts'
 import {
   requireReadableFile,

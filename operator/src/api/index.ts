@@ -18,7 +18,6 @@ export {
 } from './parse-documents.ts'
 export { PodFields } from './pod.ts'
 export { computeProgramPorts, type Program } from './program.ts'
-export { findProgramLoadProblems, hasOwnWorkload } from './program-load.ts'
 export { quantityToNumber, quantityBytes } from './schema/quantity.ts'
 export {
   oneWayMs,

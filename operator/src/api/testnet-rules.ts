@@ -1,7 +1,7 @@
 import { LISTED_VOTES_MAX } from '@shardnet/protocol/wire'
 import { CEREMONY_VALIDATORS_MAX, DEFAULT_PROTOCOL, transferBytesMax } from '@shardnet/node/config'
 import { podFieldCelRules, resourceLimitCelRules } from './pod-rules.ts'
-import { programRules } from './program-rules.ts'
+import { programRules } from './program.ts'
 import { positiveDurationRule, type Rule } from './schema/rule.ts'
 import { type Testnet, VALIDATORS_MAX, VIEW_TIMEOUT_MS_MAX } from './testnet.ts'
 

@@ -4,7 +4,11 @@ import { durationMs } from '@shardnet/load-generator/schema'
 import { dirname } from 'node:path'
 import type { LoadTest } from '../api/load-test.ts'
 import { CATCH_UP, type Program } from '../api/program.ts'
-import { PROGRAM_KEY_FILE, PROGRAM_LOAD_VARIABLE, type ProgramLoad } from '../api/program-load.ts'
+import {
+  PROGRAM_KEY_FILE,
+  PROGRAM_LOAD_VARIABLE,
+  type ProgramLoad,
+} from '../plan/loads/program-load.ts'
 import type { Wire } from '../api/schema/wire.ts'
 import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { READ_BY_GROUP } from './genesis-volume.ts'

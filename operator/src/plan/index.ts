@@ -57,3 +57,4 @@ export {
   type ValidatorsPlan,
 } from './network/plan-validators.ts'
 export { type ShardPlan, type ValidatorPlan, listShardValidators } from './network/shard-plan.ts'
+export { findProgramLoadProblems, hasOwnWorkload } from './loads/program-load.ts'

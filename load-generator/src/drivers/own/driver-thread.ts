@@ -57,11 +57,15 @@ export class DriverThread {
     return new Promise((resolve) => this.#pending.set(this.#lastId, { name, resolve }))
   }
 
-  /** Makes the transactions with these numbers, and blocks meanwhile. None if it is broken. */
-  make(numbers: readonly number[]): readonly Encoded[] {
-    if (this.#endText !== null) return []
+  /** Has the transactions with these numbers made. `collect` comes before the next order. */
+  order(numbers: readonly number[]): void {
     Atomics.store(this.#hasReplied, 0, 0)
     this.#channel.port1.postMessage(numbers, [])
+  }
+
+  /** Returns the ordered transactions, and blocks until they are made. None if it is broken. */
+  collect(): readonly Encoded[] {
+    if (this.#endText !== null) return []
     Atomics.wait(this.#hasReplied, 0, 0, this.#answerMs)
     const reply: DriverReply<Encoded[]> = receiveMessageOnPort(this.#channel.port1)?.message ?? {
       failure: 'late',

@@ -239,12 +239,16 @@ function createSource(thread: DriverThread, { index, of }: Share): Source {
   const ready: Encoded[] = []
   let ids = new Set<string>()
   let made = 0
+  // The next ones are made ahead, so that the load does not wait for the thread.
+  const order = (first: number) =>
+    thread.order(Array.from({ length: MADE_AT_ONCE }, (_, i) => (first + i) * of + index))
+  order(0)
   return {
     begin: () => Promise.resolve(null),
     next(): Signed | null {
       if (ready.length === 0) {
-        const numbers = Array.from({ length: MADE_AT_ONCE }, (_, i) => (made + i) * of + index)
-        ready.push(...thread.make(numbers))
+        ready.push(...thread.collect())
+        order(made + MADE_AT_ONCE)
       }
       const transaction = ready.shift()
       if (transaction === undefined) return null

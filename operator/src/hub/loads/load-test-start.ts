@@ -1,6 +1,6 @@
 import { resolveArrivals, peakRate, scheduleMs } from '@shardnet/load-generator'
 import { parseServedDocument } from '../../api/cluster-object.ts'
-import { findClusterLoadProblems } from '../../api/program-load.ts'
+import { findClusterLoadProblems } from '../../plan/loads/program-load.ts'
 import { isInCluster } from '../../client/cluster-access.ts'
 import { buildLoadTestFaults, endFaultsWithLoad } from '../../objects/load-faults.ts'
 import { LABEL } from '../../objects/labels.ts'

@@ -12,8 +12,8 @@ import {
 } from '@shardnet/load-generator/schema'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import type { LoadTest } from './load-test.ts'
-import { LoadedProgram } from './program.ts'
+import type { LoadTest } from '../../api/load-test.ts'
+import { LoadedProgram } from '../../api/program.ts'
 
 /** The variable of a load's pod that has its {@link ProgramLoad}. */
 export const PROGRAM_LOAD_VARIABLE = 'SHARDNET_PROGRAM'
