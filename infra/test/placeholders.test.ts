@@ -27,7 +27,12 @@ test('in an example stack, every value that has to be the user’s own is refuse
 })
 
 test('every sample of an image, address, mailbox or account in the pages and messages is refused', () => {
-  const files = ['README.md', '../README.md', '../docs/how-to/*.md', 'src/config/stack-config.ts']
+  const files = [
+    '../docs/reference/stacks.md',
+    '../README.md',
+    '../docs/how-to/*.md',
+    'src/config/stack-config.ts',
+  ]
   const text = globSync(files, { cwd: INFRA })
     .map((file) => readFileSync(join(INFRA, file), 'utf8'))
     .join('\n')

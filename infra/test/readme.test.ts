@@ -15,7 +15,9 @@ import { stackOf } from './stack-file.ts'
 import { archiveFile, testImage } from './test-image.ts'
 
 const INFRA = join(import.meta.dirname, '..')
-const README = readFileSync(join(INFRA, 'README.md'), 'utf8')
+const README = ['how-to/clouds.md', 'reference/stacks.md']
+  .map((page) => readFileSync(join(INFRA, '../docs', page), 'utf8').replace(/^# /, '## '))
+  .join('')
 const folder = mkdtempSync(join(tmpdir(), 'shardnet-readme-'))
 const imageArchive = archiveFile(folder, testImage(['amd64']))
 const runner = new MockRunner()

@@ -358,7 +358,7 @@ describe('the rules fire on planted sources', () => {
 
   test('a manual of one word too many', () => {
     const planted = [
-      file('docs/tutorial.md', 'word '.repeat(30_000)),
+      file('docs/tutorial.md', 'word '.repeat(27_000)),
       file('docs/reference/a.md', 'more'),
     ]
     assert.deepEqual(docsLengthProblems(planted), [])

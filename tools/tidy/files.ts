@@ -2,7 +2,7 @@ import type { SourceFile } from './source-file.ts'
 
 const LINES_MAX = 800
 const COLUMNS_MAX = 100
-const MANUAL_WORDS_MAX = 30_000
+const MANUAL_WORDS_MAX = 27_000
 /** Spelt with classes so that this file passes its own rule. */
 const leftover = /\b(?:TO[D]O|FIX[M]E)\b/
 

@@ -1,3 +1,4 @@
+import { FAULT_ACTIONS } from '@shardnet/node/config'
 import { buildSuggestedCommands } from '@shardnet/operator/local'
 import type { Command } from 'commander'
 import { type PlaceFlags, withLocalOrClusterFlags } from '../arguments/cluster-flags.ts'
@@ -15,30 +16,27 @@ interface NamedFlags extends PlaceFlags {
   readonly json?: string
 }
 
-/** The fault actions, each with its help text and its own flags. */
-const actions = [
-  ['kill', 'kill validators (SIGKILL); with --for they stay down that long', []],
-  ['pause', 'suspend validators (SIGSTOP), then resume them', []],
-  ['partition', 'cut validators off from all others', []],
-  [
-    'delay',
+type Flag = readonly [flags: string, help: string]
+
+/** The help text and the own flags of each fault action. */
+const HELP: Readonly<Record<(typeof FAULT_ACTIONS)[number], readonly [string, ...Flag[]]>> = {
+  kill: ['kill validators (SIGKILL); with --for they stay down that long'],
+  pause: ['suspend validators (SIGSTOP), then resume them'],
+  partition: ['cut validators off from all others'],
+  delay: [
     'delay every message of validators',
-    [
-      ['--latency <TIME>', 'added latency, such as 100ms'],
-      ['--jitter <TIME>', 'random extra latency for each message; order is kept'],
-    ],
+    ['--latency <TIME>', 'added latency, such as 100ms'],
+    ['--jitter <TIME>', 'random extra latency for each message; order is kept'],
   ],
-  [
-    'loss',
+  loss: [
     'drop a share of the messages of validators',
-    [['--share <SHARE>', 'share of messages to drop, such as 5%']],
+    ['--share <SHARE>', 'share of messages to drop, such as 5%'],
   ],
-  [
-    'bandwidth',
+  bandwidth: [
     'limit the bandwidth of each link of validators',
-    [['--bytes-per-second <N>', 'bandwidth limit per link, such as 64Ki']],
+    ['--bytes-per-second <N>', 'bandwidth limit per link, such as 64Ki'],
   ],
-] as const
+}
 
 /** Declares `shardnet fault`, which injects temporary faults into a running testnet. */
 export function addFaultCommand(program: Command, end: (code: ExitCode) => void): void {
@@ -46,7 +44,8 @@ export function addFaultCommand(program: Command, end: (code: ExitCode) => void)
     .command('fault')
     .summary('kill, pause, partition or slow down validators for a time')
     .description('kill, pause, partition or slow down validators of a running testnet, for a time')
-  for (const [action, summary, own] of actions) {
+  for (const action of FAULT_ACTIONS) {
+    const [summary, ...own] = HELP[action]
     const command = fault
       .command(action)
       .description(summary)

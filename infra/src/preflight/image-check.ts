@@ -79,7 +79,7 @@ export async function checkImageIsLoaded(
     const images = await queryKubectl(['get', 'nodes', output, ...file])
     if (!('text' in images && images.text.split(' ').includes(name)))
       warnings.push(
-        `No node of ${cloud.name} reports the image ${name}, and the operator cannot start without it. Load it as “A local stack” in infra/README.md shows, or set image to one that the nodes can pull.`,
+        `No node of ${cloud.name} reports the image ${name}, and the operator cannot start without it. Load it as “A local stack” in docs/how-to/clouds.md shows, or set image to one that the nodes can pull.`,
       )
   }
   return warnings
@@ -89,7 +89,7 @@ async function checkArchive(file: string): Promise<ImageCheck> {
   if (!isProgramInstalled('skopeo')) return createRefusal('imageArchive', `pushing it ${NO_SKOPEO}`)
   const read = await loadImageArchive(file)
   const built = file === RELEASE_ARCHIVE ? 'it' : `${RELEASE_ARCHIVE}, the default`
-  const cure = `on Linux, \`npm run release -- --platform ${POOL_PLATFORM}\` in ${ROOT} builds ${built}. For other systems, see "The image" in infra/README.md`
+  const cure = `on Linux, \`npm run release -- --platform ${POOL_PLATFORM}\` in ${ROOT} builds ${built}. For other systems, see "The image" in docs/reference/stacks.md`
   if (read.kind === 'missing') return createRefusal('imageArchive', `there is no ${file}: ${cure}`)
   if (read.kind === 'unusable')
     return createRefusal(

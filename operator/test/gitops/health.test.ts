@@ -17,7 +17,7 @@ import { clustersOf, COMMITTING, hubSnapshot } from '../plan/hub-snapshot.ts'
 import { carriedOut, testnetWith } from '../plan/model.ts'
 import { OutageWorld, type Situation } from '../plan/outage-world.ts'
 
-const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')
+const PAGE = readFileSync(new URL('../../../docs/reference/kubernetes.md', import.meta.url), 'utf8')
 
 function readSetting(key: string) {
   const blocks = [...PAGE.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => text)

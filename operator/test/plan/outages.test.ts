@@ -322,9 +322,9 @@ test('a status that no operator renews is unknown to its reader after 90 seconds
   assert.match(after(-90_000).message ?? '', /unknown time .* future/)
 })
 
-const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')
+const PAGE = readFileSync(new URL('../../../docs/reference/kubernetes.md', import.meta.url), 'utf8')
 
-/** The code spans in the first column of the how-to's table that has this heading. */
+/** The code spans in the first column of the page's table that has this heading. */
 function documented(heading: string): readonly string[] {
   const [, rest = ''] = PAGE.split(new RegExp(`^\\| ${heading} +\\|.*\\n`, 'm'))
   const rows = rest.split('\n\n')[0]?.split('\n') ?? []

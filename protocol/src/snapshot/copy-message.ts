@@ -32,6 +32,7 @@ export interface CopyPage extends ChangedRows {
   readonly outerNodes: readonly Hash[]
 }
 
+/** An old validator's answer to a `CopyRequest`; `none` if it has no such page or link yet. */
 export type CopyAnswer =
   | { readonly kind: 'none' }
   | { readonly kind: 'link'; readonly link: EpochLink }
@@ -47,6 +48,7 @@ export function encodeCopyRequest(request: CopyRequest): Uint8Array {
   return writer.u32(cursor.accounts).u32(cursor.cells).hash(state).finish()
 }
 
+/** Reads a request of `shardnet_fetchCopy`. @throws {FormatError} if it is malformed. */
 export function readCopyRequest(reader: ByteReader): CopyRequest {
   const tag = reader.u8()
   if (tag === TAGS.link) return { kind: 'link' }
@@ -60,6 +62,7 @@ export function readCopyRequest(reader: ByteReader): CopyRequest {
   }
 }
 
+/** Encodes an answer of `shardnet_fetchCopy`, as protocol/spec/snapshot-format.md defines it. */
 export function encodeCopyAnswer(answer: CopyAnswer): Uint8Array {
   const writer = new ByteWriter().u8(TAGS[answer.kind])
   if (answer.kind === 'link') writeEpochLink(writer, answer.link)

@@ -14,7 +14,7 @@ const STEPS = {
   upgradeCharts: ['reference/versions.md', '### With the charts'],
   upgradeValidators: ['reference/versions.md', '### The validators'],
   adopt: ['reference/versions.md', '### From install.yaml to the charts'],
-  installMonitoring: ['how-to/kubernetes.md', '## Alerts and dashboards'],
+  installMonitoring: ['how-to/dashboards.md', '## Alerts and dashboards'],
   upgradeMonitoring: ['reference/versions.md', '### The monitoring chart'],
 } as const
 

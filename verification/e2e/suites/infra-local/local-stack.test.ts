@@ -19,7 +19,7 @@ import { forwarded, type Running, runningKubectl, textThroughForward } from '../
 import { PodFixture } from '../pods/pod-fixture.ts'
 
 const ROOT = join(import.meta.dirname, '../../../..')
-const README = await readFile(join(ROOT, 'infra/README.md'), 'utf8')
+const README = await readFile(join(ROOT, 'docs/how-to/clouds.md'), 'utf8')
 const TYPED = commandsInPage(/^```sh\n.*?^```/ms.exec(README)?.[0] ?? '')
 const MAX_MS = 180_000
 const MONITORING = '/api/v1/namespaces/shardnet-monitoring/services/shardnet-monitoring'
@@ -32,7 +32,7 @@ const TIMELINE = 'overview / What happened, and when'
 const nowSeconds = (): number => Math.floor(Date.now() / 1_000)
 
 /**
- * A day of a user who has only a kubeconfig: the first commands of infra's README, and between
+ * A day of a user who has only a kubeconfig: the first commands of the Pulumi guide, and between
  * them all that kubectl, Pulumi and the boards have to do together. Policies are enforced.
  */
 describe('the local stack', () => {
