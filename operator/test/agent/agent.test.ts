@@ -14,7 +14,8 @@ const isHeld = async (promise: Promise<unknown>) =>
 describe('an agent', { concurrency: true }, () => {
   test('carries a program’s bytes to its peer, under the rules of either end', async (context) => {
     const { start } = await createAgentNetwork(context)
-    const [first, second] = [start(0), start(1)]
+    const first = start(0)
+    const second = start(1)
     await Promise.all([first.ready(), second.ready()])
     const cut = { peers: 'all', isPartitioned: true, forMs: 60_000 } as const
     await second.admin.putLinks([{ ...cut, id: 'early' }])
@@ -52,7 +53,8 @@ describe('an agent', { concurrency: true }, () => {
 
   test('kills and pauses its program for a fault, and says so', async (context) => {
     const { start } = await createAgentNetwork(context)
-    const [agent, peer] = [start(0), start(1)]
+    const agent = start(0)
+    const peer = start(1)
     await Promise.all([agent.ready(), peer.ready()])
     assert.deepEqual(await agent.admin.hold('down', 60_000), { isRunning: false })
     assert.equal((await agent.rpc.status()).notReady, 'a fault keeps it down')
@@ -111,7 +113,8 @@ describe('an agent', { concurrency: true }, () => {
       'new URL(process.argv[2]); net.connect(u.port, u.hostname).end("0hello").pipe(process.stdout)'
     const check = `${process.execPath} -e 'const u = ${probe}' $ENDPOINTS; exit 5`
     const { start } = await createAgentNetwork(context, { check })
-    const [agent, peer] = [start(0), start(1)]
+    const agent = start(0)
+    const peer = start(1)
     await Promise.all([agent.ready(), peer.ready()])
     const { end, log } = await agent.client.call('check')
     assert.deepEqual([end, log.split('\n').at(-1)], [5, 'hello'])

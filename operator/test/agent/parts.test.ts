@@ -17,7 +17,8 @@ const createFolder = () => mkdtempDisposableSync(join(tmpdir(), 'shardnet-agent-
 
 test('a setup’s files arrive with their modes and links, and only under their key', async () => {
   using folder = createFolder()
-  const [from, to] = [join(folder.path, 'from'), join(folder.path, 'to')]
+  const from = join(folder.path, 'from')
+  const to = join(folder.path, 'to')
   // Without a long window, 100 copies of this genesis would not fit.
   const genesis = randomBytes(150_000)
   for (let validator = 0; validator < 100; validator++) {
@@ -116,7 +117,9 @@ test('an agent finds peers of other clusters in the address book, and keeps thei
     await until(address, () => find(validator) === address)
     return [0, 1, 2].map(find)
   }
-  const [own, first, second] = ['pod-0-0:9000', '203.0.113.1:30001', '203.0.113.2:30002']
+  const own = 'pod-0-0:9000'
+  const first = '203.0.113.1:30001'
+  const second = '203.0.113.2:30002'
   assert.deepEqual(await publish(1, first), [own, first, undefined])
   assert.deepEqual(await publish(2, second), [own, first, second])
 })
