@@ -100,7 +100,7 @@ describe('the table of suites', () => {
   test('runs both ends of the supported Kubernetes', () => {
     const on = (version: string) =>
       all.filter(({ kubernetes }) => kubernetes === version).map(({ name }) => name)
-    assert.deepEqual(on('oldest'), ['api-server:tests', 'pods:testnet'])
+    assert.deepEqual(on('oldest'), ['api-server:tests', 'pods:testnet', 'pods:program'])
     assert.deepEqual(on('newest'), ['api-server:tests', 'control-plane:operator', 'pods:testnet'])
   })
 

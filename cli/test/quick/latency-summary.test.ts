@@ -75,7 +75,15 @@ test('a summary says once why a run was not steady, and advises only if a criter
       const figures = exampleFigures({
         interrupted,
         steadyState: { ...steadyState, kind, reasons: ['because'] },
-        configuration: { ...configuration, criteria: { ...configuration.criteria, committedPerSecondMin: null, p99MaxMs: null, steady } },
+        configuration: {
+          ...configuration,
+          criteria: {
+            ...configuration.criteria,
+            committedPerSecondMin: null,
+            p99MaxMs: null,
+            steady,
+          },
+        },
       })
       const text = formatResultSummary(judgeRun(figures), process.stdout)
       const times = kind === 'unknown' && !steady ? undefined : 1
