@@ -49,6 +49,8 @@ class FollowedAgent {
   state: AgentState
   /** Whether later runs are left out, since the load is over. */
   isClosed = false
+  /** Whether the check has begun in its pod, whose processes it takes for the validator's. */
+  hasCheck = false
   /** The time by which this clock is ahead of the agent's. */
   readonly #offsetMs: number
   readonly #first: AgentState
@@ -86,7 +88,9 @@ class FollowedAgent {
     for (const run of state.runs) {
       if (run.startedMs < sinceMs || (this.isClosed && !this.runs.has(run.startedMs))) continue
       const exit = run.exit && { ...run.exit, atMs: run.exit.atMs + this.#offsetMs }
-      this.runs.set(run.startedMs, { ...run, startedMs: run.startedMs + this.#offsetMs, exit })
+      const { executables } = (this.hasCheck && this.runs.get(run.startedMs)) || run
+      const startedMs = run.startedMs + this.#offsetMs
+      this.runs.set(run.startedMs, { ...run, executables, startedMs, exit })
     }
   }
 
@@ -190,7 +194,9 @@ export class PodNodes implements ProgramNodes {
 
   /** Runs the check in the first validator's pod, which has URLs of its own for all. */
   async check() {
-    const { agent } = this.#find(0)
+    const first = this.#find(0)
+    const { agent } = first
+    first.hasCheck = true
     const { end, log } = await callPatiently(() => agent.call('check'), this.#options.signal)
     const file = join(this.#options.folder, 'check.log')
     await writeFile(file, log.replace(/\n?$/, '\n'))

@@ -1,7 +1,9 @@
 /** A load's view of validators in pods, from agents that restart, lag or do not answer. */
 import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { PodNodes } from '../../src/program-run/pod-nodes.ts'
 import type { ScriptRun } from '../../src/program/validator-script.ts'
@@ -25,10 +27,12 @@ async function connect(context: TestContext) {
     agent.calls.push(method)
     return agent.onOrder()
   }
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-nodes-'))
+  context.after(() => rmSync(folder, { recursive: true }))
   const partitions = ['old', 'new'].map((name, index) => ({ index, name, targets: 1 }))
   const nodes = await PodNodes.connect([{ call: call as never, forwardRpc: async () => 1 }], {
     partitions,
-    folder: tmpdir(),
+    folder,
     signal: stop.signal,
   })
   context.after(() => nodes.close())
@@ -75,6 +79,17 @@ test('the start after the last stop is no part of the run', async (context) => {
   agent.onOrder = () => agent.state.runs.push(createRun(4, 1, { end: 1, atMs: 5, atByte: 0 }))
   await nodes.shutDown()
   assert.equal((await nodes.listRuns()).length, 1)
+})
+
+test('the programs of the check are not taken for those of an upgrade', async (context) => {
+  const { agent, nodes } = await connect(context)
+  agent.onOrder = () => {
+    for (const run of agent.state.runs) run.executables = [{ name: 'check.js', sha256: '' }]
+    return { end: 0, log: '' }
+  }
+  await nodes.check()
+  await nodes.shutDown()
+  assert.deepEqual((await nodes.listRuns())[0]?.executables, [])
 })
 
 test('a busy relay, an idle partition and a bypass are seen across a new pod', async (context) => {
