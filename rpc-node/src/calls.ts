@@ -11,7 +11,15 @@
  * unless the URL names a shard. The RPC node signs nothing, so a client has to verify its answers.
  */
 import { z } from 'zod'
-import { REFUSAL_NAMES, type RpcMethod, rpcMethods, SIGNED_CALLS_MAX } from '@shardnet/client/rpc'
+import { accountOf } from '@shardnet/client'
+import { accountSeed, accountSlot } from '@shardnet/client/genesis'
+import {
+  FINAL_REFUSALS,
+  REFUSAL_NAMES,
+  type RpcMethod,
+  rpcMethods,
+  SIGNED_CALLS_MAX,
+} from '@shardnet/client/rpc'
 import {
   answerRpc,
   buildConfigurationPage,
@@ -27,7 +35,7 @@ import {
   withValidParams,
 } from '@shardnet/node/rpc'
 import { slotOfChain } from '@shardnet/protocol/evm'
-import { offsetOf, shardOfKey } from '@shardnet/protocol/wire'
+import { offsetOf, seatName, shardOfKey } from '@shardnet/protocol/wire'
 import type { Archive } from './archive.ts'
 import type { TransactionOutcome } from './evm/calls/outcome.ts'
 import type { Network } from './follow/network.ts'
@@ -133,16 +141,14 @@ export class Calls {
           const isMember = params.shard < network.description.shards
           const others = isMember ? network.rotateAddresses(params.shard).slice(0, 1) : []
           const own = network.addressOf(params)
-          return noteRefusal(
-            sent,
-            await this.#post(own ? [own] : others, { method, params }, caller),
-          )
+          const result = await this.#post(own ? [own] : others, { method, params }, caller)
+          return noteRefusal(sent, result, own ? seatName(params) : null)
         })
       case 'shardnet_sendTransaction':
         return withValidParams(rpcMethods.shardnet_sendTransaction.params, raw, async (params) => {
           const sent = network && submissions.add(id, params.transaction, caller.client.owner)
           const slot = params.transaction.subarray(offsetOf.payerSlot)
-          return noteRefusal(sent ? [sent] : [], await forward(slot))
+          return noteRefusal(sent ? [sent] : [], await forward(slot), null)
         })
       default:
         return withValidParams(rpcMethods[method].params, raw, (params) =>
@@ -173,13 +179,29 @@ export class Calls {
     return errorResult(rpcErrorCode.notIndexed, message, data)
   }
 
-  /** Fetches the balance of an address from one validator of its shard; null if none reports it. */
+  /**
+   * Fetches the balance of an address from one validator of its shard. It is null if that has no
+   * such account, or if none answers.
+   */
   async fetchBalance({ address, shard }: { address: string; shard: number }, caller: Caller) {
     const addresses = this.#parts.networks.serving?.rotateAddresses(shard).slice(0, TRIES_MAX) ?? []
     const call = { method: 'shardnet_getAccount', params: { address } } as const
     const result = await this.#post(addresses, call, caller, BALANCE_WITHIN_MS)
-    if (result.kind !== 'ok') return null
-    return caller.charged(() => Account.safeParse(JSON.parse(result.json)).data?.balance ?? null)
+    if (result.kind !== 'ok') return { balance: null, isSilent: true }
+    const account = caller.charged(() => Account.safeParse(JSON.parse(result.json)).data)
+    return { balance: account?.balance ?? null, isSilent: false }
+  }
+
+  /** Derives the address of a funded account from a name such as `1/0`; null for any other text. */
+  findFundedAddress(name: string): string | null {
+    const { networks, archive } = this.#parts
+    const genesis = archive.get(networks.serving?.id)?.genesis
+    const [shard = NaN, index = NaN] = /^(\d+)\/(\d+)$/.exec(name)?.slice(1).map(Number) ?? []
+    if (genesis === undefined) return null
+    const { seed, accounts } = genesis
+    if (!(shard < accounts.shards && index < accounts.perShard)) return null
+    const slot = accountSlot(shard, accounts.shards, index)
+    return accountOf(accountSeed(seed, shard, index), slot).address
   }
 
   stop(): void {
@@ -310,12 +332,16 @@ function parseForwardedAnswer(body: Buffer): RpcResult | null {
 /**
  * Records on forwarded transactions the refusal code, if any, in the validator's signed or plain
  * answer.
+ * @param by the id of that validator; null if any may have answered.
  */
-function noteRefusal(sent: readonly Submission[], result: RpcResult): RpcResult {
+function noteRefusal(sent: readonly Submission[], result: RpcResult, by: string | null): RpcResult {
   const text = result.kind === 'ok' ? result.json : JSON.stringify(result.data ?? null)
   const code = sent.length === 1 ? (REFUSAL.exec(text)?.[1] ?? null) : null
   // After these refusals the client keeps waiting, or tries another validator.
   const isPassing = code === 'NONCE_TAKEN' || code === 'NOT_VOTING' || code === 'RESHARDING'
   for (const submission of sent) submission.refusal = isPassing ? null : code
+  // The caller chose the shard, so a wrong one says nothing about the transaction.
+  const isFinal = code !== null && code !== 'WRONG_SHARD' && FINAL_REFUSALS.has(code)
+  if (isFinal && by !== null) sent[0]?.refusers.set(by, code)
   return result
 }

@@ -55,6 +55,7 @@ const LIMITS = resolveRpcLimits({
 const CLIENTS = { share: { least: 0.6, most: 0.6 }, burstMs: 200 }
 const JSON_TYPE = 'application/json'
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
+const NO_SUCH_ID = 'No transaction, deal or account with this id is known: check its digits.'
 const PAGE_POLICY = "default-src 'self'; base-uri 'none'; form-action 'self'"
 
 /**
@@ -159,8 +160,9 @@ export class Server {
    */
   async #find(client: HttpClient, query: URLSearchParams): Promise<SearchResult | null> {
     const { testnet, search, calls } = this.#parts
-    const text = query.get('q') ?? ''
+    const typed = query.get('q')?.trim() ?? ''
     const caller = this.#createCaller(client, query)
+    const text = caller.charged(() => calls.findFundedAddress(typed)) ?? typed
     await testnet.refresh()
     const found = query.has('ethereum')
       ? ({ kind: 'unknown', coverage: '' } as const)
@@ -169,11 +171,14 @@ export class Server {
     const onChains = await this.#findOnChains(text, client)
     if (onChains?.found.length) return { kind: 'ethereum', found: onChains.found }
     if (found.kind === 'address') {
-      const balance = await calls.fetchBalance(found, caller)
-      if (balance !== null || found.transactions.length > 0) return { ...found, balance }
+      const account = await calls.fetchBalance(found, caller)
+      const mayExist = account.isSilent || account.balance !== null
+      if (mayExist || found.transactions.length > 0) return { ...found, ...account }
     }
     const { coverage } = found.kind === 'unknown' ? found : search.unknown()
-    return { kind: 'unknown', coverage: `${onChains?.coverage ?? ''} ${coverage}`.trim() }
+    const lack = found.kind === 'address' ? NO_SUCH_ID : ''
+    const sentences = [lack, coverage, onChains?.coverage]
+    return { kind: 'unknown', coverage: sentences.filter(Boolean).join(' ') }
   }
 
   /**

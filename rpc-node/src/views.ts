@@ -202,6 +202,8 @@ export type SearchResult =
        * account.
        */
       readonly balance: string | null
+      /** Whether no validator of the shard answered, so that the account may exist all the same. */
+      readonly isSilent: boolean
       /** At most 20 transactions in which the address paid or was paid, newest first. */
       readonly transactions: readonly TransactionSummary[]
     }
@@ -224,6 +226,9 @@ export interface PartyView {
   readonly shard: number
   readonly amount: number
 }
+
+/** The id and the result of one payer's lock transaction. */
+export type Lock = Pick<TransactionSummary, 'id' | 'result'>
 
 /** The summary of a transaction for the page's lists. */
 export interface TransactionSummary {
@@ -257,16 +262,21 @@ export interface TransactionView extends TransactionSummary {
   readonly fee: number
   /**
    * The transaction's state. It is `unknown` if the index may have missed its block, credit or
-   * decision.
+   * decision, and `refused` if f + 1 validators found that no block may have it.
    */
-  readonly state: 'waiting' | 'done' | 'failed' | 'unknown'
+  readonly state: 'waiting' | 'done' | 'failed' | 'refused' | 'unknown'
   /**
    * The transaction's state in a sentence or two: the outcome, or the step that it waits for and
    * why.
    */
   readonly sentence: string
-  /** The id and decision of a lock transaction's deal; null for every other kind of transaction. */
-  readonly deal: { readonly id: string; readonly decision: string | null } | null
+  /** The deal of a lock transaction; null for every other kind of transaction. */
+  readonly deal: {
+    readonly id: string
+    readonly decision: string | null
+    /** All its payers, each with its lock if that is among the payer's recent transactions. */
+    readonly payers: readonly (PartyView & { readonly lock: Lock | null })[]
+  } | null
   /**
    * The timed stages of the transaction's path, in order. Those of several payees' shards run side
    * by side.

@@ -15,7 +15,12 @@ function fault(action: FaultDescription['action'], validators: number[], leftMs 
 }
 
 /** One shard, with a letter of `REPLIES` for each member, and the age of its last block. */
-function judge(letters: string, ageMs: number | null, given: Partial<HealthContext> = {}): string {
+function judge(
+  letters: string,
+  ageMs: number | null,
+  given: Partial<HealthContext> = {},
+  chains: Parameters<typeof judgeTestnetHealth>[1] = [],
+): string {
   const names = ['0/0', '0/1', '0/2', '0/3']
   const polled = names.flatMap((name, at) => {
     const reply = REPLIES[letters[at] ?? '']
@@ -25,7 +30,7 @@ function judge(letters: string, ageMs: number | null, given: Partial<HealthConte
   const around = { faults: [], resharding: null, nowMs: NOW, sinceMs: 0, histories, ...given }
   const confirmedAtMs = ageMs === null ? undefined : NOW - ageMs
   const verdict = judgeFollowedShard({ shard: 0, names, confirmedAtMs, wasStarved: false }, around)
-  const { state, sentence } = judgeTestnetHealth([verdict], [], around)
+  const { state, sentence } = judgeTestnetHealth([verdict], chains, around)
   return `${state}: ${sentence}`
 }
 
@@ -45,4 +50,10 @@ test('the page counts confirmed blocks, active faults and a resharding beside it
     [judge('rrrr', 500, paused), /^Resharding: Resharding to 4 shards; transactions wait\./],
   ]
   for (const [text, expected] of cases) assert.match(text, expected)
+})
+
+test('a chain that is still opening is no failure, unless that lasts', () => {
+  const opening = [{ index: 0, head: null, failure: 'it is starting' }]
+  assert.match(judge('rrrr', 100, { sinceMs: NOW - 2_000 }, opening), /^Starting/)
+  assert.match(judge('rrrr', 100, { sinceMs: NOW - 60_000 }, opening), /^Degraded/)
 })

@@ -92,7 +92,7 @@ test('a transaction that may have run in a block which the index lacks has not f
 })
 
 test('a lock waits for the decision of its deal, and then for the credits', () => {
-  const fields = { ...TRANSFER.fields, kind: 'lock', deal: { id: ANN, isFirst: true } }
+  const fields = { ...TRANSFER.fields, kind: 'lock', deal: { id: ANN, payers: [], isFirst: true } }
   const lock = { fields, execution: { result: 'LOCKED', block: blockAt(100), isDecisive: true } }
   const decided = (name: string) => mention('decision', 0, 200, name)
   assert.match(describe(lock), /^waiting .*decided@0 150-null/)

@@ -15,6 +15,7 @@ export {
 export { RECEIPTS_PER_CALL_MAX, SEATS_PER_PAGE_MAX } from './proof-methods.ts'
 export { parsePrunedHeight } from './pruned.ts'
 export {
+  FINAL_REFUSALS,
   REFUSAL_NAMES,
   refusalCode,
   refusalNameOf,

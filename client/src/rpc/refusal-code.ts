@@ -38,3 +38,18 @@ export const REFUSAL_NAMES = Object.keys(refusalCode) as readonly RefusalName[]
 export function refusalNameOf(code: number): RefusalName | null {
   return REFUSAL_NAMES[code - 1] ?? null
 }
+
+/**
+ * The refusal codes that depend on a transaction's bytes alone: if one honest validator gives one,
+ * no block contains the transaction.
+ */
+export const FINAL_REFUSALS: ReadonlySet<string> = new Set([
+  'MALFORMED',
+  'UNSUPPORTED_VERSION',
+  'UNSUPPORTED_KIND',
+  'WRONG_SHARD',
+  'TOO_LARGE',
+  'BAD_AMOUNT',
+  'BAD_SIGNATURE',
+  'RESERVED_KEY',
+])

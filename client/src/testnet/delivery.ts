@@ -14,22 +14,9 @@ import {
 import type { Survey } from './reading.ts'
 import { TagSearch } from './tag-search.ts'
 import type { Validator } from './validator.ts'
+import { FINAL_REFUSALS } from '../rpc/refusal-code.ts'
 import { type Verdict, judgePendingTransaction, type Watched } from './verdict.ts'
 
-/**
- * The refusal codes that depend on a transaction's bytes alone: if one honest validator gives one,
- * no block contains the transaction.
- */
-const FINAL_REFUSALS: ReadonlySet<string> = new Set([
-  'MALFORMED',
-  'UNSUPPORTED_VERSION',
-  'UNSUPPORTED_KIND',
-  'WRONG_SHARD',
-  'TOO_LARGE',
-  'BAD_AMOUNT',
-  'BAD_SIGNATURE',
-  'RESERVED_KEY',
-])
 /**
  * The codes of transaction refusals that are about the validator's own state, and may last longer
  * than the caller waits.

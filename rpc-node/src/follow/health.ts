@@ -84,16 +84,17 @@ export function buildValidatorMarks(
 /** Judges the state of the whole testnet, with its reasons and a description for the page. */
 export function judgeTestnetHealth(
   shards: readonly ShardVerdict[],
-  chains: readonly Pick<ChainRow, 'index' | 'failure'>[],
+  chains: readonly Pick<ChainRow, 'index' | 'failure' | 'head'>[],
   around: HealthContext,
 ): Pick<Overview, 'state' | 'reasons' | 'sentence'> {
-  const { resharding, links, nowMs } = around
+  const { resharding, links, nowMs, sinceMs } = around
   const change = `Resharding to ${resharding?.shards} ${resharding?.shards === 1 ? 'shard' : 'shards'}`
   const faults = around.faults.filter(({ endsAtMs }) => endsAtMs > nowMs)
   const failed = chains.find(({ failure }) => failure !== null)
+  const isOpening = failed?.head === null && nowMs - sinceMs <= START_MS
   const problems = [
     ...(faults.length > 0 ? ['FaultActive'] : []),
-    ...(failed === undefined ? [] : ['RpcNodeFails']),
+    ...(failed === undefined || isOpening ? [] : ['RpcNodeFails']),
   ]
   const { state, reasons } = judgeTestnet(shards, problems, links)
   const isCommitting = shards.every(({ reason }) => reason === 'Committing')
@@ -109,9 +110,8 @@ export function judgeTestnetHealth(
   ]
   const sentence = sentences.flat().join(' ')
   const isResharding = resharding !== null && (resharding.isPaused || isCommitting)
-  return isResharding
-    ? { state: 'Resharding', reasons: [], sentence }
-    : { state, reasons, sentence }
+  if (isResharding) return { state: 'Resharding', reasons: [], sentence }
+  return { state: isOpening && state === 'Available' ? 'Starting' : state, reasons, sentence }
 }
 
 function listActiveFaults(name: string, { faults, nowMs }: HealthContext): FaultDescription[] {

@@ -2,14 +2,16 @@ import { decodeTransactionProof } from '@shardnet/client/proofs'
 import type { WrittenResult } from '@shardnet/client/rpc'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import {
+  faultyMaxOf,
   isResultWithoutEffect,
   findCellRead,
   resultNameOf,
+  seatName,
   shardOfKey,
 } from '@shardnet/protocol/wire'
 import type { Networks } from '../follow/networks.ts'
 import type { KnownNetworks } from '../ports.ts'
-import type { BlockView, SearchResult, TransactionSummary } from '../views.ts'
+import type { BlockView, Lock, SearchResult, TransactionSummary } from '../views.ts'
 import type { Indexer } from './indexer.ts'
 import {
   type BatchPlace,
@@ -19,8 +21,12 @@ import {
   type StoredBlock,
 } from './keys.ts'
 import type { Segments } from './segments.ts'
-import { listTransactionSearchIds, type Submissions } from './submissions.ts'
-import { parseTransactionFields, splitBatchBody } from './transaction-fields.ts'
+import { listTransactionSearchIds, type Submission, type Submissions } from './submissions.ts'
+import {
+  parseTransactionFields,
+  splitBatchBody,
+  type TransactionFields,
+} from './transaction-fields.ts'
 import {
   summarizeTransaction,
   type TagMention,
@@ -93,12 +99,13 @@ export class Search {
    */
   async find(typed: string, charged: Charged): Promise<SearchResult> {
     const text = typed.trim().toLowerCase().replace(/^0x/, '')
-    if (/^\d{1,15}$/.test(text)) return this.#findBlocks(Number(text)) ?? this.unknown()
+    if (/^(?:\d{1,15}|\d{1,3}(?:,\d{3}){1,4})$/.test(text))
+      return this.#findBlocks(Number(text.replaceAll(',', ''))) ?? this.unknown()
     if (!/^[0-9a-f]{64}$/.test(text))
       return {
         kind: 'invalid',
         expected:
-          'the id of a transaction or deal or the address of an account (64 hexadecimal digits), or the height of a block',
+          'the id of a transaction or deal or the address of an account (64 hexadecimal digits), a funded account such as 0/1, or the height of a block',
       }
     const transaction = await this.#buildView(text, charged, await this.#findIndexed(text, charged))
     if (transaction !== null) return { kind: 'transaction', transaction }
@@ -165,11 +172,42 @@ export class Search {
     return buildTransactionView(facts, {
       mentions: first === undefined ? [] : await this.#findMentions(networkId, first),
       submission,
+      agreedRefusal: submission && this.#findAgreedRefusal(submission),
+      locks: await this.#findLocks(deal, charged),
       isResharded: this.#isResharded(networkId),
       hasGap: (shard, sinceMs) =>
         !this.#isFollowed(networkId) || indexer.hasGap(networkId, shard, sinceMs),
       problemOf: (shard) => problemOf(networkId, shard),
     })
+  }
+
+  /** Finds the code with which f + 1 validators, and so an honest one, refused a transaction. */
+  #findAgreedRefusal({ networkId, refusers }: Submission): string | undefined {
+    const network = this.#parts.networks.all.find(({ id }) => id === networkId)
+    if (network === undefined || refusers.size === 0) return undefined
+    const faultyMax = faultyMaxOf(network.description.validatorsPerShard)
+    const committees = network.shards.map((shard) =>
+      network.membersOf(shard).flatMap((id) => refusers.get(seatName(id)) ?? []),
+    )
+    return committees.find(({ length }) => length > faultyMax)?.at(-1)
+  }
+
+  /** Finds the locks of a deal among the recent transactions of its payers. */
+  async #findLocks(deal: TransactionFields['deal'], charged: Charged) {
+    const locks = new Map<string, Lock>()
+    for (const { address } of deal?.payers ?? []) {
+      const entries = await this.#segments.scan(keyOf.address(address), LISTED_MAX)
+      for (const [key] of entries) {
+        const found = charged(() => this.#read(parseIndexKeyPosition(key)))
+        if (found === null || found.fields.deal?.id !== deal?.id) continue
+        const { fields, execution } = found
+        if (fields.payer.address !== address || !execution.isDecisive) continue
+        // A copy may expire before the lock that counts, and ends as STALE after it.
+        if (locks.get(address)?.result === 'LOCKED') continue
+        locks.set(address, { id: fields.id, result: execution.result })
+      }
+    }
+    return locks
   }
 
   #isResharded(networkId: string): boolean {
@@ -219,7 +257,7 @@ export class Search {
     const transactions = entries
       .flatMap(([key]) => charged(() => this.#readSummary(parseIndexKeyPosition(key))))
       .filter(({ payer, payees }) => [payer, ...payees].some((each) => each.address === address))
-    return { kind: 'address', address, shard, balance: null, transactions }
+    return { kind: 'address', address, shard, balance: null, isSilent: true, transactions }
   }
 
   #findBlocks(height: number): SearchResult | null {

@@ -25,6 +25,8 @@ export interface Submission extends TransactionFields {
    * did not.
    */
   refusal: string | null
+  /** By their ids, the validators that refused it for a reason that no later state changes. */
+  readonly refusers: Map<string, string>
   /** The height of a confirmed block that has the transaction's tag; null while there is none. */
   taggedAtHeight: number | null
   /** Whether the indexer has skipped the batch that contains the transaction. */
@@ -70,6 +72,7 @@ export class Submissions {
       allowance,
       receivedAtMs: this.#clock.wallMs(),
       refusal: null,
+      refusers: new Map<string, string>(),
       taggedAtHeight: null,
       isLeftOut: false,
     }

@@ -29,8 +29,12 @@ export interface TransactionFields {
   readonly fee: number
   readonly payer: Party
   readonly payees: readonly Party[]
-  /** For a lock: its deal's id, and whether it is the lock of the first payer. */
-  readonly deal: { readonly id: string; readonly isFirst: boolean } | null
+  /** For a lock: its deal's id and payers, and whether it is the lock of the first payer. */
+  readonly deal: {
+    readonly id: string
+    readonly payers: readonly Party[]
+    readonly isFirst: boolean
+  } | null
 }
 
 const KINDS = new Map<number, string>(
@@ -78,7 +82,8 @@ export function parseTransactionFields(
     const own = lock?.terms.payers[lock.index]
     if (lock === null || own === undefined) return null
     amount = own.amount
-    deal = { id: hexOf(computeDealId(network, lock.terms)), isFirst: lock.index === 0 }
+    const payers = lock.terms.payers.map((each) => ({ ...each, address: hexOf(each.address) }))
+    deal = { id: hexOf(computeDealId(network, lock.terms)), payers, isFirst: lock.index === 0 }
   }
   if (!Number.isSafeInteger(amount)) return null
   const key = bytes.subarray(offsetOf.payerKey, offsetOf.nonce)

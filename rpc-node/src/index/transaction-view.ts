@@ -4,7 +4,7 @@
  */
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { shardOfKey } from '@shardnet/protocol/wire'
-import type { Leg, PartyView, TransactionSummary, TransactionView } from '../views.ts'
+import type { Leg, Lock, PartyView, TransactionSummary, TransactionView } from '../views.ts'
 import type { StoredBlock } from './keys.ts'
 import type { Party, TransactionFields } from './transaction-fields.ts'
 
@@ -52,6 +52,10 @@ export interface WaitContext {
   readonly submission?:
     | { refusal: string | null; taggedAtHeight: number | null; isLeftOut?: boolean }
     | undefined
+  /** The code with which f + 1 validators refused it for good, if they did. */
+  readonly agreedRefusal?: string | undefined
+  /** The indexed locks of its deal, by their payers' addresses. */
+  readonly locks?: ReadonlyMap<string, Lock>
   /** Whether the transaction's network has handed the ledger on to a successor. */
   readonly isResharded: boolean
   /**
@@ -73,18 +77,19 @@ const MAY_FOLLOW_EXECUTION = new Set(['NONCE_USED', 'EXPIRED'])
 /** Builds the summary of a transaction that the page's lists show. */
 export function summarizeTransaction(facts: TransactionFacts): TransactionSummary {
   const { fields, network, execution, receivedAtMs } = facts
-  const addShard = (party: Party): PartyView => {
-    return { ...party, shard: shardOfKey(bytesOfHex(party.address), network.shards) }
-  }
   return {
     id: fields.id,
     kind: fields.kind,
-    payer: addShard(fields.payer),
-    payees: fields.payees.map(addShard),
+    payer: addShard(fields.payer, network),
+    payees: fields.payees.map((payee) => addShard(payee, network)),
     result: execution?.result ?? null,
     height: execution?.block.height ?? null,
     timeMs: execution?.block.timeMs ?? receivedAtMs ?? 0,
   }
+}
+
+function addShard(party: Party, { shards }: TransactionFacts['network']): PartyView {
+  return { ...party, shard: shardOfKey(bytesOfHex(party.address), shards) }
 }
 
 /**
@@ -99,7 +104,10 @@ export function buildTransactionView(
   const summary = summarizeTransaction(facts)
   const { shard } = summary.payer
   const decision = context.mentions.find(({ kind }) => kind === 'decision')
-  const deal = fields.deal && { id: fields.deal.id, decision: decision?.detail ?? null }
+  const payers = (fields.deal?.payers ?? []).map((payer) => {
+    return { ...addShard(payer, network), lock: context.locks?.get(payer.address) ?? null }
+  })
+  const deal = fields.deal && { id: fields.deal.id, decision: decision?.detail ?? null, payers }
   const view = { ...summary, generation: network.generation, fee: fields.fee, deal }
   if (execution === null) return { ...view, ...describeUnexecuted(shard, summary.timeMs, context) }
   const { result, block } = execution
@@ -133,6 +141,10 @@ function describeUnexecuted(shard: number, fromMs: number, context: WaitContext)
   const { refusal = null, taggedAtHeight = null } = context.submission ?? {}
   const way = describeAbsence(shard, fromMs, context)
   if (taggedAtHeight !== null || refusal === null) return way
+  if (context.agreedRefusal !== undefined) {
+    const sentence = `The validators refused it with ${context.agreedRefusal}, and no block can have it.`
+    return { state: 'refused', sentence, legs: [] }
+  }
   const note = `The last validator refused it with ${refusal}.`
   if (MAY_FOLLOW_EXECUTION.has(refusal))
     return { state: 'unknown', sentence: `The index has no block with it. ${note}`, legs: [] }

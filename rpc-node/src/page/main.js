@@ -4,9 +4,17 @@ import { isEthereumAddress, searchAccounts } from './chain-search.js'
 import { chainsView } from './chains.js'
 import { chartView, drawChart } from './chart.js'
 import { html, nothing, render } from './lit-html.js'
-import { isSettled, searchView } from './search.js'
+import { searchView } from './search.js'
 import { shardsView } from './shards.js'
-import { clockText, countText, durationText, numberText, rateText, searchUrl } from './words.js'
+import {
+  clockText,
+  countText,
+  durationText,
+  numberText,
+  rateText,
+  reasonText,
+  searchUrl,
+} from './words.js'
 
 const POLL_MS = 1000
 /** Each poll wakes the shards, so a page that is left open on an idle testnet polls rarely. */
@@ -48,9 +56,10 @@ async function refreshOverview() {
   if (isFirst) void refreshSearch()
 }
 
+/** Asks again at every poll, since any result may change, if only because the testnet is new. */
 async function refreshSearch() {
   const asked = search
-  if (asked === null || asked.isAsking || isSettled(asked.result)) return
+  if (asked === null || asked.isAsking) return
   // Only an overview with a network says whether the testnet has chains.
   const isEthereum = isEthereumAddress(asked.text)
   if (isEthereum && !overview?.network) return
@@ -124,7 +133,7 @@ function currentState() {
   if (overview === null) return { word: 'Loading', tone: 'quiet', sentence: '' }
   const { state, reasons, sentence } = overview
   const rest = isResting() ? ' While nothing happens, this page asks only twice a minute.' : ''
-  const word = reasons.length === 0 ? state : `${state}: ${reasons.join(', ')}`
+  const word = reasons.length === 0 ? state : `${state}: ${reasons.map(reasonText).join(', ')}`
   return { word, tone: TONES[state] ?? 'quiet', sentence: sentence + rest }
 }
 

@@ -21,25 +21,24 @@ const LEGS = {
   credited: 'until that block is confirmed',
 }
 
-/** Whether a result waits for nothing, so that the page need not ask again. */
-export function isSettled(result) {
-  if (result === null || result.kind === 'unknown') return false
-  if (result.kind === 'accounts') return result.silent.length === 0
-  if (result.kind === 'ethereum')
-    return result.found.every(
-      ({ outcome }) => outcome.isSettled && outcome.calls.every((call) => !call.retryRequest),
-    )
-  if (result.kind === 'transaction') return result.transaction.state !== 'waiting'
-  if (result.kind === 'blocks') return result.blocks.length > 0
-  return result.kind === 'invalid' || result.transactions.every((each) => each.result !== null)
-}
-
 export function searchView({ text, result, hasFailed }, overview) {
+  const age = result === null ? '' : ' What you see below is old.'
   return html`<section id="result">
     <p><a href="?">← Whole testnet</a></p>
-    ${hasFailed ? html`<p class="bad">The search got no answer. This page keeps trying.</p>` : ''}
-    ${result === null ? html`<p class="quiet">Searching…</p>` : resultView(text, result, overview)}
+    ${hasFailed ? html`<p class="bad">The search got no answer. This page keeps trying.${age}</p>` : ''}
+    <div class=${hasFailed && result !== null ? 'old' : ''}>
+      ${result === null ? html`<p class="quiet">Searching…</p>` : resultView(text, result, overview)}
+      ${/^[\d,]{1,19}$/.test(text) ? generationView(overview?.network?.generation) : nothing}
+    </div>
   </section>`
+}
+
+function generationView(generation = 1) {
+  if (generation === 1) return nothing
+  return html`<p class="quiet">
+    This is generation ${generation}. Heights began again with its resharding, so find an earlier
+    transaction by its id.
+  </p>`
 }
 
 function resultView(text, result, overview) {
@@ -60,26 +59,37 @@ function transactionView(transaction, overview) {
   const { word, tone } = STATES[state]
   // A search by height finds only blocks of the serving generation.
   const isServing = generation === overview?.network?.generation
-  const party = (name, verb, { address, shard, amount }) =>
+  const party = (name, verb, { address, shard, amount, lock }) =>
     factView(
       name,
-      html`${linkTo(address)}<br />${verb} <b>${numberText(amount)}</b> in shard ${shard}`,
+      html`${linkTo(address)}<br />${verb} <b>${numberText(amount)}</b> in shard
+        ${shard}${lockView(lock)}`,
     )
-  const [pays, gets] =
-    transaction.state === 'failed' ? ['was to pay', 'was to get'] : ['pays', 'gets']
+  const isVoid = state === 'failed' || state === 'refused'
+  const [pays, gets] = isVoid ? ['was to pay', 'was to get'] : ['pays', 'gets']
   return html`<h2>Transaction</h2>
     <p><code>${id}</code></p>
     <p class="outcome"><b class=${tone}>${word}.</b> ${sentence}</p>
     ${legsView(transaction.legs, overview?.nowMs ?? 0, isServing)}
     <dl class="facts">
-      ${party('Payer', pays, payer)} ${payees.map((payee) => party('Payee', gets, payee))}
-      ${factView('Kind', kind)} ${factView('Fee', numberText(fee))}
+      ${(deal?.payers ?? [payer]).map((each) => party('Payer', pays, each))}
+      ${payees.map((payee) => party('Payee', gets, payee))} ${factView('Kind', kind)}
+      ${factView('Fee', numberText(fee))}
       ${factView('Result', result === null ? 'none yet' : `${result} in shard ${payer.shard}`)}
       ${deal === null ? nothing : factView('Deal', linkTo(deal.id))}
       ${deal === null ? nothing : factView('Decision', deal.decision ?? 'none known')}
       ${factView('Time', new Date(transaction.timeMs).toLocaleString('en-GB'))}
       ${isServing ? nothing : factView('Generation', generation)}
     </dl>`
+}
+
+/** The lock of a deal's payer, which is null if the index has none. Other parties have none. */
+function lockView(lock) {
+  if (lock === undefined) return nothing
+  if (lock === null) return html`<br /><span class="quiet">No lock is known.</span>`
+  const tone = lock.result === 'LOCKED' ? 'quiet' : 'bad'
+  return html`<br />Its lock ${shortLinkTo(lock.id)} ended as
+    <span class=${tone}>${lock.result}</span>.`
 }
 
 /** A bar for each leg on one time axis. Their times come from several clocks and may disagree. */
@@ -113,17 +123,15 @@ function legsView(legs, nowMs, isServing) {
     <p class="total">In all <b>${durationText(totalMs)}</b></p>`
 }
 
-function addressView({ address, shard, balance, transactions }) {
+function addressView({ address, shard, balance, isSilent, transactions }) {
+  const lack = isSilent
+    ? html`<span class="bad">Shard ${shard} does not answer.</span> This page keeps trying.`
+    : 'This address has no account.'
+  const known = () => html`<b>${numberText(BigInt(balance))}</b>, as one validator reports it`
   return html`<h2>Address</h2>
     <p><code>${address}</code></p>
     <dl class="facts">
-      ${factView('Shard', shard)}
-      ${factView(
-        'Balance',
-        balance === null
-          ? 'No validator reports an account.'
-          : html`<b>${numberText(BigInt(balance))}</b>, as one validator reports it`,
-      )}
+      ${factView('Shard', shard)} ${factView('Balance', balance === null ? lack : known())}
     </dl>
     <h3>Recent transactions</h3>
     ${transactions.length > 0 ? listView(transactions) : html`<p>The index has none.</p>`}`
@@ -145,15 +153,25 @@ function blocksView({ height, blocks }) {
     ${blocks.length > 0 ? blocks.map(blockView) : html`<p>The index has no such block.</p>`}`
 }
 
+/** The word and the tone of a result. A list knows the payer's shard only, and says no more. */
+function summariseResult({ result, payer, payees }) {
+  if (result === null) return ['waiting', 'open']
+  // A used nonce is nearly always a second copy of a committed transaction, and no failure.
+  if (result === 'STALE') return ['duplicate', 'quiet']
+  if (result === 'LOCKED') return ['locked', 'quiet']
+  if (result !== 'OK') return [result, 'bad']
+  return payees.some(({ shard }) => shard !== payer.shard) ? ['debited', 'quiet'] : ['OK', 'good']
+}
+
 function listView(transactions) {
-  const rows = transactions.map(({ id, kind, payer, payees, result, timeMs }) => {
-    // A used nonce is nearly always a second copy of a committed transaction, and no failure.
-    const tone = result === null ? 'open' : ({ OK: 'good', STALE: 'quiet' }[result] ?? 'bad')
+  const rows = transactions.map((transaction) => {
+    const { id, kind, payer, payees, timeMs } = transaction
+    const [word, tone] = summariseResult(transaction)
     const payee = payees.length === 1 ? shortLinkTo(payees[0].address) : `${payees.length} payees`
     return html`<li>
       <span>${shortLinkTo(id)}</span>
       <span>${kind}${payer.amount > 0 ? ` of ${numberText(payer.amount)}` : ''}</span>
-      <span class=${tone}>${result === 'STALE' ? 'duplicate' : (result ?? 'waiting')}</span>
+      <span class=${tone}>${word}</span>
       <span>from ${shortLinkTo(payer.address)}${payees.length > 0 ? html` to ${payee}` : ''}</span>
       <span class="quiet">${clockText(timeMs)}</span>
     </li>`

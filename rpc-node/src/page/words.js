@@ -8,8 +8,16 @@ export const STATES = {
   waiting: { word: 'Waiting', tone: 'open' },
   done: { word: 'Done', tone: 'good' },
   failed: { word: 'Failed', tone: 'bad' },
+  refused: { word: 'Refused', tone: 'bad' },
   unknown: { word: 'Unknown', tone: 'quiet' },
 }
+
+/** Writes a reason such as `RpcNodeFails` as the words `RPC node fails`. */
+export const reasonText = (reason) =>
+  reason
+    .replace(/\B[A-Z]/g, ' $&')
+    .toLowerCase()
+    .replace(/\b(?:rpc|cpu)\b/, (short) => short.toUpperCase())
 
 export const numberText = (value) => (value === null ? '–' : whole.format(value))
 

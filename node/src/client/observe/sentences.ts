@@ -97,7 +97,8 @@ export function describeShardHealth(verdict: ShardVerdict): string {
 
 function describeAvailability(verdict: ShardVerdict): string {
   const { reason, problem, ready, size, last } = verdict
-  const count = `${ready} of ${size} validators are ready.`
+  // A validator that is cut off is ready too, so a full count would suggest that all is well.
+  const count = ready < size ? `${ready} of ${size} validators are ready.` : 'All validators run.'
   switch (reason) {
     case 'Committing':
     case 'LinkDown':
@@ -113,7 +114,7 @@ function describeAvailability(verdict: ShardVerdict): string {
     case 'Resharding':
       return 'The shard accepts no transactions: it was stopped for a resharding.'
     case 'Starting':
-      return `No block was seen since the start. ${count}`
+      return `No new block was seen since the start. ${count}`
     case 'NoAnswer':
       return 'No validator answers. They may be paused, short of CPU, or on a dead machine.'
     case 'NotObserved':

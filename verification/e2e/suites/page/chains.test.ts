@@ -61,9 +61,12 @@ test('the page shows Ethereum chains, their transactions and logs', async (conte
   await searchFor(page, token)
   await untilShown(page, '#result .transactions', /OK[^]*reverted/)
   await assertReadable(page, 'chain-address')
-  await assertReadable(page, 'chain-address')
   await searchFor(page, `0x${'0'.repeat(64)}`)
   await untilShown(page, '#result', 'No Ethereum chain has a transaction')
+  const refusal = await testnet.expect('send put --cell note --value hello', /^1 /)
+  await searchFor(page, /\b[0-9a-f]{64}\b/.exec(refusal)?.[0] ?? assert.fail(refusal))
+  await untilShown(page, '.outcome', /^Refused\. The validators refused it with [A-Z_]+/)
+  await assertReadable(page, 'refused')
 
   await showWholeTestnet()
   for (const validator of [1, 2])

@@ -141,7 +141,19 @@ const DEAL: TransactionView = {
   generation: 0,
   state: 'failed',
   sentence: 'The deal was aborted.',
-  deal: { id: hex('de'), decision: 'ABORTED' },
+  deal: {
+    id: hex('de'),
+    decision: 'ABORTED',
+    payers: [
+      { ...DONE.payer, lock: { id: DONE.id, result: 'LOCKED' } },
+      {
+        address: hex('c1'),
+        shard: 1,
+        amount: 7,
+        lock: { id: hex('10c4'), result: 'INSUFFICIENT' },
+      },
+    ],
+  },
   legs: [...PAID, legOf('decided', 0, [170, 900])],
 }
 const LISTED = [{ ...DONE, result: null, height: null }, DONE, { ...DEAL, result: 'INSUFFICIENT' }]
@@ -149,16 +161,20 @@ const BLOCK = { height: 41, timeMs: NOW_MS, hash: hex('b1'), transactions: 30, c
 
 /** Each kind of result by the text that finds it, with what the page has to say. */
 export const RESULTS: Readonly<Record<string, readonly [SearchResult, RegExp]>> = {
-  deal: [{ kind: 'transaction', transaction: DEAL }, /Failed[^]*decided[^]*730 ms[^]*ABORTED/],
+  deal: [
+    { kind: 'transaction', transaction: DEAL },
+    /Failed[^]*decided[^]*730 ms[^]*pay 1,500[^]*pay 7[^]*as INSUFFICIENT[^]*ABORTED/,
+  ],
   address: [
     {
       kind: 'address',
       address: hex('40'),
       shard: 0,
       balance: `${2n ** 64n}`,
+      isSilent: false,
       transactions: LISTED,
     },
-    /18,446,744,073,709,551,616[^]*waiting[^]*OK[^]*2 payees/,
+    /18,446,744,073,709,551,616[^]*waiting[^]*debited[^]*2 payees/,
   ],
   blocks: [
     {
