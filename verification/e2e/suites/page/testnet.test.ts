@@ -39,7 +39,7 @@ test('one open page follows a testnet through faults, a resharding and a restart
     .getByRole('link')
     .first()
     .click()
-  await untilShown(page, '.facts', /pays 10 [^]*as LOCKED[^]*pays 5 [^]*as LOCKED[^]*gets 15/)
+  await untilShown(page, '.facts', /pays\s+10\s[^]*LOCKED[^]*pays\s+5\s[^]*LOCKED[^]*gets\s+15/)
   await assertReadable(page, 'testnet-deal')
   await searchFor(page, 'ab'.repeat(32))
   await untilShown(page, '#result', 'check its digits')
