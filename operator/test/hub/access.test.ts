@@ -79,7 +79,9 @@ test('exposed validators admit only the clusters’ machines by default, also un
 test('a hub whose RPC node is not admitted is told the range to add, and no longer once it is', async (context) => {
   const unreachable = [0, 1].map((shard) => ({ shard, validator: 0, address: '192.0.2.2:31000' }))
   const report = { serving: 1, generation: 1, isFollowing: true, chains: [], unreachable }
-  const { addressOf } = await playRpcNode(context, report)
+  // One that was never admitted has no genesis.
+  const rpcNode = await playRpcNode(context, { ...report, serving: null, unreachable: [] })
+  const { addressOf } = rpcNode
   const { hub, east, west } = await startHub(context, { addressOf })
   let caller = 'not found'
   const observedTime = new Date().toISOString()
@@ -99,6 +101,8 @@ test('a hub whose RPC node is not admitted is told the range to add, and no long
   caller = '198.51.100.7'
   edit(hub, { service: { sourceRanges: ['203.0.113.0/24'] } })
   await says('add 198.51.100.7/32 to spec.service.sourceRanges')
+  rpcNode.report = report
+  await says('runs there. 1 more link is down; see status.brokenLinks. The validators do not admit')
   edit(hub, { service: { sourceRanges: ['198.51.100.0/24'] } })
   await says('Check firewalls, routes and network policies.')
 })

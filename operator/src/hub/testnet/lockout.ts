@@ -9,7 +9,7 @@ import { objectPath, RESOURCES } from '../../client/resource.ts'
 import { networkName, PORTS } from '../../objects/names.ts'
 import { readAdmittedRanges } from '../../objects/network-policy.ts'
 import type { Lockout } from '../../plan/status/status-snapshot.ts'
-import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
+import type { FoundShard, TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 
 const ANSWER_MS = 3_000
@@ -19,16 +19,11 @@ export async function findLockout(
   { object, rpcReport, shards }: TestnetSnapshot,
   own: MemberCluster,
 ): Promise<Lockout | undefined> {
-  const [target] = (rpcReport?.unreachable ?? []).flatMap(({ shard, validator }) =>
-    shards
-      .filter(({ member }) => member.session !== own.session && member.isReachable)
-      .filter(({ plan }) => plan.network.generation === rpcReport?.serving && plan.shard === shard)
-      .filter(
-        ({ plan: { ordinals } }) =>
-          validator >= ordinals.start && validator < ordinals.start + ordinals.count,
-      )
-      .filter(({ status }) => status.absentValidators?.includes(validator) !== true)
-      .map(({ member, plan }) => ({ member, plan, pod: `${plan.name}-${validator}` })),
+  const remote = shards.filter(({ member }) => member.session !== own.session && member.isReachable)
+  const [target] = remote.flatMap((shard) =>
+    listMissedValidators(shard, rpcReport)
+      .filter((validator) => shard.status.absentValidators?.includes(validator) !== true)
+      .map((validator) => ({ ...shard, pod: `${shard.plan.name}-${validator}` })),
   )
   if (target === undefined) return undefined
   const { member, plan, pod } = target
@@ -40,6 +35,16 @@ export async function findLockout(
   for (const [network = '', bits] of readAdmittedRanges(policy).map((each) => each.split('/')))
     if (isIPv4(network)) admitted.addSubnet(network, Number(bits))
   return admitted.check(address) ? undefined : { address }
+}
+
+/** An RPC node that has reached no validator yet lacks the genesis, and so names none. */
+function listMissedValidators({ plan, status }: FoundShard, report: TestnetSnapshot['rpcReport']) {
+  const { start, count } = plan.ordinals
+  const own = Array.from({ length: count }, (_, index) => start + index)
+  if (report?.serving === null) return (status.readyValidators ?? 0) > 0 ? own : []
+  if (report?.serving !== plan.network.generation) return []
+  const missed = (report.unreachable ?? []).filter(({ shard }) => shard === plan.shard)
+  return own.filter((validator) => missed.some((each) => each.validator === validator))
 }
 
 /** Null if the member does not let the hub ask, or the validator does not know the question. */

@@ -198,7 +198,8 @@ function nameCluster(name: string): string {
   return name === '' ? '(the hub)' : `"${name}"`
 }
 
-function describeCure(lockout: Lockout | undefined): string {
+/** Says what to do about a link that is down. */
+export function describeCure(lockout: Lockout | undefined): string {
   const check = 'Check firewalls, routes and network policies.'
   if (lockout === undefined) return check
   if (lockout.address === null)

@@ -21,7 +21,7 @@ import type { PodProblem } from '../kubernetes/pod-problem.ts'
 import { explainRpcNodeNotServing } from '../network/rpc-node.ts'
 import type { Blocker } from '../testnet/hub-plan.ts'
 import { isPaused, judgeEachShard } from './availability.ts'
-import { describeBrokenLinks, findBrokenLinks } from './links.ts'
+import { describeBrokenLinks, describeCure, findBrokenLinks } from './links.ts'
 import { clusterSubject, findStaleStatusCause } from './staleness.ts'
 import {
   listKeptShards,
@@ -227,7 +227,8 @@ function findCutProblem({ hub }: StatusSnapshot) {
  * Why the RPC node does not serve the testnet; null if it does, or was not asked. That is expected
  * at the end of a start, a rollout or a resharding, and a failure at any other time.
  */
-function findRpcNodeCause({ rpcReport, hub, desired, before }: StatusSnapshot): Cause | null {
+function findRpcNodeCause(snapshot: StatusSnapshot): Cause | null {
+  const { rpcReport, hub, desired, before, lockout } = snapshot
   if (rpcReport === undefined) return null
   const message =
     rpcReport === null
@@ -236,7 +237,8 @@ function findRpcNodeCause({ rpcReport, hub, desired, before }: StatusSnapshot): 
   const was = before.conditions?.find(({ type }) => type === 'Progressing')
   const wasServing = was?.status === 'False' && was.reason !== SUSPENDED.reason
   const reason = wasServing ? 'RpcNodeFails' : 'StartingRpcNode'
-  return message === null ? null : { reason, message }
+  if (message === null) return null
+  return { reason, message: lockout ? `${message} ${describeCure(lockout)}` : message }
 }
 
 function findFaultCause({ faults = [] }: StatusSnapshot): Cause | null {

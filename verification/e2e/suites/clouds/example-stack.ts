@@ -222,7 +222,8 @@ export function accessTo({ cluster, site }: Pick<CloudSite, 'cluster' | 'site'>)
   return { ...access, url: `https://${apiAddressOf(site)}:${ports.api}` }
 }
 
-async function addDisks(
+/** Adds a StorageClass, as a cloud has one. */
+export async function addDisks(
   { api }: Cluster,
   {
     name,

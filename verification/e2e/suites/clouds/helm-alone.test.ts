@@ -11,7 +11,7 @@ import { shardnetImage } from '../../image/image-archive.ts'
 import { install, NAMESPACE as namespace } from '../../operator/install.ts'
 import { reportAddresses } from '../../pulumi/cloud-machines.ts'
 import { ROOT } from '../../release/release-files.ts'
-import { accessTo, STEP_MS, TESTNET } from './example-stack.ts'
+import { accessTo, addDisks, STEP_MS, TESTNET } from './example-stack.ts'
 import { expectRpcClosed } from './open-ports.ts'
 
 const PATH = `/apis/shardnet.dev/v1alpha1/namespaces/${namespace}/testnets/demo`
@@ -37,6 +37,11 @@ describe('a member and a hub behind a NAT, installed with Helm alone', () => {
       // A node is tainted until its cloud has initialised it.
       await cluster.api.merge(`/api/v1/nodes/${node.name}`, { spec: { taints: [] } })
       await openPorts(node.namespace, [{ from: 30_000, to: 32_767 }])
+      await addDisks(cluster, {
+        name: 'standard',
+        provisioner: 'pd.csi.storage.gke.io',
+        isDefault: true,
+      })
       await cluster.nodes?.load(image)
       await install(cluster, { namespace, values: { ...values, replicas: 1 } })
       const file = join(outside.folder, `${name}.kubeconfig`)
