@@ -39,7 +39,7 @@ export const PROGRAMS = [
   'node/src/host/crypto/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'load-generator/src/drivers/own/driver-worker.ts',
-  'large-scale/src/worker.ts',
+  'model/src/worker.ts',
 ] as const
 
 /** A map of a file in which nothing has a place. */

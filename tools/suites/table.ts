@@ -50,7 +50,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
         'operator/test/hub',
         'operator/test/member',
         'load-generator/test/chain',
-        'large-scale/test/*.test.ts',
+        'model/test/*.test.ts',
         'tools/test/image*.test.ts',
       ],
       atOnce: CORES + 1,
@@ -105,7 +105,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     tests: {
       files: [
         'verification/simulator/test',
-        'large-scale/test/slow',
+        'model/test/slow',
         'verification/bench/test/calibration.test.ts',
       ],
       atOnce: CORES,

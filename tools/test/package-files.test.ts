@@ -10,7 +10,7 @@ import { projectRoot } from '../run.ts'
 
 const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
 const sources = globSync(
-  '{protocol,client,node,audit,load-generator,rpc-node,operator,large-scale,cli}/src/**/*',
+  '{protocol,client,node,audit,load-generator,rpc-node,operator,model,cli}/src/**/*',
   {
     cwd: projectRoot,
   },

@@ -1,4 +1,4 @@
-import { describePlan, estimateIdealRate, planSimulation, simulate } from '@shardnet/large-scale'
+import { describePlan, estimateIdealRate, planSimulation, simulate } from '@shardnet/model'
 import type { LoadResult } from '@shardnet/load-generator'
 import { resolveSearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest, Testnet } from '@shardnet/operator/api'

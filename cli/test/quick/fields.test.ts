@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { planSimulation } from '@shardnet/large-scale'
+import { planSimulation } from '@shardnet/model'
 import { parse } from 'yaml'
 import { suggestSetFlag } from '../../src/arguments/fields.ts'
 import {

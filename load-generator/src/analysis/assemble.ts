@@ -1,7 +1,7 @@
 /**
  * Turns the counts of a finished run into its figures, without a clock or a connection. The engine
  * calls `assembleFigures` after a run, the first of several generators calls it with the merged
- * counts of all, and the model in `large-scale` calls it with simulated counts. The verdict comes
+ * counts of all, and the model calls it with simulated counts. The verdict comes
  * later, in `verdict/`.
  *
  * A resharding can divide a run into stages, one for each network, and an average over two layouts

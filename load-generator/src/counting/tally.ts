@@ -2,7 +2,7 @@
  * The counts of a run. A driver reports a transaction's arrival, its first sending and its final
  * status (`final-status.ts`), and the send loop adds samples of the heights and of the number in
  * flight. The tally has no clock: callers pass milliseconds since the start of the schedule, so the
- * model in `large-scale` can fill one in simulated time.
+ * model can fill one in simulated time.
  *
  * Latency runs from the scheduled time, so that a stall shows in the transactions that waited
  * behind it. A commit counts towards the rate at the time of the commit, and towards latency at its

@@ -1,6 +1,6 @@
 /**
  * The entry point `@shardnet/load-generator/counting`, for a load that this generator does not
- * send. The performance model in `large-scale` has clients of its own, which run in simulated time.
+ * send. The performance model has clients of its own, which run in simulated time.
  * It takes the workload's draws, the tally, the analysis, the judging of a search's trials and the
  * verdict from here, so that a simulated result can be compared with a measured one.
  */

@@ -11,7 +11,7 @@
  *
  * This file is pure: `planSearchStep` chooses the next trial, and `recordSearchTrial` takes the
  * figures. `run-search.ts` runs the trials through the engine, and can then test the recovery from
- * an overload (`overload.ts`). The model in `large-scale` records its trials with
+ * an overload (`overload.ts`). The model records its trials with
  * `recordSearchTrial` too. `search-spec.ts` has the schema of `spec.search` and its defaults.
  */
 import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'

@@ -1,7 +1,7 @@
 /**
  * Judges a run and builds its result. The load generators count (`LoadFigures`), the backend
  * reports the testnet's events (`TestnetEvent`), and the audit reads the validators' files
- * (`SafetyCheck`). The command, the operator and `large-scale` pass whichever of these they have to
+ * (`SafetyCheck`). The command, the operator and the model pass whichever of these they have to
  * `judgeRun`, which refuses figures that already have a verdict.
  *
  * It puts the events on the run's time line, and accounts for that time (`account.ts`): each moment

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { planLargeScale } from '@shardnet/large-scale/parts'
+import { planLargeScale } from '@shardnet/model/parts'
 import { calibrate } from '../src/calibration/calibrate.ts'
 
 const skip = process.platform !== 'linux'

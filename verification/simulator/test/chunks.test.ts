@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { createLargeScaleGenesis, planLargeScale, ShardRun } from '@shardnet/large-scale/parts'
+import { createLargeScaleGenesis, planLargeScale, ShardRun } from '@shardnet/model/parts'
 import { createWorld } from '../src/adversary/byzantine-world.ts'
 import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 

@@ -1,7 +1,7 @@
 /**
  * The parts of a profile of a testnet's own transactions: fields for `spec.workload`, and a source
  * of drafts. A `Draft` names an operation and its accounts, by shard and index, and has no nonce,
- * validity or signature, so the driver and the model in `large-scale` can use the same draws. A
+ * validity or signature, so the driver and the model can use the same draws. A
  * source must give the same drafts for the same settings, context and send times, because several
  * generators draw one schedule independently. `fields.ts` has the fields that several profiles
  * share.

@@ -19,7 +19,7 @@ import {
   formatFactLine,
   planLargeScale,
   estimateUpkeepMs,
-} from '@shardnet/large-scale/parts'
+} from '@shardnet/model/parts'
 import { SIGNATURE_THREAD } from '@shardnet/node/bench'
 import { mustBeLinux } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'

@@ -6,7 +6,7 @@ import {
   type LargeScaleGenesis,
   type LargeScalePlan,
   type Signer,
-} from '@shardnet/large-scale/parts'
+} from '@shardnet/model/parts'
 import {
   resolveCertificateScheme,
   accountSeed,

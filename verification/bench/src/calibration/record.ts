@@ -4,7 +4,7 @@ import {
   type MemberTap,
   ShardRun,
   computeSyncWindowMs,
-} from '@shardnet/large-scale/parts'
+} from '@shardnet/model/parts'
 import type { Purpose } from '@shardnet/node/peers'
 import { MemoryLog } from '@shardnet/protocol/memory'
 import { must } from '@shardnet/protocol/primitives'

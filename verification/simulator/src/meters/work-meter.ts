@@ -1,4 +1,4 @@
-import { AGGREGATE_CHECKS } from '@shardnet/large-scale/parts'
+import { AGGREGATE_CHECKS } from '@shardnet/model/parts'
 import type { Effect, Replica } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, importDigestOf, type PeerMessage, type Seat } from '@shardnet/protocol/wire'

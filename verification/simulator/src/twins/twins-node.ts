@@ -1,4 +1,4 @@
-import { ChargedCrypto } from '@shardnet/large-scale/parts'
+import { ChargedCrypto } from '@shardnet/model/parts'
 import type { Effect, Input, ReplicaOptions } from '@shardnet/protocol/consensus'
 import { type EventQueue, MemoryReplica } from '@shardnet/protocol/memory'
 import type { Random } from '@shardnet/protocol/primitives'

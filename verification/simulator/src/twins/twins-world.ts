@@ -15,7 +15,7 @@
  * too. Twins in whole worlds are in `adversary/twins.ts`.
  */
 
-import { Trace } from '@shardnet/large-scale/parts'
+import { Trace } from '@shardnet/model/parts'
 import { ownBatchCapacity } from '@shardnet/protocol/consensus'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'

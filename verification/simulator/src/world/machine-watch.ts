@@ -1,4 +1,4 @@
-import type { Trace } from '@shardnet/large-scale/parts'
+import type { Trace } from '@shardnet/model/parts'
 import type { ExecutedRoots, ServeRequest } from '@shardnet/protocol/consensus'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'

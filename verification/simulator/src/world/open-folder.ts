@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { ChargedCrypto, createCpuChargedErasureCoder } from '@shardnet/large-scale/parts'
+import { ChargedCrypto, createCpuChargedErasureCoder } from '@shardnet/model/parts'
 import { readSeatAssignment, LogReplay, RootsHistory, listStateSources } from '@shardnet/node/parts'
 import { ChainIndex } from '@shardnet/node/runtime'
 import { Recovery, buildReplicaTrust, type ReplicaOptions } from '@shardnet/protocol/consensus'

@@ -24,7 +24,7 @@
  * a world with the Byzantine validators of its plan.
  */
 
-import { Trace } from '@shardnet/large-scale/parts'
+import { Trace } from '@shardnet/model/parts'
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { BlockGaps } from '../checkers/block-gaps.ts'

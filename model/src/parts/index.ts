@@ -1,5 +1,5 @@
 /**
- * The internals of the large-scale simulation, exported as `@shardnet/large-scale/parts`. The
+ * The internals of the large-scale simulation, exported as `@shardnet/model/parts`. The
  * calibration in verification/bench runs a shard from them and records what one member receives,
  * and verification/simulator borrows some, such as the trace. ../index.ts exports what the
  * `shardnet` command needs, and ../simulate.ts explains how the parts fit together.
