@@ -47,8 +47,13 @@ test('only the modules for scratch folders remove folders recursively', () => {
   assert.ok(sources.length > 100)
   assert.deepEqual(
     sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
-    // The audit's copies lie in a scratch folder, or on the volume of a Job.
-    ['audit/src/read/copies.ts', 'operator/src/local/state/own-files.ts'],
+    // The audit's copies lie in a scratch folder, or on the volume of a Job. An agent removes a
+    // setup that it had only half unpacked onto its own volume.
+    [
+      'audit/src/read/copies.ts',
+      'operator/src/agent/disk.ts',
+      'operator/src/local/state/own-files.ts',
+    ],
   )
 })
 

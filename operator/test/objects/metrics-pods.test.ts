@@ -84,7 +84,8 @@ function isAdmitted({ ingress }: Policy, port: number): boolean {
       (from === undefined ||
         from.some(
           ({ namespaceSelector }) =>
-            namespaceSelector?.matchLabels?.['shardnet.dev/access'] === 'true',
+            namespaceSelector !== undefined &&
+            fits(namespaceSelector.matchLabels ?? {}, { 'shardnet.dev/access': 'true' }),
         )),
   )
 }
