@@ -110,7 +110,6 @@ export class Platform extends pulumi.ComponentResource {
         // A single cluster exposes no validators, but its results name its machines.
         exposeValidators: true,
         ...(args.spec['program'] !== undefined && { programs: true }),
-        ...(args.spec['program'] !== undefined && { programs: true }),
         ...cluster.operatorPlacement,
       },
       after: [crds],

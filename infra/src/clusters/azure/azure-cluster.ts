@@ -275,6 +275,8 @@ function buildAgentPoolSettings({ kind, machineType, count, countMax }: NodePool
   return {
     vmSize: machineType,
     count,
+    // An update of a pool with autoscaling is refused without its type.
+    type: 'VirtualMachineScaleSets',
     enableAutoScaling: true,
     minCount: count,
     maxCount: countMax,
