@@ -15,6 +15,7 @@ type Reply = readonly [status: number, body: string]
 const CALL_BYTES_MAX = 4_096
 const REQUEST_MS_MAX = 10_000
 const CONNECTIONS_MAX = 256
+const REQUESTS_PER_CONNECTION_MAX = 100
 const Call = z.object({ id: z.union([z.int(), z.string()]), method: z.literal('shardnet_status') })
 
 /** Creates the server of probes, status and metrics. */
@@ -25,6 +26,7 @@ export function createHttpServer(parts: AgentParts): Server {
     validator === place.validator ? null : (agents[validator]?.findAddress() ?? null)
   const network = { shards: 1, validatorsPerShard: agents.length, findAddress }
   const survey = new LinkSurvey(network, place.validator)
+  let scrape: Promise<string> | undefined
   const answer = async (request: IncomingMessage): Promise<Reply> => {
     if (request.method === 'POST')
       return answerCall(request, () => buildStatus(parts, survey.read()))
@@ -38,7 +40,9 @@ export function createHttpServer(parts: AgentParts): Server {
       case '/metrics':
         return [200, await render()]
       case METRICS_PODS.program.path:
-        return [200, await fetchProgramMetrics(parts)]
+        // Callers share one scrape, so that they cannot load the measured program.
+        scrape ??= fetchProgramMetrics(parts).finally(() => (scrape = undefined))
+        return [200, await scrape]
       default:
         return [404, 'not found']
     }
@@ -50,6 +54,7 @@ export function createHttpServer(parts: AgentParts): Server {
       .then(([status, body]) => response.writeHead(status, { 'content-type': type }).end(body))
   })
   server.maxConnections = CONNECTIONS_MAX
+  server.maxRequestsPerSocket = REQUESTS_PER_CONNECTION_MAX
   return server.setTimeout(2 * REQUEST_MS_MAX)
 }
 
@@ -63,7 +68,7 @@ async function answerCall(request: IncomingMessage, readStatus: () => object): P
   return [200, JSON.stringify({ jsonrpc: '2.0', ...answer })]
 }
 
-function fetchProgramMetrics({ place: { config, validator, loopback } }: AgentParts) {
+async function fetchProgramMetrics({ place: { config, validator, loopback } }: AgentParts) {
   const { metrics, ports } = config.program
   if (metrics === undefined) return ''
   const port = metrics.port + ports.step * validator

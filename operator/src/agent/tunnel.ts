@@ -4,6 +4,7 @@
  * byte. The key's identity says who calls and which service it wants. The key itself is derived
  * from that identity and from the callee, so a connection to a stale address reaches nobody else.
  */
+import { FairSlots } from '@shardnet/node/rpc'
 import { createHmac } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { connect, createServer, type Server } from 'node:tls'
@@ -21,6 +22,8 @@ export type Service =
 
 const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const
 const HANDSHAKE_MS = 10_000
+/** The most callers that have yet to prove the key. Beyond it, the busiest address loses one. */
+const HANDSHAKES_MAX = 512
 /** The silence after which TCP probes a connection, whose other machine may be gone. */
 const KEEP_ALIVE_MS = 10_000
 
@@ -53,12 +56,30 @@ export function createTunnelServer(
   }
   const options = { ...TLS, pskCallback, handshakeTimeout: HANDSHAKE_MS, allowHalfOpen: true }
   const tcp = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS }
+  // A TLS socket does not tell its TCP socket, but has the same address and port.
+  const nameOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`
+  const unproven = new Map<string, Socket>()
+  const slots = new FairSlots<Socket>(HANDSHAKES_MAX, (raw) => raw.destroy())
+  const release = (name: string) => {
+    const raw = unproven.get(name)
+    if (raw !== undefined) slots.leave(raw)
+    unproven.delete(name)
+  }
+  const admit = (raw: Socket) => {
+    const name = nameOf(raw)
+    unproven.set(name, raw)
+    raw.once('close', () => unproven.get(name) === raw && release(name))
+    slots.take(raw, raw.remoteAddress ?? '')
+  }
   return createServer({ ...options, ...tcp }, (socket) => {
+    release(nameOf(socket))
     const service = parseIdentity(identities.get(socket) ?? '')
     socket.on('error', () => undefined)
     if (service === null) socket.destroy()
     else serve(socket, service)
-  }).on('tlsClientError', (_error, socket) => socket.destroy())
+  })
+    .on('connection', admit)
+    .on('tlsClientError', (_error, socket) => socket.destroy())
 }
 
 /**

@@ -1,8 +1,10 @@
 import { until } from '@shardnet/node/until'
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { appendFileSync, mkdirSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { readlinkSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -11,6 +13,7 @@ import { parseBypasses } from '../../src/agent/bypasses.ts'
 import { followAgentAddresses } from '../../src/agent/peer-addresses.ts'
 import { advanceProgress, beginProgress } from '../../src/agent/progress.ts'
 import { RotatingLog } from '../../src/agent/rotating-log.ts'
+import { createTunnelServer, dialTunnel } from '../../src/agent/tunnel.ts'
 
 const KEY = { key: 'ab', generation: 1 }
 const createFolder = () => mkdtempDisposableSync(join(tmpdir(), 'shardnet-agent-'))
@@ -122,4 +125,33 @@ test('an agent finds peers of other clusters in the address book, and keeps thei
   const second = '203.0.113.2:30002'
   assert.deepEqual(await publish(1, first), [own, first, undefined])
   assert.deepEqual(await publish(2, second), [own, first, second])
+})
+
+test('silent strangers displace each other, and no caller that has proven the key', async (t) => {
+  const key = { key: randomBytes(32).toString('hex'), generation: 1 }
+  const server = createTunnelServer(key, 0, (socket) => socket.pipe(socket))
+  t.after(() => server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const peer = await dialTunnel(
+    key,
+    { validator: 0, address: `127.0.0.1:${port}` },
+    { kind: 'rpc' },
+  )
+  const echo = async (text: string) => {
+    peer.write(text)
+    assert.equal(String((await once(peer, 'data'))[0]), text)
+  }
+  await echo('before')
+  const strangers = []
+  for (let count = 0; count < 513; count++) {
+    const stranger = connect(port, '127.0.0.1').on('error', () => undefined)
+    strangers.push(stranger.resume())
+    await once(stranger, 'connect')
+  }
+  const [first, second] = strangers
+  await until('the oldest stranger is dropped', () => first?.destroyed === true)
+  assert.equal(second?.destroyed, false)
+  await echo('after')
+  for (const socket of [peer, ...strangers]) socket.destroy()
 })
