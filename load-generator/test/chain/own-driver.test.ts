@@ -111,6 +111,14 @@ describe('a load through a driver', { concurrency: true }, () => {
     assert.match(chain?.agreement.findings.join() ?? '', finding)
   })
 
+  test('does not pass when one node can no longer give a counted block', async (context) => {
+    const isGone = "url.endsWith('/1') && h === 5 && (await correct.head(url)) > 30"
+    const changes = `block: async (url, h) => ${isGone} ? h.no.such : correct.block(url, h)`
+    const { verdict, deviations } = await load(context, new Log(), changes)
+    assert.equal(verdict.kind, 'invalid')
+    assert.match(deviations.join(), /two did not give block 5 again/)
+  })
+
   test('fails for a last write that all nodes forget', async (context) => {
     const log = new Log()
     let last: string | undefined
@@ -165,6 +173,7 @@ describe('the rehearsal names the function that is wrong', { concurrency: 3 }, (
     'submit: () => new Promise(() => {})': /submit gave no answer in 2 s/,
     "submit: async () => void Promise.reject(new Error('late'))": /outside its functions.*late/,
     "head: async () => '7'": /head gave '7', not a whole number/,
+    "submit: async (url) => void Promise.reject(new Error('no ' + url))": /: no <URL>/,
     'head: 7': /not an object with the function head/,
     'next: async (n) => ({ id: `${n}` })': /next gave Promise.*not an object with a text as id/,
     'next: () => missing': /next threw ReferenceError: missing is not defined, at log\.js:9/,

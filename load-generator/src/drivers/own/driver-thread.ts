@@ -6,6 +6,7 @@ import type { DriverMethods, DriverReply, DriverWorkerData } from './driver-work
 
 /** The thread is looked at this often within the time for one answer. */
 const LOOKS = 10
+const URLS = /\bhttps?:\/\/\S+/g
 
 type Words<Name extends keyof DriverMethods> =
   Parameters<DriverMethods[Name]> extends [AbortSignal, ...infer Rest] ? Rest : []
@@ -95,7 +96,9 @@ export class DriverThread {
 
   #onReply(id: number | null, reply: DriverReply): void {
     this.#silentLooks = 0
-    if (id === null) return void this.fail('text' in reply ? reply.text : '')
+    // An error outside of a call names no endpoint, whose secrets could be left out of it.
+    if (id === null)
+      return void this.fail('text' in reply ? reply.text.replaceAll(URLS, '<URL>') : '')
     this.#pending.get(id)?.resolve(reply as never)
     this.#pending.delete(id)
   }

@@ -12,6 +12,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, parse } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { RunEvent } from '../../result/event-shape.ts'
 import { formatCount, formatPercent } from '../../result/number-text.ts'
 import type { LoadFigures } from '../../result/result.ts'
@@ -37,6 +38,9 @@ const MADE_AT_ONCE = 64
 const REMEMBERED = 200_000
 /** The time for reading blocks again after a load, in times for one answer. */
 const REVIEW_ANSWERS = 6
+/** The time before that, in which a node that restarts or is behind may catch up. */
+const CATCH_UP_ANSWERS = 3
+const CATCH_UP_POLL_MS = 250
 /** The share of a core from which the driver's thread limits a run. */
 const BUSY_SHARE_MAX = 0.9
 const ERROR_CODES = { threw: 'silent', late: 'silent', form: 'malformed' } as const
@@ -153,9 +157,13 @@ export class OwnChain implements Chain {
 
   async review(endpoints: readonly Endpoint[], figures: LoadFigures, signal: AbortSignal) {
     const busyShare = this.#measureBusyShare(figures)
-    const untilMs = performance.now() + REVIEW_ANSWERS * this.#answerMs
+    const untilMs = performance.now() + (CATCH_UP_ANSWERS + REVIEW_ANSWERS) * this.#answerMs
     const goesOn = () => performance.now() < untilMs && !signal.aborted
-    const reads = await Promise.all(endpoints.map((each) => this.#readAgain(each, goesOn)))
+    const heads = await this.#awaitEqualHeads(endpoints, signal)
+    const reads = await Promise.all(
+      endpoints.map((each, at) => this.#readAgain(each, heads[at] ?? -1, goesOn)),
+    )
+    const gaps = reads.flatMap(({ gap }) => gap ?? [])
     const read = reads.reduce((sum, each) => sum + each.count, 0)
     const all = endpoints.length * this.#seen.size
     const note = (text: string): RunEvent => ({ kind: 'note', atMs: figures.elapsedMs, text })
@@ -165,6 +173,7 @@ export class OwnChain implements Chain {
       findings: [...reads.flatMap(({ finding }) => finding ?? []), ...this.#findLostEnd(reads)],
       events: [
         ...(read < all ? [note(partly)] : []),
+        ...gaps.map((text) => ({ ...note(text), deviation: true as const })),
         ...(busyShare > BUSY_SHARE_MAX ? [{ ...note(busy), deviation: true as const }] : []),
       ],
     }
@@ -185,17 +194,41 @@ export class OwnChain implements Chain {
     return { ids: block.ids, hash: `${digest} (${shown}${second === undefined ? '' : ', …'})` }
   }
 
-  /** Reads a node's blocks again, the newest first, and describes the lowest that has changed. */
-  async #readAgain(endpoint: Endpoint, goesOn: () => boolean) {
-    const head = await this.head(endpoint).catch(() => -1)
+  /** Waits until no node lacks a counted block that another has. A silent one has the head -1. */
+  async #awaitEqualHeads(endpoints: readonly Endpoint[], signal: AbortSignal) {
+    const untilMs = performance.now() + CATCH_UP_ANSWERS * this.#answerMs
+    const highest = this.#seen.keys().reduce((most, height) => Math.max(most, height), 0)
+    for (; ; await delay(CATCH_UP_POLL_MS)) {
+      const heads = await Promise.all(endpoints.map((each) => this.head(each).catch(() => -1)))
+      const areEqual = Math.min(...heads) >= Math.min(highest, Math.max(...heads))
+      if (areEqual || signal.aborted || performance.now() >= untilMs) return heads
+    }
+  }
+
+  /**
+   * Reads a node's blocks again, the newest first. It describes the lowest that has changed, and as
+   * `gap` one that the node does not give although it answers.
+   */
+  async #readAgain(endpoint: Endpoint, head: number, goesOn: () => boolean) {
     const heights = [...this.#seen.keys()].filter((each) => each <= head).sort((a, b) => a - b)
-    const result = { head, count: 0, finding: null as string | null }
+    const result = { head, count: 0, finding: null as string | null, gap: null as string | null }
+    const read = (height: number) => this.#readBlock(endpoint, height)
+    const lacks = (height: number, why: string) =>
+      `After the load, ${endpoint.name} did not give block ${height} again, so it may have lost it: ${why}`
+    if (head >= 0 && this.#seen.has(head + 1))
+      result.gap = lacks(head + 1, `its head stayed at ${head}`)
     while (heights.length > 0 && goesOn()) {
       const reads = heights.splice(-this.callsMax).map(async (height) => {
-        return [height, await this.#readBlock(endpoint, height).catch(catchRpcError)] as const
+        return [
+          height,
+          await read(height)
+            .catch(() => read(height))
+            .catch(catchRpcError),
+        ] as const
       })
       for (const [height, block] of (await Promise.all(reads)).toReversed()) {
         const before = this.#seen.get(height)
+        if (block instanceof RpcError) result.gap = lacks(height, block.message)
         if (block instanceof RpcError || before === undefined) continue
         result.count += 1
         if (block.hash !== before.hash)
