@@ -41,7 +41,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 - { name: SHARDNET_LEASE_SECONDS, value: {{ .Values.leaseSeconds | quote }} }
 - { name: SHARDNET_WORKERS, value: {{ .Values.workers | quote }} }
 - { name: SHARDNET_HTTP_PORT, value: "8081" }
-- { name: SHARDNET_PROGRAMS, value: {{ .Values.programs | quote }} }
+- { name: SHARDNET_OWN_PROGRAMS, value: {{ .Values.programs | quote }} }
 - { name: SHARDNET_OTHER_CHAINS, value: {{ .Values.otherChains | quote }} }
 - { name: SHARDNET_OWN_PROFILES, value: {{ .Values.ownProfiles | quote }} }
 - { name: SHARDNET_CACHE_FOLDER, value: /tmp/shardnet-operator }

@@ -60,7 +60,7 @@ export const OperatorConfig = z.strictObject({
     .describe('Port of /livez, /readyz and /metrics.'),
   otherChains: toggle.describe('Whether LoadTests may have spec.chain.'),
   ownProfiles: toggle.describe('Whether LoadTests may have the profile module.'),
-  programs: toggle.describe('Whether Testnets may have spec.program.'),
+  ownPrograms: toggle.describe('Whether Testnets may have spec.program.'),
   logLevel: LogLevel.describe('How much the operator logs.'),
   cacheFolder: z
     .string()

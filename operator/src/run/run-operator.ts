@@ -174,7 +174,7 @@ export function createOperatorRoles(context: RolesContext): readonly Role[] {
     defaultImage: config.image,
     otherChains: config.otherChains,
     ownProfiles: config.ownProfiles,
-    programs: config.programs,
+    programs: config.ownPrograms,
   }
   const { cacheFolder, role } = config
   const sessions = context.sessionOptions

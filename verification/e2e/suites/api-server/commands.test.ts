@@ -18,6 +18,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^npm test$/, 'test'],
   [/^npm start$/, 'test:start'],
   [/^npm install .*\.tgz$|^npx shardnet$/, 'release:packages'],
+  [/^npm install --global git\+URL$/, 'release:packages'],
   [/^npm run release$/, 'release'],
   [/^npx shardnet sweep .* --vary accountPlacement=hash,clpa$/, 'cli, with two sizes'],
   [/^npx shardnet start examples\/cometbft\.yaml$/, 'chains'],
