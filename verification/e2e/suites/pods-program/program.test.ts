@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { BARE_IMAGE } from '../../image/team-image.ts'
+import { IS_SHORT, longTest } from '../pods/long-test.ts'
 import { MAX_MS, type PodFixture } from '../pods/pod-fixture.ts'
 import { createProgramFixture, readExampleSpec, withOwnMetrics } from './program-fixture.ts'
 
-const IS_SHORT = process.env['SHARDNET_SHORT'] === '1'
 const WITHIN = { withinMs: MAX_MS, everyMs: 1_000 }
 const pod = (validator: number) => `abci-g1-shard-0-${validator}`
 
@@ -59,7 +59,7 @@ describe('a program on pods', () => {
     assert.ok(!(stored + setupLog).includes(JSON.parse(key).priv_key.value))
   })
 
-  test('a dump has its logs, and misses nothing', { skip: IS_SHORT }, async (context) => {
+  longTest('a dump has its logs, and misses nothing', async (context) => {
     const words = ['abci', '--cluster', '-n', fixture.namespace, '--out', 'dump']
     const { code, text } = await fixture.shardnet('dump', ...words)
     context.diagnostic(text)
@@ -82,7 +82,7 @@ describe('a program on pods', () => {
     assert.deepEqual(marks, [...run, ...run, 'validator 3 starts'])
   })
 
-  test('a partition stops the chain until it ends', { skip: IS_SHORT }, async () => {
+  longTest('a partition stops the chain until it ends', async () => {
     await inject(
       'cut',
       { action: 'partition', selector: { validators: [0, 1] }, for: '1h' },
@@ -105,23 +105,19 @@ describe('a program on pods', () => {
     )
   })
 
-  test(
-    'an edit of env replaces the pods gracefully, with their data',
-    { skip: IS_SHORT },
-    async () => {
-      const patch = '{"spec":{"program":{"env":{"NOTE":"$(HOME) $$"}}}}'
-      await fixture.kubectl('patch', 'testnet', 'abci', '--type=merge', '-p', patch)
-      await fixture.until('condition=Progressing', 'testnet/abci')
-      await fixture.until('condition=Progressing=False', 'testnet/abci')
-      assert.match(
-        await readLog(0),
-        /SIGTERM \(shutdown\)\n[^]* ended with exit code 0\n[^]* starts\n/,
-      )
-      assert.match(await inPod(0, 'cat /proc/[0-9]*/environ; :'), /NOTE=\$\(HOME\) \$\$\0/)
-    },
-  )
+  longTest('an edit of env replaces the pods gracefully, with their data', async () => {
+    const patch = '{"spec":{"program":{"env":{"NOTE":"$(HOME) $$"}}}}'
+    await fixture.kubectl('patch', 'testnet', 'abci', '--type=merge', '-p', patch)
+    await fixture.until('condition=Progressing', 'testnet/abci')
+    await fixture.until('condition=Progressing=False', 'testnet/abci')
+    assert.match(
+      await readLog(0),
+      /SIGTERM \(shutdown\)\n[^]* ended with exit code 0\n[^]* starts\n/,
+    )
+    assert.match(await inPod(0, 'cat /proc/[0-9]*/environ; :'), /NOTE=\$\(HOME\) \$\$\0/)
+  })
 
-  test('a validator whose disk was replaced stays down', { skip: IS_SHORT }, async () => {
+  longTest('a validator whose disk was replaced stays down', async () => {
     const claim = (await fixture.validatorClaims()).find((name) => name.endsWith(pod(2))) ?? ''
     await fixture.kubectl('delete', claim, '--wait=false')
     await fixture.kubectl('delete', 'pod', pod(2))

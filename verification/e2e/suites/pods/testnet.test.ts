@@ -9,6 +9,7 @@ import { formsOf, type Typed, typedIn, withTyped } from '../../docs/console-bloc
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
 import { loadFromLocalFiles } from './local-files.ts'
+import { longTest } from './long-test.ts'
 import { generationOf, MAX_MS, NAMESPACE, PodFixture, readyByShard, SLOW } from './pod-fixture.ts'
 import { RpcNodeAccess } from './rpc-node.ts'
 import { loadOnAllBackends, sweepTwoPoints } from './sweep.ts'
@@ -21,11 +22,6 @@ const RECORDED = {
   testnet: 'demo',
   workload: { profile: 'replay', files: ['recorded.csv'] },
   workloadConfigMap: 'recorded',
-}
-
-/** A test that `--short` leaves out. No other test may depend on what it leaves behind. */
-function longTest(name: string, body: () => Promise<void>): void {
-  if (process.env['SHARDNET_SHORT'] === undefined) void test(name, body)
 }
 
 /** A test replaces the operator's pods, which then have other names. */
