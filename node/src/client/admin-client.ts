@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { formatExpectedGot } from '../config/problems.ts'
 import {
   HoldAnswer,
+  includesPeer,
   LinkRules,
   type LinkRule,
   type LinkRuleOrder,
@@ -54,6 +55,27 @@ export class AdminClient {
   /** Adds link rules, or replaces those of the same id. Returns the rules now in force. */
   putLinks(rules: readonly LinkRuleOrder[]): Promise<readonly LinkRule[]> {
     return this.#call('PUT', '/v1/links', { rules })
+  }
+
+  /**
+   * Adds link rules on a validator of any version. One of 0.5.0 refuses `allExcept`, and then gets
+   * a list of the committees' members that each rule applies to.
+   */
+  async putLinksAmong(
+    committees: readonly { readonly shard: number; readonly size: number }[],
+    rules: readonly LinkRuleOrder[],
+  ): Promise<readonly LinkRule[]> {
+    try {
+      return await this.putLinks(rules)
+    } catch (error) {
+      if (!(error instanceof AdminCallError) || error.status !== 400) throw error
+    }
+    const all = committees.flatMap(({ shard, size }) =>
+      Array.from({ length: size }, (_, validator) => ({ shard, validator })),
+    )
+    const list = (peers: LinkRuleOrder['peers']) =>
+      peers === 'all' ? peers : all.filter((peer) => includesPeer(peers, peer))
+    return this.putLinks(rules.map((rule) => ({ ...rule, peers: list(rule.peers) })))
   }
 
   /** Removes the link rule with this id, or all without an id. Returns the rules still in force. */

@@ -1,10 +1,13 @@
 import { z } from 'zod'
 import { SeatNumber, ShardNumber } from '@shardnet/client/genesis'
+import type { Seat } from '@shardnet/protocol/wire'
 
 /** The longest duration of a link rule, one day, so that a forgotten fault ends. */
 const LINK_RULE_MS_MAX = 86_400_000
 export const LINK_RULES_MAX = 64
 const PEERS_MAX = 4_096
+/** A network has at most so many shards, and a shard so many validators. */
+const NUMBERS_MAX = 1_024
 const LATENCY_MS_MAX = 60_000
 /**
  * The maximum bandwidth that a link rule may set. A higher one would slow no loopback or cloud
@@ -16,6 +19,14 @@ const BYTES_PER_SECOND_MAX = 10_000_000_000
 const LinkRuleId = z
   .string()
   .regex(/^[a-z0-9][-a-z0-9]{0,62}$/, 'at most 63 small letters, digits and dashes')
+
+/** Schema of a group of peers: the validators with these indices in each of these shards. */
+const PeerGroup = z.strictObject({
+  shards: z.array(ShardNumber).min(1).max(NUMBERS_MAX),
+  validators: z.array(SeatNumber).min(1).max(NUMBERS_MAX),
+})
+/** A group of peers: the validators with these indices in each of these shards. */
+export type PeerGroup = z.infer<typeof PeerGroup>
 
 const effects = {
   isPartitioned: z
@@ -58,8 +69,11 @@ const fields = {
           .array(z.strictObject({ shard: ShardNumber, validator: SeatNumber }))
           .min(1)
           .max(PEERS_MAX),
+        z.strictObject({ allExcept: z.array(PeerGroup).min(1).max(NUMBERS_MAX) }),
       ],
-      { error: `"all", or 1 to ${PEERS_MAX} seats of shard and validator` },
+      {
+        error: `"all", 1 to ${PEERS_MAX} seats of shard and validator, or allExcept with groups of shards and validators`,
+      },
     )
     .describe('Identities at the other end of the links.'),
   ...effects,
@@ -75,6 +89,16 @@ export const LinkRule = z.strictObject({
 })
 /** A fault on a validator's links (partition, delay, loss, bandwidth), with its expiry time. */
 export type LinkRule = z.infer<typeof LinkRule>
+
+/** Whether the `peers` of a link rule include a validator. */
+export function includesPeer(peers: LinkRule['peers'], { shard, validator }: Seat): boolean {
+  if (peers === 'all') return true
+  if (Array.isArray(peers))
+    return peers.some((peer) => peer.shard === shard && peer.validator === validator)
+  return !peers.allExcept.some(
+    ({ shards, validators }) => shards.includes(shard) && validators.includes(validator),
+  )
+}
 
 /** Schema of a request for a link rule. It has a duration, so that clocks need not agree. */
 const LinkRuleOrder = z

@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { pino } from 'pino'
 import { AdminCallError, AdminClient } from '../../src/client/admin-client.ts'
-import { LINK_RULES_MAX } from '../../src/client/link-rule.ts'
+import { LINK_RULES_MAX, type LinkRuleOrder } from '../../src/client/link-rule.ts'
 import { computeTokenHashes, deriveBearerToken } from '../../src/config/tokens.ts'
 import { AdminServer } from '../../src/host/admin/admin-server.ts'
 import { FaultApi } from '../../src/host/admin/fault-api.ts'
 import { HoldStore } from '../../src/host/admin/hold-store.ts'
 import { LinkRuleStore } from '../../src/host/admin/link-rule-store.ts'
+import { combineLinkRules } from '../../src/host/network/link-decision.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
 import { until } from '../until.ts'
 
@@ -77,6 +80,40 @@ test('rules are put, listed, replaced and cleared, and each change is a log line
     'link rule cleared',
     'link rule cleared',
   ])
+})
+
+const COMMITTEES = [0, 1].map((shard) => ({ shard, size: 2 }))
+const CUT: LinkRuleOrder = {
+  id: 'cut',
+  peers: { allExcept: [{ shards: [0, 1], validators: [0] }] },
+  isPartitioned: true,
+  forMs: 60_000,
+}
+
+test('a rule for all except some peers spares only those, also after a restart', async (context) => {
+  const first = await startServer(context)
+  await first.client.putLinksAmong(COMMITTEES, [CUT])
+  const { rules } = (await startServer(context, first.home)).shaper
+  const isCut = (shard: number, validator: number) =>
+    combineLinkRules(rules, 'outbound', { shard, validator }) !== null
+  assert.deepEqual([isCut(0, 0), isCut(1, 0), isCut(1, 1), isCut(2, 0)], [false, false, true, true])
+})
+
+test('a validator that refuses allExcept, as 0.5.0 does, gets the other peers as a list', async (context) => {
+  const accepted: unknown[] = []
+  const server = createHttpServer((request, response) => {
+    void json(request).then((body) => {
+      const isKnown = !JSON.stringify(body).includes('allExcept')
+      if (isKnown) accepted.push(body)
+      return response.writeHead(isKnown ? 200 : 400).end('{"rules":[]}')
+    })
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  context.after(() => server.close())
+  const client = new AdminClient(`127.0.0.1:${(server.address() as AddressInfo).port}`, TOKEN)
+  await client.putLinksAmong(COMMITTEES, [CUT])
+  const peers = [0, 1].map((shard) => ({ shard, validator: 1 }))
+  assert.deepEqual(accepted, [{ rules: [{ ...CUT, peers }] }])
 })
 
 test('link rules survive a restart until they expire, and a damaged file discards them', async (context) => {

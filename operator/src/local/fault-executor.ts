@@ -57,7 +57,8 @@ export class FaultExecutor implements FaultPorts {
       }
       case 'shape': {
         const client = await this.#createAdminClient(step)
-        await client.putLinks(step.rules.map((rule) => ({ ...rule, forMs: Math.max(1, forMs) })))
+        const rules = step.rules.map((rule) => ({ ...rule, forMs: Math.max(1, forMs) }))
+        await client.putLinksAmong(step.committees, rules)
       }
     }
   }

@@ -135,7 +135,11 @@ export class PodFaults {
       this.#misses.set(targetName(step.target), 'no other validator is left to cut it off from')
       return
     }
-    if (step.kind === 'shape') await admin.putLinks(step.rules.map((rule) => ({ ...rule, forMs })))
+    if (step.kind === 'shape')
+      await admin.putLinksAmong(
+        step.committees,
+        step.rules.map((rule) => ({ ...rule, forMs })),
+      )
     // The hold is on its disk first, so that the pod that replaces it does not start a validator.
     if (pod !== undefined && (await admin.hold(this.#name, forMs)).isRunning)
       await this.#writer.kill(pod)

@@ -1,3 +1,4 @@
+import { includesPeer } from '@shardnet/node/client'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
@@ -77,8 +78,8 @@ function rulesOnTheWay(steps: readonly FaultStep[], from: string, to: string): n
     .flatMap((step) => (step.kind === 'shape' ? step.rules.map((rule) => ({ step, rule })) : []))
     .filter(({ step, rule }) => {
       const [here, there] = rule.direction === 'outbound' ? [from, to] : [to, from]
-      const isPeer = rule.peers === 'all' || rule.peers.some((peer) => nameOf(peer) === there)
-      return nameOf(step.target) === here && isPeer
+      const [shard = 0, validator = 0] = there.split('/').map(Number)
+      return nameOf(step.target) === here && includesPeer(rule.peers, { shard, validator })
     }).length
 }
 
@@ -109,6 +110,19 @@ test('every way between two validators meets a link fault at most once, and as t
     }
   })
   await fc.assert(property, { numRuns: 60 })
+})
+
+test('the rules of a fault are as large in a testnet of 41,440 validators as in one of four', () => {
+  const planRules = (selector: object, shards: number, size: number) => {
+    const all = Array.from({ length: shards }, (_, shard) => ({ shard, size, proposer: null }))
+    const plan = FaultPlan.parse({ action: 'partition', for: '1s', selector })
+    const [step] = planFault('f1', plan, all).steps
+    assert.ok(step?.kind === 'shape')
+    return step.rules
+  }
+  const few = { shards: [0], validators: [0, 1, 2] }
+  assert.deepEqual(planRules(few, 112, 370), planRules(few, 1, 4))
+  assert.ok(JSON.stringify(planRules({ role: 'FaultyMinority' }, 112, 370)).length < 2_000)
 })
 
 test('a one-way partition cuts one way only', () => {

@@ -1,3 +1,4 @@
+import { includesPeer } from '@shardnet/node/client'
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { FAULT_ACTIONS } from '@shardnet/node/config'
@@ -132,7 +133,10 @@ for (const [name, testnet] of Object.entries(PLACEMENTS)) {
           assert.ok(step.kind === 'shape')
           const cut = step.rules.map(({ direction, peers }) => [
             direction,
-            peers === 'all' ? peers : peers.map(targetName),
+            sets
+              .flatMap(listShardValidators)
+              .filter((peer) => includesPeer(peers, peer))
+              .map(targetName),
           ])
           assert.deepEqual(
             cut,

@@ -1,5 +1,5 @@
 import type { Seat } from '@shardnet/protocol/wire'
-import type { LinkRule } from '../../client/link-rule.ts'
+import { includesPeer, type LinkRule } from '../../client/link-rule.ts'
 import type { Purpose } from './purpose.ts'
 import type { LinkDirection, LinkVerdict } from './link-shaper.ts'
 
@@ -122,7 +122,5 @@ export function combineLinkRules(
 }
 
 function appliesToLink({ direction, peers }: LinkRule, asked: LinkDirection, peer: Seat): boolean {
-  if (direction !== 'both' && direction !== asked) return false
-  if (peers === 'all') return true
-  return peers.some(({ shard, validator }) => shard === peer.shard && validator === peer.validator)
+  return (direction === 'both' || direction === asked) && includesPeer(peers, peer)
 }

@@ -78,7 +78,7 @@ export function planFaultAction(observed: ObservedFault): FaultAction {
 
 /**
  * Lists a fault's steps for the validators of this cluster, from a plan for the whole network so
- * that link rules name all peers.
+ * that link rules name all targets.
  */
 function stepsHere(
   { metadata, spec }: Fault,

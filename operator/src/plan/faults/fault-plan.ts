@@ -14,7 +14,7 @@
  * `random-faults.ts` draws a schedule of faults from a seed for the CLI.
  */
 import { durationMs } from '@shardnet/load-generator/schema'
-import type { LinkRuleOrder } from '@shardnet/node/client'
+import type { LinkRuleOrder, PeerGroup } from '@shardnet/node/client'
 import type { Problem } from '@shardnet/node/config'
 import { proposerOf } from '@shardnet/protocol/wire'
 import type { FaultPlan } from '../../api/fault.ts'
@@ -66,6 +66,8 @@ export type FaultStep =
       readonly kind: 'shape'
       readonly target: FaultTarget
       readonly rules: readonly LinkRuleShape[]
+      /** All committees of the network, whose members are the peers that the rules can name. */
+      readonly committees: readonly Pick<ObservedCommittee, 'shard' | 'size'>[]
     }
 
 /** The steps of one fault, with a warning for each shard that it leaves without a quorum. */
@@ -219,10 +221,11 @@ export function planFault(
   committees: readonly ObservedCommittee[],
 ): FaultSteps {
   const targets = selectTargets(fault, committees)
-  const rules = buildLinkRules(id, fault, listNonTargets(targets, committees))
+  const rules = buildLinkRules(id, fault, describeNonTargets(targets, committees))
+  const sizes = committees.map(({ shard, size }) => ({ shard, size }))
   const steps = targets.map((target): FaultStep => {
     if (fault.action === 'kill' || fault.action === 'pause') return { kind: fault.action, target }
-    return { kind: 'shape', target, rules }
+    return { kind: 'shape', target, rules, committees: sizes }
   })
   const { role, shards } = fault.selector
   const unheard = committees
@@ -286,14 +289,14 @@ export function findProposer(
 function buildLinkRules(
   id: string,
   fault: FaultPlan,
-  others: FaultTarget[],
+  others: LinkRuleShape['peers'] | null,
 ): readonly LinkRuleShape[] {
   const outbound = fault.direction !== 'Inbound'
   const inbound = fault.direction !== 'Outbound'
   const effect = toLinkEffect(fault)
   const out = fault.action === 'partition' ? others : 'all'
-  const rule = (direction: 'outbound' | 'inbound', peers: LinkRuleShape['peers']) =>
-    peers.length === 0 ? [] : [{ id: `${id}-${direction}`, direction, peers, ...effect }]
+  const rule = (direction: 'outbound' | 'inbound', peers: typeof others) =>
+    peers === null ? [] : [{ id: `${id}-${direction}`, direction, peers, ...effect }]
   return [
     ...(outbound ? rule('outbound', out) : []),
     ...(inbound ? rule('inbound', outbound ? others : out) : []),
@@ -319,17 +322,21 @@ function toLinkEffect(fault: FaultPlan): Partial<LinkRuleShape> {
   }
 }
 
-/** Lists the validators of all committees that a fault does not target. */
-function listNonTargets(
+/**
+ * Names the validators that a fault does not target, by excepting the targets; null if there are
+ * none. Shards with the same targets share a group, so a rule stays small in any network.
+ */
+function describeNonTargets(
   targets: readonly FaultTarget[],
   committees: readonly ObservedCommittee[],
-): FaultTarget[] {
-  const hit = new Set(targets.map(targetName))
-  return committees
-    .flatMap(({ shard, size }) =>
-      Array.from({ length: size }, (_, validator) => ({ shard, validator })),
-    )
-    .filter((peer) => !hit.has(targetName(peer)))
+): LinkRuleShape['peers'] | null {
+  if (targets.length === committees.reduce((sum, { size }) => sum + size, 0)) return null
+  const groups = new Map<string, PeerGroup>()
+  for (const [shard, own] of Map.groupBy(targets, (target) => target.shard)) {
+    const validators = own.map(({ validator }) => validator)
+    groups.getOrInsert(validators.join(), { shards: [], validators }).shards.push(shard)
+  }
+  return { allExcept: [...groups.values()] }
 }
 
 /**
