@@ -84,6 +84,7 @@ const COMMANDS = [
   'report show light --cluster',
   'report --cluster',
   'report ls --cluster',
+  'report diff a b --cluster',
   'report fetch --cluster',
   'report rm --cluster --all',
   'status demo --cluster',

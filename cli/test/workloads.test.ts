@@ -96,7 +96,7 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
 
   writeFileSync(join(testnet.home, 'half.json'), JSON.stringify(scaled(hot, 0.5)))
   writeFileSync(join(testnet.home, 'whole.json'), JSON.stringify(scaled(hot, 1)))
-  /** Exit code, and the ratio of the committed rates, which runs apart do not have judged. */
+  /** Exit code, and the ratio of the committed rates, which does not decide. */
   const rateOf = async (a: string, b: string) => {
     const { code, output, errors } = await testnet.run(['report', 'diff', a, b, '--json', '-'])
     assert.equal(errors.includes('    at '), false, errors)

@@ -25,6 +25,7 @@
 
 import type { LoadResult } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
+import type { NamedResult } from '@shardnet/load-generator/report'
 import type { FaultPlan, LoadTest, Testnet } from '@shardnet/operator/api'
 import type { FaultStatus, LaunchOptions, Mode } from '@shardnet/operator/local'
 import type { DumpTarget } from '@shardnet/operator/user'
@@ -199,6 +200,11 @@ export interface PersistentBackend extends Backend, TestnetLookup {
    * it has one.
    */
   report(typed?: string): Promise<{ readonly result: LoadResult; readonly page: string | null }>
+  /**
+   * Reads the stored load results that a name or a pattern selects. If there is none, or one cannot
+   * be read, it adds a line on the argument `label` to `problems`.
+   */
+  matchReports(label: string, typed: string, problems: string[]): Promise<readonly NamedResult[]>
   /**
    * Removes the stored load results with the given names, or all if none is given, and yields a
    * text for each.

@@ -30,6 +30,7 @@ import {
   UserCluster,
 } from '@shardnet/operator/user'
 import { PACKED_LOAD_KEY } from '@shardnet/load-generator/schema'
+import { matchesGlob } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { packDriver } from '../arguments/chain-input.ts'
 import {
@@ -321,6 +322,22 @@ export class ClusterBackend implements PersistentBackend {
     if ('name' in found) return { result: await readResult(this.#cluster, found.name), page: null }
     if (found.isKnown) throw new NoResultError(found.problem, exitCode.platformFailed)
     throw new InputError([formatFlagProblem('REPORT', 'a LoadTest or a result', found.problem)])
+  }
+
+  async matchReports(label: string, typed: string, problems: string[]) {
+    const all = await listResults(this.#cluster)
+    const names = all.map(({ name }) => name).filter((name) => matchesGlob(name, typed))
+    const isName = names.length === 0 && /^[a-z\d][-a-z\d.]*$/.test(typed)
+    const found = isName ? await findStoredLoadResult(this.#cluster, typed) : null
+    if (found !== null && 'name' in found) names.push(found.name)
+    if (names.length === 0) {
+      const got = found !== null && 'problem' in found ? found.problem : JSON.stringify(typed)
+      problems.push(formatFlagProblem(label, 'a LoadTest, a result or a pattern of results', got))
+      return []
+    }
+    const reports = await this.reports(names)
+    problems.push(...reports.flatMap(({ problem }) => (problem ? `${label}: ${problem}` : [])))
+    return reports.flatMap(({ name, result }) => (result === null ? [] : { name, result }))
   }
 
   async *removeReports(names: readonly string[]) {

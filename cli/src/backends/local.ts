@@ -220,6 +220,10 @@ export class LocalBackend implements PersistentBackend {
     return (await import('../arguments/typed-report.ts')).findReport(typed)
   }
 
+  async matchReports(label: string, typed: string, problems: string[]) {
+    return (await import('../arguments/typed-report.ts')).parseReports(label, typed, problems)
+  }
+
   async *removeReports(names: readonly string[]) {
     const { findRemovableReport } = await import('../arguments/typed-report.ts')
     const folders =

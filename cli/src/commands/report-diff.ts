@@ -3,13 +3,15 @@ import {
   type Comparison,
   describeComparisonOutcome,
   describeDetectableChange,
+  describeHistoryRule,
   type NamedResult,
 } from '@shardnet/load-generator/report'
 import type { ExitCode } from '../process/exit-code.ts'
 import { throwIfProblems } from '../process/input-error.ts'
 import { type ComparisonFlags, parseComparisonFlags } from '../arguments/comparison-flags.ts'
 import { chooseTextOutputStream, writeJson } from '../arguments/output.ts'
-import { parseReports } from '../arguments/typed-report.ts'
+import type { PlaceFlags } from '../arguments/cluster-flags.ts'
+import { openPersistentBackend } from '../backends/open-backend.ts'
 import { chooseComparisonExitCode, formatComparison } from '../view/comparison-text.ts'
 import { wrapSentences } from '../view/wrap.ts'
 
@@ -20,11 +22,12 @@ import { wrapSentences } from '../view/wrap.ts'
 export async function runReportDiff(
   a: string,
   b: string,
-  flags: ComparisonFlags & { readonly json?: string },
+  flags: ComparisonFlags & PlaceFlags & { readonly json?: string },
 ): Promise<ExitCode> {
   const problems: string[] = []
-  const before = parseReports('A', a, problems)
-  const after = parseReports('B', b, problems)
+  const backend = await openPersistentBackend(flags)
+  const before = await backend.matchReports('A', a, problems)
+  const after = await backend.matchReports('B', b, problems)
   const options = await parseComparisonFlags(flags, problems)
   problems.push(...checkComparableModes([...before, ...after]))
   throwIfProblems(problems)
@@ -35,7 +38,7 @@ export async function runReportDiff(
   chooseTextOutputStream(flags.json).write(
     `${[...origin, describeComparison(comparison)].join('\n')}\n`,
   )
-  return chooseComparisonExitCode(comparison, flags.judge !== undefined)
+  return chooseComparisonExitCode(comparison)
 }
 
 /**
@@ -75,7 +78,10 @@ function describeComparison(comparison: Comparison): string {
   const sentences = [
     ...comparison.warnings.map((warning) => `Note: ${warning}.`),
     `Compared: ${runs}.`,
-    ...[describeDetectableChange(comparison) ?? [], describeComparisonOutcome(comparison, 'A', 'B')]
+    ...[
+      describeDetectableChange(comparison) ?? describeHistoryRule(comparison, 'A') ?? [],
+      describeComparisonOutcome(comparison, 'A', 'B'),
+    ]
       .flat()
       .map((text) => `${text}.`),
   ]

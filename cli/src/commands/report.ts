@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { type ComparisonFlags, withComparisonFlags } from '../arguments/comparison-flags.ts'
+import { withComparisonFlags } from '../arguments/comparison-flags.ts'
 import { join } from 'node:path'
 import { type PlaceFlags, withLocalOrClusterFlags } from '../arguments/cluster-flags.ts'
 import { jsonOption } from '../arguments/command.ts'
@@ -51,19 +51,19 @@ export function addReportCommand(program: Command, end: (code: ExitCode) => void
     .action(async (names: string[], _: unknown, command: Command) =>
       end(await fetchAll(names, command.optsWithGlobals())),
     )
-  withComparisonFlags(report.command('diff'))
+  withLocalOrClusterFlags(withComparisonFlags(report.command('diff')))
     .argument(
       '<REPORTS_A>',
-      'baseline: name, folder, page or result file of a report; a pattern selects several',
+      'earlier runs: a report as for `report show`, or a pattern that selects several',
     )
-    .argument('<REPORTS_B>', 'runs to compare with the baseline, in the same form')
+    .argument('<REPORTS_B>', 'runs to judge against them, in the same form')
     .addOption(jsonOption('also write the comparison to FILE'))
     .description(
-      'compare two sets of runs; only rounds of one sweep, and simulations, are called better or worse',
+      'judge runs against earlier ones, and show what differed; exit with 1 if they are worse',
     )
-    .action(async (a: string, b: string, flags: ComparisonFlags & { json?: string }) => {
+    .action(async (a: string, b: string, _: unknown, command: Command) => {
       const { runReportDiff } = await import('./report-diff.ts')
-      end(await runReportDiff(a, b, flags))
+      end(await runReportDiff(a, b, command.optsWithGlobals()))
     })
   withLocalOrClusterFlags(report.command('rm'))
     .argument('[REPORT...]', 'names, folders or files of reports')

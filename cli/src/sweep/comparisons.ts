@@ -70,7 +70,9 @@ export function compareSweepWithBaseline(sweep: Sweep): readonly PointComparison
     const found = compareRuns(theirs, ours, { tolerance, judged, comparisons })
     // A run without a result may have ended as it did because of its point.
     const isWhole = ours.length === point.runs.length && theirs.length === base.runs.length
-    const outcome = isWhole || found.outcome === 'worse' ? found.outcome : 'undecided'
+    // Only pairs can show that a point is within the tolerance.
+    const outcome =
+      (isWhole && found.pairs > 0) || found.outcome === 'worse' ? found.outcome : 'undecided'
     const other = axes[1 - axis]
     return {
       before,
@@ -91,7 +93,7 @@ function listResults({ runs, values }: Point) {
 /** The exit code of a sweep with a baseline: that of its worst comparison. */
 export function judgeSweep(sweep: Sweep): ExitCode {
   const codes = compareSweepWithBaseline(sweep).map(({ comparison }) =>
-    chooseComparisonExitCode(comparison, true),
+    chooseComparisonExitCode(comparison),
   )
   if (codes.includes(exitCode.failed) || hasBrokenPoint(sweep)) return exitCode.failed
   const isWhole = sweep.runs.every((run) => resultOf(run) !== null)

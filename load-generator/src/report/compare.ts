@@ -1,5 +1,11 @@
 import { z } from 'zod'
 import { CONFIDENCE } from '../analysis/distributions.ts'
+import {
+  geometricMeanOf,
+  HISTORY_RUNS_MIN,
+  type HistoryOptions,
+  predictRatioRange,
+} from '../analysis/history.ts'
 import { meanOf } from '../analysis/moments.ts'
 import {
   type Change,
@@ -7,22 +13,27 @@ import {
   findSmallestDetectableChange,
   type Pair,
 } from '../analysis/paired.ts'
-import { listRunDoubts, listSetupCaveats } from '../verdict/caveats.ts'
 import type { LoadResult } from '../result/result.ts'
 import { isKneeLowerBound } from '../result/search-shape.ts'
 import { Verdict } from '../result/verdict-shape.ts'
-import { expectedArrivalCount, scheduleMs } from '../workload/arrivals/arrivals.ts'
+import {
+  haveOneSetup,
+  listDifferingFacts,
+  listWarnings,
+  type NamedResult,
+  selectHistory,
+} from './compared-runs.ts'
 import { RUN_METRICS, type RunMetric, findRunMetric } from './run-metrics.ts'
 
 /** The format version of the output of `report diff --json`. */
-const COMPARISON_FORMAT = 5
+const COMPARISON_FORMAT = 6
 
 const verdicts = z.array(Verdict.shape.kind)
-const outcomes = ['better', 'worse', 'same', 'undecided'] as const
+const outcomes = ['better', 'worse', 'same', 'expected', 'undecided'] as const
 const mean = z
   .number()
   .nullable()
-  .describe('The mean of that side, geometric beside a ratio of pairs; null if a run saw no end.')
+  .describe('The mean of that side, geometric beside a ratio; null if a run saw no end.')
 const end = z.number().nullable()
 
 const Metric = z.strictObject({
@@ -33,6 +44,10 @@ const Metric = z.strictObject({
     .strictObject({ kind: z.enum(['ratio', 'difference']), value: z.number(), low: end, high: end })
     .nullable()
     .describe('From the first side to the second, with its interval. An open end is null.'),
+  expected: z
+    .strictObject({ low: z.number(), high: z.number() })
+    .optional()
+    .describe('Without pairs: the range of ratios that the runs of the first side lead to expect.'),
   isJudged: z.boolean().describe('Whether it decides the outcome.'),
   outcome: z
     .enum([...outcomes, 'differs'])
@@ -44,14 +59,15 @@ const Metric = z.strictObject({
  * each metric's change and outcome.
  */
 export const Comparison = z.strictObject({
-  format: z.literal(COMPARISON_FORMAT),
+  format: z.literal([5, COMPARISON_FORMAT]),
+  rule: z
+    .enum(['pairs', 'history', 'factor'])
+    .optional()
+    .describe('By pairs, by the spread of the first side, or by a fixed factor. Not in format 5.'),
   tolerance: z.number().describe('A relative change below this fraction counts as no change.'),
   before: z.array(z.string()),
   after: z.array(z.string()),
-  pairs: z
-    .int()
-    .min(0)
-    .describe('Rounds of one sweep, or pairs of simulations. Without any, no metric is judged.'),
+  pairs: z.int().min(0).describe('Rounds of one sweep, or pairs of simulations.'),
   metrics: z.array(Metric),
   sensitivity: z
     .strictObject({
@@ -69,7 +85,7 @@ export const Comparison = z.strictObject({
       z.strictObject({ name: z.string(), before: z.array(z.string()), after: z.array(z.string()) }),
     )
     .describe(
-      'Facts, such as image or machines, that are not the same in all runs: the values of each side.',
+      'Facts, such as faults, image or machines, that are not the same in all runs: the values of each side.',
     ),
   warnings: z.array(z.string()).describe('Why the sides may not be comparable.'),
   verdicts: z
@@ -80,12 +96,6 @@ export const Comparison = z.strictObject({
 export type Comparison = z.infer<typeof Comparison>
 /** One metric of a comparison. */
 export type ComparedMetric = Comparison['metrics'][number]
-
-/** A result with the name, such as its file, under which a comparison lists it. */
-export interface NamedResult {
-  readonly name: string
-  readonly result: LoadResult
-}
 
 /** The options of `compareRuns`: the tolerance, and the metrics that decide the outcome. */
 export interface CompareOptions {
@@ -114,52 +124,60 @@ const JUDGED = /P50Ms$|^cpuUsPerTransaction$/
  * Compares two sides of one or more runs each. The verdicts of the runs come first
  * (`compareVerdicts`). If they do not decide, the outcome is that of the worst judged metric.
  *
- * Metrics are judged only in pairs (`../analysis/paired.ts`): of runs from one round of a sweep, or
- * of simulations, which have no drift. A metric is better or worse if its interval excludes no
- * change and its estimate lies beyond the tolerance, and the same if its interval lies within the
+ * Metrics are judged in pairs (`../analysis/paired.ts`) of runs from one round of a sweep, or of
+ * simulations, which have no drift. A metric is better or worse if its interval excludes no change
+ * and its estimate lies beyond the tolerance, and the same if its interval lies within the
  * tolerance. The judged intervals are widened so that all hold together at 95 % (Bonferroni).
+ *
+ * Without pairs, the first side is the history of the second (`../analysis/history.ts`). A metric
+ * is then as expected, or better or worse if it lies outside the range that the history gives.
  */
 export function compareRuns(
   allBefore: readonly NamedResult[],
   allAfter: readonly NamedResult[],
   { tolerance, judged, comparisons = 1 }: CompareOptions,
 ): Comparison {
-  const before = distinctRuns(allBefore)
+  const given = distinctRuns(allBefore)
   const after = distinctRuns(allAfter)
-  const pairs = pairRuns(before, after)
+  const pairs = pairRuns(given, after)
+  const history = pairs.length === 0 ? selectHistory(given, after) : null
+  const before = history?.runs ?? given
+  const hasSpread = before.length >= HISTORY_RUNS_MIN && haveOneSetup(before)
   const isSearch = [...before, ...after].some(({ result }) => result.search !== null)
   const isJudged = (name: string): boolean =>
-    pairs.length > 0 &&
     // The other figures of a search depend on the rate that it has found.
-    (name === CARRIED || (judged?.includes(name) ?? (!isSearch && JUDGED.test(name))))
+    name === CARRIED || (judged?.includes(name) ?? (!isSearch && JUDGED.test(name)))
   const hasBoth = ({ of }: RunMetric) =>
     [before, after].every((side) => side.some(({ result }) => of(result) !== null))
   // The other figures of a search are those of a trial, whose rate is not the same on both sides.
-  const isShown = ({ name, isDetail }: RunMetric) => !isDetail && (!isSearch || name === CARRIED)
+  const isShown = ({ name, isDetail, isCause }: RunMetric) =>
+    isSearch ? name === CARRIED : isCause || !isDetail
   const listed = RUN_METRICS.filter(
     (each) => hasBoth(each) && (isShown(each) || isJudged(each.name)),
   )
   const deciding = listed.filter(({ name }) => isJudged(name))
-  const confidence = 1 - (1 - CONFIDENCE) / Math.max(1, comparisons * deciding.length)
+  const shared = Math.max(1, comparisons * deciding.length)
+  const confidence = 1 - (1 - CONFIDENCE) / shared
   const metrics = listed.map((metric): ComparedMetric => {
-    const level = isJudged(metric.name) ? confidence : CONFIDENCE
+    const figures = isJudged(metric.name) ? shared : 1
     const compared =
       pairs.length === 0
-        ? compareMeans(metric, before, after)
-        : comparePairs(metric, pairs, tolerance, level)
+        ? compareWithHistory(metric, [before, after], { hasSpread, tolerance, figures })
+        : comparePairs(metric, pairs, tolerance, 1 - (1 - CONFIDENCE) / figures)
     // If only the first side recovered from a fault, that is judged whichever metrics were chosen.
-    const isEndless = readPairs(metric, pairs).some(
-      ([one, other]) => one < other && other === Infinity,
-    )
+    const isEndless =
+      (compared.after === null && compared.outcome === 'worse') ||
+      readPairs(metric, pairs).some(([one, other]) => one < other && other === Infinity)
     return { name: metric.name, isJudged: isJudged(metric.name) || isEndless, ...compared }
   })
   const hasCpu = [...before, ...after].some(({ result }) => findRunMetric(CPU).of(result) !== null)
-  const wanted = judged ?? (hasCpu && !isSearch && pairs.length > 0 ? [CPU] : [])
+  const wanted = judged ?? (hasCpu && !isSearch ? [CPU] : [])
   const missing = wanted.filter((name) => !deciding.some((each) => each.name === name))
   const found = metrics.flatMap((each) => (each.isJudged ? each.outcome : []))
-  const copies = [...allBefore, ...allAfter].filter((run) => ![...before, ...after].includes(run))
+  const copies = [...allBefore, ...allAfter].filter((run) => ![...given, ...after].includes(run))
   return {
     format: COMPARISON_FORMAT,
+    rule: pairs.length > 0 ? 'pairs' : hasSpread ? 'history' : 'factor',
     tolerance,
     before: before.map(({ name }) => name),
     after: after.map(({ name }) => name),
@@ -168,7 +186,8 @@ export function compareRuns(
     sensitivity: findWorstSensitivity(deciding, pairs, tolerance, confidence),
     differences: listDifferingFacts(before, after),
     warnings: [
-      ...missing.map((name) => `${name} cannot be judged, since it was not measured in pairs`),
+      ...missing.map((name) => `${name} cannot be judged, since it was not measured on both sides`),
+      ...(history?.warnings ?? []),
       ...listWarnings(before, after),
       ...copies.map(({ name }) => `${name}: it repeats another run of its side, and is left out`),
     ],
@@ -192,7 +211,7 @@ function pairRuns(
   const sort = (side: readonly NamedResult[]) =>
     side
       .map(({ result }) => result)
-      .filter(({ verdict }) => verdict.kind !== 'invalid' && verdict.kind !== 'aborted')
+      .filter(isValid)
       .sort((a, b) => a.configuration.workload.seed - b.configuration.workload.seed)
   const others = sort(after)
   const isSimulated = [...before, ...after].every(({ result }) => result.simulated !== undefined)
@@ -203,6 +222,10 @@ function pairRuns(
   })
   // A side with several points of one round is not a single system, so nothing is paired.
   return new Set(pairs.map(([, other]) => other)).size === pairs.length ? pairs : []
+}
+
+function isValid({ verdict }: LoadResult): boolean {
+  return verdict.kind !== 'invalid' && verdict.kind !== 'aborted'
 }
 
 function listVerdicts(side: readonly NamedResult[]): Verdict['kind'][] {
@@ -246,40 +269,44 @@ function distinctRuns(side: readonly NamedResult[]): readonly NamedResult[] {
 }
 
 /**
- * Formats the mean scheduled rates of the runs on one side of a comparison. Unlike counted rates,
- * they do not vary by chance.
+ * Whether a run's true figure may be higher: a search that did not find the limit has no upper
+ * bound, and latency leaves out lost transactions.
  */
-function formatOfferedRates(side: readonly NamedResult[]): string {
-  const rates = side.map(({ result }) => {
-    const { process, schedule } = result.configuration.arrivals
-    if (process === 'recorded' || process === 'saturation') return process
-    const arrivals = { process, schedule }
-    return `${Number(((1_000 * expectedArrivalCount(arrivals)) / scheduleMs(arrivals)).toFixed(1))}/s`
-  })
-  return [...new Set(rates)].sort().join(', ')
-}
-
-function hasHigherKnee({ search }: LoadResult): boolean {
-  return search !== null && isKneeLowerBound(search.limit)
-}
-
-/** Whether the load ended before the testnet had recovered from a fault. */
-function hasNotRecovered(result: LoadResult): boolean {
-  return RUN_METRICS.some(({ of }) => of(result) === Infinity)
+function mayBeHigher({ name, unit }: RunMetric, { search, counts }: LoadResult): boolean {
+  if (name === CARRIED) return search !== null && isKneeLowerBound(search.limit)
+  return unit === 'ms' && counts.lost > 0
 }
 
 const finiteOrNull = (figure: number): number | null => (Number.isFinite(figure) ? figure : null)
 
-type Compared = Pick<ComparedMetric, 'before' | 'after' | 'change' | 'outcome'>
+type Compared = Pick<ComparedMetric, 'before' | 'after' | 'change' | 'expected' | 'outcome'>
 
-/** Compares the means of unpaired runs. The change has no interval, since the drift is unknown. */
-function compareMeans({ of }: RunMetric, ...sides: readonly (readonly NamedResult[])[]): Compared {
-  const [before = 0, after = 0] = sides.map((side) =>
-    meanOf(side.flatMap((run) => of(run.result) ?? [])),
-  )
-  const isFinite = Number.isFinite(before + after)
-  const change = isFinite ? storeChange(estimatePairedChange([[before, after]])) : null
-  return { before: finiteOrNull(before), after: finiteOrNull(after), change, outcome: 'undecided' }
+type Sides = readonly [before: readonly NamedResult[], after: readonly NamedResult[]]
+
+/** Compares the mean of the runs after with the range that the runs before lead to expect. */
+function compareWithHistory(metric: RunMetric, sides: Sides, options: HistoryOptions): Compared {
+  const figures = sides.map((side) => side.flatMap(({ result }) => metric.of(result) ?? []))
+  const hasRatio = figures.flat().every((figure) => figure > 0)
+  const [before = 0, after = 0] = figures.map(hasRatio ? geometricMeanOf : meanOf)
+  const means = { before: finiteOrNull(before), after: finiteOrNull(after) }
+  if (means.before === null) return { ...means, change: null, outcome: 'undecided' }
+  if (means.after === null) return { ...means, change: null, outcome: 'worse' }
+  const change = storeChange(estimatePairedChange([[before, after]]))
+  if (!sides.every((side) => side.some(({ result }) => isValid(result))))
+    return { ...means, change, outcome: 'undecided' }
+  if (before === after && !hasRatio) return { ...means, change, outcome: 'expected' }
+  if (!hasRatio) return { ...means, change, outcome: metric.better ? 'undecided' : 'differs' }
+  const expected = predictRatioRange(figures[0] ?? [], options)
+  const isHigher = after / before >= expected.high
+  const isLower = after / before <= expected.low
+  if (!isHigher && !isLower) return { ...means, change, expected, outcome: 'expected' }
+  const isOpen = sides[isHigher ? 0 : 1].some(({ result }) => mayBeHigher(metric, result))
+  return {
+    ...means,
+    change,
+    expected,
+    outcome: isOpen ? 'undecided' : judgeDirection(isHigher, metric),
+  }
 }
 
 function readPairs({ of }: RunMetric, pairs: readonly RunPair[]): readonly Pair[] {
@@ -312,9 +339,7 @@ function comparePairs(
   const pairs = readPairs(metric, runs)
   // Geometric means have the ratio that is shown beside them.
   const average = (figures: readonly number[]): number =>
-    pairs.flat().every((figure) => figure > 0)
-      ? Math.exp(meanOf(figures.map(Math.log)))
-      : meanOf(figures)
+    pairs.flat().every((figure) => figure > 0) ? geometricMeanOf(figures) : meanOf(figures)
   const before = average(pairs.map(([figure]) => figure))
   const after = average(pairs.map(([, figure]) => figure))
   const means = { before: finiteOrNull(before), after: finiteOrNull(after) }
@@ -330,12 +355,9 @@ function comparePairs(
     ...estimatePairedChange(pairs, { confidence, resolution }),
     ...boundSinglePair(metric, runs),
   }
-  // A search that did not find the limit has no upper bound, and latency leaves out lost
-  // transactions.
-  const isTooLow = (result: LoadResult): boolean =>
-    metric.name === CARRIED ? hasHigherKnee(result) : metric.unit === 'ms' && result.counts.lost > 0
-  if (runs.some(([one]) => isTooLow(one))) change.low = change.kind === 'ratio' ? 0 : -Infinity
-  if (runs.some(([, other]) => isTooLow(other))) change.high = Infinity
+  if (runs.some(([one]) => mayBeHigher(metric, one)))
+    change.low = change.kind === 'ratio' ? 0 : -Infinity
+  if (runs.some(([, other]) => mayBeHigher(metric, other))) change.high = Infinity
   const margin = change.kind === 'ratio' ? tolerance : tolerance * Math.max(before, after)
   return { ...means, change: storeChange(change), outcome: judgeChange(change, margin, metric) }
 }
@@ -356,16 +378,15 @@ function storeChange({ kind, value, low, high }: Change): ComparedMetric['change
   return { kind, value, low: isOpenBelow ? null : finiteOrNull(low), high: finiteOrNull(high) }
 }
 
-function judgeChange(
-  change: Change,
-  margin: number,
-  { better }: RunMetric,
-): ComparedMetric['outcome'] {
+function judgeChange(change: Change, margin: number, metric: RunMetric): ComparedMetric['outcome'] {
   const none = change.kind === 'ratio' ? 1 : 0
   if (change.low >= none - margin && change.high <= none + margin) return 'same'
   const isHigher = change.low > none && change.value > none + margin
   const isLower = change.high < none && change.value < none - margin
-  if (!isHigher && !isLower) return 'undecided'
+  return isHigher || isLower ? judgeDirection(isHigher, metric) : 'undecided'
+}
+
+function judgeDirection(isHigher: boolean, { better }: RunMetric): ComparedMetric['outcome'] {
   if (better === undefined) return 'differs'
   return isHigher === (better === 'higher') ? 'better' : 'worse'
 }
@@ -373,7 +394,8 @@ function judgeChange(
 function combineOutcomes(found: readonly ComparedMetric['outcome'][]): Comparison['outcome'] {
   if (found.includes('worse')) return 'worse'
   if (found.length === 0 || found.includes('undecided')) return 'undecided'
-  return found.includes('better') ? 'better' : 'same'
+  if (found.includes('better')) return 'better'
+  return found.includes('expected') ? 'expected' : 'same'
 }
 
 function findWorstSensitivity(
@@ -388,94 +410,4 @@ function findWorstSensitivity(
     return found === null || !Number.isFinite(found.share) ? [] : { metric: metric.name, ...found }
   })
   return all.sort((a, b) => b.share - a.share)[0] ?? null
-}
-
-function listRemarks(result: LoadResult): readonly string[] {
-  const { verdict, counts, resharding } = result
-  const marks = listRunDoubts(result)
-  const remarks = [
-    verdict.kind !== 'passed' && `its verdict is ${verdict.kind}`,
-    counts.lost > 0 &&
-      `it lost ${counts.lost} of ${counts.sent} transactions, which are not included in its latency`,
-    hasNotRecovered(result) && 'its load ended before the testnet had recovered from a fault',
-    marks.length > 0 && `its figures are in doubt (${marks.join(', ')})`,
-    ...listSetupCaveats(result).map(
-      (mark) => `its figures are not those of real validators (${mark})`,
-    ),
-    resharding !== null &&
-      `the testnet was resharded during the run; stage ${resharding.mainStage + 1} of ${resharding.stages.length} is compared`,
-  ]
-  return remarks.filter((remark) => remark !== false)
-}
-
-/**
- * Merges equal remarks on compared runs into one sentence that names the first run and counts the
- * others.
- */
-function mergeRemarks(remarks: readonly Record<'name' | 'text', string>[]): string[] {
-  return [...Map.groupBy(remarks, ({ text }) => text)].map(([text, [first, ...others]]) => {
-    const more = others.length === 0 ? '' : ` (and ${others.length} more)`
-    return `${first?.name}${more}: ${text}`
-  })
-}
-
-function listWarnings(before: readonly NamedResult[], after: readonly NamedResult[]): string[] {
-  const all = [...before, ...after]
-  const remarks = all.flatMap(({ name, result }) =>
-    listRemarks(result).map((text) => ({ name, text })),
-  )
-  const warnings = mergeRemarks(remarks)
-  const warnIfDifferent = (what: string, of: (result: LoadResult) => unknown): void => {
-    const values = new Set(all.map(({ result }) => JSON.stringify(of(result))))
-    if (values.size > 1) warnings.push(`The runs differ in ${what}`)
-  }
-  warnIfDifferent('size', ({ configuration }) => [
-    configuration.shards,
-    configuration.validatorsPerShard,
-  ])
-  warnIfDifferent(
-    'the format of their results, so not all figures were measured alike',
-    ({ measuredInFormat, format }) => measuredInFormat ?? format,
-  )
-  warnIfDifferent('signature scheme', ({ configuration }) => configuration.certificates)
-  warnIfDifferent('workload', ({ configuration: { workload } }) => {
-    const { profile, settings, fee, validityHeights, sha256, placement } = workload
-    return [profile, settings, fee, validityHeights, sha256, placement?.sha256, workload.replay]
-  })
-  warnIfDifferent('kind: only some are simulated', ({ simulated }) => simulated === undefined)
-  warnIfDifferent(
-    'mode: only some ran in dense mode',
-    ({ configuration }) => configuration.mode === 'dense',
-  )
-  warnIfDifferent('chain, or finality setting', ({ chain }) => [
-    chain?.kind,
-    chain?.finality,
-    chain?.quorum,
-  ])
-  const a = formatOfferedRates(before)
-  const b = formatOfferedRates(after)
-  if (a === b) warnIfDifferent('arrivals', ({ configuration }) => configuration.arrivals)
-  else if (all.some(({ result }) => result.search === null))
-    warnings.push(`The runs have different rates (${a} against ${b})`)
-  return warnings
-}
-
-function listDifferingFacts(
-  before: readonly NamedResult[],
-  after: readonly NamedResult[],
-): Comparison['differences'] {
-  const listFacts = ({ result: { configuration } }: NamedResult) => {
-    const { placement } = configuration.workload
-    const placed = placement ? [{ name: 'account placement', value: placement.name }] : []
-    return [...placed, ...configuration.facts]
-  }
-  const names = new Set([...before, ...after].flatMap(listFacts).map(({ name }) => name))
-  return [...names].flatMap((name) => {
-    const findValue = (run: NamedResult) => listFacts(run).find((fact) => fact.name === name)?.value
-    const listValues = (runs: readonly NamedResult[]) => [
-      ...new Set(runs.map((run) => findValue(run) ?? 'not recorded')),
-    ]
-    if (listValues([...before, ...after]).length === 1) return []
-    return [{ name, before: listValues(before), after: listValues(after) }]
-  })
 }

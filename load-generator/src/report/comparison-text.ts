@@ -1,4 +1,5 @@
 /** The wording of a comparison, shared by the terminal, Markdown and the benchmarks page. */
+import { DRIFT_FACTOR_MAX, HISTORY_RUNS_MIN } from '../analysis/history.ts'
 import type { Change } from '../analysis/paired.ts'
 import type { ComparedMetric, Comparison } from './compare.ts'
 import { labelMetric, formatMetricValue, findRunMetric } from './run-metrics.ts'
@@ -9,6 +10,7 @@ export const OUTCOME_WORDS: Readonly<Record<ComparedMetric['outcome'], string>> 
   better: 'better',
   worse: 'worse',
   same: 'the same',
+  expected: 'as expected',
   differs: 'differs',
   undecided: 'undecided',
 }
@@ -22,7 +24,7 @@ export function formatRatioWithInterval(change: Change): string {
   return `${formatRatio(change.value)}${Number.isFinite(change.high) ? ` (${interval})` : ''}`
 }
 
-/** Formats a metric's table row: its name, both means, the change, its interval and the outcome. */
+/** Formats a metric's table row: its name, both means, the change, its range and the outcome. */
 export function formatMetricCells(
   compared: ComparedMetric,
   { metrics }: Comparison,
@@ -33,7 +35,7 @@ export function formatMetricCells(
     change?.kind === 'ratio'
       ? formatRatio(figure)
       : `${figure < 0 ? '−' : '+'}${formatMetricValue(metric, Math.abs(figure))}`
-  const { low = null, high = null } = change ?? {}
+  const { low = null, high = null } = compared.expected ?? change ?? {}
   const lower = low === null ? null : format(low)
   const upper = high === null ? null : format(high)
   const open = lower === null ? upper && `at most ${upper}` : `at least ${lower}`
@@ -58,7 +60,7 @@ export function describeComparisonOutcome(
   before: string,
   after: string,
 ): string {
-  const { outcome, verdicts, metrics, pairs, tolerance } = comparison
+  const { outcome, verdicts, metrics, tolerance } = comparison
   const [first, second] = [verdicts.before, verdicts.after].map((kinds) =>
     kinds
       .map((kind) => VERDICT_WORDS[kind].toLowerCase())
@@ -66,12 +68,11 @@ export function describeComparisonOutcome(
       .join(' and '),
   )
   const ofRuns = `verdicts: ${before} ${first}, ${after} ${second}`
-  if (pairs === 0)
-    return `No figure is judged, since no two runs are valid ones of one round of a sweep. Verdicts: ${before} ${first}, ${after} ${second}`
   const heads = {
     better: `${after} is better than ${before}`,
     worse: `${after} is worse than ${before}`,
     same: `${after} is the same as ${before}, within ${formatShare(tolerance)}`,
+    expected: `${after} is as expected from ${before}`,
     undecided: `It is undecided whether ${after} is better or worse than ${before}`,
   }
   const judged = metrics.filter(({ isJudged }) => isJudged)
@@ -80,6 +81,15 @@ export function describeComparisonOutcome(
   )
   const reasons = [...(first === 'passed' && second === first ? [] : [ofRuns]), ...details]
   return reasons.length === 0 ? heads[outcome] : `${heads[outcome]} (${reasons.join('; ')})`
+}
+
+/** Says by which rule runs without pairs were judged against the side `before`; else null. */
+export function describeHistoryRule({ rule, before: runs }: Comparison, before: string) {
+  if (rule === 'history')
+    return `Rule: a figure is worse outside the prediction interval of the ${runs.length} runs of ${before}, which ends at a factor of ${DRIFT_FACTOR_MAX} at most`
+  if (rule === 'factor')
+    return `Rule: a figure is worse from a factor of ${DRIFT_FACTOR_MAX} on. To find smaller changes, give ${before} at least ${HISTORY_RUNS_MIN} passed runs of one testnet and load`
+  return null
 }
 
 function formatShare(share: number): string {

@@ -18,10 +18,12 @@ export {
   reverseOnEvenRound,
   type Pair,
 } from '../analysis/paired.ts'
-export { compareRuns, type ComparedMetric, Comparison, type NamedResult } from './compare.ts'
+export { compareRuns, type ComparedMetric, Comparison } from './compare.ts'
+export type { NamedResult } from './compared-runs.ts'
 export {
   describeComparisonOutcome,
   describeDetectableChange,
+  describeHistoryRule,
   formatRatioWithInterval,
   formatMetricCells,
   listNotableMetrics,

@@ -30,6 +30,8 @@ export interface RunMetric {
   readonly plot?: string
   /** Set if a sweep's table and a comparison leave the metric out. */
   readonly isDetail?: true
+  /** Set for a detail that may explain a change, which a comparison shows if it differs. */
+  readonly isCause?: true
   /**
    * Reads the metric from a result: null if the run lacks it, infinity if the load ended before a
    * recovery.
@@ -228,6 +230,11 @@ export const RUN_METRICS: readonly RunMetric[] = [
     better: 'lower',
     of: ({ counting, resources }) =>
       resources?.validatorsMissing ? null : ratio(1e6, counting.perCoreSecondUsed ?? 0),
+  },
+  {
+    ...detailMetric('skippedViews', 'count', ({ resources }) => resources?.skips ?? null),
+    label: 'skipped views',
+    isCause: true,
   },
   detailMetric('offeredPerSecond', 'rate', (run) =>
     isMeasured(run) ? run.offeredPerSecond : null,

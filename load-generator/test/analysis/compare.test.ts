@@ -5,7 +5,8 @@ import {
   findSmallestDetectableChange,
   type Pair,
 } from '../../src/analysis/paired.ts'
-import { compareRuns, Comparison, type NamedResult } from '../../src/report/compare.ts'
+import { compareRuns, Comparison } from '../../src/report/compare.ts'
+import type { NamedResult } from '../../src/report/compared-runs.ts'
 import type { LoadResult } from '../../src/result/result.ts'
 import { normals } from './synthetic-run.ts'
 import { exampleResult, exampleSearchResult } from '../example-result.ts'
@@ -101,12 +102,77 @@ test('equal sides are called different in at most 5 % of the cases, whatever the
   assert.ok(outcomes.filter((each) => each === 'better' || each === 'worse').length <= 5)
 })
 
-test('runs that are no rounds of one sweep have their changes shown, and none judged', () => {
-  const apart = change(runs(2, 600, 0), ({ round }) => ({ round: `${round} of another sweep` }))
-  const { outcome, pairs, metrics } = compareRuns(runs(1, 300, 0), apart, OPTIONS)
-  assert.deepEqual([outcome, pairs], ['undecided', 0])
-  const median = metrics.find(({ name }) => name === 'insideP50Ms')
-  assert.deepEqual(median?.change, { kind: 'ratio', value: 2, low: null, high: null })
+/** Runs of no sweep, one for each median latency. */
+function stored(...medians: readonly number[]): NamedResult[] {
+  return medians.flatMap((p50Ms, index) =>
+    change(runs(index, p50Ms, 0, 1), () => ({ round: undefined, elapsedMs: 30_000 + index })),
+  )
+}
+
+const HISTORY = stored(280, 290, 300, 310, 320)
+
+test('against few stored runs, only a factor of two is better or worse', () => {
+  const few = stored(300)
+  assert.equal(compareRuns(few, stored(590), OPTIONS).rule, 'factor')
+  assert.deepEqual(
+    [149, 160, 590, 601, 3_000].map((p50Ms) => judge(few, stored(p50Ms))),
+    ['better', 'expected', 'expected', 'worse', 'worse'],
+  )
+  assert.equal(judge(HISTORY.slice(1), stored(500)), 'expected')
+})
+
+test('against five stored runs, a figure is worse outside their prediction interval', () => {
+  const options = { ...OPTIONS, judged: ['insideP50Ms'] }
+  const comparison = compareRuns(HISTORY, stored(500), options)
+  assert.deepEqual([comparison.rule, comparison.outcome], ['history', 'worse'])
+  // The logarithms deviate by 0.0528, and t(4) is 2.601 at 97 %: exp(2.601 · 0.0528 · √1.2).
+  const findEnd = ({ metrics }: Comparison) =>
+    metrics.find(({ name }) => name === 'insideP50Ms')?.expected?.high ?? assert.fail()
+  assert.equal(findEnd(comparison).toFixed(2), '1.16')
+  assert.ok(findEnd(compareRuns(HISTORY, stored(500), OPTIONS)) > 1.19, 'widened for two figures')
+  assert.equal(judge(HISTORY, stored(330)), 'expected')
+  assert.equal(judge(stored(300, 300, 300, 300, 300), stored(312)), 'expected', 'the tolerance')
+  assert.deepEqual(Comparison.parse(JSON.parse(JSON.stringify(comparison))), comparison)
+})
+
+test('an outlier among the earlier runs hides no tripled figure', () => {
+  assert.equal(judge(stored(280, 290, 300, 310, 320, 3_000), stored(1_000)), 'worse')
+})
+
+test('the history is the other runs of the same setup that passed', () => {
+  const slow = stored(500)
+  const failed = change(stored(900), ({ verdict }) => ({ verdict: { ...verdict, kind: 'failed' } }))
+  const large = change(stored(901), ({ configuration }) => ({
+    configuration: { ...configuration, shards: 9 },
+  }))
+  const all = [...HISTORY, ...slow, ...failed, ...large]
+  const { before, outcome, warnings } = compareRuns(all, slow, OPTIONS)
+  assert.deepEqual([before.length, outcome], [5, 'worse'])
+  assert.match(warnings.join(), /on both sides.*another testnet or load.*did not pass/)
+})
+
+test('stored runs that are invalid, or lack a judged figure, leave the outcome undecided', () => {
+  const invalid = change(stored(300), ({ verdict }) => ({
+    verdict: { ...verdict, kind: 'invalid' },
+  }))
+  assert.equal(judge(invalid, stored(3_000)), 'undecided')
+  assert.equal(
+    compareRuns(HISTORY, stored(300), { ...OPTIONS, judged: ['dealP50Ms'] }).outcome,
+    'undecided',
+  )
+})
+
+test('faults are shown where the runs differ in them', () => {
+  const withFault = (name: string) =>
+    change(stored(300), () => {
+      const text = `delay of 400ms on 0/2 (Fault ${name}, which does not belong to this load test)`
+      return { events: [{ kind: 'fault', atMs: 0, text }] }
+    })
+  const calm = change(stored(300), () => ({ events: [] }))
+  assert.deepEqual(compareRuns(calm, withFault('a'), OPTIONS).differences, [
+    { name: 'faults', before: ['none'], after: ['delay of 400ms on 0/2'] },
+  ])
+  assert.deepEqual(compareRuns(withFault('a'), withFault('b'), OPTIONS).differences, [])
 })
 
 test('one round decides nothing, also if it is given three times', () => {

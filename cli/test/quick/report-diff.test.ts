@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { exampleResult } from '@shardnet/load-generator/testing'
+import { runHere } from '../run-here.ts'
+
+function writeRun(file: string, p50Ms: number): void {
+  const result = exampleResult()
+  const estimate = { value: p50Ms, low: p50Ms, high: p50Ms, confidence: 0.95 }
+  const byKind = result.latency.byKind.map((each) => ({ ...each, p50Ms: estimate }))
+  writeFileSync(file, JSON.stringify({ ...result, latency: { ...result.latency, byKind } }))
+}
+
+test('report diff exits with 1 for a run that is worse than its history, and names its rule', async (context) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shardnet-diff-'))
+  const at = (name: string) => join(folder.path, name)
+  for (const p50Ms of [280, 290, 300, 310, 320]) writeRun(at(`old-${p50Ms}`), p50Ms)
+  for (const p50Ms of [305, 450, 3_000]) writeRun(at(`new-${p50Ms}`), p50Ms)
+  const diff = async (a: string, b: string) => {
+    const { code, output } = await runHere(context, ['report', 'diff', at(a), at(b)])
+    return `${code} ${output.replaceAll(/\s+/g, ' ')}`
+  }
+  assert.match(await diff('old-300', 'new-3000'), /^1 .*from a factor of 2 on.*B is worse than A/)
+  assert.match(await diff('old-300', 'new-450'), /^0 .*from a factor of 2 on.*B is as expected/)
+  assert.match(await diff('old-*', 'new-450'), /^1 .*interval of the 5 runs.*B is worse than A/)
+  assert.match(await diff('old-*', 'new-305'), /^0 .*interval of the 5 runs.*B is as expected/)
+})
