@@ -42,6 +42,7 @@ export const figureDefinitions = {
   relayRateRatio: { unit: 'ratio', label: 'Committed through agents, over direct links' },
   relayLatencyRatio: { unit: 'ratio', label: 'Latency through agents, over direct links' },
   relayCores: { unit: 'cores', label: 'CPU of the busiest agent' },
+  relayValidatorCores: { unit: 'cores', label: 'CPU of the busiest node behind an agent' },
   // contracts
   tokenValidatorMicroseconds: { unit: 'CPU µs', label: 'One validator, per token transfer' },
   tokenRpcNodeMicroseconds: { unit: 'CPU µs', label: 'RPC node, per token transfer' },

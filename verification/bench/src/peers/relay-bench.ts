@@ -2,6 +2,10 @@
  * The bench `relay` measures the agents that carry a program's connections in a cluster. It sends
  * small and large messages through two of them. Then it offers half of its highest rate to a tuned
  * CometBFT, once with direct links and once with peers and load behind four of them.
+ *
+ * CometBFT has half of the cores in all runs, and agents and load share the rest. At this rate it
+ * keeps its cores busy, so agents on the same ones would show as a smaller machine, and not as a
+ * longer path. Their CPU time is a figure of its own.
  */
 import { reverseOnEvenRound } from '@shardnet/load-generator/report'
 import { computeProgramPorts } from '@shardnet/operator/api'
@@ -9,17 +13,20 @@ import { must } from '@shardnet/protocol/primitives'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
+import { cpus } from 'node:os'
 import { BenchError } from '../bench-error.ts'
 import { mustBeLinux } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import type { OpenLoad } from '../light/reading.ts'
-import { cpuMicrosecondsOf } from '../process-readings.ts'
+import { cpuMicrosecondsOf, machineMicroseconds } from '../process-readings.ts'
+import { OTHERS_SHARE_MAX } from '../window.ts'
 import { buildCometbft, type CometbftPlan, withCometbft } from './cometbft-network.ts'
 import { CometbftOpenLoad } from './cometbft-open-load.ts'
 import { fastTuning } from './cometbft-settings.ts'
 import { measureCometbft } from './peers-bench.ts'
 import { createRelayTunnels, RELAY, relayHost } from './relay-network.ts'
+import { splitCores } from './split-cores.ts'
 
 const ROUND_TRIPS = 3_000
 const STREAM_MEBIBYTES = 500
@@ -28,7 +35,9 @@ const STREAM_MEBIBYTES = 500
 export async function measureRelay(context: BenchContext): Promise<Figures> {
   const { signal, repetition, log } = context
   mustBeLinux()
+  const built = await buildCometbft(signal)
   await using cleanUp = new AsyncDisposableStack()
+  const program = `${cleanUp.use(splitCores()).onOthers} ${built}`
   const tunnels = createRelayTunnels()
   const relays = tunnels.map(({ validator }) =>
     cleanUp.adopt(fork(new URL('relay-process.ts', import.meta.url), [`${validator}`]), (child) => {
@@ -40,7 +49,6 @@ export async function measureRelay(context: BenchContext): Promise<Figures> {
   const readCpuSeconds = () => relays.map(({ pid = 0 }) => cpuMicrosecondsOf(pid) / 1e6)
   const ofBytes = await measureBytes(readCpuSeconds)
   const timing = { warmUpMs: 5_000, windowMs: 15_000, ...context.options }
-  const program = await buildCometbft(signal)
   const { committedPerSecond: highest } = await measureCometbft(
     context,
     timing,
@@ -55,10 +63,10 @@ export async function measureRelay(context: BenchContext): Promise<Figures> {
   const runs = new Map<boolean, Awaited<ReturnType<typeof offer>>>()
   for (const isRelayed of reverseOnEvenRound(repetition, [false, true])) {
     log(`relay: ${Math.round(load.rate)}/s ${isRelayed ? 'through the relays' : 'directly'}`)
-    runs.set(
-      isRelayed,
-      await offer({ ...plan, ...(isRelayed && { relayed }) }, load, readCpuSeconds),
-    )
+    const run = await offer({ ...plan, ...(isRelayed && { relayed }) }, load, readCpuSeconds)
+    if (run.othersShare > OTHERS_SHARE_MAX)
+      context.warn(`round ${repetition}: other processes disturbed the latency of CometBFT`)
+    runs.set(isRelayed, run)
   }
   const direct = must(runs.get(false), 'it ran')
   const through = must(runs.get(true), 'it ran')
@@ -69,21 +77,35 @@ export async function measureRelay(context: BenchContext): Promise<Figures> {
     relayRateRatio: through.committed / direct.committed,
     relayLatencyRatio: through.p50Ms / direct.p50Ms,
     relayCores: through.relayCores,
+    relayValidatorCores: through.validatorCores,
   }
 }
 
 async function offer(plan: CometbftPlan, load: OpenLoad, readCpuSeconds: () => readonly number[]) {
   return withCometbft(plan, async (network, signal) => {
     const generator = await CometbftOpenLoad.open(network, signal)
-    const before = readCpuSeconds()
+    const readOfValidators = () => network.pids.map((pid) => cpuMicrosecondsOf(pid) / 1e6)
+    const readOfOthers = () =>
+      [...readCpuSeconds(), ...readOfValidators(), cpuMicrosecondsOf(process.pid) / 1e6].reduce(
+        (rest, own) => rest - own,
+        machineMicroseconds() / 1e6,
+      )
+    const before = {
+      relays: readCpuSeconds(),
+      validators: readOfValidators(),
+      others: readOfOthers(),
+    }
     const { committed, latency } = await generator.offer(load)
     if (latency === null) throw new BenchError('CometBFT committed nothing')
-    const relayCores = (1_000 * findMostSince(before, readCpuSeconds())) / load.forMs
-    return { committed, p50Ms: latency.p50Ms, relayCores }
+    const seconds = load.forMs / 1_000
+    const relayCores = findMostSince(before.relays, readCpuSeconds()) / seconds
+    const validatorCores = findMostSince(before.validators, readOfValidators()) / seconds
+    const othersShare = (readOfOthers() - before.others) / seconds / cpus().length
+    return { committed, p50Ms: latency.p50Ms, relayCores, validatorCores, othersShare }
   })
 }
 
-/** The largest gain among the relays. */
+/** The largest gain among some processes. */
 function findMostSince(before: readonly number[], now: readonly number[]): number {
   return Math.max(...now.map((seconds, index) => seconds - (before[index] ?? 0)))
 }
