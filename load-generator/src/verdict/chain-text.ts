@@ -40,7 +40,8 @@ export function describeChainLosses(chain: ChainResult | undefined): readonly st
   const texts = Object.entries(chain?.lostByCause ?? {}).map(
     ([why, count]) => `${formatCount(count)} lost: ${why}`,
   )
-  return chain?.isIdle && !(ACKNOWLEDGED in chain.lostByCause) ? [...texts, onDemand] : texts
+  // The system behind a driver need not have a block time.
+  return chain?.isIdle && chain.kind !== 'driver' ? [...texts, onDemand] : texts
 }
 
 /** Names a transaction that failed, by its hash as the chain's own RPC and logs show it. */

@@ -166,6 +166,12 @@ describe('the rehearsal names the function that is wrong', { concurrency: 3 }, (
     'block: () => ({ ids: [] })': /block did not list t0 at heights 1 to 1/,
     'block: async (u, h) => ({ ...await correct.block(u, h), hash: `${Math.random()}` })':
       /block gave two different answers for height 1/,
+    'block: (_, h) => ({ ids: made.slice(h - 1, h) })':
+      /block did not list t1 at height 2 in a second copy of the driver/,
+    'head: (url) => correct.head((correct.first ??= url))':
+      /head gave 2 for an address without a node/,
+    'block: (url, h) => correct.block((correct.first ??= url), h)':
+      /block listed t1 for an address without a node/,
     'block: () => [1]': /block gave \[ 1 \], not \{ ids/,
     'block() { for (;;); }': /block never returned, as in an endless loop/,
     'submit: async () => {}': /head stayed at 0 after submit had resolved/,

@@ -2,7 +2,6 @@
  * The thread that runs a user's driver, and checks the form of what it returns. `driver-thread.ts`
  * starts it, and is its only caller.
  */
-import { randomBytes } from 'node:crypto'
 import { basename } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { inspect, types } from 'node:util'
@@ -39,10 +38,10 @@ class FormError extends Error {
 const isId = (id: unknown) => typeof id === 'string' && id !== '' && id.length <= ID_LENGTH_MAX
 
 const methods = {
-  async open(): Promise<{ hasPool: boolean }> {
+  async open(_: AbortSignal, run: string): Promise<{ hasPool: boolean }> {
     const { default: create }: { default: Driver } = await import(href)
     if (typeof create !== 'function') throw new FormError('a function as default export', create)
-    driver = await create({ run: randomBytes(6).toString('hex') })
+    driver = await create({ run })
     for (const name of ['next', 'submit', 'head', 'block'] as const)
       if (typeof driver?.[name] !== 'function')
         throw new FormError(`an object with the function ${name}`, driver)

@@ -6,10 +6,11 @@
  * A header's parent is therefore read again from the node, which shows a rollback at once. After
  * the load every block is read again from every node, which shows a write that has vanished.
  *
- * `driver-thread.ts` runs the user's code, and `rehearsal.ts` tries it before the load.
+ * `driver-thread.ts` runs the user's code, and `rehearsal.ts` and `witness.ts` try it before the
+ * load.
  */
 import { must } from '@shardnet/protocol/primitives'
-import { hash } from 'node:crypto'
+import { hash, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, parse } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -31,6 +32,7 @@ import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
 import { DriverThread } from './driver-thread.ts'
 import type { DriverReply } from './driver-worker.ts'
 import { rehearseDriver } from './rehearsal.ts'
+import { questionWitness } from './witness.ts'
 
 const ANSWER_MS = 10_000
 const MADE_AT_ONCE = 64
@@ -51,6 +53,8 @@ export class OwnChain implements Chain {
   readonly pollGapMs = 5
   readonly broken: AbortSignal
   readonly #thread: DriverThread
+  readonly #file: string
+  readonly #run = randomBytes(6).toHex()
   readonly #identity: { readonly chainId: string; readonly client: string }
   readonly #answerMs: number
   readonly #ids = new WeakMap<Header, readonly string[]>()
@@ -67,7 +71,7 @@ export class OwnChain implements Chain {
     })
     const client = `${basename(file)} ${hash('sha256', text).slice(0, 8)}`
     const chain = new OwnChain(file, { chainId: chainId ?? parse(file).name, client }, answerMs)
-    const reply = await chain.#thread.call('open')
+    const reply = await chain.#thread.call('open', chain.#run)
     if ('failure' in reply) throw chain.#thread.fail(reply.text)
     chain.#hasPool = reply.value.hasPool
     return chain
@@ -76,6 +80,7 @@ export class OwnChain implements Chain {
   private constructor(file: string, identity: { chainId: string; client: string }, ms: number) {
     this.#thread = new DriverThread(file, ms)
     this.broken = this.#thread.broken
+    this.#file = file
     this.#identity = identity
     this.#answerMs = ms
   }
@@ -142,17 +147,23 @@ export class OwnChain implements Chain {
     return (this.#source ??= createSource(this.#thread, share))
   }
 
-  rehearse(endpoints: readonly Endpoint[], share: Share, signal: AbortSignal): Promise<number> {
+  async rehearse(endpoints: readonly Endpoint[], share: Share, signal: AbortSignal) {
     const fail = (text: string) => this.#thread.fail(text)
     const source = this.openSource(share)
-    return rehearseDriver({
-      chain: this,
-      endpoints,
-      source,
-      signal,
-      fail,
-      answerMs: this.#answerMs,
-    })
+    const endpoint = must(endpoints[0], 'a chain has endpoints')
+    const answerMs = this.#answerMs
+    const rehearsal = { chain: this, endpoint, source, signal, fail, answerMs }
+    const witness = new DriverThread(this.#file, answerMs)
+    try {
+      // It starts before the first write, since a driver's start may prepare the system.
+      const opened = await witness.call('open', this.#run)
+      if ('failure' in opened) throw fail(`${opened.text}, when it ran a second time`)
+      const written = await rehearseDriver(rehearsal)
+      await questionWitness(witness, written, rehearsal)
+      return written.waitedMs
+    } finally {
+      witness.close()
+    }
   }
 
   async review(endpoints: readonly Endpoint[], figures: LoadFigures, signal: AbortSignal) {

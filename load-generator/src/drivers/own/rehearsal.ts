@@ -3,7 +3,6 @@
  * transactions and submits one after the other. Each has to appear in one block, and the second
  * must not appear before it was submitted. An error names the function that is wrong.
  */
-import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Chain, Signed, Source } from '../chain/chain.ts'
 import { catchRpcError, type Endpoint, RpcError } from '../chain/endpoint.ts'
@@ -14,9 +13,9 @@ const RETRY_MS = 250
 const BLOCK_ANSWERS = 3
 
 /** A driver's chain and transactions, and the means to end it. */
-interface Rehearsal {
+export interface Rehearsal {
   readonly chain: Chain
-  readonly endpoints: readonly Endpoint[]
+  readonly endpoint: Endpoint
   readonly source: Source
   readonly signal: AbortSignal
   readonly answerMs: number
@@ -24,16 +23,22 @@ interface Rehearsal {
   readonly fail: (text: string) => unknown
 }
 
+/** A transaction of a rehearsal, with its block and the time that it took to get there. */
+export interface Written {
+  readonly id: string
+  readonly height: number
+  readonly waitedMs: number
+}
+
 /**
- * Rehearses a driver, and returns the milliseconds that the second transaction took to its block.
+ * Rehearses a driver, and returns the second transaction.
  * @throws {ChainInputError} for a driver that is wrong.
  */
-export async function rehearseDriver(rehearsal: Rehearsal): Promise<number> {
-  const { chain, endpoints, source, fail } = rehearsal
+export async function rehearseDriver(rehearsal: Rehearsal): Promise<Written> {
+  const { chain, endpoint, source, fail } = rehearsal
   const first = source.next()
   const second = source.next()
   if (first === null || second === null) throw fail('next gave nothing')
-  const endpoint = must(endpoints[0], 'a chain has endpoints')
   const ask = <Answer>(question: () => Promise<Answer>) => retry(rehearsal, question)
   const readIds = async (height: number) => {
     const headers = await ask(() => chain.headers(endpoint, [height]))
@@ -68,10 +73,10 @@ export async function rehearseDriver(rehearsal: Rehearsal): Promise<number> {
     )
   }
   const before = await commit(first)
-  const { waitedMs } = await commit(second)
+  const last = await commit(second)
   if ((await readIds(before.height)).hash !== before.hash)
     throw fail(`block gave two different answers for height ${before.height} at one node`)
-  return waitedMs
+  return { id: second.id, height: last.height, waitedMs: last.waitedMs }
 }
 
 /** Submits a transaction until the node takes it, and returns the number of attempts. */
@@ -87,7 +92,7 @@ async function submit(rehearsal: Rehearsal, endpoint: Endpoint, transaction: Sig
 }
 
 /** Repeats a call for a while, since a system that has just started may have no leader yet. */
-async function retry<Answer>(
+export async function retry<Answer>(
   { signal, answerMs, fail }: Rehearsal,
   question: () => Promise<Answer>,
 ): Promise<Answer> {
