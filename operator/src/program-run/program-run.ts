@@ -30,6 +30,7 @@ import type { ProgramNodes } from './nodes.ts'
 import { listProcessExits, listProgramEvents, listUpgradedExecutables } from './program-events.ts'
 import { ProgramLogs } from './program-logs.ts'
 import { Upgrades } from './program-upgrades.ts'
+import { StoppedAnswers } from './stopped-answers.ts'
 
 /** The time limit of the `setup` and `check` scripts of a `spec.program`. */
 const SCRIPT_MS_MAX = 300_000
@@ -63,6 +64,7 @@ export async function runProgram(
   const honest = [...nodes.urls.keys()].filter((each) => !program.twins?.includes(each))
   const logs = new ProgramLogs(nodes)
   const upgrades = new Upgrades(program.upgrades ?? [], nodes)
+  const stopped = new StoppedAnswers()
   let watch: ValidatorWatch | undefined
   try {
     watch = await ValidatorWatch.start({
@@ -73,10 +75,11 @@ export async function runProgram(
       onHead: (validator, head, askedMs) => {
         upgrades.onHead(validator, head, askedMs)
         logs.onHead(validator, head)
+        stopped.onHead(upgrades.findRun(validator), head, askedMs, Date.now())
       },
     })
     const catchUpMs = durationMs(program.catchUp ?? CATCH_UP)
-    return await carryOut({ ...options, honest, catchUpMs, logs, upgrades, watch })
+    return await carryOut({ ...options, honest, catchUpMs, logs, upgrades, stopped, watch })
   } catch (error) {
     throw error instanceof ChainInputError ? toInputError(error) : error
   } finally {
@@ -91,6 +94,7 @@ interface Run extends ProgramRunOptions {
   readonly catchUpMs: number
   readonly logs: ProgramLogs
   readonly upgrades: Upgrades
+  readonly stopped: StoppedAnswers
   readonly watch: ValidatorWatch
 }
 
@@ -133,7 +137,7 @@ async function carryOut(run: Run) {
     counting: { ...figures.counting, perCoreSecondUsed },
     chain: { ...chain, ...(found && noteRecovery(chain, found)), program: result },
   }
-  const deviations = nodes.listDeviations()
+  const deviations = [...nodes.listDeviations(), ...run.stopped.listDeviations(runs)]
   const events = listProgramEvents(whole, { ended, deviations, upgrades, beganMs })
   const quotes = await run.logs.quote(runs, upgrades, found?.recovery)
   return { figures: whole, findings: { events, quotes } }

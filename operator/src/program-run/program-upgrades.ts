@@ -144,7 +144,7 @@ export class Upgrades {
 
   /** Whether the latest process of a validator has exited unexpectedly. */
   isGone(validator: number): boolean {
-    const run = this.#findRun(validator)
+    const run = this.findRun(validator)
     return run !== undefined && this.listUnexpectedExits().includes(run)
   }
 
@@ -161,7 +161,8 @@ export class Upgrades {
     await Promise.all(this.#underWay)
   }
 
-  #findRun(validator: number): ScriptRun | undefined {
+  /** Finds the latest process of a validator, as of a moment ago. */
+  findRun(validator: number): ScriptRun | undefined {
     return this.#runs.findLast(({ name }) => name === String(validator))
   }
 
@@ -186,7 +187,7 @@ export class Upgrades {
     const { at, atHeight = Infinity } = upgrade
     if (at !== undefined) return Date.now() >= this.#loadStartMs + durationMs(at)
     const { head = 0, rise = 0 } = this.#heads.get(validator) ?? {}
-    const run = this.#findRun(validator)
+    const run = this.findRun(validator)
     if (run?.exit && run.stop === null)
       return head + rise >= atHeight || chainReachedMs <= run.exit.atMs + SEEN_LATE_MS
     return head > atHeight || Date.now() >= reachedMs + HALT_MS
@@ -194,7 +195,7 @@ export class Upgrades {
 
   #begin(step: UpgradeStep): void {
     const { upgrade, validator } = step
-    const run = this.#findRun(validator)
+    const run = this.findRun(validator)
     step.fromMs = Date.now()
     if (upgrade.atHeight !== undefined && run !== undefined)
       step.ownEnd = { startedMs: run.startedMs, ...(step.reachedMs && { hadReached: true }) }
