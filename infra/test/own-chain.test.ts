@@ -33,3 +33,19 @@ test('a program of several shards is refused before anything is made', async () 
   const run = await runner.run({ ...threeClouds, testnet: { ...testnet, shards: 2 } })
   assert.match(refusalOf(run, 'testnet.shards'), /1 with program/)
 })
+
+test('a driver that is missing is refused before anything is made', async () => {
+  const missing = { ...program, chain: { kind: 'missing.js' } }
+  const run = await runner.run({ ...threeClouds, testnet: { ...testnet, program: missing } })
+  assert.match(refusalOf(run, 'testnet.program.chain.kind'), /a file of the project, got missing/)
+})
+
+test('a program may have a hundred validators', async () => {
+  const resources = { requests: { cpu: '250m', memory: '512Mi' } }
+  const large = { ...testnet, validatorsPerShard: 100, resources }
+  const [made] = matching(
+    await runner.launch({ ...threeClouds, testnet: large }),
+    /v1alpha1:Testnet$/,
+  )
+  assert.partialDeepStrictEqual(made?.inputs['spec'], { validatorsPerShard: 100 })
+})

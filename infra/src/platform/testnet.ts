@@ -13,7 +13,7 @@ import { CustomResource } from '@pulumi/kubernetes/apiextensions/index.js'
 import { ConfigMap, Secret } from '@pulumi/kubernetes/core/v1/index.js'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { z } from 'zod'
+import { findDriverFile } from '../config/driver-file.ts'
 import { checkAgainstCrd } from '../config/kind-schema.ts'
 import { NAMESPACE, Platform, PULL_SECRET } from './platform.ts'
 import { saveReportsOnDeletion } from './saved-reports.ts'
@@ -103,17 +103,13 @@ function completeSpec({ spec, clusters, imageCredentials }: TestnetArgs): object
   }
 }
 
-const WithDriver = z.object({
-  program: z.object({ chain: z.object({ kind: z.string().regex(/\.m?[jt]s$/) }) }),
-})
-
 /**
  * Reads the driver of a program from the project's folder into a ConfigMap; undefined if there is
  * none, or if the load names a ConfigMap itself.
  */
 function readDriver(name: string, { spec, load }: TestnetArgs) {
-  const file = WithDriver.safeParse(spec).data?.program.chain.kind
-  if (file === undefined || load?.['workloadConfigMap'] !== undefined) return undefined
+  const file = findDriverFile({ testnet: spec, load })
+  if (file === undefined) return undefined
   if (!existsSync(file))
     throw new pulumi.RunError(
       `spec.program.chain.kind: expected a file of the project, got ${file}`,

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { checkDriverFile } from '../config/driver-file.ts'
 import type { Problem } from '../config/problem.ts'
 import { StackConfig } from '../config/stack-config.ts'
 import { checkOwnAddressIsAllowed } from './address-check.ts'
@@ -62,6 +63,7 @@ export async function checkLaunchPrerequisites(
       ...(image?.kind === 'problem' ? [image.problem] : []),
       ...(address?.problems ?? []),
       ...checkCloudPrograms(clouds),
+      ...checkDriverFile(raw),
     ],
     image: image?.kind === 'image' ? image : null,
     blocks: address?.blocks ?? [],
