@@ -12,8 +12,13 @@ const program = { image: 'team', chain: { kind: 'cometbft' }, ports, setup: 'tru
 const clusters = [{ name: 'east' }, { name: 'west' }]
 const spec = { shards: 1, program, placement: { spread: 'Validators', clusters } }
 
-async function startWithProgram(context: TestContext, programs = true) {
-  const servers = await startHub(context, { spec, programs, only: 'hub', onlyShards: [] })
+async function startWithProgram(context: TestContext, programs = true, validatorsPerShard = 4) {
+  const servers = await startHub(context, {
+    spec: { ...spec, validatorsPerShard },
+    programs,
+    only: 'hub',
+    onlyShards: [],
+  })
   const { hub } = servers
   const says = (words: RegExp) =>
     until(`${words}`, () => words.test(JSON.stringify(hub.get(TESTNET))), {
@@ -56,6 +61,20 @@ test('the files of one setup reach every cluster, and come back without another'
   assert.deepEqual(await until('the files', () => readFiles(west)), files)
   assert.equal(hub.get(`${JOBS}/${JOB}`), undefined)
   assert.equal(hub.get('/apis/apps/v1/namespaces/default/statefulsets/demo-rpc'), undefined)
+})
+
+test('a hundred validators are placed, and each can be reached from outside', async (context) => {
+  const { east, west, says, jobs } = await startWithProgram(context, true, 100)
+  await says(/Starting: setup/)
+  await jobs.complete(JOB, randomBytes(1_000).toBase64())
+  for (const [server, start] of [
+    [east, 0],
+    [west, 50],
+  ] as const) {
+    const shard = await until('a Shard', () => server.get(`${OWN}/shards/demo-g1-shard-0`))
+    const ordinals = { start, count: 50 }
+    assert.partialDeepStrictEqual(shard['spec'], { ordinals, exposedValidators: 50 })
+  }
 })
 
 test('a failed setup is quoted, and runs again after an edit of the image', async (context) => {

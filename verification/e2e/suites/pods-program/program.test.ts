@@ -95,6 +95,14 @@ describe('a program on pods', () => {
     await awaitHeight(0, cutAt + 4)
   })
 
+  test('a hundred validators are admitted', async () => {
+    const spec = { ...readExampleSpec('abci'), validatorsPerShard: 100 }
+    const object = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', spec }
+    const text = JSON.stringify({ ...object, metadata: { name: 'hundred' } })
+    const words = ['-n', fixture.namespace, 'create', '--dry-run=server', '-f', '-']
+    assert.match(await fixture.cluster.mustRun('kubectl', words, text), /hundred created/)
+  })
+
   test('loss and a resharding are refused by the field’s name', async () => {
     await inject('lossy', { action: 'loss', share: '10%', for: '5s' }, 'Failed')
     assert.match(JSON.stringify(await fixture.read('fault', 'lossy')), /action: expected delay/)

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { after, before, describe, test, type TestContext } from 'node:test'
 import { TEAM_IMAGE } from '../../image/team-image.ts'
 import { ABCI_BUGS, assertBugFound } from '../../test/chains/abci-bugs.ts'
+import { ETCD_BUGS } from '../../test/chains/etcd-bugs.ts'
 import { ROOT } from '../../test/chains/user.ts'
 import { NAMESPACE, type PodFixture } from '../pods/pod-fixture.ts'
 import { createProgramFixture } from './program-fixture.ts'
@@ -87,14 +88,23 @@ describe('a load on a program in pods', () => {
     assert.match(output, /no block for .* when more validators were away than it tolerates/)
   })
 
-  test('etcd fails if a restart of all members forgets the writes', async (context) => {
+  function plant(bug: keyof typeof ETCD_BUGS): string[] {
+    const [text, edited] = ETCD_BUGS[bug]
     const manifest = readFileSync(join(ROOT, 'examples', 'etcd', 'chain.yaml'), 'utf8')
-      .replace('exec etcd', 'rm -rf "$DIR/data"; exec etcd')
+      .replace(text, () => edited)
       .replace('kind: etcd.js', `kind: ${join(ROOT, 'examples', 'etcd', 'etcd.js')}`)
-    writeFileSync(join(fixture.folder, 'forgets.yaml'), manifest)
-    const words = ['start', 'forgets.yaml', '--rate', '20', '--duration', '20s']
+    writeFileSync(join(fixture.folder, `${bug}.yaml`), manifest)
+    return ['start', `${bug}.yaml`, '--rate', '20', '--duration', '20s']
+  }
+
+  test('etcd fails if one acknowledged write is dropped', async (context) => {
+    const { code, output } = await type(context, plant('drops'), ['faults=[]'])
+    assert.match(`${code} ${output}`, /^1 .*1 lost: a node acknowledged them, and no block has/s)
+  })
+
+  test('etcd fails if a restart of all members forgets the writes', async (context) => {
     const kill = 'faults=[{ action: kill, selector: { all: true }, at: 3s, for: 3s }]'
-    const { code, output } = await type(context, words, [kill])
+    const { code, output } = await type(context, plant('forgets'), [kill])
     assert.match(`${code} ${output}`, /^1 .*FAILED: The agreement check/s)
   })
 

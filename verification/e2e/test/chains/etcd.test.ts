@@ -1,19 +1,10 @@
 /** Three members of real etcd behind the example driver, correct and with planted losses. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { ETCD_BUGS } from './etcd-bugs.ts'
 import { start } from './program.ts'
 
 const example = 'etcd'
-const NODE = 'exec etcd'
-
-/** A proxy before the member's port, which acknowledges its twentieth write and drops it. */
-const DROPPING_PROXY = `node -e "let puts = 0
-        http.createServer((q, s) => {
-          if (q.url.endsWith('put') && ++puts === 20) return s.end('{}')
-          const to = { port: 23799, path: q.url, method: q.method }
-          q.pipe(http.request(to, (a) => a.pipe(s.writeHead(a.statusCode))).on('error', () => s.destroy()))
-        }).listen(23790)" &
-      rpc=http://127.0.0.1:23799`
 
 describe('etcd', { concurrency: 2 }, () => {
   test('passes under a kill and a partition', async (context) => {
@@ -34,7 +25,7 @@ describe('etcd', { concurrency: 2 }, () => {
   })
 
   test('fails if one acknowledged write is dropped', async (context) => {
-    const edit = [NODE, `if [ $INDEX = 0 ]; then ${DROPPING_PROXY}; fi\n      ${NODE}`] as const
+    const edit = ETCD_BUGS.drops
     const run = await start(context, { example, flags: '--rate 20 --duration 8s', edit })
     const { code, output, missed } = await run.report()
     assert.deepEqual([code, missed], [1, ['lost']], output)
@@ -46,7 +37,7 @@ describe('etcd', { concurrency: 2 }, () => {
       example,
       flags: '--rate 20 --duration 15s',
       faults: ['action: kill, selector: { all: true }, at: 3s, for: 1s'],
-      edit: [NODE, `rm -rf "$DIR/data"\n      ${NODE}`],
+      edit: ETCD_BUGS.forgets,
     })
     const { code, output, missed } = await run.report()
     assert.deepEqual([code, missed[0]], [1, 'agreement'], output)
