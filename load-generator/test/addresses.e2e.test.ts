@@ -92,7 +92,7 @@ describe('a load whose validators get new addresses', { concurrency: true }, () 
       assert.deepEqual([counts.committed, executed], [counts.scheduled, counts.scheduled])
       // A busy machine may limit the generator. That verdict ranks below `undecided`.
       assert.match(verdict.kind, /^(passed|generatorLimited)$/, formatVerdictMessage(verdict))
-      assert.ok(requests.includes('/metrics'), 'metrics are read at the new addresses')
+      assert.ok(requests.includes('/metrics?profile=full'), 'metrics are read at the new addresses')
       if (how === 'resets')
         assert.partialDeepStrictEqual(result.unseen, [{ shard: 1, hasMoved: true }])
     })

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
 import { must } from '@shardnet/protocol/primitives'
+import { chooseEntryCount } from '../src/counting/entries.ts'
 import { Tally } from '../src/counting/tally.ts'
 import { Dispatcher } from '../src/drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
@@ -61,6 +62,7 @@ function run(conduct: Conduct, size = 4, isBehind = (_seat: number, _nowMs: numb
   const dispatcher = new Dispatcher({
     flight,
     connections: {
+      keep: () => undefined,
       chooseLink: (_, preferred) => must(links[preferred], 'a validator'),
       isBehind: (_, seat) => isBehind(seat, nowMs),
     },
@@ -69,6 +71,7 @@ function run(conduct: Conduct, size = 4, isBehind = (_seat: number, _nowMs: numb
     tally,
     shards: 1,
     validatorsPerShard: links.length,
+    entries: chooseEntryCount(size, 1_000 / TICK_MS),
     hashOf: (account) => account,
     pauses: DEFAULT_PAUSES,
     nowMs: () => nowMs,
@@ -171,4 +174,22 @@ test('entries that censor are replaced, so that later transactions do not wait f
     return validator < 5 ? null : 200
   }, 16)
   assert.deepEqual([askedLate.size, Math.min(...askedLate)], [6, 5])
+})
+
+test('a large shard has as few entries as carry its rate, and at most f + 1', () => {
+  const counts = [0, 3_750, 20_000, Infinity].map((rate) => chooseEntryCount(370, rate))
+  assert.deepEqual(counts, [10, 14, 74, 124])
+})
+
+test('a load gets past the entries of a large shard, also if all of them ignore it', () => {
+  const entries = new Set<number>()
+  run((validator) => entries.add(validator) && 200, 370)
+  assert.equal(entries.size, 10)
+  const askedLate = new Set<number>()
+  const { longestMs } = run((validator, _, nowMs) => {
+    if (nowMs > 15_000) askedLate.add(validator)
+    return entries.has(validator) ? null : 200
+  }, 370)
+  assert.equal(longestMs, DEFAULT_PAUSES.unansweredMs + 200)
+  assert.deepEqual([askedLate.size, askedLate.intersection(entries).size], [10, 0])
 })

@@ -74,6 +74,7 @@ function run({
   const dispatcher = new Dispatcher({
     flight,
     connections: {
+      keep: () => undefined,
       chooseLink: (_, preferred) => must(validators[preferred], 'a validator').link,
       isBehind: () => false,
     },

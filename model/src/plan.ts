@@ -1,6 +1,7 @@
 import {
-  chooseEntrySeats,
+  chooseEntryCount,
   expectedArrivalCount,
+  peakRate,
   type RunRequest,
 } from '@shardnet/load-generator/counting'
 import {
@@ -91,6 +92,8 @@ type Chosen = {
 export interface LargeScalePlan extends Chosen, PlannedLoad {
   /** The part of `uplinkMbit` that a machine can send for any length of time. */
   readonly uplinkMbitSustained: number
+  /** The user's number of entries; without one, it follows the rate. */
+  readonly entriesWanted?: number | undefined
   readonly sharedCores: number | null
   readonly sites: Sites | null
   readonly timing: Timing
@@ -154,7 +157,8 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
     faults,
     warmUpMs: choices.warmUpMs ?? chooseWarmUpMs(arrivals),
     drainMs: choices.drainMs ?? 60_000,
-    entries: chooseEntrySeats(size, choices.entries).length,
+    entries: chooseEntryCount(size, peakRate(arrivals) / shards, choices.entries),
+    entriesWanted: choices.entries,
     batchAgeMs:
       choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
     delayMs,

@@ -8,6 +8,7 @@
  * same figures.
  */
 import {
+  chooseEntryCount,
   describeSearchCeiling,
   recordSearchTrial,
   findSearchRateBounds,
@@ -128,7 +129,8 @@ function planTrial(
   const drainMs = objective.p99MaxMs === null ? plan.drainMs : limitedMs
   const arrivals = { process: 'poisson', schedule: [{ rate, forMs: loadMs }] } as const
   const warmUpMs = chooseWarmUpMs(arrivals)
-  return { ...plan, arrivals, rate, loadMs, warmUpMs, drainMs }
+  const entries = chooseEntryCount(plan.size, rate / plan.shards, plan.entriesWanted)
+  return { ...plan, entries, arrivals, rate, loadMs, warmUpMs, drainMs }
 }
 
 function buildModelTrialFigures(run: LargeScaleResult): TrialFigures {

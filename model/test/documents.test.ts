@@ -212,7 +212,7 @@ test('a search reports its trials as a real one does, and its latency limit stee
 test('a simulation has the entries of a real load', () => {
   const countEntries = (load: object) =>
     planSimulation(documentsOf({ shards: 2, validatorsPerShard: 100 }, load)).entries
-  assert.deepEqual([{}, { entries: 5 }, { entries: 101 }].map(countEntries), [34, 5, 100])
+  assert.deepEqual([{}, { entries: 5 }, { entries: 101 }].map(countEntries), [10, 5, 100])
 })
 
 test('a search in regions samples shards, has a limit that follows them, and no false miss', async () => {

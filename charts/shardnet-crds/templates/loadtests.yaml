@@ -741,7 +741,8 @@ spec:
                 entries:
                   type: integer
                   description: Validators of each shard that get new transactions, or all of a smaller shard; by default the larger of 4
-                    and f + 1. Others take over from one that fails. Ethereum transactions and chain do not use it.
+                    and f + 1, and in a shard of more than 30 as few as carry the rate, from 10 to f + 1. Others take
+                    over from one that fails. Ethereum transactions and chain do not use it.
                   minimum: 1
                   maximum: 512
                   format: int32

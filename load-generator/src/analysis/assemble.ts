@@ -18,13 +18,13 @@
  * criteria that a user sets for a run.
  */
 import { resolveCertificateScheme } from '@shardnet/client/genesis'
-import { chooseEntrySeats } from '../counting/entries.ts'
+import { chooseEntryCount } from '../counting/entries.ts'
 import type { z } from 'zod'
 import { must } from '@shardnet/protocol/primitives'
 import { computeStyle2018Rate } from './block-count.ts'
 import { withOutboxBottleneck } from './bottleneck.ts'
 import { computeThroughputPerResource } from './counting.ts'
-import type { Arrivals, Phase } from '../workload/arrivals/arrivals.ts'
+import { type Arrivals, peakRate, type Phase } from '../workload/arrivals/arrivals.ts'
 import { addChainObservation } from './chain.ts'
 import { chooseVerdictWording } from '../result/terms.ts'
 import type { Criteria } from './criteria.ts'
@@ -63,7 +63,7 @@ export interface RunRequest {
   readonly arrivals: Arrivals
   readonly criteria: Criteria
   readonly mode: 'open' | 'saturation'
-  /** The number of entry validators in a shard; by default that of `chooseEntrySeats`. */
+  /** The number of entry validators in a shard; by default that of `chooseEntryCount`. */
   readonly entries?: number | undefined
   readonly facts: readonly ResultFact[]
   readonly command: string | null
@@ -272,7 +272,8 @@ function describeConfiguration(request: RunRequest, stage: Stage): LoadFigures['
   const shards = stage.shards.length
   const { validatorsPerShard } = stage
   const { protocol } = network
-  const entries = chooseEntrySeats(validatorsPerShard, request.entries).length
+  const rate = request.mode === 'open' ? peakRate(arrivals) : Infinity
+  const entries = chooseEntryCount(validatorsPerShard, rate / shards, request.entries)
   return {
     networkId: stage.networkId,
     shards,

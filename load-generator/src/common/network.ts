@@ -11,7 +11,7 @@
 import type { ProtocolParameters } from '@shardnet/client/genesis'
 import type { Target } from '@shardnet/node/follow'
 import type { Hash } from '@shardnet/protocol/primitives'
-import { seatName } from '@shardnet/protocol/wire'
+import { type CommitEvent, seatName } from '@shardnet/protocol/wire'
 
 /** The identity and size of a testnet, as a result reports them. */
 export interface NetworkFacts {
@@ -62,6 +62,18 @@ export function mergeValidatorAddresses(
 ): readonly Target[] {
   const all = [...targets, ...latest.filter(({ httpAddress }) => httpAddress !== '')]
   return [...new Map(all.map((target) => [seatName(target), target])).values()]
+}
+
+/**
+ * The link between the generators of one load on a large testnet. Each confirms the blocks of some
+ * shards for all of them, so that the others need streams only to their entries there.
+ */
+export interface BlockExchange {
+  publish(networkId: Hash, event: CommitEvent): void
+  /** Starts to receive the blocks that the other generators publish from now on. */
+  listen(onEvent: (networkId: Hash, event: CommitEvent) => void): void
+  /** Stops listening, and resolves when the others have stopped too, or after a short time. */
+  finish(signal: AbortSignal): Promise<void>
 }
 
 export const ACCOUNT_ROW_BYTES = 64

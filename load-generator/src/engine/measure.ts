@@ -87,7 +87,9 @@ export async function measureRun(
   const clock = new RunClock()
   const listTargets = () =>
     options.listTargets?.((tally.stage.successor ?? network).networkId) ?? []
-  const metrics = new MetricsWatch(targets, () => clock.nowMs(), listTargets)
+  // Only the first generator's readings go into the figures.
+  const isReading = demand.mode !== 'open' || demand.share.index === 0
+  const metrics = new MetricsWatch(isReading ? targets : [], () => clock.nowMs(), listTargets)
   const pace = new PauseWatch({ clock, tally, metrics, pace: planned, pauseMsMax })
   const driver = openDriver({ workload, demand, inFlightMax, tally, clock, changes: pace, signal })
   try {

@@ -14,7 +14,8 @@
  * `pod-server.ts` takes the members' requests, and tells whether the load has started. It also
  * receives the addresses of a successor network from the operator (`successors.ts`), so that a load
  * can go on across a resharding. Those of the first network are in its mounted address book. The
- * load follows the changes of both.
+ * load follows the changes of both. On a large testnet the generators confirm blocks for each other
+ * (`block-sockets.ts`).
  */
 import type { Target } from '@shardnet/node/follow'
 import { followHttpAddresses, loadMountedGenesis } from '@shardnet/node/cluster-book'

@@ -2,7 +2,8 @@ import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Target } from '@shardnet/node/follow'
 import { readBody } from '@shardnet/node/read-body'
-import type { FindSuccessor, ListTargets } from '../common/network.ts'
+import type { BlockExchange, FindSuccessor, ListTargets } from '../common/network.ts'
+import { BlockSockets } from './block-sockets.ts'
 import type { Coordinator } from './coordinator.ts'
 import { parseJsonOrNull } from '../common/parsed-json.ts'
 import { Successors, SUCCESSORS_PATH, listSuccessorTargets } from './successors.ts'
@@ -16,6 +17,7 @@ const SUCCESSORS_BYTES_MAX = 32 * 2 ** 20
  */
 export class PodServer {
   readonly #server: Server
+  readonly #run: string
   #isStarted = false
   /** By the id of a network, the validators of the successor that a resharding has given it. */
   #successors = new Map<string, readonly Target[]>()
@@ -30,6 +32,7 @@ export class PodServer {
    * @param run identifies this run; successors are accepted only from callers that know it.
    */
   constructor(run: string, coordinator: Coordinator | null) {
+    this.#run = run
     this.#server = createServer((request, response) => {
       if (request.method === 'GET' && request.url === '/started') {
         response.writeHead(this.#isStarted ? 200 : 503).end(String(Date.now()))
@@ -59,6 +62,11 @@ export class PodServer {
    */
   readonly listTargets: ListTargets = (successor) =>
     this.#successors.get(this.#predecessors.get(successor) ?? '') ?? []
+
+  /** Creates the exchange of blocks with the generators at these addresses. */
+  exchangeBlocks(peers: readonly string[]): BlockExchange {
+    return new BlockSockets(this.#server, this.#run, peers)
+  }
 
   /** Starts listening, and resolves with the port that was bound. */
   async listen(port: number, host?: string): Promise<number> {

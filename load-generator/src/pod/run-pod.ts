@@ -59,7 +59,11 @@ async function serve(work: Work): Promise<void> {
   const rendezvous =
     share.of === 1 ? alone : (first ?? new Member({ coordinator, run, index: share.index, signal }))
   const place = share.of === 1 ? 'a pod of the cluster' : `${share.of} pods of the cluster`
+  const peers = Array.from({ length: share.of }, (_, index) =>
+    coordinator.replace('-0.', `-${index}.`),
+  )
   const host: Host = {
+    exchange: share.of === 1 ? undefined : server.exchangeBlocks(peers.toSpliced(share.index, 1)),
     facts: [{ name: 'place', value: place }],
     findSuccessor: server.findSuccessor,
     listTargets: server.listTargets,
@@ -84,7 +88,7 @@ async function serve(work: Work): Promise<void> {
 /** The options that a pod adds to a load of any kind. */
 type Host = Pick<
   LoadOptions,
-  'facts' | 'findSuccessor' | 'listTargets' | 'signal' | 'onProgress' | 'beforeStart'
+  'exchange' | 'facts' | 'findSuccessor' | 'listTargets' | 'signal' | 'onProgress' | 'beforeStart'
 >
 
 /**

@@ -85,7 +85,7 @@ export class MetricsWatch {
     this.#isSuspended = false
     this.#timer = setTimeout(() => this.start(this.#everyMs), AFTER_PAUSE_MS)
     if (targets === null) return
-    this.#targets = sampleTargets(targets)
+    if (this.#targets.length > 0) this.#targets = sampleTargets(targets)
     this.#stage += 1
   }
 

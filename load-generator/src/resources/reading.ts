@@ -25,7 +25,7 @@ export interface ValidatorReading {
   readonly eventLoopDelaySeconds: number
   readonly signatureChecks: number
   readonly signatureSeconds: number
-  /** The build of the signature kernel in use; null with lean metrics. */
+  /** The build of the signature kernel in use; null if it is not exported. */
   readonly signatureKernel: (typeof signatureKernels)[number] | null
   readonly sentBytes: Readonly<Record<NetworkPurpose, number>>
   readonly queuedBytes: number
@@ -37,7 +37,7 @@ export interface ValidatorReading {
   readonly busyTransactions: number
   readonly skips: number
   readonly epoch: number
-  /** The height of the previous epoch's last block; 0 in the first epoch and with lean metrics. */
+  /** The height of the previous epoch's last block; 0 in the first epoch. */
   readonly epochStartHeight: number
 }
 

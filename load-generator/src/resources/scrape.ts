@@ -1,9 +1,11 @@
 import { appendUrlPath } from '@shardnet/client/rpc'
 import { parseMetrics, type Scrape } from '@shardnet/node/metrics'
 
-/** Fetches and parses the Prometheus metrics of the validator at `host:port`. */
+/** Fetches and parses all Prometheus metrics of the validator at `host:port`. */
 export async function scrapeMetrics(httpAddress: string, signal: AbortSignal): Promise<Scrape> {
-  const response = await fetch(appendUrlPath(httpAddress, '/metrics'), { signal })
+  const url = new URL(appendUrlPath(httpAddress, '/metrics'))
+  url.searchParams.set('profile', 'full')
+  const response = await fetch(url, { signal })
   if (!response.ok) throw new Error(`${httpAddress} answers ${response.status}`)
   return parseMetrics(await response.text())
 }

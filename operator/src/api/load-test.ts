@@ -42,7 +42,7 @@ const Fields = z.strictObject({
   entries: wholeNumberSchema(1, VALIDATORS_PER_SHARD_MAX)
     .optional()
     .describe(
-      'Validators of each shard that get new transactions, or all of a smaller shard; by default the larger of 4 and f + 1. Others take over from one that fails. Ethereum transactions and chain do not use it.',
+      'Validators of each shard that get new transactions, or all of a smaller shard; by default the larger of 4 and f + 1, and in a shard of more than 30 as few as carry the rate, from 10 to f + 1. Others take over from one that fails. Ethereum transactions and chain do not use it.',
     ),
   criteria: CriteriaSpec.prefault({}).describe(
     'Pass criteria. Progress always counts, and so does the safety check unless it is turned off.',

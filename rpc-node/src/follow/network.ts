@@ -1,7 +1,7 @@
 /**
  * Follows the blocks of one generation of a testnet. One validator may lie or be down, so a block
  * counts only when f + 1 members of its shard have reported the same commit event. The port `Feed`
- * counts that over a stream to each validator, which is why a network of more than 1,024 validators
+ * counts that over streams to the validators, and a network of more than 1,024 validators
  * is not followed. This file makes the decisions that the feed cannot. If a shard is more than
  * 1,000 blocks ahead, if its validators have pruned the next event, or if that has not come for two
  * minutes although they have later ones, it skips forward and reports a gap to its listener.
@@ -18,7 +18,7 @@ import { type CommitEvent, faultyMaxOf, type Seat } from '@shardnet/protocol/wir
 import { findValidatorAddress, type NetworkDescription } from '../description.ts'
 import type { Feed, Ports, ValidatorClient } from '../ports.ts'
 
-/** The largest network whose blocks are followed, since that takes a stream to each validator. */
+/** The largest network whose blocks are followed, since its page polls each validator. */
 export const FOLLOWED_VALIDATORS_MAX = 1_024
 /** The lag in blocks above which a shard's follower skips to the present height. */
 const LAG_BLOCKS_MAX = 1_000

@@ -5,6 +5,7 @@ import { hexOf } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork } from '../../common/network.ts'
 import { AccountLayout } from '../../workload/account-layout.ts'
+import type { Share } from '../../workload/share.ts'
 import type { NonceTracker } from './nonces.ts'
 
 /** The most calls that a validator accepts in one request. */
@@ -16,30 +17,32 @@ const REQUEST_TIMEOUT_MS = 10_000
 const Answers = z.array(z.object({ id: z.int(), result: rpcMethods.shardnet_getAccount.result }))
 
 /**
- * Reads the nonce window of every account, for a testnet that has run before. One validator's
- * answer is trusted: a wrong one only makes our own transactions fail, and failures are counted.
+ * Reads the nonce windows of a generator's accounts, for a testnet that has run before. One
+ * validator's answer is trusted: a wrong one only makes our own transactions fail, and failures are
+ * counted.
  * @throws LoadError when no validator of a shard answers.
  */
 export async function readNonceWindows(
   network: LoadNetwork,
   targets: readonly Target[],
-  nonces: NonceTracker,
+  { nonces, share }: { readonly nonces: NonceTracker; readonly share: Share },
   signal: AbortSignal,
 ): Promise<void> {
   const layout = new AccountLayout(network)
   const requests: Pick<NonceRequest, 'shard' | 'accounts'>[] = []
   for (const shard of layout.populated) {
-    for (let first = 0; first < layout.countIn(shard); first += CALLS_PER_REQUEST) {
-      const length = Math.min(CALLS_PER_REQUEST, layout.countIn(shard) - first)
-      const accounts = Array.from({ length }, (_, i) => layout.accountOf(shard, first + i))
-      requests.push({ shard, accounts })
-    }
+    const owned = Array.from({ length: layout.countIn(shard) }, (_, index) => index)
+      .filter((index) => layout.isOwned(share, shard, index))
+      .map((index) => layout.accountOf(shard, index))
+    for (let first = 0; first < owned.length; first += CALLS_PER_REQUEST)
+      requests.push({ shard, accounts: owned.slice(first, first + CALLS_PER_REQUEST) })
   }
   const { seated, current, mayMove } = await surveyValidators(network, targets)
+  const byShard = Map.groupBy(seated, ({ shard }) => shard)
   let next = 0
   const work = async (): Promise<void> => {
     for (let request = requests[next++]; request !== undefined; request = requests[next++]) {
-      const all = seated.filter((target) => target.shard === request?.shard)
+      const all = byShard.get(request.shard) ?? []
       const best = all.filter((target) => current.has(target))
       const turned = best.flatMap((_, i) => best[(i + next) % best.length] ?? [])
       const validators = [...turned, ...all.filter((target) => !current.has(target))]

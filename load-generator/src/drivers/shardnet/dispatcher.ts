@@ -18,6 +18,7 @@ import type { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, NO_ROW, NOT_HELD, type FlightTable } from './flight-table.ts'
 import { type RetryPauses, Router } from './router.ts'
 import type { UsedNonces } from './used-nonces.ts'
+import { chooseEntrySeats } from '../../counting/entries.ts'
 import type { Tally } from '../../counting/tally.ts'
 
 /**
@@ -42,7 +43,7 @@ const REFUSALS_COUNTED_MAX = 8
 /** The collaborators and settings of a `Dispatcher`. */
 export interface DispatchParts {
   readonly flight: FlightTable
-  readonly connections: Pick<ConnectionPool, 'chooseLink' | 'isBehind'>
+  readonly connections: Pick<ConnectionPool, 'chooseLink' | 'isBehind' | 'keep'>
   readonly statuses: Pick<FinalStatusTracker, 'refuse'>
   readonly usedNonces: Pick<UsedNonces, 'onRefused'>
   readonly tally: Tally
@@ -81,6 +82,8 @@ export class Dispatcher {
       { length: parts.shards },
       () => new Router(parts.validatorsPerShard, parts.entries),
     )
+    for (const seat of chooseEntrySeats(parts.validatorsPerShard, parts.entries))
+      for (let shard = 0; shard < parts.shards; shard++) parts.connections.keep(shard, seat)
     this.#waiting = Array.from({ length: 2 * parts.shards }, () => new Map())
   }
 
@@ -92,7 +95,10 @@ export class Dispatcher {
     const { flight, connections, pauses, tally, nowMs } = this.#parts
     const waiting = this.#selectQueue(row)
     if (waiting.has(row)) return
-    const link = connections.chooseLink(flight.payerShard[row] ?? 0, this.#choosePreferredSeat(row))
+    const shard = flight.payerShard[row] ?? 0
+    const seat = this.#choosePreferredSeat(row)
+    connections.keep(shard, seat)
+    const link = connections.chooseLink(shard, seat)
     if (link === null) return this.#retryAfter(row, pauses.lostMs)
     if (this.#ensureWindow(link).hasRoom) return this.#send(row, link)
     flight.retryMs[row] = Infinity
@@ -241,7 +247,7 @@ export class Dispatcher {
   }
 
   #send(row: number, link: ValidatorLink): void {
-    const { flight, tally, pauses, nowMs } = this.#parts
+    const { flight, connections, tally, pauses, nowMs } = this.#parts
     const now = nowMs()
     if (flight.sends[row] !== 0) tally.resent += 1
     flight.validator[row] = link.seat.validator
@@ -251,6 +257,7 @@ export class Dispatcher {
     const bytes = flight.bytesOf(row)
     tally.clientBytes += bytes.length
     this.#ensureWindow(link).onSent()
+    connections.keep(link.seat.shard, link.seat.validator)
     link.enqueue(row, flight.generation[row] ?? 0, bytes)
   }
 

@@ -28,6 +28,7 @@ import {
   type Target,
   ConnectError,
   ConnectionPool,
+  followsAllValidators,
   type OpenStream,
   openWebSocketStream,
   PauseMeter,
@@ -35,6 +36,7 @@ import {
 import { must } from '@shardnet/protocol/primitives'
 import { type CommitEvent, type Drain, faultyMaxOf } from '@shardnet/protocol/wire'
 import { measureMsSinceProposal } from '../../analysis/block-count.ts'
+import { chooseEntryCount } from '../../counting/entries.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
 import {
   type Driver,
@@ -47,6 +49,7 @@ import {
 } from '../../engine/driver.ts'
 import {
   ACCOUNT_ROW_BYTES,
+  type BlockExchange,
   type FindSuccessor,
   type ListTargets,
   LoadError,
@@ -55,7 +58,9 @@ import {
 } from '../../common/network.ts'
 import { WorkloadError } from '../../common/workload-error.ts'
 import type { Unseen } from '../../result/unseen-shape.ts'
+import { peakRate } from '../../workload/arrivals/arrivals.ts'
 import { hasAccountMoves } from '../../workload/moves.ts'
+import { type Share, WHOLE } from '../../workload/share.ts'
 import { readExecutedHeight, readNonceWindows } from './account-nonces.ts'
 import { Carryover, hasCellMoved } from './carryover.ts'
 import { Dispatcher } from './dispatcher.ts'
@@ -99,6 +104,8 @@ export interface ShardnetOptions {
   readonly findSuccessor?: FindSuccessor | undefined
   /** The number of validators of each shard that get new transactions. */
   readonly entries?: number | undefined
+  /** Lets the generators of one load share the following of a large testnet's blocks. */
+  readonly exchange?: BlockExchange | undefined
   readonly pauses?: RetryPauses
   /** Replaces the WebSocket connections, for emulated regions and for tests. */
   readonly openStream?: OpenStream
@@ -145,6 +152,7 @@ type Phase = 'sending' | 'stopped' | 'drained'
 class ShardnetDriver implements Driver {
   readonly #setup: RunSetup
   readonly #context: DriverContext
+  readonly #share: Share
   readonly #supplier: Supplier
   readonly #flight: FlightTable
   /** The supplier of a load that moves accounts; null for any other load. */
@@ -170,11 +178,13 @@ class ShardnetDriver implements Driver {
   #measureLastPause: (event: CommitEvent) => void = () => undefined
   #heightsFirst: readonly number[] = []
   #addressTimer: NodeJS.Timeout | undefined
+  #hasEnded = false
 
   constructor(setup: RunSetup, context: DriverContext) {
     const { network, targets, nonces } = setup
     this.#setup = setup
     this.#context = context
+    this.#share = context.demand.mode === 'open' ? context.demand.share : WHOLE
     this.#flight = createFlightTable(network, context)
     const { replay } = context.workload
     const parts = { network, nonces, flight: this.#flight }
@@ -200,15 +210,21 @@ class ShardnetDriver implements Driver {
   }
 
   async prepare(): Promise<void> {
-    const { network, targets, nonces, readsNonces } = this.#setup
+    const { network, nonces, readsNonces } = this.#setup
     const { signal } = this.#context
+    const share = this.#share
     this.#addressTimer = setInterval(() => this.#followAddresses(), LIST_TARGETS_EVERY_MS)
     await this.#current.connections.connect(CONNECT_MS, signal).catch((error: unknown) => {
       throw error instanceof ConnectError ? new LoadError(error.code, error.message) : error
     })
     for (const address of this.#setup.unplaced ?? []) this.#current.connections.addAddress(address)
     // Only now, so that the blocks show whatever uses a nonce after it was read.
-    if (readsNonces) await readNonceWindows(network, targets, nonces, signal)
+    const followed = this.#current.connections.listFollowed()
+    if (readsNonces) await readNonceWindows(network, followed, { nonces, share }, signal)
+    this.#setup.exchange?.listen((networkId, event) => {
+      const isFollowed = this.#phase !== 'drained' && networkId === this.#current.network.networkId
+      if (isFollowed) this.#current.connections.onVouched(event)
+    })
     this.#heightsFirst = this.heights()
     await this.#supplier.supply.whenReady(signal)
   }
@@ -369,6 +385,8 @@ class ShardnetDriver implements Driver {
   async close(): Promise<void> {
     clearInterval(this.#addressTimer)
     this.#search?.close()
+    this.#hasEnded = true
+    await this.#setup.exchange?.finish(this.#context.signal)
     this.#current.connections.close()
     await this.#supplier.close()
   }
@@ -390,8 +408,14 @@ class ShardnetDriver implements Driver {
   }
 
   #createPool(network: LoadNetwork, targets: readonly Target[]): ConnectionPool {
+    const { exchange } = this.#setup
+    const { index, of } = this.#share
+    const isShared = !followsAllValidators(network)
     return new ConnectionPool(network, targets, this.#setup.openStream ?? openWebSocketStream, {
-      onConfirmed: (event) => this.#onConfirmed(event),
+      onConfirmed: (event) => {
+        if (isShared && event.shard % of === index) exchange?.publish(network.networkId, event)
+        if (!this.#hasEnded) this.#onConfirmed(event)
+      },
       onAnswer: (link, answer) => this.#current.dispatcher.onAnswer(link, answer),
       onLost: (link) => this.#current.dispatcher.onLost(link),
     })
@@ -399,7 +423,9 @@ class ShardnetDriver implements Driver {
 
   #attachNetwork(connected: Connected): Current {
     const { network, connections } = connected
-    const { tally, clock } = this.#context
+    const { tally, clock, demand } = this.#context
+    const { entries } = this.#setup
+    const rate = demand.mode === 'open' ? peakRate(demand.arrivals) : Infinity
     const usedNonces = new UsedNonces(
       this.#flight,
       faultyMaxOf(network.validatorsPerShard) + 1,
@@ -413,7 +439,7 @@ class ShardnetDriver implements Driver {
       tally,
       shards: network.shards,
       validatorsPerShard: network.validatorsPerShard,
-      entries: this.#setup.entries,
+      entries: chooseEntryCount(network.validatorsPerShard, rate / network.shards, entries),
       hashOf: (account) => readAddressBits(network, account),
       pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
       nowMs: () => clock.nowMs(),

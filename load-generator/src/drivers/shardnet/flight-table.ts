@@ -97,7 +97,7 @@ export class FlightTable {
   /** 1 if the transaction was resent although a validator may still have held it. */
   readonly isCopied: Uint8Array
   /** The validator to which the transaction was last sent. */
-  readonly validator: Uint8Array
+  readonly validator: Uint16Array
   /** The number of times that the transaction was sent. */
   readonly sends: Uint16Array
   readonly acknowledged: Uint8Array
@@ -145,7 +145,7 @@ export class FlightTable {
     this.refusals = new Uint8Array(capacity)
     this.lastRefusal = new Uint8Array(capacity)
     this.isCopied = new Uint8Array(capacity)
-    this.validator = new Uint8Array(capacity)
+    this.validator = new Uint16Array(capacity)
     this.sends = new Uint16Array(capacity)
     this.acknowledged = new Uint8Array(capacity)
     this.tracelessResult = new Uint8Array(capacity)

@@ -14,7 +14,8 @@
  * three ordering times of the shard. At a validator that has fallen behind, one ordering time is
  * enough. The ordering time is the longest recent wait for a block at a validator, without the f
  * slowest validators, so dead or Byzantine ones cannot lengthen it. The age of a pending
- * transaction counts too, so that a stall shows before the next block does.
+ * transaction counts too, so that a stall shows before the next block does. Fewer than f + 1
+ * entries could all be Byzantine, so they have no ordering time, and only the fixed pause counts.
  */
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { chooseEntrySeats } from '../../counting/entries.ts'

@@ -49,6 +49,7 @@ export class ConfirmationTracker {
    * earlier ones are ignored.
    */
   #configuration = 0
+  #vouched: CommitEvent | null = null
   #highestAgreed = 0
   #highestClaimed = 0
   /**
@@ -92,6 +93,7 @@ export class ConfirmationTracker {
     reports.digestOf.set(validator, digest)
     if (
       height > this.#highestAgreed &&
+      reports.digestOf.size >= this.#reportsNeeded &&
       listReporters(reports, digest).length >= this.#reportsNeeded
     )
       this.#highestAgreed = height
@@ -114,22 +116,33 @@ export class ConfirmationTracker {
     return decoded.value.configuration
   }
 
+  /** Confirms the next block by an event that needs no witnesses. `takeConfirmed` returns it. */
+  vouch(event: CommitEvent): void {
+    if (event.height === this.#nextHeight) this.#vouched = event
+  }
+
   /**
    * Removes and returns a shard's next commit event, once f + 1 validators agree on it and its
    * bytes have arrived. Call it until it returns null.
    */
   takeConfirmed(): CommitEvent | null {
+    const event = this.#vouched ?? this.#findAgreed()
+    if (event === null) return null
+    this.#vouched = null
+    this.#reports.delete(this.#nextHeight)
+    this.#nextHeight += 1
+    this.#configuration = event.configuration
+    return event
+  }
+
+  #findAgreed(): CommitEvent | null {
     const reports = this.#reports.get(this.#nextHeight)
-    if (reports === undefined) return null
+    if (reports === undefined || reports.digestOf.size < this.#reportsNeeded) return null
     for (const [digest, event] of reports.events) {
       if (event.configuration < this.#configuration) continue
       const members = this.#membersOf(event.configuration) ?? []
       const agreeing = members.filter((member) => reports.digestOf.get(member) === digest)
-      if (agreeing.length < this.#reportsNeeded) continue
-      this.#reports.delete(this.#nextHeight)
-      this.#nextHeight += 1
-      this.#configuration = event.configuration
-      return event
+      if (agreeing.length >= this.#reportsNeeded) return event
     }
     return null
   }

@@ -1,8 +1,8 @@
 /**
  * Follows the confirmed blocks of all shards, for the load generator and the RPC node. One
  * validator's commit events cannot be trusted, and taking every event from every validator would
- * multiply the traffic by the size of a committee. So the pool keeps a stream to each validator
- * whose address it knows (`validator-link.ts`), and in each shard one of them sends whole events
+ * multiply the traffic by the size of a committee. So the pool keeps streams (`validator-link.ts`)
+ * to enough validators of each shard (`choose-streams.ts`), and one of them sends whole events
  * while the others send digests (`shard-feed.ts`). If heights are held up, the feed requests the
  * missing events, and may let another validator send the whole ones.
  *
@@ -21,6 +21,7 @@ import type { ServerFrame } from '../stream-protocol.ts'
 import { LagWatch } from '@shardnet/client/lag-watch'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, seatName, type CommitEvent } from '@shardnet/protocol/wire'
+import { chooseStreams, countStreams } from './choose-streams.ts'
 import { chooseValidator } from './choose-validator.ts'
 import { FIRST_OPEN_HEIGHT } from './pause-meter.ts'
 import { type NetworkLayout, Seating } from './seating.ts'
@@ -34,6 +35,7 @@ import { ValidatorLink } from './validator-link.ts'
  * their welcome frame.
  */
 const GRACE_MS = 500
+const CHECK_EVERY_MS = 10
 /** The height up to which a network that has just started surely has all its commit events. */
 const YOUNG_HEIGHT_MAX = 16
 
@@ -70,7 +72,7 @@ export type ValidatorAnswer = Extract<
   { kind: 'refused' | 'acknowledged' | 'busy' | 'grant' }
 >
 
-/** The connections to all validators of a testnet, and the confirmed chain of each shard. */
+/** The connections to the validators of a testnet, and the confirmed chain of each shard. */
 export class ConnectionPool {
   readonly seating: Seating
   readonly #network: NetworkLayout
@@ -84,7 +86,10 @@ export class ConnectionPool {
   readonly #unplaced: ValidatorLink[] = []
   readonly #lags = new LagWatch<number>()
   #feeds: ShardFeed[] = []
-  #onWelcome: () => void = () => undefined
+  /** The links that carry transactions, and so stay open. */
+  readonly #kept = new Set<ValidatorLink>()
+  /** The state of the pool. `expecting`: it is open, and the network may not have started yet. */
+  #state: 'closed' | 'open' | 'expecting' = 'closed'
   #wrongNetwork: string | null = null
   connectionsLost = 0
 
@@ -103,9 +108,10 @@ export class ConnectionPool {
     }
     // A validator without an address has a link that is never connected: f + 1 of a shard are
     // enough.
+    const given = new Map(targets.map((target) => [seatName(target), target]))
     this.#links = Array.from({ length: network.shards }, (_, shard) =>
       Array.from({ length: network.validatorsPerShard }, (__, validator) => {
-        const target = targets.find((each) => each.shard === shard && each.validator === validator)
+        const target = given.get(seatName({ shard, validator }))
         return new ValidatorLink(
           target ?? { shard, validator, httpAddress: '' },
           openStream,
@@ -123,16 +129,21 @@ export class ConnectionPool {
   }
 
   /**
-   * Returns the height that each validator with an address claims, by its id; null while it is
+   * Returns the height that each followed validator claims, by its id; null while it is
    * disconnected.
    */
   claimedHeights(): ReadonlyMap<string, number | null> {
     const heights = new Map<string, number | null>()
     for (const [number, link] of this.#links.entries()) {
       const feed = link.isReady ? this.#feeds[link.seat.shard] : undefined
-      if (hasAddress(link)) heights.set(seatName(link.target), feed?.claimedHeight(number) ?? null)
+      if (link.isOpen) heights.set(seatName(link.target), feed?.claimedHeight(number) ?? null)
     }
     return heights
+  }
+
+  /** The validators that the pool is connected to, or tries to connect to. */
+  listFollowed(): Target[] {
+    return this.#links.filter(({ isOpen }) => isOpen).map(({ target }) => target)
   }
 
   get contradictions(): number {
@@ -162,12 +173,12 @@ export class ConnectionPool {
         const link = this.#links[this.seating.numberOf(frame.id)]
         if (link === undefined || hasAddress(link)) return
         link.target = { ...link.target, httpAddress }
-        link.connect()
         this.#updateCommittees()
+        this.#chooseStreams()
       },
     })
     this.#unplaced.push(scout)
-    scout.connect()
+    scout.open()
   }
 
   /**
@@ -180,27 +191,27 @@ export class ConnectionPool {
     for (const target of targets) {
       const link = this.#links[this.seating.numberOf(target)]
       if (link === undefined || ['', link.target.httpAddress].includes(target.httpAddress)) continue
-      const hadAddress = hasAddress(link)
       link.target = target
-      if (hadAddress) link.reject()
-      else link.connect()
+      link.reject()
       this.#feeds[link.seat.shard]?.sight.onMoved()
       hasChanged = true
     }
-    if (hasChanged) this.#updateCommittees()
+    if (!hasChanged) return
+    this.#updateCommittees()
+    this.#chooseStreams()
   }
 
   /**
-   * Connects to all validators, and resolves once f + 1 validators of every shard have sent their
+   * Connects to the validators, and resolves once f + 1 validators of every shard have sent their
    * welcome and the others had a moment.
    * @throws ConnectError when that takes longer than `timeoutMs`, or when somebody there belongs to
    * another network.
    */
   async connect(timeoutMs: number, signal: AbortSignal): Promise<void> {
-    for (const link of this.#links.filter(hasAddress)) link.connect()
+    this.#state = 'open'
     await this.#awaitEnough(timeoutMs, signal)
     await this.#waitFor(
-      (welcomes, links) => welcomes.length === links.filter(hasAddress).length,
+      (welcomes, links) => welcomes.length === links.filter(({ isOpen }) => isOpen).length,
       GRACE_MS,
       signal,
     )
@@ -223,7 +234,8 @@ export class ConnectionPool {
    * `pollUnstartedShards`.
    */
   open(): void {
-    for (const link of this.#links.filter(hasAddress)) link.connect(true)
+    this.#state = 'expecting'
+    this.#chooseStreams()
   }
 
   /**
@@ -231,6 +243,7 @@ export class ConnectionPool {
    * empty. A young shard is followed from its second block, which ends the pause of a resharding.
    */
   pollUnstartedShards(nowMs: number): number[] {
+    if (this.#feeds.length === 0) this.#chooseStreams()
     const unreached = this.#feeds.length === 0 ? this.#listFailingShards(hasEnough) : []
     if (unreached.length > 0) return unreached
     if (this.#feeds.length === 0)
@@ -291,6 +304,38 @@ export class ConnectionPool {
     for (const feed of this.#feeds) this.#drain(feed)
   }
 
+  /**
+   * Takes a commit event that a trusted client has confirmed. While such events keep coming, their
+   * shard has only the few streams that transactions need.
+   */
+  onVouched(event: CommitEvent): void {
+    const feed = this.#feeds[event.shard]
+    if (event.configuration <= this.seating.newest) feed?.onVouched(event)
+    this.#drain(feed)
+  }
+
+  /** Keeps a stream to the validator in a seat from now on, because it is to get transactions. */
+  keep(shard: number, seat: number): void {
+    const link = this.#committees[shard]?.[seat]
+    if (link === undefined || this.#kept.has(link) || !hasAddress(link)) return
+    this.#kept.add(link)
+    if (this.#state !== 'closed') link.open()
+  }
+
+  /** Opens and closes streams, so that each shard has as many as it needs. */
+  #chooseStreams(): void {
+    if (this.#state === 'closed') return
+    for (const [shard, committee] of this.#committees.entries()) {
+      const counts = countStreams(this.#network, this.#feeds[shard]?.state ?? 'usual')
+      const { opening, closing } = chooseStreams(committee.filter(hasAddress), this.#kept, counts)
+      for (const link of opening) link.open(this.#state === 'expecting')
+      for (const link of closing) {
+        link.close()
+        this.#feeds[link.seat.shard]?.onLost(this.seating.numberOf(link.target))
+      }
+    }
+  }
+
   /** Chooses the link on which to send a transaction, with `chooseValidator`. */
   chooseLink(shard: number, preferred: number): ValidatorLink | null {
     const links = must(this.#committees[shard], 'a shard of the network')
@@ -314,13 +359,16 @@ export class ConnectionPool {
     for (const feed of this.#feeds) feed.tick(nowMs, this.#listMembers(feed.shard))
     for (const [number, link] of this.#links.entries()) {
       const feed = this.#feeds[link.seat.shard]
-      if (feed !== undefined)
-        this.#lags.observe(number, feed.claimedHeight(number), feed.height, nowMs)
+      // A validator that is not followed is not known to be behind.
+      const height = link.isOpen ? feed?.claimedHeight(number) : feed?.height
+      this.#lags.observe(number, height ?? 0, feed?.height ?? 0, nowMs)
       link.isBehind = this.#lags.isBehind(number)
     }
+    this.#chooseStreams()
   }
 
   close(): void {
+    this.#state = 'closed'
     this.seating.close()
     for (const link of [...this.#links, ...this.#unplaced]) link.close()
   }
@@ -364,8 +412,7 @@ export class ConnectionPool {
     const { networkId, id, shard, validator, configuration } = welcome
     if (networkId !== this.#network.networkId || seatName(id) !== seatName(target)) {
       this.#wrongNetwork = `${stripUrlPath(target.httpAddress)} is not validator ${target.validator} of shard ${target.shard} of this testnet`
-      link.reject()
-      return this.#onWelcome()
+      return link.reject()
     }
     const members = shard < this.#network.shards ? this.seating.membersOf(shard, configuration) : []
     if (members === null) return this.seating.onClaim(target.httpAddress, configuration)
@@ -375,7 +422,6 @@ export class ConnectionPool {
     }
     link.accept({ shard, validator })
     this.#subscribe(link)
-    this.#onWelcome()
   }
 
   #subscribe(link: ValidatorLink): void {
@@ -417,7 +463,7 @@ export class ConnectionPool {
 
   /**
    * Resolves when a condition on the connected validators holds for every shard, or after a
-   * timeout. Rejects at once if a validator belongs to another network.
+   * timeout. Rejects if a validator belongs to another network.
    */
   async #waitFor(
     holds: (welcomes: number[], links: readonly ValidatorLink[]) => boolean,
@@ -426,19 +472,18 @@ export class ConnectionPool {
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const check = (): void => {
+      this.#chooseStreams()
       if (this.#wrongNetwork !== null) reject(new ConnectError('wrongNetwork', this.#wrongNetwork))
       else if (this.#listFailingShards(holds).length === 0 || signal.aborted) resolve()
     }
     const timer = setTimeout(resolve, timeoutMs)
-    this.#onWelcome = check
-    signal.addEventListener('abort', check, { once: true })
+    const checks = setInterval(check, CHECK_EVERY_MS)
     try {
       check()
       await promise
     } finally {
       clearTimeout(timer)
-      signal.removeEventListener('abort', check)
-      this.#onWelcome = () => undefined
+      clearInterval(checks)
     }
   }
 

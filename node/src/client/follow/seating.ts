@@ -38,6 +38,12 @@ export class Seating {
    * infinite while a request is pending.
    */
   readonly #notBeforeMs = new Map<string, number>()
+  /** By shard, the committee that was listed last. Each report of a block asks for it. */
+  readonly #listed: {
+    readonly configuration: number
+    readonly trust: GenesisTrust | null
+    readonly members: readonly number[]
+  }[] = []
   #trust: GenesisTrust | null = null
   #newest = 0
   #timer: NodeJS.Timeout | undefined
@@ -63,10 +69,14 @@ export class Seating {
    */
   membersOf(shard: number, configuration: number): readonly number[] | null {
     if (configuration > this.newest) return null
-    return Array.from({ length: this.#network.validatorsPerShard }, (_, validator) => {
+    const known = this.#listed[shard]
+    if (known?.configuration === configuration && known.trust === this.#trust) return known.members
+    const members = Array.from({ length: this.#network.validatorsPerShard }, (_, validator) => {
       const seat = { shard, validator }
       return this.numberOf(this.#trust?.configurations.idAt(seat, configuration) ?? seat)
     })
+    this.#listed[shard] = { configuration, trust: this.#trust, members }
+    return members
   }
 
   /**

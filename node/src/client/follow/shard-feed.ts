@@ -33,6 +33,15 @@ const TIMEOUTS_MAX = 2
  * shard makes meanwhile.
  */
 const HEIGHTS_PER_REQUEST = 32
+/** The number of timeouts for one height from which more validators have to be heard. */
+const HELD_UP_TIMEOUTS = 3
+/** The time for which they stay, so that liars cannot hold a shard up again and again. */
+const HELD_UP_MS = 600_000
+/** The time without a vouched event after which the feed hears the validators itself again. */
+const VOUCHED_MS = 3_000
+/** The time that it then takes to connect to them, and the time for which it stays with them. */
+const RECONNECT_MS = 2_000
+const UNVOUCHED_MS = 60_000
 const PROBE_EVERY_MS = 1_000
 
 /**
@@ -50,6 +59,12 @@ export class ShardFeed {
   #stalledHeight = -1
   #askedMs = 0
   #timeouts = 0
+  #timeoutsOfHeight = 0
+  #heldUpUntilMs = Number.NEGATIVE_INFINITY
+  /** The times of the last tick, of the last vouched event, and of the last end of such events. */
+  #nowMs = 0
+  #vouchedMs: number | null = null
+  #unvouchedMs = Number.NEGATIVE_INFINITY
   #probedMs = 0
   /** A height that f + 1 validators had agreed on, and the time by which it is to be confirmed. */
   #awaited = { height: 0, dueMs: 0 }
@@ -68,6 +83,12 @@ export class ShardFeed {
   /** The highest height that a validator has reported on its current connection. */
   claimedHeight(validator: number): number {
     return this.#tracker.claimed.get(validator) ?? 0
+  }
+
+  /** The state that decides how many streams the shard needs; see `countStreams`. */
+  get state(): 'usual' | 'heldUp' | 'vouched' {
+    if (this.#vouchedMs !== null) return 'vouched'
+    return this.#nowMs < this.#heldUpUntilMs ? 'heldUp' : 'usual'
   }
 
   get contradictions(): number {
@@ -97,6 +118,13 @@ export class ShardFeed {
     return this.#tracker.reportEvent(validator, this.shard, bytes)
   }
 
+  /** Records an event that a trusted client has confirmed. One that leaves a gap is ignored. */
+  onVouched(event: CommitEvent): void {
+    const isTimely = event.height === this.height || event.height === this.height + 1
+    if (isTimely && this.#nowMs - this.#unvouchedMs >= UNVOUCHED_MS) this.#vouchedMs = this.#nowMs
+    this.#tracker.vouch(event)
+  }
+
   /** Yields a shard's confirmed commit events that were not yielded before, in order. */
   *confirmed(): Generator<CommitEvent> {
     for (
@@ -118,17 +146,24 @@ export class ShardFeed {
 
   /** Requests a shard's missing commit events from its validators. Call it a few times a second. */
   tick(nowMs: number, members: readonly number[]): void {
+    this.#nowMs = nowMs
+    if (nowMs - (this.#vouchedMs ?? nowMs) >= VOUCHED_MS) this.#endVouching()
     this.#watch(nowMs, members)
     const missing = this.#tracker.missing()
     if (this.#isTrailing(nowMs)) this.#replaceEventSender(missing?.agreeing)
     if (missing === null || missing.height !== this.#stalledHeight) {
       this.#stalledHeight = missing?.height ?? -1
       this.#askedMs = nowMs
+      this.#timeoutsOfHeight = 0
       return
     }
     if (nowMs - this.#askedMs < STALLED_MS) return
     this.#askedMs = nowMs
     this.#timeouts += 1
+    if (missing.agreeing.length === 0 && ++this.#timeoutsOfHeight >= HELD_UP_TIMEOUTS) {
+      if (this.#hasOwnStreams) this.#heldUpUntilMs = nowMs + HELD_UP_MS
+      else this.#endVouching()
+    }
     const isFullBehind =
       missing.agreeing.length > 0 && this.claimedHeight(this.#full ?? -1) < missing.height
     if (isFullBehind || this.#timeouts % TIMEOUTS_MAX === 0)
@@ -140,6 +175,15 @@ export class ShardFeed {
     )
     for (const link of helpers)
       for (let height = missing.height; height <= last; height++) link.requestEvent(height)
+  }
+
+  get #hasOwnStreams(): boolean {
+    return this.#vouchedMs === null && this.#nowMs - this.#unvouchedMs >= RECONNECT_MS
+  }
+
+  #endVouching(): void {
+    if (this.#vouchedMs !== null) this.#unvouchedMs = this.#nowMs
+    this.#vouchedMs = null
   }
 
   /**
@@ -161,6 +205,8 @@ export class ShardFeed {
       for (const link of this.#links.values()) link.probe(height + 1)
     }
     const witnesses = members.map((validator) => {
+      // The client that vouches for the shard also reports when it cannot be observed.
+      if (!this.#hasOwnStreams) return { isAnswering: true, height }
       const isAnswering = this.#links.get(validator)?.isAnswering ?? false
       return { isAnswering, height: claimed.get(validator) ?? 0 }
     })

@@ -11,8 +11,9 @@ const RECONNECT_MS_MIN = 100
 const RECONNECT_MS_MAX = 1_000
 /** The time for which a link retries without backoff while its validator is about to start. */
 const EXPECTED_WITHIN_MS = 60_000
+/** The time after which others are asked in place of a validator that sends no welcome. */
+const AWAITED_MS = 4_000
 const FRAME_BYTES_MAX = 512 * 1_024
-const FRAME_BYTES_MIN = 16 * 1_024
 /**
  * The size of the send buffer from which a validator counts as not reading, and gets no more
  * transactions for now.
@@ -56,7 +57,11 @@ export class ValidatorLink implements Availability {
   #stream: ValidatorStream | null = null
   #isReady = false
   #acceptedMs = 0
-  #isClosed = false
+  #isClosed = true
+  /** The time until which the first attempt to connect is awaited. */
+  #awaitedUntilMs = 0
+  /** The number of the present stream; an earlier one may still report its end. */
+  #attempt = 0
   #heardMs = 0
   /** The number of calls of `probe` since the validator's last frame. */
   #silentProbes = 0
@@ -64,22 +69,32 @@ export class ValidatorLink implements Availability {
   #expectedUntilMs = 0
   #timer: NodeJS.Timeout | undefined
   /** The buffer in which the next frame is assembled; it grows on demand. */
-  #frame = new Uint8Array(FRAME_BYTES_MIN)
+  #frame = new Uint8Array(0)
   #queueBytes = 0
   #nextReference = 0
   #queueReference = 0
   /**
-   * For each reference number of a submitted transaction, its row in the flight table plus one, so
-   * that a link that sends nothing never touches this memory.
+   * For each reference number of a submitted transaction, its row in the flight table plus one. It
+   * grows on demand, since most links of a large network send nothing.
    */
-  readonly #rowOfReference = new Int32Array(REFERENCES)
-  readonly #generationOfReference = new Uint32Array(REFERENCES)
+  #rowOfReference = new Int32Array(0)
+  #generationOfReference = new Uint32Array(0)
 
   constructor(target: Target, openStream: OpenStream, listener: LinkListener) {
     this.target = target
     this.seat = target
     this.#openStream = openStream
     this.#listener = listener
+  }
+
+  /** Whether the link is connected, or keeps trying to connect. */
+  get isOpen(): boolean {
+    return !this.#isClosed
+  }
+
+  /** Whether the link has just been opened, and neither a welcome nor a failure has come yet. */
+  get isAwaited(): boolean {
+    return this.isOpen && !this.#isReady && performance.now() < this.#awaitedUntilMs
   }
 
   /** Whether the link is connected and the validator's welcome frame was accepted. */
@@ -116,18 +131,30 @@ export class ValidatorLink implements Availability {
   }
 
   /**
-   * Opens the stream to the validator. If that is expected to start soon, retries skip the backoff.
+   * Opens the stream to the validator, also after `close`. If that is expected to start soon,
+   * retries skip the backoff.
    */
-  connect(isExpected = false): void {
+  open(isExpected = false): void {
+    if (this.isOpen) return
+    this.#isClosed = false
+    this.#awaitedUntilMs = performance.now() + AWAITED_MS
     if (isExpected) this.#expectedUntilMs = performance.now() + EXPECTED_WITHIN_MS
+    this.#connect()
+  }
+
+  #connect(): void {
+    const attempt = ++this.#attempt
     this.#stream = this.#openStream(this.target, {
       onFrame: (frame) => {
+        if (attempt !== this.#attempt) return
         this.#silentProbes = 0
         if (frame.kind === 'welcome') this.welcome ??= frame
         if (frame.kind !== 'eventMissing') this.#heardMs = performance.now()
-        if (!this.#isClosed) this.#listener.onFrame(this, frame)
+        this.#listener.onFrame(this, frame)
       },
-      onClosed: () => this.#onClosed(),
+      onClosed: () => {
+        if (attempt === this.#attempt) this.#onClosed()
+      },
     })
   }
 
@@ -156,6 +183,7 @@ export class ValidatorLink implements Availability {
     if (this.#queueBytes + bytes.length > this.#frame.length) this.#growFrame(bytes.length)
     if (this.#queueBytes === 0) this.#queueReference = this.#nextReference
     const slot = this.#nextReference % REFERENCES
+    if (slot === this.#rowOfReference.length) this.#growReferences()
     this.#rowOfReference[slot] = row + 1
     this.#generationOfReference[slot] = generation
     this.#nextReference = (this.#nextReference + 1) >>> 0
@@ -187,25 +215,42 @@ export class ValidatorLink implements Availability {
     this.#stream?.close()
   }
 
+  /** Closes the stream until the next `open`, without a call of `onLost`. */
   close(): void {
     this.#isClosed = true
+    this.#attempt += 1
     clearTimeout(this.#timer)
     this.#stream?.close()
+    this.#reset()
   }
 
-  #onClosed(): void {
-    const wasReady = this.#isReady
+  #reset(): void {
     this.#isReady = false
     this.#stream = null
     this.welcome = null
     this.#queueBytes = 0
-    if (this.#isClosed) return
+    this.#awaitedUntilMs = 0
+  }
+
+  #onClosed(): void {
+    const wasReady = this.#isReady
+    this.#reset()
     // A validator closes its streams as it leaves a standby or takes another seat, and serves on.
     const hasLasted = wasReady && performance.now() - this.#acceptedMs >= RECONNECT_MS_MIN
-    this.#timer = setTimeout(() => this.connect(), hasLasted ? 0 : this.#pauseMs)
+    this.#timer = setTimeout(() => this.#connect(), hasLasted ? 0 : this.#pauseMs)
     if (performance.now() >= this.#expectedUntilMs)
       this.#pauseMs = Math.min(RECONNECT_MS_MAX, this.#pauseMs * 2)
     if (wasReady) this.#listener.onLost(this)
+  }
+
+  #growReferences(): void {
+    const length = Math.min(REFERENCES, Math.max(1_024, 4 * this.#rowOfReference.length))
+    const rows = new Int32Array(length)
+    const generations = new Uint32Array(length)
+    rows.set(this.#rowOfReference)
+    generations.set(this.#generationOfReference)
+    this.#rowOfReference = rows
+    this.#generationOfReference = generations
   }
 
   #growFrame(by: number): void {

@@ -132,7 +132,7 @@ export class RecordingClient {
   }
 
   start(): void {
-    for (const link of this.#links) link.connect()
+    for (const link of this.#links) link.open()
     this.#timer = setInterval(() => this.#tick(), TICK_MS)
   }
 
