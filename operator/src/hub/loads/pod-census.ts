@@ -5,7 +5,7 @@ import type { NetworkPlan } from '../../plan/network/network-plan.ts'
 import type { Census, Machine, SeenPod } from '../../plan/loads/cluster-observation.ts'
 import type { ApiClient } from '../../client/api-client.ts'
 import { isApiError } from '../../client/api-error.ts'
-import { collectionPath, objectPath, RESOURCES } from '../../client/resource.ts'
+import { collectionPath, RESOURCES } from '../../client/resource.ts'
 import type { Eviction } from '../../plan/loads/generator-end.ts'
 import { readValidatorEviction } from './pod-evictions.ts'
 
@@ -18,14 +18,13 @@ const PAGE = '100'
 /** The reasons that a kubelet gives for a container that was gone when its machine came back. */
 const MACHINE_REASONS = new Set(['Unknown', 'ContainerStatusUnknown'])
 
-/** Reads the validators' pods of one cluster. Each node is asked for once. */
+/** Reads the validators' pods of one cluster. Nodes are listed when one of them is new. */
 export class PodCensus {
   readonly #client: ApiClient
   readonly #onRefused: (message: string) => void
   readonly #machines = new Map<string, Machine | null>()
   /** The node on which each validator's pod was last seen. */
   readonly #nodeOfPod = new Map<string, string>()
-  #mayReadNodes = true
 
   constructor(client: ApiClient, onRefused: (message: string) => void) {
     this.#client = client
@@ -52,8 +51,8 @@ export class PodCensus {
         nodes.add(pod.spec.nodeName)
         this.#nodeOfPod.set(name, pod.spec.nodeName)
       }
-      const machines: (Machine | null)[] = []
-      for (const name of nodes) machines.push(await this.#machine(name))
+      if (!nodes.isSubsetOf(this.#machines)) await this.#listMachines(nodes)
+      const machines = [...nodes].map((name) => this.#machines.get(name) ?? null)
       const version = await this.#get<{ readonly gitVersion?: string }>('/version')
       return { pods, evictions, formerNodes, machines, version: version?.gitVersion ?? null }
     } catch (error) {
@@ -70,42 +69,44 @@ export class PodCensus {
     return pods.flatMap((pod) => seenPod(pod, COMPONENT.rpc).lastEnd ?? [])
   }
 
-  async *#pods(namespace: string, labelSelector: string): AsyncGenerator<Wire<V1Pod>> {
+  #pods(namespace: string, labelSelector: string): AsyncGenerator<Wire<V1Pod>> {
+    return this.#list(collectionPath(RESOURCES.pods, namespace), { labelSelector })
+  }
+
+  async *#list<Item>(path: string, query: Record<string, string> = {}): AsyncGenerator<Item> {
     let next = ''
     do {
       const page = (await this.#client.request({
         verb: 'list',
-        path: collectionPath(RESOURCES.pods, namespace),
-        query: { labelSelector, limit: PAGE, ...(next === '' ? {} : { continue: next }) },
+        path,
+        query: { ...query, limit: PAGE, ...(next === '' ? {} : { continue: next }) },
         signal: AbortSignal.timeout(ANSWER_MS),
-      })) as { readonly items?: Wire<V1Pod>[]; readonly metadata?: { readonly continue?: string } }
+      })) as { readonly items?: Item[]; readonly metadata?: { readonly continue?: string } }
       yield* page.items ?? []
       next = page.metadata?.continue ?? ''
     } while (next !== '')
   }
 
-  async #machine(name: string): Promise<Machine | null> {
-    if (this.#mayReadNodes && !this.#machines.has(name)) {
-      const node = await this.#get<Wire<V1Node>>(
-        objectPath(RESOURCES.nodes, { name }),
-        (refusal) => {
-          this.#mayReadNodes = false
-          this.#onRefused(refusal)
-        },
-      )
-      this.#machines.set(name, node && machineOfNode(node))
+  /** Records the cluster's machines. A wanted one that is gone or may not be read is null. */
+  async #listMachines(wanted: ReadonlySet<string>): Promise<void> {
+    try {
+      const nodes = this.#list<Wire<V1Node>>(collectionPath(RESOURCES.nodes, null))
+      for await (const node of nodes)
+        this.#machines.set(node.metadata?.name ?? '', machineOfNode(node))
+    } catch (error) {
+      if (!isApiError(error, 403)) throw error
+      this.#onRefused(error.message)
     }
-    return this.#machines.get(name) ?? null
+    for (const name of wanted.difference(this.#machines)) this.#machines.set(name, null)
   }
 
   /** Fetches the object at an API path; null if it does not exist or may not be read. */
-  async #get<Found>(path: string, onRefused?: (message: string) => void): Promise<Found | null> {
+  async #get<Found>(path: string): Promise<Found | null> {
     try {
       const signal = AbortSignal.timeout(ANSWER_MS)
       return (await this.#client.request({ verb: 'get', path, signal })) as Found
     } catch (error) {
-      if (isApiError(error, 403)) onRefused?.(error.message)
-      else if (!isApiError(error, 404)) throw error
+      if (!isApiError(error, 403) && !isApiError(error, 404)) throw error
       return null
     }
   }
