@@ -1,5 +1,6 @@
 import { allBoards } from './src/boards/all-boards.ts'
 import { renderDashboard } from './src/boards/board.ts'
+import { PROMETHEUS_SIZE } from './src/chart/size.ts'
 import { chartValuesJsonSchema } from './src/chart/values-schema.ts'
 import { renderMetricsPage } from './src/docs/metrics-page.ts'
 import { buildAlerts } from './src/rules/alerts.ts'
@@ -30,6 +31,7 @@ export async function generate(): Promise<readonly GeneratedFile[]> {
     { path: `${FOLDER}/recording-rules.yaml`, content: renderRecordingRuleFile(groups) },
     { path: `${FOLDER}/alerts.yaml`, content: renderAlertRuleFile(buildAlerts()) },
     { path: `${FOLDER}/scrape.yaml`, content: renderScrapeFile() },
+    { path: `${FOLDER}/size.yaml`, content: `${JSON.stringify(PROMETHEUS_SIZE, null, 2)}\n` },
     {
       path: `${CHART}/values.schema.json`,
       content: `${JSON.stringify(chartValuesJsonSchema(), null, 2)}\n`,

@@ -8,11 +8,16 @@ runbookBase: ''
 # Secrets by which Prometheus and Grafana are pulled from a private mirror: [{name: mirror}].
 imagePullSecrets: []
 
+# The largest testnet that is monitored here. Prometheus gets the memory for it, and for a resharding to twice its shards.
+testnet:
+  shards: 2
+  validatorsPerShard: 4
+
 scrape:
   # At most 30s: the rules use a window of two minutes and need four scrapes in it.
   interval: 15s
   timeout: 10s
-  # A validator exports about 330 samples, or 50 under the lean profile. The operator has no limit: its series grow with the shards.
+  # A validator exports about 330 samples, or 27 to 53 in a large testnet. The operator has no limit: its series grow with the shards.
   sampleLimit: 2000
   labelLimit: 30
 
@@ -40,6 +45,7 @@ budget: 0
 prometheus:
   enabled: false
   # server: stores, and runs the rules. agent: scrapes and forwards to remoteWrite, for many clusters with one store.
+  # member: scrapes and keeps two hours, for the Prometheus that lists this cluster in members.
   mode: server
   image:
     repository: docker.io/prom/prometheus
@@ -51,9 +57,10 @@ prometheus:
     # A claim, which stays after helm uninstall. Old data goes when 80 % are used. Empty: an emptyDir, lost with the pod.
     size: 10Gi
     className: ''
+  # Memory that is not named here follows the value testnet, from a request of 512Mi and a limit of 2Gi.
   resources:
-    requests: { cpu: 200m, memory: 512Mi }
-    limits: { cpu: '2', memory: 2Gi }
+    requests: { cpu: 200m }
+    limits: { cpu: '2' }
   # Where alerts go. Without an entry they reach nobody.
   # {url: 'http://alertmanager.monitoring:9093'}, or with basic authentication:
   # {url: 'https://alerts.example/alertmanager', username: lab, secret: alerts}, where the Secret has the key password.
@@ -66,6 +73,7 @@ prometheus:
   # Other clusters to scrape as well, through their API servers:
   # {cluster: west, server: 'https://203.0.113.7:6443', secret: west, namespaces: [shardnet]}
   # The Secret has the keys token and ca.crt, of an account that may get, list and watch pods and get pods/proxy there.
+  # For a large cluster, add prometheus: the pod of its own Prometheus (mode member) in the first of the namespaces.
   members: []
   nodeSelector: {}
   tolerations: []

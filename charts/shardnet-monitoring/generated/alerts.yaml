@@ -39,7 +39,7 @@ groups:
           description: Transfers, votes, load generators or a resharding may need that link. The status of the Testnet names an address that does not answer.
           runbook_url: docs/how-to/runbooks.md#shardnetlinkdown
       - alert: ShardnetClusterUnreachable
-        expr: (max by (cluster) (up{job="shardnet-validator"}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)
+        expr: (max by (cluster) (up{job=~"shardnet-validator|shardnet-member"}) == 0 and max by (cluster) (up{job="shardnet-operator"}) == 0)
         for: 1m
         labels:
           severity: warning
@@ -57,7 +57,7 @@ groups:
           description: The pods are gone or cannot be scheduled, or this Prometheus does not scrape their cluster.
           runbook_url: docs/how-to/runbooks.md#shardnetvalidatorsmissing
       - alert: ShardnetValidatorLagging
-        expr: ((instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or (up{job="shardnet-validator"} == 0 unless on (cluster) (max by (cluster) (max_over_time(up{job="shardnet-validator"}[1m])) == 0 and max by (cluster) (max_over_time(up{job="shardnet-operator"}[1m])) == 0))) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase >= 2)
+        expr: ((instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or (up{job="shardnet-validator"} == 0 unless on (cluster) (max by (cluster) (max_over_time(up{job=~"shardnet-validator|shardnet-member"}[1m])) == 0 and max by (cluster) (max_over_time(up{job="shardnet-operator"}[1m])) == 0))) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase >= 2)
         for: 1m
         labels:
           severity: warning
@@ -75,7 +75,7 @@ groups:
           description: Some of its validators have never been ready, and a shard has no block yet. Its machines cost money meanwhile.
           runbook_url: docs/how-to/runbooks.md#shardnettestnetnotstarting
       - alert: ShardnetOperatorDown
-        expr: (cluster:shardnet_operator_leaders:sum == 0 or group by (cluster, job) (last_over_time(shardnet_testnets[1d])) unless on (cluster) shardnet_testnets or absent(cluster:shardnet_operator_leaders:sum)) unless on (cluster) (max by (cluster) (max_over_time(up{job="shardnet-validator"}[1m])) == 0 and max by (cluster) (max_over_time(up{job="shardnet-operator"}[1m])) == 0)
+        expr: (cluster:shardnet_operator_leaders:sum == 0 or group by (cluster, job) (last_over_time(shardnet_testnets[1d])) unless on (cluster) shardnet_testnets or absent(cluster:shardnet_operator_leaders:sum)) unless on (cluster) (max by (cluster) (max_over_time(up{job=~"shardnet-validator|shardnet-member"}[1m])) == 0 and max by (cluster) (max_over_time(up{job="shardnet-operator"}[1m])) == 0)
         for: 1m
         labels:
           severity: warning

@@ -40,6 +40,19 @@ seccompProfile:
 {{- with mulf 0.8 (trimSuffix $unit . | float64) (get $units $unit | default 0) | int64 }}{{ . }}{{ end }}
 {{- end }}
 
+{{/* The resources of Prometheus, with the memory of dashboards/src/chart/size.ts unless they name one. */}}
+{{- define "shardnet-monitoring.resources" -}}
+{{- $size := .Files.Get "generated/size.yaml" | fromYaml }}
+{{- $testnet := .Values.testnet }}
+{{- $each := addf $size.shardMib (mulf $size.validatorMib $testnet.validatorsPerShard) }}
+{{- $needed := addf $size.baseMib (mulf $each $testnet.shards) | ceil }}
+{{- $resources := deepCopy (.Values.prometheus.resources | default dict) }}
+{{- $given := dig "requests" "memory" (dig "limits" "memory" "" $resources) $resources }}
+{{- $request := dict "memory" (printf "%dMi" (int (ternary $size.requestMibMin (max $needed $size.requestMibMin) (ne (toString $given) "")))) }}
+{{- $limit := dict "memory" (printf "%dMi" (max (mulf $needed $size.limitFactor) $size.limitMibMin)) }}
+{{- merge $resources (dict "requests" $request "limits" $limit) | toYaml }}
+{{- end }}
+
 {{/* Alerts with the address of the runbooks before their path. */}}
 {{- define "shardnet-monitoring.alerts" -}}
 {{- $alerts := .Files.Get "generated/alerts.yaml" }}
@@ -73,7 +86,22 @@ groups:
 {{- $member := .member }}
 {{- $cluster := include "shardnet-monitoring.cluster" .root }}
 {{- $scrape := .root.Files.Get "generated/scrape.yaml" | fromYaml }}
+{{- /* The jobs of validators' pods come from a member's own Prometheus, in one request. */}}
+{{- $collected := ternary list (list "shardnet-validator" "shardnet-program") (empty $member.prometheus) }}
+{{- with $member.prometheus }}
+- job_name: {{ printf "shardnet-member in %s" $member.cluster | quote }}
+  honor_labels: true
+  track_timestamps_staleness: true
+  scheme: https
+  {{- include "shardnet-monitoring.access" $member | trim | nindent 2 }}
+  metrics_path: {{ printf "/api/v1/namespaces/%s/pods/%s:9090/proxy/federate" (first $member.namespaces) . | quote }}
+  params: {'match[]': [{{ printf `{job=~"%s"}` (join "|" $collected) | quote }}]}
+  static_configs:
+    - targets: [{{ trimPrefix "https://" $member.server | quote }}]
+      labels: {job: shardnet-member, cluster: {{ $member.cluster | quote }}}
+{{- end }}
 {{- range $job := $scrape.jobs }}
+{{- if has .name $collected }}{{ continue }}{{ end }}
 - job_name: {{ ternary .name (printf "%s in %s" .name ($member.cluster | default "")) (empty $member) | quote }}
   honor_labels: true
   metrics_path: {{ .path }}
@@ -130,7 +158,7 @@ tls_config: {ca_file: {{ printf "/etc/prometheus/secrets/%s/ca.crt" .secret | qu
 
 {{- /* Replaces the whole numbers in .value by text, except at the paths that take numbers. */}}
 {{- define "shardnet-monitoring.convert" -}}
-{{- if regexMatch `^\.(global|scrape|budget|prometheus\.(remoteWrite|tolerations\.tolerationSeconds))$` .path }}
+{{- if regexMatch `^\.(global|scrape|testnet|budget|prometheus\.(remoteWrite|tolerations\.tolerationSeconds))$` .path }}
 {{- else if kindIs "map" .value }}
   {{- range $key, $value := .value }}
     {{- $field := dict "value" $value "path" (print $.path "." $key) }}

@@ -29,7 +29,7 @@ data:
     rule_files: [/etc/prometheus/config/*.rules.yaml]
     {{- end }}
     {{- with .Values.prometheus.alertmanagers }}
-    {{- if not $isServer }}{{ fail "prometheus.alertmanagers: an agent has no rules, and so no alerts; name them where it forwards to" }}{{ end }}
+    {{- if not $isServer }}{{ fail "prometheus.alertmanagers: only the mode server has rules, and so alerts; name them where the metrics go" }}{{ end }}
     alerting:
       alertmanagers:
         {{- range . }}

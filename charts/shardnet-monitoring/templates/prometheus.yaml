@@ -1,11 +1,11 @@
 {{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.prometheus.enabled }}
 {{- $name := include "shardnet-monitoring.name" (dict "root" . "part" "prometheus") }}
-{{- $isServer := eq .Values.prometheus.mode "server" }}
+{{- $isAgent := eq .Values.prometheus.mode "agent" }}
 {{- $secrets := .Values.prometheus.extraSecrets }}
 {{- range .Values.prometheus.members }}{{ $secrets = append $secrets .secret }}{{ end }}
 {{- range .Values.prometheus.alertmanagers }}{{ with .secret }}{{ $secrets = append $secrets . }}{{ end }}{{ end }}
-{{- if and (not $isServer) (empty .Values.prometheus.remoteWrite) }}
+{{- if and $isAgent (empty .Values.prometheus.remoteWrite) }}
 {{- fail "prometheus.mode is agent: prometheus.remoteWrite must say where to, an agent stores nothing" }}
 {{- end }}
 apiVersion: v1
@@ -103,9 +103,9 @@ spec:
           imagePullPolicy: {{ .Values.prometheus.image.pullPolicy }}
           args:
             - --config.file=/etc/prometheus/config/prometheus.yml
-            {{- if $isServer }}
+            {{- if not $isAgent }}
             - --storage.tsdb.path=/prometheus
-            - --storage.tsdb.retention.time={{ .Values.prometheus.retention }}
+            - --storage.tsdb.retention.time={{ eq .Values.prometheus.mode "member" | ternary "2h" .Values.prometheus.retention }}
             {{- with include "shardnet-monitoring.retentionBytes" .Values.prometheus.storage.size }}
             - --storage.tsdb.retention.size={{ . }}B
             {{- end }}
@@ -121,7 +121,7 @@ spec:
             httpGet: {path: /-/healthy, port: http}
             initialDelaySeconds: 30
           resources:
-            {{- toYaml .Values.prometheus.resources | nindent 12 }}
+            {{- include "shardnet-monitoring.resources" . | nindent 12 }}
           securityContext:
             {{- include "shardnet-monitoring.containerSecurity" . | nindent 12 }}
           volumeMounts:

@@ -33,8 +33,10 @@ const storage = z.strictObject({
 const Prometheus = z.strictObject({
   enabled: z.boolean(),
   mode: z
-    .enum(['server', 'agent'])
-    .describe('agent: scrapes and forwards; queries and rules happen where it forwards to.'),
+    .enum(['server', 'agent', 'member'])
+    .describe(
+      'agent: scrapes and forwards; queries and rules happen where it forwards to. member: scrapes for the Prometheus that lists this cluster in its members.',
+    ),
   image,
   retention: duration,
   storage,
@@ -76,6 +78,14 @@ const Prometheus = z.strictObject({
           }),
         secret: z.string().min(1).describe('Name of the Secret with `token` and `ca.crt`.'),
         namespaces: z.array(z.string().min(1)).min(1),
+        prometheus: z
+          .string()
+          .regex(/^[a-z0-9][-a-z0-9]*$/)
+          .optional()
+          .meta({
+            description: 'Pod of its own Prometheus in the first namespace, if it has one.',
+            examples: ['monitoring-prometheus-0'],
+          }),
       }),
     )
     .describe('Other clusters that are scraped as well, through their API servers.'),
@@ -102,6 +112,9 @@ export const ChartValues = z.strictObject({
   runbookBase: z
     .string()
     .describe('Address that docs/how-to/runbooks.md is appended to in alerts.'),
+  testnet: z
+    .strictObject({ shards: z.int().min(1), validatorsPerShard: z.int().min(1) })
+    .describe('The largest testnet that is monitored here, for the memory of Prometheus.'),
   scrape: z.strictObject({
     interval: duration.describe('At most 30s: the rules use a window of two minutes.'),
     timeout: duration,

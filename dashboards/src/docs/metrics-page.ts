@@ -4,7 +4,7 @@
  * they are changed there. `sizing.ts` estimates the storage cost of the series, and
  * `markdown-table.ts` pads a table as the formatter would.
  */
-import { selectMetricCatalogue, type MetricDefinition } from '@shardnet/node/metrics'
+import type { MetricDefinition } from '@shardnet/node/metrics'
 import { exporters, type Exporter } from '../catalogues.ts'
 import { givenSeries } from '../rules/state-rules.ts'
 import type { RecordingGroup } from '../rules/recording-rules.ts'
@@ -24,7 +24,7 @@ export function renderMetricsPage(groups: readonly RecordingGroup[]): string {
 
 Metrics use the Prometheus text format and start at zero. The last word of a name is its unit.
 Counters end in \`total\`, histograms are marked, and the others are gauges. Labels are in braces.
-Those marked _lean_ are also exported in the [lean profile](#what-it-costs-to-store).
+In a large testnet, [most validators](#what-it-costs-to-store) export only those marked _minimal_, and a few also those marked _lean_.
 
 ${exporters.map(exporterSection).join('\n')}
 ## Recorded series
@@ -43,7 +43,7 @@ and supply are those of the _current_ generation: the predecessor, until every s
 The [runbooks](../how-to/runbooks.md) list the alerts. The file is
 \`charts/shardnet-monitoring/generated/alerts.yaml\`.
 
-${renderMonitoringCostSection(countValidatorSeries())}`
+${renderMonitoringCostSection()}`
 }
 
 function exporterSection({ title, text, metrics }: Exporter): string {
@@ -51,13 +51,13 @@ function exporterSection({ title, text, metrics }: Exporter): string {
 }
 
 function metricItem(definition: MetricDefinition): string {
-  const { name, kind, isLean, help, labels = {} } = definition
+  const { name, kind, profile, help, labels = {} } = definition
   const names = [
     ...Object.keys(labels),
     ...('openLabels' in definition ? definition.openLabels : []),
   ]
   const series = names.length === 0 ? name : `${name}{${names.join(',')}}`
-  const marks = [...(kind === 'histogram' ? [kind] : []), ...(isLean === true ? ['lean'] : [])]
+  const marks = [...(kind === 'histogram' ? [kind] : []), ...(profile ? [profile] : [])]
   const values = Object.entries(labels)
     .filter(([, all]) => all.length <= LISTED_VALUES_MAX)
     .map(([label, all]) => ` \`${label}\`: ${all.join(', ')}.`)
@@ -67,25 +67,4 @@ function metricItem(definition: MetricDefinition): string {
 function recordedItems(groups: readonly RecordingGroup[]): readonly string[] {
   const rules = [...groups.flatMap((group) => group.rules), ...Object.values(givenSeries)]
   return rules.map(({ record, help }) => `- \`${record}\`: ${help}`)
-}
-
-/**
- * Counts the Prometheus series of one validator without Ethereum chains, with full and with lean
- * metrics.
- */
-function countValidatorSeries(): { readonly full: number; readonly lean: number } {
-  const definitions = Object.values<MetricDefinition>(selectMetricCatalogue({}))
-  const sum = (list: readonly MetricDefinition[]): number =>
-    list.reduce((total, definition) => total + countSeries(definition), 0)
-  return { full: sum(definitions), lean: sum(definitions.filter(({ isLean }) => isLean === true)) }
-}
-
-function countSeries(definition: MetricDefinition): number {
-  const combinations = Object.values(definition.labels ?? {}).reduce(
-    (product, values) => product * values.length,
-    1,
-  )
-  // A histogram has a series per bucket, one for +Inf, its sum and its count.
-  const each = definition.kind === 'histogram' ? definition.buckets.length + 3 : 1
-  return combinations * each
 }

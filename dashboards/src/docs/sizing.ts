@@ -1,80 +1,60 @@
+import {
+  chooseMetricsProfile,
+  isExported,
+  type MetricDefinition,
+  type MetricsProfile,
+  selectMetricCatalogue,
+} from '@shardnet/node/metrics'
+import { computePrometheusMib } from '../chart/size.ts'
 import { formatMarkdownTable } from './markdown-table.ts'
 
-/**
- * A rule of thumb for Grafana Mimir: one core and 2.5 GB per 300,000 series, with three replicas.
- */
-const SERIES_PER_CORE = 300_000
-const GIGABYTES_PER_CORE = 2.5
-const COPIES = 3
+const SIZES = [
+  { shards: 2, validatorsPerShard: 4 },
+  { shards: 25, validatorsPerShard: 40 },
+  { shards: 250, validatorsPerShard: 40 },
+  { shards: 592, validatorsPerShard: 70 },
+] as const
 
-interface Sized {
-  readonly name: string
-  readonly validators: number
-  readonly shards: number
-  readonly scrapeSeconds: number
-}
-
-const sizes: readonly Sized[] = [
-  { name: 'a laptop', validators: 8, shards: 2, scrapeSeconds: 5 },
-  { name: 'the largest with `full`', validators: 1_000, shards: 125, scrapeSeconds: 15 },
-  { name: 'the testnet of 2018', validators: 41_440, shards: 592, scrapeSeconds: 30 },
-]
-
-/**
- * Renders the section on the cost of monitoring, estimated from a validator's number of series in
- * each profile.
- */
-export function renderMonitoringCostSection({
-  full,
-  lean,
-}: {
-  readonly full: number
-  readonly lean: number
-}): string {
+/** Renders the section on the number of series, and on the memory that the chart gives them. */
+export function renderMonitoringCostSection(): string {
+  const columns = ['Validators', 'Shards', 'Their series', 'Memory that the chart requests']
   return `## What it costs to store
 
-A validator exports ${full} series (\`full\`) or ${lean} (\`lean\`), and a few more with Ethereum chains. The profile is \`metrics.profile\` of its configuration: \`auto\`, the default,
-is lean above 1,000 validators, except for the first validator of each shard, which supplies the percentiles.
+In a testnet of up to 256 validators, each exports all ${countSeries('full')} series, and a few more with Ethereum chains. In a larger one, only the first seat of each shard does, and supplies the percentiles.
+Four more seats export the ${countSeries('lean')} _lean_ series, which have the state of the shard, and the others the ${countSeries('minimal')} _minimal_ ones. If those five validators are all down, the boards lack their shard's throughput.
+\`GET /metrics?profile=full\` gives all series of any validator, and \`metrics.profile\` of its configuration sets the default.
 
-The estimates below assume one core and 2.5 GB per 300,000 active series, with three replicas. That is a rule of thumb for Grafana Mimir, not a measurement.
+${formatMarkdownTable(columns, SIZES.map(formatSizeRow))}
 
-${formatMarkdownTable(
-  [
-    'Network',
-    'Validators',
-    'Shards',
-    'Series',
-    'Scrape',
-    'Samples/s',
-    'Cores',
-    'Memory',
-    'Without lean',
-  ],
-  sizes.map((size) => sizeRow(size, full, lean)),
-)}
-
-One Prometheus holds about a million series comfortably. Above that, a Prometheus in agent mode per cluster scrapes and forwards by
-remote write (\`prometheus.mode=agent\` in the chart), with the external labels \`cluster\` and \`testnet\`; a central store runs
-the rules, because a shard may live in several clusters. A scrape interval above 30 s is too long for the rules' windows of two minutes.
+Scrapes and rules add about a dozen series for each validator. The chart's value \`testnet\` sets the size, and [large testnets](scale.md) has the measured use.
+A scrape interval above 30 s is too long for the rules' windows of two minutes.
 `
 }
 
-function sizeRow(size: Sized, full: number, lean: number): readonly string[] {
-  const { name, validators, shards, scrapeSeconds } = size
-  const isLean = validators > 1_000
-  const series = isLean ? shards * full + (validators - shards) * lean : validators * full
-  const cores = (series * COPIES) / SERIES_PER_CORE
-  return [
-    name,
-    count(validators),
-    count(shards),
-    count(series),
-    `${scrapeSeconds} s`,
-    count(series / scrapeSeconds),
-    cores < 1 ? '< 1' : count(cores),
-    `${count(Math.max(1, cores * GIGABYTES_PER_CORE))} GB`,
-    `${count(validators * full)} series`,
-  ]
+function formatSizeRow(size: (typeof SIZES)[number]): readonly string[] {
+  const { shards, validatorsPerShard } = size
+  const metrics = { profile: 'auto' } as const
+  let series = 0
+  for (let validator = 0; validator < validatorsPerShard; validator++)
+    series += shards * countSeries(chooseMetricsProfile({ metrics, validator }, size))
+  const counts = [shards * validatorsPerShard, shards, series]
+  const memory = `${(computePrometheusMib(size) / 1_024).toFixed(1)} GiB`
+  return [...counts.map((count) => count.toLocaleString('en-US')), memory]
 }
 
-const count = (value: number): string => Math.round(value).toLocaleString('en-US')
+/** Counts the Prometheus series of one validator without Ethereum chains. */
+function countSeries(profile: MetricsProfile): number {
+  return Object.values<MetricDefinition>(selectMetricCatalogue({}))
+    .filter((definition) => isExported(definition, profile))
+    .reduce((total, definition) => total + countSeriesOfMetric(definition), 0)
+}
+
+function countSeriesOfMetric(definition: MetricDefinition): number {
+  const combinations = Object.values(definition.labels ?? {}).reduce(
+    (product, values) => product * values.length,
+    1,
+  )
+  // A histogram has a series per bucket, one for +Inf, its sum and its count.
+  const each = definition.kind === 'histogram' ? definition.buckets.length + 3 : 1
+  return combinations * each
+}

@@ -27,11 +27,11 @@ function whileWanted(expression: string): string {
 /**
  * Builds the PromQL for clusters in which no validator and no operator answers a scrape, now or
  * throughout the last `range`. They may all be healthy, since a member is scraped through its API
- * server.
+ * server. The job shardnet-member stands for the validators of one with its own Prometheus.
  */
 function selectSilentClusters(range?: string): string {
   const applyRange = (up: string) => (range === undefined ? up : `max_over_time(${up}[${range}])`)
-  const validators = applyRange(TARGETS)
+  const validators = applyRange('up{job=~"shardnet-validator|shardnet-member"}')
   const operators = applyRange('up{job="shardnet-operator"}')
   return `(max by (cluster) (${validators}) == 0 and max by (cluster) (${operators}) == 0)`
 }

@@ -89,7 +89,7 @@ export const NodeConfig = z
           .enum(['auto', 'full', 'lean'])
           .default('auto')
           .describe(
-            'Series at /metrics: all of them, or about 50 for large networks. auto: lean above 1,000 validators, where seat 0 of each shard stays full.',
+            'Series at /metrics: all of them, or about 50. auto: full up to 256 validators; above, each shard has one full seat and four lean ones, and the others export about 25.',
           ),
       })
       .prefault({}),

@@ -12,34 +12,40 @@ import { chooseMetricsProfile } from '../../src/host/metrics/profile.ts'
 const seriesIn = (text: string) =>
   text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
 
-test('the lean profile has at most 53 series, each also in the full one, and other handles keep nothing', async () => {
-  const lean = createMetrics(selectMetricCatalogue({}), { profile: 'lean' })
-  lean.handles.certificateSeconds.observe(0.1, { certificate: 'commit' })
-  lean.handles.busy.inc()
-  const series = seriesIn(await lean.render())
-  assert.ok(series.length <= 53, `${series.length} series`)
-  const full = new Set(seriesIn(await createMetrics(catalogue).render()).map(nameOf))
-  for (const line of series) assert.ok(full.has(nameOf(line)), line)
-  assert.ok(series.includes('shardnet_rpc_busy_transactions_total 1'))
-  assert.ok(!series.some((line) => line.startsWith('shardnet_consensus_certificate_seconds')))
+test('a smaller profile leaves series out, and the full one still has their values', async () => {
+  const { handles, render, setProfile } = createMetrics(selectMetricCatalogue({}), {
+    constantLabels: { shard: '3' },
+  })
+  setProfile('minimal')
+  handles.certificateSeconds.observe(0.1, { certificate: 'commit' })
+  handles.busy.inc()
+  const minimal = new Set(seriesIn(await render()))
+  const lean = new Set(seriesIn(await render('lean')))
+  const full = new Set(seriesIn(await render('full')))
+  assert.ok(minimal.size <= 27 && lean.size <= 53, `${minimal.size} and ${lean.size} series`)
+  assert.ok(minimal.isSubsetOf(lean) && lean.isSubsetOf(full))
+  assert.ok(minimal.has('shardnet_rpc_busy_transactions_total{shard="3"} 1'))
+  assert.match([...full.difference(lean)].join('\n'), /certificate_seconds_count.*commit.* 1$/m)
 })
 
 test('the results of envelopes are exported with Ethereum chains', async () => {
-  const { render } = createMetrics(selectMetricCatalogue({ evm: {} }), { profile: 'lean' })
-  assert.match(await render(), /result="CHAIN_FULL"/)
+  const { render } = createMetrics(selectMetricCatalogue({ evm: {} }))
+  assert.match(await render('lean'), /result="CHAIN_FULL"/)
 })
 
-const nameOf = (line: string): string => line.slice(0, line.lastIndexOf(' '))
-
-test('auto is lean above 1,000 validators, but for the first seat of each shard', () => {
-  const auto = { profile: 'auto' } as const
-  const small = { shards: 250, validatorsPerShard: 4 }
-  const large = { shards: 251, validatorsPerShard: 4 }
-  assert.equal(chooseMetricsProfile({ metrics: auto, validator: 3 }, small), 'full')
-  assert.equal(chooseMetricsProfile({ metrics: auto, validator: 3 }, large), 'lean')
-  assert.equal(chooseMetricsProfile({ metrics: auto, validator: 0 }, large), 'full')
-  assert.equal(chooseMetricsProfile({ metrics: { profile: 'full' }, validator: 3 }, large), 'full')
-  assert.equal(chooseMetricsProfile({ metrics: { profile: 'lean' }, validator: 0 }, small), 'lean')
+test('above 256 validators, five spread seats of a shard export its state', () => {
+  const listProfiles = (shards: number, size: number, profile: 'auto' | 'lean' = 'auto') => {
+    const network = { shards, validatorsPerShard: size }
+    const seats = Array.from({ length: size }, (_, seat) => seat)
+    return Object.groupBy(seats, (validator) =>
+      chooseMetricsProfile({ metrics: { profile }, validator }, network),
+    )
+  }
+  assert.deepEqual({ ...listProfiles(64, 4) }, { full: [0, 1, 2, 3] })
+  assert.deepEqual({ ...listProfiles(65, 4) }, { full: [0], lean: [1, 2, 3] })
+  assert.deepEqual({ ...listProfiles(1, 4, 'lean') }, { lean: [0, 1, 2, 3] })
+  const { full, lean, minimal } = listProfiles(112, 370)
+  assert.deepEqual([full, lean, minimal?.length], [[0], [74, 148, 222, 296], 365])
 })
 
 test('every metric of the catalogue is written somewhere: none is documented and always zero', () => {

@@ -26,6 +26,18 @@ const SILENT_MEMBER = {
 /** Scenarios of the alerts that stand on what the hub reports. */
 export const hubAlertCases: readonly AlertCase[] = [
   {
+    alert: 'ShardnetClusterUnreachable',
+    title: 'neither the own Prometheus of a large member answers, nor its operator',
+    series: {
+      'up{cluster="west", job="shardnet-member"}': '1x19 0x40',
+      [`up{${WEST_OPERATOR}}`]: '1x19 0x40',
+    },
+    expected: [
+      ['4m', 0],
+      ['9m', 1],
+    ],
+  },
+  {
     alert: 'ShardnetLinkDown',
     title: 'one cluster cannot reach another for five minutes',
     series: {

@@ -6,7 +6,7 @@
  *
  * A definition lists the values of its labels, so its series exist from the start and their number
  * is known. Gauges with `openLabels` are the exception. In a network of over 1,000 validators, most
- * export by default only the metrics marked `isLean` (`profile.ts`).
+ * export by default only the metrics that name a `profile` (`profile.ts`).
  *
  * `validator/validator-metrics.ts` writes most values. Others come from `process-metrics.ts`,
  * `network/network-metrics.ts` and the RPC server (`rpc/rpc-meter.ts`).
@@ -40,13 +40,13 @@ const log = {
   logUsed: {
     kind: 'gauge',
     name: 'shardnet_log_used_bytes',
-    isLean: true,
+    profile: 'minimal',
     help: 'Bytes that the log takes on disk.',
   },
   logBudget: {
     kind: 'gauge',
     name: 'shardnet_log_budget_bytes',
-    isLean: true,
+    profile: 'minimal',
     help: 'Bytes that the log may take before transactions are refused: the budget, or what the file system has space for when that is less, without the snapshots, the next one, and a reserve for ending the epoch. Never less than the log takes.',
   },
   logPressure: {
@@ -155,13 +155,13 @@ const network = {
   peersConnected: {
     kind: 'gauge',
     name: 'shardnet_network_connected_peers',
-    isLean: true,
+    profile: 'minimal',
     help: 'Validators with an open connection.',
   },
   queuedBytes: {
     kind: 'gauge',
     name: 'shardnet_network_queued_bytes',
-    isLean: true,
+    profile: 'minimal',
     help: 'Bytes that wait to be sent to peers.',
   },
 } as const satisfies MetricCatalogue
@@ -182,7 +182,7 @@ const rpc = {
   submitted: {
     kind: 'counter',
     name: 'shardnet_rpc_submitted_transactions_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Transactions that clients submitted.',
   },
   refused: {
@@ -194,13 +194,13 @@ const rpc = {
   busy: {
     kind: 'counter',
     name: 'shardnet_rpc_busy_transactions_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Transactions turned away because the queue was full.',
   },
   grantsExhausted: {
     kind: 'counter',
     name: 'shardnet_rpc_exhausted_grants_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Times that a client on the stream had used up its grant while the queue had no room.',
   },
   acknowledged: {
@@ -236,7 +236,7 @@ const processMetrics = {
   residentBytes: {
     kind: 'gauge',
     name: 'shardnet_process_resident_bytes',
-    isLean: true,
+    profile: 'minimal',
     help: 'Memory of the process.',
   },
   heapBytes: {
@@ -252,26 +252,26 @@ const processMetrics = {
   cpuSeconds: {
     kind: 'counter',
     name: 'shardnet_process_cpu_seconds_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Processor time used.',
     labels: { mode: ['user', 'system'] },
   },
   cpuWait: {
     kind: 'gauge',
     name: 'shardnet_process_cpu_wait_ratio',
-    isLean: true,
+    profile: 'minimal',
     help: 'Share of the last 30 seconds in which the main thread waited for a processor; 0 outside of Linux.',
   },
   eventLoopDelaySeconds: {
     kind: 'gauge',
     name: 'shardnet_process_event_loop_delay_p99_seconds',
-    isLean: true,
+    profile: 'minimal',
     help: '99th percentile of the event loop delay since the last scrape.',
   },
   startTimeSeconds: {
     kind: 'gauge',
     name: 'shardnet_process_start_time_seconds',
-    isLean: true,
+    profile: 'minimal',
     help: 'Start of the validator, since 1970. A join starts it again.',
   },
 } as const satisfies MetricCatalogue

@@ -8,13 +8,13 @@ const consensus = {
   view: {
     kind: 'gauge',
     name: 'shardnet_consensus_view',
-    isLean: true,
+    profile: 'lean',
     help: 'View that this replica is in.',
   },
   height: {
     kind: 'gauge',
     name: 'shardnet_consensus_committed_height',
-    isLean: true,
+    profile: 'minimal',
     help: 'Height of the newest committed block.',
   },
   viewsEntered: {
@@ -26,7 +26,7 @@ const consensus = {
   skips: {
     kind: 'counter',
     name: 'shardnet_consensus_skips_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Views closed by a skip certificate, by who was to propose.',
     labels: { proposer: ['self', 'other'] },
   },
@@ -39,7 +39,7 @@ const consensus = {
   proposals: {
     kind: 'counter',
     name: 'shardnet_consensus_proposals_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Blocks that this validator proposed, by whether they order anything.',
     labels: { content: ['empty', 'full'] },
   },
@@ -89,7 +89,7 @@ const consensus = {
   evidence: {
     kind: 'counter',
     name: 'shardnet_consensus_evidence_total',
-    isLean: true,
+    profile: 'minimal',
     help: 'Pairs of signatures by one validator that no honest one makes.',
   },
   certificateSeconds: {
@@ -102,7 +102,7 @@ const consensus = {
   headerAge: {
     kind: 'gauge',
     name: 'shardnet_consensus_header_age_seconds',
-    isLean: true,
+    profile: 'minimal',
     help: 'Own wall clock minus the time in blocks of other proposers as they were prepared here, median of 33. Latency plus how far this clock is ahead of the others.',
   },
   stepSeconds: {
@@ -117,7 +117,7 @@ const epochs = {
   epoch: {
     kind: 'gauge',
     name: 'shardnet_epoch',
-    isLean: true,
+    profile: 'minimal',
     help: 'Epoch that this validator is in, from 0.',
   },
   epochStartHeight: {
@@ -128,13 +128,13 @@ const epochs = {
   voting: {
     kind: 'gauge',
     name: 'shardnet_consensus_voting',
-    isLean: true,
+    profile: 'minimal',
     help: '1 when this validator may vote in its epoch, 0 for an observer.',
   },
   snapshotBytes: {
     kind: 'gauge',
     name: 'shardnet_snapshot_bytes',
-    isLean: true,
+    profile: 'lean',
     help: 'Size of the newest snapshot on disk; 0 without one.',
   },
   logParts: {
@@ -153,7 +153,7 @@ const membership = {
   configuration: {
     kind: 'gauge',
     name: 'shardnet_membership_configuration',
-    isLean: true,
+    profile: 'minimal',
     help: 'The configuration under which this validator has its seat; 0 is the genesis.',
   },
   newestConfiguration: {
@@ -182,19 +182,19 @@ const resharding = {
   drainRound: {
     kind: 'gauge',
     name: 'shardnet_drain_round',
-    isLean: true,
+    profile: 'lean',
     help: "Round of the shard's latest drain: 0 open, 1 stopped, 2 flushed, 3 drained, 4 decided.",
   },
   drainAttempt: {
     kind: 'gauge',
     name: 'shardnet_drain_attempt',
-    isLean: true,
+    profile: 'lean',
     help: "Number of the shard's latest attempt to drain; 0 before the first.",
   },
   standby: {
     kind: 'gauge',
     name: 'shardnet_standby',
-    isLean: true,
+    profile: 'minimal',
     help: '1 while this validator of a successor network has no state yet, else 0.',
   },
 } as const satisfies MetricCatalogue
@@ -240,33 +240,33 @@ const ledger = {
   results: {
     kind: 'counter',
     name: 'shardnet_ledger_results_total',
-    isLean: true,
+    profile: 'lean',
     help: 'Transactions that committed blocks ordered, by what became of them. LOCKED is neither committed nor failed: a deal counts by its decision.',
     labels: { result: RESULT_NAMES },
   },
   executedHeight: {
     kind: 'gauge',
     name: 'shardnet_ledger_executed_height',
-    isLean: true,
+    profile: 'minimal',
     help: 'Height up to which blocks are executed.',
   },
   accounts: { kind: 'gauge', name: 'shardnet_ledger_accounts', help: 'Accounts in the state.' },
   comparedHeight: {
     kind: 'gauge',
     name: 'shardnet_ledger_compared_height',
-    isLean: true,
+    profile: 'minimal',
     help: 'Newest executed height that is a multiple of 256, or 16, 32, 64 or 128: the state there is compared across the shard. 0 until there is one.',
   },
   comparedFingerprint: {
     kind: 'gauge',
     name: 'shardnet_ledger_compared_fingerprint',
-    isLean: true,
+    profile: 'minimal',
     help: 'First 48 bits of the state root at the compared height, as a number: equal on all validators of a shard.',
   },
   supply: {
     kind: 'gauge',
     name: 'shardnet_ledger_supply_amount',
-    isLean: true,
+    profile: 'lean',
     help: 'Balances plus escrows plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
   },
   executeSeconds: {
@@ -281,7 +281,7 @@ const deals = {
   decisions: {
     kind: 'counter',
     name: 'shardnet_ledger_decisions_total',
-    isLean: true,
+    profile: 'lean',
     help: 'Deals that this shard decided, by how they ended. SETTLED counts as one committed transaction.',
     labels: { decision: DECISION_NAMES },
   },
@@ -293,7 +293,7 @@ const deals = {
   escrowAge: {
     kind: 'gauge',
     name: 'shardnet_ledger_oldest_escrow_age_seconds',
-    isLean: true,
+    profile: 'lean',
     help: 'Age of the oldest escrow by the times in blocks; 0 without one. Ages begin anew with the process.',
   },
   escrowAmount: {
@@ -307,19 +307,19 @@ const crossShard = {
   outboxInFlight: {
     kind: 'gauge',
     name: 'shardnet_crossshard_outbox_in_flight',
-    isLean: true,
+    profile: 'lean',
     help: 'Messages to other shards that their shard has not acknowledged, all pairs together.',
   },
   outboxLagHeights: {
     kind: 'gauge',
     name: 'shardnet_crossshard_outbox_lag_heights',
-    isLean: true,
+    profile: 'lean',
     help: 'Age in heights of the oldest message that is not acknowledged.',
   },
   outboxLagSeconds: {
     kind: 'gauge',
     name: 'shardnet_crossshard_outbox_lag_seconds',
-    isLean: true,
+    profile: 'lean',
     help: 'Time since this process executed the block with the oldest message that is not acknowledged.',
   },
   imports: {
@@ -340,13 +340,13 @@ const crossShard = {
   sentAmount: {
     kind: 'counter',
     name: 'shardnet_crossshard_sent_amount_total',
-    isLean: true,
+    profile: 'lean',
     help: 'Amounts sent from here to other shards, up to the compared height. Exact only below 2^53.',
   },
   receivedAmount: {
     kind: 'counter',
     name: 'shardnet_crossshard_received_amount_total',
-    isLean: true,
+    profile: 'lean',
     help: 'Amounts received here from other shards, up to the compared height. Exact only below 2^53.',
   },
 } as const satisfies MetricCatalogue

@@ -7,6 +7,7 @@ import type {
   MetricDefinition,
   MetricsProfile,
 } from './metric-definition.ts'
+import { isExported } from './profile.ts'
 
 type LabelsOf<D extends MetricDefinition> = D extends { readonly labels: infer L extends LabelSets }
   ? readonly [labels: { readonly [K in keyof L]: L[K][number] }]
@@ -69,25 +70,22 @@ export interface Metrics<C extends MetricCatalogue> {
   readonly onScrape: (collect: () => void) => void
   /** Replaces the labels that every Prometheus series carries, such as the shard. */
   readonly relabel: (labels: Labels) => void
-  /** Renders all metrics in the Prometheus text exposition format 0.0.4. */
-  readonly render: () => Promise<string>
+  /** Sets the profile that `render` has by default, which is `full` at first. */
+  readonly setProfile: (profile: MetricsProfile) => void
+  /** Renders the metrics of a profile in the Prometheus text exposition format 0.0.4. */
+  readonly render: (profile?: MetricsProfile) => Promise<string>
 }
 
 type Labels = Readonly<Record<string, string>>
 
-/** The labels that every series gets, such as the shard, and the profile of a metrics registry. */
+/** The labels that every series of a metrics registry gets, such as the shard. */
 export interface MetricsOptions {
   readonly constantLabels?: Labels
-  /**
-   * The set of metrics to export. Under `lean` only those marked `isLean` are, and the other
-   * handles discard their values.
-   */
-  readonly profile?: MetricsProfile
 }
 
 /**
  * Creates a Prometheus registry (never the global one) and typed handles for a catalogue. Every
- * series of the profile starts at zero.
+ * series starts at zero.
  * @example
  * const { handles, render } = createMetrics(catalogue, { constantLabels: { shard: '0' } })
  * handles.height.set(42)
@@ -101,34 +99,25 @@ export function createMetrics<C extends MetricCatalogue>(
   registry.setDefaultLabels({ ...options.constantLabels })
   const collectors: (() => void)[] = []
   const handles = Object.fromEntries(
-    Object.entries(catalogue).map(([key, definition]) => [
-      key,
-      options.profile === 'lean' && definition.isLean !== true
-        ? silentHandle
-        : createHandle(definition, registry),
-    ]),
+    Object.entries(catalogue).map(([key, definition]) => [key, createHandle(definition, registry)]),
   )
+  let usual: MetricsProfile = 'full'
   return {
     // Every key got the handle of its own definition above; the compiler cannot follow that through
     // entries.
     handles: handles as unknown as MetricHandles<C>,
     onScrape: (collect) => void collectors.push(collect),
     relabel: (labels) => registry.setDefaultLabels({ ...labels }),
-    render() {
+    setProfile: (profile) => void (usual = profile),
+    async render(profile = usual) {
       for (const collect of collectors) collect()
-      return registry.metrics()
+      if (profile === 'full') return registry.metrics()
+      const texts = Object.values(catalogue)
+        .filter((definition) => isExported(definition, profile))
+        .map(({ name }) => registry.getSingleMetricAsString(name))
+      return `${(await Promise.all(texts)).join('\n\n')}\n`
     },
   }
-}
-
-/** The handle of a metric that the profile leaves out. It discards all values. */
-const silentHandle = {
-  inc: () => undefined,
-  add: () => undefined,
-  total: () => undefined,
-  set: () => undefined,
-  reset: () => undefined,
-  observe: () => undefined,
 }
 
 type AnyHandle =

@@ -6,10 +6,10 @@ interface Common {
   readonly help: string
   readonly labels?: LabelSets
   /**
-   * Marks a metric that is also exported under the lean profile, which large networks use: at most
-   * 52 series per validator, and five more with Ethereum chains.
+   * The smallest profile that has the metric; `full` by default. `lean` suits a figure that is
+   * about equal in the whole shard, and `minimal` one that boards or alerts need of each validator.
    */
-  readonly isLean?: true
+  readonly profile?: MetricsProfile
 }
 
 /**
@@ -31,11 +31,8 @@ export type MetricDefinition =
       readonly buckets: readonly number[]
     })
 
-/**
- * The set of metrics that a validator exports: all, or the few that a network of thousands can
- * afford.
- */
-export type MetricsProfile = 'full' | 'lean'
+/** The set of metrics that a validator exports. Each has all of the next. */
+export type MetricsProfile = 'full' | 'lean' | 'minimal'
 
 /** Definitions of metrics, keyed by the name that code uses for them. */
 export type MetricCatalogue = Readonly<Record<string, MetricDefinition>>

@@ -15,7 +15,7 @@ export interface HttpParts {
   readonly limits: RpcLimits
   readonly corsOrigins: readonly string[]
   /** Renders the metrics for a scrape. */
-  readonly renderMetrics: () => Promise<string>
+  readonly renderMetrics: (isFull: boolean) => Promise<string>
 }
 
 /**
@@ -50,8 +50,10 @@ const GET_HANDLERS = new Map<string, GetHandler>([
   ['/readyz', ({ api }, _request, response) => serveReadiness(api, response)],
   [
     '/metrics',
-    async (parts, _request, response) =>
-      sendText(response, 200, await parts.renderMetrics(), METRICS_TEXT),
+    async (parts, { url = '' }, response) => {
+      const isFull = new URLSearchParams(url.split('?')[1]).get('profile') === 'full'
+      sendText(response, 200, await parts.renderMetrics(isFull), METRICS_TEXT)
+    },
   ],
   ['/caller', (_parts, request, response) => sendText(response, 200, `${nameCaller(request)}\n`)],
   [DATA_PATH, serveData],

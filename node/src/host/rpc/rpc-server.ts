@@ -89,6 +89,7 @@ export class RpcServer {
   readonly #lookups = new FairScheduler(LOOKUPS, LOOKUPS_AT_ONCE_MAX)
   readonly #notices = new FairScheduler(NOTICES)
   readonly #scrape: CachedValue<Promise<string>>
+  readonly #fullScrape: CachedValue<Promise<string>>
   readonly #http: Server
   readonly #connections: Connections
   #api: ValidatorApi
@@ -101,6 +102,7 @@ export class RpcServer {
     this.#limits = limits
     this.#meter = createRpcMeter(options.metrics)
     this.#scrape = new CachedValue(() => options.metrics.render())
+    this.#fullScrape = new CachedValue(() => options.metrics.render('full'))
     this.#connections = new Connections(limits, this.#messages, (socket) => {
       this.#meter.disconnected('tooMany')
       socket.destroy()
@@ -189,7 +191,7 @@ export class RpcServer {
       data: this.#options.data,
       corsOrigins: this.#options.corsOrigins ?? [],
       limits: this.#limits,
-      renderMetrics: () => this.#scrape.get(),
+      renderMetrics: (isFull: boolean) => (isFull ? this.#fullScrape : this.#scrape).get(),
       answer: (body: Uint8Array) =>
         this.#messages.run(client, () =>
           client.isOpen

@@ -74,9 +74,9 @@ export class ValidatorMetrics {
     this.#self = config.validator
     this.#outboxAges = new OutboxAges(genesis.shards)
     this.metrics = createMetrics(selectMetricCatalogue(genesis), {
-      profile: chooseMetricsProfile(config, genesis),
       constantLabels: { shard: String(config.shard), validator: String(config.validator) },
     })
+    this.metrics.setProfile(chooseMetricsProfile(config, genesis))
     this.#switchProbe = trackProcessMetrics(this.metrics, use)
     const kernel = activeSignatureKernel().name === 'webassembly' ? 'webassembly' : 'native'
     this.metrics.handles.signatureKernel.set(1, { kernel })
@@ -97,6 +97,7 @@ export class ValidatorMetrics {
   #onSeat({ seated: { config, genesis }, index }: OpenedChain): void {
     const { handles, relabel } = this.metrics
     relabel({ shard: String(config.shard), validator: String(config.validator), id: this.#id })
+    this.metrics.setProfile(chooseMetricsProfile(config, genesis))
     this.#self = config.validator
     this.#outboxAges = new OutboxAges(genesis.shards)
     const { comparedHeight, comparedFingerprint, supply, escrowAmount } = handles

@@ -1,3 +1,4 @@
+import { computePrometheusMib } from '@shardnet/dashboards'
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -36,7 +37,7 @@ const renderings = {
       cluster: 'a',
       prometheus: {
         enabled: true,
-        members: [MEMBER],
+        members: [MEMBER, { ...MEMBER, cluster: 'c', prometheus: 'own-prometheus-0' }],
         nodeSelector: { pool: 'hub' },
         tolerations: [{ key: 'hub', operator: 'Exists' }],
       },
@@ -90,7 +91,7 @@ describe('the chart of the monitoring', () => {
 
   test('beside kube-prometheus-stack it makes monitors and rules that promtool takes', async () => {
     const objects = await renderChart(renderings['beside kube-prometheus-stack'])
-    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 4, PrometheusRule: 3 })
+    assert.deepEqual(kindsOf(objects), { ConfigMap: 8, PodMonitor: 5, PrometheusRule: 3 })
     const files = objects.flatMap(({ kind, metadata, spec }) => {
       if (kind !== 'PrometheusRule') return []
       const file = join(folder, `${metadata.name}.yaml`)
@@ -103,13 +104,13 @@ describe('the chart of the monitoring', () => {
   // kube-prometheus-stack 97, templates/prometheus/prometheus.yaml and its values for the sidecar.
   test('with the how-to’s flag, kube-prometheus-stack selects every object by default', async () => {
     const page = readFileSync(
-      join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md'),
+      join(import.meta.dirname, '../../../../docs/how-to/dashboards.md'),
       'utf8',
     )
     const flag = /`(--set podMonitor\S+)`/.exec(page)?.[1] ?? assert.fail('no flag')
     const { text } = await helm('template', { kinds: stack }, ...flag.split(' '))
     const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? [])
-    assert.equal(objects.length, 15)
+    assert.equal(objects.length, 16)
     for (const { kind, metadata } of objects) {
       const labels = kind === 'ConfigMap' ? { grafana_dashboard: '1' } : { release: 'NAME' }
       assert.partialDeepStrictEqual(metadata.labels, labels)
@@ -124,6 +125,22 @@ describe('the chart of the monitoring', () => {
     assert.partialDeepStrictEqual(pods, [{ imagePullSecrets }, { imagePullSecrets }])
     assert.match(JSON.stringify(pods), /GF_SECURITY_ADMIN_PASSWORD.*"admin-password"/)
     assert.doesNotMatch(JSON.stringify(pods), /DISABLE_LOGIN_FORM|DISABLE_INITIAL_ADMIN/)
+  })
+
+  test('gives Prometheus the memory for its testnet, unless the values name one', async () => {
+    const readMemory = async (shards: number, resources = {}) => {
+      const testnet = { shards, validatorsPerShard: 40 }
+      const objects = await renderChart({
+        values: { testnet, prometheus: { enabled: true, resources } },
+      })
+      const pod = objects.find(({ kind }) => kind === 'StatefulSet')?.spec?.template?.spec
+      const { requests, limits } = pod?.containers[0]?.resources ?? {}
+      return [requests?.['memory'], limits?.['memory']]
+    }
+    const neededMib = computePrometheusMib({ shards: 250, validatorsPerShard: 40 })
+    assert.deepEqual(await readMemory(1), ['512Mi', '2048Mi'])
+    assert.deepEqual(await readMemory(250), [`${neededMib}Mi`, `${3 * neededMib}Mi`])
+    assert.deepEqual(await readMemory(250, { limits: { memory: '1Gi' } }), ['512Mi', '1Gi'])
   })
 
   test('labels series with a cluster only if it has a name, or members', async () => {
@@ -218,7 +235,7 @@ describe('the chart of the monitoring', () => {
           alertmanagers: [{ url: 'http://a' }],
         },
       },
-      /an agent has no rules/,
+      /only the mode server has rules/,
     ],
     'a user of an Alertmanager without a password': [
       { prometheus: { enabled: true, alertmanagers: [{ url: 'http://a', username: 'b' }] } },
