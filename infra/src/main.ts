@@ -24,6 +24,7 @@ import * as pulumi from '@pulumi/pulumi'
 import { z } from 'zod'
 import { type HubPart, type SharedClusterSettings, createCluster } from './clusters/make-cluster.ts'
 import { type ClusterLayout, buildClusterLayouts } from './config/layout.ts'
+import { listExceededLimits } from './config/limits.ts'
 import { parseConfig } from './config/parse-config.ts'
 import { formatConfigKey, type Problem, formatConfigProblems } from './config/problem.ts'
 import { checkForeignConfigKeys, readStackConfig } from './config/read-config.ts'
@@ -88,6 +89,8 @@ export async function program(
   if (hasEnd)
     await pulumi.log.info(formatWholeCost(estimateWholeCost(config, estimated), end, now.getTime()))
   if (config.estimateOnly) {
+    for (const { key, text } of listExceededLimits(config))
+      await pulumi.log.warn(`This layout could not be created. ${key}: ${text}`)
     const text =
       'would delete all that this stack has made; `pulumi preview` prints the estimate too'
     refuse(deployed === null ? [] : [{ key: formatConfigKey(['estimateOnly']), text }])

@@ -58,6 +58,7 @@ function describeCluster({ cloud, cluster, layout, usdPerHour }: Member): Testne
       cloud: cluster.cloud,
       region: cluster.region,
       capacity: { validators: layout.capacity },
+      ...(cloud.cloud === 'existing' && { nodePorts: cloud.nodePorts }),
       pricePerHour: Number(usdPerHour.toFixed(4)),
     },
     annotations: { [LAYOUT_ANNOTATION]: JSON.stringify(layout) },

@@ -8,6 +8,7 @@ import {
   computePlacement,
 } from '../../operator/src/plan/network/placement.ts'
 import { listValidatorMachines, buildStackTestnetSpec } from '../src/config/layout.ts'
+import { listExceededLimits } from '../src/config/limits.ts'
 import { parseConfig } from '../src/config/parse-config.ts'
 import { planNodePools } from '../src/clusters/pools.ts'
 import { clusterNameOf, isManagedCloud } from '../src/config/stack-config.ts'
@@ -310,6 +311,18 @@ describe('the example stacks', () => {
     assert.deepEqual(keysOf(stackOf('testnet-2018')), [])
   })
 
+  test('of 2018 exceeds no limit, and an estimate of a larger one names each that it does', () => {
+    const listExceeded = (changes: object) => {
+      const raw = stackOf('testnet-2018') as { readonly testnet: object }
+      const parsed = parseConfig({ ...raw, testnet: { ...raw.testnet, ...changes } }, TODAY)
+      assert.equal(parsed.kind, 'config')
+      return listExceededLimits(parsed.config)
+    }
+    assert.deepEqual(listExceeded({}), [])
+    assert.match(listExceeded({ shards: 700 })[0]?.text ?? '', /need 3196 NodePorts/)
+    assert.equal(listExceeded({ spread: 'Validators' }).length, 18)
+  })
+
   test('of 2018 has 41,440 validators on 42,000 machines in 11 regions, and a price', () => {
     const parsed = parseConfig(stackOf('testnet-2018'), TODAY)
     assert.equal(parsed.kind, 'config')
@@ -319,11 +332,11 @@ describe('the example stacks', () => {
     const { usdPerHour } = requireCostEstimate(parsed.config)
     const machines = clouds.filter(isManagedCloud).map((cloud) => cloud.machines)
     assert.equal(
-      machines.slice(0, 6).reduce((sum, count) => sum + count),
+      machines.slice(0, 12).reduce((sum, count) => sum + count),
       24_000,
     )
     assert.equal(
-      machines.slice(6).reduce((sum, count) => sum + count),
+      machines.slice(12).reduce((sum, count) => sum + count),
       18_000,
     )
     assert.ok(usdPerHour > 2_650 && usdPerHour < 2_750, `${usdPerHour}`)

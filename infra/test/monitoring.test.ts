@@ -51,3 +51,36 @@ test('Grafana’s admin gets the password by a Secret with the keys that the cha
   const release = asked.find(({ name }) => name === 'aws-us-east-1-platform-monitoring')
   assert.ok(release?.after.includes(`${secret?.type}::${secret?.name}`))
 })
+
+test('a large testnet gets a larger hub, and its large member a Prometheus of its own', async () => {
+  const plenty = { vcpus: 1e6, diskGib: 1e6 }
+  const [aws, gcp] = threeClouds.clouds
+  const { asked, error } = await runner.run({
+    ...threeClouds,
+    testnet: { name: 'demo', shards: 100, validatorsPerShard: 40 },
+    budget: { ...threeClouds.budget, usd: 1e6 },
+    quotas: { 'aws/us-east-1': plenty, 'gcp/europe-west4': { ...plenty, addresses: 1e6 } },
+    clouds: [
+      { ...aws, machines: 200, weight: 48 },
+      { ...gcp, machines: 200, weight: 48 },
+      { ...gcp, name: 'small', machines: 20, weight: 4 },
+    ],
+  })
+  assert.equal(error, null)
+  const readValues = (cluster: string) =>
+    asked.find(
+      ({ type, name }) => type.endsWith(':Release') && name === `${cluster}-platform-monitoring`,
+    )?.inputs['values']
+  assert.partialDeepStrictEqual(readValues('aws-us-east-1'), {
+    testnet: { shards: 100, validatorsPerShard: 40 },
+    prometheus: {
+      members: [{ cluster: 'gcp-europe-west4', prometheus: 'shardnet-monitoring-prometheus-0' }],
+    },
+  })
+  assert.partialDeepStrictEqual(readValues('gcp-europe-west4'), {
+    testnet: { shards: 48, validatorsPerShard: 40 },
+    prometheus: { mode: 'member' },
+  })
+  assert.equal(readValues('small'), undefined)
+  assert.ok(asked.some(({ inputs }) => JSON.stringify(inputs).includes('"t3.large"')))
+})

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { parse } from 'yaml'
 import { planNodePools, checkMachineCount } from '../src/clusters/pools.ts'
+import { computePrometheusMib } from '../../dashboards/src/chart/size.ts'
 import { PODS } from '../src/config/fit.ts'
 import type { ManagedCloud } from '../src/config/stack-config.ts'
 import { isOfCloud, matching, placeOf, record, stateAfter } from './asked.ts'
@@ -90,6 +91,7 @@ describe('a first stack', () => {
     const operator = valuesOf('shardnet-operator')
     assert.equal(operator.replicas, 2)
     const charts = { ...valuesOf('shardnet-monitoring'), operator }
+    charts.prometheus.resources.requests.memory = `${computePrometheusMib(charts.testnet)}Mi`
     for (const name of ['operator', 'prometheus', 'grafana'] as const) {
       const [, , vcpus, gib] = PODS[name]
       const requests = { cpu: `${vcpus * 1_000}m`, memory: `${gib * 1_024}Mi` }

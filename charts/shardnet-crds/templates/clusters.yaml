@@ -131,6 +131,13 @@ spec:
                       minimum: 0
                       maximum: 100000
                       format: int32
+                nodePorts:
+                  type: integer
+                  description: NodePorts that a testnet may take, two for each exposed validator; by default the 2,768 of Kubernetes’
+                    default range.
+                  minimum: 0
+                  maximum: 65535
+                  format: int32
                 pricePerHour:
                   type: number
                   description: Hourly price of the cluster in US dollars.

@@ -10,6 +10,7 @@ import {
   fetchLocalStatus,
   type TestnetStatus,
   waitForRpcNode,
+  VALIDATOR_BYTES_MIN,
 } from '@shardnet/operator/local'
 import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
 import { totalmem } from 'node:os'
@@ -21,10 +22,6 @@ import { formatTestnetSize } from '../view/resharding-text.ts'
 import { wrapSentences } from '../view/wrap.ts'
 import { followTestnetChange, createTestnetStoppedError } from './follow-change.ts'
 import { reportLocalStatus } from '../testnet/status-report.ts'
-import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
-
-/** Minimum memory that one validator needs in dense mode. */
-const DENSE_VALIDATOR_BYTES_MIN = 8_000_000
 
 /** The options for changing a running testnet and reporting the progress. */
 export interface ChangeOptions {
@@ -117,8 +114,7 @@ function requireSameLaunchFlags(
  */
 function requireEnoughMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
   const wanted = spec.shards * spec.validatorsPerShard
-  const eachBytes = mode === 'dense' ? DENSE_VALIDATOR_BYTES_MIN : VALIDATOR_BYTES_MIN
-  const room = Math.floor(totalmem() / eachBytes) - validators.length
+  const room = Math.floor(totalmem() / VALIDATOR_BYTES_MIN[mode]) - validators.length
   if (wanted <= Math.max(room, validators.length)) return
   throw new InputError([
     `shards x validators: expected at most ${room} validators, which fit in ${formatByteSize(totalmem())} of memory next to the ${validators.length} running ones, got ${wanted}`,

@@ -62,8 +62,6 @@ function checkProcessors(): Check {
 
 const MEMORY_BYTES_MIN = 2e9
 const VALIDATOR_BYTES = 150e6
-/** Private memory of an idle validator process, without shared pages. */
-export const VALIDATOR_BYTES_MIN = 50e6
 
 function checkMemory(): Check {
   const room = `room for about ${Math.floor(freemem() / VALIDATOR_BYTES)} more validators`

@@ -18,6 +18,11 @@ const killAt = (at: string) => `faults=[{"action":"kill","at":"${at}","selector"
 
 const REFUSED: readonly (readonly [line: string, said: RegExp])[] = [
   ['start --set suspend=true', /spec\.suspend: expected false on this machine/],
+  [
+    'up --shards 150 --validators 400 --mode processes',
+    /shards x validators: expected at most \d+ validators, which fit in .* got 60000/,
+  ],
+  ['start --shards 150 --validators 400 --mode processes', /which fit in .* of memory/],
   ['start --simulate --set suspend=true', /spec\.suspend: expected none in a simulation/],
   ['start --simulate --evm', /spec\.genesis\.evm: expected none in a simulation/],
   ['up examples/cometbft.yaml', /spec\.program: expected none/],

@@ -47,6 +47,8 @@ export interface ClusterArgs {
    */
   readonly networkIndex: number
   readonly pools: readonly NodePool[]
+  /** The pool that a hub has besides, on AWS and Google Cloud. */
+  readonly hubPool: NodePool
   /**
    * Whether the cluster is a hub, whose operator reaches the APIs of other clusters, which let in
    * fixed addresses only.

@@ -15,7 +15,13 @@ import type { DeployedPools } from '../preflight/deployed-pools.ts'
 import type { ZoneCounts } from '../preflight/zones.ts'
 import { STACK_TAG, type Cluster, type ClusterArgs } from './cluster.ts'
 import { bootDiskGib } from './disk-size.ts'
-import { planNodePools, describeSystemPool, lookUpVcpus } from './pools.ts'
+import {
+  planNodePools,
+  buildHubPool,
+  describeSystemOrHubMachines,
+  describeSystemPool,
+  lookUpVcpus,
+} from './pools.ts'
 
 /** A cluster that the stack uses but did not create. */
 class ExistingCluster implements Cluster {
@@ -109,6 +115,7 @@ function buildClusterArgs(
     region: cloud.region,
     networkIndex: FIRST_NETWORK + resolveNetworkIndex(cloud, index),
     pools: planNodePools(cloud),
+    hubPool: buildHubPool(describeSystemOrHubMachines(cloud, config)),
     // A hub without members needs no fixed outbound address.
     isHub: hub.isHub && config.clouds.length > 1,
     opensNodePorts: config.clouds.length > 1,

@@ -1,3 +1,4 @@
+import { computePrometheusMib } from '../../../dashboards/src/chart/size.ts'
 import { findRegionPrices } from '../../../load-generator/src/cost/cost.ts'
 import {
   clusterNameOf,
@@ -11,11 +12,22 @@ import type { NodePool } from './cluster.ts'
 import { bootDiskGib } from './disk-size.ts'
 
 /**
- * The type of the machine that runs the operator's two pods in the hub of several clusters, by
- * cloud.
+ * The types of the machine that runs the operator's two pods and Prometheus in the hub of several
+ * clusters, smallest first, with their vCPUs and GiB of memory.
  */
-const HUB_MACHINES = { aws: 't3.medium', gcp: 'e2-standard-2' } as const
-const HUB_VCPUS = 2
+const HUB_MACHINES = {
+  aws: [
+    ['t3.medium', 2, 4],
+    ['t3.large', 2, 8],
+    ['t3.xlarge', 4, 16],
+    ['t3.2xlarge', 8, 32],
+  ],
+  gcp: [
+    ['e2-standard-2', 2, 8],
+    ['e2-standard-4', 4, 16],
+    ['e2-standard-8', 8, 32],
+  ],
+} as const
 /** The number of machines in the system pool of AKS; Microsoft requires two. */
 export const AZURE_SYSTEM_MACHINES = 2
 /**
@@ -51,12 +63,16 @@ export function listPublicIpPrefixSizes(
  */
 export function describeSystemOrHubMachines(
   cloud: ManagedCloud,
-  config: Pick<StackConfig, 'clouds' | 'hub'>,
+  config: Pick<StackConfig, 'clouds' | 'hub' | 'testnet' | 'monitoring'>,
 ): ManagedCloud {
   if (cloud.cloud === 'azure') return describeSystemPool(cloud)
   const isHub = clusterNameOf(cloud) === hubNameOf(config) && config.clouds.length > 1
-  const machineType = HUB_MACHINES[cloud.cloud]
-  return { ...cloud, machineType, vcpus: HUB_VCPUS, machines: isHub ? 1 : 0 }
+  // Prometheus has room to double, and 2 GiB are left for the system and the operator.
+  const neededGib = 2 + (config.monitoring ? (2 * computePrometheusMib(config.testnet)) / 1_024 : 0)
+  const [machineType, vcpus] = [...HUB_MACHINES[cloud.cloud]].reduce((chosen, next) =>
+    chosen[2] < neededGib ? next : chosen,
+  )
+  return { ...cloud, machineType, vcpus, machines: isHub ? 1 : 0 }
 }
 
 /**
@@ -81,16 +97,10 @@ function chooseSystemMachineType(machineType: string): string {
 }
 
 /** Builds the node pool with the one machine on which a hub's operator runs. */
-export function buildHubPool(cloud: 'aws' | 'gcp'): NodePool {
-  const diskGib = bootDiskGib(HUB_VCPUS)
-  return {
-    name: 'hub',
-    kind: 'hub',
-    machineType: HUB_MACHINES[cloud],
-    diskGib,
-    count: 1,
-    countMax: 1,
-  }
+export function buildHubPool(machine: ManagedCloud): NodePool {
+  const { machineType } = machine
+  const diskGib = bootDiskGib(lookUpVcpus(machine))
+  return { name: 'hub', kind: 'hub', machineType, diskGib, count: 1, countMax: 1 }
 }
 
 /** Types of machines with arm processors, as each cloud names them. */

@@ -1,9 +1,11 @@
+import { computePrometheusMib } from '../../../dashboards/src/chart/size.ts'
 import { findRegionPrices } from '../../../load-generator/src/cost/cost.ts'
 import { estimateEvmMemoryBytes } from '../../../node/src/config/evm-budget.ts'
 import { quantityBytes, formatQuantity } from '../../../operator/src/api/schema/quantity.ts'
 import { computeRpcNodeSize } from '../../../rpc-node/src/size.ts'
 import { describeSystemOrHubMachines, lookUpVcpus } from '../clusters/pools.ts'
-import { listValidatorMachines, readShardsAndEvmSettings } from './layout.ts'
+import { computeMonitoredSize, SCRAPED_SINGLY_MAX } from '../platform/monitored-size.ts'
+import { buildStackTestnetSpec, listValidatorMachines, readShardsAndEvmSettings } from './layout.ts'
 import { clusterNameOf, hubNameOf, type ManagedCloud, type StackConfig } from './stack-config.ts'
 
 const AMOUNTS = ['pods', 'volumes', 'vCPUs', 'GiB of memory'] as const
@@ -71,6 +73,9 @@ export function findResourceShortage(
     const text = `${named} leave ${round(room)} ${what}`
     if (needed > room)
       return `${text}, and ${validators} validators with the other pods need ${round(needed)}`
+    const largest = Math.max(...others.map(pickAmount))
+    if (groups.every(({ machine }) => pickAmount(machine) < largest))
+      return `${text}, and no machine has room for one pod of ${round(largest)}`
     if (each > 0 && validators > overMachines((free) => Math.floor(free / each)))
       return `${text}, which do not divide into ${validators} validators of ${round(each)}`
   }
@@ -85,6 +90,13 @@ function listOtherPods(config: StackConfig, cloud: ManagedCloud): readonly Amoun
   const isApart = cloud.cloud !== 'azure' && describeSystemOrHubMachines(cloud, config).machines > 0
   const { millicores, memoryMib } = computeRpcNodeSize(readShardsAndEvmSettings(config).evm)
   const rpcNode: Amounts = [1, 1, millicores.request / 1_000, memoryMib.request / 1_024]
+  const size = computeMonitoredSize(
+    buildStackTestnetSpec(config),
+    isHub ? undefined : clusterNameOf(cloud),
+  )
+  const isLarge = size.shards * size.validatorsPerShard > SCRAPED_SINGLY_MAX
+  const [pods, volumes, vcpus] = PODS.prometheus
+  const prometheus: Amounts = [pods, volumes, vcpus, computePrometheusMib(size) / 1_024]
   const generators = Array.from({ length: Number(load?.['generators'] ?? 1) }, () =>
     computePodRequests(load ?? {}, 0, MEMORY_GIB.generator),
   )
@@ -92,7 +104,8 @@ function listOtherPods(config: StackConfig, cloud: ManagedCloud): readonly Amoun
     SYSTEM.cluster,
     ...(isApart ? [] : [PODS.operator, PODS.operator]),
     ...(isHub ? [rpcNode] : []),
-    ...(isHub && monitoring ? [PODS.grafana, ...(isApart ? [] : [PODS.prometheus])] : []),
+    ...(isHub && monitoring ? [PODS.grafana, ...(isApart ? [] : [prometheus])] : []),
+    ...(!isHub && monitoring && isLarge ? [prometheus] : []),
     ...(isHub && load !== undefined && cloud.spotMachines === 0
       ? [...generators, PODS.safety]
       : []),

@@ -7,23 +7,18 @@
  * An API server would refuse a wrong `testnet` or `load` only after the clusters were created. So
  * `kind-schema.ts` checks them here, with the schemas and CEL rules of the CRDs' chart. `layout.ts`
  * derives the Testnet's placement from `clouds`, and `expiry.ts` turns `expires` into a time.
+ * `limits.ts` has the limits of the clouds and of Kubernetes.
  * `fit.ts` says whether the pods fit on the machines, which `preflight/change-check.ts` asks.
  */
 
 import { z } from 'zod'
-import {
-  countValidatorsToExpose,
-  type Placed,
-  computePlacement,
-} from '../../../operator/src/plan/network/placement.ts'
-import { NODE_PORTS } from '../clusters/cluster.ts'
-import { checkMachineCount, checkMachineType } from '../clusters/pools.ts'
 import { estimateStackCost, type Estimate, formatUsd } from '../cost/estimate.ts'
 import { estimateCostAtMost } from '../cost/whole-cost.ts'
 import { checkAllowedCidrs } from './address-blocks.ts'
 import { type Expiry, type PreviousExpiry, resolveExpiry } from './expiry.ts'
 import { checkAgainstCrd, withoutEmptyFields } from './kind-schema.ts'
 import { computeValidatorCapacity, buildStackTestnetSpec, VALIDATORS_PER_VCPU } from './layout.ts'
+import { listExceededLimits } from './limits.ts'
 import { formatConfigKey, listSchemaProblems, type Problem } from './problem.ts'
 import {
   resolveBudget,
@@ -82,7 +77,7 @@ export function parseConfig(
       ? []
       : checkAgainstCrd('loadtests', 'load', buildStackLoadSpec(config.load, config.testnet.name))),
     ...checkLayout(config),
-    ...checkNodePorts(config),
+    ...(config.estimateOnly ? [] : listExceededLimits(config)),
     ...checkServiceType(config),
     ...checkSpotMachines(config),
     ...checkQuotaKeys(config),
@@ -169,7 +164,7 @@ function checkNetworks({ clouds }: StackConfig): readonly Problem[] {
 }
 
 /**
- * Checks the types and counts of the machines, and that the on-demand ones can carry every
+ * Checks the counts of the machines, and that the on-demand ones can carry every
  * validator. Spot machines do not count, since they may all vanish at once.
  */
 function checkLayout(config: StackConfig): readonly Problem[] {
@@ -192,39 +187,7 @@ function checkLayout(config: StackConfig): readonly Problem[] {
         return [{ key, text: 'no autoscaler runs on EKS: set machines to what you need' }]
       return cloud.machinesMax < cloud.machines ? [{ key, text: 'is below machines' }] : []
     }),
-    ...config.clouds.flatMap((cloud, index) => {
-      const text = isManagedCloud(cloud) && !config.estimateOnly ? checkMachineType(cloud) : null
-      return text === null ? [] : [{ key: formatConfigKey(['clouds', index, 'machineType']), text }]
-    }),
-    ...config.clouds.flatMap((cloud, index) => {
-      // An estimate may be of what no cloud would hold.
-      const text = isManagedCloud(cloud) && !config.estimateOnly ? checkMachineCount(cloud) : null
-      return text === null ? [] : [{ key: formatConfigKey(['clouds', index, 'machines']), text }]
-    }),
   ]
-}
-
-/**
- * Checks that each cluster has enough NodePorts. An exposed validator takes two, and a managed
- * cluster cannot widen their range.
- */
-function checkNodePorts(config: StackConfig): readonly Problem[] {
-  const { validatorsPerShard } = config.testnet
-  const parts = computePlacement({ spec: buildStackTestnetSpec(config) as Placed['spec'] })
-  const isAlone = parts.every(({ cluster }) => cluster === hubNameOf(config))
-  const available = NODE_PORTS.to - NODE_PORTS.from + 1
-  return config.clouds.flatMap((cloud, index) => {
-    const needed = parts
-      .filter(({ cluster }) => cluster === clusterNameOf(cloud))
-      .reduce(
-        (sum, { ordinals }) =>
-          sum + 2 * countValidatorsToExpose(ordinals.count, validatorsPerShard),
-        0,
-      )
-    if (isAlone || config.estimateOnly || !isManagedCloud(cloud) || needed <= available) return []
-    const text = `its exposed validators need ${needed} NodePorts, and a cluster has ${available}; lower its weight, or add clusters`
-    return [{ key: formatConfigKey(['clouds', index]), text }]
-  })
 }
 
 /**

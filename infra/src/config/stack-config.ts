@@ -133,6 +133,12 @@ const Cloud = z.discriminatedUnion('cloud', [
       .optional()
       .describe('Kubeconfig file of the cluster; kubectl’s current context when left out.'),
     validatorsMax: z.int().min(1).default(100),
+    nodePorts: z
+      .int()
+      .min(0)
+      .max(65_535)
+      .optional()
+      .describe('The size of the cluster’s range of NodePorts; 2,768 when left out.'),
     weight,
   }),
 ])

@@ -22,6 +22,7 @@ import { parse } from 'yaml'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { renderKubeconfig, parseKubeconfig } from '../clusters/kubeconfig.ts'
 import { renderDockerConfig } from '../image/docker-config.ts'
+import { computeMonitoredSize, type MonitoredSize, SCRAPED_SINGLY_MAX } from './monitored-size.ts'
 import { findShippedPath } from './shipped-path.ts'
 import type { MonitoringArgs, TestnetArgs, TestnetCluster } from './testnet-args.ts'
 
@@ -32,6 +33,7 @@ export const MONITORING_NAMESPACE = 'shardnet-monitoring'
 /** The name of the operator's chart and of its release. */
 const OPERATOR = 'shardnet-operator'
 const KINDS = 'shardnet-crds'
+const MONITORING = 'shardnet-monitoring'
 const HUB_ACCOUNT = 'shardnet-hub'
 const HELM_TIMEOUT_SECONDS = 600
 
@@ -72,6 +74,8 @@ export class Platform extends pulumi.ComponentResource {
    * member.
    */
   readonly metricsAccess: ApiServerAccess | null
+  /** Whether this is a member so large that a Prometheus of its own scrapes its validators. */
+  readonly hasOwnPrometheus: boolean
   readonly #own: pulumi.CustomResourceOptions
 
   constructor(
@@ -114,7 +118,12 @@ export class Platform extends pulumi.ComponentResource {
       },
       after: [crds],
     })
-    if (members !== null && monitoring) this.#installMonitoring(name, cluster, monitoring, members)
+    const size = computeMonitoredSize(args.spec, members === null ? cluster.name : undefined)
+    if (members !== null && monitoring)
+      this.#installMonitoring(name, cluster, { ...monitoring, size }, members)
+    const isLarge = size.shards * size.validatorsPerShard > SCRAPED_SINGLY_MAX
+    this.hasOwnPrometheus = members === null && monitoring !== undefined && isLarge
+    if (this.hasOwnPrometheus) this.#installOwnPrometheus(name, namespace, size)
     const createAccount = (account: string, rules: Rule[]): ApiServerAccess =>
       this.#createServiceAccount(name, cluster, { account, namespace, rules })
     const isMember = members === null
@@ -212,11 +221,11 @@ export class Platform extends pulumi.ComponentResource {
   #installMonitoring(
     name: string,
     cluster: TestnetCluster,
-    { budget = 0, alertmanager, grafanaPassword }: MonitoringArgs,
+    { budget = 0, alertmanager, grafanaPassword, size }: MonitoringArgs & { size: MonitoredSize },
     members: readonly Platform[],
   ): void {
     const namespace = this.#createNamespace(name, MONITORING_NAMESPACE)
-    const scraped = members.flatMap(({ clusterName: member, metricsAccess }) => {
+    const scraped = members.flatMap(({ clusterName: member, metricsAccess, hasOwnPrometheus }) => {
       if (metricsAccess === null) return []
       const { server, authority, token } = metricsAccess
       const secret = new Secret(
@@ -227,12 +236,19 @@ export class Platform extends pulumi.ComponentResource {
         },
         this.#own,
       )
-      return { cluster: member, server, secret: secret.metadata.name, namespaces: [NAMESPACE] }
+      return {
+        cluster: member,
+        server,
+        secret: secret.metadata.name,
+        namespaces: [NAMESPACE],
+        ...(hasOwnPrometheus && { prometheus: `${MONITORING}-prometheus-0` }),
+      }
     })
-    this.#installChart(`${name}-monitoring`, 'shardnet-monitoring', {
+    this.#installChart(`${name}-monitoring`, MONITORING, {
       namespace,
       values: {
         cluster: cluster.name,
+        testnet: size,
         budget,
         prometheus: {
           enabled: true,
@@ -247,6 +263,18 @@ export class Platform extends pulumi.ComponentResource {
         grafana: { enabled: true, ...this.#createGrafanaLogin(name, namespace, grafanaPassword) },
       },
     })
+  }
+
+  #installOwnPrometheus(name: string, namespace: Namespace, testnet: MonitoredSize): void {
+    const values = {
+      cluster: this.clusterName,
+      testnet,
+      podMonitor: { enabled: 'off' },
+      rules: { enabled: 'off' },
+      dashboards: { enabled: false },
+      prometheus: { enabled: true, mode: 'member', storage: { size: '' } },
+    }
+    this.#installChart(`${name}-monitoring`, MONITORING, { namespace, values })
   }
 
   /** Pulumi names the Secret anew for another password, which Grafana reads only in a new pod. */

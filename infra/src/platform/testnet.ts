@@ -41,7 +41,7 @@ export class Testnet extends pulumi.ComponentResource {
     const load = args.load && { ...args.load, ...ofDriver, testnet: name }
     requireValid('testnets', 'spec', spec)
     if (load !== undefined) requireValid('loadtests', 'load', load)
-    const { hub, platforms } = createPlatforms(args, hubCluster, this)
+    const { hub, platforms } = createPlatforms({ ...args, spec: { ...spec } }, hubCluster, this)
     const own = { parent: this, ...hub.inCluster }
     const installed = { ...own, dependsOn: [...platforms.values()] }
     const clusters = [...platforms].map(([cluster, { hubAccess }]) =>

@@ -34,6 +34,11 @@ const Spec = z.strictObject({
     })
     .optional()
     .describe('Limits on what is placed in the cluster.'),
+  nodePorts: wholeNumberSchema(0, 65_535)
+    .optional()
+    .describe(
+      'NodePorts that a testnet may take, two for each exposed validator; by default the 2,768 of Kubernetes’ default range.',
+    ),
   pricePerHour: z
     .number({ error: AMOUNT })
     .min(0, { error: AMOUNT })

@@ -51,3 +51,4 @@ export {
 export { TARGET_FILES } from './state/testnet-files.ts'
 export { programRunFolder, type TestnetFolder, testnetFolder } from './state/testnet-folder.ts'
 export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './state/testnet-status.ts'
+export { VALIDATOR_BYTES_MIN } from './refuse-change.ts'

@@ -35,6 +35,7 @@ import {
   assertEpochsLongEnough,
   assertOnlyLocalFields,
   assertDisksLargeEnough,
+  assertEnoughMemory,
 } from './refuse-change.ts'
 import { killTestnet, STOPPING } from './take-down.ts'
 import { LEDGER_FILES } from './state/testnet-files.ts'
@@ -139,6 +140,10 @@ export function assertRunnableLocally(
 function assertStartable(document: Testnet, mode: LaunchOptions['mode']): void {
   assertOnlyLocalFields(document)
   assertModeSuitsKeys(document, mode)
+  assertEnoughMemory(
+    document,
+    mode === 'bySize' ? chooseDefaultMode(document) : (mode ?? 'processes'),
+  )
   if (document.spec.paused)
     throw new LocalError(
       'unsupported',

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import { basename } from 'node:path'
 import { checkSuccessorEpochs } from '@shardnet/node/config'
 import { formatSetFlag } from '../api/schema/problem.ts'
@@ -71,6 +72,26 @@ export function assertModeSuitsKeys({ spec }: Testnet, mode: Mode | 'bySize' | u
   const expected =
     'processes, because with distributed keys no process may hold the keys of two validators'
   throw new LocalError('unsupported', `--mode: expected ${expected}, got dense`)
+}
+
+/** The least private memory of an idle validator, by mode. */
+export const VALIDATOR_BYTES_MIN = { processes: 50e6, dense: 8e6 } as const
+
+/**
+ * Checks that a testnet's validators fit in this machine's memory, since the kernel would kill some
+ * of them, or other programs.
+ * @throws {LocalError} if they do not.
+ */
+export function assertEnoughMemory({ spec }: Testnet, mode: Mode): void {
+  const wanted = spec.shards * spec.validatorsPerShard
+  const room = Math.floor(totalmem() / VALIDATOR_BYTES_MIN[mode])
+  if (wanted <= room) return
+  const expected = `at most ${room} validators, which fit in ${(totalmem() / 1e9).toFixed(1)} GB of memory with --mode ${mode}`
+  const hint = 'A larger testnet needs a cluster, or start --simulate.'
+  throw new LocalError(
+    'unsupported',
+    `shards x validators: expected ${expected}, got ${wanted}\n${hint}`,
+  )
 }
 
 /**

@@ -231,3 +231,21 @@ test('the disruption budgets of a shard add up to at most f, and it has enough e
     }),
   )
 })
+
+test('nothing is created for a testnet whose exposed validators lack NodePorts', () => {
+  const placement = { clusters: [{ name: 'west' }] }
+  const plan = (shards: number, nodePorts?: number) => {
+    const west = { name: 'west', isReachable: true, isRemote: true, capacity: null, nodePorts }
+    const testnet = testnetWith({
+      shards,
+      validatorsPerShard: 40,
+      placement,
+      storage: { size: '1Ti' },
+    })
+    return planHub(testnet, hubSnapshot(NOTHING_OBSERVED, [west]))
+  }
+  assert.deepEqual([plan(51).blockers, plan(52, 2_808).blockers], [[], []])
+  const { actions, blockers } = plan(52)
+  assert.deepEqual(actions, [])
+  assert.match(blockers[0]?.message ?? '', /has 2768 NodePorts, .* need 2808: .* spec\.nodePorts/)
+})

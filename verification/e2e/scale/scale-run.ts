@@ -56,9 +56,14 @@ const TESTNET = 'scale'
 const PODS_PER_NODE = 250
 const SPARE_NODES = 4
 /** Of 41,440 validators on three API servers, some 9,300 are exposed in each. */
-const PROPORTIONS = { nodePorts: '10000-32767', isFrugal: true, bindsVolumes: false }
+const NODE_PORTS = 22_768
+export const PROPORTIONS = {
+  nodePorts: `${32_768 - NODE_PORTS}-32767`,
+  isFrugal: true,
+  bindsVolumes: false,
+}
 /** Control planes that share two cores with everything else take seconds to answer. */
-const LEASE_SECONDS = '60'
+export const LEASE_SECONDS = '60'
 const PODS_MAX_MS = 60 * 60_000
 const READY_MAX_MS = 20 * 60_000
 /** A Testnet calls itself steady a minute after it became ready. */
@@ -89,7 +94,7 @@ export async function runAtScale(
     signal.throwIfAborted()
     const [hub] = clusters
     if (hub === undefined) throw new RangeError('there is no cluster')
-    const operators = await startOperators(clusters, await shippedProgram(hub))
+    const operators = await startOperators(clusters, (await findShippedOperator(hub)).program)
     if (clusters.length > 1) await joinAll(hub, clusters)
     const before = await counted(operators)
     const apis = clusters.map(({ api }) => api)
@@ -175,15 +180,19 @@ export class BaselineRun {
   }
 }
 
+/** The fake nodes of a cluster with so many pods. */
+export function planFakeNodes(pods: number) {
+  const count = Math.ceil(pods / PODS_PER_NODE) + SPARE_NODES
+  return { count, zones: 3, podsPerNode: PODS_PER_NODE }
+}
+
 async function bringUp(
   { clusters: count, shards, validatorsPerShard, say }: ScaleRun,
   clusters: Cluster[],
 ): Promise<void> {
-  const here = Math.ceil(shards / count) * validatorsPerShard
-  const nodes = Math.ceil(here / PODS_PER_NODE) + SPARE_NODES
+  const fakeNodes = planFakeNodes(Math.ceil(shards / count) * validatorsPerShard)
   for (let index = 0; index < count; index++) {
-    say(`API server ${index + 1} of ${count} with ${nodes} fake nodes`)
-    const fakeNodes = { count: nodes, zones: 3, podsPerNode: PODS_PER_NODE }
+    say(`API server ${index + 1} of ${count} with ${fakeNodes.count} fake nodes`)
     const cluster = await startCluster({
       name: `scale-${index}`,
       fakeNodes,
@@ -200,17 +209,18 @@ async function bringUp(
 }
 
 /**
- * What Node is started with in the chart's pods. The sources would hold the whole of Kubernetes'
- * client in memory.
+ * Builds the files of the image, and finds what Node is started with in the chart's pods. The
+ * sources would hold the whole of Kubernetes' client in memory.
  */
-async function shippedProgram({ api, folder }: Cluster): Promise<readonly string[]> {
+export async function findShippedOperator({ api, folder }: Cluster) {
   const path = `/apis/apps/v1/namespaces/${NAMESPACE}/deployments/${RELEASE}`
   const { spec } = (await api.must({ path })) as {
     readonly spec: { readonly template: { readonly spec: PodSeen } }
   }
   const application = await buildApplicationTree(join(folder, 'image'))
   const words = spec.template.spec.containers[0]?.args ?? []
-  return words.map((word) => (word.startsWith('-') ? word : join(application, word)))
+  const program = words.map((word) => (word.startsWith('-') ? word : join(application, word)))
+  return { application, program }
 }
 
 interface PodSeen {
@@ -265,7 +275,7 @@ async function joinAll(hub: Cluster, clusters: readonly Cluster[]): Promise<void
     const cluster = clusters[index]
     if (cluster === undefined) continue
     if (index > 0) await giveKubeconfig(hub.api, name, cluster)
-    const spec = index === 0 ? {} : { kubeconfigSecret: { name } }
+    const spec = { nodePorts: NODE_PORTS, ...(index > 0 && { kubeconfigSecret: { name } }) }
     const object = {
       apiVersion: 'shardnet.dev/v1alpha1',
       kind: 'Cluster',

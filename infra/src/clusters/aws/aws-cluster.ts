@@ -31,7 +31,6 @@ import { createAwsTimerFactory } from './aws-end.ts'
 import { AwsNetwork } from './aws-network.ts'
 import { createAwsRegistry } from './aws-registry.ts'
 import { createAwsRole, grantEksAdmin } from './aws-roles.ts'
-import { buildHubPool } from '../pools.ts'
 
 /**
  * EKS add-ons for networking, DNS, pod identity and disks, with the settings that their defaults
@@ -179,7 +178,7 @@ export class AwsCluster extends pulumi.ComponentResource implements Cluster {
       this.#own,
     )
     const clusterGroup = cluster.vpcConfig.clusterSecurityGroupId
-    const pools = network.hub === null ? args.pools : [...args.pools, buildHubPool('aws')]
+    const pools = network.hub === null ? args.pools : [...args.pools, args.hubPool]
     const createTimer = createAwsTimerFactory(name, { cluster, end: args.end }, this.#own)
     const subnets = {
       floor: network.subnetIds.slice(0, args.zones),

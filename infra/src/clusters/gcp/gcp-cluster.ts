@@ -32,7 +32,6 @@ import {
 } from '../cluster.ts'
 import { buildExecUser, renderKubeconfig } from '../kubeconfig.ts'
 import { createLeftoverCleanup } from '../leftovers.ts'
-import { buildHubPool } from '../pools.ts'
 import { createGcpTimerFactory } from './gcp-end.ts'
 import { createGcpNetwork, type GcpNetwork } from './gcp-network.ts'
 import { createGcpRegistry } from './gcp-registry.ts'
@@ -206,7 +205,7 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
       },
       this.#own,
     )
-    const pools = network.hub === null ? args.pools : [...args.pools, buildHubPool('gcp')]
+    const pools = network.hub === null ? args.pools : [...args.pools, args.hubPool]
     const before = [grant, ...(network.hub === null ? [] : [network.hub.nat])]
     const made = pools.map((pool) => {
       // The timer has to know the name. A new name replaces the pool, as is needed after an expiry.

@@ -235,9 +235,10 @@ function listKnownClusters(
     .filter((cluster) => cluster.metadata.namespace === metadata.namespace)
     .map((cluster): KnownCluster => {
       const { name, namespace = '' } = cluster.metadata
-      const { capacity, pricePerHour, kubeconfigSecret } = (cluster['spec'] ?? {}) as {
+      const { capacity, nodePorts, pricePerHour, kubeconfigSecret } = (cluster['spec'] ?? {}) as {
         readonly kubeconfigSecret?: object
         readonly capacity?: { readonly validators: number }
+        readonly nodePorts?: number
         // The API server keeps what an earlier schema admitted.
         readonly pricePerHour?: number | string
       }
@@ -247,6 +248,7 @@ function listKnownClusters(
         isReachable: member?.isReachable ?? false,
         isRemote: kubeconfigSecret !== undefined,
         capacity: capacity?.validators ?? null,
+        nodePorts,
         pricePerHour: pricePerHour === undefined ? null : Number(pricePerHour),
         member,
       }

@@ -19,6 +19,9 @@ export function faultyMax(validatorsPerShard: number): number {
   return Math.floor((validatorsPerShard - 1) / 3)
 }
 
+/** The NodePorts of Kubernetes' default range. An exposed validator takes two. */
+export const NODE_PORTS_DEFAULT = 2_768
+
 /**
  * How many of a shard's `count` validators in one cluster are exposed. A whole shard has 2f + 1,
  * since a client needs f + 1 equal reports and f may fail. A spread shard, or one with drawn seats,

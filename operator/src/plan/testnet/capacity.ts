@@ -1,4 +1,6 @@
 import type { ObservedTestnet } from '../network/observed.ts'
+import { countExposedValidators } from '../network/budget.ts'
+import { NODE_PORTS_DEFAULT } from '../network/placement.ts'
 import type { Plan } from './plan-testnet.ts'
 import { placementKey, type ShardPlan } from '../network/shard-plan.ts'
 
@@ -10,6 +12,9 @@ export interface ClusterCapacity {
   readonly capacity: number | null
   /** The number of validators that other testnets have in the cluster, or are being given there. */
   readonly others?: number
+  readonly nodePorts?: number | undefined
+  /** Whether the cluster is another one than that in which the hub runs. */
+  readonly isRemote?: boolean
 }
 
 /** A cluster has too little capacity for the plan. */
@@ -33,28 +38,53 @@ export function countCapacityUsed(
 
 /**
  * Returns a blocker for each cluster in which the plan's new sets do not fit beside the existing
- * and reserved validators.
+ * and reserved validators, or lack NodePorts.
  */
 export function findCapacityBlockers(
   plan: Plan,
   { clusters, observed }: { clusters: readonly ClusterCapacity[]; observed: ObservedTestnet },
 ): readonly CapacityBlocker[] {
   const older = olderShards(plan, observed)
-  return clusters.flatMap(({ name, capacity, others = 0 }): readonly CapacityBlocker[] => {
-    if (capacity === null || !isAnyNew(name, plan, observed)) return []
-    const wanted = countInCluster(name, plan.shards)
-    const replaced = countInCluster(name, older)
-    if (wanted + replaced + others <= capacity) return []
-    const beside = [
-      ...(replaced === 0 ? [] : [`${replaced} of the generation that it replaces`]),
-      ...(others === 0 ? [] : [`${others} of other testnets`]),
-    ]
-    const text = beside.length === 0 ? '' : ` beside ${beside.join(' and ')}`
-    const message =
-      `Cluster "${name ?? ''}" has capacity for ${capacity} validators, and ${wanted} are wanted${text}: ` +
-      `raise its capacity, or delete ${others === 0 ? 'the testnet first' : 'a testnet there'}.`
-    return [{ reason: 'InsufficientCapacity', message }]
-  })
+  return clusters
+    .filter(({ name }) => isAnyNew(name, plan, observed))
+    .flatMap((cluster) => [
+      ...checkValidators(cluster, plan.shards, older),
+      ...checkNodePorts(cluster, [...plan.shards, ...older]),
+    ])
+    .map((message) => ({ reason: 'InsufficientCapacity', message }))
+}
+
+function checkValidators(
+  { name, capacity, others = 0 }: ClusterCapacity,
+  sets: readonly ShardPlan[],
+  older: readonly ShardPlan[],
+): string[] {
+  const wanted = countInCluster(name, sets)
+  const replaced = countInCluster(name, older)
+  if (capacity === null || wanted + replaced + others <= capacity) return []
+  const beside = [
+    ...(replaced === 0 ? [] : [`${replaced} of the generation that it replaces`]),
+    ...(others === 0 ? [] : [`${others} of other testnets`]),
+  ]
+  const text = beside.length === 0 ? '' : ` beside ${beside.join(' and ')}`
+  return [
+    `Cluster "${name ?? ''}" has capacity for ${capacity} validators, and ${wanted} are wanted${text}: ` +
+      `raise its capacity, or delete ${others === 0 ? 'the testnet first' : 'a testnet there'}.`,
+  ]
+}
+
+function checkNodePorts(
+  { name, nodePorts = NODE_PORTS_DEFAULT, isRemote = false }: ClusterCapacity,
+  sets: readonly ShardPlan[],
+): string[] {
+  const needed = sets
+    .filter(({ cluster }) => cluster === name)
+    .reduce((sum, set) => sum + 2 * countExposedValidators(set, sets, isRemote), 0)
+  if (needed <= nodePorts) return []
+  return [
+    `Cluster "${name ?? ''}" has ${nodePorts} NodePorts, and the exposed validators of all generations need ${needed}: ` +
+      'add clusters or lower its weight, or widen its range of NodePorts and set spec.nodePorts of the Cluster.',
+  ]
 }
 
 function isAnyNew(name: string | null, plan: Plan, { generations }: ObservedTestnet): boolean {

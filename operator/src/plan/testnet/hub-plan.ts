@@ -26,8 +26,6 @@ import { listUsedClusters } from '../network/used-clusters.ts'
 /** A member cluster as the hub observes it: its capacity and whether it is reachable. */
 export interface ObservedCluster extends ClusterCapacity {
   readonly isReachable: boolean
-  /** Whether the member cluster is another one than that in which the hub runs. */
-  readonly isRemote?: boolean
 }
 
 /** The observed state from which the hub plans a testnet. */
