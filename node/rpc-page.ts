@@ -40,6 +40,7 @@ const WITHOUT_FIELDS: ReadonlySet<string> = new Set<RpcMethod>([
   'shardnet_getEndpoints',
   'shardnet_callSigned',
   'shardnet_findTag',
+  'shardnet_watch',
   'shardnet_fetchState',
   'shardnet_fetchCopy',
   'shardnet_getEvmBlocks',

@@ -14,8 +14,11 @@ import {
   type RegisterRequest,
   type ReshardRequest,
 } from '@shardnet/protocol/wire'
+import { importSecretKey, signWith, type WebKey } from './web-ed25519.ts'
 
 const NO_PAYLOAD = new Uint8Array(0)
+/** For each key that was derived from a secret, the function that returns it as WebCrypto's. */
+const webKeys = new WeakMap<SigningKey, () => Promise<WebKey | null>>()
 
 /**
  * An Ed25519 public key with a function that signs. The secret may be kept elsewhere, and any
@@ -31,7 +34,35 @@ export interface SigningKey {
 /** Derives the Ed25519 key pair from a secret of 32 bytes (RFC 8032). */
 export function deriveSigningKey(seed: Uint8Array): SigningKey {
   const secret = Uint8Array.from(seed)
-  return { publicKey: ed25519.getPublicKey(secret), sign: (bytes) => ed25519.sign(bytes, secret) }
+  const key: SigningKey = {
+    publicKey: ed25519.getPublicKey(secret),
+    sign: (bytes) => ed25519.sign(bytes, secret),
+  }
+  let imported: Promise<WebKey | null> | undefined
+  webKeys.set(key, () => (imported ??= importSecretKey(secret, key.publicKey)))
+  return key
+}
+
+/**
+ * Has `build` sign one transaction. A derived key signs with WebCrypto where that has Ed25519,
+ * which is several times as fast and gives the same bytes, but not at once.
+ */
+export async function signTransaction(
+  networkId: Hash,
+  { key, slot }: { readonly key: SigningKey; readonly slot: number },
+  build: (signer: AccountSigner) => Uint8Array,
+): Promise<Uint8Array> {
+  const webKey = (await webKeys.get(key)?.()) ?? null
+  if (webKey === null) return build(new AccountSigner(networkId, key, slot))
+  const blank = { publicKey: key.publicKey, sign: () => new Uint8Array(SIGNATURE_BYTES) }
+  const transaction = build(new AccountSigner(networkId, blank, slot))
+  const signature = await signWith(webKey, buildMessage(bytesOfHash(networkId), transaction))
+  transaction.set(signature, transaction.length - SIGNATURE_BYTES)
+  return transaction
+}
+
+function buildMessage(networkId: Uint8Array, transaction: Uint8Array): Uint8Array {
+  return joinBytes([networkId, transaction.subarray(0, -SIGNATURE_BYTES)])
 }
 
 /** The header fields that the payer chooses for each transaction. */
@@ -118,9 +149,8 @@ export class AccountSigner {
   }
 
   #signInPlace(transaction: Uint8Array): Uint8Array {
-    const end = transaction.length - SIGNATURE_BYTES
-    const message = joinBytes([this.#networkBytes, transaction.subarray(0, end)])
-    transaction.set(this.#signingKey.sign(message), end)
+    const signature = this.#signingKey.sign(buildMessage(this.#networkBytes, transaction))
+    transaction.set(signature, transaction.length - SIGNATURE_BYTES)
     return transaction
   }
 }

@@ -1,10 +1,10 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js'
-import { ed25519 } from '@noble/curves/ed25519.js'
 import { bytesOfHex, type Hash, type PublicKeys } from '@shardnet/protocol/primitives'
 import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { Genesis } from './genesis/genesis-document.ts'
 import { createTrust, type GenesisTrust } from './proofs/commit-proof.ts'
 import { signedAnswerDigest } from './rpc/committee-methods.ts'
+import { verifySignature } from './web-ed25519.ts'
 
 const CIPHERSUITE = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_'
 const { G1, G2, longSignatures } = bls12_381
@@ -74,7 +74,7 @@ export interface SignedQuestion {
 export function isSignedAnswer(
   { response, signature }: { readonly response: string; readonly signature: string },
   { peerKey, request, ...signer }: SignedQuestion,
-): boolean {
+): Promise<boolean> {
   const digest = signedAnswerDigest(signer, request, response)
-  return ed25519.verify(bytesOfHex(signature), digest, bytesOfHex(peerKey))
+  return verifySignature(peerKey, bytesOfHex(signature), digest)
 }

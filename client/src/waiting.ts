@@ -1,20 +1,20 @@
 /** The longest delay that `setTimeout` supports. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 const LINGER_MS = 500
+/** The reason with which work is aborted that nobody needs any more. A new one costs a stack. */
+export const ENDED = new DOMException('This operation was aborted', 'AbortError')
 
 /** Resolves after `pauseMs` milliseconds, or as soon as `signal` aborts. */
 export function pause(pauseMs: number, signal?: AbortSignal): Promise<void> {
-  // A signal of its own, because Node warns of many listeners on one.
-  const own = AbortSignal.any(signal === undefined ? [] : [signal])
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer)
-      own.removeEventListener('abort', end)
+      signal?.removeEventListener('abort', end)
       resolve()
     }
     const timer = setTimeout(end, pauseMs)
-    own.addEventListener('abort', end)
-    if (own.aborted) end()
+    signal?.addEventListener('abort', end)
+    if (signal?.aborted === true) end()
   })
 }
 
@@ -35,11 +35,16 @@ export async function runWithinLimits<T>(
   const own = new AbortController()
   const expire = () => own.abort(new DOMException('no answer in time', 'TimeoutError'))
   const timer = timeoutMs > TIMER_MS_MAX ? undefined : setTimeout(expire, timeoutMs)
+  // `AbortSignal.any` takes several times as long, and a payment passes here a dozen times.
+  const follow = () => own.abort(signal?.reason)
+  signal?.addEventListener('abort', follow)
+  if (signal?.aborted === true) follow()
   try {
-    return await work(signal === undefined ? own.signal : AbortSignal.any([signal, own.signal]))
+    return await work(own.signal)
   } finally {
     clearTimeout(timer)
-    own.abort()
+    signal?.removeEventListener('abort', follow)
+    own.abort(ENDED)
   }
 }
 
@@ -89,14 +94,20 @@ export function withAbortGrace<T>(
 ): Promise<T> {
   signal.throwIfAborted()
   const cut = new AbortController()
-  const done = new AbortController()
-  const result = request(cut.signal).finally(() => done.abort())
-  const left = pause(TIMER_MS_MAX, AbortSignal.any([signal, done.signal]))
-  void left.then(() => pause(LINGER_MS, done.signal)).then(() => cut.abort())
-  return Promise.race([
-    result,
-    left.then(() => (signal.aborted ? Promise.reject(signal.reason) : result)),
-  ])
+  return new Promise((resolve, reject) => {
+    let timer: ReturnType<typeof setTimeout> | undefined
+    const leave = (): void => {
+      timer = setTimeout(() => cut.abort(ENDED), LINGER_MS)
+      reject(signal.reason)
+    }
+    signal.addEventListener('abort', leave)
+    void request(cut.signal)
+      .then(resolve, reject)
+      .finally(() => {
+        clearTimeout(timer)
+        signal.removeEventListener('abort', leave)
+      })
+  })
 }
 
 /** Returns a copy of the items in random order. */

@@ -18,7 +18,7 @@ import {
   REFUSAL_NAMES,
   type RpcMethod,
   rpcMethods,
-  SIGNED_CALLS_MAX,
+  SIGNED_SUBMISSIONS_MAX,
 } from '@shardnet/client/rpc'
 import {
   answerRpc,
@@ -81,6 +81,8 @@ const Answer = z.union([
   z.object({ result: z.unknown() }),
 ])
 const REFUSAL = new RegExp(`"code\\\\?":\\\\?"(${REFUSAL_NAMES.join('|')})`)
+/** The start of each answer within the text of a signed response. */
+const SIGNED_ANSWER_START = String.raw`{\"jsonrpc\":`
 
 export class Calls {
   readonly #parts: CallsParts
@@ -142,13 +144,17 @@ export class Calls {
           const others = isMember ? network.rotateAddresses(params.shard).slice(0, 1) : []
           const own = network.addressOf(params)
           const result = await this.#post(own ? [own] : others, { method, params }, caller)
-          return noteRefusal(sent, result, own ? seatName(params) : null)
+          if (sent.length > 0) noteSignedRefusals(sent, result, own ? seatName(params) : null)
+          return result
         })
       case 'shardnet_sendTransaction':
         return withValidParams(rpcMethods.shardnet_sendTransaction.params, raw, async (params) => {
           const sent = network && submissions.add(id, params.transaction, caller.client.owner)
           const slot = params.transaction.subarray(offsetOf.payerSlot)
-          return noteRefusal(sent ? [sent] : [], await forward(slot), null)
+          const result = await forward(slot)
+          const answer = result.kind === 'ok' ? '' : JSON.stringify(result.data ?? null)
+          if (sent) noteRefusal(sent, answer, null)
+          return result
         })
       default:
         return withValidParams(rpcMethods[method].params, raw, (params) =>
@@ -234,7 +240,10 @@ export class Calls {
     })
   }
 
-  /** Remembers the transactions that a signed request submits. */
+  /**
+   * Remembers the transactions that a signed request submits.
+   * @returns one for each call, or none if the answers could not be matched with them by position.
+   */
   async #recordSubmissions(
     request: string,
     { id }: Network,
@@ -242,14 +251,15 @@ export class Calls {
   ): Promise<Submission[]> {
     const found: Submission[] = []
     if (!request.includes('shardnet_sendTransaction')) return found
-    await answerRpc(Buffer.from(request), SIGNED_CALLS_MAX, (_, raw) =>
+    const { body } = await answerRpc(Buffer.from(request), SIGNED_SUBMISSIONS_MAX, (_, raw) =>
       withValidParams(rpcMethods.shardnet_sendTransaction.params, raw, ({ transaction }) => {
         const submission = this.#parts.submissions.add(id, transaction, client.owner)
-        if (submission !== null) found.push(submission)
+        if (submission === null) return errorResult(rpcErrorCode.refused, 'malformed')
+        found.push(submission)
         return okResult(null)
       }),
     )
-    return found
+    return body === null || body.includes('"error":') ? [] : found
   }
 
   /** Forwards a call to the shard that owns `key`, or else to the one that the URL names. */
@@ -329,19 +339,24 @@ function parseForwardedAnswer(body: Buffer): RpcResult | null {
   }
 }
 
+/** Records on the transactions of a signed request what the validator's response says of each. */
+function noteSignedRefusals(sent: readonly Submission[], result: RpcResult, by: string | null) {
+  const answers = result.kind === 'ok' ? result.json.split(SIGNED_ANSWER_START).slice(1) : []
+  const isMatched = answers.length === sent.length
+  for (const [at, submission] of sent.entries())
+    noteRefusal(submission, (isMatched && answers[at]) || '', by)
+}
+
 /**
- * Records on forwarded transactions the refusal code, if any, in the validator's signed or plain
- * answer.
+ * Records on a forwarded transaction the refusal code, if any, in the text of a validator's answer.
  * @param by the id of that validator; null if any may have answered.
  */
-function noteRefusal(sent: readonly Submission[], result: RpcResult, by: string | null): RpcResult {
-  const text = result.kind === 'ok' ? result.json : JSON.stringify(result.data ?? null)
-  const code = sent.length === 1 ? (REFUSAL.exec(text)?.[1] ?? null) : null
+function noteRefusal(submission: Submission, answer: string, by: string | null): void {
+  const code = REFUSAL.exec(answer)?.[1] ?? null
   // After these refusals the client keeps waiting, or tries another validator.
   const isPassing = code === 'NONCE_TAKEN' || code === 'NOT_VOTING' || code === 'RESHARDING'
-  for (const submission of sent) submission.refusal = isPassing ? null : code
+  submission.refusal = isPassing ? null : code
   // The caller chose the shard, so a wrong one says nothing about the transaction.
   const isFinal = code !== null && code !== 'WRONG_SHARD' && FINAL_REFUSALS.has(code)
-  if (isFinal && by !== null) sent[0]?.refusers.set(by, code)
-  return result
+  if (isFinal && by !== null) submission.refusers.set(by, code)
 }

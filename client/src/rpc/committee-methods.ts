@@ -6,7 +6,7 @@ import {
   type Hash,
   sha256,
 } from '@shardnet/protocol/primitives'
-import { PEER_SIGNATURE_BYTES, TAG_BYTES } from '@shardnet/protocol/wire'
+import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import {
   hexTextSchema,
   SeatNumber,
@@ -22,8 +22,10 @@ import { hash, hex, listOf, whole } from './rpc-shapes.ts'
 export const ENTRY_POINTS_MAX = 8
 /** Maximum number of JSON-RPC calls in one request of `shardnet_callSigned`. */
 export const SIGNED_CALLS_MAX = 3
+/** The same, if all of them are calls of `shardnet_sendTransaction`. */
+export const SIGNED_SUBMISSIONS_MAX = 64
 /** Maximum length of a signed request: twice the largest transaction as text. */
-const REQUEST_CHARACTERS_MAX = 262_144
+export const REQUEST_CHARACTERS_MAX = 262_144
 /** Maximum hexadecimal digits of an epoch link. Two headers and a certificate have under 6 KB. */
 const LINK_DIGITS_MAX = 12_288
 
@@ -69,7 +71,7 @@ export const committeeMethods = {
   },
   shardnet_callSigned: {
     text:
-      `Has the validator with this id answer a JSON-RPC request of at most ${SIGNED_CALLS_MAX} calls and sign ` +
+      `Has the validator with this id answer a JSON-RPC request of at most ${SIGNED_CALLS_MAX} calls, or of ${SIGNED_SUBMISSIONS_MAX} that all submit a transaction, and sign ` +
       'the response with its peer key. Any other validator forwards the call to that one, so one ' +
       'address reaches all. The signature is over the domain hash `shardnet/answer/v1` of the ' +
       'network id, the shard in which it sits (u16) ' +
@@ -86,39 +88,6 @@ export const committeeMethods = {
       z.object({
         response: z.string(),
         signature: hexTextSchema(PEER_SIGNATURE_BYTES).meta({ title: '64 bytes' }),
-      }),
-    ),
-  },
-  shardnet_findTag: {
-    text:
-      "What this shard's [commit events](../../protocol/spec/wire-format.md#commit-event) say of a transaction's tag: " +
-      'its result, or its credits from another shard. The search is complete between the two ' +
-      'heights of the result, so it also shows that a transaction had no effect there. It covers ' +
-      'the events that a subscription could still get.',
-    params: z.strictObject({
-      tag: hexTextSchema(TAG_BYTES).meta({ title: '8 bytes' }),
-      fromHeight: z.int().min(0).default(0),
-    }),
-    result: z.lazy(() =>
-      z.object({
-        fromHeight: whole.describe('higher than was asked for if older events are gone'),
-        toHeight: whole,
-        executed: z
-          .object({
-            height: whole,
-            blockHash: hash,
-            result: z.string().regex(/^[A-Z_]{1,32}$/),
-            read: hex.nullable(),
-          })
-          .nullable()
-          .describe('as in `shardnet_getTransaction`, of the copy that used the nonce'),
-        credits: z
-          .object({ count: whole, height: whole })
-          .nullable()
-          .describe('for how many payees money arrived, and the height of the last one'),
-        forfeited: whole.describe(
-          'new payees whose money went to the fee account because the shard is full; also those of a deal that it decided',
-        ),
       }),
     ),
   },

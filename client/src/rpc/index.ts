@@ -2,7 +2,12 @@
  * The definitions of the JSON-RPC methods, which server and client share, and a client of one
  * validator.
  */
-export { ENTRY_POINTS_MAX, SIGNED_CALLS_MAX, signedAnswerDigest } from './committee-methods.ts'
+export {
+  ENTRY_POINTS_MAX,
+  SIGNED_CALLS_MAX,
+  SIGNED_SUBMISSIONS_MAX,
+  signedAnswerDigest,
+} from './committee-methods.ts'
 export { CONFIGURATIONS_PER_PAGE_MAX } from './configuration-methods.ts'
 export { EVM_BLOCKS_PER_PAGE_MAX, EVM_PAGE_BYTES_MAX } from './evm-methods.ts'
 export {

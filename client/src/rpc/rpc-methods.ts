@@ -25,8 +25,7 @@ import { evmMethods } from './evm-methods.ts'
 import { proofMethods } from './proof-methods.ts'
 import { drainSchema, reshardingMethods, reshardingStatusSchemas } from './resharding-methods.ts'
 import {
-  amount,
-  bits,
+  accountSchema,
   bytes32,
   boundedBytes,
   hash,
@@ -35,6 +34,7 @@ import {
   searchedFrom,
   whole,
 } from './rpc-shapes.ts'
+import { watchMethods } from './watch-methods.ts'
 
 /** The description and the schemas of one JSON-RPC method. */
 export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
@@ -181,12 +181,8 @@ const methods = {
       'with its frozen state, which the successor may have changed: see `drain` in the status.',
     params: z.strictObject({ address: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
-      z
-        .object({
-          height: whole.describe('height of the executed state'),
-          balance: amount,
-          nonceBase: whole.describe('the lowest nonce that is not used'),
-          nonceBitmap: bits.describe('bit i: nonceBase + i is used'),
+      accountSchema()
+        .extend({
           proof: hex
             .nullable()
             .describe('an [account proof](../../protocol/spec/wire-format.md#state), if asked for'),
@@ -261,6 +257,7 @@ const methods = {
   },
   ...dealMethods,
   ...committeeMethods,
+  ...watchMethods,
   ...reshardingMethods,
   ...evmMethods,
   shardnet_getBlock: {

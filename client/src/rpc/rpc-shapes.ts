@@ -63,3 +63,11 @@ export const bits = z
   .transform(BigInt)
   .meta({ title: '`0x…`' })
 export const listOf = <T extends z.ZodType>(item: T) => z.array(item).readonly()
+/** Schema of an account in the executed state. */
+export const accountSchema = () =>
+  z.object({
+    height: whole.describe('height of the executed state'),
+    balance: amount,
+    nonceBase: whole.describe('the lowest nonce that is not used'),
+    nonceBitmap: bits.describe('bit i: nonceBase + i is used'),
+  })

@@ -2,7 +2,7 @@ import { hexOf } from '@shardnet/protocol/primitives'
 import { LagWatch, STANDSTILL_MS } from '../lag-watch.ts'
 import { extractRpcErrorCode, RpcCallError } from '../rpc/rpc-client.ts'
 import { pause, runWithinLimits } from '../waiting.ts'
-import { INCONCLUSIVE, fetchTransactionOutcome } from './following.ts'
+import { fetchOutcome, INCONCLUSIVE, keepFinalOutcome } from './following.ts'
 import { findNthHighest } from './nonces.ts'
 import {
   findAgreeingAnswers,
@@ -12,6 +12,7 @@ import {
   pollCommittee,
 } from './poll.ts'
 import type { Survey } from './reading.ts'
+import { shareRequests } from './shared-requests.ts'
 import { TagSearch } from './tag-search.ts'
 import type { Validator } from './validator.ts'
 import { FINAL_REFUSALS } from '../rpc/refusal-code.ts'
@@ -80,14 +81,14 @@ export async function deliverTransaction(
 async function submit({ signal, progress }: Context, delivery: Delivery): Promise<FinalStatus> {
   const { survey, bytes } = delivery.copy
   const { needed } = survey.network
-  const params = { transaction: hexOf(bytes) }
+  const transaction = hexOf(bytes)
   const refusals = new Map<Validator, string>()
   const unable = new Map<Validator, string>()
   const busyUntilMs = new Map<Validator, number>()
   const offer = async (validator: Validator, patience: Promise<void>): Promise<void> => {
     if (performance.now() < (busyUntilMs.get(validator) ?? 0)) return
     try {
-      await validator.call('shardnet_sendTransaction', params, { signal })
+      await shareRequests(validator).submit(transaction, signal)
     } catch (error) {
       if (!(error instanceof RpcCallError)) throw error
       const code = extractRpcErrorCode(error) ?? ''
@@ -112,9 +113,10 @@ async function submit({ signal, progress }: Context, delivery: Delivery): Promis
     for (const validator of new Set([...survey.validators, ...members])) {
       if (!members.has(validator)) continue
       signal.throwIfAborted()
-      const turn = new AbortController()
-      const patience = awaitOverdue(validator, delivery, AbortSignal.any([signal, turn.signal]))
-      await Promise.race([offer(validator, patience), patience]).finally(() => turn.abort())
+      await runWithinLimits({ signal }, (turn) => {
+        const patience = awaitOverdue(validator, delivery, turn)
+        return Promise.race([offer(validator, patience), patience])
+      })
       signal.throwIfAborted()
       validator.passedOverAtMs = performance.now()
       progress.refusal = agreed(unable)
@@ -161,6 +163,7 @@ async function watch(context: Context, delivery: Delivery): Promise<FinalStatus>
     shard,
     subject: `the result in shard ${shard}`,
     patience: 'outlive',
+    isWatch: true,
     ask: (validator, signal) => fetchVerdict(validator, delivery, search, signal),
     decide: ({ answers }): FinalStatus | undefined => {
       const all = [...answers.values()]
@@ -184,7 +187,7 @@ async function watch(context: Context, delivery: Delivery): Promise<FinalStatus>
 
 /**
  * Asks one validator for its verdict on a transaction. The transaction's short tag in a commit
- * event only says when to ask for its id: whoever has the payer's key, which is public for a funded
+ * event never suffices without its id: whoever has the payer's key, which is public for a funded
  * account, can give another transaction the same tag.
  */
 async function fetchVerdict(
@@ -193,17 +196,19 @@ async function fetchVerdict(
   search: TagSearch,
   signal: AbortSignal,
 ): Promise<Verdict | null> {
-  const calls = [
-    ['shardnet_status', {}],
-    ['shardnet_getAccount', { address: copy.payer }],
-    ['shardnet_findTag', search.buildNextParams(validator)],
-  ] as const
-  const [status, account, next] = await validator.ask(calls, signal)
+  const question = { address: copy.payer, id: copy.id, ...search.buildNextParams(validator) }
+  const {
+    status,
+    account,
+    found: next,
+    outcome,
+  } = await shareRequests(validator).watch(question, signal)
   heights.set(validator, status.executedHeight)
+  if (next === null) return null
   const found = search.add(validator, next)
   if (found.executed !== null) {
     const sought = { id: copy.id, fromHeight: found.executed.height }
-    const own = await fetchTransactionOutcome(validator, sought, signal)
+    const own = keepFinalOutcome(outcome ?? (await fetchOutcome(validator, sought, signal)))
     if (own !== null && !INCONCLUSIVE.has(own.result)) return { kind: 'executed', ...own }
   }
   return judgePendingTransaction(copy, [status, account, found])

@@ -85,7 +85,7 @@ async function findInIndex(
       const found = known && (await proveInLineage(context, clientFor, id))
       if (found === null) continue
       if (found.networkId !== network.id || found.status !== 'executed') return found
-      return await awaitTransactionCredits(context, network, found, report)
+      return await awaitTransactionCredits(context, { network }, found, report)
     } catch (error) {
       if (!(error instanceof RpcCallError)) throw error
       const data = error.failure.kind === 'rpc' ? error.failure.data : null

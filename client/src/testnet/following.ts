@@ -2,6 +2,7 @@ import { isResultWithoutEffect, RESULT_NAMES } from '@shardnet/protocol/wire'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { findAgreeingAnswers, type Context, pollCommittee } from './poll.ts'
+import { shareRequests, type WatchAnswer } from './shared-requests.ts'
 import type { Credit, TransactionState } from './states.ts'
 import { TagSearch } from './tag-search.ts'
 import type { Validator } from './validator.ts'
@@ -43,28 +44,40 @@ export function listPendingCredits(
     })
 }
 
+/** By shard, a height that was executed before a transaction was signed. */
+export type Floors = ReadonlyMap<number, number>
+
+interface AwaitedCredits {
+  readonly network: Network
+  readonly tag: string
+  readonly credits: readonly Credit[]
+  /** Without them, validators search all the commit events that they have. */
+  readonly floors?: Floors | undefined
+}
+
 /**
  * Waits until f + 1 validators of each payee's shard have a transaction's short tag among the
  * credits of a block.
  */
 export async function awaitCredits(
   context: Context,
-  { network, tag, credits }: { network: Network; tag: string; credits: readonly Credit[] },
+  { network, tag, credits, floors }: AwaitedCredits,
   report: (credits: readonly Credit[]) => void,
 ): Promise<void> {
   let known = credits
   const awaitOne = async ({ shard, payees, status }: Credit, index: number): Promise<void> => {
     if (status !== 'pending') return
-    const search = new TagSearch(tag, 0)
+    const search = new TagSearch(tag, floors?.get(shard) ?? 0)
     const arrival = await pollCommittee(context, {
       network,
       shard,
       subject: `the credit in shard ${shard}`,
       patience: 'wait',
+      isWatch: true,
       ask: async (validator, signal) => {
-        const next = await validator.call('shardnet_findTag', search.buildNextParams(validator), {
-          signal,
-        })
+        const question = search.buildNextParams(validator)
+        const { found: next } = await shareRequests(validator).watch(question, signal)
+        if (next === null) return null
         const { credits: seen, forfeited } = search.add(validator, next)
         return seen !== null && seen.count >= payees ? toArrival(seen.height, forfeited) : null
       },
@@ -123,7 +136,7 @@ export function markCreditDeliveredByDrain(credit: Credit): Credit {
 /** Waits for the credits of an executed transaction, and returns its state with them. */
 export async function awaitTransactionCredits(
   context: Context,
-  network: Network,
+  { network, floors }: Pick<AwaitedCredits, 'network' | 'floors'>,
   executed: TransactionState,
   report: Report,
 ): Promise<TransactionState> {
@@ -132,7 +145,7 @@ export async function awaitTransactionCredits(
   network.raiseFloor(shard, height ?? 0)
   report(state)
   if (tag === null) return state
-  await awaitCredits(context, { network, tag, credits: state.credits }, (credits) => {
+  await awaitCredits(context, { network, tag, credits: state.credits, floors }, (credits) => {
     state = { ...state, credits }
     report(state)
   })
@@ -152,7 +165,7 @@ export async function followTransaction(
   if (status === 'executed' && connection.hasFollowed(networkId))
     return { ...state, credits: state.credits.map(markCreditDeliveredByDrain) }
   if (networkId !== network.id) throw createUnknownOutcomeError('it was signed for another network')
-  if (status === 'executed') return awaitTransactionCredits(context, network, state, report)
+  if (status === 'executed') return awaitTransactionCredits(context, { network }, state, report)
   const outcome = await pollCommittee(context, {
     network,
     shard,
@@ -160,31 +173,33 @@ export async function followTransaction(
     patience: 'outlive',
     isOfAnyHeight: signedAtHeight === null,
     ask: (validator, signal) =>
-      fetchTransactionOutcome(validator, { id, fromHeight: (signedAtHeight ?? 0) + 1 }, signal),
+      fetchOutcome(validator, { id, fromHeight: (signedAtHeight ?? 0) + 1 }, signal).then(
+        keepFinalOutcome,
+      ),
     decide: ({ answers }) => findAgreeingAnswers(answers.values(), network.needed)?.[0],
   })
   if (outcome === null) throw createUnknownOutcomeError(NETWORK_GONE)
   if (!INCONCLUSIVE.has(outcome.result))
     return awaitTransactionCredits(
       context,
-      network,
+      { network },
       { ...state, ...outcome, status: 'executed' },
       report,
     )
   return { ...state, ...outcome, status: 'inconclusive' }
 }
 
-/**
- * Asks one validator for the outcome of a transaction id. Returns null if it has none, or if a
- * later block may change it.
- */
-export async function fetchTransactionOutcome(
+/** Asks one validator for the outcome of a transaction id. Returns null if it has none. */
+export function fetchOutcome(
   validator: Validator,
   sought: { readonly id: string; readonly fromHeight: number },
   signal: AbortSignal,
-) {
-  const params = { ...sought, receipt: false }
-  const found = await validator.call('shardnet_getTransaction', params, { signal })
+): Promise<WatchAnswer['outcome']> {
+  return validator.call('shardnet_getTransaction', { ...sought, receipt: false }, { signal })
+}
+
+/** Returns a transaction's outcome, or null if it has none or a later block may change it. */
+export function keepFinalOutcome(found: WatchAnswer['outcome']) {
   if (found === null || UNSETTLED.has(found.result)) return null
   const { height, blockHash, result, read } = found
   return { height, blockHash, result, read }

@@ -41,7 +41,7 @@ export class Nonces {
    */
   async inTurn<T>(signal: AbortSignal, send: () => Promise<T>): Promise<T> {
     if (this.#sending < NONCE_WINDOW) this.#sending++
-    else await this.#awaitTurn(AbortSignal.any([signal]))
+    else await this.#awaitTurn(signal)
     try {
       return await send()
     } finally {

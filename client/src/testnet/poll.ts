@@ -20,10 +20,18 @@ import type { Connection } from './connection.ts'
 import { fetchNewestHeaderAge, type HeaderAge, describeHeaderProblem } from './header-search.ts'
 import type { Network } from './network.ts'
 import type { Progress } from './operation.ts'
+import { shareRequests } from './shared-requests.ts'
 import type { Validator } from './validator.ts'
 
 /** A poll's pause between two requests to one validator. A large committee is polled less often. */
 const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
+/**
+ * A validator answers a watch when it has a new block, so a poll asks again at once. It pauses only
+ * for this share of the time that it has waited, which bounds the requests of a long wait.
+ */
+const WATCH_PAUSE_SHARE = 1 / 16
+/** The largest committee whose members a poll asks about every block. */
+const WATCHED_SEATS_MAX = 16
 const REFRESH_EVERY_MS = { usually: 1_000, inPause: 200 }
 /** The time that a poll waits for slow validators before its answers count as settled. */
 const SETTLE_MS = 1_000
@@ -74,6 +82,8 @@ export interface Question<Answer, Result> {
    * committee may be asked.
    */
   readonly believesNobody?: boolean
+  /** Whether `ask` uses the shared watch, which waits for a new block. */
+  readonly isWatch?: boolean
   /** Asks one validator a poll's question. Resolves to null if the validator has no answer yet. */
   ask(validator: Validator, signal: AbortSignal): Promise<Answer | null>
   /**
@@ -203,6 +213,8 @@ class Poll<Answer, Result> {
   readonly #answers = new Map<Validator, Answer>()
   /** The outcome of a poll's latest request to each validator. */
   readonly #ends = new Map<Validator, 'answered' | 'unreachable' | 'pruned'>()
+  /** The validators whose latest request ended without an error. */
+  readonly #didAnswer = new Set<Validator>()
   readonly #startMs = performance.now()
   #secondChance: 'open' | 'looking' | 'used' = 'open'
 
@@ -236,7 +248,6 @@ class Poll<Answer, Result> {
   async #keepAsking(validator: Validator): Promise<Result | null | typeof RESEATED> {
     const { network, shard } = this.#question
     const { signal } = this.#context
-    const leastMs = PAUSE_MS.perSeat * this.#committee.length
     for (let ms = PAUSE_MS.first; ; ms = Math.min(PAUSE_MS.last, ms * PAUSE_MS.growth)) {
       await this.#askOnce(validator)
       signal.throwIfAborted()
@@ -245,12 +256,26 @@ class Poll<Answer, Result> {
       const result = this.#result()
       if (result !== undefined) return result
       await this.#giveUpIfHopeless()
+      const pauseMs = this.#choosePauseMs(validator, ms)
+      if (pauseMs === 0) continue
       const ends = network.awaitsSuccessor
         ? AbortSignal.any([signal, network.handedOver.signal])
         : signal
-      await pause(Math.max(ms, leastMs), ends)
+      await pause(pauseMs, ends)
       signal.throwIfAborted()
     }
+  }
+
+  #choosePauseMs(validator: Validator, grownMs: number): number {
+    const seats = this.#committee.length
+    const hasWaited =
+      this.#question.isWatch === true &&
+      shareRequests(validator).hasWatch &&
+      this.#didAnswer.has(validator)
+    if (!hasWaited || seats > WATCHED_SEATS_MAX) return Math.max(grownMs, PAUSE_MS.perSeat * seats)
+    const shareMs = (performance.now() - this.#startMs) * WATCH_PAUSE_SHARE
+    // A shorter pause would only part this call from the others that share its requests.
+    return shareMs < PAUSE_MS.first / 4 ? 0 : Math.min(shareMs, PAUSE_MS.last)
   }
 
   async #askOnce(validator: Validator): Promise<void> {
@@ -259,8 +284,10 @@ class Poll<Answer, Result> {
       if (answer === null) this.#answers.delete(validator)
       else this.#answers.set(validator, answer)
       this.#ends.set(validator, 'answered')
+      this.#didAnswer.add(validator)
     } catch (error) {
       if (!(error instanceof RpcCallError)) throw error
+      this.#didAnswer.delete(validator)
       const end = parsePrunedHeight(error) === null ? 'answered' : 'pruned'
       this.#ends.set(validator, error.failure.kind === 'unreachable' ? 'unreachable' : end)
     }

@@ -4,6 +4,7 @@ import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { type NonceWindow, findNthHighest } from './nonces.ts'
 import { findAgreeingAnswers, type Context, notePause, pollCommittee } from './poll.ts'
+import { shareRequests } from './shared-requests.ts'
 import type { Validator } from './validator.ts'
 import { isShardDrained, isPaused } from './verdict.ts'
 
@@ -50,8 +51,10 @@ export function readAccount(
   address: Uint8Array,
 ): Promise<Agreed<AccountState | null>> {
   return read(context, address, async (validator, signal) => {
-    const call = ['shardnet_getAccount', { address: hexOf(address) }] as const
-    const [status, found] = await validator.ask([STATUS, call], signal)
+    const { status, account: found } = await shareRequests(validator).read(
+      { address: hexOf(address) },
+      signal,
+    )
     if (found === null) return { status, value: null, height: status.executedHeight }
     const { height, balance, nonceBase, nonceBitmap } = found
     return { status, value: { balance, nonceBase, nonceBitmap }, height }
@@ -141,10 +144,7 @@ export async function fetchPayerNoncesAndHeight(
       subject: `${needed} validators of shard ${shard} to report the payer`,
       patience: 'fail',
       ask: async (validator, signal) => {
-        const [status, account] = await validator.ask(
-          [STATUS, ['shardnet_getAccount', { address }]],
-          signal,
-        )
+        const { status, account } = await shareRequests(validator).read({ address }, signal)
         return status.executedHeight < network.floorOf(shard) ? null : { status, account }
       },
       decide: ({ answers, isSettled }): Survey | undefined => {

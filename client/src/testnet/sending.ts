@@ -17,11 +17,12 @@
  */
 import { bytesOfHash, bytesOfHex } from '@shardnet/protocol/primitives'
 import { type Payee, computeTransactionId, readTransactionTag } from '@shardnet/protocol/wire'
-import { AccountSigner, type TransactionTerms } from '../account-signer.ts'
+import { type AccountSigner, signTransaction, type TransactionTerms } from '../account-signer.ts'
 import { pause } from '../waiting.ts'
 import { type Copy, deliverTransaction, type FinalStatus } from './delivery.ts'
 import {
   awaitTransactionCredits,
+  type Floors,
   listPendingCredits,
   NETWORK_GONE,
   type Report,
@@ -133,18 +134,21 @@ class Sending {
       await pause(RETRY_MS, this.#context.signal)
       return null
     }
-    const { copy, signed } = this.#sign(found, this.#nonce)
+    const { copy, signed } = await this.#sign(found, this.#nonce)
+    const { network } = found
+    const floors = new Map(signed.credits.map(({ shard }) => [shard, network.floorOf(shard)]))
     this.#update(signed)
     const ending = await deliverTransaction(this.#context, copy, (status) => {
       if (status !== this.#state?.status) this.#update({ ...signed, status })
     })
-    return this.#conclude(ending, copy, signed)
+    return this.#conclude(ending, copy, signed, floors)
   }
 
   async #conclude(
     ending: FinalStatus,
     copy: Copy,
     signed: TransactionState,
+    floors: Floors,
   ): Promise<TransactionState | null> {
     if (ending.kind === 'refused')
       return this.#update({ ...signed, status: 'refused', result: ending.reason, credits: [] })
@@ -158,7 +162,7 @@ class Sending {
       const { kind: status, ...outcome } = ending
       return awaitTransactionCredits(
         this.#context,
-        copy.survey.network,
+        { network: copy.survey.network, floors },
         { ...signed, ...outcome, status },
         this.#report,
       )
@@ -193,16 +197,14 @@ class Sending {
     return fetchPayerNoncesAndHeight(this.#context, bytesOfHex(this.#order.payer.address))
   }
 
-  #sign(found: Survey, nonce: number): { copy: Copy; signed: TransactionState } {
+  async #sign(found: Survey, nonce: number): Promise<{ copy: Copy; signed: TransactionState }> {
     const { network, shard, height } = found
     const { payer, fee, payees } = this.#order
     // Random too, for a network whose transactions have no room for a salt.
     const validUntil = height + VALID_HEIGHTS + Math.floor(Math.random() * VALID_HEIGHTS)
-    const signer = new AccountSigner(network.id, payer.key, payer.slot)
-    const bytes = this.#order.sign(
-      signer,
-      { nonce, validUntil, fee, payload: generateSalt(network) },
-      found,
+    const terms = { nonce, validUntil, fee, payload: generateSalt(network) }
+    const bytes = await signTransaction(network.id, payer, (signer) =>
+      this.#order.sign(signer, terms, found),
     )
     const tag = readTransactionTag(bytes)
     const id = computeTransactionId(bytesOfHash(network.id), bytes)

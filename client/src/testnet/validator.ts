@@ -18,8 +18,8 @@ import { randomBytes } from './inputs.ts'
  * worked.
  */
 const STAGGER_MS = { new: 500, known: 3_000 }
-/** Maximum size of an answer. A state proof has 20 KB as text; a receipt holds a whole batch. */
-const ANSWER_BYTES_MAX = { usual: 65_536, receipt: 8 * 1_048_576 }
+/** Maximum size of an answer. A watch can have 75 KB as text; a receipt holds a whole batch. */
+const ANSWER_BYTES_MAX = { usual: 131_072, receipt: 8 * 1_048_576 }
 
 type Call = { [M in RpcMethod]: readonly [method: M, params: RpcParams<M>] }[RpcMethod]
 type Replies<Calls extends readonly Call[]> = { [I in keyof Calls]: RpcReply<Calls[I][0]> }
@@ -67,8 +67,8 @@ export class Validator {
     params: RpcParams<M>,
     { signal = new AbortController().signal }: RpcCallOptions = {},
   ): Promise<RpcReply<M>> {
-    const [reply] = await this.#exchange([[method, params]], signal)
-    return reply as RpcReply<M>
+    const [reply] = await this.askEach([[method, params]], signal)
+    return reply?.() as RpcReply<M>
   }
 
   /**
@@ -80,13 +80,17 @@ export class Validator {
     signal: AbortSignal,
   ): Promise<Replies<Calls>> {
     // Each was checked against the schema of its method.
-    return (await this.#exchange(calls, signal)) as Replies<Calls>
+    return (await this.askEach(calls, signal)).map((reply) => reply()) as Replies<Calls>
   }
 
-  async #exchange(
+  /**
+   * Makes several calls in one request, of which each may fail by itself.
+   * @returns for each call a function that returns its result, or throws its error.
+   */
+  async askEach(
     calls: readonly (readonly [RpcMethod, object])[],
     signal: AbortSignal,
-  ): Promise<unknown[]> {
+  ): Promise<(() => unknown)[]> {
     const id = hexOf(randomBytes(16))
     const request = JSON.stringify(
       calls.map(([method, params]) => ({ jsonrpc: '2.0', id, method, params })),
@@ -101,7 +105,11 @@ export class Validator {
       signal,
     )
     const answers = Object(parseJsonOrUndefined(response)) as Readonly<Record<number, unknown>>
-    return calls.map(([method], index) => parseRpcResult(this.#name, method, answers[index]))
+    return calls.map(
+      ([method], index) =>
+        () =>
+          parseRpcResult(this.#name, method, answers[index]),
+    )
   }
 
   async #deliver(request: string, answerBytesMax: number, parent: AbortSignal): Promise<string> {
@@ -115,14 +123,8 @@ export class Validator {
         const answer = await withAbortGrace(signal, (late) =>
           clientOf(url).call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
         )
-        if (
-          !isSignedAnswer(answer, {
-            networkId,
-            shard: this.#shard,
-            peerKey: this.peerKey,
-            request,
-          })
-        )
+        const question = { networkId, shard: this.#shard, peerKey: this.peerKey, request }
+        if (!(await isSignedAnswer(answer, question)))
           throw new RpcCallError(`an answer is not signed by ${this.#name}`, { kind: 'badAnswer' })
         this.#route = url
         return answer.response

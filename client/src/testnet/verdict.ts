@@ -1,7 +1,8 @@
 import type { RpcReply } from '../rpc/rpc-methods.ts'
 import { isNonceUsed } from './nonces.ts'
+import type { WatchAnswer } from './shared-requests.ts'
 
-type Status = Pick<RpcReply<'shardnet_status'>, 'drain' | 'executedHeight'>
+type Status = Pick<WatchAnswer['status'], 'drain' | 'executedHeight'>
 type Found = RpcReply<'shardnet_findTag'>
 
 /** The fields of a signed transaction on which its final status depends. */
@@ -56,7 +57,7 @@ export function isShardDrained({ drain }: Status): boolean {
  */
 export function judgePendingTransaction(
   { nonce, validUntil, signedAtHeight }: Watched,
-  [status, account, found]: readonly [Status, RpcReply<'shardnet_getAccount'>, Found],
+  [status, account, found]: readonly [Status, WatchAnswer['account'], Found],
 ): Verdict | null {
   if (account === null) return null
   if (isNonceUsed(account, nonce)) {

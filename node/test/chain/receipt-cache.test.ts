@@ -266,3 +266,20 @@ for (const isIndexed of [false, true]) {
     assert.deepEqual([chain.reads, chain.receipts.lowestHeight], [[3], 3])
   })
 }
+
+test('many transactions are found in one call, which reads a batch once and only so many bytes', async () => {
+  const chain = new Chain(4, { length: 300_000 })
+  await chain.ask(1)
+  const ids = [1, 1, 2, 3, 9].map((height) =>
+    computeTransactionId(bytesOfHash(NETWORK_ID), transactionOf(height)),
+  )
+  chain.reads.length = 0
+  const found = await chain.receipts.findStatuses(ids)
+  assert.deepEqual(
+    [ids.map((id) => found.get(id)?.height), chain.reads],
+    [
+      [1, 1, 2, undefined, undefined],
+      [1, 2],
+    ],
+  )
+})

@@ -65,6 +65,7 @@ const questions: Readonly<Record<Method, Question | null>> = {
   shardnet_getEndpoints: null,
   shardnet_callSigned: null,
   shardnet_findTag: null,
+  shardnet_watch: null,
   shardnet_unsubscribe: null,
   shardnet_getTransaction: byId,
   shardnet_getDeal: byId,

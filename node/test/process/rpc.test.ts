@@ -249,6 +249,11 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getEndpoints: {},
     shardnet_callSigned: { shard: 0, validator: 2, request: '[]' },
     shardnet_findTag: { tag: '00'.repeat(8) },
+    shardnet_watch: {
+      questions: [
+        { address: hexOf(deriveAccountAddress(signer.slot, signer.key)), tag: '00'.repeat(8), id },
+      ],
+    },
     shardnet_getBlock: { height },
     shardnet_fetchCopy: { successor: '00'.repeat(32), request: '01' },
     shardnet_fetchState: { successor: '00'.repeat(32), request: '000000000000000100' },

@@ -75,6 +75,34 @@ test('no call goes round in a circle, to a seat outside of the book, or into ano
   }
 })
 
+test('a signed request has three calls, or many more if all submit a transaction', async () => {
+  const { client } = await startValidator(0)
+  const isAnswered = async (submissions: number, others: number) => {
+    const methods = [
+      ...Array.from({ length: submissions }, () => 'shardnet_sendTransaction'),
+      ...Array.from({ length: others }, () => 'shardnet_status'),
+    ]
+    const params = { transaction: '00' }
+    const request = JSON.stringify(
+      methods.map((method) => ({ jsonrpc: '2.0', id: 1, method, params })),
+    )
+    const { response } = await client.call('shardnet_callSigned', {
+      ...STATUS,
+      validator: 0,
+      request,
+    })
+    return response.startsWith('[')
+  }
+  const cases = [
+    [64, 0],
+    [65, 0],
+    [2, 1],
+    [3, 1],
+  ] as const
+  const answered = await Promise.all(cases.map(([many, others]) => isAnswered(many, others)))
+  assert.deepEqual(answered, [true, false, true, false])
+})
+
 test('a malformed or incomplete response to a forwarded call is not passed to the client', async (t) => {
   const signed = (response: string) =>
     `{"jsonrpc":"2.0","id":1,"result":{"response":"${response}","signature":"${'0'.repeat(128)}"}}`

@@ -29,6 +29,10 @@ const given: { readonly [M in RpcMethod]: Required<RpcParams<M>> } & Record<stri
   shardnet_getEndpoints: { shard: 3 },
   shardnet_callSigned: { shard: 3, validator: 1, request: '[]', forward: false },
   shardnet_findTag: { tag: KEY.slice(0, 16), fromHeight: 7 },
+  shardnet_watch: {
+    questions: [{ address: KEY, tag: KEY.slice(0, 16), fromHeight: 7, id: KEY }],
+    waitMs: 5,
+  },
   shardnet_fetchCopy: { successor: KEY, request: '01', waitMs: 5 },
   shardnet_fetchState: { successor: KEY, request: '00', waitMs: 5 },
   shardnet_getEvmBlocks: { chain: 1, first: 5, count: 2, headers: true },

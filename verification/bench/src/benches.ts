@@ -4,6 +4,7 @@ import { measureContracts } from './contracts-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureLight } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
+import { measureClients } from './peers/client-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureRelay } from './peers/relay-bench.ts'
 import { measureResharding } from './resharding/resharding-bench.ts'
@@ -20,6 +21,7 @@ export const benchNames = [
   'peers',
   'relay',
   'contracts',
+  'client',
   'light',
   'resharding',
   'calibration',
@@ -68,6 +70,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     options: ['warmUpMs', 'windowMs', 'parts'],
     repeat: 2,
     measure: measureContracts,
+  },
+  client: {
+    summary: 'payments through @shardnet/client beside viem on anvil (1 minute a round)',
+    options: ['warmUpMs', 'windowMs'],
+    repeat: 2,
+    measure: measureClients,
   },
   light: {
     summary: 'light load beside CometBFT and a baseline (6 minutes a pair; needs Go)',

@@ -57,6 +57,12 @@ export const figureDefinitions = {
   rateOverGeth: { unit: 'ratio', label: 'Rate of the shard, over geth' },
   tokenKeptShare: { unit: 'ratio', label: 'Committed under overload, over the highest rate' },
   tokenResentShare: { unit: 'ratio', label: 'Envelopes sent again, over all ordered' },
+  clientPerSecond: { unit: 'transactions/s', label: 'Our client, 64 payments at once' },
+  viemPerSecond: { unit: 'transactions/s', label: 'viem on anvil, 64 payments at once' },
+  clientCpuMs: { unit: 'CPU ms', label: 'Our client, per payment' },
+  viemCpuMs: { unit: 'CPU ms', label: 'viem, per payment' },
+  clientMs: { unit: 'ms', label: 'Our client, median of single payments' },
+  viemMs: { unit: 'ms', label: 'viem on anvil, median of single payments' },
 } as const satisfies Readonly<Record<string, { unit: string; label: string }>>
 
 /** Name of a figure, as in the JSON. */

@@ -102,14 +102,14 @@ function createProgram(): Command {
     .argument('[NAME...]', `benches (default: ${defaultBenches.join(' ')})`)
     .option(
       '--repeat <N>',
-      'repetitions (default: 1; 2 for contracts; 3 for light; 6 for saturation --against)',
+      'repetitions (default: 1; 2 for contracts and client; 3 for light; 6 for saturation --against)',
       wholeUpTo(100),
     )
     .option('--json <FILE>', 'also write the result to FILE; - is standard output', parseFile)
     .option('--record', 'save the named benches for verification/docs/parts.md')
     .option(
       '--warm-up <SECONDS>',
-      'peers, contracts, light, resharding: unmeasured load',
+      `${benchNames.filter((name) => reads(name, 'warmUpMs')).join(', ')}: unmeasured load`,
       wholeUpTo(SIGNED_SECONDS_MAX),
     )
     .option(

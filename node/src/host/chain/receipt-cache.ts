@@ -31,7 +31,7 @@ const INDEX_POWER = Math.log2(TRANSACTIONS_MAX) + 1
  * result.
  */
 const LATER_HEIGHTS_MAX = 64
-/** The total size of batches after which `buildReceipts` reads no more. */
+/** The total size of batches after which one call reads no more. */
 const RECEIPTS_BYTES_MAX = 512 * 1_024
 
 /** The final status of an executed transaction. */
@@ -54,6 +54,7 @@ export interface TransactionStatus {
 }
 
 type BatchRecord = Extract<LogRecord, { kind: 'batch' }>
+type ReadBatch = (batch: BlockResults['batches'][number]) => Promise<BatchRecord | null>
 
 /**
  * Finds the results of the latest transactions, and proves them to anybody who knows the committee.
@@ -114,19 +115,58 @@ export class ReceiptCache {
    * that may have the answer cannot be read now; a retry may succeed.
    */
   async findStatus(id: Hash, withReceipt: boolean): Promise<TransactionStatus | null> {
+    const unread = await this.#awaitIndex()
+    if (unread !== null && this.#locate(id) === null) throw unread
+    return this.#readStatus(id, withReceipt, ({ digest }) => this.#reader.batch(digest))
+  }
+
+  /**
+   * Looks up many transactions without their receipts, and reads each batch once. It leaves out
+   * those that it does not find, and those in further batches once it has read many bytes.
+   */
+  async findStatuses(ids: readonly Hash[]): Promise<Map<Hash, TransactionStatus>> {
+    const statuses = new Map<Hash, TransactionStatus>()
+    if (ids.length > 0) await this.#awaitIndex()
+    const records = new Map<Hash, Promise<BatchRecord | null>>()
+    let bytes = 0
+    const read: ReadBatch = ({ digest, length }) =>
+      records.getOrInsertComputed(digest, () => {
+        if (bytes >= RECEIPTS_BYTES_MAX) return Promise.resolve(null)
+        bytes += length
+        return this.#reader.batch(digest)
+      })
+    const find = async (id: Hash): Promise<void> => {
+      const status = await this.#readStatus(id, false, read)
+      if (status !== null) statuses.set(id, status)
+    }
+    await Promise.all(ids.map(find))
+    return statuses
+  }
+
+  /** Resolves when the executed blocks are indexed, with the error of one that could not be. */
+  #awaitIndex(): Promise<Error | null> {
     const indexing = this.#indexing.then(() => this.#catchUp())
     this.#indexing = indexing
-    const unread = await indexing
-    const [high, low] = parseIdPrefix(id)
-    const place = this.#index.get(high, low)
+    return indexing
+  }
+
+  #locate(id: Hash) {
+    const place = this.#index.get(...parseIdPrefix(id))
     const block = place && this.#history.at(place.height)
-    if (place === null || block === null) {
-      if (unread !== null) throw unread
-      return null
-    }
+    return place && block && { place, block }
+  }
+
+  async #readStatus(
+    id: Hash,
+    withReceipt: boolean,
+    read: ReadBatch,
+  ): Promise<TransactionStatus | null> {
+    const located = this.#locate(id)
+    if (located === null) return null
+    const { place, block } = located
     const { height } = place
     const batch = must(block.batches[place.batch], 'the batch of an indexed transaction')
-    const record = await this.#unlessPruned(height, this.#reader.batch(batch.digest))
+    const record = await this.#unlessPruned(height, read(batch))
     const transaction = record && findTransaction(record.body, place.position)
     if (record === null || transaction === null) return null
     if (computeTransactionId(this.#networkId, transaction) !== id) return null

@@ -3,6 +3,7 @@ import {
   type ReadParams,
   type RpcMethod,
   SIGNED_CALLS_MAX,
+  SIGNED_SUBMISSIONS_MAX,
   signedAnswerDigest,
   type WrittenResult,
 } from '@shardnet/client/rpc'
@@ -17,8 +18,8 @@ import type { ClientConnection } from '../../runtime/batches/submission.ts'
 import type { ValidatorApi } from './validator-api.ts'
 
 /**
- * The methods that a signed request may call: none that waits, and none with a large answer but a
- * receipt.
+ * The methods that a signed request may call: none that waits for long, and none with a large
+ * answer but a receipt.
  */
 const SIGNABLE: ReadonlySet<string> = new Set<RpcMethod>([
   'shardnet_status',
@@ -33,6 +34,7 @@ const SIGNABLE: ReadonlySet<string> = new Set<RpcMethod>([
   'shardnet_getDeal',
   'shardnet_getEndpoints',
   'shardnet_findTag',
+  'shardnet_watch',
 ])
 /** The estimated milliseconds that Node spends on a forwarded call outside of the client's turn. */
 const FORWARDING_MS = 0.5
@@ -93,7 +95,7 @@ export class CommitteeCalls {
     const { api, client, turns } = call
     if (!isSameSeat(params, api.identity.id)) return this.#forward(params, call)
     const { request } = params
-    const { body } = await answerRpc(Buffer.from(request), SIGNED_CALLS_MAX, (method, inner) =>
+    const { body } = await answerRpc(Buffer.from(request), limitSignedCalls, (method, inner) =>
       SIGNABLE.has(method) ? dispatch(method, inner) : Promise.resolve(NOT_SIGNABLE),
     )
     return turns.run(client, (): RpcResult => {
@@ -134,6 +136,12 @@ export class CommitteeCalls {
     }
     return turns.run(client, pass, FORWARDING_MS)
   }
+}
+
+function limitSignedCalls(calls: readonly unknown[]): number {
+  const submits = (call: unknown) =>
+    Reflect.get(Object(call), 'method') === 'shardnet_sendTransaction'
+  return calls.every(submits) ? SIGNED_SUBMISSIONS_MAX : SIGNED_CALLS_MAX
 }
 
 const NOT_SIGNABLE: RpcResult = {

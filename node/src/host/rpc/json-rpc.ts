@@ -71,10 +71,13 @@ const RequestObject = z.strictObject({
  */
 export type UnfinishedBatches = Set<(string | null)[]>
 
-/** Answers the bytes of one request or batch as JSON-RPC 2.0 says. */
+/**
+ * Answers the bytes of one request or batch as JSON-RPC 2.0 says.
+ * @param limit the maximum number of calls, which may depend on what they are.
+ */
 export async function answerRpc(
   bytes: Uint8Array,
-  callsMax: number,
+  limit: number | ((calls: readonly unknown[]) => number),
   dispatch: RpcDispatch,
   unfinished: UnfinishedBatches = new Set(),
 ): Promise<RpcReply> {
@@ -90,6 +93,7 @@ export async function answerRpc(
   const calls: readonly unknown[] = Array.isArray(parsed.value) ? parsed.value : [parsed.value]
   if (calls.length === 0)
     return plainReply(formatFailure(null, rpcErrorCode.invalidRequest, 'an empty batch'))
+  const callsMax = typeof limit === 'number' ? limit : limit(calls)
   if (calls.length > callsMax) {
     const reason = `a batch of ${calls.length} calls, at most ${callsMax}`
     return plainReply(formatFailure(null, rpcErrorCode.invalidRequest, reason))

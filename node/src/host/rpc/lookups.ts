@@ -6,7 +6,6 @@ import { hexOf, type Hash } from '@shardnet/protocol/primitives'
 import {
   type Certificate,
   type Proposal,
-  resultNameOf,
   shardOfKey,
   decodeSignerBitmap,
 } from '@shardnet/protocol/wire'
@@ -20,9 +19,10 @@ import type { CommitRing } from './commit-ring.ts'
 import { encodeCanonicalHex } from '../common/canonical-hex.ts'
 import { createProofLookups } from './proof-lookups.ts'
 import { PrunedError } from './pruned-error.ts'
-import { createTagLookups } from './tag-lookups.ts'
+import { beginTagSearch, createTagLookups } from './tag-lookups.ts'
 import type { Lookups } from './validator-api.ts'
 import type { PeerAnswer, ValidatorIdentity, ValidatorStatus } from '../common/validator-status.ts'
+import { createWatchLookups, formatOutcome } from './watch-lookups.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
 import type { Configurations } from '@shardnet/protocol/membership'
 import type { OpenedChain } from '../chain/opened-chain.ts'
@@ -67,6 +67,12 @@ export function createReadOnlyRpcHandlers(sources: LookupSources): Lookups {
     ...createTransactionLookups(sources),
     ...createDealLookups(identity, decisions, () => findLowestResultHeight(sources)),
     ...createTagLookups(sources.ring, ledger),
+    ...createWatchLookups({
+      status,
+      findAccount: (address) => findAccount(ledger, address),
+      beginTagSearch: () => beginTagSearch(sources.ring, ledger),
+      findStatuses: (ids) => sources.receipts.findStatuses(ids),
+    }),
     ...createBlockLookups(reader),
     ...createEvmLookups(ledger, genesis.evm === undefined ? null : sources.chain.evmBlocks),
     shardnet_fetchCopy: ({ successor, request }) => {
@@ -92,20 +98,25 @@ function countMessages(ledger: Ledger): Pick<WrittenResult<'shardnet_status'>, '
   return { messages: { sent, imported } }
 }
 
+function findAccount(ledger: Ledger, address: Uint8Array) {
+  const account = ledger.accountOf(address)
+  if (account === null) return null
+  return {
+    height: ledger.height,
+    balance: account.balance.toString(),
+    nonceBase: account.nonceBase,
+    nonceBitmap: `0x${account.nonceBitmap.toString(16)}`,
+  }
+}
+
 /** Creates the RPC handlers that read accounts and cells from the executed state. */
 export function createStateLookups(ledger: Ledger) {
   return {
     shardnet_getAccount: ({ address, proof: isProved }) => {
-      const account = ledger.accountOf(address)
+      const account = findAccount(ledger, address)
       if (account === null) return null
       const proof = isProved ? ledger.proveAccount(address) : null
-      return {
-        height: ledger.height,
-        balance: account.balance.toString(),
-        nonceBase: account.nonceBase,
-        nonceBitmap: `0x${account.nonceBitmap.toString(16)}`,
-        proof: encodeCanonicalHex(proof, writeAccountProof),
-      }
+      return { ...account, proof: encodeCanonicalHex(proof, writeAccountProof) }
     },
     shardnet_getCell: ({ key, proof: isProved }) => {
       const value = ledger.cellOf(key)
@@ -144,13 +155,10 @@ function createTransactionLookups(sources: ResultSources) {
       const found = await receipts.findStatus(id, isWithReceipt)
       if (found === null)
         return () => notFound('transaction', fromHeight, findLowestResultHeight(sources))
-      const { height, blockHash, result, read, deal, receipt } = found
+      const { deal, receipt } = found
       return () => ({
         status: 'executed',
-        height,
-        blockHash,
-        result: resultNameOf(result),
-        read: read && hexOf(read),
+        ...formatOutcome(found),
         deal: deal && { id: hexOf(deal), decision: decisions.find(deal)?.decision ?? null },
         receipt: receipt && encodeBytes(encodeTransactionProof(receipt), 'hex'),
       })

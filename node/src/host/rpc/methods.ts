@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import {
+  type ReadParams,
   refusalNameOf,
   type RefusalCode,
   type RefusalName,
@@ -23,6 +24,7 @@ import { PrunedError } from './pruned-error.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 import type { LookupMethod, Lookups, ValidatorApi } from './validator-api.ts'
+import { awaitWatchedBlock } from './watch-lookups.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
 
 /** The validator's API, schedulers and settings that the JSON-RPC methods use. */
@@ -50,15 +52,20 @@ export function createRpcDispatch(context: MethodContext, client: ClientConnecti
     if (!isRpcMethod(name))
       return errorResult(rpcErrorCode.methodNotFound, `no method ${JSON.stringify(name)}`)
     if (name === 'shardnet_fetchState')
-      return withValidParams(rpcMethods[name].params, params, async ({ successor, waitMs }) => {
+      return withValidParams(rpcMethods[name].params, params, async (call) => {
         // Before its turn: a request that waits must not take the place of one that reads.
-        if (successor !== undefined) await context.api.awaitOffer(successor, waitMs)
-        return runLookup(name, context.api.lookups[name], params, mine)
+        if (call.successor !== undefined) await api.awaitOffer(call.successor, call.waitMs)
+        return lookUpInTurn(name, api.lookups[name], call, mine)
       })
     if (name === 'shardnet_fetchCopy')
       return withValidParams(rpcMethods[name].params, params, async (call) => {
-        await context.api.awaitCopy(call.request, call.successor, call.waitMs)
-        return runLookup(name, context.api.lookups[name], params, mine)
+        await api.awaitCopy(call.request, call.successor, call.waitMs)
+        return lookUpInTurn(name, api.lookups[name], call, mine)
+      })
+    if (name === 'shardnet_watch')
+      return withValidParams(rpcMethods[name].params, params, async (call) => {
+        await awaitWatchedBlock(api, call)
+        return lookUpInTurn(name, api.lookups[name], call, mine)
       })
     if (name === 'shardnet_getEndpoints')
       return withValidParams(rpcMethods[name].params, params, ({ shard }) =>
@@ -124,35 +131,44 @@ const WITHOUT_STATE: ReadonlySet<LookupMethod> = new Set([
   'shardnet_getConfigurations',
 ])
 
-/** Runs a read-only method in the client's turn. */
 function runLookup<M extends LookupMethod>(
   name: M,
   find: Lookups[M],
   raw: unknown,
-  { api, reads, client }: CallContext,
+  context: CallContext,
 ): Promise<RpcResult> {
   return withValidParams(rpcMethods[name].params, raw, (params) =>
-    reads.run(client, async () => {
-      if (!client.isOpen) return errorResult(rpcErrorCode.internal, 'the connection is closed')
-      const joining = WITHOUT_STATE.has(name) ? null : api.joining()
-      if (joining !== null)
-        return errorResult(rpcErrorCode.joining, `${joining}; ask another validator`)
-      // The RPC node fetches every Ethereum block, and the next block of the shard makes another.
-      // Observers poll the status, and must not change the shard by doing so.
-      if (name !== 'shardnet_getEvmBlocks' && name !== 'shardnet_status') api.keepAwake()
-      try {
-        const found = find(params)
-        if (!(found instanceof Promise)) return okResult(found)
-        const write = await found
-        return reads.timed(client, () => okResult(write()))
-      } catch (error) {
-        if (error instanceof PrunedError) return prunedResult(error.lowestHeight, error.message)
-        if (!(error instanceof WrongShardError)) throw error
-        const { message, shard } = error
-        return errorResult(rpcErrorCode.wrongShard, message, { code: 'WRONG_SHARD', shard })
-      }
-    }),
+    lookUpInTurn(name, find, params, context),
   )
+}
+
+/** Runs a read-only method in the client's turn. */
+function lookUpInTurn<M extends LookupMethod>(
+  name: M,
+  find: Lookups[M],
+  params: ReadParams<M>,
+  { api, reads, client }: CallContext,
+): Promise<RpcResult> {
+  return reads.run(client, async () => {
+    if (!client.isOpen) return errorResult(rpcErrorCode.internal, 'the connection is closed')
+    const joining = WITHOUT_STATE.has(name) ? null : api.joining()
+    if (joining !== null)
+      return errorResult(rpcErrorCode.joining, `${joining}; ask another validator`)
+    // The RPC node fetches every Ethereum block, and the next block of the shard makes another.
+    // Observers poll the status, and must not change the shard by doing so.
+    if (name !== 'shardnet_getEvmBlocks' && name !== 'shardnet_status') api.keepAwake()
+    try {
+      const found = find(params)
+      if (!(found instanceof Promise)) return okResult(found)
+      const write = await found
+      return reads.timed(client, () => okResult(write()))
+    } catch (error) {
+      if (error instanceof PrunedError) return prunedResult(error.lowestHeight, error.message)
+      if (!(error instanceof WrongShardError)) throw error
+      const { message, shard } = error
+      return errorResult(rpcErrorCode.wrongShard, message, { code: 'WRONG_SHARD', shard })
+    }
+  })
 }
 
 /** Submits one transaction, and waits until it is durable here or refused. */

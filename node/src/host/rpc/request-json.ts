@@ -7,8 +7,8 @@ export type RequestJson =
 
 /** Maximum nesting of a request: a batch, a call, its parameters in a list, and one level more. */
 export const REQUEST_DEPTH_MAX = 5
-/** Maximum number of JSON values in a request: three times as many as the largest batch has. */
-export const REQUEST_VALUES_MAX = 256
+/** Maximum number of JSON values in a request: a third more than the largest signed one has. */
+export const REQUEST_VALUES_MAX = 512
 
 const QUOTE = 0x22
 const BACKSLASH = 0x5c

@@ -246,7 +246,10 @@ export class RpcServer {
         return { kind: 'error', code: rpcErrorCode.internal, message: 'internal error' }
       })
       const seconds = (performance.now() - startedMs) / 1000
-      const mayWait = method === 'shardnet_fetchState' || method === 'shardnet_fetchCopy'
+      const mayWait =
+        method === 'shardnet_fetchState' ||
+        method === 'shardnet_fetchCopy' ||
+        method === 'shardnet_watch'
       this.#meter.called(classifyOutcome(result), mayWait ? null : seconds)
       return result
     }

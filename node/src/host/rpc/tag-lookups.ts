@@ -1,4 +1,4 @@
-import type { WrittenResult } from '@shardnet/client/rpc'
+import type { ReadParams, WrittenResult } from '@shardnet/client/rpc'
 import { hexOf } from '@shardnet/protocol/primitives'
 import {
   type CommitEvent,
@@ -11,51 +11,59 @@ import { decodeStoredEvent } from '../chain/event-history.ts'
 import type { CommitRing } from './commit-ring.ts'
 import type { Lookups } from './validator-api.ts'
 
-/**
- * Maximum commit events decoded for one call of `shardnet_findTag`. A real tag is in only a few.
- */
+/** Maximum commit events decoded for one call. A real tag is in only a few. */
 const DECODED_MAX = 64
+/**
+ * Maximum bytes of commit events that one call searches, counted again for each tag: what the ring
+ * holds at most. Looking at an event costs as much as searching `EVENT_COST_BYTES`.
+ */
+const SEARCHED_BYTES_MAX = 20 * 1_048_576
+const EVENT_COST_BYTES = 1_024
 
 type Found = WrittenResult<'shardnet_findTag'>
+type Ring = Pick<CommitRing, 'from' | 'at'>
+
+/** Creates the handler of `shardnet_findTag`. */
+export function createTagLookups(ring: Ring, ledger: { readonly height: number }) {
+  return {
+    shardnet_findTag: (params) => beginTagSearch(ring, ledger)(params),
+  } satisfies Partial<Lookups>
+}
 
 /**
- * Creates the handler of `shardnet_findTag`, which searches the commit events in memory. Only
- * events that contain the tag's bytes are decoded.
+ * Returns the function with which one call searches the commit events in memory. Only events that
+ * contain a tag's bytes are decoded. All its searches share one budget, and end where it runs out.
  */
-export function createTagLookups(
-  ring: Pick<CommitRing, 'from' | 'at'>,
-  ledger: { readonly height: number },
-) {
-  return {
-    shardnet_findTag: ({ tag: text, fromHeight: asked }) => {
-      const tag = Buffer.from(text, 'hex')
-      const fromHeight = Math.max(asked, ring.from(0)?.height ?? ledger.height + 1)
-      const found: Found = {
-        fromHeight,
-        toHeight: fromHeight - 1,
-        executed: null,
-        credits: null,
-        forfeited: 0,
-      }
-      let decoded = 0
-      for (
-        let notice = ring.at(fromHeight);
-        notice !== null && decoded < DECODED_MAX;
-        notice = ring.at(notice.height + 1)
-      ) {
-        found.toHeight = notice.height
-        if (asBuffer(notice.event).indexOf(tag) === -1) continue
-        decoded++
-        const event = decodeStoredEvent(notice.event)
-        found.executed ??= findExecution(event, tag)
-        found.forfeited += findTagPositions(tag, event.forfeits).length
-        const count = event.credits.flatMap(({ tags }) => findTagPositions(tag, tags)).length
-        if (count > 0)
-          found.credits = { count: count + (found.credits?.count ?? 0), height: event.height }
-      }
-      return found
-    },
-  } satisfies Partial<Lookups>
+export function beginTagSearch(ring: Ring, ledger: { readonly height: number }) {
+  const decoded = new Map<number, CommitEvent>()
+  let searchedBytes = 0
+  return ({ tag: text, fromHeight: asked }: ReadParams<'shardnet_findTag'>): Found => {
+    const tag = Buffer.from(text, 'hex')
+    const fromHeight = Math.max(asked, ring.from(0)?.height ?? ledger.height + 1)
+    const found: Found = {
+      fromHeight,
+      toHeight: fromHeight - 1,
+      executed: null,
+      credits: null,
+      forfeited: 0,
+    }
+    for (
+      let notice = ring.at(fromHeight);
+      notice !== null && decoded.size < DECODED_MAX && searchedBytes < SEARCHED_BYTES_MAX;
+      notice = ring.at(notice.height + 1)
+    ) {
+      const { height, event: bytes } = notice
+      found.toHeight = height
+      searchedBytes += EVENT_COST_BYTES + bytes.length
+      if (asBuffer(bytes).indexOf(tag) === -1) continue
+      const event = decoded.getOrInsertComputed(height, () => decodeStoredEvent(bytes))
+      found.executed ??= findExecution(event, tag)
+      found.forfeited += findTagPositions(tag, event.forfeits).length
+      const count = event.credits.flatMap(({ tags }) => findTagPositions(tag, tags)).length
+      if (count > 0) found.credits = { count: count + (found.credits?.count ?? 0), height }
+    }
+    return found
+  }
 }
 
 function findExecution(

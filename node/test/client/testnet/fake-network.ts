@@ -1,8 +1,14 @@
+import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { AccountSigner, connect, type ConnectOptions } from '@shardnet/client'
 import { buildGenesisCommittees, type Genesis, computeNetworkId } from '@shardnet/client/genesis'
-import { type RpcMethod, rpcMethods, signedAnswerDigest } from '@shardnet/client/rpc'
+import {
+  type ReadParams,
+  type RpcMethod,
+  rpcMethods,
+  signedAnswerDigest,
+} from '@shardnet/client/rpc'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
 import { Configurations } from '@shardnet/protocol/membership'
 import {
@@ -80,6 +86,8 @@ export class FakeNetwork {
   /** False keeps a transaction that was accepted out of all blocks. */
   commits: (bytes: Uint8Array) => boolean = () => true
   isRelaying = true
+  /** False makes them validators of 0.5.0, which have no watch and take three calls at most. */
+  hasWatch = true
   succession: string | null = null
   successor: FakeNetwork | null = null
   #predecessor: FakeNetwork | null = null
@@ -230,6 +238,7 @@ export class FakeNetwork {
       if (!isOwn && this.conductOf(seat).isEverybody !== true)
         return this.fetch(`http://${this.addressOf(target)}/`, init)
       const calls: Call[] = JSON.parse(call.params.request)
+      assert.ok(this.hasWatch || calls.length <= 3)
       const response = JSON.stringify(calls.map((each) => this.#respond(seat, each)))
       const signature = signerOf(secretsOf(seat, this.configurations))(
         signedAnswerDigest(
@@ -287,12 +296,38 @@ export class FakeNetwork {
     }
   }
 
-  #respond(seat: Seat, { id, method, params: raw }: Call): object {
-    const params: object = rpcMethods[method].params.parse(raw)
+  #answer(seat: Seat, method: RpcMethod, params: object): unknown {
     const honest = this.answerOf(seat)
     try {
       const { answer = () => honest(method, params) } = this.conductOf(seat)
-      return { jsonrpc: '2.0', id, result: answer(method, params, honest) }
+      return answer(method, params, honest)
+    } finally {
+      this.#calls.emit(method)
+    }
+  }
+
+  /** Made of the single methods, so that a validator that lies in one of them lies here too. */
+  #watch(seat: Seat, { questions }: ReadParams<'shardnet_watch'>) {
+    const ask = (method: RpcMethod, params: object) => this.#answer(seat, method, params)
+    return {
+      status: ask('shardnet_status', {}),
+      answers: questions.map(({ address, tag, fromHeight, id }) => ({
+        account: address ? ask('shardnet_getAccount', { address, proof: false }) : null,
+        found: tag ? ask('shardnet_findTag', { tag, fromHeight }) : null,
+        outcome: id ? ask('shardnet_getTransaction', { id, receipt: false }) : null,
+      })),
+    }
+  }
+
+  #respond(seat: Seat, { id, method, params: raw }: Call): object {
+    if (method === 'shardnet_watch' && !this.hasWatch)
+      return { jsonrpc: '2.0', id, error: { code: -32_601, message: 'no such method' } }
+    try {
+      const result =
+        method === 'shardnet_watch'
+          ? this.#watch(seat, rpcMethods[method].params.parse(raw))
+          : this.#answer(seat, method, rpcMethods[method].params.parse(raw))
+      return { jsonrpc: '2.0', id, result }
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
       return {
@@ -300,8 +335,6 @@ export class FakeNetwork {
         id,
         error: { code: -32_001, message: '\u001b[2J', data: error.data },
       }
-    } finally {
-      this.#calls.emit(method)
     }
   }
 }

@@ -21,10 +21,14 @@ export async function toolFolder(
     | 'geth-clique'
     | 'anvil'
     | 'hardhat'
+    | 'ethereum-clients'
     | 'Kubernetes',
   signal: AbortSignal,
 ): Promise<string> {
-  if (!['anvil', 'hardhat'].includes(name) && spawnSync('go', ['version']).status !== 0)
+  if (
+    !['anvil', 'hardhat', 'ethereum-clients'].includes(name) &&
+    spawnSync('go', ['version']).status !== 0
+  )
     throw new InputError([
       `${name}: expected Go 1.27 or newer on the PATH, to build it (https://go.dev/dl)`,
     ])

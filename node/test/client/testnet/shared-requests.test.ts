@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { BALANCE, FakeNetwork, PATIENT } from './fake-network.ts'
+
+const PAYMENTS = 48
+
+/** Pays to another shard many times at once, and returns the number of requests that it took. */
+async function payAtOnce(network: FakeNetwork): Promise<number> {
+  let requests = 0
+  const testnet = await network.connect([1], {
+    fetch: (...request) => {
+      requests++
+      return network.fetch(...request)
+    },
+  })
+  const order = { from: testnet.fundedAccount(0, 1), to: testnet.fundedAccount(1, 1), amount: 5 }
+  const paid = await Promise.all(
+    Array.from({ length: PAYMENTS }, () => testnet.transfer(order, PATIENT)),
+  )
+  const ends = paid.map(({ result, credits }) => `${result} ${credits[0]?.status}`)
+  assert.deepEqual(new Set(ends), new Set(['OK credited']))
+  assert.equal(await testnet.balance(order.to, PATIENT), BigInt(BALANCE + 5 * PAYMENTS))
+  return requests
+}
+
+test('payments share their requests, and those to validators of 0.5.0 do not', async () => {
+  const old = new FakeNetwork()
+  old.hasWatch = false
+  const [shared, single] = [await payAtOnce(new FakeNetwork()), await payAtOnce(old)]
+  assert.ok(single > 8 * PAYMENTS && shared < single / 2, `${shared} and ${single} requests`)
+})
