@@ -210,7 +210,7 @@ function tabulateShards(written: Written): Summary {
 function tabulate2018(written: Written): Summary {
   return tabulateFigures(written, {
     'Committed/s': readMetric('committedPerSecond'),
-    'The same as counted in 2018, which claimed 118,357': ({ counting, simulated }) =>
+    'Rate by the counting of 2018, which gave 118,357': ({ counting, simulated }) =>
       simulated &&
       counting.style2018 &&
       (counting.style2018.perSecond * simulated.shards) / simulated.sampledShards,
