@@ -17,6 +17,7 @@ import { spawn } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import type { FAULT_ACTIONS } from '@shardnet/node/fault-names'
 import type { TransactionOutcome } from '@shardnet/rpc-node/outcome'
 import type { HostReply, HostRequest } from './messages.ts'
 
@@ -48,7 +49,7 @@ export interface LaunchOptions {
 
 /** A fault, with the fields of the `spec` of a Fault manifest. Times are texts such as `30s`. */
 export interface FaultOptions {
-  readonly action: 'kill' | 'pause' | 'partition' | 'delay' | 'loss' | 'bandwidth'
+  readonly action: (typeof FAULT_ACTIONS)[number]
   /** Selects the validators that the fault hits, which have to match every given field. */
   readonly selector?: {
     readonly all?: boolean
