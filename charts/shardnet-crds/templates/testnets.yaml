@@ -1921,7 +1921,7 @@ spec:
                 service:
                   type: object
                   description: Who may reach the testnet from outside of its cluster. The RPC of exposed validators is closed to all but
-                    these ranges, private addresses and the testnet’s own clusters. Ignored for a local testnet.
+                    these ranges and the testnet’s own clusters. Ignored for a local testnet.
                   x-kubernetes-validations:
                     - rule: self.type == 'ClusterIP' || size(self.sourceRanges) > 0
                       message: the addresses that may reach the testnet, such as ["203.0.113.0/24"]

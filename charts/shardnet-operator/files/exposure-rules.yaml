@@ -5,3 +5,11 @@
   verbs:
     - get
     - list
+- apiGroups:
+    - discovery.k8s.io
+  resources:
+    - endpointslices
+  resourceNames:
+    - kubernetes
+  verbs:
+    - get

@@ -42,7 +42,7 @@ export function buildTestnetService(config: StackConfig, hub: Cluster): object |
 /** Formats the notice of `up` that lists the addresses that may reach the testnet's RPC. */
 export function describeRpcAccess(config: StackConfig): string {
   const who = [...listRpcAllowedCidrs(config), 'the stack’s own clusters'].join(', ')
-  return `Whoever reaches an RPC can spend from the funded accounts. Of public addresses, the NetworkPolicies admit only: ${who}. testnet.service.sourceRanges admits more.`
+  return `Whoever reaches an RPC can spend from the funded accounts. The NetworkPolicies admit only: ${who}. testnet.service.sourceRanges admits more.`
 }
 
 /** Formats the stack's output `page`, the instructions for opening the testnet's page. */

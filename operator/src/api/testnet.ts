@@ -258,7 +258,7 @@ const TestnetSpec = z.strictObject({
     'CPU and memory of the RPC node and of each safety check. By default they request what they need, and take the limits in resources of their Testnet or LoadTest, with more memory if they need it.',
   ),
   service: TestnetService.optional().describe(
-    'Who may reach the testnet from outside of its cluster. The RPC of exposed validators is closed to all but these ranges, private addresses and the testnet’s own clusters. Ignored for a local testnet.',
+    'Who may reach the testnet from outside of its cluster. The RPC of exposed validators is closed to all but these ranges and the testnet’s own clusters. Ignored for a local testnet.',
   ),
   suspend: z
     .boolean({ error: 'true or false' })

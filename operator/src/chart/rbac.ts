@@ -20,6 +20,8 @@ export interface Permission {
   readonly scope: 'namespace' | 'cluster' | 'own'
   readonly group: string
   readonly resource: string
+  /** The only object that it is for. */
+  readonly name?: string
   readonly verbs: readonly string[]
   readonly why: string
 }
@@ -79,6 +81,11 @@ const hubEverywhere: readonly Permission[] = [
       ['get', 'list'],
       'machine types, and who may call exposed validators',
     ),
+    scope: 'cluster',
+  },
+  {
+    ...right(EVERYWHERE, 'discovery.k8s.io/endpointslices', ['get'], 'admits the API servers'),
+    name: 'kubernetes',
     scope: 'cluster',
   },
   right(
@@ -170,16 +177,13 @@ function right(
 
 /** Merges permissions into RBAC rules, one for each resource with all its verbs. */
 export function buildRbacRules(some: readonly Permission[]): Wire<V1PolicyRule[]> {
-  const merged = new Map<string, { group: string; resource: string; verbs: Set<string> }>()
-  for (const { group, resource, verbs } of some) {
-    const key = `${group}/${resource}`
-    const known = merged.get(key) ?? { group, resource, verbs: new Set<string>() }
-    for (const verb of verbs) known.verbs.add(verb)
-    merged.set(key, known)
-  }
-  return [...merged.values()].map(({ group, resource, verbs }): Wire<V1PolicyRule> => ({
-    apiGroups: [group],
-    resources: [resource],
-    verbs: [...verbs].sort(),
-  }))
+  const groups = Map.groupBy(some, ({ group, resource, name }) => `${group}/${resource}/${name}`)
+  return [...groups.values()].flatMap((same) =>
+    same.slice(0, 1).map(({ group, resource, name }) => ({
+      apiGroups: [group],
+      resources: [resource],
+      ...(name !== undefined && { resourceNames: [name] }),
+      verbs: [...new Set(same.flatMap(({ verbs }) => verbs))].sort(),
+    })),
+  )
 }

@@ -28,6 +28,7 @@ export const RESOURCES = {
   jobs: resource('batch/v1', 'Job', 'jobs'),
   budgets: resource('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'),
   networkPolicies: resource('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'),
+  endpointSlices: resource('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices'),
   events: resource('events.k8s.io/v1', 'Event', 'events'),
   leases: resource('coordination.k8s.io/v1', 'Lease', 'leases'),
 } as const satisfies Readonly<Record<string, Resource>>

@@ -52,9 +52,6 @@ export function listClientPolicyPeers(testnet: string): Wire<V1NetworkPolicyPeer
   return [{ podSelector: { matchLabels: { [LABEL.testnet]: testnet } } }, ADMITTED, OPERATOR]
 }
 
-/** The ranges of RFC 1918 and RFC 6598, from which API servers and clusters of one network call. */
-const PRIVATE_RANGES = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10']
-
 /**
  * Builds the ingress rule that admits these address ranges to the RPC port; none if there is no
  * range.
@@ -71,16 +68,19 @@ export function networkPolicyTcpPorts(port: number): Wire<V1NetworkPolicyPort[]>
   return [{ protocol: 'TCP', port }]
 }
 
-/** The public IP ranges that may call the RPC of a network's exposed validators. */
+/** The IP ranges that may call the RPC of a network's exposed validators. */
 export interface Callers {
   /**
    * The address ranges that the Testnet's `spec.service` lists as allowed to call its exposed
    * validators.
    */
   readonly listed: readonly string[]
-  /** The addresses of the clusters' machines, which may call a network's exposed validators. */
+  /** The addresses of the testnet's own clusters. */
   readonly machines: readonly string[]
 }
+
+/** The index of the ingress rule with `Callers.machines`, in the policies of every release. */
+const MACHINES_RULE = 3
 
 /**
  * Reads the machine addresses (`Callers.machines`) back from an existing NetworkPolicy of
@@ -88,10 +88,7 @@ export interface Callers {
  */
 export function readAdmittedMachines(policy: KubernetesObject | undefined): readonly string[] {
   const { ingress = [] } = (policy?.['spec'] ?? {}) as Partial<Wire<V1NetworkPolicySpec>>
-  const [, machines = []] = ingress
-    .map(({ from = [] }) => from.flatMap(({ ipBlock }) => ipBlock?.cidr ?? []))
-    .filter((ranges) => ranges.length > 0)
-  return machines
+  return (ingress[MACHINES_RULE]?.from ?? []).flatMap(({ ipBlock }) => ipBlock?.cidr ?? [])
 }
 
 /** Lists all address ranges that an existing NetworkPolicy of validators admits. */
@@ -103,7 +100,7 @@ export function readAdmittedRanges(policy: KubernetesObject | undefined): readon
 /**
  * Builds the NetworkPolicy with the ingress and egress rules of a network's validators.
  * @param isExposed false if the network and its clients are all in this cluster.
- * @param callers who may call its exposed validators from a public address.
+ * @param callers who may call its exposed validators, besides this cluster's pods.
  */
 export function buildValidatorNetworkPolicy(
   network: NetworkPlan,
@@ -123,12 +120,19 @@ export function buildValidatorNetworkPolicy(
   const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
     return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
   })
+  const admin = { from: [OPERATOR], ports: networkPolicyTcpPorts(PORTS.admin) }
+  const listed = callers.listed.map((cidr) => ({ ipBlock: { cidr } }))
   const ofExposed = [
+    { ports: networkPolicyTcpPorts(PORTS.p2p) },
     // The API server's proxy, by which a hub reads metrics, may call from any pod.
-    { from: [{ namespaceSelector: {} }], ports: networkPolicyTcpPorts(PORTS.http) },
-    ...buildRangeIngressRules([...PRIVATE_RANGES, ...callers.listed]),
+    { from: [{ namespaceSelector: {} }, ...listed], ports: networkPolicyTcpPorts(PORTS.http) },
+    admin,
     ...buildRangeIngressRules(callers.machines),
   ]
+  const ofPeers = {
+    from: network.setup ? ofTestnet : peers,
+    ports: networkPolicyTcpPorts(PORTS.p2p),
+  }
   const clients = {
     from: listClientPolicyPeers(network.testnet),
     ports: networkPolicyTcpPorts(PORTS.http),
@@ -140,13 +144,7 @@ export function buildValidatorNetworkPolicy(
     spec: {
       podSelector: { matchLabels: validators },
       policyTypes: ['Ingress', 'Egress'],
-      ingress: [
-        isExposed
-          ? { ports: networkPolicyTcpPorts(PORTS.p2p) }
-          : { from: network.setup ? ofTestnet : peers, ports: networkPolicyTcpPorts(PORTS.p2p) },
-        ...(isExposed ? ofExposed : [clients]),
-        { from: [OPERATOR], ports: networkPolicyTcpPorts(PORTS.admin) },
-      ],
+      ingress: isExposed ? ofExposed : [ofPeers, clients, admin],
       egress: [
         // A validator forwards its clients' calls to the others.
         {

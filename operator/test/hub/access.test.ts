@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@shardnet/node/until'
 import { PORTS } from '../../src/objects/names.ts'
+import { readAdmittedRanges } from '../../src/objects/network-policy.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { COMMITTING } from '../plan/hub-snapshot.ts'
 import {
@@ -15,6 +16,7 @@ import {
 } from './hub-fixture.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
+const API_SERVERS = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes'
 const FORBIDDEN = { kind: 'Status', code: 403, reason: 'Forbidden', message: 'nodes is forbidden' }
 
 const specOf = (server: FakeApiServer, path: string): string =>
@@ -76,6 +78,41 @@ test('exposed validators admit only the clusters’ machines by default, also un
   assert.doesNotMatch(JSON.stringify(hub.get(TESTNET)?.['status']), /forbidden/)
 })
 
+test('exposed validators admit private addresses only of their own cluster, and of others where they have no public one', async (context) => {
+  const { east, west } = await startHub(context, {
+    prepare(servers) {
+      for (const [index, server] of [servers.hub, servers.east, servers.west].entries()) {
+        const annotations = { 'projectcalico.org/IPv4IPIPTunnelAddr': `10.${index}.0.2` }
+        const addresses = [
+          { type: 'InternalIP', address: `10.${index}.0.1` },
+          ...(server === servers.west ? [] : [{ type: 'ExternalIP', address: `192.0.2.${index}` }]),
+        ]
+        const spec = { podCIDRs: [`10.${index}.1.0/24`, 'fd00::/64'] }
+        const answers: Record<string, object> = {
+          '/api/v1/nodes': { items: [{ metadata: { annotations }, spec, status: { addresses } }] },
+          [API_SERVERS]: { endpoints: [{ addresses: [`10.${index}.0.3`] }] },
+        }
+        const { interfere } = server
+        server.interfere = (...request) => {
+          const body = answers[request[1]]
+          return body ? { status: 200, body } : (interfere?.(...request) ?? null)
+        }
+      }
+    },
+  })
+  const inner = (index: number) =>
+    ['0.1/32', '0.2/32', '0.3/32', '1.0/24'].map((end) => `10.${index}.${end}`)
+  const outer = ['192.0.2.0/32', '192.0.2.1/32']
+  const expected = [
+    [east, [...inner(1), ...outer]],
+    [west, [...inner(0), ...inner(1), ...inner(2), ...outer]],
+  ] as const
+  for (const [server, ranges] of expected) {
+    const read = () => readAdmittedRanges(server.get(POLICY)).join()
+    await until(ranges.join(), () => read() === ranges.join(), { explain: read })
+  }
+})
+
 test('a hub whose RPC node is not admitted is told the range to add, and no longer once it is', async (context) => {
   const unreachable = [0, 1].map((shard) => ({ shard, validator: 0, address: '192.0.2.2:31000' }))
   const report = { serving: 1, generation: 1, isFollowing: true, chains: [], unreachable }
@@ -86,6 +123,7 @@ test('a hub whose RPC node is not admitted is told the range to add, and no long
   let caller = 'not found'
   const observedTime = new Date().toISOString()
   const running = { activated: true, readyValidators: 4, updatedValidators: 4, observedTime }
+  const exposedValidators = [{ validator: 0, address: '192.0.2.2:31000', http: '192.0.2.2:31001' }]
   for (const [shard, server] of [east, west].entries()) {
     const { interfere } = server
     const path = `/api/v1/namespaces/default/pods/demo-g1-shard-${shard}-0:8080/proxy/caller`
@@ -93,7 +131,7 @@ test('a hub whose RPC node is not admitted is told the range to add, and no long
       request[1] === path ? { status: 200, body: `${caller}\n` } : interfere(...request)
     const own = `${OWN}/shards/demo-g1-shard-${shard}`
     await until(own, () => server.get(own) !== undefined)
-    setStatus(server, own, { ...running, conditions: COMMITTING })
+    setStatus(server, own, { ...running, exposedValidators, conditions: COMMITTING })
   }
   const said = () => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
   const says = (text: string) => until(text, () => said().includes(text), { explain: said })
@@ -104,7 +142,16 @@ test('a hub whose RPC node is not admitted is told the range to add, and no long
   rpcNode.report = report
   await says('runs there. 1 more link is down; see status.brokenLinks. The validators do not admit')
   edit(hub, { service: { sourceRanges: ['198.51.100.0/24'] } })
-  await says('Check firewalls, routes and network policies.')
+  await says('see status.brokenLinks. Check firewalls, routes and network policies."')
+  // A load balancer before the member's API server hides the hub.
+  for (const hidden of ['127.0.0.1', '10.0.0.5']) {
+    caller = '192.0.2.9'
+    edit(hub, {})
+    await says('add 192.0.2.9/32')
+    caller = hidden
+    edit(hub, {})
+    await says('A hub behind a NAT needs its outgoing address')
+  }
 })
 
 test('a testnet that has ended keeps no load balancer', async (context) => {

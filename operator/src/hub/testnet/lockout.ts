@@ -13,6 +13,8 @@ import type { FoundShard, TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 
 const ANSWER_MS = 3_000
+/** The ranges of RFC 1918 and RFC 6598. */
+const PRIVATE = buildAddressSet(['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'])
 
 /** Whether another cluster's validators may be refusing the hub; undefined if they are not. */
 export async function findLockout(
@@ -26,15 +28,30 @@ export async function findLockout(
       .map((validator) => ({ ...shard, pod: `${shard.plan.name}-${validator}` })),
   )
   if (target === undefined) return undefined
-  const { member, plan, pod } = target
+  const { member, plan, pod, status } = target
   const { namespace = '' } = object.metadata
   const address = await fetchOwnAddress(member, namespace, pod)
-  if (address === null) return { address }
+  if (address === null || isOfProxy(address, status)) return { address: null }
   const policy = member.networks.networkPolicies.get(`${namespace}/${networkName(plan.network)}`)
-  const admitted = new BlockList()
-  for (const [network = '', bits] of readAdmittedRanges(policy).map((each) => each.split('/')))
-    if (isIPv4(network)) admitted.addSubnet(network, Number(bits))
-  return admitted.check(address) ? undefined : { address }
+  return buildAddressSet(readAdmittedRanges(policy)).check(address) ? undefined : { address }
+}
+
+/**
+ * Whether an address cannot be the one from which the hub calls a shard, and so is that of a load
+ * balancer or tunnel before the API server.
+ */
+function isOfProxy(address: string, { exposedValidators = [] }: FoundShard['status']): boolean {
+  const isPublic = exposedValidators
+    .map(({ address: own }) => own.replace(/:\d+$/, ''))
+    .some((host) => isIPv4(host) && !PRIVATE.check(host))
+  return address.startsWith('127.') || (isPublic && PRIVATE.check(address))
+}
+
+function buildAddressSet(ranges: readonly string[]): BlockList {
+  const addresses = new BlockList()
+  for (const [network = '', bits] of ranges.map((each) => each.split('/')))
+    if (isIPv4(network)) addresses.addSubnet(network, Number(bits))
+  return addresses
 }
 
 /** An RPC node that has reached no validator yet lacks the genesis, and so names none. */

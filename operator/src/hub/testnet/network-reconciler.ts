@@ -44,7 +44,7 @@ import {
   type TestnetSnapshot,
 } from '../clusters/hub-snapshot.ts'
 import type { KindInformers } from '../../client/kind-informers.ts'
-import { MachineAddresses } from '../clusters/machine-addresses.ts'
+import { listRangesSeenBy, MachineAddresses, NO_RANGES } from '../clusters/machine-addresses.ts'
 import type { MemberCluster } from '../clusters/member-clusters.ts'
 import { isConfigMapAsWanted } from '../clusters/network-informers.ts'
 import { refreshJobMounts } from '../clusters/validator-marks.ts'
@@ -190,7 +190,9 @@ export class NetworkReconciler {
     const lists = isAlone ? [] : await this.#listMachineAddresses(snapshot)
     // If a cluster's machines cannot be listed, the addresses that are already in the policy stay.
     const kept = lists.some(({ ranges }) => ranges === null) ? readAdmittedMachines(found) : []
-    const machines = [...kept, ...lists.flatMap(({ ranges }) => ranges ?? [])].sort()
+    const called = lists.find(({ of }) => of === member)?.ranges ?? null
+    const seen = lists.flatMap(({ ranges }) => (ranges ? listRangesSeenBy(called, ranges) : []))
+    const machines = [...kept, ...seen].sort()
     const callers = { listed: listSourceRanges(snapshot.desired), machines }
     const policy = this.#annotateOwner(
       member,
@@ -216,7 +218,7 @@ export class NetworkReconciler {
             // and for a hub `findLockout` names the address.
             (error: Error) =>
               isApiError(error, 403)
-                ? { of, ranges: name === null ? [] : null, error: null }
+                ? { of, ranges: name === null ? NO_RANGES : null, error: null }
                 : { of, ranges: null, error },
           ),
         ),

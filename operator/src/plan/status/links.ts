@@ -204,5 +204,5 @@ export function describeCure(lockout: Lockout | undefined): string {
   if (lockout === undefined) return check
   if (lockout.address === null)
     return `${check} A hub behind a NAT needs its outgoing address in spec.service.sourceRanges.`
-  return `The validators do not admit the hub’s address: add ${lockout.address}/32 to spec.service.sourceRanges. If each of its machines has a public address, install the hub with exposeValidators=true instead.`
+  return `The validators do not admit the hub’s address: add ${lockout.address}/32 to spec.service.sourceRanges. If that is one pod’s address, add the pods’ range instead; if it is one machine’s, install the hub with exposeValidators=true.`
 }

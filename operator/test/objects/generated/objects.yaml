@@ -35,18 +35,6 @@ spec:
         - protocol: TCP
           port: 8080
     - from:
-        - ipBlock:
-            cidr: 10.0.0.0/8
-        - ipBlock:
-            cidr: 172.16.0.0/12
-        - ipBlock:
-            cidr: 192.168.0.0/16
-        - ipBlock:
-            cidr: 100.64.0.0/10
-      ports:
-        - protocol: TCP
-          port: 8080
-    - from:
         - namespaceSelector: {}
           podSelector:
             matchLabels:

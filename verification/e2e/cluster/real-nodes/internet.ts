@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { capture, mustCapture } from '../process/capture.ts'
 import type { Processes } from '../process/processes.ts'
-import { lanNames } from './addresses.ts'
+import { LAN_ADDRESS, lanNames } from './addresses.ts'
 
 /** Nobody has these addresses: the range is for documentation (RFC 5737). */
 const RANGE = '203.0.113'
@@ -57,12 +57,6 @@ export class Internet {
     return new Internet(namespace)
   }
 
-  /** Whether somebody who is in none of the clusters can open a connection to `HOST:PORT`. */
-  async admitsStranger(address: string): Promise<boolean> {
-    const open = ['timeout', '3', 'bash', '-c', `exec 3<>/dev/tcp/${address.replace(':', '/')}`]
-    return (await capture('nsenter', [`--net=/run/netns/${this.namespace}`, ...open])).code === 0
-  }
-
   /** Gives a network namespace a public address. */
   async connect(namespace: string, address: string): Promise<void> {
     const link = `link${this.#links++}`
@@ -74,6 +68,12 @@ export class Internet {
   }
 }
 
+/** Whether a program in that network namespace can open a connection to `HOST:PORT`. */
+export async function canConnect(namespace: string, address: string): Promise<boolean> {
+  const open = ['timeout', '3', 'bash', '-c', `exec 3<>/dev/tcp/${address.replace(':', '/')}`]
+  return (await capture('nsenter', [`--net=/run/netns/${namespace}`, ...open])).code === 0
+}
+
 /** Ports that a firewall lets in, both ends included. */
 export interface PortRange {
   readonly from: number
@@ -82,8 +82,10 @@ export interface PortRange {
 
 /**
  * Sets up a machine's outbound path for its pods, and a firewall that denies all inbound traffic.
+ * Its own API server is not behind that firewall.
  */
-export async function guardMachine(namespace: string): Promise<void> {
+export async function guardMachine(namespace: string, site: Site): Promise<void> {
+  await mustCapture('ip', ['-n', namespace, 'route', 'add', apiAddressOf(site), 'via', LAN_ADDRESS])
   const masquerade = ['-t', 'nat', '-A', 'POSTROUTING', '-o', OUTSIDE, '-j', 'MASQUERADE']
   await iptables(namespace, ...masquerade)
   await iptables(namespace, '-t', 'mangle', '-N', FIREWALL)

@@ -44,6 +44,7 @@ import {
 import { rememberKernelSettings } from './take-down.ts'
 import { folderStorageClass } from './volume-plan.ts'
 
+const FRONT_PORT = 6443
 const START_MAX_MS = 180_000
 /** The last line of containerd's CRI plugin before it answers; the socket may be open earlier. */
 const RUNTIME_READY = 'Start streaming server'
@@ -83,16 +84,30 @@ export class RealNodes {
     await layNetwork(this.prefix, folder, this.nodes)
     if (this.#site !== null) await this.#connect(this.#site)
     await writeFile(this.egress, egressConfiguration(socket))
-    this.#processes.start('connect-proxy', nodeProgram('connect-proxy.ts', socket), {
+    // As on EKS, the API server calls pods from the address that it advertises.
+    const from = this.#site === null ? [] : [apiAddressOf(this.#site)]
+    this.#processes.start('connect-proxy', nodeProgram('connect-proxy.ts', socket, ...from), {
       networkNamespace: lanNames(this.prefix).namespace,
     })
+  }
+
+  /** Opens a second public entrance to the API server, by which it learns who calls: its URL. */
+  openFront({ ports }: ControlPlane, site: Site): string {
+    const words = [apiAddressOf(site), String(FRONT_PORT), String(ports.api)]
+    const front = nodeProgram(
+      'api-front.ts',
+      join(this.#processes.folder, 'certificates'),
+      ...words,
+    )
+    this.#processes.start('api-front', front, { networkNamespace: lanNames(this.prefix).namespace })
+    return `https://${apiAddressOf(site)}:${FRONT_PORT}`
   }
 
   async #connect(site: Site): Promise<void> {
     await site.internet.connect(lanNames(this.prefix).namespace, apiAddressOf(site))
     for (const [index, { namespace }] of this.nodes.entries()) {
       await site.internet.connect(namespace, machineAddressOf(site, index))
-      await guardMachine(namespace)
+      await guardMachine(namespace, site)
     }
   }
 

@@ -11,7 +11,7 @@ import { shardnetImage } from '../../image/image-archive.ts'
 import { install, NAMESPACE as namespace } from '../../operator/install.ts'
 import { reportAddresses } from '../../pulumi/cloud-machines.ts'
 import { ROOT } from '../../release/release-files.ts'
-import { accessTo, addDisks, STEP_MS, TESTNET } from './example-stack.ts'
+import { addDisks, STEP_MS, TESTNET } from './example-stack.ts'
 import { expectRpcClosed } from './open-ports.ts'
 
 const PATH = `/apis/shardnet.dev/v1alpha1/namespaces/${namespace}/testnets/demo`
@@ -43,9 +43,10 @@ describe('a member and a hub behind a NAT, installed with Helm alone', () => {
         isDefault: true,
       })
       await cluster.nodes?.load(image)
+      const url = cluster.nodes?.openFront(cluster.controlPlane, site) ?? assert.fail()
       await install(cluster, { namespace, values: { ...values, replicas: 1 } })
       const file = join(outside.folder, `${name}.kubeconfig`)
-      await writeFile(file, kubeconfigText(name, accessTo({ cluster, site })))
+      await writeFile(file, kubeconfigText(name, { ...cluster.access, url }))
       files.push(file)
       return cluster
     }

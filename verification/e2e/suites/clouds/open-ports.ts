@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict'
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { Internet } from '../../cluster/real-nodes/internet.ts'
+import { lanNames } from '../../cluster/real-nodes/addresses.ts'
+import { canConnect, type Internet } from '../../cluster/real-nodes/internet.ts'
 
-/** Asserts that a stranger reaches each exposed validator's port for peers, and no RPC. */
+/**
+ * Asserts that each exposed validator's port for peers, and no RPC, is reached by a stranger from
+ * the emulated internet, and by a neighbour in the machines' private network.
+ */
 export async function expectRpcClosed(internet: Internet, cluster: Cluster): Promise<void> {
-  const list = async (field: string): Promise<readonly boolean[]> => {
+  const { prefix, nodes } = cluster.nodes ?? assert.fail('the cluster has no real nodes')
+  const call = async (field: string) => {
     const path = `-o=jsonpath={.items[*].status.exposedValidators[*].${field}}`
     const text = await cluster.mustRun('kubectl', ['-n', 'shardnet', 'get', 'shards', path])
     const addresses = text.match(/\S+/g) ?? []
@@ -13,8 +18,18 @@ export async function expectRpcClosed(internet: Internet, cluster: Cluster): Pro
       addresses.length >= 3 && addresses.every((each) => each.startsWith('203.0.113.')),
       text,
     )
-    return Promise.all(addresses.map((address) => internet.admitsStranger(address)))
+    const isOpenNextDoor = async (address: string): Promise<boolean> => {
+      const calls = nodes.map((node) =>
+        canConnect(lanNames(prefix).namespace, address.replace(/^[^:]+/, node.address)),
+      )
+      return (await Promise.all(calls)).includes(true)
+    }
+    const [stranger, neighbour] = await Promise.all([
+      Promise.all(addresses.map((address) => canConnect(internet.namespace, address))),
+      Promise.all(addresses.map(isOpenNextDoor)),
+    ])
+    return { stranger: [...new Set(stranger)], neighbour: [...new Set(neighbour)] }
   }
-  assert.deepEqual(new Set(await list('address')), new Set([true]))
-  assert.deepEqual(new Set(await list('http')), new Set([false]))
+  assert.deepEqual(await call('address'), { stranger: [true], neighbour: [true] })
+  assert.deepEqual(await call('http'), { stranger: [false], neighbour: [false] })
 }
