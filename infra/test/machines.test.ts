@@ -22,6 +22,8 @@ const stateOn = async (cloud: unknown, change?: object) =>
 describe('a machine type that the account may not use is refused, with one that it may', () => {
   const cases: readonly (readonly [unknown, MockFaults['accounts'], RegExp])[] = [
     [{ ...aws, machineType: 't3.xlarge' }, { withheld: ['t3.xlarge'] }, /z-b.* use t3\.2xlarge/],
+    // The smaller t3.small has as many vCPUs.
+    [{ ...aws, machineType: 't3.medium' }, { withheld: ['t3.medium'] }, /may use t3\.large/],
     [aws, { isOnFreePlan: true }, /free plan has only t3\.small\. Choose another/],
     [{ ...gcp, machineType: 'e2-standard-4' }, { withheld: ['e2-standard-4'] }, /e2-standard-8/],
     [azure, { withheld: ['Standard_D8s_v5', 'Standard_D8s_v4'] }, /may use Standard_D8s_v6/],
@@ -61,6 +63,14 @@ test('usdMax refuses what may cost more until the end, with the autoscaler at it
   assert.ok(refusalOf(tight, 'usdMax').includes(`may cost $${usd.toFixed(2)} until its end`))
   refusalOf(await runner.run({ ...on(gcp), usdMax, expires: '9h' }), 'usdMax')
   refusalOf(await runner.run({ ...on(gcp, { machinesMax: 4 }), usdMax }), 'usdMax')
+  const service = { type: 'LoadBalancer', sourceRanges: ['192.0.2.0/24'] }
+  refusalOf(await runner.run({ ...on(gcp), usdMax, testnet: { ...testnet, service } }), 'usdMax')
+})
+
+test('a mistyped machine type is not also called too small', async () => {
+  const { error } = await runner.run(on(aws, { machineType: 't3.mediun' }))
+  assert.match(error ?? '', /no price .* for t3\.mediun/)
+  assert.doesNotMatch(error ?? '', /capacity/)
 })
 
 test('GKE and AKS do not upgrade machines', async () => {

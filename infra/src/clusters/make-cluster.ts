@@ -1,3 +1,4 @@
+import { normalizeRange } from '../../../operator/src/api/address-range.ts'
 import { createHash } from 'node:crypto'
 import * as pulumi from '@pulumi/pulumi'
 import type { Expiry } from '../config/expiry.ts'
@@ -90,7 +91,9 @@ export async function createCluster(
         deployedPools: pools,
         systemDiskGib: bootDiskGib(lookUpVcpus(describeSystemPool(cloud))),
         hasPublicAddresses: hasPublicAddresses(cloud, config),
-        serviceRanges: hasLoadBalancer(cloud, config) ? listRpcAllowedCidrs(config) : [],
+        serviceRanges: hasLoadBalancer(cloud, config)
+          ? listRpcAllowedCidrs(config).map(normalizeRange)
+          : [],
         budgetFrom,
       })
     }

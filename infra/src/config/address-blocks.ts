@@ -1,3 +1,4 @@
+import { normalizeRange } from '../../../operator/src/api/address-range.ts'
 import { listPublicIpPrefixSizes } from '../clusters/pools.ts'
 import { formatConfigKey, type Problem } from './problem.ts'
 import {
@@ -62,11 +63,8 @@ export function checkAllowedCidrs(config: StackConfig): readonly Problem[] {
 
 function checkCidr(block: string): string | null {
   if (block === MY_ADDRESS) return null
-  const { first, size } = parseCidr(block)
-  if (first % size !== 0) {
-    const bytes = [24, 16, 8, 0].map((shift) => ((first - (first % size)) >>> shift) & 255)
-    return `a block begins with its first address: ${bytes.join('.')}/${block.split('/')[1]}`
-  }
+  const normal = normalizeRange(block)
+  if (normal !== block) return `a block begins with its first address: ${normal}`
   const reserved = NOT_PUBLIC.find((each) => doCidrsOverlap(each, block))
   return reserved === undefined
     ? null

@@ -12,6 +12,7 @@
  */
 
 import { z } from 'zod'
+import { lookUpVcpus } from '../clusters/pools.ts'
 import { estimateStackCost, type Estimate, formatUsd } from '../cost/estimate.ts'
 import { estimateCostAtMost } from '../cost/whole-cost.ts'
 import { checkAllowedCidrs } from './address-blocks.ts'
@@ -171,8 +172,10 @@ function checkLayout(config: StackConfig): readonly Problem[] {
   const { shards, validatorsPerShard } = config.testnet
   const needed = shards * validatorsPerShard
   const capacity = config.clouds.reduce((sum, cloud) => sum + computeValidatorCapacity(cloud), 0)
+  // A type or region that is unknown is reported as such.
+  const isKnown = config.clouds.filter(isManagedCloud).every((cloud) => lookUpVcpus(cloud) > 0)
   return [
-    ...(capacity < needed
+    ...(isKnown && capacity < needed
       ? [
           {
             key: formatConfigKey(['clouds']),

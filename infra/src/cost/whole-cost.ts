@@ -6,7 +6,12 @@ import {
 } from '../clusters/pools.ts'
 import type { Expiry } from '../config/expiry.ts'
 import { computeVolumesGib } from '../config/layout.ts'
-import { isManagedCloud, type ManagedCloud, type StackConfig } from '../config/stack-config.ts'
+import {
+  hasLoadBalancer,
+  isManagedCloud,
+  type ManagedCloud,
+  type StackConfig,
+} from '../config/stack-config.ts'
 import { type Estimate, formatUsd, requireCostEstimate } from './estimate.ts'
 
 /**
@@ -36,6 +41,11 @@ const PRICES = {
  * holds several images; ACR Basic bills days.
  */
 const REGISTRY = { aws: 0.1 / HOURS_PER_MONTH, gcp: 0.1 / HOURS_PER_MONTH, azure: 0.1666 / 24 }
+/**
+ * The hourly cost in US dollars of the load balancer of `testnet.service`, which outlasts the
+ * machines. On AWS it has an address in up to three zones, and on Azure it is the cluster's own.
+ */
+const SERVICE_BALANCER = { aws: 0.0225 + 3 * PRICES.address, gcp: 0.025, azure: PRICES.address }
 
 /**
  * Estimates a stack's whole hourly cost: its machines plus control planes, addresses, registries
@@ -47,7 +57,8 @@ export function estimateWholeCost(config: StackConfig, machines: Estimate): Whol
       const perGib = diskPerGigabyteMonth[cloud.cloud] / HOURS_PER_MONTH
       const registry = config.image === undefined ? REGISTRY[cloud.cloud] : 0
       const volumes = computeVolumesGib(config, cloud).steady * perGib
-      const lasting = computePersistentCost(cloud, config) + registry + volumes
+      const balancer = hasLoadBalancer(cloud, config) ? SERVICE_BALANCER[cloud.cloud] : 0
+      const lasting = computePersistentCost(cloud, config) + registry + volumes + balancer
       // A stopped AKS has no control plane, and its machines' addresses are those of the prefixes.
       const ending =
         cloud.cloud === 'azure'

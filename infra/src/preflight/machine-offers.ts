@@ -63,9 +63,12 @@ export async function checkMachineOffers(
   return { problems, unknown }
 }
 
-/** Names the cheapest priced type that the account may use and that has as many vCPUs. */
+/** Names the cheapest priced type that the account may use and that is no smaller. */
 function describeRefusal(cloud: ManagedCloud, { types, reason }: Offer): string {
-  const [other] = (findRegionPrices(cloud.cloud, cloud.region)?.machines ?? [])
+  const priced = findRegionPrices(cloud.cloud, cloud.region)?.machines ?? []
+  const own = priced.find(({ machineType }) => machineType === cloud.machineType)
+  const [other] = priced
+    .filter(({ memoryGigabytes }) => memoryGigabytes >= (own?.memoryGigabytes ?? 0))
     .filter(({ machineType, cores }) => types.has(machineType) && cores >= lookUpVcpus(cloud))
     .toSorted((one, two) => one.onDemand.perHour - two.onDemand.perHour)
   const cure =

@@ -5,6 +5,7 @@ import {
   VALIDATORS_PER_SHARD_MAX,
 } from '@shardnet/node/config'
 import { z } from 'zod'
+import { normalizeRange } from './address-range.ts'
 import { labelKeyedMapSchema } from './affinity.ts'
 import { TestnetEvm } from './evm.ts'
 import {
@@ -184,9 +185,7 @@ const TestnetService = z.strictObject({
 
 /** The `sourceRanges` of a Testnet in CIDR notation, in which a single address ends with `/32`. */
 export function listSourceRanges({ spec }: Testnet): readonly string[] {
-  return (spec.service?.sourceRanges ?? []).map((text) =>
-    text.includes('/') ? text : `${text}/32`,
-  )
+  return (spec.service?.sourceRanges ?? []).map(normalizeRange)
 }
 
 const Reconfiguration = z.strictObject({

@@ -53,8 +53,9 @@ test('exposed validators follow spec.service though a cluster does not list its 
   const policy = JSON.stringify(east.get(POLICY))
   east.put(POLICY, JSON.parse(policy.replace('192.0.2.2/32', '192.0.2.3/32')))
   await until('its own machine', () => specOf(east, POLICY).includes('192.0.2.2/32'))
-  edit(hub, { service: { sourceRanges: ['198.51.100.0/24'] } })
-  await until('the second range', () => specOf(east, POLICY).includes('198.51.100.0/24'))
+  // Kubernetes 1.36 refuses a range that does not begin with its first address.
+  edit(hub, { service: { sourceRanges: ['198.51.103.7/22'] } })
+  await until('the second range', () => specOf(east, POLICY).includes('198.51.100.0/22'))
   assert.deepEqual(specOf(east, POLICY).match(/(?:192\.0\.2|203\.0\.113)\.\d+/g), [
     '192.0.2.1',
     '192.0.2.2',
