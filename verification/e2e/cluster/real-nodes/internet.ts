@@ -70,7 +70,7 @@ export class Internet {
 
 /** Whether a program in that network namespace can open a connection to `HOST:PORT`. */
 export async function canConnect(namespace: string, address: string): Promise<boolean> {
-  const open = ['timeout', '3', 'bash', '-c', `exec 3<>/dev/tcp/${address.replace(':', '/')}`]
+  const open = ['timeout', '10', 'bash', '-c', `exec 3<>/dev/tcp/${address.replace(':', '/')}`]
   return (await capture('nsenter', [`--net=/run/netns/${namespace}`, ...open])).code === 0
 }
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { isDeepStrictEqual } from 'node:util'
+import { until } from '@shardnet/node/until'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { lanNames } from '../../cluster/real-nodes/addresses.ts'
 import { canConnect, type Internet } from '../../cluster/real-nodes/internet.ts'
@@ -30,6 +32,9 @@ export async function expectRpcClosed(internet: Internet, cluster: Cluster): Pro
     ])
     return { stranger: [...new Set(stranger)], neighbour: [...new Set(neighbour)] }
   }
-  assert.deepEqual(await call('address'), { stranger: [true], neighbour: [true] })
+  // A validator that has just started does not listen yet.
+  const isOpen = async () =>
+    isDeepStrictEqual(await call('address'), { stranger: [true], neighbour: [true] })
+  await until('the ports for peers', isOpen, { withinMs: 90_000, everyMs: 1_000 })
   assert.deepEqual(await call('http'), { stranger: [false], neighbour: [false] })
 }
