@@ -19,6 +19,7 @@ import { pino } from 'pino'
 import { AGENT_PATHS, AGENT_VARIABLE, AgentConfig } from '../api/agent-config.ts'
 import { GRACEFUL_MARK, POD_IP_VARIABLE } from '../api/agent-config.ts'
 import { errorMessage } from '../common/error-message.ts'
+import { reapOrphans } from '../program/orphans.ts'
 import { AgentError } from './agent-error.ts'
 import { installAgent } from './install.ts'
 import { checkImage } from './one-script.ts'
@@ -32,6 +33,7 @@ async function run(command: string | undefined): Promise<void> {
   const text = parseJson(AGENT_VARIABLE, process.env[AGENT_VARIABLE] ?? '')
   const place = { ...AGENT_PATHS, config: parseWithSchema(AGENT_VARIABLE, AgentConfig, text) }
   checkImage()
+  reapOrphans()
   if (command === 'setup') {
     // The first process of a container gets no default handler.
     process.once('SIGTERM', () => process.exit(143))

@@ -5,6 +5,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { serveIpcCalls, sendToParent } from './calls.ts'
+import { reapOrphans } from './orphans.ts'
 import { type Script, ScriptRunner } from './script-runner.ts'
 
 /**
@@ -55,5 +56,6 @@ const methods = {
  */
 export type AgentMethods = typeof methods
 
+reapOrphans()
 serveIpcCalls(methods, () => process.exit())
 process.on('exit', () => runner.signal('SIGKILL'))

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { signalScript } from './namespaces.ts'
+import { keepOwn } from './orphans.ts'
 
 /** A shell script, with the file that gets its output. */
 export interface Script {
@@ -33,6 +34,7 @@ export class ScriptRunner {
     const stdio = ['ignore', out, out, 'pipe'] as const
     const child = spawn('/bin/sh', ['-ec', text], { cwd, env, detached: true, stdio: [...stdio] })
     closeSync(out)
+    keepOwn(child)
     this.group = child.pid ?? null
     this.#ended = new Promise((resolve) => child.on('close', resolve))
     await once(child, 'exit')

@@ -74,6 +74,7 @@ describe('a program on pods', () => {
     const old = await uids()
     await inject('down', { action: 'kill', selector: { validators: [3] }, for: '3s' }, 'Undone')
     assert.deepEqual(await uids(), old)
+    assert.doesNotMatch(await inPod(3, 'cat /proc/[0-9]*/stat; :'), /\) Z 1 /)
     await inject('once', { action: 'kill', selector: { validators: [3] } }, 'Undone')
     await until('another pod', async () => ![undefined, old[3]].includes((await uids())[3]), WITHIN)
     await awaitHeight(3, (await readHeight(0)) + 1)

@@ -16,6 +16,20 @@ describe('etcd', { concurrency: 2 }, () => {
     assert.doesNotMatch(output, /than it tolerates/)
   })
 
+  test('starts again behind a pid file, since a kill leaves no zombie', async (context) => {
+    const guarded = `if kill -0 "$(cat "$DIR/pid")"; then exit 1; fi
+      sleep 600 & echo $! > "$DIR/pid"
+      exec etcd`
+    const run = await start(context, {
+      example,
+      flags: '--rate 20 --duration 10s',
+      faults: ['action: kill, selector: { validators: [2] }, at: 2s, for: 1s'],
+      edit: ['exec etcd', guarded],
+    })
+    const { code, output } = await run.report()
+    assert.equal(code, 0, output)
+  })
+
   test('is beyond its tolerance without two of three', async (context) => {
     const faults = ['action: kill, selector: { validators: [0, 1] }, at: 5s, for: 5s']
     const run = await start(context, { example, flags: '--rate 20 --duration 25s', faults })
