@@ -15,7 +15,7 @@
  */
 
 export { AdminCallError, AdminClient } from './admin-client.ts'
-export { includesPeer, type LinkRuleOrder, type PeerGroup } from './link-rule.ts'
+export { includesPeer, type LinkRuleOrder, LinkRuleOrders, type PeerGroup } from './link-rule.ts'
 export { CeremonyReport, fetchCeremonyReport, REGISTRY_REFUSALS } from './ceremony-report.ts'
 export { fetchKeyClaim } from './key-claim.ts'
 export { BlsVerifier } from '../config/bls.ts'

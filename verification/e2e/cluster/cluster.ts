@@ -201,7 +201,7 @@ async function bringUp(
   })
   await nodes?.join(tools, controlPlane, pause)
   if (fakeNodes !== undefined) {
-    startFakeKubelet(await ensureTools(kwokTools), processes, controlPlane)
+    startFakeKubelet(await ensureTools(kwokTools), processes, controlPlane, fakeNodes.played)
     if (nodes === null && controlPlane.bindsVolumes)
       await controlPlane.api.apply(storageClassPath(fakeStorageClass), fakeStorageClass)
     await addFakeNodes(controlPlane.api, { count: 3, zones: 3, podsPerNode: 110, ...fakeNodes })

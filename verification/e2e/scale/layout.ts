@@ -10,7 +10,10 @@ export interface Layout {
  */
 export const layouts: Readonly<Record<number, Layout>> = {
   200: { shards: 5, validatorsPerShard: 40 },
+  280: { shards: 7, validatorsPerShard: 40 },
   1_000: { shards: 25, validatorsPerShard: 40 },
+  4_200: { shards: 105, validatorsPerShard: 40 },
   7_400: { shards: 20, validatorsPerShard: 370 },
+  10_000: { shards: 250, validatorsPerShard: 40 },
   41_440: { shards: 112, validatorsPerShard: 370 },
 }

@@ -7,7 +7,7 @@
  *
  * `--check` leaves that comparison out, and fails if the operator exceeds a limit of `limits.ts`.
  * `layout.ts` has the sizes, and `scale-text.ts` makes the table for the terminal and the
- * benchmarks page.
+ * benchmarks page. With `--load`, `load/` runs LoadTests against `stand-in/` instead.
  */
 
 import { committedHead, saveRecording } from '@shardnet/bench/record'
@@ -19,6 +19,12 @@ import { writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { StuckError } from '@shardnet/node/until'
 import { E2eError } from '../cluster/e2e-error.ts'
+import { ensureTools } from '../cluster/build/build-tools.ts'
+import { kubernetesTools, kwokTools } from '../cluster/build/tool-set.ts'
+import { prometheusProgram } from '../monitoring/prometheus-programs.ts'
+import { formatLoadRow, listMissedLoadLimits, type LoadRow } from './load/load-row.ts'
+import { resolveName, runLoadsAtScale } from './load/load-run.ts'
+import { isIsolated, prepareNetwork, runIsolated } from './load/network.ts'
 import { type ScaleOptions, parseOptions } from './options.ts'
 import { type Layout, layouts } from './layout.ts'
 import { missedLimits } from './limits.ts'
@@ -132,8 +138,29 @@ function record(row: ScaleRow, commit: string): void {
   say(`Recorded ${file}. Run \`npm run generate\` to update verification/docs/parts.md.`)
 }
 
+async function runLoads({ validators, json, isFederated }: ScaleOptions): Promise<number> {
+  const [count = 0, ...more] = validators
+  const layout = layouts[count]
+  if (layout === undefined || more.length > 0) throw new E2eError('--load takes one size.')
+  if (!isIsolated()) {
+    // Nothing can be downloaded from within.
+    await Promise.all([ensureTools(kubernetesTools()), ensureTools(kwokTools)])
+    await prometheusProgram('prometheus')
+    return runIsolated()
+  }
+  await using _names = await prepareNetwork((name) => resolveName(name, layout))
+  const row: LoadRow = await runLoadsAtScale({ ...layout, isFederated, say, signal: stop.signal })
+  const missed = listMissedLoadLimits(row).map((each) => `MISSED: ${each}\n`)
+  const people = json === '-' ? process.stderr : process.stdout
+  people.write(`${PROCESSOR}\n\n${formatLoadRow(row)}${missed.join('')}`)
+  const text = `${JSON.stringify({ format: 1, machine: PROCESSOR, ...row }, null, 2)}\n`
+  if (json !== null) writeFileSync(json === '-' ? process.stdout.fd : json, text)
+  return missed.length > 0 ? 1 : 0
+}
+
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2))
+  if (options.hasLoads) return runLoads(options)
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, stopWith)
   // Uncommitted changes are refused before the run, because its figures could not be recorded.
   const commit = options.isRecorded ? committedHead() : null

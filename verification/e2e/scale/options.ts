@@ -11,6 +11,9 @@ export interface ScaleOptions {
   readonly isChecked: boolean
   /** Whether the run replaces the table of the benchmarks page. */
   readonly isRecorded: boolean
+  /** Whether loads run against stand-ins for the validators. */
+  readonly hasLoads: boolean
+  readonly isFederated: boolean
 }
 
 type Flags = Partial<{
@@ -19,6 +22,8 @@ type Flags = Partial<{
   json: string
   check: true
   record: true
+  load: true
+  federated: true
 }>
 
 const SIZES = Object.keys(layouts).map(Number)
@@ -45,12 +50,25 @@ export function parseOptions(words: readonly string[]): ScaleOptions {
         'check',
       ),
     )
+    .addOption(
+      new Option(
+        '--load',
+        'instead run two LoadTests and Prometheus against a stand-in for the validators, and exit with 1 for a wrong verdict or an exceeded limit; needs root',
+      ).conflicts(['clusters', 'check', 'record']),
+    )
+    .addOption(
+      new Option(
+        '--federated',
+        'like --load, with the cluster monitored as a large member',
+      ).implies({ load: true }),
+    )
     .showSuggestionAfterError(false)
     .exitOverride()
     .parse(words, { from: 'user' })
     .opts<Flags>()
   const { validators = [1_000], clusters = [1], json = null, check = false, record = false } = flags
-  return { validators, clusters, json, isChecked: check, isRecorded: record }
+  const { load: hasLoads = false, federated: isFederated = false } = flags
+  return { validators, clusters, json, isChecked: check, isRecorded: record, hasLoads, isFederated }
 }
 
 /** Collects the values of a repeatable flag. */

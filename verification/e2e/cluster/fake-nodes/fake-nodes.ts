@@ -20,6 +20,11 @@ export interface FakeNodes {
   /** They are spread over as many zones. */
   readonly zones: number
   readonly podsPerNode: number
+  /**
+   * For a test that plays the kubelet of some pods: the file of a stage that replaces those by
+   * which pods become ready and complete, and the address of all nodes.
+   */
+  readonly played?: { readonly podStage: string; readonly nodeAddress: string }
 }
 
 const READY_MAX_MS = 300_000
@@ -34,6 +39,7 @@ const STAGES = ['node/fast', 'node/heartbeat-with-lease', 'node/chaos', 'pod/fas
 const VOLUME_STAGE = 'volume/fast'
 /** Ours, in the place of kwok's of the same name. */
 const OWN_STAGES: readonly string[] = ['pod-delete.yaml']
+const POD_STAGES: ReadonlySet<string> = new Set(['pod-ready.yaml', 'pod-complete.yaml'])
 /** No stages, though in their folders. */
 const OTHER_FILES: ReadonlySet<string> = new Set(['kustomization.yaml', 'storage-class.yaml'])
 
@@ -42,12 +48,14 @@ export function startFakeKubelet(
   tools: string,
   processes: Processes,
   { kubeconfig, bindsVolumes, proportions }: ControlPlane,
+  played?: FakeNodes['played'],
 ): void {
   const folders = bindsVolumes ? [...STAGES, VOLUME_STAGE] : STAGES
   const own = proportions.isFrugal === true ? [] : OWN_STAGES
   const stages = folders.flatMap((folder) =>
     readdirSync(join(tools, 'stages', folder))
       .filter((name) => name.endsWith('.yaml') && !OTHER_FILES.has(name))
+      .filter((name) => played === undefined || !POD_STAGES.has(name))
       .map((name) =>
         join(own.includes(name) ? import.meta.dirname : join(tools, 'stages', folder), name),
       ),
@@ -62,6 +70,7 @@ export function startFakeKubelet(
     '--server-address=',
     '--enable-crds=',
     ...stages.map((file) => `--config=${file}`),
+    ...(played ? [`--config=${played.podStage}`, `--node-ip=${played.nodeAddress}`] : []),
   ]
   processes.start('kwok', words, { env })
 }
