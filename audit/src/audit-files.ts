@@ -9,15 +9,18 @@ import {
   buildGenesisCommittees,
   hasConfigurations,
   computeNetworkId,
+  type Genesis,
 } from '@shardnet/client/genesis'
 import { loadLedgerEvm } from '@shardnet/node/evm'
 import { parseGenesis } from '@shardnet/node/genesis'
-import type { Hash } from '@shardnet/protocol/primitives'
+import { type Hash, must } from '@shardnet/protocol/primitives'
 import type { FaultyValidator, Generation } from './audit-generation.ts'
-import { auditGenerationHistory, type AuditOptions } from './audit.ts'
+import { auditGenerationHistory, type AuditOptions, type PieceScope } from './audit.ts'
 import type { ValidatorFolder } from './read/folder.ts'
 import type { NetworkFacts } from './formats/network.ts'
+import { listPieceShards, type PieceReport, WHOLE } from './findings/piece-report.ts'
 import type { AuditReport } from './findings/report.ts'
+import { joinPieces } from './join/join-pieces.ts'
 
 /** The files of one generation of a testnet, which is a network with its own genesis. */
 export interface GenerationFiles {
@@ -36,7 +39,7 @@ export interface GenerationFiles {
    * Set only if the folders were copied from running validators, each at its own moment: for each
    * shard, a height that was committed before the first copy began.
    */
-  readonly runningHeights?: readonly number[]
+  readonly runningHeights?: ReadonlyMap<number, number>
 }
 
 /**
@@ -70,6 +73,27 @@ export interface AuditInput extends GenerationFiles, AuditOptions {
  * if (!report.ok) console.error(report.findings.map(describeFinding).join('\n'))
  */
 export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
+  const loadAccounts = readAccountsFrom(input.accountsFile)
+  return joinPieces([await auditPiece({ ...input, piece: WHOLE, loadAccounts })])
+}
+
+/** Returns the rows of the account table for each of these shards of a first generation. */
+export type AccountLoader = (genesis: Genesis, shards: readonly number[]) => Promise<Uint8Array[]>
+
+/** Loads the accounts from the file with the whole table, which must be that of the genesis. */
+export function readAccountsFrom(accountsFile: string): AccountLoader {
+  return async ({ accounts: { tableHash, perShard } }, shards) => {
+    const table = await loadAccountTable(accountsFile, tableHash)
+    return shards.map((shard) => sliceShardAccounts(table, perShard, shard))
+  }
+}
+
+interface PieceInput extends Omit<AuditInput, 'accountsFile'>, PieceScope {
+  readonly loadAccounts: AccountLoader
+}
+
+/** Audits one piece of a testnet, from the folders of the validators that sit in its shards. */
+export async function auditPiece(input: PieceInput): Promise<PieceReport> {
   const generations: Generation[] = []
   const all = [...(input.predecessors ?? []), input]
   let lostGenesis: string | undefined
@@ -85,7 +109,7 @@ export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
         ? files.validators.filter(({ dataDirectory }) => existsSync(join(dataDirectory, 'log')))
         : files.validators
     const isRead = validators.length > 0 || files === input
-    const facts = await loadFacts(genesisFile, isRead ? input : {})
+    const facts = await loadFacts(genesisFile, isRead ? input : null)
     const { runningHeights } = files
     generations.push({
       generation,
@@ -110,21 +134,19 @@ function hashSettings(settings: object): string {
   return hash('sha256', text).slice(0, 16)
 }
 
-async function loadFacts(
-  genesisFile: string,
-  { accountsFile, originDirectory }: Partial<AuditInput>,
-): Promise<NetworkFacts> {
+async function loadFacts(genesisFile: string, input: PieceInput | null): Promise<NetworkFacts> {
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const { shards, perShard, balance, tableHash } = genesis.accounts
   const predecessor = (genesis.predecessor ?? null) as Hash | null
-  const isFunded = predecessor === null && accountsFile !== undefined
-  const table = isFunded ? await loadAccountTable(accountsFile, tableHash) : null
+  const isFunded = predecessor === null && input !== null
+  const own = isFunded ? listPieceShards(input.piece, genesis.shards) : []
+  const rows = isFunded ? await input.loadAccounts(genesis, own) : []
   const committees = buildGenesisCommittees(genesis)
   return {
     networkId: computeNetworkId(genesis),
     ownerKey: Buffer.from(genesis.ownerKey, 'hex'),
     predecessor,
-    origin: genesis.snapshots && { blocks: genesis.snapshots, directory: originDirectory },
+    origin: genesis.snapshots && { blocks: genesis.snapshots, directory: input?.originDirectory },
     funding: {
       seed: JSON.stringify(genesis.seed),
       accounts: JSON.stringify({ shards, perShard, balance, tableHash }),
@@ -143,7 +165,6 @@ async function loadFacts(
     batchBytesMax: genesis.protocol.batchBytesMax,
     evm: loadLedgerEvm(genesis.evm),
     balance: BigInt(readFundedBalance(genesis)),
-    accounts:
-      table === null ? [] : committees.map((_, at) => sliceShardAccounts(table, perShard, at)),
+    accounts: new Map(own.map((shard, at) => [shard, must(rows[at], 'rows for each shard')])),
   }
 }

@@ -2,14 +2,14 @@ import { must } from '@shardnet/protocol/primitives'
 import { auditShard, checkShardLogs } from './audit-shard.ts'
 import { alignShardHistories } from './checks/common-end.ts'
 import { checkConfigurationProofs, verifySeating } from './checks/configuration-check.ts'
-import { checkCallsUnderWay, checkImports, checkSupply } from './checks/cross-shard.ts'
-import { CutCheck, resolveInheritance, type ShardStart } from './checks/cut-check.ts'
-import { judgeDrain, type DrainOutcome } from './checks/drain-outcome.ts'
+import { checkImports } from './checks/cross-shard.ts'
+import { createUnknownInheritance, CutCheck, type Inheritance } from './checks/cut-check.ts'
+import { findDrainOutcome } from './checks/drain-outcome.ts'
+import { summarizeShardEnd } from './checks/shard-end.ts'
 import type { EvmSample } from './replay/evm-sample.ts'
 import type { FindingLog } from './findings/finding-log.ts'
 import { readValidatorFolder, type FolderFacts, type ValidatorFolder } from './read/folder.ts'
-import { findIncompleteChecks } from './checks/gaps.ts'
-import type { CutReport, Gap, GenerationReport, ShardCut } from './findings/report.ts'
+import { type GenerationPiece, listPieceShards, type Piece } from './findings/piece-report.ts'
 import { deriveShardRules, type NetworkFacts } from './formats/network.ts'
 import { RecordReader } from './read/record-reader.ts'
 import { Replay, type ReplayHooks } from './replay/replay.ts'
@@ -37,7 +37,7 @@ export interface Generation {
    * a standby.
    */
   readonly hasServed?: boolean
-  readonly runningHeights?: readonly number[] | undefined
+  readonly runningHeights?: ReadonlyMap<number, number> | undefined
   /**
    * Path of the newest missing genesis file of an earlier generation, which may be this
    * generation's predecessor.
@@ -46,169 +46,117 @@ export interface Generation {
 }
 
 /** The result of one generation's audit. Only this stays in memory while the next is checked. */
-export interface AuditedGeneration {
-  readonly report: GenerationReport
-  readonly gaps: readonly Gap[]
-  readonly outcome: DrainOutcome
+export interface AuditedGeneration extends Pick<
+  GenerationPiece,
+  'state' | 'lostShard' | 'ends' | 'configurations'
+> {
+  readonly inheritance: Inheritance
 }
 
 interface GenerationTools {
+  readonly piece: Piece
+  /** Imports from other pieces' blocks with a later time are not compared with their source. */
+  readonly untilMs: number
   readonly findings: FindingLog
   readonly verifier: TransactionVerifier
   readonly hooks: ReplayHooks
   readonly evmSample: EvmSample
-  /**
-   * The outcome of the drain of the audited generation's predecessor; ignored for a first
-   * generation.
-   */
-  readonly predecessor: DrainOutcome
+  /** What the audited generation's predecessor has left; ignored for a first generation. */
+  readonly predecessor: Inheritance
   readonly isNewest: boolean
 }
 
-/** Audits one generation and, if it is a successor, the state that it inherited. */
+/** The records and folders of one of the piece's shards. */
+interface ReadShard {
+  readonly shard: number
+  readonly records: ShardRecords
+  readonly folders: readonly FolderFacts[]
+}
+
+/** Audits a piece of one generation and, if that is a successor, the state that it inherited. */
 export async function auditGeneration(
   generation: Generation,
   tools: GenerationTools,
 ): Promise<AuditedGeneration> {
-  const { facts, validators, hasServed = false, runningHeights } = generation
-  const { findings, hooks } = tools
+  const { facts, validators, hasServed = false } = generation
   // A successor whose validators were never started has no folders.
   const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
-  if (validators.length === 0 && mayBeAbsent) return reportWithoutReplay(generation, 'absent')
-  const isRunning = runningHeights !== undefined
-  const { shardRecords, folders } = await readFolders(generation, tools)
+  if (validators.length === 0 && mayBeAbsent) return reportWithoutReplay('absent')
+  const { shardRecords, folders, configurations } = await readFolders(generation, tools)
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
-  const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
-  const uncovered = folders.findIndex((own) => own.length === 0)
-  if (!tools.isNewest && uncovered !== -1 && (hasServed || !isStandby))
-    return reportMissingShard(generation, uncovered)
-  if (hasServed && facts.predecessor !== null) checkStarted(folders, findings)
-  if (isStandby) return reportWithoutReplay(generation, hasServed ? 'absent' : 'standby')
-  const { starts, cut } =
-    facts.predecessor === null
-      ? {
-          starts: shardRecords.map(({ rules }) => createShardStart(new Replay(rules, hooks))),
-          cut: null,
-        }
-      : checkCut(shardRecords, folders, tools)
-  const inputs = shardRecords.map((records, shard) => {
-    return {
-      records,
-      folders: must(folders[shard], 'facts'),
-      start: must(starts[shard], 'a start'),
-    }
+  const own = listPieceShards(tools.piece, shardRecords.length).map((shard): ReadShard => {
+    return { shard, records: must(shardRecords[shard], 'a shard'), folders: folders[shard] ?? [] }
   })
-  const whole = inputs.map((input) => checkShardLogs(input, findings))
-  await checkConfigurationProofs(must(shardRecords[0], 'a shard').seating, whole.flat(), findings)
-  const histories = isRunning ? alignShardHistories(whole, runningHeights) : whole
-  const reader = new RecordReader()
-  try {
-    const shards: Awaited<ReturnType<typeof auditShard>>[] = []
-    for (const [shard, input] of inputs.entries()) {
-      const own = { findings, reader, hooks, evmSample: tools.evmSample.part(shard, inputs.length) }
-      shards.push(await auditShard(input, must(histories[shard], 'a history'), own))
-    }
-    checkImports(shards)
-    const supply = checkSupply(shards, facts.supply, findings)
-    const perShard = shards.map((shard) => shard.report)
-    const replays = shards.map(({ replay }) => replay)
-    const report = {
-      ...identifyGeneration(generation),
-      state: 'ran',
-      perShard,
-      supply,
-      callsUnderWay: supply.holds === true ? checkCallsUnderWay(replays, findings) : null,
-      cut,
-    } as const
-    return {
-      report,
-      gaps: findIncompleteChecks(report, facts, folders),
-      outcome: judgeDrain(shards, findings),
-    }
-  } finally {
-    reader.close()
+  const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
+  const uncovered = own.find((one) => one.folders.length === 0)
+  // The other shards import its messages, so they cannot be replayed either.
+  if (!tools.isNewest && uncovered !== undefined && (hasServed || !isStandby))
+    return { ...reportWithoutReplay('absent'), lostShard: uncovered.shard }
+  if (hasServed && facts.predecessor !== null) checkStarted(own, tools.findings)
+  if (isStandby) return reportWithoutReplay(hasServed ? 'absent' : 'standby')
+  const shards = await replayShards(own, generation, tools)
+  const ends = [...shards.values()].map((one) => {
+    const foreign = checkImports(one.records, shardRecords, shards)
+    const due = foreign.filter(({ header }) => header.timeMs <= tools.untilMs)
+    const { report, cut } = one
+    return { piece: tools.piece.index, report, cut, ...summarizeShardEnd(one, one.folders, due) }
+  })
+  const inheritance = {
+    outcome: findDrainOutcome(ends, shardRecords.length),
+    replays: shardRecords.map((_, shard) => shards.get(shard)?.replay),
   }
+  return { state: 'ran', lostShard: null, ends, configurations, inheritance }
+}
+
+/** Checks the logs of the piece's shards and replays them. Returns them by their numbers. */
+async function replayShards(
+  own: readonly ReadShard[],
+  { runningHeights }: Generation,
+  tools: GenerationTools,
+) {
+  const { findings, hooks } = tools
+  const inputs = own.map((one) => ({ ...one, ...findShardStart(one, tools) }))
+  const whole = new Map(inputs.map((input) => [input.shard, checkShardLogs(input, findings)]))
+  const { seating } = must(own[0], 'a piece has a shard').records
+  await checkConfigurationProofs(seating, [...whole.values()].flat(), findings)
+  const histories = runningHeights ? alignShardHistories(whole, runningHeights) : whole
+  using reader = new RecordReader()
+  const shards = []
+  for (const [at, input] of inputs.entries()) {
+    const evmSample = tools.evmSample.part(at, inputs.length)
+    const history = must(histories.get(input.shard), 'a history')
+    const replayed = await auditShard(input, history, { findings, reader, hooks, evmSample })
+    shards.push({ ...input, ...replayed })
+  }
+  return new Map(shards.map((one) => [one.shard, one]))
 }
 
 /**
  * Reports each shard in which no validator's folder has a state, for a successor that has served
  * clients and so had a state in every shard.
  */
-function checkStarted(folders: readonly FolderFacts[][], findings: FindingLog): void {
-  for (const [shard, own] of folders.entries()) {
-    if (own.some((one) => one.hasStarted)) continue
+function checkStarted(shards: readonly ReadShard[], findings: FindingLog): void {
+  for (const { shard, folders } of shards) {
+    if (folders.some((one) => one.hasStarted)) continue
     const message = 'the shard has served, but no folder has a state: nothing is proved'
     findings.add({ code: 'nothingCommitted', shard, message })
   }
 }
 
-function createShardStart(replay: Replay): ShardStart {
-  return { roots: replay.roots(), replay }
-}
-
-function checkCut(
-  shardRecords: readonly ShardRecords[],
-  folders: readonly FolderFacts[][],
+/** Finds the state that a shard began with. A successor's is compared with its inheritance. */
+function findShardStart(
+  { records, folders }: ReadShard,
   { findings, hooks, predecessor }: GenerationTools,
-): { readonly starts: readonly ShardStart[]; readonly cut: CutReport } {
-  const source = resolveInheritance(predecessor, must(shardRecords[0], 'a shard').rules)
-  if (source.kind === 'refused')
-    findings.add({ code: 'successorUndecided', shard: 0, message: `it runs, but ${source.reason}` })
-  const checks = shardRecords.map((records, shard) =>
-    new CutCheck(records, must(folders[shard], 'facts'), findings).run(source, hooks),
-  )
-  const perShard = checks.map(({ cut }) => cut)
-  const isFailed = findings.hasAny([
-    'predecessorWrong',
-    'successorUndecided',
-    'attemptWrong',
-    'cutWrong',
-  ])
-  const unfailed = perShard.every(({ kind }) => kind === 'compared') ? 'passed' : 'notChecked'
-  return {
-    starts: checks.map(({ start }) => start),
-    cut: { verdict: isFailed ? 'failed' : unfailed, perShard },
-  }
+) {
+  if (records.rules.isSuccessor)
+    return new CutCheck(records, folders, findings).run(predecessor, hooks)
+  const replay = new Replay(records.rules, hooks)
+  return { start: { roots: replay.roots(), replay }, cut: null }
 }
 
-function identifyGeneration({ generation, facts }: Generation) {
-  return { generation, networkId: facts.networkId, shards: facts.committees.length }
-}
-
-function reportWithoutReplay(
-  generation: Generation,
-  state: 'standby' | 'absent',
-): AuditedGeneration {
-  const { predecessor, committees, supply: genesis } = generation.facts
-  const reason =
-    state === 'standby'
-      ? 'no validator has inherited the predecessor’s state'
-      : 'no folder was given'
-  const cuts = committees.map((_, shard): ShardCut => ({ kind: 'notChecked', shard, reason }))
-  const cut = predecessor === null ? null : ({ verdict: 'notChecked', perShard: cuts } as const)
-  const nothing = { balances: '0', escrows: '0', inFlight: '0', holds: null }
-  const supply = { genesis: String(genesis), ...nothing }
-  const identity = identifyGeneration(generation)
-  const lost = `generation ${identity.generation} has served, and no folder of it has a state`
-  const gap = { generation: identity.generation, isCut: false, reason: lost }
-  return {
-    report: { ...identity, state, perShard: [], supply, callsUnderWay: null, cut },
-    gaps: generation.hasServed === true ? [gap] : [],
-    outcome: { kind: 'unknown', reason: 'no folder of the predecessor has a state' },
-  }
-}
-
-/**
- * Builds the result for a predecessor that lacks all folders of one shard. It cannot be replayed,
- * since the other shards import that shard's messages.
- */
-function reportMissingShard(generation: Generation, shard: number): AuditedGeneration {
-  const reason = `no folder of shard ${shard} of generation ${generation.generation} is left`
-  return {
-    ...reportWithoutReplay(generation, 'absent'),
-    gaps: [{ generation: generation.generation, isCut: false, reason }],
-    outcome: { kind: 'unknown', reason },
-  }
+function reportWithoutReplay(state: 'standby' | 'absent'): AuditedGeneration {
+  const inheritance = createUnknownInheritance('no folder of the predecessor has a state')
+  return { state, lostShard: null, ends: [], configurations: [], inheritance }
 }
 
 /**
@@ -239,7 +187,7 @@ async function readFolders(generation: Generation, { findings, verifier }: Gener
   const { facts, runningHeights } = generation
   const given = selectFolders(generation, findings)
   const rules = deriveShardRules(facts)
-  const seating = await verifySeating(rules, given, findings)
+  const { seating, texts: configurations } = await verifySeating(rules, given, findings)
   const isRunning = runningHeights !== undefined
   const shardRecords = rules.map((one) => new ShardRecords(one, seating, findings, isRunning))
   const folders: FolderFacts[][] = rules.map(() => [])
@@ -248,5 +196,5 @@ async function readFolders(generation: Generation, { findings, verifier }: Gener
   for (const folder of given)
     for (const own of await readValidatorFolder(folder, sinks)) folders[own.shard]?.push(own)
   await queue.drain()
-  return { shardRecords, folders }
+  return { shardRecords, folders, configurations }
 }

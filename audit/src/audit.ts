@@ -6,29 +6,29 @@
  * share other code with the validator, such as the decoders of records and the EVM's engine.
  *
  * `auditTestnet` (`audit-files.ts`) takes the folders of stopped validators, and `auditRunning`
- * (`running.ts`) first copies those of running ones. The command, the operator's safety check and
- * the chaos tests call them.
+ * (`running.ts`) first copies those of running ones. The command and the chaos tests call them. The
+ * operator splits the work into pieces, each with some of the shards (`auditRunningPiece`).
  *
- * This file goes through the generations, oldest first, and gives each the outcome of its
- * predecessor. It compares the genesis of a resharding's successor with its predecessor's, and
- * checks that no second successor ran. For one generation, `audit-generation.ts` reads the folders
- * (`read/`, with the formats of `formats/`) and applies the rules of `checks/`; `audit-shard.ts`
- * chooses the state from which a shard is executed again (`replay/`).
+ * This file audits one piece. It goes through the generations, oldest first, gives each the outcome
+ * of its predecessor, and compares their geneses. For one generation, `audit-generation.ts` reads
+ * the folders (`read/`, with the formats of `formats/`) and applies the rules of `checks/`;
+ * `audit-shard.ts` chooses the state from which a shard is executed again (`replay/`). `join/` then
+ * makes the report from all pieces, with the rules that cross them.
  *
  * A rule that validators broke is reported as a finding (`findings/`), and not thrown. A report may
  * also have gaps, which name checks that were not made in full. An audit passes only without
  * either, and `outcome/` words that verdict.
  */
-import { must } from '@shardnet/protocol/primitives'
+import { mustHold } from '@shardnet/protocol/primitives'
 import type { BlockHeader } from '@shardnet/protocol/wire'
 import { auditGeneration, type AuditedGeneration, type Generation } from './audit-generation.ts'
-import type { DrainOutcome } from './checks/drain-outcome.ts'
+import { createUnknownInheritance, type Inheritance } from './checks/cut-check.ts'
 import { EvmSample } from './replay/evm-sample.ts'
 import { FindingLog } from './findings/finding-log.ts'
 import { computeOriginState } from './checks/origin.ts'
+import type { GenerationPiece, Piece, PieceReport } from './findings/piece-report.ts'
 import type { ExecutedDecision } from './findings/report.ts'
 import type { ExecutedTransaction, ReplayHooks } from './replay/replay.ts'
-import type { AuditReport, CheckedCounts, Finding } from './findings/report.ts'
 import { createAuditVerifier, type TransactionVerifier } from './checks/signature-check.ts'
 
 /**
@@ -51,72 +51,71 @@ export interface AuditOptions {
   readonly onBlock?: (header: BlockHeader, generation: number) => void
 }
 
+/** The part of a testnet that a piece audits. */
+export interface PieceScope {
+  readonly piece: Piece
+  /**
+   * The time at which the check was ordered, in milliseconds since 1970. Pieces copy running
+   * validators at different moments after it. So an import from a later block of another piece is
+   * checked by its certificate and proofs alone. By default every import is compared with its
+   * source.
+   */
+  readonly orderedMs?: number | undefined
+}
+
 type Audited = AuditedGeneration & Generation & { readonly findings: FindingLog }
 
 /**
- * Audits the generations of a testnet, oldest first. It is `auditTestnet` with each genesis given
- * as facts instead of a file. Whatever is wrong with the data is a finding; it throws only for a
- * bug in the audit.
+ * Audits one piece of the generations of a testnet, oldest first. Whatever is wrong with the data
+ * is a finding; it throws only for a bug in the audit.
  */
 export async function auditGenerationHistory(
   generations: readonly Generation[],
-  options: AuditOptions = {},
-): Promise<AuditReport> {
-  const verifier = options.verifier ?? createAuditVerifier()
+  options: AuditOptions & PieceScope,
+): Promise<PieceReport> {
+  const { piece, orderedMs = Infinity, verifier = createAuditVerifier() } = options
   const history: Audited[] = []
   const evmSample = new EvmSample(options.evmBudgetMs)
   for (const [place, next] of generations.entries()) {
+    mustHold(next.facts.committees.length % piece.count === 0, 'a piece has whole shards')
     const findings = new FindingLog(next.faulty)
     const audited = await auditGeneration(next, {
+      piece,
+      untilMs: orderedMs,
       findings,
       verifier,
       evmSample: evmSample.part(place, generations.length),
       hooks: createReplayHooks(options, next.generation),
-      predecessor: findPredecessorOutcome(next, history, findings),
+      predecessor: findInheritance(next, history, findings),
       isNewest: next === generations.at(-1),
     })
     history.push({ ...next, ...audited, findings })
   }
-  checkSuccessors(history)
-  const newest = must(history.at(-1), 'an audit has a generation')
-  if (history.every(({ report }) => report.perShard.every(({ height }) => height === 0))) {
-    const message = 'no committed block: nothing is proved'
-    newest.findings.add({ code: 'nothingCommitted', shard: 0, message })
-  }
-  const { perShard, supply } = (history.findLast(hasRun) ?? newest).report
-  const found = collectFindings(history)
-  const gaps = history.flatMap((one) => (isReportedBySuccessor(one, history) ? [] : one.gaps))
-  if (!verifier.checksAll) {
-    const reason = 'only some of the transaction signatures were verified'
-    gaps.push({ generation: newest.generation, isCut: false, reason })
-  }
+  const signatures = { by: verifier.name, all: verifier.checksAll }
+  return { piece, generations: history.map(summarizeGeneration), signatures }
+}
+
+function summarizeGeneration(audited: Audited): GenerationPiece {
+  const { generation, facts, faulty, state, lostShard, ends, configurations } = audited
+  const { findings, leftOut } = audited.findings.sorted()
   return {
-    ok: found.findings.length + gaps.length === 0,
-    ...found,
-    gaps,
-    checked: sumCounts(history.map(({ findings }) => findings.checked)),
-    signatures: { by: verifier.name, all: verifier.checksAll },
-    generations: history.map(({ report }) => report),
-    perShard,
-    supply,
+    generation,
+    networkId: facts.networkId,
+    predecessor: facts.predecessor,
+    hasOrigin: facts.origin !== undefined,
+    shards: facts.committees.length,
+    supply: String(facts.supply),
+    faulty,
+    hasServed: audited.hasServed ?? false,
+    isRunning: audited.runningHeights !== undefined,
+    state,
+    lostShard,
+    ends,
+    configurations,
+    findings,
+    findingsLeftOut: leftOut,
+    checked: audited.findings.checked,
   }
-}
-
-function hasRun({ report }: Audited): boolean {
-  return report.state === 'ran'
-}
-
-/**
- * Whether a generation's files are all missing, and the audit already reports its successor's
- * inherited state as not checked.
- */
-function isReportedBySuccessor({ report, facts }: Audited, history: readonly Audited[]): boolean {
-  return (
-    report.state === 'absent' &&
-    history.some(
-      (next) => next.facts.predecessor === facts.networkId && next.gaps.some(({ isCut }) => isCut),
-    )
-  )
 }
 
 function createReplayHooks(
@@ -131,19 +130,19 @@ function createReplayHooks(
 }
 
 /**
- * Finds the drain outcome of the predecessor that a genesis names. Only the oldest generation may
- * lack a predecessor.
+ * Finds what the predecessor that a genesis names has left. Only the oldest generation may lack
+ * a predecessor.
  */
-function findPredecessorOutcome(
+function findInheritance(
   { facts, lostGenesis }: Generation,
   earlier: readonly Audited[],
   findings: FindingLog,
-): DrainOutcome {
+): Inheritance {
   if (facts.origin !== undefined) return computeOriginState(facts, facts.origin, findings)
   const report = (message: string) => findings.add({ code: 'predecessorWrong', shard: 0, message })
   const named = earlier.find((one) => one.facts.networkId === facts.predecessor)
   if (named === undefined && lostGenesis !== undefined)
-    return { kind: 'unknown', reason: `the predecessor's ${lostGenesis} is missing` }
+    return createUnknownInheritance(`the predecessor's ${lostGenesis} is missing`)
   const oldest = earlier[0]?.facts
   const isSibling = facts.predecessor !== null && facts.predecessor === oldest?.predecessor
   if (named === undefined && oldest !== undefined && !isSibling) {
@@ -153,47 +152,11 @@ function findPredecessorOutcome(
         `earlier generations are ${given}`,
     )
   }
-  if (named === undefined)
-    return { kind: 'unknown', reason: "the predecessor's files were not given" }
+  if (named === undefined) return createUnknownInheritance("the predecessor's files were not given")
   for (const [field, own] of Object.entries(facts.funding)) {
     const theirs = named.facts.funding[field]
     if (own !== theirs)
       report(`its genesis has the ${field} ${own}, but its predecessor's has ${theirs}`)
   }
-  return named.outcome
-}
-
-/**
- * Reports two running successors of one network. This needs no file of the predecessor. Any number
- * of networks may start from its snapshots.
- */
-function checkSuccessors(history: readonly Audited[]): void {
-  const successors = history.filter(
-    (one) => hasRun(one) && one.facts.predecessor !== null && one.facts.origin === undefined,
-  )
-  for (const one of successors) {
-    const first = successors.find(({ facts }) => facts.predecessor === one.facts.predecessor)
-    if (first === one) continue
-    const message = `generation ${first?.generation} also runs with the ledger of ${one.facts.predecessor}`
-    one.findings.add({ code: 'twoSuccessors', shard: 0, message })
-  }
-}
-
-function collectFindings(history: readonly Audited[]) {
-  const findings: Finding[] = []
-  let findingsLeftOut = 0
-  for (const { generation, findings: log } of history) {
-    const own = log.sorted()
-    const place = history.length > 1 ? { generation } : {}
-    for (const finding of own.findings) findings.push({ ...finding, ...place })
-    findingsLeftOut += own.leftOut
-  }
-  return { findings, findingsLeftOut }
-}
-
-function sumCounts(counts: readonly CheckedCounts[]): CheckedCounts {
-  const total = new FindingLog([]).checked
-  for (const name of Object.keys(total) as (keyof CheckedCounts)[])
-    for (const one of counts) total[name] += one[name]
-  return total
+  return named.inheritance
 }

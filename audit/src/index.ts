@@ -1,13 +1,12 @@
 export { auditTestnet, type AuditInput, type GenerationFiles } from './audit-files.ts'
-export { auditRunning, type RunningInput } from './running.ts'
-export type { FaultyValidator, Generation } from './audit-generation.ts'
-export { auditGenerationHistory, type AuditOptions } from './audit.ts'
+export { auditRunning, auditRunningPiece, type RunningInput } from './running.ts'
+export type { FaultyValidator } from './audit-generation.ts'
+export type { AuditOptions } from './audit.ts'
 export { judgeAudit } from './outcome/outcome.ts'
 export { summarizeAudit } from './outcome/report-facts.ts'
 export type { ValidatorFolder } from './read/folder.ts'
 export type { ExecutedTransaction } from './replay/replay.ts'
 export type { ExecutedDecision } from './findings/report.ts'
-export type { NetworkFacts } from './formats/network.ts'
 export {
   describeFinding,
   describeReplayStart,

@@ -1,22 +1,27 @@
-import { hasConfigurations } from '@shardnet/client/genesis'
+import { buildGenesisCommittees, type Genesis } from '@shardnet/client/genesis'
 import { mkdir, readFile, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseGenesis } from '@shardnet/node/genesis'
 import { must } from '@shardnet/protocol/primitives'
-import { auditTestnet, type GenerationFiles } from './audit-files.ts'
+import { seatName } from '@shardnet/protocol/wire'
+import type { PieceScope } from './audit.ts'
+import {
+  type AccountLoader,
+  auditPiece,
+  type GenerationFiles,
+  readAccountsFrom,
+} from './audit-files.ts'
+import { listPieceShards, type Piece, type RunningPiece, WHOLE } from './findings/piece-report.ts'
 import {
   askValidatorShards,
   type CopyTimeouts,
+  type SeatedSource,
   ShardCopies,
-  allocateDiskForLogCopies,
   type Source,
 } from './read/copies.ts'
-import {
-  type CopiedGeneration,
-  judgeRunningAudit,
-  type RunningOutcome,
-} from './outcome/running-outcome.ts'
+import { CopyStore } from './read/copy-store.ts'
+import { judgeRunningPieces, type RunningOutcome } from './outcome/running-outcome.ts'
 
 /** One generation of a running testnet. */
 export interface RunningGeneration {
@@ -51,6 +56,18 @@ export interface RunningInput {
   readonly patience?: Partial<CopyTimeouts>
 }
 
+/** The input of one piece of such an audit. */
+export interface RunningPieceInput extends Omit<RunningInput, 'accountsFile'>, PieceScope {
+  readonly loadAccounts: AccountLoader
+}
+
+/** The piece's shards of one generation, whose validators were asked for their heights. */
+interface AskedGeneration {
+  readonly generation: number
+  readonly genesisFile: string
+  readonly shards: readonly ShardCopies[]
+}
+
 const DEFAULT_TIMEOUTS: CopyTimeouts = { answerMs: 10_000, reachMs: 60_000, copyMs: 20_000 }
 const ASK_AGAIN_MS = 2_000
 /** The fraction of free space that copies may take. A node whose disk fills up evicts pods. */
@@ -64,45 +81,69 @@ const FREE_SPACE_SHARE = 0.5
  * @throws ConfigError if a genesis or the account table is invalid.
  */
 export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
+  const loadAccounts = readAccountsFrom(input.accountsFile)
+  return judgeRunningPieces([await auditRunningPiece({ ...input, piece: WHOLE, loadAccounts })])
+}
+
+/**
+ * Copies and audits the shards of one piece. The pieces need nothing of each other, and may run at
+ * different times. `judgeRunningPieces` makes the verdict from all of them.
+ * @throws as {@link auditRunning}
+ */
+export async function auditRunningPiece(input: RunningPieceInput): Promise<RunningPiece> {
+  const { piece, orderedMs, loadAccounts, originDirectory } = input
   const patience = { ...DEFAULT_TIMEOUTS, ...input.patience }
-  const askers = await Promise.all(input.generations.map((one) => createHeightQuery(one, patience)))
+  const askers = await Promise.all(
+    input.generations.map((one) => createHeightQuery(one, piece, patience)),
+  )
   const { all, required } = await waitForHeights(askers, input.serving, patience.reachMs)
-  if (!isReached(required)) return judgeRunningAudit(all, required, null)
-  await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
-  if (!isCopied(required)) return judgeRunningAudit(all, required, null)
-  const files = [...(input.stopped ?? []), ...all.map(listGenerationFiles)]
-  const report = await auditTestnet({
-    ...must(files.at(-1), 'a testnet has a generation'),
-    predecessors: files.slice(0, -1),
-    accountsFile: input.accountsFile,
-    originDirectory: input.originDirectory,
+  if (isReached(required)) await copy(all.filter(isReached), input)
+  const copied = all.map(({ generation, shards }) => {
+    return { generation, shards: shards.map(({ summary }) => summary) }
   })
-  return judgeRunningAudit(all, required, report)
+  const result = { piece, copied, required: required.generation }
+  if (!isCopied(required)) return { ...result, report: null }
+  const files = [...(input.stopped ?? []), ...all.map(listGenerationFiles)]
+  const newest = must(files.at(-1), 'a testnet has a generation')
+  const scope = { piece, orderedMs, loadAccounts, originDirectory }
+  const report = await auditPiece({ ...newest, predecessors: files.slice(0, -1), ...scope })
+  return { ...result, report }
 }
 
 /**
  * Asks the validators of a generation for their heights, grouped by the shards where they currently
  * sit.
  */
-type HeightQuery = () => Promise<CopiedGeneration>
+type HeightQuery = () => Promise<AskedGeneration>
 
 async function createHeightQuery(
   { generation, genesisFile, listValidators }: RunningGeneration,
+  piece: Piece,
   patience: CopyTimeouts,
 ): Promise<HeightQuery> {
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const size = genesis.validatorsPerShard
-  const isFixed = !hasConfigurations(genesis)
   return async () => {
-    const validators = listValidators()
-    const sources = isFixed ? validators : await askValidatorShards(validators, patience.answerMs)
-    const shards = Array.from(
-      { length: genesis.shards },
-      (_, shard) => new ShardCopies({ shard, size }, sources, patience),
+    const sources =
+      genesis.protocol.reconfigureEveryMs > 0
+        ? await askValidatorShards(listValidators(), patience.answerMs)
+        : seatByGenesis(listValidators(), genesis)
+    const shards = listPieceShards(piece, genesis.shards).map(
+      (shard) => new ShardCopies({ shard, size }, sources, patience),
     )
     await Promise.all(shards.map((shard) => shard.askHeights()))
     return { generation, genesisFile, shards }
   }
+}
+
+/** Without moves, a validator sits in the shard of its id, or where a ceremony has drawn it. */
+function seatByGenesis(validators: readonly Source[], genesis: Genesis): SeatedSource[] {
+  const drawn = new Map(
+    buildGenesisCommittees(genesis).flatMap(({ shard, ids = [] }) =>
+      ids.map((id) => [seatName(id), shard] as const),
+    ),
+  )
+  return validators.map((one) => ({ ...one, sitsIn: drawn.get(seatName(one)) ?? one.shard }))
 }
 
 /**
@@ -114,46 +155,50 @@ async function waitForHeights(askers: readonly HeightQuery[], serving: number, r
   for (;;) {
     const all = await Promise.all(askers.map((ask) => ask()))
     const open = all.filter(({ generation }) => generation >= serving)
-    const committing = open.findLast(({ shards }) => shards.every(({ height }) => height))
+    const committing = open.findLast(({ shards }) => shards.every(({ summary }) => summary.height))
     const required = committing ?? must(open[0], 'the generation that serves is given')
     if (isReached(required) || performance.now() >= untilMs) return { all, required }
     await sleep(ASK_AGAIN_MS)
   }
 }
 
-function isReached({ shards }: CopiedGeneration): boolean {
-  return shards.every(({ height }) => height !== null)
+function isReached({ shards }: AskedGeneration): boolean {
+  return shards.every(({ summary }) => summary.height !== null)
 }
 
-function isCopied({ shards }: CopiedGeneration): boolean {
-  return shards.every(({ folders, needed }) => folders.length >= needed)
+function isCopied({ shards }: AskedGeneration): boolean {
+  return shards.every(({ summary }) => summary.copies >= summary.needed)
 }
 
 /**
- * Copies the running validators' logs and snapshots into the audit's folder. All validators are
- * asked at once, so that the copies end close together.
+ * Copies the running validators' logs and snapshots into the audit's folder. The transactions come
+ * first, from one validator of each shard. Then all are asked, so that the copies end close
+ * together.
  */
-async function copy(generations: readonly CopiedGeneration[], input: RunningInput): Promise<void> {
+async function copy(generations: readonly AskedGeneration[], input: RunningPieceInput) {
   const { folder, bytesMax = Infinity } = input
   await mkdir(folder, { recursive: true })
   const { bavail, bsize } = await statfs(folder)
-  const space = Math.min(bytesMax, bavail * bsize * FREE_SPACE_SHARE)
-  await Promise.all(generations.flatMap(({ shards }) => shards.map((shard) => shard.askFiles())))
-  generations.reduce((free, { shards }) => allocateDiskForLogCopies(shards, free), space)
-  const bytes = generations.flatMap(({ shards }) => shards).reduce((sum, one) => sum + one.bytes, 0)
-  await Promise.all(
-    generations.flatMap(({ generation, shards }) =>
-      shards.map((shard) => shard.save(join(folder, `generation-${generation}`), bytes)),
-    ),
+  const space = { freeBytes: Math.min(bytesMax, bavail * bsize * FREE_SPACE_SHARE) }
+  using stores = new DisposableStack()
+  const all = generations.flatMap(({ generation, shards }) =>
+    shards.map((copies) => {
+      const own = join(folder, `generation-${generation}`, `shard-${copies.shard}`)
+      return { copies, store: stores.use(new CopyStore(own, space)) }
+    }),
   )
+  await Promise.all(all.map(({ copies, store }) => copies.fetchShared(store)))
+  await Promise.all(all.map(({ copies, store }) => copies.askFiles(store)))
+  const bytes = all.reduce((sum, { copies }) => sum + copies.bytes, 0)
+  await Promise.all(all.map(({ copies, store }) => copies.save(store, bytes)))
 }
 
-function listGenerationFiles(copied: CopiedGeneration): GenerationFiles {
-  const { generation, genesisFile, shards } = copied
+function listGenerationFiles(asked: AskedGeneration): GenerationFiles {
+  const { generation, genesisFile, shards } = asked
   return {
     generation,
     genesisFile,
-    validators: isCopied(copied) ? shards.flatMap(({ folders }) => folders) : [],
-    runningHeights: shards.map(({ height }) => height ?? 0),
+    validators: isCopied(asked) ? shards.flatMap(({ folders }) => folders) : [],
+    runningHeights: new Map(shards.map(({ shard, summary }) => [shard, summary.height ?? 0])),
   }
 }

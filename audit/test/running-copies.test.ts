@@ -27,6 +27,8 @@ test('honest logs pass wherever each of them ends', async () => {
         endLog(network.shard(shard), validator, 4 + at + (spread[validator] ?? 0))
     const outcome = await runServed([network], { heights: [1, 1] })
     assert.deepEqual([outcome.kind, outcome.findings, outcome.reason], ['passed', [], undefined])
+    const split = await runServed([network], { heights: [1, 1], pieces: 2, orderedMs: 0 })
+    assert.deepEqual([split.kind, split.findings, split.reason], ['passed', [], undefined])
   })
   await fc.assert(property, { numRuns: EXHAUSTIVE ? 500 : 30 })
 })
@@ -83,7 +85,7 @@ for (const [kind, lies] of Object.entries(LIES)) {
       rewrite(network, shard.index, (one, validator) =>
         validator === 0 && one.kind === kind ? lie(one) : one,
       )
-      const outcome = await runServed([network])
+      const outcome = await runServed([network], { pieces: 2 })
       assert.deepEqual(
         [outcome.kind, factOf(outcome, 'findings name')],
         ['failed', `validator 0 of shard ${shard.index}`],

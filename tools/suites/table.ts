@@ -76,7 +76,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
         'node/test/signatures/{signature-pool,zip-215}.test.ts',
         'node/test/state-store/{evm-history,state-store}.test.ts',
         'audit/test/{allowances,generations,log-reader,outcome,pruned-history}.test.ts',
-        'audit/test/{reconfiguration,running}.test.ts',
+        'audit/test/{reconfiguration,running,running-pieces}.test.ts',
         'load-generator/test/known-chains',
         'load-generator/test/{deals.e2e,flow-control,moves.e2e,mounted-load,placement}.test.ts',
         'load-generator/test/{engine,report,stages,verdict-runs}.test.ts',

@@ -20,7 +20,15 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['startup', 'dense'],
     ['.'],
   ],
-  'audit/src': [['formats', 'findings'], ['replay'], ['read'], ['checks'], ['outcome'], ['.']],
+  'audit/src': [
+    ['formats', 'findings'],
+    ['replay'],
+    ['read'],
+    ['checks'],
+    ['join'],
+    ['outcome'],
+    ['.'],
+  ],
   // The engine lies below the drivers, and reaches a chain only through the interface `Driver`.
   'load-generator/src': [
     ['common'],

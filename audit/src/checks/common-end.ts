@@ -9,20 +9,26 @@ import type { BlockHeader } from '@shardnet/protocol/wire'
 import { type KeptEpoch, takeReplayableEpochs } from './history.ts'
 
 type History = readonly KeptEpoch[]
+type Histories = ReadonlyMap<number, History>
 
 /**
- * Shortens the shards' histories until none imports from a block that another history lacks.
+ * Shortens the histories of a piece's shards until none imports from a block that another of them
+ * lacks.
  * @param heights for each shard, a height that was committed before the copying began.
  */
 export function alignShardHistories(
-  histories: readonly History[],
-  heights: readonly number[],
-): readonly History[] {
-  let current = histories.map((own, shard) => truncateAtMissingBody(own, heights[shard] ?? 0))
+  histories: Histories,
+  heights: ReadonlyMap<number, number>,
+): Histories {
+  const change = (all: Histories, truncate: (own: History, shard: number) => History): Histories =>
+    new Map(all.entries().map(([shard, own]) => [shard, truncate(own, shard)]))
+  let current = change(histories, (own, shard) =>
+    truncateAtMissingBody(own, heights.get(shard) ?? 0),
+  )
   for (;;) {
     const before = current
-    current = before.map((own) => truncateAtOpenImport(own, before))
-    if (current.every((own, shard) => own === before[shard])) return current
+    current = change(before, (own) => truncateAtOpenImport(own, before))
+    if (current.entries().every(([shard, own]) => own === before.get(shard))) return current
   }
 }
 
@@ -46,10 +52,14 @@ function truncateAtMissingBody(history: History, height: number): History {
   return truncateHistory(history, last, last.ordered.length)
 }
 
-function truncateAtOpenImport(history: History, all: readonly History[]): History {
+function truncateAtOpenImport(history: History, all: Histories): History {
+  const isOpen = (header: BlockHeader) => {
+    const source = all.get(header.shard)
+    return source !== undefined && isBeyondHistory(header, source)
+  }
   for (const kept of history) {
     const open = kept.ordered.findIndex(({ imports }) =>
-      imports.some(({ header }) => isBeyondHistory(header, all[header.shard] ?? [])),
+      imports.some(({ header }) => isOpen(header)),
     )
     if (open >= 0) return truncateHistory(history, kept, open)
   }

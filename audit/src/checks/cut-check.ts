@@ -8,12 +8,11 @@
  */
 import type { Roots } from '@shardnet/protocol/wire'
 import { listProvedEpochLinks } from '../read/chain.ts'
-import type { DrainOutcome } from './drain-outcome.ts'
+import { type DrainOutcome, explainRefusal, explainUnknownInheritance } from './drain-outcome.ts'
 import type { FindingLog } from '../findings/finding-log.ts'
 import type { FolderFacts } from '../read/folder.ts'
-import { computeInheritedState, selectSourceShards } from '../replay/inherited-state.ts'
+import { computeInheritedState } from '../replay/inherited-state.ts'
 import type { InheritedNote } from '../read/inherited-note.ts'
-import type { ShardRules } from '../formats/network.ts'
 import { hexOfText } from '../formats/message.ts'
 import { Replay, type ReplayHooks, type ReplayState } from '../replay/replay.ts'
 import type { CutEvidence, ShardCut } from '../findings/report.ts'
@@ -42,23 +41,16 @@ interface Claim {
   readonly validator?: number
 }
 
-/**
- * Returns the predecessor's drain outcome for a successor to inherit, or `refused` if the
- * predecessor is undecided or decided for another network.
- */
-export function resolveInheritance(
-  outcome: DrainOutcome,
-  { networkId, shards }: ShardRules,
-): Exclude<DrainOutcome, { kind: 'undecided' }> | { kind: 'refused'; reason: string } {
-  if (outcome.kind === 'unknown' || outcome.kind === 'settled') return outcome
-  if (outcome.kind === 'undecided') {
-    const reason = `the predecessor has not decided: its shard 0 is ${describeDrainRound(outcome.drain)}`
-    return { kind: 'refused', reason }
-  }
-  const { successor, shards: named } = outcome.drain
-  if (successor === networkId && named === shards) return outcome
-  const reason = `the predecessor decided for network ${successor} with ${named} shards`
-  return { kind: 'refused', reason }
+/** What a generation leaves to its successor. */
+export interface Inheritance {
+  readonly outcome: DrainOutcome
+  /** The replays by shard, of which a piece has only its own. */
+  readonly replays: readonly (Replay | undefined)[]
+}
+
+/** An inheritance that cannot be determined. `reason` completes the phrase "not checked: …". */
+export function createUnknownInheritance(reason: string): Inheritance {
+  return { outcome: { kind: 'unknown', reason }, replays: [] }
 }
 
 /**
@@ -81,7 +73,7 @@ export class CutCheck {
    * returned start is the one that the shard really had, so that a wrong cut hides no later fault.
    */
   run(
-    source: ReturnType<typeof resolveInheritance>,
+    { outcome, replays }: Inheritance,
     hooks: ReplayHooks,
   ): { readonly start: ShardStart; readonly cut: ShardCut } {
     const { rules } = this.#records
@@ -89,20 +81,15 @@ export class CutCheck {
     const claims = this.#claims()
     const claimed = claims[0]?.roots as Roots | undefined
     const unchecked = (reason: string) => ({ kind: 'notChecked', shard, reason }) as const
-    const withoutCut = (reason: string) => {
+    if (outcome.kind === 'decided' && explainRefusal(outcome, rules) === null)
+      this.#checkAttempt(outcome.drain.attempt)
+    const unknown = explainUnknownInheritance(outcome, rules, shard)
+    if (unknown !== null) {
       this.#checkAlone(claims)
       const roots = claimed ?? new Replay(rules).roots()
-      return { start: { roots, replay: null }, cut: unchecked(reason) }
+      return { start: { roots, replay: null }, cut: unchecked(unknown) }
     }
-    if (source.kind === 'unknown' || source.kind === 'refused') return withoutCut(source.reason)
-    if (source.kind === 'decided') {
-      this.#checkAttempt(source.drain.attempt)
-      const { replays, final } = source
-      const lacking = selectSourceShards(replays, shard, shards).find((one) => !final.has(one))
-      if (lacking !== undefined)
-        return withoutCut(`the predecessor's shard ${lacking.rules.shard} shows no final state`)
-    }
-    const replay = new Replay(rules, hooks, computeInheritedState(source.replays, shard, shards))
+    const replay = new Replay(rules, hooks, computeInheritedState(replays, shard, shards))
     const own = replay.roots()
     if (claimed === undefined) {
       const reason = this.#folders.some((folder) => folder.hasStarted)

@@ -3,32 +3,27 @@
  * the folders of fewer than f + 1 validators, and an unknown supply. A gap is a check that was not
  * made in full. It keeps the audit from passing without being a finding.
  */
-import type { FolderFacts } from '../read/folder.ts'
+import type { ShardEnd } from '../findings/piece-report.ts'
 import type { Gap, GenerationReport } from '../findings/report.ts'
-import type { NetworkFacts } from '../formats/network.ts'
 
 /**
  * Lists the checks that the audit could not complete for a generation that ran. A shard that has
  * not inherited yet has no state, so there is nothing to compare.
- * @param folders by shard.
  */
 export function findIncompleteChecks(
   { generation, cut, supply }: GenerationReport,
-  { committees }: NetworkFacts,
-  folders: readonly (readonly FolderFacts[])[],
+  ends: readonly ShardEnd[],
 ): Gap[] {
   const gaps: Gap[] = []
   const uncompared = cut?.perShard
     .filter((one) => one.kind === 'notChecked')
-    .find(({ shard }) => folders[shard]?.some(({ hasStarted }) => hasStarted))
+    .find(({ shard }) => ends[shard]?.hasStarted)
   if (uncompared !== undefined) {
     const reason = `the inherited state of generation ${generation} was not compared: ${uncompared.reason}`
     gaps.push({ generation, isCut: true, reason })
   }
-  for (const [shard, { members }] of committees.entries()) {
+  for (const [shard, { folders: given, foldersNeeded: needed }] of ends.entries()) {
     // Fewer folders may all be of faulty validators, and show one side of a fork.
-    const given = folders[shard]?.length ?? 0
-    const needed = Math.floor((members.length - 1) / 3) + 1
     const reason = `shard ${shard} of generation ${generation} needs the files of ${needed} validators, and has those of ${given}`
     if (given < needed) gaps.push({ generation, isCut: false, reason })
   }

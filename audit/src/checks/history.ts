@@ -12,10 +12,10 @@
  *
  * `configuration-check.ts` proves the committees before the logs are read, and `signature-check.ts`
  * verifies transactions while they are. `execution.ts` compares the replay with the headers, and
- * `cross-shard.ts` compares the shards with each other. For a successor, `drain-outcome.ts` or
+ * `cross-shard.ts` compares the imports with their sources. For a successor, `drain-outcome.ts` or
  * `origin.ts` find the state that its predecessor left, and `cut-check.ts` compares the successor
- * with that. `common-end.ts` prepares copies of running validators, and `gaps.ts` finds gaps in a
- * generation.
+ * with that. `common-end.ts` prepares copies of running validators. `shard-end.ts` reduces a shard
+ * to what `../join` needs, and `gaps.ts` finds gaps in a generation.
  */
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, nextConfigurationNumber } from '@shardnet/protocol/wire'

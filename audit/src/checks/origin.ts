@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ByteReader, FormatError, must } from '@shardnet/protocol/primitives'
 import { blockHashOf } from '@shardnet/protocol/wire'
-import type { DrainOutcome } from './drain-outcome.ts'
+import { createUnknownInheritance as unknown, type Inheritance } from './cut-check.ts'
 import type { FindingLog } from '../findings/finding-log.ts'
 import { isSystemError } from '../read/log-reader.ts'
 import { type NetworkFacts, type OriginFacts, deriveShardRules } from '../formats/network.ts'
@@ -29,7 +29,7 @@ export function computeOriginState(
   facts: NetworkFacts,
   { blocks, directory }: OriginFacts,
   findings: FindingLog,
-): DrainOutcome {
+): Inheritance {
   if (directory === undefined) return unknown('the snapshots that it began with were not given')
   const base = must(deriveShardRules(facts)[0], 'a network has a shard')
   const networkId = must(facts.predecessor, 'snapshots are of a network')
@@ -62,11 +62,7 @@ export function computeOriginState(
       if (amount > 0n) pay(replays, kind === messageKinds.deposit ? from : to, amount)
     }
   }
-  return { kind: 'settled', replays }
-}
-
-function unknown(reason: string): DrainOutcome {
-  return { kind: 'unknown', reason }
+  return { outcome: { kind: 'settled' }, replays }
 }
 
 function extractSnapshot(file: Buffer): Buffer {

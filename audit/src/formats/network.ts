@@ -74,10 +74,10 @@ export interface NetworkFacts {
   /** The initial balance of each funded account. */
   readonly balance: bigint
   /**
-   * The funded accounts of each shard, as rows of key (32 bytes) and address (32 bytes). Empty for
-   * a successor.
+   * The funded accounts of the shards to replay, as rows of key (32 bytes) and address (32 bytes).
+   * Empty for a successor.
    */
-  readonly accounts: readonly Uint8Array[]
+  readonly accounts: ReadonlyMap<number, Uint8Array>
 }
 
 /** The constants of one shard in one epoch that every check needs. */
@@ -164,7 +164,7 @@ export function deriveShardRules(facts: NetworkFacts): ShardRules[] {
       accountsMax: ACCOUNTS_MAX,
       escrowsMax: ESCROWS_MAX,
       balance: facts.balance,
-      accounts: facts.accounts[shard] ?? new Uint8Array(0),
+      accounts: facts.accounts.get(shard) ?? new Uint8Array(0),
     }
   })
 }

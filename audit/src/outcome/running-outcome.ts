@@ -1,5 +1,7 @@
+import { must } from '@shardnet/protocol/primitives'
 import { seatName } from '@shardnet/protocol/wire'
-import type { ShardCopies } from '../read/copies.ts'
+import type { CopiedGeneration, CopiedShard, RunningPiece } from '../findings/piece-report.ts'
+import { joinPieces } from '../join/join-pieces.ts'
 import { rounds } from '../formats/system-cells.ts'
 import { describeIncompleteChecks } from '../checks/gaps.ts'
 import { type AuditOutcome, type LeftOut, collectAuditOmissions } from './outcome.ts'
@@ -11,13 +13,6 @@ import {
   type FindingCode,
   type ShardReport,
 } from '../findings/report.ts'
-
-/** The files copied from the validators of one generation. */
-export interface CopiedGeneration {
-  readonly generation: number
-  readonly genesisFile: string
-  readonly shards: readonly ShardCopies[]
-}
 
 /** The verdict of an audit of a running testnet. */
 export interface RunningOutcome extends AuditOutcome {
@@ -40,14 +35,48 @@ const FINDINGS_MAX = 100
 const FINDING_CHARACTERS_MAX = 500
 
 /**
- * Turns the audit of copies into a verdict. A finding fails it, whatever else is missing.
- * @param report null when too little of `required` was copied for an audit.
+ * Turns the pieces of an audit of running validators into a verdict. A finding fails it, whatever
+ * else is missing, and it passes only with every piece. Pure.
+ * @param given at least one piece.
  */
-export function judgeRunningAudit(
-  all: readonly CopiedGeneration[],
-  required: CopiedGeneration,
-  report: AuditReport | null,
-): RunningOutcome {
+export function judgeRunningPieces(given: readonly RunningPiece[]): RunningOutcome {
+  const pieces = given.toSorted((a, b) => a.piece.index - b.piece.index)
+  const reports = pieces.flatMap(({ report }) => report ?? [])
+  const report = reports.length === 0 ? null : joinPieces(reports)
+  const all = mergeCopies(pieces)
+  const newest = Math.max(...pieces.map(({ required }) => required))
+  const required = must(
+    all.find(({ generation }) => generation === newest),
+    'a piece has asked the generation that it requires',
+  )
+  return judgeCopies({ all, required, lack: explainLackingPiece(pieces) }, report)
+}
+
+/** Puts the pieces' shards together, for each generation. */
+function mergeCopies(pieces: readonly RunningPiece[]): CopiedGeneration[] {
+  const copied = pieces.flatMap((one) => one.copied).toSorted((a, b) => a.generation - b.generation)
+  return [...Map.groupBy(copied, ({ generation }) => generation)].map(([generation, own]) => {
+    return { generation, shards: own.flatMap(({ shards }) => shards) }
+  })
+}
+
+/** Returns why a piece has audited nothing; null if all have a report. */
+function explainLackingPiece(pieces: readonly RunningPiece[]): string | null {
+  const { count } = must(pieces[0], 'a piece').piece
+  const empty = pieces.find(({ report }) => report === null)
+  const short = empty?.copied.find(({ generation }) => generation === empty.required)
+  if (short !== undefined) return explainTooFewCopies(short)
+  return pieces.length < count ? `${pieces.length} of its ${count} pieces have a result` : null
+}
+
+interface Copies {
+  readonly all: readonly CopiedGeneration[]
+  /** The generation that has to be seen. */
+  readonly required: CopiedGeneration
+  readonly lack: string | null
+}
+
+function judgeCopies({ all, required, lack }: Copies, report: AuditReport | null): RunningOutcome {
   const found = (report?.findings ?? []).filter(({ code }) => !GAP_CODES.has(code))
   const unused = report === null ? [] : listUnusedSuccessors(all, required, report)
   const isShown = ({ generation }: { readonly generation: number }) => !unused.includes(generation)
@@ -64,7 +93,8 @@ export function judgeRunningAudit(
     .map((finding) => describeFinding(finding).slice(0, FINDING_CHARACTERS_MAX))
   if (findings.length > 0) return { kind: 'failed', findings, facts }
   const unchecked = { kind: 'notChecked', findings, facts } as const
-  if (report === null) return { ...unchecked, reason: explainTooFewCopies(required) }
+  if (report === null || lack !== null)
+    return { ...unchecked, reason: lack ?? 'nothing was copied' }
   const inCopies = findGapInCopies(all, required, report)
   if (inCopies !== null) return { ...unchecked, reason: inCopies }
   const { gaps } = report
@@ -107,7 +137,7 @@ function reportUnreadValidators(
   report: AuditReport,
 ): LeftOut[] {
   const state = report.generations.find((one) => one.generation === generation)?.state
-  const count = shards.reduce((sum, { missing }) => sum + missing.size, 0)
+  const count = shards.reduce((sum, { missing }) => sum + missing.length, 0)
   if (state !== 'ran' || count === 0) return []
   const what = `${count} ${count === 1 ? 'validator' : 'validators'} whose files could not be read`
   return [{ generation, what }]
@@ -127,7 +157,7 @@ function listNamedValidators(findings: readonly Finding[]): AuditFact[] {
 function explainTooFewCopies({ shards }: CopiedGeneration): string {
   const short =
     shards.find(({ height }) => height === null) ??
-    shards.find(({ folders, needed }) => folders.length < needed)
+    shards.find(({ copies, needed }) => copies < needed)
   if (short === undefined) return 'nothing was copied'
   return `shard ${short.shard} needs copies of ${short.needed} validators; ${describeMissing(short)}`
 }
@@ -183,7 +213,7 @@ function summarizeShards(
     const checked = own?.perShard[copies.shard]
     const parts = [
       checked === undefined ? 'not checked' : describeChecked(checked),
-      ...(copies.missing.size === 0 ? [] : [describeMissing(copies)]),
+      ...(copies.missing.length === 0 ? [] : [describeMissing(copies)]),
     ]
     const name = `shard ${copies.shard} of generation ${generation}`
     return { name, value: parts.join('; '), about: 'generation' }
@@ -198,10 +228,10 @@ function describeChecked({ validators, replayedFrom, blocks }: ShardReport): str
   return `${read} read, ${replayed} replayed from ${start}`
 }
 
-function describeMissing({ missing }: ShardCopies): string {
+function describeMissing({ missing }: CopiedShard): string {
   const groups = [
     ...Map.groupBy(
-      [...missing].toSorted(([a], [b]) => compareNames(a, b)),
+      missing.toSorted(([a], [b]) => compareNames(a, b)),
       ([, why]) => why,
     ),
   ]

@@ -1,7 +1,8 @@
-import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
-import { type DataOffer, requestValidatorFiles } from '@shardnet/node/data-copy'
+import { RpcClient } from '@shardnet/client/rpc'
+import { type DataOffer, type DataRequest, requestValidatorFiles } from '@shardnet/node/data-copy'
 import { seatName } from '@shardnet/protocol/wire'
+import type { CopiedShard } from '../findings/piece-report.ts'
+import { type CopyStore, NoSpaceError } from './copy-store.ts'
 import type { ValidatorFolder } from './folder.ts'
 
 /** A validator to copy files from: its id, and its HTTP port as `host:port`. */
@@ -34,30 +35,33 @@ const BYTES_PER_MS_MIN = 1_000
  */
 const LARGER_FACTOR_MAX = 2
 const LARGER_BYTES_MAX = 4 * 2 ** 20
+/** Maximum number of requests for files that are sent at once. Each lists the known chunks. */
+const REQUESTS_AT_ONCE = 32
+
+type Asked = Pick<DataRequest, 'method' | 'known'>
 
 interface Offered extends Source {
   readonly offer: DataOffer
 }
 
-interface SeatedSource extends Source {
-  /** The shard that the validator reports sitting in; if absent, that of its id. */
-  readonly sitsIn?: number
+/** A validator with the shard in which it has its seat. */
+export interface SeatedSource extends Source {
+  readonly sitsIn: number
 }
 
 /**
  * Asks each validator for its current shard. The answer decides only whose heights and sizes are
- * compared.
+ * compared. A request for its files would end the copy that another piece is making.
  */
 export function askValidatorShards(
   sources: readonly Source[],
   answerMs: number,
 ): Promise<SeatedSource[]> {
   const askOne = async (source: Source) => {
-    const asked = { ...source, method: 'HEAD', answerMs } as const
     // The reason for a failure is recorded later, when the validator is asked for its height.
-    const offer = await requestValidatorFiles(asked).catch(() => null)
-    offer?.close()
-    return { ...source, sitsIn: offer?.shard ?? source.shard }
+    const asking = new RpcClient(source.address).status({ timeoutMs: answerMs })
+    const { shard } = await asking.catch(() => source)
+    return { ...source, sitsIn: shard }
   }
   return Promise.all(sources.map(askOne))
 }
@@ -65,20 +69,17 @@ export function askValidatorShards(
 /** Copies the files of one shard's validators, of which up to f are dead, slow or lying. */
 export class ShardCopies {
   readonly shard: number
-  /** The reason why a validator's files were not copied, by its id, such as `0/2`. */
-  readonly missing = new Map<string, string>()
   readonly folders: ValidatorFolder[] = []
+  /** The reason why a validator's files were not copied, by its id, such as `0/2`. */
+  readonly #missing = new Map<string, string>()
   /** The smallest number of validators that includes an honest one: f + 1. */
-  readonly needed: number
+  readonly #needed: number
   readonly #sources: readonly Source[]
   readonly #patience: CopyTimeouts
-  #heights: readonly number[] = []
-  /**
-   * The validators' offers of their files that have not been accepted for download yet, smallest
-   * first.
-   */
-  #offered: readonly Offered[] = []
-  readonly #taken: Offered[] = []
+  /** The answers about the heights, highest first. */
+  #answers: readonly Offered[] = []
+  /** The validators' offers of their files that were accepted for download. */
+  #taken: readonly Offered[] = []
 
   constructor(
     shard: { readonly shard: number; readonly size: number },
@@ -86,22 +87,20 @@ export class ShardCopies {
     patience: CopyTimeouts,
   ) {
     this.shard = shard.shard
-    this.needed = Math.floor((shard.size - 1) / 3) + 1
-    this.#sources = sources.filter((one) => (one.sitsIn ?? one.shard) === this.shard)
+    this.#needed = Math.floor((shard.size - 1) / 3) + 1
+    this.#sources = sources.filter((one) => one.sitsIn === this.shard)
     this.#patience = patience
     const given = new Set(sources.flatMap((one) => (one.shard === this.shard ? one.validator : [])))
     for (let validator = 0; validator < shard.size; validator++) {
       if (!given.has(validator))
-        this.missing.set(seatName({ shard: this.shard, validator }), 'not reachable from here')
+        this.#missing.set(seatName({ shard: this.shard, validator }), 'not reachable from here')
     }
   }
 
-  /**
-   * A block height that an honest validator of the shard has executed; null while too few
-   * validators have reported theirs.
-   */
-  get height(): number | null {
-    return this.#heights[this.needed - 1] ?? null
+  get summary(): CopiedShard {
+    const height = this.#answers[this.#needed - 1]?.offer.height ?? null
+    const counts = { needed: this.#needed, copies: this.folders.length }
+    return { shard: this.shard, height, ...counts, missing: [...this.#missing] }
   }
 
   /** The total size of the validators' files that were accepted for download. */
@@ -110,52 +109,56 @@ export class ShardCopies {
   }
 
   async askHeights(): Promise<void> {
-    const answers = await this.#ask('HEAD', this.#sources)
+    const answers = await this.#ask(this.#sources, () => ({ method: 'HEAD' }))
     for (const { offer } of answers) offer.close()
-    this.#heights = answers.map(({ offer }) => offer.height).toSorted((a, b) => b - a)
+    this.#answers = answers.toSorted((a, b) => b.offer.height - a.offer.height)
+  }
+
+  /**
+   * Downloads the transactions from one validator, so that the others send only their hashes. If
+   * that fails, they send what is lacking.
+   */
+  async fetchShared(store: CopyStore): Promise<void> {
+    const bytesMax = this.#findUsualSize(this.#answers).bytesMax
+    const able = this.#answers.filter(({ offer }) => offer.canOmit && offer.bytes <= bytesMax)
+    // Those above it may lie about their heights, and those below are behind.
+    const chosen = able[this.#needed - 1] ?? able.at(-1)
+    const [one] = await this.#ask(chosen === undefined ? [] : [chosen], () => ({ method: 'GET' }))
+    if (one === undefined) return
+    const { offer } = one
+    const limitMs = this.#patience.copyMs + offer.bytes / BYTES_PER_MS_MIN
+    using _ = setTimeout(() => offer.close(), limitMs)
+    if (offer.bytes <= bytesMax) await store.saveShared(offer).catch(() => undefined)
+    offer.close()
   }
 
   /**
    * Requests each validator's files, which fixes the moment of its copy, and refuses answers that
    * announce far more bytes than an honest validator's.
    */
-  async askFiles(): Promise<void> {
-    const answering = this.#sources.filter((one) => !this.missing.has(seatName(one)))
-    const all = (await this.#ask('GET', answering)).toSorted(
-      (a, b) => a.offer.bytes - b.offer.bytes,
-    )
-    const usual = all.at(-this.needed)?.offer.bytes ?? 0
-    const bytesMax = LARGER_FACTOR_MAX * usual + LARGER_BYTES_MAX
-    this.#offered = all.filter(({ offer }, at) => at < this.needed || offer.bytes <= bytesMax)
-    for (const one of all.slice(this.#offered.length))
+  async askFiles(store: CopyStore): Promise<void> {
+    const known = store.listKnown()
+    const choose = ({ offer }: Offered): Asked =>
+      offer.canOmit ? { method: 'POST', known } : { method: 'GET' }
+    const all: Offered[] = []
+    for (let at = 0; at < this.#answers.length; at += REQUESTS_AT_ONCE)
+      all.push(...(await this.#ask(this.#answers.slice(at, at + REQUESTS_AT_ONCE), choose)))
+    all.sort((a, b) => a.offer.bytes - b.offer.bytes)
+    const { usual, bytesMax } = this.#findUsualSize(all)
+    this.#taken = all.filter(({ offer }, at) => at < this.#needed || offer.bytes <= bytesMax)
+    for (const one of all.slice(this.#taken.length))
       this.#leaveOut(one, `offered ${one.offer.bytes} bytes where others have ${usual}`)
   }
 
   /**
-   * Accepts the smallest remaining offer of a validator's files for download if it fits into
-   * `freeBytes`, and drops it otherwise. Returns the bytes accepted; null if no offer is left.
-   */
-  takeNext(freeBytes: number): number | null {
-    const [next, ...rest] = this.#offered
-    if (next === undefined) return null
-    this.#offered = rest
-    if (next.offer.bytes > freeBytes) {
-      this.#leaveOut(next, 'no space for the copy')
-      return 0
-    }
-    this.#taken.push(next)
-    return next.offer.bytes
-  }
-
-  /**
-   * Downloads the accepted validators' files into a folder. Once all copies but f are complete, the
-   * others get the time spent so far once more, plus `copyMs`.
+   * Downloads the accepted validators' files. Once all copies but f are complete, the others
+   * get the time spent so far once more, plus `copyMs`.
    * @param allBytes the size of all copies that share the link.
    */
-  async save(folder: string, allBytes: number): Promise<void> {
+  async save(store: CopyStore, allBytes: number): Promise<void> {
     const { copyMs } = this.#patience
     const startedMs = performance.now()
-    const enough = Math.max(this.needed, this.#taken.length - this.needed + 1)
+    const enough = Math.max(this.#needed, this.#taken.length - this.#needed + 1)
     let isLate = false
     const giveUp = () => {
       isLate = true
@@ -164,39 +167,44 @@ export class ShardCopies {
     const timers = [setTimeout(giveUp, copyMs + allBytes / BYTES_PER_MS_MIN)]
     const saveOne = async (one: Offered) => {
       const { shard, validator } = one
-      const dataDirectory = join(folder, `shard-${shard}-${validator}`)
       try {
-        await one.offer.saveTo(dataDirectory)
+        const dataDirectory = await store.save(one.offer, `validator-${shard}-${validator}`)
+        one.offer.close()
         if (this.folders.push({ shard, validator, dataDirectory }) === enough)
           timers.push(setTimeout(giveUp, copyMs + performance.now() - startedMs))
       } catch (error) {
-        const { code = 'ended early' } = error as NodeJS.ErrnoException
-        this.#leaveOut(one, isLate ? 'too slow' : `the copy broke off: ${code}`)
-        await rm(dataDirectory, { recursive: true, force: true })
+        this.#leaveOut(one, isLate ? 'too slow' : explainBrokenCopy(error))
       }
     }
     await Promise.all(this.#taken.map(saveOne))
     for (const timer of timers) clearTimeout(timer)
   }
 
-  #leaveOut(one: Offered, why: string): void {
-    one.offer.close()
-    this.missing.set(seatName(one), why)
+  /** Finds a size that an honest validator's files have at least, and the most that is accepted. */
+  #findUsualSize(all: readonly Offered[]) {
+    const sizes = all.map(({ offer }) => offer.bytes).toSorted((a, b) => b - a)
+    const usual = sizes[this.#needed - 1] ?? 0
+    return { usual, bytesMax: LARGER_FACTOR_MAX * usual + LARGER_BYTES_MAX }
   }
 
-  async #ask(method: 'GET' | 'HEAD', sources: readonly Source[]): Promise<readonly Offered[]> {
+  #leaveOut(one: Offered, why: string): void {
+    one.offer.close()
+    this.#missing.set(seatName(one), why)
+  }
+
+  async #ask<One extends Source>(sources: readonly One[], choose: (source: One) => Asked) {
     const { answerMs } = this.#patience
-    const askOne = async (source: Source): Promise<Offered[]> => {
+    const askOne = async (source: One): Promise<Offered[]> => {
       try {
-        const offer = await requestValidatorFiles({ ...source, method, answerMs })
+        const offer = await requestValidatorFiles({ ...source, ...choose(source), answerMs })
         if (offer.shard !== this.shard) {
           this.#leaveOut({ ...source, offer }, `moved to shard ${offer.shard}`)
           return []
         }
-        this.missing.delete(seatName(source))
+        this.#missing.delete(seatName(source))
         return [{ ...source, offer }]
       } catch (error) {
-        this.missing.set(seatName(source), (error as Error).message)
+        this.#missing.set(seatName(source), (error as Error).message)
         return []
       }
     }
@@ -204,21 +212,8 @@ export class ShardCopies {
   }
 }
 
-/**
- * Divides the free disk space for copies of validators' files among the shards in turns, so that
- * each has its first copies before any has all. Returns the bytes left.
- */
-export function allocateDiskForLogCopies(
-  shards: readonly ShardCopies[],
-  freeBytes: number,
-): number {
-  let left = freeBytes
-  for (let open = shards; open.length > 0;) {
-    open = open.filter((shard) => {
-      const bytes = shard.takeNext(left)
-      left -= bytes ?? 0
-      return bytes !== null
-    })
-  }
-  return left
+function explainBrokenCopy(error: unknown): string {
+  if (error instanceof NoSpaceError) return 'no space for the copy'
+  const { code, message } = error as NodeJS.ErrnoException
+  return `the copy broke off: ${code ?? message}`
 }

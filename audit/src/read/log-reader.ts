@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import type { Hash } from '@shardnet/protocol/primitives'
+import { readDataFile } from './data-file.ts'
 
 /** The location of a record's bytes on disk, so that they need not stay in memory. */
 export interface RecordLocation {
@@ -141,7 +142,7 @@ class LogReader {
   }
 
   async #readSegment(number: number, file: string, isLast: boolean): Promise<void> {
-    const bytes = await readFile(file)
+    const bytes = readDataFile(file)
     const headerProblem = this.#segmentHeaderProblem(bytes, number)
     if (headerProblem !== null) {
       if (

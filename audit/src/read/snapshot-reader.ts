@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { ByteReader, FormatError } from '@shardnet/protocol/primitives'
 import { readEpochLink, readPairState, type EpochLink } from '@shardnet/protocol/wire'
+import { readDataFile } from './data-file.ts'
 import type { ShardRules } from '../formats/network.ts'
 import { sha256Of } from '../formats/own-hash.ts'
 import { GROUP_PLACES, readEscrow, type Escrow } from '../replay/escrows.ts'
@@ -31,7 +31,7 @@ export interface Snapshot extends ReplayState {
  * @throws FormatError when it is no snapshot of this shard, and errors of the file system.
  */
 export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
-  const snapshot = parseSnapshot(readFileSync(file), rules)
+  const snapshot = parseSnapshot(readDataFile(file), rules)
   if (Number.parseInt(basename(file), 10) === snapshot.link.header.epoch + 1) return snapshot
   throw new FormatError(OTHER_EPOCH)
 }
@@ -71,7 +71,7 @@ export function parseSnapshot(bytes: Buffer, rules: ShardRules): Snapshot {
 
 /** Reads the shard from a snapshot file's header. @throws as {@link loadSnapshot} */
 export function readSnapshotShard(file: string): number {
-  return new ByteReader(readFileSync(file).subarray(12)).u16()
+  return new ByteReader(readDataFile(file).subarray(12)).u16()
 }
 
 function readHead(bytes: Buffer, { shard, shards, networkId }: ShardRules) {

@@ -1,34 +1,31 @@
-import { ZERO_HASH } from '@shardnet/protocol/primitives'
+import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { shardOf, shardOfSlot } from '../formats/message.ts'
 import type { Replay, ReplayState } from './replay.ts'
 import { firstSlotOf } from '../formats/system-cells.ts'
 
-/** The shards of a predecessor that have slots of `shard`, which is one of `shards`. */
-export function selectSourceShards<Source>(
-  predecessor: readonly Source[],
-  shard: number,
-  shards: number,
-): Source[] {
-  const sourceOf = (slot: number) => shardOfSlot(slot, predecessor.length)
-  const first = firstSlotOf(shard, shards)
-  const end = firstSlotOf(shard + 1, shards)
-  return predecessor.slice(sourceOf(first), sourceOf(end - 1) + 1)
+/** The shards of a predecessor with `before` shards that have slots of `shard` of `shards`. */
+export function listSourceShards(before: number, shard: number, shards: number): number[] {
+  const first = shardOfSlot(firstSlotOf(shard, shards), before)
+  const last = shardOfSlot(firstSlotOf(shard + 1, shards) - 1, before)
+  return Array.from({ length: last - first + 1 }, (_, at) => first + at)
 }
 
 /**
  * Computes the state that `shard` of a successor with `shards` shards has to start with, from the
- * replays of all shards of its drained predecessor. That is the accounts and clients' cells of its
+ * replays of its drained predecessor, by shard. That is the accounts and clients' cells of its
  * slots, and nothing else. The rows are read from the replays on demand.
  * @example
  * const replay = new Replay(rules, hooks, computeInheritedState(drained, rules.shard,
  * rules.shards))
  */
 export function computeInheritedState(
-  predecessor: readonly Replay[],
+  predecessor: readonly (Replay | undefined)[],
   shard: number,
   shards: number,
 ): ReplayState {
-  const sources = selectSourceShards(predecessor, shard, shards)
+  const sources = listSourceShards(predecessor.length, shard, shards).map((source) =>
+    must(predecessor[source], 'a source was replayed'),
+  )
   const isOwn = (key: string) => shardOf(key, shards) === shard
   return {
     height: 0,

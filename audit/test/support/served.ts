@@ -1,13 +1,23 @@
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createServer, type ServerResponse } from 'node:http'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer, json } from 'node:stream/consumers'
+import { answerWith } from '@shardnet/node/answers'
 import { DATA_HEADERS } from '@shardnet/node/data-copy'
+import { DataExport } from '@shardnet/node/data-export'
 import { must } from '@shardnet/protocol/primitives'
-import { auditRunning, type RunningInput, type ValidatorFolder } from '../../src/index.ts'
+import { readAccountsFrom } from '../../src/audit-files.ts'
+import {
+  auditRunning,
+  auditRunningPiece,
+  type RunningInput,
+  type ValidatorFolder,
+} from '../../src/index.ts'
+import { judgeRunningPieces, type RunningPiece } from '../../src/pieces.ts'
 import { startOf } from './epochs.ts'
 import type { FixtureNetwork } from './fixture-network.ts'
 import type { FixtureShard } from './fixture-shard.ts'
@@ -23,6 +33,7 @@ export interface Answer {
 /** How a validator answers a request. */
 export type Conduct = (response: ServerResponse, answer: Answer) => void
 
+/** Sends all files whole, as a validator of 0.5.0 does. */
 export const honest: Conduct = (response, answer) => void begin(response, answer).end(answer.body)
 
 /** Sends the headers of an answer. */
@@ -37,13 +48,20 @@ export function begin(response: ServerResponse, { shard, height, files }: Answer
 }
 
 export interface ServedOptions extends Pick<RunningInput, 'bytesMax' | 'patience'> {
-  /** By `shard/validator` of the newest network; null has no address, and others are honest. */
+  /** By `shard/validator` of the newest network; null has no address, and others are real. */
   readonly conducts?: Readonly<Record<string, Conduct | null>>
   /** By shard, what the newest network's validators say that they have executed. */
   readonly heights?: readonly number[]
   readonly serving?: number
   /** The number of first attempts that get addresses at which nobody listens. */
   readonly staleAttempts?: number
+  /** Splits the check into so many pieces, which run in turn. */
+  readonly pieces?: number
+  readonly orderedMs?: number
+  /** Gets the size of each answer. */
+  readonly onSent?: (bytes: number) => void
+  /** Changes the pieces before they are joined. */
+  readonly lose?: (pieces: readonly RunningPiece[]) => readonly RunningPiece[]
 }
 
 /** Serves the folders of networks, oldest first, as running validators do, and checks them. */
@@ -53,6 +71,9 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     heights,
     serving = networks.length,
     staleAttempts = 0,
+    pieces: count,
+    onSent,
+    lose = (pieces) => pieces,
     ...limits
   } = options
   const directory = await mkdtemp(join(tmpdir(), 'audit-'))
@@ -60,11 +81,17 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
   const serve = async (folder: ValidatorFolder & { sitsIn?: number }, network: FixtureNetwork) => {
     const { shard, validator, dataDirectory, sitsIn = shard } = folder
     const isNewest = network === networks.at(-1)
-    const conduct = isNewest ? conducts[`${shard}/${validator}`] : honest
+    const conduct = isNewest ? conducts[`${shard}/${validator}`] : undefined
     if (conduct === null) return []
     const height = (isNewest ? heights?.[sitsIn] : undefined) ?? network.shard(sitsIn).ledger.height
     const answer = { shard: sitsIn, height, ...filesOf(dataDirectory) }
-    const server = createServer((_request, response) => (conduct ?? honest)(response, answer))
+    const server = createServer((request, response) => {
+      if (request.url === '/') void answerStatus(request, response, sitsIn)
+      else if (conduct === undefined) void answerForReal(dataDirectory, response, answer)
+      else conduct(response, answer)
+      const { socket } = request
+      response.on('finish', () => onSent?.(socket.bytesWritten))
+    })
     servers.push(server)
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
@@ -81,18 +108,36 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
         return { ...written, generation: at + 1, listValidators }
       }),
     )
-    return await auditRunning({
+    const input = {
       generations,
       serving,
       accountsFile: must(generations[0], 'a network').accountsFile,
       folder: join(directory, 'copies'),
       ...limits,
       patience: { reachMs: 0, answerMs: 600_000, copyMs: 600_000, ...limits.patience },
-    })
+    }
+    if (count === undefined) return await auditRunning(input)
+    const loadAccounts = readAccountsFrom(input.accountsFile)
+    const pieces: RunningPiece[] = []
+    for (let index = 0; index < count; index++) {
+      const piece = await auditRunningPiece({ ...input, piece: { index, count }, loadAccounts })
+      pieces.push(JSON.parse(JSON.stringify(piece)) as RunningPiece)
+    }
+    return judgeRunningPieces(lose(pieces))
   } finally {
     for (const server of servers) server.close().closeAllConnections()
     await rm(directory, { recursive: true, force: true })
   }
+}
+
+async function answerStatus(request: IncomingMessage, response: ServerResponse, shard: number) {
+  const { id } = (await json(request)) as { id: unknown }
+  response.end(JSON.stringify({ jsonrpc: '2.0', id, result: answerWith({ shard }) }))
+}
+
+async function answerForReal(folder: string, response: ServerResponse, answer: Answer) {
+  const known = response.req.method === 'POST' ? await buffer(response.req) : null
+  await new DataExport(folder, '').serve(response, answer, known)
 }
 
 function filesOf(folder: string): Omit<Answer, 'shard' | 'height'> {

@@ -1,6 +1,7 @@
-import { mkdir, open } from 'node:fs/promises'
 import { type IncomingMessage, request } from 'node:http'
-import { dirname, join } from 'node:path'
+import { type Chunk, createTake, cutFile, decodeChunks } from './data-chunks.ts'
+
+export { encodeKnownChunks } from './data-chunks.ts'
 
 /**
  * The HTTP path at which a validator serves its log and snapshots (protocol/spec/log-format.md).
@@ -25,16 +26,15 @@ export interface DataOffer {
   readonly shard: number
   /** The height that the validator offering its files has executed in its shard. */
   readonly height: number
-  /**
-   * The total size of the log and snapshot files that a validator offers. `saveTo` writes no more
-   * than this.
-   */
+  /** The total size of the log and snapshot files that a validator offers. */
   readonly bytes: number
+  /** Whether the validator can leave out known chunks. One of 0.5.0 cannot. */
+  readonly canOmit: boolean
   /**
-   * Downloads a validator's log and snapshot files into a folder.
-   * @throws Error if the response is cut short or closed.
+   * Downloads the files, whose chunks have to be read in their order. Reading them throws if the
+   * response is cut short, malformed or closed.
    */
-  saveTo(folder: string): Promise<void>
+  read(): Iterable<{ readonly name: string; readonly chunks: AsyncIterable<Chunk> }>
   /** Closes the connection on which a validator offers its files. */
   close(): void
 }
@@ -46,14 +46,16 @@ export interface DataRequest {
   /** The secret token that authorises the download of a validator's log and snapshots. */
   readonly token: string
   /** The HTTP method. `HEAD` asks for the headers alone. */
-  readonly method: 'GET' | 'HEAD'
+  readonly method: 'GET' | 'HEAD' | 'POST'
+  /** With `POST`, the chunks that the validator is to leave out, from `encodeKnownChunks`. */
+  readonly known?: Buffer | undefined
   /** Maximum wait for the response headers, in milliseconds. */
   readonly answerMs: number
 }
 
 /**
  * Asks a running validator for its log and snapshots, as a crash at this moment would leave them.
- * Reads only the response's headers: download the files with `saveTo`, or `close` the offer.
+ * Reads only the response's headers: download the files with `read`, and `close` the offer.
  * @throws Error with a short message that quotes nothing of the response but its status.
  */
 export async function requestValidatorFiles(asked: DataRequest): Promise<DataOffer> {
@@ -69,7 +71,8 @@ export async function requestValidatorFiles(asked: DataRequest): Promise<DataOff
       shard: Number(shard),
       height: Number(height),
       bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
-      saveTo: (folder) => save(response, files, folder),
+      canOmit: response.headers.allow?.includes('POST') === true,
+      read: () => readFiles(response, files, asked.method === 'POST'),
       close: () => void response.destroy(),
     }
   } catch (error) {
@@ -82,6 +85,7 @@ function sendDataRequest({
   address,
   token,
   method,
+  known,
   answerMs,
 }: DataRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
@@ -100,7 +104,7 @@ function sendDataRequest({
       // The reader of the body notices there when it breaks off.
       resolve(response.on('error', () => undefined))
     })
-    asking.end()
+    asking.end(known)
   })
 }
 
@@ -117,35 +121,9 @@ function parseFileList(header: string): readonly ListedFile[] {
   })
 }
 
-async function save(
-  response: IncomingMessage,
-  files: readonly ListedFile[],
-  folder: string,
-): Promise<void> {
-  const chunks = (response as AsyncIterable<Buffer>)[Symbol.asyncIterator]()
-  let rest: Buffer = Buffer.alloc(0)
-  const take = async (bytesMax: number): Promise<Buffer> => {
-    if (rest.length === 0) {
-      const next = await chunks.next()
-      if (next.done === true) throw new Error('the answer ended early')
-      rest = next.value
-    }
-    const part = rest.subarray(0, bytesMax)
-    rest = rest.subarray(part.length)
-    return part
-  }
-  try {
-    for (const { name, bytes } of files) {
-      const path = join(folder, name)
-      await mkdir(dirname(path), { recursive: true })
-      await using file = await open(path, 'w')
-      for (let left = bytes; left > 0;) {
-        const part = await take(left)
-        await file.appendFile(part)
-        left -= part.length
-      }
-    }
-  } finally {
-    response.destroy()
-  }
+function readFiles(response: IncomingMessage, files: readonly ListedFile[], isFramed: boolean) {
+  const take = createTake(response)
+  return files.map(({ name, bytes }) => {
+    return { name, chunks: isFramed ? decodeChunks(bytes, take) : cutFile(name, bytes, take) }
+  })
 }

@@ -40,25 +40,46 @@ export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): U
   return table
 }
 
+/** Derives one shard's rows of that table. */
+export function deriveShardAccounts(
+  plan: AccountPlan,
+  deriveKeys: KeyDeriver,
+  shard: number,
+): Uint8Array {
+  const rows = new Uint8Array(plan.perShard * ACCOUNT_ROW_BYTES)
+  fillShardAccounts(rows, plan, deriveKeys, shard).toArray()
+  return rows
+}
+
 /** Fills an account table in steps, and yields the number of finished accounts after each. */
 function* fillAccountTable(table: Uint8Array, plan: AccountPlan, deriveKeys: KeyDeriver) {
   const { shards, perShard } = plan
-  const seedOf = createAccountSeeder(plan.seed)
   for (let shard = 0; shard < shards; shard++) {
-    for (let first = 0; first < perShard; first += KEYS_PER_CALL) {
-      const count = Math.min(KEYS_PER_CALL, perShard - first)
-      const seeds = new Uint8Array(count * SEED_BYTES)
-      for (let i = 0; i < count; i++) seeds.set(seedOf(shard, first + i), i * SEED_BYTES)
-      const keys = deriveKeys(seeds)
-      mustHold(keys.length === count * KEY_BYTES, 'one public key per seed')
-      for (let i = 0; i < count; i++) {
-        const key = keys.subarray(i * KEY_BYTES, (i + 1) * KEY_BYTES)
-        const row = (shard * perShard + first + i) * ACCOUNT_ROW_BYTES
-        table.set(key, row)
-        table.set(deriveAccountAddress(accountSlot(shard, shards, first + i), key), row + KEY_BYTES)
-      }
-      yield shard * perShard + first + count
+    const rows = sliceShardAccounts(table, perShard, shard)
+    yield* fillShardAccounts(rows, plan, deriveKeys, shard).map((done) => shard * perShard + done)
+  }
+}
+
+function* fillShardAccounts(
+  rows: Uint8Array,
+  { seed, shards, perShard }: AccountPlan,
+  deriveKeys: KeyDeriver,
+  shard: number,
+) {
+  const seedOf = createAccountSeeder(seed)
+  for (let first = 0; first < perShard; first += KEYS_PER_CALL) {
+    const count = Math.min(KEYS_PER_CALL, perShard - first)
+    const seeds = new Uint8Array(count * SEED_BYTES)
+    for (let i = 0; i < count; i++) seeds.set(seedOf(shard, first + i), i * SEED_BYTES)
+    const keys = deriveKeys(seeds)
+    mustHold(keys.length === count * KEY_BYTES, 'one public key per seed')
+    for (let i = 0; i < count; i++) {
+      const key = keys.subarray(i * KEY_BYTES, (i + 1) * KEY_BYTES)
+      const row = (first + i) * ACCOUNT_ROW_BYTES
+      rows.set(key, row)
+      rows.set(deriveAccountAddress(accountSlot(shard, shards, first + i), key), row + KEY_BYTES)
     }
+    yield first + count
   }
 }
 

@@ -68,6 +68,7 @@ export {
   sliceShardAccounts,
   hashAccountTable,
   deriveAccountTable,
+  deriveShardAccounts,
   ensureAccountTable,
   type AccountPlan,
   type KeyDeriver,

@@ -29,8 +29,11 @@ import { jobPodMetadata, podScheduling } from './pod-fields.ts'
 import { inheritResourceLimits, buildNodeOptionsEnvVar, podResources } from './pod-resources.ts'
 import { containerSecurityContext, podSecurityContext } from './pod-security.ts'
 
+/** Maximum number of a safety check's pods at a time. Fewer will do, since none waits for another. */
+const PODS_AT_ONCE = 32
+
 /** The inputs from which the Job of a safety check is built. */
-export interface SafetyJobPlan extends Pick<SafetyPod, 'serving'> {
+export interface SafetyJobPlan extends Pick<SafetyPod, 'serving' | 'orderedMs'> {
   /** The name of a safety check's Job and of its Secret. */
   readonly name: string
   readonly testnet: string
@@ -76,8 +79,11 @@ export function buildSafetyObjects(
     kind: 'Job',
     metadata,
     spec: {
+      completionMode: 'Indexed',
+      completions: budget.pieces,
+      parallelism: Math.min(budget.pieces, PODS_AT_ONCE),
       // It only reads, so a pod that was evicted can be replaced.
-      backoffLimit: 1,
+      backoffLimitPerIndex: 1,
       activeDeadlineSeconds: budget.seconds,
       ttlSecondsAfterFinished: KEPT_SECONDS,
       template: { metadata: jobPodMetadata(plan.pod, labels), spec: safetyPodSpec(plan) },
@@ -167,11 +173,11 @@ function mebibytes(bytes: number): string {
   return `${Math.ceil(bytes / 2 ** 20)}Mi`
 }
 
-function safetyPodConfig({ networks, serving, budget }: SafetyJobPlan): SafetyPod {
+function safetyPodConfig({ networks, serving, orderedMs, budget }: SafetyJobPlan): SafetyPod {
   const generations = networks.map(({ network }) => ({
     generation: network.generation,
     genesisParts: countGenesisParts(network),
     httpHost: httpHostPattern(network),
   }))
-  return { generations, serving, bytesMax: budget.diskBytesMax }
+  return { generations, serving, orderedMs, pieces: budget.pieces, bytesMax: budget.diskBytesMax }
 }

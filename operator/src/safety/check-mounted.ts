@@ -1,7 +1,8 @@
-import { auditRunning } from '@shardnet/audit'
+import { auditRunningPiece } from '@shardnet/audit'
+import type { RunningPiece } from '@shardnet/audit/pieces'
 import { followHttpAddresses, loadMountedGenesis } from '@shardnet/node/cluster-book'
 import {
-  ensureAccountTable,
+  deriveShardAccounts,
   computeNetworkId,
   parseGenesis,
   deriveBearerToken,
@@ -10,29 +11,32 @@ import { SignatureKernel } from '@shardnet/node/signatures'
 import { existsSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { SafetyOutcome } from './safety-outcome.ts'
 import { DATA_SECRET_KEY, SAFETY_PATHS, type SafetyPod } from './safety-pod.ts'
 
 type Mounted = Awaited<ReturnType<typeof loadMounted>>[number]
 
-/** Checks the running testnet that a pod's configuration and mounts describe. */
-export async function checkMountedTestnetSafety(pod: SafetyPod): Promise<SafetyOutcome> {
+/**
+ * Checks one piece of the running testnet that a pod's configuration and mounts describe. Returns
+ * null if the generation that served is gone.
+ */
+export async function checkMountedPiece(
+  pod: SafetyPod,
+  index: number,
+): Promise<RunningPiece | null> {
   const mounted = (await Promise.all(pod.generations.map(loadMounted))).flat()
   const generations = listLineage(mounted.at(-1), mounted)
   const serving = generations.find(({ generation }) => generation >= pod.serving)
-  if (serving === undefined) {
-    const reason = `generation ${pod.serving} of the testnet is gone`
-    return { kind: 'notChecked', findings: [], facts: [], reason }
-  }
-  const { seed, accounts } = serving.genesis
-  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
-  const table = await ensureAccountTable(join(SAFETY_PATHS.scratch, 'accounts'), plan, (seeds) =>
-    SignatureKernel.load().derivePublicKeys(seeds),
-  )
-  return auditRunning({
+  if (serving === undefined) return null
+  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
+  return auditRunningPiece({
+    piece: { index, count: pod.pieces },
+    orderedMs: pod.orderedMs,
     generations,
     serving: serving.generation,
-    accountsFile: table.file,
+    loadAccounts: ({ seed, accounts }, shards) =>
+      Promise.resolve(
+        shards.map((shard) => deriveShardAccounts({ ...accounts, seed }, deriveKeys, shard)),
+      ),
     folder: join(SAFETY_PATHS.scratch, 'copies'),
     bytesMax: pod.bytesMax,
   })

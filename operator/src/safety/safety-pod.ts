@@ -36,7 +36,11 @@ export const SafetyPod = z.strictObject({
   ),
   /** The generation that served when the safety check began. */
   serving: z.int().min(1),
-  /** Maximum total size of the safety check's copies of the validators' data, in bytes. */
+  /** The number of pieces, each with some of the shards. A pod checks the one of its index. */
+  pieces: z.int().min(1),
+  /** A time before the Job was created, up to which everything is compared, in Unix milliseconds. */
+  orderedMs: z.number(),
+  /** Maximum total size of one pod's copies of the validators' data, in bytes. */
   bytesMax: z.int().min(1),
 })
 export type SafetyPod = z.infer<typeof SafetyPod>

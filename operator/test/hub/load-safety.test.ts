@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type LoadFigures, judgeRun, type SafetyCheck } from '@shardnet/load-generator'
+import { type LoadFigures, judgeRun } from '@shardnet/load-generator'
 import { exampleFigures } from '@shardnet/load-generator/testing'
 import { computeTokenHashes } from '@shardnet/node/config'
 import { until } from '@shardnet/node/until'
@@ -9,8 +9,11 @@ import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { COMPONENT, LABEL } from '../../src/objects/labels.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
+import { printedPiece } from './printed-pieces.ts'
 
-const FORK = 'fork: shard 0 height 7: 2 committed blocks'
+const FORK = { code: 'fork', shard: 0, height: 7, message: '2 committed blocks' } as const
+const FORKED = printedPiece(0, { findings: [FORK] })
+const SOUND = [printedPiece(0), printedPiece(1)] as const
 
 function passingFigures(): LoadFigures {
   const example = exampleFigures({ events: [], cost: null })
@@ -69,10 +72,6 @@ async function checking(context: TestContext) {
   return { run, west }
 }
 
-const outcome = (kind: SafetyCheck['kind'], more: Partial<SafetyCheck> = {}): SafetyCheck => {
-  return { kind, findings: [], facts: [], ...more }
-}
-
 test('new addresses of a member reach the mounts of running generators, safety checks and the RPC node', async (context) => {
   const { run, west } = await started(context)
   const { hub } = run
@@ -120,7 +119,7 @@ test('a LoadTest is checked before its verdict, also when its generators are gon
     /when LoadTest run has ended/.test(JSON.stringify(run.status('next'))),
   )
   assert.equal(run.status().verdict, undefined)
-  await run.complete('run-safety', outcome('passed'))
+  await run.complete('run-safety', ...SOUND)
   assert.doesNotMatch(await run.verdict(), /^(?!Passed)|Safety/)
   await run.job('next-load')
   await until('only one result', () => run.hub.get(`${MAPS}/run-measured`) === undefined)
@@ -145,17 +144,39 @@ function afterReconcile({ hub }: Run): () => boolean {
 
 const ENDS: Readonly<Record<string, readonly [(run: Run) => Promise<void>, RegExp]>> = {
   'has a finding': [
-    (run) => run.complete('run-safety', outcome('failed', { findings: [FORK] })),
-    new RegExp(`^Failed: .*${FORK}`),
+    (run) => run.complete('run-safety', FORKED, SOUND[1]),
+    /^Failed: .*fork: shard 0 height 7: 2 committed blocks/,
+  ],
+  'has sound pieces whose money does not add up': [
+    (run) => run.complete('run-safety', SOUND[0], printedPiece(1, { balances: '99' })),
+    /^Failed: .*supplyBroken/,
   ],
   'sees too little': [
-    (run) => run.complete('run-safety', outcome('notChecked', { reason: 'shard 1 is silent' })),
-    /^Undecided: The safety check gave no result: shard 1 is silent/,
+    (run) => run.complete('run-safety', SOUND[0], printedPiece(1, { isSilent: true })),
+    /^Undecided: The safety check gave no result: shard 1 needs copies of 2/,
+  ],
+  'has lost a pod': [
+    (run) => run.complete('run-safety', SOUND[0]),
+    /^Undecided: .*pod 1 was removed/,
+  ],
+  'has one piece twice': [(run) => run.complete('run-safety', SOUND[0], SOUND[0]), /^Undecided/],
+  'has a pod that claims a pass of its own': [
+    (run) => run.complete('run-safety', { kind: 'passed', findings: [], facts: [] }, SOUND[1]),
+    /^Undecided/,
+  ],
+  'has a finding in one pod, while the other is killed': [
+    async (run) => {
+      await run.addPod('run-safety', { phase: 'Succeeded' }, FORKED)
+      await run.addPod('run-safety', OUT_OF_MEMORY, undefined, 1)
+      setStatus(run.hub, `${JOBS}/run-safety`, FAILED)
+    },
+    /^Failed: .*fork: shard 0/,
   ],
   'prints no outcome': [(run) => run.complete('run-safety'), /^Undecided: .*without a complete/],
   'is killed': [
     async (run) => {
       await run.addPod('run-safety', OUT_OF_MEMORY)
+      await run.addPod('run-safety', { phase: 'Succeeded' }, SOUND[1], 1)
       setStatus(run.hub, `${JOBS}/run-safety`, FAILED)
     },
     /^Undecided: .*ran out of memory/,
@@ -185,7 +206,7 @@ test('a result names the eviction that interrupted its load, after the pod is go
   await run.complete('run-load', { ...passingFigures(), interrupted: true })
   await run.job('run-safety')
   run.hub.remove(`${CORE}/pods/run-load`)
-  await run.complete('run-safety', outcome('passed'))
+  await run.complete('run-safety', ...SOUND)
   assert.match(await run.verdict(), /^Aborted: Pod run-load was evicted from node node-7 \(Evic/)
 })
 

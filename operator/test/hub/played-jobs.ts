@@ -29,16 +29,21 @@ export class PlayedJobs {
   }
 
   /** Gives a Job a pod that has ended. */
-  async addPod(name: string, status: object, printed?: unknown): Promise<void> {
+  async addPod(name: string, status: object, printed?: unknown, index = 0): Promise<void> {
     const { apiVersion, kind, metadata } = await this.job(name)
     const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }]
     const labels = {
       ...metadata.labels,
-      [COMPLETION_INDEX]: '0',
+      [COMPLETION_INDEX]: String(index),
       'batch.kubernetes.io/job-name': name,
     }
-    const pod = { name, namespace: 'default', labels, ownerReferences }
-    this.hub.put(`${CORE}/pods/${name}`, {
+    const pod = {
+      name: index === 0 ? name : `${name}-${index}`,
+      namespace: 'default',
+      labels,
+      ownerReferences,
+    }
+    this.hub.put(`${CORE}/pods/${pod.name}`, {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: pod,
@@ -46,11 +51,13 @@ export class PlayedJobs {
       status,
     })
     const lines = printed === undefined ? [] : encodeResultLines(JSON.stringify(printed))
-    this.#logs.set(`${CORE}/pods/${name}/log`, lines.join('\n'))
+    this.#logs.set(`${CORE}/pods/${pod.name}/log`, lines.join('\n'))
   }
 
-  async complete(name: string, printed?: unknown): Promise<void> {
-    await this.addPod(name, { phase: 'Succeeded' }, printed)
+  /** Completes a Job with a pod for each of these documents, by index. */
+  async complete(name: string, first?: unknown, ...others: unknown[]): Promise<void> {
+    for (const [index, printed] of [first, ...others].entries())
+      await this.addPod(name, { phase: 'Succeeded' }, printed, index)
     setStatus(this.hub, `${JOBS}/${name}`, COMPLETE)
   }
 }

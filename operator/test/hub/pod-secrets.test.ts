@@ -78,6 +78,8 @@ test("a Shard's Secret opens the admin routes of that shard, and the check's sec
   )
   assert.deepEqual(
     (await intrude([data], peers)).opened,
-    ['0/0', '1/3'].flatMap((id) => [`GET /v1/data of ${id}`, `HEAD /v1/data of ${id}`]),
+    ['0/0', '1/3'].flatMap((id) =>
+      ['POST', 'GET', 'HEAD'].map((verb) => `${verb} /v1/data of ${id}`),
+    ),
   )
 })

@@ -35,7 +35,10 @@ function buildPods(fields: object, auxiliaryResources?: object) {
     auxiliaryResources: testnet.spec.auxiliaryResources,
     networks: [loaded],
     serving: 1,
-    budget: estimateSafetyCheckBudget({ counts: { sent: 50 }, shards: [] }, loaded.network),
+    orderedMs: 0,
+    budget: estimateSafetyCheckBudget([{ blocks: 0, transactions: 50 }], loaded.network, [
+      loaded.network,
+    ]),
   }
   const objects = [
     ...buildExampleKubernetesObjects(spec),

@@ -43,7 +43,10 @@ for (const file of ['loadtest.yaml', 'long-load.yaml', 'erc20.yaml'])
       pod: loadTest.spec,
       networks: [loaded],
       serving: 1,
-      budget: estimateSafetyCheckBudget({ counts: { sent: 0 }, shards: [] }, loaded.network),
+      orderedMs: 0,
+      budget: estimateSafetyCheckBudget([{ blocks: 0, transactions: 0 }], loaded.network, [
+        loaded.network,
+      ]),
     }
     const jobs = [
       buildLoadObjects(loadTest, loaded, 'image', CONTEXT),

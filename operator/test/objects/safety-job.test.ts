@@ -25,7 +25,7 @@ function jobAfter(sent: number, spec: object = {}) {
     spec: { testnet: 'demo', ...spec },
   })
   const { network } = must(NETWORKS[0], 'a network')
-  const budget = estimateSafetyCheckBudget({ counts: { sent }, shards: [] }, network)
+  const budget = estimateSafetyCheckBudget([{ blocks: 0, transactions: sent }], network, [network])
   const names = { name: 'light-safety', testnet: 'demo', labels: {} }
   const plan = {
     ...names,
@@ -35,7 +35,9 @@ function jobAfter(sent: number, spec: object = {}) {
     image: 'image',
     budget,
   }
-  const job = buildSafetyObjects({ ...plan, serving: 2 }, CONTEXT).at(-1) as unknown as V1Job
+  const job = buildSafetyObjects({ ...plan, serving: 2, orderedMs: 0 }, CONTEXT).at(
+    -1,
+  ) as unknown as V1Job
   const { template, activeDeadlineSeconds = 0 } = must(job.spec, 'a spec')
   const { requests = {}, limits = {} } =
     template.spec?.containers[0]?.resources ?? assert.fail('no resources')
@@ -75,4 +77,14 @@ test('a safety check gets more time, memory and disk after a larger run', () => 
   for (const [at, figure] of small.entries()) assert.ok(figure < (large[at] ?? 0), `figure ${at}`)
   const { requests, limits } = jobAfter(0, { resources: { limits: { cpu: '50m', memory: '9Gi' } } })
   assert.deepEqual([requests['cpu'], limits], ['50m', { cpu: '50m', memory: '9Gi' }])
+})
+
+test('a pod of a safety check gets what its own shard needs, however many shards there are', () => {
+  const estimate = (shards: number) => {
+    const network = planFreshNetwork(buildExampleTestnet({ shards }), 1)
+    const work = Array.from({ length: shards }, () => ({ blocks: 1_000, transactions: 1e6 }))
+    const { seconds: _, ...budget } = estimateSafetyCheckBudget(work, network, [network])
+    return budget
+  }
+  assert.deepEqual(estimate(64), { ...estimate(1), pieces: 64 })
 })

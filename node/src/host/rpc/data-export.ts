@@ -2,6 +2,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { createTake, cutFile, encodeChunk } from '../../client/data-chunks.ts'
 import { DATA_HEADERS } from '../../client/data-copy.ts'
 import { nullIfMissing } from '../../config/files.ts'
 import { hasToken } from '../../config/tokens.ts'
@@ -9,6 +10,8 @@ import { resolveDataPaths } from '../storage/data-folders.ts'
 
 /** Maximum duration of one download, since an open file keeps its disk space after it is pruned. */
 const STREAM_MS_MAX = 3_600_000
+/** The bytes of a file whose frames are gathered for one write. */
+const WRITE_BYTES = 2 ** 18
 
 interface OpenedFile {
   readonly name: string
@@ -34,22 +37,32 @@ export class DataExport {
     return hasToken(headers.authorization, this.#tokenHash)
   }
 
-  /** Answers an authorised `GET` or `HEAD` with the validator's files. */
-  async serve(response: ServerResponse, shard: number, height: number): Promise<void> {
+  /**
+   * Answers an authorised request with the validator's files.
+   * @param known the body of a `POST`, which names the chunks to leave out; else null.
+   */
+  async serve(
+    response: ServerResponse,
+    { shard, height }: { readonly shard: number; readonly height: number },
+    known: Buffer | null,
+  ): Promise<void> {
     this.#current?.destroy()
     this.#current = response
     const files: OpenedFile[] = []
     try {
       await this.#openInto(files)
+      const bytes = files.reduce((sum, file) => sum + file.bytes, 0)
+      if (known === null) response.setHeader('content-length', bytes)
       response.writeHead(200, {
+        allow: 'GET, HEAD, POST',
         'content-type': 'application/octet-stream',
-        'content-length': files.reduce((sum, { bytes }) => sum + bytes, 0),
         'cache-control': 'no-store',
         [DATA_HEADERS.shard]: shard,
         [DATA_HEADERS.height]: height,
-        [DATA_HEADERS.files]: files.map(({ name, bytes }) => `${name}=${bytes}`).join(','),
+        [DATA_HEADERS.files]: files.map((file) => `${file.name}=${file.bytes}`).join(','),
       })
-      const body = streamContents(response.req.method === 'HEAD' ? [] : files)
+      const sent = response.req.method === 'HEAD' ? [] : files
+      const body = known === null ? streamContents(sent) : streamFrames(sent, known)
       // A client that leaves is no error of the validator, and sees a short answer in any case.
       await pipeline(body, response, { signal: AbortSignal.timeout(STREAM_MS_MAX) }).catch(() =>
         response.destroy(),
@@ -92,4 +105,20 @@ async function listNewestFirst(folder: string, pattern: RegExp): Promise<readonl
 async function* streamContents(files: readonly OpenedFile[]): AsyncGenerator<Buffer> {
   for (const { handle, bytes } of files)
     if (bytes > 0) yield* handle.createReadStream({ start: 0, end: bytes - 1, autoClose: false })
+}
+
+async function* streamFrames(files: readonly OpenedFile[], known: Buffer): AsyncGenerator<Buffer> {
+  const take = createTake(streamContents(files))
+  for (const { name, bytes } of files) {
+    const frames: Buffer[] = []
+    let gathered = 0
+    for await (const chunk of cutFile(name, bytes, take)) {
+      frames.push(...encodeChunk(chunk, known))
+      gathered += chunk.bytes.length
+      if (gathered < WRITE_BYTES) continue
+      yield Buffer.concat(frames.splice(0))
+      gathered = 0
+    }
+    yield Buffer.concat(frames)
+  }
 }

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { KNOWN_BYTES_MAX } from '../../client/data-chunks.ts'
 import { DATA_PATH } from '../../client/data-copy.ts'
 import { readBody } from '../common/read-body.ts'
 import type { DataExport } from './data-export.ts'
@@ -67,6 +68,7 @@ function nameCaller({ headers, socket }: IncomingMessage): string {
 /** Every plain HTTP request that the RPC port serves, as method and path. */
 export const HTTP_ROUTES: readonly string[] = [
   'POST /',
+  `POST ${DATA_PATH}`,
   ...[...GET_HANDLERS.keys()].flatMap((path) => [`GET ${path}`, `HEAD ${path}`]),
 ]
 
@@ -79,6 +81,7 @@ export async function serveHttp(
   const path = readRequestPath(request)
   const isRead = request.method === 'GET' || request.method === 'HEAD'
   if (path === '/' && !isRead) return serveRpcRoute(parts, request, response)
+  if (path === DATA_PATH && request.method === 'POST') return serveData(parts, request, response)
   const serve = GET_HANDLERS.get(path)
   if (serve === undefined) return sendText(response, 404, `not found; this is ${USAGE}\n`)
   if (!isRead) return refuseMethod(response, 'GET')
@@ -148,10 +151,14 @@ async function serveData(
 ): Promise<void> {
   if (data?.isAllowed(request) !== true)
     return sendText(response, 401, 'expected Authorization: Bearer TOKEN\n')
-  const { executedHeight } = api.status()
+  const known = request.method === 'POST' ? await readBody(request, KNOWN_BYTES_MAX) : null
+  if (known?.kind === 'gone') return
+  if (known?.kind === 'tooLarge')
+    return sendText(response, 413, `at most ${KNOWN_BYTES_MAX} bytes\n`)
+  const { executedHeight: height } = api.status()
   // The newest commit certificate may still wait for the log's next write.
   await api.syncLog()
-  await data.serve(response, api.identity.shard, executedHeight)
+  await data.serve(response, { shard: api.identity.shard, height }, known?.bytes ?? null)
 }
 
 async function serveRpc(

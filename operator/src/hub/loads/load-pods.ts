@@ -6,7 +6,7 @@ import {
   type KubernetesObject,
   type ObjectMetadata,
 } from '../../api/kubernetes-object.ts'
-import { LABEL } from '../../objects/labels.ts'
+import { COMPONENT, LABEL } from '../../objects/labels.ts'
 import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { COMPLETION_INDEX } from '../../plan/loads/generator-end.ts'
 import type { ObservedJob } from '../../plan/loads/load-test-plan.ts'
@@ -72,13 +72,19 @@ export async function diagnoseJobStartProblem(
   const pods = await listJobPods(client, job.metadata)
   const podProblem = findWorstPodProblem(pods, Date.now())
   if (podProblem !== null) return describePodProblem(podProblem)
-  if (pods.length >= readCompletions(job)) return null
+  if (pods.length >= countPodsNeeded(job)) return null
   const refusal = await failedCreates.findLatest(job.metadata)
   return refusal === null ? null : podsNotCreatedProblem(refusal, field)
 }
 
-function readCompletions(job: KubernetesObject): number {
+export function readCompletions(job: KubernetesObject): number {
   return ((job['spec'] ?? {}) as Wire<V1JobSpec>).completions ?? 1
+}
+
+/** Generators have to run together, and the pods of a safety check can take turns. */
+function countPodsNeeded(job: KubernetesObject): number {
+  const isCheck = job.metadata.labels?.['app.kubernetes.io/component'] === COMPONENT.safety
+  return isCheck ? 1 : readCompletions(job)
 }
 
 export function hasJobEnded({ isOurs, isComplete, failure }: ObservedJob): boolean {
@@ -97,7 +103,7 @@ export function toObservedJob(object: KubernetesObject, owner: KubernetesObject)
   return {
     isOurs: isOwnedBy(object, owner.metadata),
     generation: Number(object.metadata.labels?.[LABEL.generation] ?? 0),
-    isUnderWay: (status.ready ?? 0) >= readCompletions(object),
+    isUnderWay: (status.ready ?? 0) >= countPodsNeeded(object),
     isComplete: trueCondition('Complete') !== undefined,
     failure:
       failed === undefined ? null : `${failed.message ?? failed.reason ?? 'the Job failed'}.`,

@@ -33,13 +33,22 @@ function describeJob({ object, loadTest, testnet, loaded }: RunningTest, figures
   const serving = loaded?.serving?.network
   if (testnet === undefined || desired?.kind !== 'Testnet' || !loaded || serving === undefined)
     return null
+  const networks = loaded.ledger()
+  const ledger = networks.map(({ network }) => network)
   return {
     testnet,
     labels: { [LABEL.loadTest]: object.metadata.name },
     pod: { imagePullSecrets: desired.spec.imagePullSecrets, ...loadTest.spec },
     auxiliaryResources: desired.spec.auxiliaryResources,
-    networks: loaded.ledger(),
+    networks,
+    orderedMs: Date.parse(figures.startedAt) + figures.elapsedMs,
     serving: serving.generation,
-    budget: estimateSafetyCheckBudget(figures, serving),
+    budget: estimateSafetyCheckBudget(listShardWork(figures), serving, ledger),
   }
+}
+
+function listShardWork({ shards }: LoadFigures) {
+  return shards.map(({ sent, heightFirst, heightLast }) => {
+    return { blocks: heightLast - heightFirst, transactions: sent }
+  })
 }

@@ -1,21 +1,35 @@
-import type { V1PodStatus } from '@kubernetes/client-node'
+import type { V1JobStatus, V1PodStatus } from '@kubernetes/client-node'
 import { decodeResultLines } from '@shardnet/load-generator/pod'
 import { deriveDataSecret } from '@shardnet/node/config'
+import { must } from '@shardnet/protocol/primitives'
 import type { Wire } from '../../api/schema/wire.ts'
 import type { KubernetesObject } from '../../api/kubernetes-object.ts'
 import { type SafetyJobPlan, buildSafetyObjects } from '../../objects/safety-job.ts'
 import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { AUXILIARY_FIELD } from '../../plan/kubernetes/pod-problem.ts'
-import { listPodFailures } from '../../plan/loads/generator-end.ts'
+import { COMPLETION_INDEX, listPodFailures } from '../../plan/loads/generator-end.ts'
 import { CHECKING, type ObservedJob } from '../../plan/loads/load-test-plan.ts'
 import { planSafetyCheckStep, type SafetySnapshot } from '../../plan/loads/safety-plan.ts'
-import { SafetyOutcome } from '../../safety/safety-outcome.ts'
+import {
+  judgePrintedPieces,
+  notCheckedOutcome,
+  type SafetyOutcome,
+} from '../../safety/safety-outcome.ts'
 import { errorMessage } from '../../common/error-message.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { objectPath, RESOURCES } from '../../client/resource.ts'
-import { hasJobEnded, toObservedJob, listJobPods, diagnoseJobStartProblem } from './load-pods.ts'
+import {
+  hasJobEnded,
+  toObservedJob,
+  listJobPods,
+  diagnoseJobStartProblem,
+  readCompletions,
+} from './load-pods.ts'
 import { buildContextForOwner, type LoadTestHost } from './load-test-run.ts'
 import { readRootKey } from '../keys/root-secret.ts'
+
+/** Maximum size of the pieces of a check, which the operator holds together: 16 for each block. */
+const PIECES_CHARACTERS_MAX = 128 * 2 ** 20
 
 /** The clients, caches and default image needed to run the Job of a safety check. */
 export type SafetyHost = Pick<
@@ -50,26 +64,20 @@ export async function advanceSafetyCheckJob(
   const job = host.jobs.get(`${owner.metadata.namespace ?? ''}/${name}`)
   const observed = job === undefined ? null : await observeSafetyJob(host, job, owner)
   const step = planSafetyCheckStep({ testnet, loaded, job: observed })
-  const pods = async () => (job === undefined ? [] : listJobPods(host.session.client, job.metadata))
   switch (step.kind) {
     case 'createJob':
       return createSafetyJob(host, check)
     case 'wait':
       return step.cause
     case 'readOutcome':
-      return readSafetyOutcome(host, await pods())
+      return readSafetyOutcome(host, must(job, 'a Job has ended'), null)
     case 'diagnoseFailure':
-      return notCheckedOutcome(jobFailureText(await pods(), step.failure, host.evictions.find(job)))
+      return readSafetyOutcome(host, must(job, 'a Job has failed'), step.failure)
     case 'giveUp':
       // Its pod might still start, beside the next load.
       if (job !== undefined && observed?.isOurs === true) await host.writer.remove(job)
       return notCheckedOutcome(step.reason)
   }
-}
-
-/** The outcome of a safety check that gave no answer; `reason` completes "not checked: …". */
-export function notCheckedOutcome(reason: string): SafetyOutcome {
-  return { kind: 'notChecked', findings: [], facts: [], reason }
 }
 
 async function observeSafetyJob(
@@ -78,7 +86,9 @@ async function observeSafetyJob(
   owner: KubernetesObject,
 ): Promise<ObservedJob> {
   const found = toObservedJob(job, owner)
-  if (!found.isOurs || found.isUnderWay || hasJobEnded(found)) return found
+  // Where one pod has run, the next can.
+  const { succeeded = 0 } = (job['status'] ?? {}) as Wire<V1JobStatus>
+  if (!found.isOurs || found.isUnderWay || succeeded > 0 || hasJobEnded(found)) return found
   return {
     ...found,
     podProblem: await diagnoseJobStartProblem(session.client, failedCreates, job, AUXILIARY_FIELD),
@@ -119,16 +129,29 @@ async function createSafetyJob(
   }
 }
 
+/** Reads the pieces from the logs of a Job that has ended, and joins them. */
 async function readSafetyOutcome(
-  { session }: SafetyHost,
-  pods: readonly KubernetesObject[],
+  { session: { client }, evictions }: SafetyHost,
+  job: KubernetesObject,
+  failure: string | null,
 ): Promise<SafetyOutcome> {
-  const pod = pods.find(({ status }) => (status as Wire<V1PodStatus>).phase === 'Succeeded')
-  if (pod === undefined) return notCheckedOutcome('its pod was removed before its log was read')
-  const path = `${objectPath(RESOURCES.pods, pod.metadata)}/log`
-  const text = decodeResultLines(await session.client.text({ verb: 'get', path }))
-  const parsed = SafetyOutcome.safeParse(JSON.parse(text ?? 'null'))
-  return parsed.data ?? notCheckedOutcome('its pod exited without a complete outcome in its log')
+  const pods = await listJobPods(client, job.metadata)
+  const printed = Array.from<unknown>({ length: readCompletions(job) })
+  const indexOf = ({ metadata }: KubernetesObject) =>
+    Number(metadata.labels?.[COMPLETION_INDEX] ?? 0)
+  let characters = 0
+  for (const pod of pods) {
+    if ((pod['status'] as Wire<V1PodStatus> | undefined)?.phase !== 'Succeeded') continue
+    const path = `${objectPath(RESOURCES.pods, pod.metadata)}/log`
+    const text = decodeResultLines(await client.text({ verb: 'get', path }))
+    characters += text?.length ?? 0
+    if (characters > PIECES_CHARACTERS_MAX)
+      return judgePrintedPieces(printed, 'its shards keep too many blocks to be compared')
+    printed[indexOf(pod)] = JSON.parse(text ?? 'null')
+  }
+  const failed = pods.filter((pod) => printed[indexOf(pod)] === undefined)
+  const reason = failure === null ? null : jobFailureText(failed, failure, evictions.find(job))
+  return judgePrintedPieces(printed, reason)
 }
 
 function jobFailureText(

@@ -11,7 +11,8 @@ import type { TestnetSnapshot } from '../clusters/hub-snapshot.ts'
 import { observeLoadedTestnet } from '../loads/loaded-testnet.ts'
 import type { LoadTestHost } from '../loads/load-test-run.ts'
 import type { NetworkReconciler } from './network-reconciler.ts'
-import { notCheckedOutcome, advanceSafetyCheckJob, type SafetyHost } from '../loads/safety-jobs.ts'
+import { notCheckedOutcome } from '../../safety/safety-outcome.ts'
+import { advanceSafetyCheckJob, type SafetyHost } from '../loads/safety-jobs.ts'
 
 type CutHost = SafetyHost & Pick<LoadTestHost, 'informers' | 'members'>
 
@@ -86,11 +87,12 @@ export class CutChecker {
       return {
         testnet: object,
         serving,
+        orderedMs: to.cut?.atMs ?? Date.now(),
         labels: { [LABEL.cut]: String(serving) },
         pod: nonValidatorPodFields(desired.spec, isHere),
         auxiliaryResources: desired.spec.auxiliaryResources,
         networks: loaded.ledger().filter(({ network }) => generations.has(network.generation)),
-        budget: estimateCutCheckBudget(sets, from.network, desired.spec.storage.size),
+        budget: estimateCutCheckBudget(sets, [from.network, to.network], desired.spec.storage.size),
       }
     }
     const testnet = { generation: serving, isInherited: true }

@@ -1,5 +1,5 @@
+import { countPieces } from '@shardnet/audit/pieces'
 import { estimateEvmMemoryBytes } from '@shardnet/node/config'
-import type { LoadResult } from '@shardnet/load-generator'
 import { type Quantity, quantityBytes } from '../../api/schema/quantity.ts'
 import type { Cause } from '../kubernetes/conditions.ts'
 import {
@@ -67,8 +67,10 @@ function giveUp(reason: string): SafetyStep {
   return { kind: 'giveUp', reason }
 }
 
-/** The memory, disk and time that the Job of a safety check gets. */
+/** The memory and disk that each pod of a safety check gets, and the time of its whole Job. */
 export interface SafetyBudget {
+  /** The number of pods. Each checks an equal share of the shards of every generation. */
+  readonly pieces: number
   readonly memoryBytes: number
   /** The least memory limit that a safety check's pod gets if it inherits a limit. */
   readonly memoryBytesMax: number
@@ -86,35 +88,52 @@ const GIBIBYTE = 2 ** 30
 const HEADROOM = 4
 /** The memory that a safety check needs when it has nothing to read. */
 const BASE_BYTES = 256 * MEBIBYTE
+/** The time that the pod of a safety check takes when it has nothing to read. */
+const PIECE_SECONDS = 20
 
-interface CheckedWork {
-  readonly counts: { readonly sent: number }
-  readonly shards: readonly Pick<LoadResult['shards'][number], 'heightFirst' | 'heightLast'>[]
+/** The blocks and transactions of one shard that a safety check has to read. */
+interface ShardWork {
+  readonly blocks: number
+  readonly transactions: number
 }
 
 /**
- * Estimates the memory, disk and time of a load's safety check: it copies every transaction and
- * block from each validator of its shard, verifies a transaction's signature once, and keeps
- * accounts and blocks in memory.
+ * Estimates the memory, disk and time of a load's safety check. A pod copies the transactions of
+ * its shards once and their blocks from each validator, verifies the signatures, and keeps accounts
+ * and blocks in memory. Every pod gets what the busiest shards need.
+ * @param ledger all generations that the check reads.
  */
 export function estimateSafetyCheckBudget(
-  { counts, shards }: CheckedWork,
-  { validatorsPerShard, accounts, shards: count, evm }: NetworkPlan,
+  shards: readonly ShardWork[],
+  network: NetworkPlan,
+  ledger: readonly NetworkPlan[],
 ): SafetyBudget {
-  const heights = shards.reduce((sum, shard) => sum + shard.heightLast - shard.heightFirst, 0)
-  const blocks = heights * validatorsPerShard
-  const held = accounts.perShard * (accounts.shards ?? count)
+  const { validatorsPerShard, accounts, evm } = network
+  const pieces = countPieces(ledger.map((one) => one.shards))
+  const sum = (field: keyof ShardWork, count = shards.length) =>
+    shards
+      .map((shard) => shard[field])
+      .toSorted((a, b) => b - a)
+      .slice(0, count)
+      .reduce((total, one) => total + one, 0)
+  const perPiece = Math.ceil(shards.length / pieces)
+  const blocks = sum('blocks', perPiece) * validatorsPerShard
+  const sent = sum('transactions', perPiece)
+  const held = (accounts.perShard * (accounts.shards ?? network.shards)) / pieces
   const memory =
-    512 * held + 4_096 * blocks + 64 * counts.sent + estimateEvmMemoryBytes({ shards: 1, evm })
-  const disk =
-    64 * MEBIBYTE + (256 * counts.sent + 192 * held) * validatorsPerShard + 2_048 * blocks
+    512 * held + 4_096 * blocks + 64 * sent + estimateEvmMemoryBytes({ shards: pieces, evm })
+  // Validators may keep the snapshots of different epochs.
+  const disk = 64 * MEBIBYTE + 384 * sent + 2 * 192 * held + 2_048 * blocks
+  // One machine may have to run the pieces in turn.
+  const seconds = sum('transactions') / 1_000 + (sum('blocks') * validatorsPerShard) / 100
   return {
+    pieces,
     // A larger request would find no machine.
     memoryBytes: Math.min(BASE_BYTES + memory, 2 * GIBIBYTE),
     memoryBytesMax: 2 * BASE_BYTES + HEADROOM * memory,
     diskBytes: Math.min(disk, 8 * GIBIBYTE),
-    diskBytesMax: Math.max(HEADROOM * disk, 16 * GIBIBYTE),
-    seconds: 1_800 + Math.ceil(counts.sent / 1_000 + blocks / 100),
+    diskBytesMax: Math.ceil(Math.max(HEADROOM * disk, 16 * GIBIBYTE)),
+    seconds: 1_800 + PIECE_SECONDS * pieces + Math.ceil(seconds),
   }
 }
 
@@ -134,19 +153,17 @@ const DISK_BYTES_PER_TRANSACTION = 4 * 256
  */
 export function estimateCutCheckBudget(
   sets: readonly (Pick<ShardPlan, 'network' | 'shard'> & { readonly height: number })[],
-  predecessor: NetworkPlan,
+  [predecessor, successor]: readonly [NetworkPlan, NetworkPlan],
   diskSize: Quantity,
 ): SafetyBudget {
   const byShard = new Map(sets.map((set) => [`${set.network.generation}/${set.shard}`, set]))
-  const shards = [...byShard.values()].map(({ network, height }) => {
-    const heightLast = Math.min(height, EPOCHS_KEPT * network.protocol.epochBlocks)
-    return { heightFirst: 0, heightLast }
-  })
-  const sent = (predecessor.shards * quantityBytes(diskSize)) / DISK_BYTES_PER_TRANSACTION
-  const { diskBytesMax, seconds } = estimateSafetyCheckBudget(
-    { counts: { sent }, shards },
-    predecessor,
-  )
-  const idle = estimateSafetyCheckBudget({ counts: { sent: 0 }, shards }, predecessor)
-  return { ...idle, diskBytesMax: Math.ceil(diskBytesMax), seconds }
+  const estimate = (transactions: number) => {
+    const shards = [...byShard.values()].map(({ network, height }) => ({
+      blocks: Math.min(height, EPOCHS_KEPT * network.protocol.epochBlocks),
+      transactions: network.generation === predecessor.generation ? transactions : 0,
+    }))
+    return estimateSafetyCheckBudget(shards, predecessor, [predecessor, successor])
+  }
+  const { diskBytesMax, seconds } = estimate(quantityBytes(diskSize) / DISK_BYTES_PER_TRANSACTION)
+  return { ...estimate(0), diskBytesMax, seconds }
 }

@@ -180,7 +180,9 @@ describe('a testnet of real pods', () => {
     assert.equal((await fixture.read('loadtest', 'damaged'))['verdict'], 'Failed')
     const { safety } = await fixture.report('damaged')
     assert.match(safety.findings.join('\n'), /^logDamaged: shard 1 validator 2: [^\n]*$/)
-    assert.match(await fixture.kubectl('logs', 'job/damaged-safety'), /^safety check: failed/)
+    const logs = await fixture.kubectl('logs', '--tail=-1', '-l', 'job-name=damaged-safety')
+    assert.match(logs, /^safety check: failed/m)
+    assert.match(logs, /^safety check: no finding in piece 0/m)
   })
 
   test('loses nothing when Faults kill its proposers and cut others off under load, and all is undone', async () => {
