@@ -31,8 +31,4 @@ export { Replay, type ReplayBlock, type ReplayState } from './replay/replay.ts'
 export type { ReplayedEvmBlock } from './replay/evm.ts'
 export { reexecuteEvmBlock } from './replay/evm-sample.ts'
 export { computeInheritedState } from './replay/inherited-state.ts'
-export {
-  createAuditVerifier,
-  type TransactionSignatures,
-  type TransactionVerifier,
-} from './checks/signature-check.ts'
+export { createAuditVerifier, type TransactionVerifier } from './checks/signature-check.ts'

@@ -13,6 +13,7 @@ import {
 } from '../src/drivers/shardnet/plan-row.ts'
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
+import { planSigning } from '../src/drivers/shardnet/signing-plan.ts'
 import { isEvmProfile } from '../src/workload/profiles/evm.ts'
 import { computePayloadBytesMax, profileNames, type Workload } from '../src/workload/workload.ts'
 import { EXAMPLE_MODULE, exampleReplay } from './example-files.ts'
@@ -86,3 +87,12 @@ function mustBeSigned(networkId: string, transaction: Uint8Array): void {
   const message = Buffer.concat([bytesOfHex(networkId), transaction.subarray(0, -64)])
   assert.ok(verify(null, message, key, transaction.subarray(-64)))
 }
+
+test('a high rate is signed before the run if it fits, and during the run as far as the cores can', () => {
+  const isBefore = (rate: number, fitsBefore: boolean) => {
+    const arrivals = { process: 'poisson', schedule: [{ rate, forMs: 1_000 }] } as const
+    return planSigning(arrivals, { shards: 1, accountsPerShard: 1 }, 2, { fitsBefore }).isBefore
+  }
+  assert.deepEqual([isBefore(16_000, true), isBefore(16_001, true)], [false, true])
+  assert.deepEqual([isBefore(32_000, false), isBefore(32_001, false)], [false, true])
+})

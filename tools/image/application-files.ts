@@ -11,7 +11,7 @@ import type { Platform } from './platform.ts'
 
 /** Nothing that only a compiler or a reader needs. Licences stay. */
 const UNUSED_FILE =
-  /\.(?:d\.[cm]?ts|map|md|markdown|cc|gyp|flow)$|^\.|^(?:tsconfig|\.eslintrc).*\.json$/
+  /\.(?:d\.[cm]?ts|map|md|markdown|cc|gyp|flow|bare)$|^\.|^(?:tsconfig|\.eslintrc).*\.json$/
 const UNUSED_FOLDER: ReadonlySet<string> = new Set(['test', 'tests', '.github', 'docs', 'examples'])
 
 /** What the project itself brings into an image. */

@@ -11,6 +11,7 @@ import type { ImageFile } from './image-file.ts'
 const ENTRIES = [
   'node/src/host/main.ts',
   'node/src/host/crypto/signature-worker.ts',
+  'audit/src/checks/signature-worker.ts',
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'load-generator/src/drivers/own/driver-worker.ts',

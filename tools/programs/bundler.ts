@@ -9,6 +9,7 @@ export const ADD_ONS = [
   '@chainsafe/hashtree',
   'classic-level',
   'secp256k1',
+  'sodium-native',
 ] as const
 
 /** Packages of JavaScript that are read or started as files, or loaded on first use. */

@@ -37,6 +37,7 @@ export const PROGRAMS = [
   'operator/src/hub/keys/genesis-worker.ts',
   VALIDATOR,
   'node/src/host/crypto/signature-worker.ts',
+  'audit/src/checks/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'load-generator/src/drivers/own/driver-worker.ts',
   'model/src/worker.ts',

@@ -24,6 +24,7 @@ const facts = {
       'app/node_modules/@chainsafe/hashtree-linux-x64-gnu/hashtree.linux-x64-gnu.node',
       'app/node_modules/classic-level/prebuilds/linux-x64/classic-level.node',
       'app/node_modules/secp256k1/prebuilds/linux-x64/secp256k1.glibc.node',
+      'app/node_modules/sodium-native/prebuilds/linux-x64/sodium-native.node',
     ],
   },
   'linux/arm64': {
@@ -33,6 +34,7 @@ const facts = {
       'app/node_modules/@chainsafe/blst-linux-arm64-gnu/blst.linux-arm64-gnu.node',
       'app/node_modules/@chainsafe/hashtree-linux-arm64-gnu/hashtree.linux-arm64-gnu.node',
       'app/node_modules/classic-level/prebuilds/linux-arm64/classic-level.armv8.node',
+      'app/node_modules/sodium-native/prebuilds/linux-arm64/sodium-native.node',
     ],
   },
 } as const
@@ -218,6 +220,7 @@ const LOADS_ADD_ONS = `
 const { SecretKey } = require('@chainsafe/blst')
 const { ClassicLevel } = require('classic-level')
 require('@chainsafe/hashtree')
+require('sodium-native')
 const kernel = { exports: {} }
 if (process.arch === 'x64') process.dlopen(kernel, './native/addon/linux-x64.node')
 const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();

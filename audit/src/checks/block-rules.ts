@@ -8,7 +8,6 @@
  * of execution orders nothing. The rules of an epoch's end and of stated losses come from
  * `../read/epoch-rules.ts` and `allowances.ts`.
  */
-import { verify } from 'node:crypto'
 import { bytesOfHash, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
 import {
   EXECUTION_LAG_MAX,
@@ -19,6 +18,7 @@ import {
 import { findOverstatedLostBytes } from './allowances.ts'
 import { blockAt, type Chain } from '../read/chain.ts'
 import { ClosingCheck } from '../read/epoch-rules.ts'
+import { isSignedByPeer } from '../formats/ed25519.ts'
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { FindingCode } from '../findings/report.ts'
 import type { RecordedBlock, ProposalCopy, EpochRecords } from '../read/epoch-records.ts'
@@ -108,11 +108,11 @@ function checkIdentity(
         `validator ${header.proposer}`,
     )
   }
-  const key = rules.peerKeys[header.proposer]
+  const key = rules.committee.members[header.proposer]?.peerKey
   for (const copy of copies.values()) {
     if (!copy.hasNamedBody)
       report('bodyRootWrong', `the body of block ${hash} does not match its header`, copy)
-    const isSigned = key !== undefined && verify(null, bytesOfHash(hash), key, copy.signature)
+    const isSigned = key !== undefined && isSignedByPeer(key, bytesOfHash(hash), copy.signature)
     if (!isSigned)
       report(
         'proposalForged',

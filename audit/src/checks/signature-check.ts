@@ -4,26 +4,14 @@
  * `signature-queue.ts` gives it batches while the logs are read, and has the envelopes of Ethereum
  * transactions checked by `../replay/envelope-check.ts` instead.
  */
-import { ed25519 } from '@noble/curves/ed25519.js'
-import { verify, type KeyObject } from 'node:crypto'
-import { promisify } from 'node:util'
-import { importPeerKey } from '../formats/network.ts'
-
-/**
- * The number of 32-bit words in a signature's row: key offset, signature offset, message offset and
- * message length, all in bytes of `TransactionSignatures.bytes`.
- */
-export const SIGNATURE_ROW_WORDS = 4
-
-/**
- * The transaction signatures of one batch, to be verified by the ZIP-215 rule. Each row locates a
- * key, a signature and a message in `bytes`; the signature is over `prefix ‖ message`.
- */
-export interface TransactionSignatures {
-  readonly prefix: Uint8Array
-  readonly bytes: Uint8Array
-  readonly rows: Uint32Array
-}
+import { availableParallelism } from 'node:os'
+import { Tinypool } from 'tinypool'
+import { ED25519_LIBRARY } from '../formats/ed25519.ts'
+import {
+  SIGNATURE_ROW_WORDS,
+  type TransactionSignatures,
+  verifySignatures,
+} from './signature-worker.ts'
 
 /** A verifier of transaction signatures, such as {@link createAuditVerifier} or a faster kernel. */
 export interface TransactionVerifier {
@@ -39,70 +27,41 @@ export interface TransactionVerifier {
   verify(signatures: TransactionSignatures): Promise<Uint8Array>
 }
 
-/** Maximum number of decoded keys that are cached; a run has about as many payers. */
-const KEYS_KEPT_MAX = 100_000
-const verifyOffThread = promisify(verify)
+const WORKER_FILE = new URL('./signature-worker.ts', import.meta.url)
+const WORKERS_MAX = 4
+/** The time after which a worker without work ends. */
+const WORKER_IDLE_MS = 1_000
+/** The signatures that take as long as the start of the workers, and as a message to one. */
+const BEFORE_WORKERS = 4_096
+const FOR_WORKER_MIN = 16
 
 /**
- * Creates the audit's default verifier, which is independent of the validator's kernel. It tries
- * OpenSSL, whose rule is stricter than ZIP-215, and then @noble/curves by ZIP-215 for signatures
- * that OpenSSL refuses. It checks the first `perBatchMax` transactions of each batch, by default
- * all.
+ * Creates the audit's default verifier, which is independent of the validator's kernel
+ * (`../formats/ed25519.ts`). It checks the first `perBatchMax` transactions of each batch, by
+ * default all. A large audit has them verified on all cores.
  */
 export function createAuditVerifier(
   perBatchMax: number = Number.POSITIVE_INFINITY,
 ): TransactionVerifier {
-  const keys = new Map<string, KeyObject>()
   const checksAll = perBatchMax === Number.POSITIVE_INFINITY
+  const maxThreads = Math.min(WORKERS_MAX, availableParallelism())
+  const options = { filename: WORKER_FILE.href, name: 'verifySignatures', maxThreads }
+  let pool: Tinypool | undefined
+  let seen = 0
   return {
-    name: `OpenSSL, then noble ZIP-215${checksAll ? '' : `, first ${perBatchMax} of each batch`}`,
+    name: `${ED25519_LIBRARY}, then noble ZIP-215${checksAll ? '' : `, first ${perBatchMax} of each batch`}`,
     checksAll,
     perBatchMax,
     concurrency: 32,
-    verify: async ({ prefix, bytes, rows }) => {
-      const verdicts = new Uint8Array(rows.length / SIGNATURE_ROW_WORDS)
-      await Promise.all(
-        Array.from(verdicts, async (_, index) => {
-          const [key, signature, message, length] = rows.subarray(SIGNATURE_ROW_WORDS * index)
-          if (
-            key === undefined ||
-            signature === undefined ||
-            message === undefined ||
-            length === undefined
-          )
-            return
-          const signed = Buffer.concat([prefix, bytes.subarray(message, message + length)])
-          const parts = {
-            key: bytes.subarray(key, key + 32),
-            signature: bytes.subarray(signature, signature + 64),
-            signed,
-          }
-          verdicts[index] = (await isValidSignature(keys, parts)) ? 1 : 0
-        }),
-      )
-      return verdicts
+    verify: async (signatures) => {
+      const count = signatures.rows.length / SIGNATURE_ROW_WORDS
+      seen += count
+      if (seen < BEFORE_WORKERS || count < FOR_WORKER_MIN || maxThreads === 1)
+        return verifySignatures(signatures)
+      pool ??= new Tinypool({ ...options, minThreads: 0, idleTimeout: WORKER_IDLE_MS })
+      // A view would take its whole segment along.
+      const { prefix, bytes, rows } = signatures
+      return pool.run({ prefix: new Uint8Array(prefix), bytes: new Uint8Array(bytes), rows })
     },
   }
-}
-
-interface SignedParts {
-  readonly key: Uint8Array
-  readonly signature: Uint8Array
-  readonly signed: Uint8Array
-}
-
-async function isValidSignature(
-  keys: Map<string, KeyObject>,
-  parts: SignedParts,
-): Promise<boolean> {
-  const { key, signature, signed } = parts
-  const name = Buffer.from(key).toString('latin1')
-  let keyObject = keys.get(name)
-  if (keyObject === undefined) {
-    keyObject = importPeerKey(key)
-    if (keys.size >= KEYS_KEPT_MAX) keys.clear()
-    keys.set(name, keyObject)
-  }
-  if (await verifyOffThread(null, signed, keyObject, signature)) return true
-  return ed25519.verify(signature, signed, key, { zip215: true })
 }

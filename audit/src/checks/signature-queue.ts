@@ -1,6 +1,7 @@
 import { bytesOfHash, must } from '@shardnet/protocol/primitives'
 import type { FindingLog } from '../findings/finding-log.ts'
-import { SIGNATURE_ROW_WORDS, type TransactionVerifier } from './signature-check.ts'
+import type { TransactionVerifier } from './signature-check.ts'
+import { SIGNATURE_ROW_WORDS } from './signature-worker.ts'
 import type { SignatureWork } from '../read/epoch-records.ts'
 import type { NetworkFacts } from '../formats/network.ts'
 import { kinds, transactionLayout, splitTransactions } from '../formats/transaction-form.ts'

@@ -8,13 +8,13 @@
  * the static rules of transactions, with `lock-form.ts` and `envelope-form.ts`. `message.ts` and
  * `message-tree.ts` have cross-shard messages and their Merkle tree, and `system-cells.ts` the keys
  * of system cells and the state and markers of a drain. `evm-cells.ts` and `gateway-form.ts` read
- * an Ethereum chain's cells and its gateway's traffic. `own-hash.ts`, `vote-signatures.ts`,
- * `own-sharing.ts` (the secret sharing of a draw) and `evm-kzg.ts` have cryptographic routines.
+ * an Ethereum chain's cells and its gateway's traffic. `own-hash.ts`, `fingerprint.ts`,
+ * `ed25519.ts`, `vote-signatures.ts`, `own-sharing.ts` (the secret sharing of a draw) and
+ * `evm-kzg.ts` have cryptographic routines.
  */
 import blst, { type PublicKey } from '@chainsafe/blst'
-import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import type { EvmSetup } from '@shardnet/protocol/evm'
-import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   contextHashOf,
   committeeHashOf,
@@ -26,6 +26,7 @@ import {
   type Committee,
   networkTagOf,
 } from '@shardnet/protocol/wire'
+import { isSignedByPeer } from './ed25519.ts'
 
 /** The maximum numbers of accounts and escrows in a shard, restated from protocol/docs. */
 const ACCOUNTS_MAX = 2_097_152
@@ -97,7 +98,6 @@ export interface ShardRules {
   readonly context: Hash
   readonly certificates: CertificateScheme
   readonly blsKeys: readonly PublicKey[]
-  readonly peerKeys: readonly KeyObject[]
   readonly slotFirst: number
   readonly slotEnd: number
   readonly payloadBytesMax: number
@@ -148,7 +148,6 @@ export function deriveShardRules(facts: NetworkFacts): ShardRules[] {
       context: contextHashOf(networkId, shard, 0, committeeHashOf(committee)),
       certificates: facts.certificates,
       blsKeys: committee.members.map((member) => blst.PublicKey.fromHex(member.blsKey, true)),
-      peerKeys: committee.members.map((member) => importPeerKey(bytesOfHex(member.peerKey))),
       slotFirst: slots.first,
       slotEnd: slots.end,
       payloadBytesMax: facts.payloadBytesMax,
@@ -179,16 +178,9 @@ export function deriveEpochRules(rules: ShardRules, epoch: number): ShardRules {
   return { ...rules, epoch, committee, context }
 }
 
-/** Converts a raw Ed25519 public key to a `KeyObject` of node:crypto. */
-export function importPeerKey(key: Uint8Array): KeyObject {
-  // OpenSSL's decoders for DER take longer than a verification does.
-  const x = Buffer.from(key).toString('base64url')
-  return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })
-}
-
 const claimVerifier: ClaimVerifier = {
   verifyPeer: (key, message, signature) =>
-    !hasSmallOrder(key) && verify(null, message, importPeerKey(bytesOfHex(key)), signature),
+    !hasSmallOrder(key) && isSignedByPeer(key, message, signature),
   verifyAggregate: (keys, message, signature) => {
     try {
       const points = keys.map(({ blsKey }) => blst.PublicKey.fromHex(blsKey, true))

@@ -1,13 +1,12 @@
 import blst from '@chainsafe/blst'
-import { bytesOfHash, bytesOfHex, must, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHash, must, type Hash } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type Replacement, type Seat, type ValidatorId } from '@shardnet/protocol/wire'
-import { importPeerKey, deriveEpochRules, type ShardRules } from './network.ts'
+import { deriveEpochRules, type ShardRules } from './network.ts'
 import { hashInDomain, encodeU32 } from './own-hash.ts'
 
 interface Joined extends Replacement {
   readonly configuration: number
   readonly blsKey: ShardRules['blsKeys'][number]
-  readonly peerKey: ShardRules['peerKeys'][number]
 }
 
 /**
@@ -76,8 +75,7 @@ export class Seating {
     this.#randomness.push(randomness)
     for (const replacement of replacements) {
       const blsKey = blst.PublicKey.fromHex(replacement.keys.blsKey)
-      const peerKey = importPeerKey(bytesOfHex(replacement.keys.peerKey))
-      this.#joined.push({ ...replacement, configuration: this.newest, blsKey, peerKey })
+      this.#joined.push({ ...replacement, configuration: this.newest, blsKey })
     }
   }
 
@@ -126,13 +124,12 @@ export class Seating {
     )
     const committee = { ...rules.committee, members: seated.map((one) => one.keys) }
     const blsKeys = seated.map((one) => one.blsKey)
-    const peerKeys = seated.map((one) => one.peerKey)
-    return deriveEpochRules({ ...rules, blsKeys, peerKeys, committee, configuration }, epoch)
+    return deriveEpochRules({ ...rules, blsKeys, committee, configuration }, epoch)
   }
 
   #findKeys(own: ValidatorId, number: number): Omit<Joined, 'id' | 'configuration'> {
     const { shard, validator } = this.seatOf(own, 0)
-    const { committee, blsKeys, peerKeys } = must(this.#genesis[shard], 'a shard')
+    const { committee, blsKeys } = must(this.#genesis[shard], 'a shard')
     const joined = this.#joined.findLast(
       ({ id, configuration }) =>
         configuration <= number && id.shard === own.shard && id.validator === own.validator,
@@ -141,7 +138,6 @@ export class Seating {
       joined ?? {
         keys: must(committee.members[validator], 'a member'),
         blsKey: must(blsKeys[validator], 'a member'),
-        peerKey: must(peerKeys[validator], 'a member'),
       }
     )
   }

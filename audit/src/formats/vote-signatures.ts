@@ -1,12 +1,9 @@
 import blst from '@chainsafe/blst'
-import { ed25519 } from '@noble/curves/ed25519.js'
-import { bytesOfHex, must } from '@shardnet/protocol/primitives'
-import { verify } from 'node:crypto'
-import { promisify } from 'node:util'
+import { must } from '@shardnet/protocol/primitives'
+import { isSignedByZip215 } from './ed25519.ts'
 import type { ShardRules } from './network.ts'
 
 const ED25519_BYTES = 64
-const verifyOffThread = promisify(verify)
 
 /** The signature of a vote or a certificate, with the seats of its signers in ascending order. */
 export interface Signed {
@@ -31,14 +28,14 @@ export function hasValidVoteSignature(
 }
 
 /**
- * Verifies every vote of these certificates, which are lists of Ed25519 signatures, with OpenSSL,
- * on other threads. If the result is false, `hasValidVoteSignature` has to decide.
+ * Verifies every vote of these certificates, which are lists of Ed25519 signatures. If the result
+ * is false, `hasValidVoteSignature` finds the forged ones.
  */
-export async function areVoteListsSigned(
+export function areVoteListsSigned(
   rules: ShardRules,
   preimage: Uint8Array,
   all: Iterable<Signed>,
-): Promise<boolean> {
+): boolean {
   // The lists in all logs repeat the same few votes.
   const distinct = new Map<string, ListedVote>()
   for (const signed of all) {
@@ -46,10 +43,7 @@ export async function areVoteListsSigned(
     if (votes === null) return false
     for (const one of votes) distinct.set(`${one[0]} ${one[1].toString('latin1')}`, one)
   }
-  const verdicts = Array.from(distinct.values(), ([signer, vote]) =>
-    verifyOffThread(null, preimage, must(rules.peerKeys[signer], 'a signer has a key'), vote),
-  )
-  return (await Promise.all(verdicts)).every(Boolean)
+  return distinct.values().every(([signer, vote]) => isValidVote(rules, signer, preimage, vote))
 }
 
 type ListedVote = readonly [signer: number, vote: Buffer]
@@ -81,17 +75,12 @@ function isValidAggregate(
   }
 }
 
-/**
- * Verifies one Ed25519 vote by the rules of ZIP-215. OpenSSL is asked first because it is faster,
- * and accepts nothing that ZIP-215 refuses.
- */
 function isValidVote(
   rules: ShardRules,
   signer: number,
   preimage: Uint8Array,
   vote: Buffer,
 ): boolean {
-  if (verify(null, preimage, must(rules.peerKeys[signer], 'a signer has a key'), vote)) return true
   const { peerKey } = must(rules.committee.members[signer], 'a signer is a member')
-  return ed25519.verify(vote, preimage, bytesOfHex(peerKey), { zip215: true })
+  return isSignedByZip215(Buffer.from(peerKey, 'hex'), preimage, vote)
 }

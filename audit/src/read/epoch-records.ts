@@ -1,4 +1,4 @@
-import { hash, verify } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { must, type Hash } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
@@ -21,6 +21,7 @@ import { VoteIndex } from './vote-index.ts'
 import { checkBundle } from './bundle-check.ts'
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { RecordLocation } from './log-reader.ts'
+import { isSignedByPeer } from '../formats/ed25519.ts'
 import type { ShardRules } from '../formats/network.ts'
 import { checkBatchForm } from '../formats/transaction-form.ts'
 
@@ -188,8 +189,8 @@ export class EpochRecords {
       })
       return { digest: null, work: null }
     }
-    const peerKey = must(this.rules.peerKeys[header.author], 'an author has a key')
-    const isSigned = verify(null, Buffer.from(digest, 'hex'), peerKey, signed.signature)
+    const { peerKey } = must(this.rules.committee.members[header.author], 'an author has a key')
+    const isSigned = isSignedByPeer(peerKey, Buffer.from(digest, 'hex'), signed.signature)
     if (!isSigned) {
       this.findings.add({
         code: 'batchForged',

@@ -1,4 +1,3 @@
-import { verify } from 'node:crypto'
 import { decodeWith, bytesOfHash } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
@@ -9,6 +8,7 @@ import {
   type LogRecord,
   type VoteEvidence,
 } from '@shardnet/protocol/wire'
+import { isSignedByPeer } from '../formats/ed25519.ts'
 import type { ShardRules } from '../formats/network.ts'
 import { hasValidVoteSignature } from '../formats/vote-signatures.ts'
 
@@ -40,11 +40,11 @@ function hasValidSignature(
   rules: ShardRules,
 ): boolean {
   if (side.kind === 'proposal' || side.kind === 'batch') {
-    const key = rules.peerKeys[by.validator]
+    const key = rules.committee.members[by.validator]?.peerKey
     return (
       key !== undefined &&
       hasMatchingHeader(side, by, rules) &&
-      verify(null, bytesOfHash(side.value), key, side.signature)
+      isSignedByPeer(key, bytesOfHash(side.value), side.signature)
     )
   }
   const preimage = votePreimage(rules.context, side.kind, by.view, side.value)

@@ -44,7 +44,7 @@ interface Message {
   isCertified: boolean
 }
 
-/** The number of messages whose signatures are checked at once, with BLS by one multi-pairing. */
+/** The number of messages whose BLS signatures are checked at once, by one multi-pairing. */
 const MESSAGES_PER_CHECK = 64
 
 /**
@@ -107,9 +107,8 @@ export class VoteIndex {
    */
   async settle(): Promise<void> {
     const messages = [...this.#messages.values()].filter((message) => message.entries.size > 0)
-    await (this.#rules.certificates === 'bls'
-      ? this.#checkAggregates(messages)
-      : this.#checkLists(messages))
+    if (this.#rules.certificates === 'bls') await this.#checkAggregates(messages)
+    else this.#checkLists(messages)
     for (const message of messages) this.#settleMessage(message)
     this.#checkExclusion()
   }
@@ -205,15 +204,10 @@ export class VoteIndex {
     }
   }
 
-  async #checkLists(messages: readonly Message[]): Promise<void> {
-    for (let at = 0; at < messages.length; at += MESSAGES_PER_CHECK) {
-      const some = messages.slice(at, at + MESSAGES_PER_CHECK)
-      const verdicts = await Promise.all(
-        some.map((one) =>
-          areVoteListsSigned(this.#rules, this.#preimageOf(one), one.entries.values()),
-        ),
-      )
-      for (const [i, message] of some.entries()) if (!verdicts[i]) this.#dropForged(message)
+  #checkLists(messages: readonly Message[]): void {
+    for (const one of messages) {
+      const isSigned = areVoteListsSigned(this.#rules, this.#preimageOf(one), one.entries.values())
+      if (!isSigned) this.#dropForged(one)
     }
   }
 

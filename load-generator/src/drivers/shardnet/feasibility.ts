@@ -18,6 +18,7 @@ import {
   type WorkloadPlace,
 } from '../../workload/planned-load.ts'
 import {
+  type PayingAccounts,
   SIGNATURES_PER_WORKER,
   SIGNED_BYTES_MAX,
   planSigning,
@@ -205,8 +206,22 @@ function findPresigningProblems(
   arrivals: Arrivals,
   environment: LoadEnvironment,
 ): LoadProblem[] {
+  const { isBefore } = planSigning(arrivals, environment, environment.cores)
+  return isBefore ? findExceededBounds(workload, arrivals, environment) : []
+}
+
+/** Whether a load can be signed before it starts, however fast the testnet's blocks are. */
+export function fitsPresigning(workload: Workload, arrivals: Arrivals, accounts: PayingAccounts) {
+  const environment = { ...accounts, cores: 1, blockIntervalMs: 0 }
+  return findExceededBounds(workload, arrivals, environment).length === 0
+}
+
+function findExceededBounds(
+  workload: Workload,
+  arrivals: Arrivals,
+  environment: PayingAccounts & Pick<LoadEnvironment, 'cores' | 'blockIntervalMs'>,
+): LoadProblem[] {
   const { cores, blockIntervalMs } = environment
-  if (!planSigning(arrivals, environment, cores).isBefore) return []
   const problems: LoadProblem[] = []
   const rate =
     `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores can sign during ` +

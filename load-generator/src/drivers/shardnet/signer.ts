@@ -1,4 +1,5 @@
 import { createPrivateKey, sign, type KeyObject } from 'node:crypto'
+import { createRequire } from 'node:module'
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { bytesOfHash, must, Random } from '@shardnet/protocol/primitives'
 import {
@@ -25,8 +26,20 @@ import { CELL_VALUE_BYTES, draftKind } from '../../workload/api/profile.ts'
 import type { EncodedJob, SignedFor, SigningJob, SigningSettings, Unsigned } from './signing-job.ts'
 
 const KEY_BYTES = 32
-/** The most private keys that are cached. A key object costs as much to make as a signature. */
+/** The most keys of OpenSSL that are cached. A key object costs as much to make as a signature. */
 const KEYS_MAX = 65_536
+
+/** Writes the signature of a message. The secret key is the seed, then the public key. */
+type SignDetached = (signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array) => void
+
+/** libsodium signs three times as fast as OpenSSL. Null on a system for which it has no build. */
+function loadSodium(): SignDetached | null {
+  try {
+    return createRequire(import.meta.url)('sodium-native').crypto_sign_detached
+  } catch {
+    return null
+  }
+}
 
 /** Encodes and signs planned transactions: same plan, same bytes. */
 export class Signer {
@@ -34,6 +47,7 @@ export class Signer {
   readonly #table: Uint8Array
   readonly #noise: Uint8Array
   readonly #keys = new Map<number, KeyObject>()
+  readonly #signWithSodium = loadSodium()
 
   constructor(settings: SigningSettings) {
     this.#settings = settings
@@ -56,14 +70,19 @@ export class Signer {
     let offset = 0
     let seedAt = 0
     for (const { payer, transaction } of unsigned) {
-      const key = this.#ensurePrivateKey(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
-      const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
-      const message = Buffer.concat([networkBytes, signedBytes])
-      transaction.set(sign(null, message, key), signedBytes.length)
+      const seed = seeds.subarray(seedAt, (seedAt += KEY_BYTES))
+      const message = Buffer.concat([networkBytes, transaction.subarray(0, -SIGNATURE_BYTES)])
+      this.#signInto(transaction.subarray(-SIGNATURE_BYTES), message, payer, seed)
       transactions.set(transaction, offset)
       offset += transaction.length
     }
     return transactions
+  }
+
+  #signInto(signature: Uint8Array, message: Uint8Array, payer: number, seed: Uint8Array): void {
+    if (this.#signWithSodium === null)
+      signature.set(sign(null, message, this.#ensurePrivateKey(payer, seed)))
+    else this.#signWithSodium(signature, message, Buffer.concat([seed, this.#publicKeyOf(payer)]))
   }
 
   #buildUnsigned(network: SignedFor, rows: PlanRows, i: number): readonly Unsigned[] {

@@ -5,7 +5,9 @@ import { computeArrivalCountMax, peakRate } from '../../workload/arrivals/arriva
 /** The nonces that an account may have in flight: its window, less a reserve for retries. */
 const NONCES_PER_ACCOUNT = 60
 /** Signatures per second that one worker is sure to make beside busy validators. */
-export const SIGNATURES_PER_WORKER = 8_000
+export const SIGNATURES_PER_WORKER = 16_000
+/** Above this rate on each core, signing takes a noticeable share of the machine. */
+const LIGHT_SIGNATURES_PER_WORKER = 8_000
 export const AHEAD_MS = 2_000
 const AHEAD_COUNT_MIN = 512
 const AHEAD_BYTES_MAX = 64 * 1_024 * 1_024
@@ -49,6 +51,8 @@ export function payingAccountsOf({ accounts }: NetworkFacts): PayingAccounts {
 /** The optional inputs of `planSigning`. */
 export interface SigningOptions {
   readonly wantsBefore?: boolean
+  /** Whether the whole load stays within the bounds of signing before the start. */
+  readonly fitsBefore?: boolean
   /**
    * The number of generators that share the rate. Their parts need not be equal, so signing before
    * the start is bounded by the whole schedule.
@@ -63,18 +67,20 @@ export interface SigningOptions {
 /**
  * Decides how far ahead transactions are signed, and by how many workers: two seconds ahead where
  * the workers keep up with the rate, and everything before the start where they do not, or when
- * that is wanted.
+ * that is wanted. A high rate is also signed before if it fits, to leave the cores to the testnet.
  */
 export function planSigning(
   arrivals: Arrivals,
   accounts: PayingAccounts,
   cores: number,
-  { wantsBefore = false, generators = 1, dealShare = 0, isInTime = false }: SigningOptions = {},
+  options: SigningOptions = {},
 ): SigningPlan {
+  const { wantsBefore = false, generators = 1, dealShare = 0, isInTime = false } = options
   const rate = peakRate(arrivals) / generators
   const signatures = rate * (1 + dealShare)
-  const workers = Math.max(1, Math.min(cores, Math.ceil(signatures / SIGNATURES_PER_WORKER)))
-  const isBefore = !isInTime && (wantsBefore || rate > workers * SIGNATURES_PER_WORKER)
+  const workers = Math.max(1, Math.min(cores, Math.ceil(signatures / LIGHT_SIGNATURES_PER_WORKER)))
+  const perWorker = options.fitsBefore ? LIGHT_SIGNATURES_PER_WORKER : SIGNATURES_PER_WORKER
+  const isBefore = !isInTime && (wantsBefore || rate > workers * perWorker)
   const most = computeArrivalCountMax(arrivals)
   const wanted = isBefore ? most : Math.max(AHEAD_COUNT_MIN, (rate * AHEAD_MS) / 1_000)
   return {

@@ -1,4 +1,4 @@
-import { accountSeed } from '@shardnet/node/config'
+import { createAccountSeeder } from '@shardnet/client/genesis'
 import { Tinypool } from 'tinypool'
 import { LoadError, type LoadNetwork } from '../../common/network.ts'
 import {
@@ -99,8 +99,9 @@ export function createSigningJob(
 }
 
 function deriveSeeds(payers: readonly number[], { genesisSeed, accounts }: LoadNetwork) {
+  const seedOf = createAccountSeeder(genesisSeed)
   const seeds = payers.map((account) =>
-    accountSeed(genesisSeed, Math.floor(account / accounts.perShard), account % accounts.perShard),
+    seedOf(Math.floor(account / accounts.perShard), account % accounts.perShard),
   )
   // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
   return new Uint8Array(Buffer.concat(seeds))

@@ -13,6 +13,7 @@ import { SchedulePart } from '../../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../../workload/share.ts'
 import { maxDealShare, type Workload } from '../../workload/workload.ts'
 import { Drafting } from './drafting.ts'
+import { fitsPresigning } from './feasibility.ts'
 import type { PlannerOptions } from './planner.ts'
 import type { SupplyLimits } from './signed-supply.ts'
 import { AHEAD_MS, payingAccountsOf, planSigning, computeNonceCapacity } from './signing-plan.ts'
@@ -79,6 +80,7 @@ function planScheduledSupply(
     availableParallelism(),
     {
       wantsBefore: signsBefore,
+      fitsBefore: fitsPresigning(workload, arrivals, payingAccountsOf(network)),
       generators: share.of,
       dealShare,
       isInTime: dealShare > 0,
