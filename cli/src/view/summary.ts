@@ -3,6 +3,7 @@ import {
   listChainSummaryRows,
   listStageCaveats,
   describeResentShare,
+  describeStandout,
   describeQuoteSource,
   describeSimulatedUsage,
   groupFailures,
@@ -55,7 +56,9 @@ export function formatResultSummary(result: LoadResult, stream: NodeJS.WriteStre
   const sample = describeShardSample(result.simulated)
   // A run on several networks has these figures for each of its stages instead.
   const hasFigures = !isStaged && !isWatchOnlyRun(result)
+  const standout = describeStandout(result.breakdown)
   const rows = [
+    ...(standout === null ? [] : [['Slow part', standout]]),
     ...(hasFigures ? buildFigureRows(result) : []),
     ...buildStageRows(result),
     ['Transactions', formatTransactionCounts(result)],

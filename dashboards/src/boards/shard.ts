@@ -98,6 +98,15 @@ export const shardBoard: Board = {
         ),
         plotPanel(
           {
+            title: 'Waiting in validators',
+            description:
+              'Mean number of transactions that wait for their signature check, for their batch to leave, or for the execution of their committed block, in all validators of a shard.',
+            unit: countUnit('tx'),
+          },
+          queryRatePerShard(validator.waitSeconds, 'step'),
+        ),
+        plotPanel(
+          {
             title: 'Transactions per batch',
             description: 'Mean number of transactions in the batches that a validator makes.',
             unit: countUnit('tx'),

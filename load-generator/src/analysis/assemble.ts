@@ -12,10 +12,10 @@
  *
  * Within a stage, `steady-state.ts` tests for trends after the warm-up, `kind-latency.ts` gives the
  * percentiles with their intervals, and `resource-use.ts` turns the validators' metrics into the
- * usage from which `bottleneck.ts` names the full resource. `generator-limit.ts` tells whether the
- * generator kept its schedule. For EVM and CometBFT chains, `chain.ts` adds the driver's
- * observations, and `chain-limit.ts` names the bottleneck. `criteria.ts` is the schema of the
- * criteria that a user sets for a run.
+ * usage from which `bottleneck.ts` names the full resource. `breakdown.ts` names the slow
+ * validator, shard or step. `generator-limit.ts` tells whether the generator kept its schedule. For
+ * EVM and CometBFT chains, `chain.ts` adds the driver's observations, and `chain-limit.ts` names
+ * the bottleneck. `criteria.ts` is the schema of the criteria that a user sets for a run.
  */
 import { resolveCertificateScheme } from '@shardnet/client/genesis'
 import { chooseEntryCount } from '../counting/entries.ts'
@@ -23,6 +23,7 @@ import type { z } from 'zod'
 import { must } from '@shardnet/protocol/primitives'
 import { computeStyle2018Rate } from './block-count.ts'
 import { withOutboxBottleneck } from './bottleneck.ts'
+import { breakDownStage } from './breakdown.ts'
 import { computeThroughputPerResource } from './counting.ts'
 import { type Arrivals, peakRate, type Phase } from '../workload/arrivals/arrivals.ts'
 import { addChainObservation } from './chain.ts'
@@ -34,7 +35,7 @@ import {
   type ScheduleAdherence,
 } from './generator-limit.ts'
 import type { NetworkFacts } from '../common/network.ts'
-import type { Reading } from '../resources/reading.ts'
+import { type Reading, selectStageReadings } from '../resources/reading.ts'
 import { detectValidatorMode } from './mode.ts'
 import { RESULT_FORMAT, type LoadFigures } from '../result/result.ts'
 import type { ResultFact } from '../result/shapes.ts'
@@ -44,6 +45,7 @@ import { describeReshardingPause } from '../result/resharding-text.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import {
   analyseStage,
+  type CountedRun,
   listStageEpochEvents,
   type LoadRunEnd,
   listReshardingPauses,
@@ -146,6 +148,7 @@ export function assembleFigures(
     }),
     resources,
     bottleneck: withOutboxBottleneck(stage.bottleneck, tally.overdue.groups),
+    ...describeBreakdown(stage, mainStage, run),
     search: null,
     cost: null,
     admission: summariseAdmission(tally, end),
@@ -159,6 +162,12 @@ export function assembleFigures(
     configuration: { ...describeConfiguration(request, stage), ...detectValidatorMode(readings) },
   }
   return addDerivedEvents(addChainObservation(result, end.chain))
+}
+
+function describeBreakdown(stage: Stage, index: number, { tally, readings }: CountedRun) {
+  const entries = tally.stages[index]?.entries.list() ?? []
+  const breakdown = breakDownStage(stage, selectStageReadings(readings, index), entries)
+  return breakdown && { breakdown }
 }
 
 /** Lists the queues of each shard, unless the run's own series is that of its only shard. */

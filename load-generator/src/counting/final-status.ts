@@ -47,4 +47,13 @@ export interface Completion {
    * the driver does not know block times.
    */
   readonly legEnds?: LegEnds
+  /** Absent if the driver does not send to a testnet's validators. */
+  readonly entry?: Entry
+}
+
+/** Where and when a transaction entered its shard. */
+export interface Entry {
+  /** The number of the validator's id: its shard times the size of a committee, plus its index. */
+  readonly validator: number
+  readonly atMs: number
 }

@@ -1,5 +1,6 @@
 import type { BlockGap } from '../result/shapes.ts'
 import { BlockIntervals } from './block-intervals.ts'
+import { EntryTimes, type EntrySums } from './entry-times.ts'
 import { GapLog } from './gap-log.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 
@@ -27,6 +28,7 @@ export interface StageRecord {
   readonly gaps: readonly BlockGap[]
   readonly byShard: Readonly<Record<(typeof shardCounters)[number], readonly number[]>>
   readonly slices: SlicesRecord
+  readonly entries: readonly EntrySums[]
 }
 
 /** The counts of one stage: the part of a run that is sent to one network. */
@@ -53,6 +55,7 @@ export class StageTally {
   readonly openCreditsByShard: number[]
   readonly blockIntervals: BlockIntervals
   readonly gaps = new GapLog()
+  readonly entries = new EntryTimes()
   #addedBlockIntervalMs: number | null = null
 
   constructor(network: number | Successor, fromMs: number, endMs: number) {
@@ -90,6 +93,7 @@ export class StageTally {
       gaps: this.gaps.list(),
       byShard,
       slices: this.slices.record(),
+      entries: this.entries.list(),
     }
   }
 
@@ -103,5 +107,6 @@ export class StageTally {
       for (const [shard, count] of record.byShard[name].entries())
         this[name][shard] = (this[name][shard] ?? 0) + count
     this.slices.add(record.slices)
+    for (const sums of record.entries) this.entries.add(sums)
   }
 }

@@ -346,7 +346,7 @@ export class Tally {
     const kind = isDeal === true ? 'deal' : crossShard ? 'across' : 'inside'
     const untilMs = Math.max(nowMs, completion.finalMs ?? 0)
     this.committed += 1
-    const { committedByShard, creditedByShard, slices, fromMs } = this.stage
+    const { committedByShard, creditedByShard, slices, entries, fromMs } = this.stage
     committedByShard[payerShard] = (committedByShard[payerShard] ?? 0) + 1
     if (payeeShard !== undefined && payeeShard !== payerShard)
       creditedByShard[payeeShard] = (creditedByShard[payeeShard] ?? 0) + 1
@@ -355,6 +355,8 @@ export class Tally {
     if (this.#isInWindow(nowMs)) this.committedInWindow += 1
     if (this.#isInWindow(scheduledMs)) this.latency.onCommitted(kind, scheduledMs, untilMs, legEnds)
     else this.warmUpLatency.onCommitted(kind, scheduledMs, untilMs)
+    // The wait for a resharding is no validator's doing.
+    if (this.#isInWindow(scheduledMs) && scheduledMs >= fromMs) entries.onCommitted(completion)
     slices.committed(nowMs - fromMs)
     slices.latency(
       kind,

@@ -1,5 +1,6 @@
 /** Renders a run's result for a CI job, as `summary.md` and `junit.xml`. */
 import { formatRate, formatCount, formatMs } from '../result/number-text.ts'
+import { describeStandout } from '../result/breakdown-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { type CriterionOutcome, describeQuoteSource } from '../result/verdict-shape.ts'
 import { listFigureCaveats, listResultCaveats, listVerdictCaveats } from '../verdict/caveats.ts'
@@ -56,10 +57,12 @@ export function renderMarkdownSummary(result: LoadResult): string {
     escapeMarkdown(measured),
   ])
   const figures = listFigures(result).map((row) => row.map(escapeMarkdown))
+  const standout = describeStandout(result.breakdown)
   const parts = [
     MARK,
     `## ${VERDICT_WORDS[kind]}${caveats}: ${escapeMarkdown(formatRunTitle(result))}`,
     formatList(reasons),
+    standout === null ? '' : `Slow part: ${escapeMarkdown(standout)}`,
     ...quotes.map(
       (quote) =>
         `${escapeMarkdown(describeQuoteSource(quote))}:\n\n    ${quote.text.replaceAll('\n', ' ')}`,

@@ -7,6 +7,7 @@ import {
   listSetupCaveats,
   listVerdictCaveats,
 } from '../verdict/caveats.ts'
+import { describeStandout } from '../result/breakdown-text.ts'
 import { isOtherChain } from '../result/terms.ts'
 import { needsKindLabels, appendKindLabel } from '../result/latency-shape.ts'
 import { describeValidatorMode } from '../analysis/mode.ts'
@@ -67,7 +68,15 @@ export function renderReportHeader(result: LoadResult): Markup {
     <p class="eyebrow">${facts.join(' · ')} ${badge(simulated ? 'simulated, not measured' : dense)}</p>
     <h1>${formatRunTitle(result)}</h1>
     <p class="verdict ${verdictClass(verdict.kind)}"><strong>${VERDICT_WORDS[verdict.kind]}:</strong> ${why.replace(/\.?$/, '.')}</p>
+    ${renderStandout(result)}
   </header>`
+}
+
+function renderStandout({ breakdown }: LoadResult): Markup {
+  const sentence = describeStandout(breakdown)
+  if (sentence === null) return markup``
+  const target = breakdown?.standout?.kind === 'step' ? 'steps' : 'validator-rows'
+  return markup`<p class="standout"><a href="#${target}">Slow part</a>: ${sentence}</p>`
 }
 
 function describePassedRun(result: LoadResult): string {

@@ -8,7 +8,7 @@ import type { LoadResult } from '../result/result.ts'
 import { renderChart, type Line } from './chart.ts'
 import { formatCount, formatPercent, formatMs } from '../result/number-text.ts'
 import { markup, type Markup } from './markup.ts'
-import { renderFigureTable, renderHtmlSection } from './tables.ts'
+import { renderCollapsible, renderFigureTable, renderHtmlSection } from './tables.ts'
 
 const KIND_COLORS = { inside: 'blue', across: 'orange', deal: 'good' } as const
 
@@ -74,22 +74,15 @@ export function renderLatencyByKind({ latency }: LoadResult): Markup {
  * Renders the report's section with a stacked bar of mean latency by leg for each kind of
  * transaction.
  */
-export function renderLatencyByLeg({ latency: { byKind }, chain }: LoadResult): Markup {
+export function renderLatencyByLeg({ latency: { byKind }, chain, breakdown }: LoadResult): Markup {
   const known = byKind.flatMap(({ kind, legs }) => (legs === null ? [] : { kind, legs }))
   if (known.length === 0) return markup``
   const longestMs = Math.max(1, ...known.map(({ legs }) => sumLegsMs(legs)))
   const bars = known.map(({ kind, legs }) => {
-    const parts = legs.means.map(({ leg, meanMs }) => {
-      const percent = ((100 * meanMs) / longestMs).toFixed(1)
-      return markup`<span class="${leg}" style="width: ${percent}%"></span>`
-    })
-    const names = legs.means.map(
-      ({ leg, meanMs }) => markup`<li><span class="${leg}"></span>${leg} ${formatMs(meanMs)}</li>`,
-    )
+    const parts = legs.means.map(({ leg, meanMs }) => ({ name: leg, ms: meanMs }))
     const clamped = legs.clampedShare > 0 ? `${formatPercent(legs.clampedShare)} clamped` : ''
     return markup`<h3>${appendKindLabel('Mean', kind, byKind)}: ${formatMs(sumLegsMs(legs))}</h3>
-      <div class="legs" aria-hidden="true">${parts}</div>
-      <ul class="leg-names">${names}<li class="quiet">${clamped}</li></ul>`
+      ${renderStackedBar(parts, longestMs, clamped)}`
   })
   const meaning =
     chain === undefined
@@ -99,7 +92,28 @@ export function renderLatencyByLeg({ latency: { byKind }, chain }: LoadResult): 
       proposers’ clocks: one that lies outside its neighbours is clamped between them.`
       : markup`A call is executed when the RPC node shows the block of its transaction, and credited
       when it shows the delivery on the other chain.`
-  return renderHtmlSection('legs', 'Latency by leg', markup`<p class="quiet">${meaning}</p>${bars}`)
+  const title = 'Latency by leg'
+  const content = markup`<p class="quiet">${meaning}</p>${bars}`
+  if (!breakdown?.stepsMs) return renderHtmlSection('legs', title, content)
+  const gist = 'The mean of each kind, divided at the times of its blocks.'
+  return renderCollapsible({ id: 'legs', title, gist }, false, content)
+}
+
+/** Renders consecutive times as one bar with a legend. A part's name is also its CSS class. */
+export function renderStackedBar(
+  parts: readonly { readonly name: string; readonly ms: number }[],
+  fullWidthMs: number,
+  note = '',
+): Markup {
+  const spans = parts.map(({ name, ms }) => {
+    const percent = ((100 * ms) / (fullWidthMs || 1)).toFixed(1)
+    return markup`<span class="${name}" style="width: ${percent}%"></span>`
+  })
+  const names = parts.map(
+    ({ name, ms }) => markup`<li><span class="${name}"></span>${name} ${formatMs(ms)}</li>`,
+  )
+  return markup`<div class="legs" aria-hidden="true">${spans}</div>
+    <ul class="leg-names">${names}<li class="quiet">${note}</li></ul>`
 }
 
 function sumLegsMs({ means }: Legs): number {

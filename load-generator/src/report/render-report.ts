@@ -17,6 +17,7 @@
 import { CRITERIA } from '../verdict/table.ts'
 import type { LoadResult } from '../result/result.ts'
 import { renderBottleneckSection } from './bottleneck-section.ts'
+import { renderLatencyByStep, renderValidatorRows } from './breakdown-sections.ts'
 import { renderChainSections } from './chain-sections.ts'
 import { renderCostSection } from './cost-section.ts'
 import { renderUnitRatesSection } from './counting-section.ts'
@@ -97,8 +98,10 @@ function renderSections(result: LoadResult): readonly Markup[] {
     renderReshardingSection(result),
     renderSearchSection(result),
     noteMainStage(renderLatencyByKind(result)),
-    noteMainStage(renderLatencyByLeg(result)),
+    noteMainStage(renderLatencyByStep(result)),
+    noteMainStage(renderValidatorRows(result)),
     chain ? markup`` : noteMainStage(renderShardsSection(result)),
+    noteMainStage(renderLatencyByLeg(result)),
     renderEpochsSection(result),
     renderEventsSection(result),
     renderCostSection(result),

@@ -163,8 +163,8 @@ export function renderFailureCause(result: LoadResult): Markup {
 export function renderValidatorsSection(result: LoadResult): Markup {
   const chart = plotValidators(result)
   if (chart === null) return markup``
-  const gist = 'The height of each over time.'
-  return renderCollapsible({ id: 'validators-section', title: 'Validators', gist }, false, chart)
+  const heading = { id: 'validators-section', title: 'Height of each validator' }
+  return renderCollapsible(heading, false, chart)
 }
 
 function plotValidators(result: LoadResult): Markup | null {

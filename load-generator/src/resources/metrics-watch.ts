@@ -125,7 +125,8 @@ export class MetricsWatch {
     const machineCpuSeconds = this.#isOneMachine ? readMachineCpuSeconds() : null
     const validators = await Promise.all(targets.map((target) => this.#readOne(target)))
     const generatorCpuSeconds = (user + system) / 1e6
-    this.#readings.push({ atMs, stage, validators, generatorCpuSeconds, machineCpuSeconds })
+    const cpu = { generatorCpuSeconds, machineCpuSeconds }
+    this.#readings.push({ atMs, stage, validators, polled: targets, ...cpu })
   }
 
   /** Reads one validator's metrics; null if it does not answer. */

@@ -1,5 +1,6 @@
 import { catalogue } from '@shardnet/node/metrics'
 import type { Scrape } from '@shardnet/node/metrics'
+import type { Seat } from '@shardnet/protocol/wire'
 
 /** The purposes of the frames between validators, as the metric of sent bytes labels them. */
 export const networkPurposes = catalogue.bytesSent.labels.purpose
@@ -39,6 +40,23 @@ export interface ValidatorReading {
   readonly epoch: number
   /** The height of the previous epoch's last block; 0 in the first epoch. */
   readonly epochStartHeight: number
+  /** Absent for a node that exports no consensus metrics. */
+  readonly work?: WorkReading
+}
+
+/** The totals by which a validator is compared with others; null if it does not export one. */
+export interface WorkReading {
+  readonly height: number
+  readonly proposals: number
+  /** The skipped views in which it was to propose. */
+  readonly ownSkips: number
+  readonly cpuWaitSeconds: number | null
+  readonly acknowledged: number
+  readonly executed: number
+  /** The waits of transactions, summed over those that it acknowledged, or executed. */
+  readonly admissionSeconds: number | null
+  readonly batchingSeconds: number | null
+  readonly executionSeconds: number | null
 }
 
 /** The metrics of all polled validators at one moment of a run, with the generator's CPU time. */
@@ -48,6 +66,8 @@ export interface Reading {
   readonly stage?: number
   /** The metrics of each validator in polling order; null for one that did not answer. */
   readonly validators: readonly (ValidatorReading | null)[]
+  /** The ids of those validators. */
+  readonly polled?: readonly Seat[]
   readonly generatorCpuSeconds: number
   /** The CPU time of the whole machine; null unless generator and validators share one. */
   readonly machineCpuSeconds: number | null
@@ -100,5 +120,22 @@ export function extractValidatorReading(
     skips: total(catalogue.skips),
     epoch: total(catalogue.epoch),
     epochStartHeight: total(catalogue.epochStartHeight),
+    ...(scrape.samples(catalogue.skips.name).length > 0 && { work: extractWorkReading(scrape) }),
+  }
+}
+
+function extractWorkReading(scrape: Scrape): WorkReading {
+  const find = ({ name }: { readonly name: string }, labels?: Readonly<Record<string, string>>) =>
+    scrape.samples(name).length === 0 ? null : scrape.total(name, labels)
+  return {
+    height: scrape.total(catalogue.executedHeight.name),
+    proposals: scrape.total(catalogue.proposals.name),
+    ownSkips: scrape.total(catalogue.skips.name, { proposer: 'self' }),
+    cpuWaitSeconds: find(catalogue.cpuWaitSeconds),
+    acknowledged: scrape.total(catalogue.acknowledged.name),
+    executed: scrape.total(catalogue.results.name),
+    admissionSeconds: find(catalogue.waitSeconds, { step: 'admission' }),
+    batchingSeconds: find(catalogue.waitSeconds, { step: 'batching' }),
+    executionSeconds: find(catalogue.waitSeconds, { step: 'execution' }),
   }
 }

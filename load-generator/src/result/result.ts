@@ -13,6 +13,7 @@
  */
 import { z } from 'zod'
 import { PlacedEpochs } from './replay-shape.ts'
+import { Breakdown } from './breakdown-shape.ts'
 import { ChainResult } from './chain-shape.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
@@ -248,6 +249,7 @@ export const LoadResult = z.strictObject({
   counting: Counting,
   resources: Resources.nullable().describe('Null when no metrics of validators could be read.'),
   bottleneck: Bottleneck,
+  breakdown: Breakdown.optional(),
   search: Search.nullable().describe('Null for a run that follows a schedule.'),
   cost: Cost.nullable().describe('Null when nothing of the run has a price.'),
   admission: Answers,

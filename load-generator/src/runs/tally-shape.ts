@@ -7,6 +7,7 @@ import { Overdue } from '../result/result.ts'
 import { BlockGaps } from '../result/shapes.ts'
 
 const SHARDS_MAX = 4_096
+const ENTRIES_MAX = 256 * SHARDS_MAX
 const ROWS_MAX = 3_600
 const SLICES_MAX = 128
 const BINS_MAX = 320
@@ -49,6 +50,18 @@ const Stage = z.strictObject({
   blockIntervalMs: z.number().min(0).nullable(),
   gaps: BlockGaps,
   byShard: z.record(z.enum(shardCounters), z.array(count).max(SHARDS_MAX)),
+  entries: z
+    .array(
+      z.strictObject({
+        validator: z.int().min(0),
+        shard: z.int().min(0),
+        count,
+        unsentMs: count,
+        sentMs: count,
+        relayMs: count,
+      }),
+    )
+    .max(ENTRIES_MAX),
   slices: z.strictObject({
     sliceMs: z.number().min(1),
     slices: z

@@ -124,3 +124,4 @@ export {
 export { isWatchOnlyRun } from '../result/chain-shape.ts'
 export { describeResultRefusal, parseStoredResult } from '../result/stored-result.ts'
 export { asksForFigures } from '../analysis/criteria.ts'
+export { describeStandout } from '../result/breakdown-text.ts'

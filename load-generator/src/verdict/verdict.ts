@@ -88,8 +88,22 @@ function applyDisturbances(run: JudgedRun): LoadFigures {
     ...figures,
     steadyState,
     bottleneck,
+    ...reviseBreakdown(figures),
     resharding: resharding && { ...resharding, stages },
   }
+}
+
+/** A validator's metrics cannot tell a pause or a partition from a slow network, but events can. */
+function reviseBreakdown({ breakdown, events, window }: LoadFigures) {
+  const standout = breakdown?.standout
+  if (breakdown === undefined || standout?.kind !== 'validator') return {}
+  if (standout.cause === 'cpu') return {}
+  const wasStopped = events.some(
+    ({ stopped = [], atMs, untilMs = atMs }) =>
+      stopped.includes(standout.name) && atMs <= window.toMs && untilMs >= window.fromMs,
+  )
+  if (!wasStopped) return {}
+  return { breakdown: { ...breakdown, standout: { ...standout, cause: 'stopped' as const } } }
 }
 
 /** Whether a shard was beyond its tolerance in a stage's window, or the stage itself was paused. */

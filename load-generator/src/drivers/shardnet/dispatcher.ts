@@ -247,9 +247,13 @@ export class Dispatcher {
   }
 
   #send(row: number, link: ValidatorLink): void {
-    const { flight, connections, tally, pauses, nowMs } = this.#parts
+    const { flight, connections, tally, pauses, validatorsPerShard, nowMs } = this.#parts
     const now = nowMs()
     if (flight.sends[row] !== 0) tally.resent += 1
+    if (flight.isCopied[row] === 0) {
+      flight.entry[row] = link.target.shard * validatorsPerShard + link.target.validator
+      flight.enteredMs[row] = now
+    }
     flight.validator[row] = link.seat.validator
     flight.sends[row] = (flight.sends[row] ?? 0) + 1
     flight.heldSinceMs[row] = now

@@ -591,6 +591,7 @@ class ShardnetDriver implements Driver {
       scheduledMs: flight.scheduledMs[row] ?? 0,
       nowMs: this.#context.clock.nowMs(),
       legEnds: flight.legEndsOf(row),
+      entry: { validator: flight.entry[row] ?? 0, atMs: flight.enteredMs[row] ?? 0 },
     })
   }
 }

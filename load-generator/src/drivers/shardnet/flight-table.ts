@@ -98,6 +98,12 @@ export class FlightTable {
   readonly isCopied: Uint8Array
   /** The validator to which the transaction was last sent. */
   readonly validator: Uint16Array
+  /**
+   * The validator at which the transaction entered its shard, as `Entry.validator`, and when. A
+   * refusal moves both on, and a copy does not.
+   */
+  readonly entry: Uint32Array
+  readonly enteredMs: Float64Array
   /** The number of times that the transaction was sent. */
   readonly sends: Uint16Array
   readonly acknowledged: Uint8Array
@@ -146,6 +152,8 @@ export class FlightTable {
     this.lastRefusal = new Uint8Array(capacity)
     this.isCopied = new Uint8Array(capacity)
     this.validator = new Uint16Array(capacity)
+    this.entry = new Uint32Array(capacity)
+    this.enteredMs = new Float64Array(capacity)
     this.sends = new Uint16Array(capacity)
     this.acknowledged = new Uint8Array(capacity)
     this.tracelessResult = new Uint8Array(capacity)

@@ -262,6 +262,11 @@ const processMetrics = {
     profile: 'minimal',
     help: 'Share of the last 30 seconds in which the main thread waited for a processor; 0 outside of Linux.',
   },
+  cpuWaitSeconds: {
+    kind: 'counter',
+    name: 'shardnet_process_cpu_wait_seconds_total',
+    help: 'Time in which the main thread waited for a processor; 0 outside of Linux.',
+  },
   eventLoopDelaySeconds: {
     kind: 'gauge',
     name: 'shardnet_process_event_loop_delay_p99_seconds',

@@ -234,6 +234,12 @@ const batches = {
     help: 'From making a batch to the commit of the block that orders it.',
     buckets: latencySeconds,
   },
+  waitSeconds: {
+    kind: 'counter',
+    name: 'shardnet_transactions_wait_seconds_total',
+    help: 'Time that transactions waited here, summed over them: until their signature was checked, then until their batch or parcel left, and from the commit of their block to its execution.',
+    labels: { step: ['admission', 'batching', 'execution'] },
+  },
 } as const satisfies MetricCatalogue
 
 const ledger = {

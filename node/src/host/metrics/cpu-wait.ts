@@ -30,11 +30,11 @@ export function cpuWaitShare(): number {
 
 function takeSample(): void {
   const kept = samples?.slice(-WINDOW_MS / SAMPLE_EVERY_MS) ?? []
-  samples = [...kept, { atMs: performance.now(), waitedMs: waitedMs() }]
+  samples = [...kept, { atMs: performance.now(), waitedMs: readCpuWaitMs() }]
 }
 
 /** This thread's total time in the run queue: https://docs.kernel.org/scheduler/sched-stats.html */
-function waitedMs(): number {
+export function readCpuWaitMs(): number {
   try {
     return Number(readFileSync('/proc/thread-self/schedstat', 'latin1').split(' ')[1]) / 1e6 || 0
   } catch {

@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { cpuWaitShare } from './cpu-wait.ts'
+import { cpuWaitShare, readCpuWaitMs } from './cpu-wait.ts'
 import type { NodeCatalogue } from './catalogue.ts'
 import type { Metrics } from './create-metrics.ts'
 
@@ -47,6 +47,7 @@ export function trackProcessMetrics(
     handles.cpuSeconds.total(user, { mode: 'user' })
     handles.cpuSeconds.total(system, { mode: 'system' })
     handles.cpuWait.set(cpuWaitShare())
+    handles.cpuWaitSeconds.total(readCpuWaitMs() / 1000)
     const memory = use.memory()
     handles.residentBytes.set(memory.rss)
     handles.heapBytes.set(memory.heapUsed)

@@ -68,6 +68,8 @@ export class ValidatorMetrics {
   readonly #headerAges = new MedianWindow(HEADER_AGES)
   #outboxAges: OutboxAges
   #watched: WatchedShard | null = null
+  /** The waits of the watched admission queue that are counted already. */
+  #waitedMs = { admission: 0, batching: 0 }
 
   constructor({ config, genesis }: NodeSetup, use: ProcessUse) {
     this.#id = seatName(config)
@@ -88,6 +90,8 @@ export class ValidatorMetrics {
 
   /** Sets the shard host that scrapes read from now on. */
   watchShard(watched: WatchedShard): void {
+    if (watched.transactions !== this.#watched?.transactions)
+      this.#waitedMs = { admission: 0, batching: 0 }
     this.#watched = watched
     if (watched.chain.replica.parameters.configurations !== undefined) this.#onSeat(watched.chain)
     this.#reportCompared(watched.chain)
@@ -127,6 +131,7 @@ export class ValidatorMetrics {
       handles.signatureVectorDisabled.set(processLanes.defect === null ? 0 : 1)
       handles.headerAge.set(this.#headerAges.median)
       handles.pendingTransactions.set(transactions.pending)
+      this.#readWaits(transactions)
       handles.view.set(replica.view)
       handles.height.set(replica.tip.height)
       handles.executedHeight.set(ledger.height)
@@ -145,6 +150,14 @@ export class ValidatorMetrics {
       this.#readChains(chain)
       this.#readOutboxes(chain)
     })
+  }
+
+  #readWaits(transactions: AdmissionQueue): void {
+    for (const step of ['admission', 'batching'] as const) {
+      const waitedMs = transactions.waitedMs(step)
+      this.metrics.handles.waitSeconds.add((waitedMs - this.#waitedMs[step]) / 1000, { step })
+      this.#waitedMs[step] = waitedMs
+    }
   }
 
   #readOutboxes({ ledger }: OpenedChain): void {
@@ -280,14 +293,16 @@ export class ValidatorMetrics {
     this.metrics.handles.signatureCheckSeconds.observe(seconds)
   }
 
-  onExecuted({ executed, imports, seconds }: Execution): void {
+  onExecuted({ executed, imports, seconds, secondsSinceCommit }: Execution): void {
     const { handles } = this.metrics
     this.#afterBlock(executed)
     EXECUTED.publish(null)
     handles.executeSeconds.observe(seconds)
     if (executed.evm !== undefined) this.#onEvmPass(executed.evm)
     for (const [code, count] of executed.resultCounts.entries()) {
-      if (count > 0) handles.results.add(count, { result: resultNameOf(code) })
+      if (count === 0) continue
+      handles.results.add(count, { result: resultNameOf(code) })
+      handles.waitSeconds.add(count * secondsSinceCommit, { step: 'execution' })
     }
     const decided = executed.event.decisions.map(({ code }) => decisionNameOf(code))
     for (const decision of DECISION_NAMES) {

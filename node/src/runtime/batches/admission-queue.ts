@@ -45,6 +45,7 @@ import { type AwaitedRange, BatchPacker, type PackedBatch } from './packed-batch
 import { PayerAdmission } from './payer-admission.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
+import { StayMeter } from './stay-meter.ts'
 import {
   continuesTransactionRun,
   PLACE_BYTES,
@@ -95,6 +96,7 @@ export class AdmissionQueue {
    */
   readonly #sealed: PackedBatch[] = []
   readonly #underWay = new UnderWay()
+  readonly #stays = { admission: new StayMeter(), batching: new StayMeter() }
   #isClosed = false
 
   constructor(options: AdmissionOptions, ports: AdmissionPorts) {
@@ -117,6 +119,7 @@ export class AdmissionQueue {
       accept: (run, bytes) => this.#accept(run, bytes),
       checked: (valid, invalid) => {
         ports.checked(valid, invalid)
+        this.#meter()
         this.tryPack()
       },
       fatal: (error) => ports.fatal(error),
@@ -135,6 +138,11 @@ export class AdmissionQueue {
    */
   get held(): number {
     return this.#placesChecked + this.#nonces.size
+  }
+
+  /** The milliseconds that all transactions so far have waited for their check, or to leave. */
+  waitedMs(step: 'admission' | 'batching'): number {
+    return this.#stays[step].totalMs(this.#clock.nowMs())
   }
 
   /** The number of our batches that no executed block has ordered. */
@@ -180,6 +188,7 @@ export class AdmissionQueue {
       start += length
     }
     for (const kept of dropRefusedTransactions(submission, taken)) queue.add(kept)
+    this.#meter()
     this.tryCheck()
     if (index === count) return { kind: 'taken' }
     const left = count - index
@@ -221,6 +230,7 @@ export class AdmissionQueue {
     this.#makeSpace(packed.body.length, this.#clock.nowMs())
     this.#packer.addReturned(packed)
     for (const awaited of packed.awaited) this.#enter(awaited)
+    this.#meter()
     // Parcels that come back in the same step share the batch.
     this.#clock.setTimer(0, () => this.tryPack())
   }
@@ -416,7 +426,14 @@ export class AdmissionQueue {
     const left = awaited.reduce((sum, each) => sum + each.count, 0)
     for (const { places } of awaited) this.#placesChecked -= places
     this.#checked -= left
+    this.#meter()
     return left
+  }
+
+  #meter(): void {
+    const nowMs = this.#clock.nowMs()
+    this.#stays.admission.set(this.pending - this.#checked, nowMs)
+    this.#stays.batching.set(this.#checked, nowMs)
   }
 
   #sendBatch(packed: PackedBatch): void {

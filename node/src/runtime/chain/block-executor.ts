@@ -48,6 +48,13 @@ export interface Execution {
   readonly executed: ExecutedBlock
   readonly notice: CommitNotice
   readonly seconds: number
+  /** The time from its commit, which includes the wait for earlier blocks and for its bodies. */
+  readonly secondsSinceCommit: number
+}
+
+interface Queued {
+  readonly effect: CommitEffect
+  readonly atMs: number
 }
 
 interface ExecutorOptions {
@@ -66,7 +73,7 @@ export class BlockExecutor {
   readonly #sources: BodySources
   readonly #ports: Pick<RuntimePorts, 'clock' | 'log'>
   readonly #listener: ExecutorListener
-  readonly #queue: CommitEffect[] = []
+  readonly #queue: Queued[] = []
   /** The callbacks to run when no block is in execution any more. */
   readonly #onIdle: (() => void)[] = []
   #isBusy = false
@@ -97,7 +104,7 @@ export class BlockExecutor {
   }
 
   enqueue(block: CommitEffect): void {
-    this.#queue.push(block)
+    this.#queue.push({ effect: block, atMs: this.#ports.clock.nowMs() })
     if (!this.#isBusy) this.#executeNext()
   }
 
@@ -130,7 +137,7 @@ export class BlockExecutor {
       for (const run of this.#onIdle.splice(0)) run()
       return
     }
-    this.#ports.log.lookUp(gatherBlockBodies(next, this.#sources), {
+    this.#ports.log.lookUp(gatherBlockBodies(next.effect, this.#sources), {
       done: (block) => {
         const { evm } = this.#execute(next, block)
         // Contracts can take half a second, and votes must not wait for several such blocks.
@@ -146,13 +153,15 @@ export class BlockExecutor {
     })
   }
 
-  #execute({ hash, proposal, certificate }: CommitEffect, block: CommittedBlock): ExecutedBlock {
+  #execute({ effect, atMs }: Queued, block: CommittedBlock): ExecutedBlock {
+    const { hash, proposal, certificate } = effect
     const { clock } = this.#ports
     const startMs = clock.nowMs()
     const result = executeFinalBlock(this.#ledger, block)
     const seconds = (clock.nowMs() - startMs) / 1000
     const { imports } = block
-    this.#listener.executed({ hash, proposal, certificate, block, imports, ...result, seconds })
+    const times = { seconds, secondsSinceCommit: seconds + (startMs - atMs) / 1000 }
+    this.#listener.executed({ hash, proposal, certificate, block, imports, ...result, ...times })
     return result.executed
   }
 }
