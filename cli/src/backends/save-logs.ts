@@ -1,5 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { findFailureLogLines, type LogPart, parseLogLine } from '@shardnet/operator/logs'
+import { findFailureLogLines, findFailureTime, type LogPart, parseLogLine, sortBySuspicion } from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
 import { writeLogFile } from '../results/report-files.ts'
@@ -7,8 +7,6 @@ import type { Backend, Load, Logs, RunContext } from './backend.ts'
 
 const LOGS_MAX = 64
 const LINES_MAX = 20_000
-/** A validator is stuck if its height has not risen for this long before the run's end. */
-const STUCK_MS = 5_000
 /**
  * The time before a validator's crash or last block from which its log is searched for the cause.
  */
@@ -53,13 +51,10 @@ export async function saveFailureLogs(
  * log ranges in which to search for the failure's cause.
  */
 async function copyLogs({ sources }: Logs, result: LoadResult, folder: string) {
-  const all = sources.map((source) => ({
-    ...source,
-    troubleMs: findFailureTime(source.name, result),
-  }))
+  const all = sources.map((source) => ({ ...source, id: validatorNameToId(source.name) }))
   const parts: LogPart[] = []
-  all.sort((a, b) => Math.sign(a.troubleMs - b.troubleMs) || 0)
-  for (const { name, open, troubleMs } of all.slice(0, LOGS_MAX)) {
+  for (const { name, id, open } of sortBySuspicion(all, result).slice(0, LOGS_MAX)) {
+    const troubleMs = findFailureTime({ name, id }, result)
     const lines = [`${LOG_MARK}the last lines of ${name}`, ...(await open(LINES_MAX)())]
     const file = await writeLogFile(folder, name, `${lines.join('\n')}\n`)
     if (troubleMs === Infinity) continue
@@ -70,24 +65,7 @@ async function copyLogs({ sources }: Logs, result: LoadResult, folder: string) {
     const from = lines
       .slice(0, last + 1)
       .reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
-    parts.push({ validator: validatorNameToId(name), file, from })
+    parts.push({ validator: id, file, from })
   }
   return parts
-}
-
-/**
- * Finds the time of a validator's first crash, or of its last block if it is stuck. Returns
- * Infinity for a healthy one.
- */
-function findFailureTime(name: string, { events, validatorHeights }: LoadResult): number {
-  const id = validatorNameToId(name)
-  const crash = events.find(
-    ({ kind, text }) => kind === 'restart' && [name, id].includes(text.split(' ', 1)[0] ?? ''),
-  )
-  if (crash !== undefined) return crash.atMs
-  const { timeMs = [], validators = [] } = validatorHeights ?? {}
-  const heights = validators.find((each) => each.name === id)?.heights
-  if (heights === undefined) return Infinity
-  const lastMs = timeMs[heights.indexOf(Math.max(...heights.map((height) => height ?? 0)))] ?? 0
-  return lastMs < (timeMs.at(-1) ?? 0) - STUCK_MS ? lastMs : Infinity
 }

@@ -86,6 +86,9 @@ export function formatResultSummary(result: LoadResult, stream: NodeJS.WriteStre
       ? buildTitledRows('Mode', describeValidatorMode(configuration))
       : []),
     ...buildCostRows(result),
+    ...(result.logs?.length
+      ? [['Logs', `The report has the last lines of ${result.logs.length} pods.`]]
+      : []),
   ]
   const search = result.search === null ? [] : ['', formatSearchResult(result.search)]
   const shown = new Set([SAFETY_NOTE, ...rows.map(([, text]) => text)])

@@ -10,5 +10,5 @@ export {
   WORKLOAD_FOLDER,
 } from './load-pod.ts'
 export { PodServer } from './pod-server.ts'
-export { encodeResultLines, decodeResultLines } from './result-lines.ts'
+export { encodeResultLines, isResultLine, decodeResultLines } from './result-lines.ts'
 export { Successors, SUCCESSORS_PATH } from './successors.ts'

@@ -35,6 +35,11 @@ export function decodeResultLines(log: string): string | null {
   return gunzipSync(Buffer.from(text, 'base64'), { maxOutputLength: RESULT_BYTES_MAX }).toString()
 }
 
+/** Whether a line of a log is one of those that `encodeResultLines` wrote. */
+export function isResultLine(line: string): boolean {
+  return line.startsWith(PREFIX) || line.startsWith(END)
+}
+
 function computeChecksum(text: string): string {
   return createHash('sha256').update(text).digest('hex')
 }

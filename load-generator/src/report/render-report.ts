@@ -39,6 +39,7 @@ import {
   formatRunTitle,
 } from './first-screen.ts'
 import { renderLatencyByKind, renderLatencyByLeg } from './latency-sections.ts'
+import { renderLogsSection } from './logs-section.ts'
 import { markup, trustHtml, type Markup } from './markup.ts'
 import { loadInlineAsset, renderHtmlPage } from './page.ts'
 import { renderReconfigurations } from './reconfiguration-section.ts'
@@ -104,6 +105,7 @@ function renderSections(result: LoadResult): readonly Markup[] {
     noteMainStage(renderLatencyByLeg(result)),
     renderEpochsSection(result),
     renderEventsSection(result),
+    renderLogsSection(result),
     renderCostSection(result),
     renderCriteriaSection(result),
     renderScenarioSection(result),

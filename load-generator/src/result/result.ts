@@ -267,6 +267,10 @@ export const LoadResult = z.strictObject({
   validatorHeights: ValidatorHeights.optional(),
   events: z.array(RunEvent).describe('The timeline of the run, in the order of the starts.'),
   configuration: Configuration,
+  logs: z
+    .array(z.strictObject({ name: z.string(), lines: z.array(z.string()) }))
+    .optional()
+    .describe('For a LoadTest that did not pass: the ends of the logs of some pods.'),
 })
 export type LoadResult = z.infer<typeof LoadResult>
 

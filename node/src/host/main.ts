@@ -12,6 +12,7 @@
  * process that started it. An error that ends the process is written to standard error, reported to
  * any supervisor, and mapped to an exit code by `validator/exit-message.ts`.
  */
+import type { PodLog } from './startup/pod-log.ts'
 import { exitCode, buildExitMessage } from './validator/exit-message.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
@@ -26,6 +27,7 @@ const USAGE = `usage: main.ts run CONFIG        run one validator until it is as
 const EXIT_REPORT_MS = 500
 
 let isDying = false
+let podLog: PodLog | undefined
 
 /** Reports an error on stderr and to the supervisor, and exits with its code. */
 function die(error: unknown): void {
@@ -33,6 +35,7 @@ function die(error: unknown): void {
   isDying = true
   const { text, message, code } = buildExitMessage(error)
   process.stderr.write(`${text}\n`)
+  podLog?.keep(`${text}\n`)
   process.exitCode = code
   const end = (): never => process.exit(code)
   if (process.connected && process.send !== undefined)
@@ -68,8 +71,9 @@ try {
     const { buildReducedAddressBook } = await import('./startup/small-book.ts')
     process.stdout.write(await buildReducedAddressBook(first), () => process.exit(exitCode.ok))
   } else if (command === 'pod' && files.length === 0) {
-    const { runPod } = await import('./startup/run-pod.ts')
-    await runPod(stopped, die)
+    const { openPodLog, runPod } = await import('./startup/run-pod.ts')
+    podLog = openPodLog()
+    await runPod(stopped, die, podLog)
     process.exit(exitCode.ok)
   } else if (command === 'prepare' && files.length === 0) {
     await Promise.all([

@@ -5,7 +5,7 @@ import { IMAGE_UNFIT_EXIT_CODE } from '../api/agent-config.ts'
 import { appendLogMark, LOG_MARK } from '../program/log-mark.ts'
 import { type Script, ScriptRunner } from '../program/script-runner.ts'
 import { AgentError } from './agent-error.ts'
-import { readFileRange } from './rotating-log.ts'
+import { readFileRange } from '@shardnet/node/rotating-log'
 
 /** The time limit of the scripts `setup` and `check`. */
 export const SCRIPT_MS_MAX = 300_000

@@ -1,14 +1,15 @@
 /** Runs a validator's script in its pod as the faults and a load's upgrades require. */
 import type { HoldStore } from '@shardnet/node/admin'
+import { RotatingLog } from '@shardnet/node/rotating-log'
 import { join } from 'node:path'
 import { listDescendants, mapChildProcesses, readCpuMs } from '../program/executables.ts'
 import { readResidentBytes } from '../program/executables.ts'
+import { appendLogMark } from '../program/log-mark.ts'
 import { ScriptRunner } from '../program/script-runner.ts'
 import { type ScriptRun, ValidatorScript } from '../program/validator-script.ts'
 import { type History, saveHistory } from './disk.ts'
 import { OUTPUT_BYTES_MAX, type ScriptEnd } from './one-script.ts'
 import { buildScript, resolveDataPaths, type ValidatorPlace } from './place.ts'
-import { RotatingLog } from './rotating-log.ts'
 
 export class Supervisor {
   readonly log: RotatingLog
@@ -43,7 +44,7 @@ export class Supervisor {
           runner.run(buildScript(place, config.program.script, log.file, { ...env, ...own })),
         signal: (signal) => runner.signal(signal),
         stop: (signal) => runner.stop(signal),
-        mark: (text) => log.mark(text),
+        mark: (text) => markLog(log, text),
         listProcesses: (children) => listDescendants(children, process.pid),
         want: () => this.wanted,
         onChange: () => {
@@ -122,5 +123,11 @@ export class Supervisor {
 /** The end of a run that its agent did not see, as when the container ran out of memory. */
 function describeLostRun({ stop }: ScriptRun, log: RotatingLog): ScriptRun['exit'] {
   const end = stop === null ? 'the end of its container' : 'SIGKILL'
-  return { end, atMs: Date.now(), atByte: log.mark(`ended with ${end}`) }
+  return { end, atMs: Date.now(), atByte: markLog(log, `ended with ${end}`) }
+}
+
+/** Adds a line of shardnet's own to a log, and returns the offset after it. */
+function markLog(log: RotatingLog, text: string): number {
+  appendLogMark(log.file, text)
+  return log.bytes
 }

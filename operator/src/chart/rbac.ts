@@ -54,7 +54,7 @@ const hub: readonly Permission[] = [
   right('hub', '/pods', ['watch'], 'sees the eviction of a Job’s pod before the pod is gone'),
   right('hub', '/persistentvolumeclaims', FOLLOW, 'finds the lost disk of an RPC node'),
   right('hub', '/pods/eviction', ['create'], 'gives that RPC node a new disk'),
-  right('hub', '/pods/log', ['get'], 'reads their results'),
+  right('hub', '/pods/log', ['get'], 'reads their results, and the logs of a failed load'),
   right('hub', '/events', ['list'], 'why a Job gets no pods'),
   right('hub', '/secrets', ['get'], 'root secret, kubeconfigs by name'),
   right('hub', '/pods', ['patch'], 'an annotation shows them a changed ConfigMap at once'),

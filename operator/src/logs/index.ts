@@ -2,3 +2,4 @@
 export * from './log-lines.ts'
 export { findFailureLogLines, type LogPart, LOGS_FOLDER } from './log-quotes.ts'
 export { LogTail } from './log-tail.ts'
+export { findFailureTime, sortBySuspicion } from './suspects.ts'

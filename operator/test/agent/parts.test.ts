@@ -12,7 +12,7 @@ import { sealFolder, unsealFolder } from '../../src/agent/archive.ts'
 import { parseBypasses } from '../../src/agent/bypasses.ts'
 import { followAgentAddresses } from '../../src/agent/peer-addresses.ts'
 import { advanceProgress, beginProgress } from '../../src/agent/progress.ts'
-import { RotatingLog } from '../../src/agent/rotating-log.ts'
+import { RotatingLog } from '@shardnet/node/rotating-log'
 import { createTunnelServer, dialTunnel } from '../../src/agent/tunnel.ts'
 
 const KEY = { key: 'ab', generation: 1 }

@@ -7,10 +7,10 @@
  *
  * `../main.ts` calls `runValidatorProcess` directly, or through `run-pod.ts` on Kubernetes. A pod
  * first writes the validator's files (`pod-setup.ts`) from its environment (`pod-config.ts`) and
- * its mounts (`cluster-book.ts`). `small-book.ts` is the command `book`, which prints a reduced
- * address book.
+ * its mounts (`cluster-book.ts`), and keeps its log on its volume (`pod-log.ts`). `small-book.ts`
+ * is the command `book`, which prints a reduced address book.
  */
-import { pino } from 'pino'
+import { type DestinationStream, pino } from 'pino'
 import { START_GATE_VARIABLE, type ValidatorReport } from '../../config/supervision.ts'
 import { participateInCeremony } from './hold-ceremony.ts'
 import { awaitRegistration } from './await-registration.ts'
@@ -36,12 +36,13 @@ export async function runValidatorProcess(
   configFile: string,
   stopped: Promise<string>,
   die: (error: unknown) => void,
+  log?: DestinationStream,
 ): Promise<void> {
   const program: ValidatorProgram = {
     resources: ownProcess,
     stopped,
     die,
-    createLogger: (config) => pino(buildLoggerOptions(config)),
+    createLogger: (config) => pino(buildLoggerOptions(config), log),
     awaitPeers: () => Promise.race([awaitStartGate(), stopped]),
     onReady: (addresses) => reportToSupervisor({ kind: 'ready', ...addresses }),
   }

@@ -17,6 +17,7 @@ import {
 } from '../../plan/loads/program-outcome.ts'
 import { isApiError } from '../../client/api-error.ts'
 import { fetchLoadLog, listJobPods } from './load-pods.ts'
+import { addLogEnds } from './log-ends.ts'
 import { runLoadSafetyCheck } from './load-safety.ts'
 import {
   type LoadTestHost,
@@ -70,7 +71,7 @@ export async function collectLoadTestResult(
     await writeLoadTestProgress(host, test, result, ended)
     return POLL_FAST_MS
   }
-  const stored = await storeResult(host, test, result)
+  const stored = await storeResult(host, test, await addLogEnds(host.session.client, test, result))
   if ('reason' in stored) {
     await writeLoadTestProgress(host, test, stored)
     return POLL_MS
@@ -129,9 +130,10 @@ async function judgeEndedLoad(
  */
 async function storeResult(
   host: LoadTestHost,
-  { object }: RunningTest,
+  test: RunningTest,
   result: LoadResult,
 ): Promise<{ readonly result?: string } | Cause> {
+  const { object } = test
   try {
     const { metadata } = await host.writer.apply(buildResultConfigMap(object.metadata, result))
     return { result: metadata.name }
@@ -141,6 +143,8 @@ async function storeResult(
       return { reason: 'ResultRefused', message }
     }
     if (!(error instanceof RangeError)) throw error
+    const { logs, ...bare } = result
+    if (logs !== undefined) return storeResult(host, test, bare)
     const note = `${error.message}: its figures are only in the log of the load generator`
     await host.events.report(object, {
       type: 'Warning',

@@ -1,13 +1,12 @@
 /**
- * The log of a validator's script, on its volume. The script appends to the file itself, so a slow
- * or killed agent loses no line. When the file is full, its bytes move to an older one, whose name
- * has their offset. So an offset means the same byte for as long as that is kept.
+ * The text log of a validator or of a program's script, on its volume. The writer appends to the
+ * file itself, so a kill loses no line. When the file is full, its bytes move to an older one,
+ * whose name has their offset. So an offset means the same byte for as long as that is kept.
  */
 import { appendFileSync, closeSync, openSync, readdirSync, readSync } from 'node:fs'
 import { renameSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { copyFile } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
-import { appendLogMark } from '../program/log-mark.ts'
 
 const FILE_BYTES_MAX = 32 * 2 ** 20
 
@@ -22,6 +21,7 @@ export function readFileRange(file: string, from: number, until: number): Buffer
   }
 }
 
+/** A log in two files, each of which holds about `bytesMax`. */
 export class RotatingLog {
   readonly file: string
   readonly #bytesMax: number
@@ -45,12 +45,6 @@ export class RotatingLog {
   /** The number of bytes that were ever written. */
   get bytes(): number {
     return this.#base + statSync(this.file).size
-  }
-
-  /** Adds a line of shardnet's own, and returns the offset after it. */
-  mark(text: string): number {
-    appendLogMark(this.file, text)
-    return this.bytes
   }
 
   /** Reads a range of the log. The returned `from` is later if the start is no longer kept. */
