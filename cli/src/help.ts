@@ -3,7 +3,7 @@ import { type Command, Help } from 'commander'
 /** The commands of the first help screen, by heading. All others are only named below them. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Run a testnet:': ['start', 'up', 'status', 'scale', 'logs', 'ls', 'down'],
-  'Load and measure it:': ['load', 'sweep', 'report'],
+  'Load and measure it:': ['load', 'sweep', 'report', 'profile'],
   'Break and check it:': ['fault', 'check', 'dump'],
   'Use it:': ['send', 'balance', 'transaction', 'verify', 'open'],
   'Set up:': ['doctor', 'config'],

@@ -15,6 +15,7 @@ import { addLogsCommand } from './commands/logs.ts'
 import { addLsCommand } from './commands/ls.ts'
 import { addOpenCommand } from './commands/open.ts'
 import { addOperatorCommand } from './commands/operator.ts'
+import { addProfileCommand } from './commands/profile.ts'
 import { addReportCommand } from './commands/report.ts'
 import { addScaleCommand } from './commands/scale.ts'
 import { addSendCommand } from './commands/send.ts'
@@ -52,6 +53,7 @@ const commands: readonly AddCommand[] = [
   addFaultCommand,
   addCheckCommand,
   addDumpCommand,
+  addProfileCommand,
   addSendCommand,
   addBalanceCommand,
   addTransactionCommand,

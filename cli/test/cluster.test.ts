@@ -90,6 +90,7 @@ const COMMANDS = [
   'status demo --cluster',
   'logs demo --cluster',
   'open demo --cluster',
+  'profile --cluster',
   'scale 3 --cluster',
   ...'kill pause partition delay loss bandwidth ls clear'
     .split(' ')

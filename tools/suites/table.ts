@@ -237,6 +237,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
       atOnce: CORES,
     },
     report: e2e('report', 'chromium'),
+    'slow-part': { files: ['cli/test/slow-part'] },
   },
   chains: {
     tests: {

@@ -42,10 +42,15 @@ export async function parseValidator(
 ): Promise<ValidatorArgument | null> {
   const seat = SEAT.exec(typed)
   if (seat !== null) return { shard: Number(seat[1]), validator: Number(seat[2]) }
-  const [, testnet, ...numbers] = NAME.exec(typed) ?? []
+  if (/:\d/.test(typed)) return findValidatorByAddress(place, normalizeHttpAddress(typed))
+  return parseValidatorName(typed)
+}
+
+/** Reads a validator's name, such as `demo-g1-shard-0-2`. Null for any other text. */
+export function parseValidatorName(name: string): Required<ValidatorArgument> | null {
+  const [, testnet, ...numbers] = NAME.exec(name) ?? []
   const [generation = 0, shard = 0, validator = 0] = numbers.map(Number)
-  if (testnet !== undefined) return { testnet, generation, shard, validator }
-  return /:\d/.test(typed) ? findValidatorByAddress(place, normalizeHttpAddress(typed)) : null
+  return testnet === undefined ? null : { testnet, generation, shard, validator }
 }
 
 /**

@@ -20,7 +20,7 @@
  * and has the verdict quote them.
  *
  * The folder also holds the work of `dump` (`dump.ts`, `dump-local.ts`), `validator replace`
- * (`replace.ts`) and `doctor` (`machine-checks.ts`).
+ * (`replace.ts`), `profile` (`profile.ts`) and `doctor` (`machine-checks.ts`).
  */
 
 import type { LoadResult } from '@shardnet/load-generator'
@@ -149,6 +149,17 @@ export interface Logs {
   readonly elsewhere?: string | undefined
 }
 
+/** A validator whose CPU profile can be recorded. */
+export interface Profiler {
+  /** The validator's name. The validators of a dense process share a name and a profile. */
+  readonly name: string
+  readonly generation: number
+  readonly shard: number
+  readonly validator: number
+  /** Records for a time, and returns the text of a `.cpuprofile` file. */
+  readonly record: (forMs: number) => Promise<string>
+}
+
 /** One fault of a testnet. Times are Unix milliseconds. */
 export interface FaultRow extends Pick<
   FaultStatus,
@@ -184,6 +195,8 @@ export interface PersistentBackend extends Backend, TestnetLookup {
   logs(name: string, generation?: number): AsyncIterable<Logs>
   /** Saves diagnostic data of a testnet, such as its status and logs, without its keys. */
   dump(name: string, target: DumpTarget): Promise<void>
+  /** Lists the validators that run here, of all generations. */
+  profilers(name: string): Promise<readonly Profiler[]>
   /** Reads a testnet's document. Returns null if there is no such testnet. */
   document(name: string): Promise<Testnet | null>
   /** Gives a running testnet another document, and waits. Returns why that failed, or null. */

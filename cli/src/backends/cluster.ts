@@ -18,6 +18,7 @@ import {
   listOtherClusters,
   listShards,
   createPodLogReader,
+  profileValidatorPod,
   readTestnet,
   removeResult,
   type ServedFault,
@@ -48,6 +49,7 @@ import {
 } from '../arguments/load-input.ts'
 import { writeJson } from '../arguments/output.ts'
 import { resolveTestnetName } from '../arguments/testnet-name.ts'
+import { parseValidatorName } from '../arguments/typed-validator.ts'
 import { NoResultError } from '../process/error-report.ts'
 import { exitCode } from '../process/exit-code.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
@@ -236,6 +238,16 @@ export class ClusterBackend implements PersistentBackend {
 
   dump(name: string, target: DumpTarget): Promise<void> {
     return dumpCluster(this.#cluster, name, target)
+  }
+
+  async profilers(name: string) {
+    return (await listValidatorPods(this.#cluster, name)).flatMap((pod) => {
+      const named = parseValidatorName(pod.name)
+      if (named === null) return []
+      const holder = { ...named, name: pod.name }
+      const record = (forMs: number) => profileValidatorPod(this.#cluster, holder, forMs)
+      return { ...holder, record }
+    })
   }
 
   async document(name: string): Promise<Testnet | null> {

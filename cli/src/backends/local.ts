@@ -24,6 +24,7 @@ import {
   assertRunnableLocally,
   fetchLocalStatus,
   takeDownTestnet,
+  profileLocalValidator,
   testnetFolder,
   type TestnetStatus,
 } from '@shardnet/operator/local'
@@ -188,6 +189,16 @@ export class LocalBackend implements PersistentBackend {
 
   dump(name: string, target: DumpTarget): Promise<void> {
     return dumpLocalTestnet(this.#place, name, target)
+  }
+
+  async profilers(name: string) {
+    const { validators, otherValidators, mode } = await fetchLocalStatus(this.#place, name)
+    const folder = testnetFolder(this.#place.home, name)
+    return [...validators, ...otherValidators].map((each) => ({
+      ...each,
+      name: mode === 'dense' ? `${name}-g${each.generation}-dense` : each.name,
+      record: (forMs: number) => profileLocalValidator(folder, each, forMs),
+    }))
   }
 
   async document(name: string): Promise<Testnet | null> {

@@ -1,5 +1,11 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { findFailureLogLines, findFailureTime, type LogPart, parseLogLine, sortBySuspicion } from '@shardnet/operator/logs'
+import {
+  findFailureLogLines,
+  findFailureTime,
+  type LogPart,
+  parseLogLine,
+  sortBySuspicion,
+} from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
 import { writeLogFile } from '../results/report-files.ts'

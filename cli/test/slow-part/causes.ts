@@ -17,11 +17,11 @@ export interface Cause {
   readonly expected: object
 }
 
-/** Starts two shards of processes, whose disks `slowDown` can slow. */
-export async function startTestnet(context: TestContext, flags = ''): Promise<LocalTestnet> {
+/** Starts processes whose disks a file can slow (`slow-disk.ts`), by default one shard of them. */
+export async function startTestnet(context: TestContext, flags = '--shards 1'): Promise<LocalTestnet> {
   const env = { NODE_OPTIONS: `--import ${import.meta.resolve('./slow-disk.ts')}` }
   const testnet = LocalTestnet.forTest(context, { env })
-  await testnet.expect(`up --detach --mode processes ${flags}`.trim(), /^0 /)
+  await testnet.expect(`up --detach --mode processes ${flags}`, /^0 /)
   return testnet
 }
 
@@ -41,17 +41,17 @@ export const causes: Readonly<Record<string, Cause>> = {
   },
   'a starved CPU': {
     async plant(testnet, context) {
-      const { pid } = await testnet.validator({ shard: 1, validator: 0 })
+      const { pid } = await testnet.validator({ shard: 0, validator: 1 })
       limitCpu(must(pid, 'a process'), context)
     },
-    expected: { kind: 'validator', name: '1/0', cause: 'cpu' },
+    expected: { kind: 'validator', name: '0/1', cause: 'cpu' },
   },
   'a slow disk': {
     async plant(testnet) {
-      const validator = await testnet.validator({ shard: 1, validator: 3 })
+      const validator = await testnet.validator({ shard: 0, validator: 3 })
       writeFileSync(join(folderOf(validator), 'slow-disk'), '')
     },
-    expected: { kind: 'validator', name: '1/3', cause: 'disk' },
+    expected: { kind: 'validator', name: '0/3', cause: 'disk' },
   },
   'a long batchAgeMs under heavy load': {
     up: '--shards 1 --set protocol.batchAgeMs=1000',
@@ -60,6 +60,7 @@ export const causes: Readonly<Record<string, Cause>> = {
   },
   'a hot shard': {
     plant: ({ home }) => writeFileSync(join(home, 'users.js'), HOT_SHARD_PROFILE),
+    up: '--shards 2',
     load: '--rate 3000 --profile users.js',
     expected: { kind: 'shard', shard: 1, isHot: true },
   },

@@ -26,7 +26,7 @@ for (const [name, { up, load = '--rate 300', plant, expected }] of Object.entrie
   })
 
 test('ten healthy runs blame nobody, and their steps add up to the mean latency', async (context) => {
-  const testnet = await startTestnet(context)
+  const testnet = await startTestnet(context, '--shards 2')
   for (const [run, rate] of [20, 50, 100, 200, 300, 400, 500, 500, 750, 1000].entries()) {
     const flags = `--rate ${rate} --seed ${run}`
     const { output, breakdown, latency } = await runLoad(testnet, flags, `run-${run}`)

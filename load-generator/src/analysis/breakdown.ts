@@ -28,7 +28,7 @@ export function breakDownStage(
   entries: readonly EntrySums[],
 ): Breakdown | undefined {
   const ends = findWindowReadings(readings, window)
-  const courses = ends === null ? [] : followValidators([ends.first, ...ends.between])
+  const courses = ends === null ? [] : followValidators([ends.first, ...ends.between], readings)
   if (courses.every(({ unansweredShare }) => unansweredShare === 1)) return undefined
   const rows = listValidatorRows(courses, entries, validatorsPerShard)
   const stepsMs = divideLatency(courses, entries)

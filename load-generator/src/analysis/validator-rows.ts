@@ -21,14 +21,13 @@ export interface ValidatorCourse {
 /**
  * Follows each validator through the readings of a period. A total grows from answer to answer, so
  * a restart or a missed reading costs only the time around it.
+ * @param all has the readings before and after the load too, which a starved validator answers.
  */
-export function followValidators(readings: readonly Reading[]): ValidatorCourse[] {
+export function followValidators(readings: readonly Reading[], all: readonly Reading[]): ValidatorCourse[] {
   const lags = readings.map(measureLags)
   return (readings[0]?.polled ?? []).map((id, index) => {
-    const answers = readings.flatMap(({ validators, atMs }): Totals[] => {
-      const answer = validators[index]
-      return answer?.work ? [{ ...answer, ...answer.work, atSeconds: atMs / 1_000 }] : []
-    })
+    const inPeriod = listAnswers(readings, index)
+    const answers = inPeriod.length < 2 ? listAnswers(all, index) : inPeriod
     const grown = (total: Total): number | null => {
       const steps = answers.flatMap((after, at) => {
         const before = answers[at - 1]
@@ -43,8 +42,15 @@ export function followValidators(readings: readonly Reading[]): ValidatorCourse[
       shard: answers.at(-1)?.seatShard ?? id.shard,
       grown,
       lagBlocks: medianOfKnown(lags.map((each) => each[index] ?? null)),
-      unansweredShare: 1 - answers.length / readings.length,
+      unansweredShare: 1 - inPeriod.length / readings.length,
     }
+  })
+}
+
+function listAnswers(readings: readonly Reading[], index: number): Totals[] {
+  return readings.flatMap(({ validators, atMs }) => {
+    const answer = validators[index]
+    return answer?.work ? { ...answer, ...answer.work, atSeconds: atMs / 1_000 } : []
   })
 }
 

@@ -58,7 +58,7 @@ function describeValidator({ cause, signs, usual }: ValidatorStandout, own: Vali
     case 'disk':
       return `had a slow disk: one sync took ${compare('fsyncMs', formatMs)}`
     case 'absent':
-      return `was down or out of reach: it left ${formatShare(own.unansweredShare ?? 0)} of the requests for its metrics unanswered`
+      return `was down, out of reach or overwhelmed: it left ${formatShare(own.unansweredShare ?? 0)} of the requests for its metrics unanswered`
     case 'busy':
       return `was late and busy: it used ${compare('cpuCores', (cores) => cores.toFixed(2), ' cores')}; ${late}`
     case 'network':

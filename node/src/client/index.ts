@@ -32,3 +32,4 @@ export {
   type EventDetail,
   type ServerFrame,
 } from './stream-protocol.ts'
+export { PROFILE_MS_MAX } from './link-rule.ts'

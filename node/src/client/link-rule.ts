@@ -140,6 +140,14 @@ const PAUSE_MS_MAX = 60_000
 /** Schema of the body of `POST /v1/pause`: the time for which to freeze a validator. */
 export const PauseOrder = z.strictObject({ forMs: z.int().min(1).max(PAUSE_MS_MAX) })
 
+/** The longest CPU profile that a validator records. */
+export const PROFILE_MS_MAX = 300_000
+
+/** Schema of the query of `GET /v1/profile`: the time for which to record a CPU profile. */
+export const ProfileOrder = z.strictObject({
+  forMs: z.coerce.number().int().min(1).max(PROFILE_MS_MAX),
+})
+
 /**
  * Schema of the body of `PUT /v1/holds/ID`: the time for which a restarted validator is kept from
  * starting.

@@ -34,6 +34,7 @@ export {
   removeScriptsFolder,
 } from './state/own-files.ts'
 export { pingRegions } from './ping-regions.ts'
+export { profileLocalValidator } from './profile-validator.ts'
 export { findFreePorts, LOCAL_HOST } from './state/ports.ts'
 export { replaceValidators } from './replace-validator.ts'
 export { findListenProblem } from './state/rpc-address.ts'

@@ -34,6 +34,7 @@ export {
   listValidatorPods,
 } from './served-testnet.ts'
 export { joinCluster } from './join-cluster.ts'
+export { profileValidatorPod } from './profile-pod.ts'
 export { replaceValidatorDisks } from './replace-pod.ts'
 export { findStoredLoadResult, listResults, readResult, removeResult } from './stored-results.ts'
 export { ClusterError, UserCluster } from './user-cluster.ts'

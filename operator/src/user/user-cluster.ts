@@ -1,4 +1,5 @@
 import type { PortForward } from '@kubernetes/client-node'
+import type { RequestOptions } from 'node:http'
 import { duplexPair, PassThrough } from 'node:stream'
 import { printWaits } from '@shardnet/node/waits'
 import type { KubernetesObject } from '../api/kubernetes-object.ts'
@@ -86,12 +87,23 @@ export class UserCluster {
     return this.#explainAuthErrors(this.#client.text({ verb: 'get', path, query }))
   }
 
+  /** Reads a path at a pod's port, as {@link askPod} reaches it. */
+  textOfPod(pod: { namespace: string; name: string }, port: number, path: string) {
+    return this.askPod(pod, port, (target) =>
+      fetchText({ ...target, path }, AbortSignal.timeout(FORWARD_MS_MAX)),
+    )
+  }
+
   /**
-   * Reads a path at a pod's port through a port-forward. Unlike the API server's proxy, that passes
-   * every NetworkPolicy.
+   * Makes one HTTP request to a pod's port through a port-forward. Unlike the API server's proxy,
+   * that passes every NetworkPolicy.
    * @throws {ClusterError} if the port cannot be forwarded.
    */
-  async textOfPod(pod: { namespace: string; name: string }, port: number, path: string) {
+  async askPod(
+    pod: { namespace: string; name: string },
+    port: number,
+    ask: (target: RequestOptions) => Promise<string>,
+  ) {
     const [connection, podEnd] = duplexPair()
     const problems = new PassThrough()
     const socket = await this.#portForward
@@ -104,8 +116,7 @@ export class UserCluster {
     problems.on('data', (text: Buffer) => connection.destroy(new ClusterError(String(text))))
     socket.on('close', () => podEnd.end())
     try {
-      const target = { host: 'localhost', port, path, createConnection: () => connection }
-      return await fetchText(target, AbortSignal.timeout(FORWARD_MS_MAX))
+      return await ask({ host: 'localhost', port, createConnection: () => connection })
     } finally {
       socket.terminate()
     }

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { type LoadFigures, judgeRun } from '@shardnet/load-generator'
+import { type LoadFigures, judgeRun, LoadResult } from '@shardnet/load-generator'
 import { exampleFigures } from '@shardnet/load-generator/testing'
 import { computeTokenHashes } from '@shardnet/node/config'
 import { until } from '@shardnet/node/until'
 import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/api/kubernetes-object.ts'
 import { COMPONENT, LABEL } from '../../src/objects/labels.ts'
+import { decodeResultConfigMap } from '../../src/objects/result-config-map.ts'
 import { MAPS, OWN, setStatus, startHub, trueConditions } from './hub-fixture.ts'
 import { CORE, JOBS, PlayedJobs } from './played-jobs.ts'
 import { printedPiece } from './printed-pieces.ts'
@@ -255,4 +256,26 @@ test('a crash of the RPC node fails a LoadTest, unless it came before the load',
   }
   assert.match(await verdictAfter(0), /^Failed: The RPC node ended unasked .*OOMKilled/)
   assert.match(await verdictAfter(3_600_000), /^Passed/)
+})
+
+test('the result of a failed load keeps the ends of logs, the crashed validator’s first', async (context) => {
+  const { hub, run } = await started(context, { safetyCheck: false })
+  const labels = { [LABEL.testnet]: 'demo', 'app.kubernetes.io/component': COMPONENT.validator }
+  for (let index = 0; index < 12; index++) {
+    const metadata = { name: `demo-g1-shard-0-${index}`, namespace: 'default', labels }
+    hub.put(`${CORE}/pods/${metadata.name}`, { apiVersion: 'v1', kind: 'Pod', metadata })
+  }
+  const lines = Array.from({ length: 100 }, (_, line) => `line ${line}\u001b${'x'.repeat(999)}`)
+  run.setLog('demo-g1-shard-0-11', lines.join('\n'))
+  const crash = { kind: 'restart', atMs: 9_000, text: 'demo-g1-shard-0-11 exited' } as const
+  await run.complete('run-load', { ...passingFigures(), events: [crash] })
+  assert.match(await run.verdict(), /^Failed/)
+  const stored = decodeResultConfigMap(hub.get(`${MAPS}/${run.status().result}`) ?? {})
+  const { logs = [] } = LoadResult.parse(JSON.parse(stored))
+  const names = logs.map(({ name }) => name.replace('demo-g1-shard-0-', ''))
+  assert.deepEqual(names, ['11', '0', '1', '2', '3', '4', 'run-load'])
+  assert.equal(logs[0]?.lines.length, 60)
+  assert.match(logs[0].lines.at(-1) ?? '', /^line 99\\u001bx{387}$/)
+  assert.match(logs[1]?.lines.join() ?? '', /^The log could not be read/)
+  assert.deepEqual(logs.at(-1)?.lines, [], 'without the lines of its figures')
 })

@@ -51,7 +51,11 @@ export class PlayedJobs {
       status,
     })
     const lines = printed === undefined ? [] : encodeResultLines(JSON.stringify(printed))
-    this.#logs.set(`${CORE}/pods/${pod.name}/log`, lines.join('\n'))
+    this.setLog(pod.name, lines.join('\n'))
+  }
+
+  setLog(pod: string, text: string): void {
+    this.#logs.set(`${CORE}/pods/${pod}/log`, text)
   }
 
   /** Completes a Job with a pod for each of these documents, by index. */

@@ -1,7 +1,13 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Logger } from 'pino'
-import { HoldOrder, LINK_RULES_MAX, PauseOrder, PingOrder } from '../../client/link-rule.ts'
+import {
+  HoldOrder,
+  LINK_RULES_MAX,
+  PauseOrder,
+  PingOrder,
+  ProfileOrder,
+} from '../../client/link-rule.ts'
 import type { HostPort } from '../../config/address.ts'
 import { convertZodIssues } from '../../config/problems.ts'
 import { hasToken } from '../../config/tokens.ts'
@@ -26,6 +32,8 @@ export interface AdminServerOptions {
   readonly pings?: () => PeerPings | undefined
   /** Carries out `POST /v1/pause`; `blockThread` by default. */
   readonly pause?: ((forMs: number) => void) | undefined
+  /** Carries out `GET /v1/profile`; absent where this process is not the validator. */
+  readonly profile?: (forMs: number, signal: AbortSignal) => Promise<object | null>
   /** Is awaited after a hold was put or ended, before the answer. */
   readonly onHold?: (isPut: boolean) => Promise<unknown>
 }
@@ -49,6 +57,7 @@ export const ADMIN_ROUTES = [
   'DELETE /v1/links/ID',
   'POST /v1/pause',
   'POST /v1/pings',
+  'GET /v1/profile',
   'PUT /v1/holds/ID',
   'DELETE /v1/holds/ID',
 ] as const
@@ -59,8 +68,8 @@ interface Reply {
 }
 
 /**
- * The admin server: link faults, pauses and holds. It has its own port and token, and listens only
- * when the configuration names both.
+ * The admin server: link faults, pauses, holds and CPU profiles. It has its own port and token, and
+ * listens only when the configuration names both.
  */
 export class AdminServer {
   readonly #options: AdminServerOptions
@@ -76,7 +85,7 @@ export class AdminServer {
         keepAliveTimeout: REQUEST_MS_MAX,
       },
       (request, response) => {
-        this.#answer(request).then(
+        this.#answer(request, response).then(
           ({ status, body }) => sendJson(response, status, body),
           (error: unknown) => {
             options.logger.error({ err: error }, 'an admin request failed')
@@ -119,10 +128,10 @@ export class AdminServer {
     await closed
   }
 
-  async #answer(request: IncomingMessage): Promise<Reply> {
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
     if (!this.#isAllowed(request))
       return { status: 401, body: { message: 'expected Authorization: Bearer TOKEN' } }
-    const [target = '/'] = (request.url ?? '/').split('?')
+    const [target = '/', query] = (request.url ?? '/').split('?')
     const [, parent, id = ''] = /^(\/v1\/[a-z]+)(?:\/([-a-z0-9]{1,63}))?$/.exec(target) ?? []
     const path = id === '' ? parent : `${parent}/ID`
     const route = ADMIN_ROUTES.find((each) => each === `${request.method} ${path}`)
@@ -139,6 +148,8 @@ export class AdminServer {
         return this.#pause(request)
       case 'POST /v1/pings':
         return this.#ping(request)
+      case 'GET /v1/profile':
+        return this.#profile(new URLSearchParams(query), response)
       case 'PUT /v1/holds/ID':
       case 'DELETE /v1/holds/ID':
         return this.#hold(id, request)
@@ -186,6 +197,20 @@ export class AdminServer {
       return { status: 400, body: { message: 'expected a running validator with linkDelays' } }
     const roundTripsMs = await Promise.all(order.data.peers.map((peer) => pings.measure(peer)))
     return { status: 200, body: { roundTripsMs } }
+  }
+
+  async #profile(query: URLSearchParams, response: ServerResponse): Promise<Reply> {
+    const { profile, logger } = this.#options
+    if (profile === undefined) return { status: 404, body: { message: 'there is no profiler' } }
+    const asked = Object.fromEntries(query)
+    const order = ProfileOrder.safeParse(asked)
+    if (!order.success) return badRequest(convertZodIssues(order.error, asked))
+    logger.info(order.data, 'a CPU profile is asked for')
+    const left = new AbortController()
+    response.once('close', () => left.abort())
+    const body = await profile(order.data.forMs, left.signal)
+    if (body === null) return { status: 409, body: { message: 'a profile is being recorded' } }
+    return { status: 200, body }
   }
 
   /** Freezes the validator, as on a machine that hangs. */

@@ -8,7 +8,7 @@
  * `network/rule-link-shaper.ts`. A pause blocks the thread, or in the dense mode holds the
  * validator's frames and clients. A hold keeps the next process from starting the validator, so
  * that a kill lasts although Kubernetes restarts the container at once. The port also measures
- * round trips to peers where regions are emulated.
+ * round trips to peers where regions are emulated, and records CPU profiles (`cpu-profile.ts`).
  *
  * A restart must not end a link rule or a hold, so `link-rule-store.ts` and `hold-store.ts` write
  * them to the data folder before they answer. Each has an end on the wall clock, so a forgotten
@@ -24,6 +24,7 @@ import { parseHostPort } from '../network/peer-address.ts'
 import type { PeerPings } from '../network/peer-pings.ts'
 import { RuleLinkShaper } from '../network/rule-link-shaper.ts'
 import { AdminServer, type AdminServerOptions } from './admin-server.ts'
+import { recordCpuProfile } from './cpu-profile.ts'
 import { HoldStore } from './hold-store.ts'
 import { LinkRuleStore } from './link-rule-store.ts'
 
@@ -103,6 +104,7 @@ export class FaultApi {
       logger,
       ...held,
       pings: () => api.pings,
+      profile: recordCpuProfile,
     })
     const api: FaultApi = new FaultApi(shaper, server)
     return api

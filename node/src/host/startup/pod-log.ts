@@ -17,7 +17,7 @@ interface Output {
 export class PodLog {
   readonly #output: Output
   #kept: RotatingLog | null = null
-  #rotation: Promise<void> | null = null
+  #isRotating = false
 
   /** Prints the kept lines. A volume that cannot be read or written stops no validator. */
   constructor(file: string, output: Output = destination()) {
@@ -45,10 +45,12 @@ export class PodLog {
     } catch {
       return
     }
-    this.#rotation ??= kept
+    if (this.#isRotating) return
+    this.#isRotating = true
+    void kept
       .rotate()
       .catch(() => undefined)
-      .finally(() => (this.#rotation = null))
+      .finally(() => (this.#isRotating = false))
   }
 
   #printEarlierLines(kept: RotatingLog): void {
