@@ -17,6 +17,7 @@ const USUAL = {
   cpu: 0.1,
   cpuWait: 0.02,
   fsyncMs: 2,
+  roundTripMs: 10,
   skips: 0,
   lag: 0,
   entered: 50,
@@ -38,6 +39,8 @@ function writeMetrics(of: Behaviour, second: number): string {
     `shardnet_transactions_wait_seconds_total{step="${step}"} ${(age * of.entered * ms) / 1_000}`
   const added = [
     `shardnet_process_cpu_wait_seconds_total ${age * of.cpuWait}`,
+    `shardnet_consensus_own_prepare_seconds_count ${age}`,
+    `shardnet_consensus_own_prepare_seconds_sum ${(age * of.roundTripMs) / 1_000}`,
     waits('admission', of.admissionMs),
     waits('batching', of.batchingMs),
     waits('execution', 5),
@@ -111,6 +114,7 @@ const cases: readonly (readonly [string, Record<string, Partial<Behaviour>>, Reg
     { '0/2': { skips: 2, lag: 4, latencyMs: 1_200 } },
     /^Validator 0\/2 .* its network: 24 of its 24 turns .* 1.20 s, against 100 ms .* 4 blocks/,
   ],
+  ['a slow link', { '1/1': { roundTripMs: 210 } }, /1\/1 .* network: .* 210 ms, against 10 ms/],
   ['a flooded validator', { '0/2': { cpu: 0.95, lag: 9 } }, /^Validator 0\/2 was late and busy/],
   ['a long queue', { '0/2': { latencyMs: 900, admissionMs: 800 } }, /^Validator 0\/2 was late: /],
   ['a dead validator', { '0/2': { answersUntil: 3 } }, /^Validator 0\/2 was down, .* 69 % /],

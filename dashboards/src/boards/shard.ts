@@ -185,6 +185,14 @@ export const shardBoard: Board = {
           queryPerValidator(selectMetric(validator.cpuWait)),
         ),
         plotPanel(
+          {
+            title: 'Round trip to a quorum',
+            description: `${validator.ownPrepareSeconds.help} Mean.`,
+            unit: 's',
+          },
+          queryMeanPerValidator(validator.ownPrepareSeconds),
+        ),
+        plotPanel(
           { title: 'Memory', description: validator.residentBytes.help, unit: 'bytes' },
           queryPerValidator(selectMetric(validator.residentBytes)),
         ),

@@ -56,9 +56,9 @@ export function rankValidators(rows: readonly ValidatorRow[]): ComparedValidator
 
 /** A measure of how far a validator is from its peers, which only orders them. */
 function weigh({ row, usual }: ComparedValidator): number {
-  const excess = (name: 'latencyMs' | 'fsyncMs' | 'cpuWaitShare', unit: number) =>
+  const excess = (name: keyof ValidatorFigures, unit: number) =>
     Math.max(0, (row[name] ?? 0) - (usual[name] ?? Infinity)) / unit
-  const lateness = 10 * skippedShare(row) + (row.lagBlocks ?? 0) / 3
+  const lateness = 10 * skippedShare(row) + (row.lagBlocks ?? 0) / 3 + excess('roundTripMs', 100)
   return lateness + excess('latencyMs', 100) + excess('fsyncMs', 20) + excess('cpuWaitShare', 0.2)
 }
 
@@ -71,6 +71,7 @@ function takeMedians(rows: readonly ValidatorRow[]) {
     fsyncMs: median('fsyncMs'),
     turns: median('turns'),
     turnsSkipped: median('turnsSkipped'),
+    roundTripMs: median('roundTripMs'),
     lagBlocks: median('lagBlocks'),
     unansweredShare: median('unansweredShare'),
     admissionMs: median('admissionMs'),
@@ -95,7 +96,9 @@ function listLateSigns(row: ValidatorRow, members: readonly ValidatorRow[]): Lat
     entered < ENTERED_MIN ? null : latencyMs
   const worstSkipped = worst((each) => (each.turns === null ? null : skippedShare(each)))
   const worstLag = worst((each) => each.lagBlocks)
+  const worstRoundTrip = worst((each) => each.roundTripMs)
   const signs: LateSign[] = []
+  if (exceeds(row.roundTripMs, worstRoundTrip, 2, 100)) signs.push('roundTrip')
   if ((row.turnsSkipped ?? 0) >= 3 && exceeds(skippedShare(row), worstSkipped, 3, 0.2))
     signs.push('skips')
   if (exceeds(latencyOf(row), worst(latencyOf), 2, 100)) signs.push('latency')

@@ -14,6 +14,7 @@ export interface ValidatorCourse {
   readonly shard: number
   /** By how much a total grew; null without two answers of one process that have it. */
   readonly grown: (total: Total) => number | null
+  readonly roundTripMs: number | null
   readonly lagBlocks: number | null
   readonly unansweredShare: number
 }
@@ -29,18 +30,14 @@ export function followValidators(readings: readonly Reading[], all: readonly Rea
     const inPeriod = listAnswers(readings, index)
     const answers = inPeriod.length < 2 ? listAnswers(all, index) : inPeriod
     const grown = (total: Total): number | null => {
-      const steps = answers.flatMap((after, at) => {
-        const before = answers[at - 1]
-        if (before?.startTimeSeconds !== after.startTimeSeconds) return []
-        if (before[total] === null || after[total] === null) return []
-        return Math.max(0, after[total] - before[total])
-      })
-      return steps.length === 0 ? null : sumOf(steps)
+      const increases = listIncreases(answers, total)
+      return increases.length === 0 ? null : sumOf(increases)
     }
     return {
       name: seatName(id),
       shard: answers.at(-1)?.seatShard ?? id.shard,
       grown,
+      roundTripMs: measureRoundTripMs(answers),
       lagBlocks: medianOfKnown(lags.map((each) => each[index] ?? null)),
       unansweredShare: 1 - inPeriod.length / readings.length,
     }
@@ -52,6 +49,24 @@ function listAnswers(readings: readonly Reading[], index: number): Totals[] {
     const answer = validators[index]
     return answer?.work ? { ...answer, ...answer.work, atSeconds: atMs / 1_000 } : []
   })
+}
+
+function listIncreases(answers: readonly Totals[], total: Total): number[] {
+  return answers.flatMap((after, at) => {
+    const before = answers[at - 1]
+    if (before?.startTimeSeconds !== after.startTimeSeconds) return []
+    if (before[total] === null || after[total] === null) return []
+    return Math.max(0, after[total] - before[total])
+  })
+}
+
+/** The median of the means between readings, which one hiccup does not move; null of too few. */
+function measureRoundTripMs(answers: readonly Totals[]): number | null {
+  const counts = listIncreases(answers, 'prepared')
+  const means = listIncreases(answers, 'prepareSeconds')
+    .map((seconds, at) => meanMs(seconds, counts[at] ?? null))
+    .filter((ms) => ms !== null)
+  return means.length < 3 ? null : medianOf(means)
 }
 
 /** For each validator of a reading, the blocks by which it is below the median of its shard. */
@@ -100,6 +115,7 @@ function buildRow(
     fsyncMs: meanMs(grown('fsyncSeconds'), fsyncs),
     turns: turnsSkipped === null ? null : turnsSkipped + (grown('proposals') ?? 0),
     turnsSkipped,
+    roundTripMs: course?.roundTripMs ?? null,
     lagBlocks: course?.lagBlocks ?? null,
     unansweredShare: course?.unansweredShare ?? null,
     entered,

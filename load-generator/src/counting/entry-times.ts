@@ -23,13 +23,15 @@ export class EntryTimes {
   readonly #sums = new Map<number, EntrySums>()
 
   /** Counts a committed transaction. A deal enters at two validators, and is left out. */
-  onCommitted({ entry, legEnds, isDeal, payerShard, scheduledMs, nowMs }: Completion): void {
+  onCommitted(completion: Completion): void {
+    const { entry, legEnds, isDeal, payerShard, scheduledMs, nowMs } = completion
     if (entry === undefined || legEnds === undefined || isDeal === true) return
     const sums = this.#sumsOf(entry.validator, payerShard)
     sums.count += 1
     sums.unsentMs += Math.max(0, entry.atMs - scheduledMs)
-    sums.sentMs += Math.max(0, legEnds.executedMs - entry.atMs)
-    sums.relayMs += Math.max(0, nowMs - legEnds.executedMs)
+    const confirmedMs = completion.crossShard ? legEnds.executedMs : nowMs
+    sums.sentMs += Math.max(0, confirmedMs - entry.atMs)
+    sums.relayMs += Math.max(0, nowMs - confirmedMs)
   }
 
   add(other: EntrySums): void {

@@ -33,12 +33,12 @@ export function renderValidatorRows({ breakdown }: LoadResult): Markup {
     'Validators',
     renderFigureTable(
       'Validators',
-      [...heads, 'Turns skipped', 'Blocks behind', 'Entered', 'Their latency'],
+      [...heads, 'Round trip', 'Turns skipped', 'Blocks behind', 'Entered', 'Their latency'],
       rows,
     ),
     markup`<p class="quiet">${describeSelection(breakdown)} A validator’s turn is a view in which it
-      is to propose. The latency of the transactions that entered at it is their mean until the
-      payer’s block was confirmed.</p>`,
+      is to propose, and its round trip lasts from its proposal to the votes of a quorum. The latency
+      of the transactions that entered there is their mean until the payer’s block was confirmed.</p>`,
   )
 }
 
@@ -73,6 +73,7 @@ function buildCells(row: ValidatorRow, { standout }: Breakdown): (string | Marku
     cell('cpu', row.cpuWaitShare, formatShare),
     cell('disk', row.fsyncShare, formatShare),
     cell('disk', row.fsyncMs, formatMs),
+    cell('roundTrip', row.roundTripMs, formatMs),
     cell('skips', row.turnsSkipped, ofTurns),
     cell('lag', row.lagBlocks, formatCount),
     cell('', row.entered || null, formatCount),

@@ -50,6 +50,9 @@ export interface WorkReading {
   readonly proposals: number
   /** The skipped views in which it was to propose. */
   readonly ownSkips: number
+  /** The number of its proposals that were prepared, and the time that they took. */
+  readonly prepared: number
+  readonly prepareSeconds: number
   readonly cpuWaitSeconds: number | null
   readonly acknowledged: number
   readonly executed: number
@@ -131,6 +134,8 @@ function extractWorkReading(scrape: Scrape): WorkReading {
     height: scrape.total(catalogue.executedHeight.name),
     proposals: scrape.total(catalogue.proposals.name),
     ownSkips: scrape.total(catalogue.skips.name, { proposer: 'self' }),
+    prepared: scrape.total(`${catalogue.ownPrepareSeconds.name}_count`),
+    prepareSeconds: scrape.total(`${catalogue.ownPrepareSeconds.name}_sum`),
     cpuWaitSeconds: find(catalogue.cpuWaitSeconds),
     acknowledged: scrape.total(catalogue.acknowledged.name),
     executed: scrape.total(catalogue.results.name),

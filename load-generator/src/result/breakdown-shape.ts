@@ -19,6 +19,7 @@ const ValidatorFigures = z.strictObject({
   fsyncMs: figure.describe('Mean time of one sync of its log.'),
   turns: figure.describe('Views in which it was to propose.'),
   turnsSkipped: figure,
+  roundTripMs: figure.describe('Usual time from its proposal to the votes of a quorum.'),
   lagBlocks: figure.describe('Median of the blocks by which it was behind most of its shard.'),
   unansweredShare: figure.describe('Share of the requests for its metrics without an answer.'),
   entered: z.number().min(0).describe('Committed transactions that entered there, without deals.'),
@@ -36,7 +37,7 @@ const ValidatorRow = z.strictObject({
 export type ValidatorRow = z.infer<typeof ValidatorRow>
 
 /** The ways in which a validator shows that it is late. */
-export const lateSigns = ['skips', 'latency', 'lag'] as const
+export const lateSigns = ['roundTrip', 'skips', 'latency', 'lag'] as const
 export type LateSign = (typeof lateSigns)[number]
 
 const Standout = z

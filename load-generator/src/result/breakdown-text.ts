@@ -47,6 +47,7 @@ function describeValidator({ cause, signs, usual }: ValidatorStandout, own: Vali
   const compare = (name: keyof ValidatorFigures, format: (value: number) => string, unit = '') =>
     `${format(own[name] ?? 0)}${unit}, against ${format(usual[name] ?? 0)} at the others`
   const words: Readonly<Record<LateSign, string>> = {
+    roundTrip: `its round trip to a quorum took ${compare('roundTripMs', formatMs)}`,
     skips: `${formatCount(own.turnsSkipped ?? 0)} of its ${formatCount(own.turns ?? 0)} turns to propose were skipped`,
     latency: `transactions that entered there took ${compare('latencyMs', formatMs)}`,
     lag: `it was ${formatCount(own.lagBlocks ?? 0)} blocks behind its shard`,

@@ -99,6 +99,12 @@ const consensus = {
     labels: { certificate: ['prepare', 'commit'] },
     buckets: latencySeconds,
   },
+  ownPrepareSeconds: {
+    kind: 'histogram',
+    name: 'shardnet_consensus_own_prepare_seconds',
+    help: 'From a proposal of this validator to its prepare certificate: a round trip to a quorum.',
+    buckets: latencySeconds,
+  },
   headerAge: {
     kind: 'gauge',
     name: 'shardnet_consensus_header_age_seconds',

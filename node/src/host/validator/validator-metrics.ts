@@ -257,8 +257,9 @@ export class ValidatorMetrics {
   }
 
   onPrepared({ proposer, timeMs }: BlockHeader, hash: Hash): void {
-    this.#onCertificate(hash, 'prepare')
+    const seconds = this.#onCertificate(hash, 'prepare')
     if (proposer !== this.#self) this.#headerAges.add((Date.now() - timeMs) / 1000)
+    else if (seconds !== null) this.metrics.handles.ownPrepareSeconds.observe(seconds)
   }
 
   onCommitted({ proposal, hash }: Extract<Effect, { kind: 'commit' }>): void {
@@ -323,15 +324,16 @@ export class ValidatorMetrics {
     if (output.panickedAt !== null) handles.evmPanics.inc()
   }
 
-  #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): void {
-    if (this.#watched === null) return
+  /** Records the seconds since the block's proposal, and returns them; null if unknown. */
+  #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): number | null {
+    if (this.#watched === null) return null
     const seconds = secondsSinceProposalArrived(
       this.#watched.chain.replica,
       hash,
       performance.now(),
     )
-    if (seconds === null) return
-    this.metrics.handles.certificateSeconds.observe(seconds, { certificate })
+    if (seconds !== null) this.metrics.handles.certificateSeconds.observe(seconds, { certificate })
+    return seconds
   }
 
   /**
