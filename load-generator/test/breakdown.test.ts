@@ -4,6 +4,7 @@ import { parseMetrics } from '@shardnet/node/metrics'
 import { must } from '@shardnet/protocol/primitives'
 import { breakDownStage } from '../src/analysis/breakdown.ts'
 import { Tally } from '../src/counting/tally.ts'
+import { compareRuns } from '../src/report/compare.ts'
 import { renderReport } from '../src/report/render-report.ts'
 import { extractValidatorReading, type Reading } from '../src/resources/reading.ts'
 import { Breakdown, VALIDATOR_ROWS_MAX } from '../src/result/breakdown-shape.ts'
@@ -115,6 +116,11 @@ const cases: readonly (readonly [string, Record<string, Partial<Behaviour>>, Reg
     /^Validator 0\/2 .* its network: 24 of its 24 turns .* 1.20 s, against 100 ms .* 4 blocks/,
   ],
   ['a slow link', { '1/1': { roundTripMs: 210 } }, /1\/1 .* network: .* 210 ms, against 10 ms/],
+  [
+    'a starved validator on a full machine',
+    { '.*': { cpuWait: 0.8 }, '0/0': { cpu: 0.03, cpuWait: 0.96 } },
+    /^Validator 0\/0 was short of CPU/,
+  ],
   ['a flooded validator', { '0/2': { cpu: 0.95, lag: 9 } }, /^Validator 0\/2 was late and busy/],
   ['a long queue', { '0/2': { latencyMs: 900, admissionMs: 800 } }, /^Validator 0\/2 was late: /],
   ['a dead validator', { '0/2': { answersUntil: 3 } }, /^Validator 0\/2 was down, .* 69 % /],
@@ -157,6 +163,19 @@ test('the report marks the slow validator, and does not blame the network for a 
   const from = new Date(Date.parse(figures.startedAt) + 9_000).toISOString()
   const paused = judgeRun(figures, [{ kind: 'fault', from, text: 'pause', stopped: ['0/2'] }])
   assert.match(describeStandout(paused.breakdown) ?? '', /^Validator 0\/2 was stopped or cut off/)
+})
+
+test('a comparison shows the steps that changed, and the part that stood out', () => {
+  const side = (changes: Parameters<typeof breakDown>[0]) => [
+    { name: 'run', result: judgeRun({ ...exampleFigures(), breakdown: breakDown(changes) }) },
+  ]
+  const slow = side({ '0/1': { fsyncMs: 90 }, '.*': { batchingMs: 40, relayMs: 0 } })
+  const { differences, metrics } = compareRuns(side({}), slow, { tolerance: 0.05 })
+  assert.deepEqual(differences, [
+    { name: 'slow part', before: ['none'], after: ['validator 0/1 (disk)'] },
+  ])
+  const { before, after } = must(metrics.find(({ name }) => name === 'batchingMs'), 'batching')
+  assert.deepEqual([before, after].map(Number).map(Math.round), [10, 40])
 })
 
 test('the times of entries are those of the window, and add up over generators', () => {

@@ -54,8 +54,8 @@ export const causes: Readonly<Record<string, Cause>> = {
     expected: { kind: 'validator', name: '0/3', cause: 'disk' },
   },
   'a long batchAgeMs under heavy load': {
-    up: '--shards 1 --set protocol.batchAgeMs=1000',
-    load: '--rate 2000',
+    up: '--shards 1 --set protocol.batchAgeMs=3000',
+    load: '--rate 1500',
     expected: { kind: 'step', step: 'batching' },
   },
   'a hot shard': {

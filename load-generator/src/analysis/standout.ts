@@ -113,8 +113,9 @@ function findCause(
 ): Cause | null {
   // On a full machine everybody waits, and the longer the more work they have.
   const waitPerWork = (of: ValidatorFigures) => divide(of.cpuWaitShare, of.cpuCores)
-  const waitsLonger = exceeds(row.cpuWaitShare, usual.cpuWaitShare, 1, 0.25)
-  if (waitsLonger && exceeds(waitPerWork(row), waitPerWork(usual), 3, 0)) return 'cpu'
+  const margin = Math.min(0.25, (1 - (usual.cpuWaitShare ?? 0)) / 2)
+  const waitsLonger = exceeds(row.cpuWaitShare, usual.cpuWaitShare, 1, margin)
+  if (waitsLonger && exceeds(waitPerWork(row), waitPerWork(usual), 2, 0)) return 'cpu'
   if (exceeds(row.fsyncMs, usual.fsyncMs, 3, 20)) return 'disk'
   if (exceeds(row.unansweredShare, usual.unansweredShare, 1, 0.25)) return 'absent'
   if (signs.length === 0) return null

@@ -2,6 +2,7 @@
  * What a comparison says of its runs apart from their figures: which earlier runs are the history
  * of a new one, why the sides may not be comparable, and in which facts they differ.
  */
+import { nameStandout } from '../result/breakdown-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { formatStageSize } from '../result/resharding-text.ts'
 import { listRunDoubts, listSetupCaveats } from '../verdict/caveats.ts'
@@ -138,7 +139,7 @@ export function listWarnings(
 }
 
 /** Lists what was set for a run or happened in it, and may explain a change of its figures. */
-function listFacts({ result: { configuration, events, resharding } }: NamedResult) {
+function listFacts({ result: { configuration, events, resharding, breakdown } }: NamedResult) {
   const { placement } = configuration.workload
   // What follows in parentheses names the fault's object, which is new in each run.
   const faults = events.flatMap(({ kind, text }) =>
@@ -149,6 +150,7 @@ function listFacts({ result: { configuration, events, resharding } }: NamedResul
     { name: 'faults', value: faults.join('; ') || 'none' },
     { name: 'crashes and evictions', value: String(losses.length) },
     { name: 'reshardings', value: resharding?.stages.map(formatStageSize).join(' to ') ?? 'none' },
+    ...(breakdown ? [{ name: 'slow part', value: nameStandout(breakdown.standout) }] : []),
     ...(placement ? [{ name: 'account placement', value: placement.name }] : []),
     ...configuration.facts,
   ]

@@ -6,6 +6,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import { estimateRateInterval } from '../analysis/batch-means.ts'
 import { estimateOtherProgramsCpuShare } from '../analysis/bottleneck.ts'
+import { stepNames } from '../result/breakdown-shape.ts'
 import type { RunEvent } from '../result/event-shape.ts'
 import { latencyKinds, type LatencyKind, legNames } from '../result/latency-shape.ts'
 import { formatCount, formatPercent, formatRate, formatMs } from '../result/number-text.ts'
@@ -236,6 +237,10 @@ export const RUN_METRICS: readonly RunMetric[] = [
     label: 'skipped views',
     isCause: true,
   },
+  ...stepNames.map((step): RunMetric => {
+    const of = ({ breakdown }: LoadResult) => breakdown?.stepsMs?.[step] ?? null
+    return { ...detailMetric(`${step}Ms`, 'ms', of), label: `mean time in ${step}`, isCause: true }
+  }),
   detailMetric('offeredPerSecond', 'rate', (run) =>
     isMeasured(run) ? run.offeredPerSecond : null,
   ),

@@ -164,7 +164,7 @@ export function renderValidatorsSection(result: LoadResult): Markup {
   const chart = plotValidators(result)
   if (chart === null) return markup``
   const heading = { id: 'validators-section', title: 'Height of each validator' }
-  return renderCollapsible(heading, false, chart)
+  return renderCollapsible({ ...heading, gist: 'As each reported it over time.' }, false, chart)
 }
 
 function plotValidators(result: LoadResult): Markup | null {

@@ -18,6 +18,14 @@ const STEP_HINTS: Readonly<Record<StepName, string>> = {
   relay: 'credits waited for a block of the payee’s shard',
 }
 
+/** Names the slow part without its figures, so that runs with the same one are alike. */
+export function nameStandout(standout: Standout | null): string {
+  if (standout === null) return 'none'
+  if (standout.kind === 'validator') return `validator ${standout.name} (${standout.cause})`
+  if (standout.kind === 'step') return `the step ${standout.step}`
+  return `shard ${standout.shard}${standout.isHot ? ' (hot)' : ''}`
+}
+
 /** Says in one sentence which part of a testnet was slow; null if none stands out. */
 export function describeStandout(breakdown: Breakdown | undefined): string | null {
   if (breakdown === undefined || breakdown.standout === null) return null
