@@ -163,6 +163,7 @@ describe('metrics', () => {
       ['shardnet_signatures_batch_size', 'for tuning the kernel, by hand'],
       ['shardnet_signatures_check_seconds', 'for tuning the kernel, by hand'],
       ['shardnet_signatures_cpu_seconds_total', 'for the bottleneck of a report'],
+      ['shardnet_process_cpu_wait_seconds_total', 'for a report; boards show cpu_wait_ratio'],
       ['shardnet_signatures_kernel_live', 'a fact, not a measurement'],
       ['shardnet_signatures_vector_disabled', 'the log has it as an error, with the reason'],
       ['shardnet_rpc_request_seconds', 'people wait for it, testnets do not'],

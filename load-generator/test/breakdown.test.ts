@@ -37,7 +37,7 @@ const window = { fromMs: 0, toMs: 1_000 * SECONDS }
 function writeMetrics(of: Behaviour, second: number): string {
   const age = second < of.restartsAt ? second + 100 : second - of.restartsAt
   const waits = (step: string, ms: number) =>
-    `shardnet_transactions_wait_seconds_total{step="${step}"} ${(age * of.entered * ms) / 1_000}`
+    `shardnet_batches_transaction_wait_seconds_total{step="${step}"} ${(age * of.entered * ms) / 1_000}`
   const added = [
     `shardnet_process_cpu_wait_seconds_total ${age * of.cpuWait}`,
     `shardnet_consensus_own_prepare_seconds_count ${age}`,
@@ -66,8 +66,9 @@ function breakDown(changes: Record<string, Partial<Behaviour>>, shards = 2, read
     const seat = { shard: number >> 2, validator: number % 4 }
     const own = Object.entries(changes)
       .filter(([pattern]) => new RegExp(`^${pattern}$`).test(`${seat.shard}/${seat.validator}`))
-      .reduce<Behaviour>((sum, [, change]) => ({ ...sum, ...change }), USUAL)
-    return { ...seat, ...own, number }
+      .map(([, change]) => change)
+    const behaviour: Behaviour = Object.assign({}, USUAL, ...own)
+    return { ...seat, ...behaviour, number }
   })
   const polled = all.filter(({ number }) => number % readEvery === 0)
   const readings = Array.from({ length: SECONDS + 1 }, (_, second): Reading => {
@@ -95,8 +96,16 @@ function breakDown(changes: Record<string, Partial<Behaviour>>, shards = 2, read
 const cases: readonly (readonly [string, Record<string, Partial<Behaviour>>, RegExp | null])[] = [
   ['a healthy testnet', {}, null],
   ['a full machine', { '.*': { cpuWait: 0.9, fsyncMs: 400, latencyMs: 9_000, skips: 1 } }, null],
-  ['a wait that grows with the work', { '.*': { cpuWait: 0.2 }, '0/1': { cpu: 0.3, cpuWait: 0.6 } }, null],
-  ['a large factor of a small time', { '0/1': { fsyncMs: 15, cpuWait: 0.2, latencyMs: 190 } }, null],
+  [
+    'a wait that grows with the work',
+    { '.*': { cpuWait: 0.2 }, '0/1': { cpu: 0.3, cpuWait: 0.6 } },
+    null,
+  ],
+  [
+    'a large factor of a small time',
+    { '0/1': { fsyncMs: 15, cpuWait: 0.2, latencyMs: 190 } },
+    null,
+  ],
   ['a slow entry of few transactions', { '0/1': { entered: 2, latencyMs: 900 } }, null],
   ['a hot shard that is not slower', { '1/.': { entered: 500 } }, null],
   ['a restart', { '0/1': { restartsAt: 6 } }, null],
@@ -174,7 +183,10 @@ test('a comparison shows the steps that changed, and the part that stood out', (
   assert.deepEqual(differences, [
     { name: 'slow part', before: ['none'], after: ['validator 0/1 (disk)'] },
   ])
-  const { before, after } = must(metrics.find(({ name }) => name === 'batchingMs'), 'batching')
+  const { before, after } = must(
+    metrics.find(({ name }) => name === 'batchingMs'),
+    'batching',
+  )
   assert.deepEqual([before, after].map(Number).map(Math.round), [10, 40])
 })
 

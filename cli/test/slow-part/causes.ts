@@ -18,7 +18,10 @@ export interface Cause {
 }
 
 /** Starts processes whose disks a file can slow (`slow-disk.ts`), by default one shard of them. */
-export async function startTestnet(context: TestContext, flags = '--shards 1'): Promise<LocalTestnet> {
+export async function startTestnet(
+  context: TestContext,
+  flags = '--shards 1',
+): Promise<LocalTestnet> {
   const env = { NODE_OPTIONS: `--import ${import.meta.resolve('./slow-disk.ts')}` }
   const testnet = LocalTestnet.forTest(context, { env })
   await testnet.expect(`up --detach --mode processes ${flags}`, /^0 /)

@@ -24,7 +24,10 @@ export interface ValidatorCourse {
  * a restart or a missed reading costs only the time around it.
  * @param all has the readings before and after the load too, which a starved validator answers.
  */
-export function followValidators(readings: readonly Reading[], all: readonly Reading[]): ValidatorCourse[] {
+export function followValidators(
+  readings: readonly Reading[],
+  all: readonly Reading[],
+): ValidatorCourse[] {
   const lags = readings.map(measureLags)
   return (readings[0]?.polled ?? []).map((id, index) => {
     const inPeriod = listAnswers(readings, index)
@@ -47,7 +50,8 @@ export function followValidators(readings: readonly Reading[], all: readonly Rea
 function listAnswers(readings: readonly Reading[], index: number): Totals[] {
   return readings.flatMap(({ validators, atMs }) => {
     const answer = validators[index]
-    return answer?.work ? { ...answer, ...answer.work, atSeconds: atMs / 1_000 } : []
+    if (answer?.work === undefined) return []
+    return { ...answer, ...answer.work, atSeconds: (answer.answeredMs ?? atMs) / 1_000 }
   })
 }
 
@@ -103,6 +107,10 @@ function buildRow(
 ): ValidatorRow {
   const grown = course?.grown ?? (() => null)
   const entered = sumOf(entries.map(({ count }) => count))
+  const shareOfTime = (total: Total) => {
+    const share = divide(grown(total), grown('atSeconds'))
+    return share && Math.min(1, share)
+  }
   const turnsSkipped = grown('ownSkips')
   // With lean metrics, a validator reports no sync.
   const fsyncs = grown('fsyncs') || null
@@ -110,8 +118,8 @@ function buildRow(
     name,
     shard: course?.shard ?? entries[0]?.shard ?? 0,
     cpuCores: divide(grown('cpuSeconds'), grown('atSeconds')),
-    cpuWaitShare: divide(grown('cpuWaitSeconds'), grown('atSeconds')),
-    fsyncShare: fsyncs && divide(grown('fsyncSeconds'), grown('atSeconds')),
+    cpuWaitShare: shareOfTime('cpuWaitSeconds'),
+    fsyncShare: fsyncs && shareOfTime('fsyncSeconds'),
     fsyncMs: meanMs(grown('fsyncSeconds'), fsyncs),
     turns: turnsSkipped === null ? null : turnsSkipped + (grown('proposals') ?? 0),
     turnsSkipped,

@@ -133,7 +133,8 @@ export class MetricsWatch {
   async #readOne(target: Target): Promise<ValidatorReading | null> {
     const signal = AbortSignal.any([this.#abort.signal, AbortSignal.timeout(SCRAPE_TIMEOUT_MS)])
     try {
-      return extractValidatorReading(target, await scrapeMetrics(target.httpAddress, signal))
+      const scrape = await scrapeMetrics(target.httpAddress, signal)
+      return { ...extractValidatorReading(target, scrape), answeredMs: this.#elapsedMs() }
     } catch {
       return null
     }

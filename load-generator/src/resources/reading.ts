@@ -40,6 +40,8 @@ export interface ValidatorReading {
   readonly epoch: number
   /** The height of the previous epoch's last block; 0 in the first epoch. */
   readonly epochStartHeight: number
+  /** The time of the answer, which a starved validator gives long after the reading began. */
+  readonly answeredMs?: number
   /** Absent for a node that exports no consensus metrics. */
   readonly work?: WorkReading
 }

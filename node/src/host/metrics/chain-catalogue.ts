@@ -242,7 +242,7 @@ const batches = {
   },
   waitSeconds: {
     kind: 'counter',
-    name: 'shardnet_transactions_wait_seconds_total',
+    name: 'shardnet_batches_transaction_wait_seconds_total',
     help: 'Time that transactions waited here, summed over them: until their signature was checked, then until their batch or parcel left, and from the commit of their block to its execution.',
     labels: { step: ['admission', 'batching', 'execution'] },
   },
