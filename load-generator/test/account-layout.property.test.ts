@@ -80,3 +80,33 @@ test('a later planner begins at the first arrival that was not sent', () => {
     sent += leaving
   }
 })
+
+test('a replay has the same payers and payees whenever a resharding comes, and to whatever size', async () => {
+  const pairs = Uint32Array.of(0, 1, 2, 3, 1, 2, 3, 0, 0, 2)
+  const homes = Uint32Array.of(0, 1, 2, 3)
+  const replay = { pairs, homes, moves: new Uint32Array(), timesMs: null, shardMax: null }
+  const spec = WorkloadSpec.parse({ profile: 'replay', files: ['trace.csv'] })
+  const accounts = { shards: 2, perShard: 6 }
+  const listTransfers = (shards: number, sentBefore: number) => {
+    const drafting = new Drafting({ ...resolveWorkload(spec), replay }, () => 0)
+    return [
+      [2, sentBefore],
+      [shards, 12 - sentBefore],
+    ].flatMap(([size = 0, count = 0]) => {
+      const layout = new AccountLayout({ shards: size, accounts })
+      const rows = new Planner(drafting.createDrafts(layout).workload, layout).plan(count, [])
+      drafting.onSent(count)
+      return Array.from({ length: count }, (_, row) =>
+        [planColumn.payer, planColumn.payee].map((at) =>
+          readPlannedTransactionField(rows, row, at),
+        ),
+      )
+    })
+  }
+  const shards = fc.integer({ min: 1, max: 9 })
+  await fc.assert(
+    fc.property(shards, fc.nat(12), (count, sentBefore) =>
+      assert.deepEqual(listTransfers(count, sentBefore), listTransfers(2, 12)),
+    ),
+  )
+})

@@ -114,6 +114,9 @@ spec:
                 - rule: "!has(self.region)"
                   message: "no region in a cluster: only a local testnet emulates regions"
                   fieldPath: .region
+                - rule: "!has(self.reshardings)"
+                  message: "no reshardings in a cluster, where a load may not change its Testnet: use scale"
+                  fieldPath: .reshardings
                 - rule: "!has(self.search) || self.generators == 1"
                   message: "1 generator with search: one generator evaluates each trial before it begins the next one"
                   fieldPath: .generators
@@ -1070,6 +1073,44 @@ spec:
                           - Both
                           - Outbound
                           - Inbound
+                reshardings:
+                  type: array
+                  description: Reshardings to make during the load, in their order. Only for a local testnet.
+                  maxItems: 100
+                  items:
+                    type: object
+                    required:
+                      - at
+                      - shards
+                      - validatorsPerShard
+                    properties:
+                      at:
+                        type: string
+                        description: Time from the start of the load at which the resharding is asked for.
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      until:
+                        type: string
+                        description: Time at which it is expected to end; by default at. Faults from then on are for the new network, and are
+                          put off by as long as that is late.
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
+                            message: a duration such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
+                      shards:
+                        type: integer
+                        description: Number of shards after it.
+                        minimum: 1
+                        maximum: 1024
+                        format: int32
+                      validatorsPerShard:
+                        type: integer
+                        description: Number of validators of each shard after it.
+                        minimum: 4
+                        maximum: 512
+                        format: int32
                 resources:
                   type: object
                   description: CPU and memory of each pod. Pods without requests are evicted first under memory pressure.
@@ -2296,6 +2337,102 @@ spec:
                           unplanned:
                             type: boolean
                             description: Whether it is a Fault of somebody else.
+                          plan:
+                            type: object
+                            description: The spec of such a Fault, without its testnet.
+                            required:
+                              - action
+                            properties:
+                              action:
+                                type: string
+                                description: The fault to inject.
+                                enum:
+                                  - kill
+                                  - pause
+                                  - partition
+                                  - delay
+                                  - loss
+                                  - bandwidth
+                              selector:
+                                type: object
+                                description: Selects the affected validators.
+                                default: {}
+                                properties:
+                                  all:
+                                    type: boolean
+                                    description: Selects every validator. A kill, pause or partition needs this or another field.
+                                  clusters:
+                                    type: array
+                                    description: Names of the clusters whose validators are selected; by default all.
+                                    minItems: 1
+                                    maxItems: 64
+                                    items:
+                                      type: string
+                                      maxLength: 32
+                                      pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                                  shards:
+                                    type: array
+                                    description: Indexes of the selected shards; by default all. With reconfiguration or distributed keys it selects by
+                                      validator id and not by seat, except for role Proposer.
+                                    maxItems: 64
+                                    items:
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1023
+                                      format: int32
+                                  validators:
+                                    type: array
+                                    description: Indexes of the selected validators in each shard, by validator id; by default all.
+                                    maxItems: 64
+                                    items:
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 511
+                                      format: int32
+                                  role:
+                                    type: string
+                                    description: Selects the current proposer, or f validators, of each selected shard; with reconfiguration or distributed
+                                      keys, f in all.
+                                    enum:
+                                      - Proposer
+                                      - FaultyMinority
+                              at:
+                                type: string
+                                description: Delay until the fault is injected; by default none.
+                                maxLength: 32
+                                pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                              for:
+                                type: string
+                                description: Duration of the fault. Optional for kill, where it keeps the validator down.
+                                maxLength: 32
+                                pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                              latency:
+                                type: string
+                                description: Delay added to each message (action delay).
+                                maxLength: 32
+                                pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                              jitter:
+                                type: string
+                                description: Maximum random extra delay per message; order is preserved (action delay).
+                                maxLength: 32
+                                pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                              share:
+                                type: string
+                                description: Percentage of messages that are dropped (action loss).
+                                maxLength: 8
+                                pattern: ^(100(\.0+)?|[1-9]?[0-9](\.[0-9]{1,4})?)%$
+                              bytesPerSecond:
+                                type: string
+                                description: Limit of each link in bytes per second (action bandwidth).
+                                maxLength: 20
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$
+                              direction:
+                                type: string
+                                description: Direction of the affected messages in a network fault; by default Both.
+                                enum:
+                                  - Both
+                                  - Outbound
+                                  - Inbound
                           fault:
                             type: string
                             description: The Fault that caused an outage; only 0.5 wrote it.

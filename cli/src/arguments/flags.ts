@@ -14,6 +14,7 @@
  * another. `cli/test/argument-uses.ts` has the table of uses with which tests try their spellings.
  *
  * `load-input.ts` reads the files that a workload names, and checks a load against its testnet.
+ * `rerun-folder.ts` has the documents and files by which a report's folder repeats its run.
  * `program-input.ts` checks a `spec.program`. `fault-flags.ts` makes faults from flags or a file,
  * and `chain-flags.ts` and `chain-input.ts` describe a chain that is not shardnet's.
  * `cluster-flags.ts` has the flags that choose a cluster, `price-flags.ts` parses price and budget,
@@ -32,6 +33,7 @@ import {
   type Document,
   DocumentError,
   type FindKeptTestnet,
+  LOAD_FAULTS_MAX,
   type LoadTest,
   parseDocuments,
   parseRunDocuments,
@@ -57,14 +59,13 @@ import {
   deriveLoadLimits,
   checkLoadInput,
   checkLoadRegion,
+  checkLoadReshardings,
 } from './load-input.ts'
 import type { PriceFlags } from './price-flags.ts'
 import { checkProgramRun } from './program-input.ts'
+import { findRerunManifest, locateRerunCopies } from './rerun-folder.ts'
 import { resolveNameFlag } from './testnet-name.ts'
 import { readFileArgument } from './typed-file.ts'
-
-/** The maximum number of faults in a LoadTest. */
-const FAULTS_MAX = 100
 
 /** The flags that override fields of a Testnet or a LoadTest, as unparsed text. */
 export interface DocumentFlags {
@@ -135,8 +136,13 @@ export function readRunDocuments(
       if (testnet) problems.push(...checkLoadInput(loadTest, flags, deriveLoadLimits(testnet)))
     }
   }
-  if (loadTest !== null && testnet !== null)
-    problems.push(...checkLoadRegion(loadTest, testnet.spec.placement.regions))
+  if (loadTest !== null && testnet !== null) {
+    const isLocal = !testnet.spec.program && !flags.simulate
+    problems.push(
+      ...checkLoadRegion(loadTest, testnet.spec.placement.regions),
+      ...checkLoadReshardings(loadTest, isLocal),
+    )
+  }
   if (settings.some(({ field }) => field.keys[0] === 'testnet'))
     problems.push('--set testnet: not allowed for a new testnet, which --name names')
   if (loadTest?.spec.chain !== undefined)
@@ -191,7 +197,8 @@ export function addRandomFaults(
     Number.isNaN(everyMs) && 'the time from one fault to the next, such as 20s',
     periods < 1 &&
       `a load of at least ${(quietMs + everyMs) / 1_000}s for this interval (--duration)`,
-    faults.length + periods > FAULTS_MAX && `a time that gives at most ${FAULTS_MAX} faults`,
+    faults.length + periods > LOAD_FAULTS_MAX &&
+      `a time that gives at most ${LOAD_FAULTS_MAX} faults`,
   ].find((text) => text !== false)
   if (expected !== undefined) {
     const got = `${JSON.stringify(every)} in a load of ${loadMs / 1_000}s`
@@ -306,7 +313,9 @@ function readFileOrDefault(
   const byDefault = { testnet, loadTest: defaultLoadTest(testnet.metadata.name) }
   if (file === undefined) return byDefault
   try {
-    return parseRunDocuments(readFileArgument(file), file, findKept)
+    const rerun = findRerunManifest(file)
+    const documents = parseRunDocuments(readFileArgument(rerun ?? file), rerun ?? file, findKept)
+    return rerun === null ? documents : locateRerunCopies(documents, rerun)
   } catch (error) {
     if (error instanceof DocumentError) problems.push(...error.problems.map(formatDocumentProblem))
     else if (error instanceof InputError) problems.push(...error.lines)

@@ -1,4 +1,5 @@
 import {
+  durationMs,
   resolveArrivals,
   isEvmWorkload,
   packWorkloadFiles,
@@ -162,6 +163,23 @@ export function checkLoadRegion(
       : `one of ${names.join(', ')}`
   const got = JSON.stringify(spec.region)
   return [formatFieldProblem({ path: 'spec.region', expected, got, suggested: names[0] ?? '' })]
+}
+
+/**
+ * An error line if a LoadTest has reshardings that it cannot make.
+ * @param isLocal whether its target is a testnet of shardnet's own validators on this machine.
+ */
+export function checkLoadReshardings({ spec }: LoadTest, isLocal: boolean): readonly string[] {
+  const { reshardings = [], search, arrivals } = spec
+  const loadMs = scheduleMs(resolveArrivals(arrivals))
+  const late = reshardings.find(({ at }) => durationMs(at) >= loadMs)
+  const refuse = (expected: string, got = String(reshardings.length)) => [
+    formatFlagProblem('spec.reshardings', expected, got),
+  ]
+  if (reshardings.length === 0) return []
+  if (!isLocal) return refuse('none unless shardnet’s own validators run on this machine')
+  if (search) return refuse('none in a search')
+  return late ? refuse(`times within the load of ${loadMs / 1_000}s`, late.at) : []
 }
 
 /**

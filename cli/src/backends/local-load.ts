@@ -176,7 +176,7 @@ async function measure(load: Load, target: LoadTarget, context: RunContext) {
   const { workload } = input
   const evm = buildEvmLoadOptions(access, workload, (text) => context.steps.say(text))
   const regions = await prepareRegions(status, loadTest, isEvmWorkload(workload))
-  using watch = status === null ? null : new RunWatch(status, loadTest.spec.faults)
+  using watch = status === null ? null : new RunWatch(status, loadTest.spec)
   await using meter = search ? null : await startLoadMeter(status)
   const common = buildCommonLoadOptions(
     load,

@@ -29,7 +29,7 @@ import {
   type TestnetStatus,
 } from '@shardnet/operator/local'
 import { setTimeout as delay } from 'node:timers/promises'
-import { checkFaultTargets, readLoadInput } from '../arguments/load-input.ts'
+import { readLoadInput } from '../arguments/load-input.ts'
 import { throwIfProblems } from '../process/input-error.ts'
 import { resolveTestnetName } from '../arguments/testnet-name.ts'
 import { LogTail } from '@shardnet/operator/logs'
@@ -52,6 +52,7 @@ import type {
 } from './backend.ts'
 import { type ChangeOptions, changeTestnet } from './change-testnet.ts'
 import { dumpLocalTestnet } from './dump-local.ts'
+import { checkPlannedChanges } from './planned-reshardings.ts'
 import { requireServing } from './must-serve.ts'
 import { reportLocalStatus } from '../testnet/status-report.ts'
 
@@ -92,7 +93,7 @@ export class LocalBackend implements PersistentBackend {
   }
 
   check({ testnet, mode, load }: Run): void {
-    throwIfProblems(checkFaultTargets(load.loadTest.spec.faults, testnet.spec))
+    throwIfProblems(checkPlannedChanges(load.loadTest.spec, testnet.spec))
     assertRunnableLocally(testnet, mode)
   }
 

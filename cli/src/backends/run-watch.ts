@@ -23,10 +23,14 @@ import {
   extendLoadTimeline,
 } from '@shardnet/operator/plan'
 import { isDeepStrictEqual } from 'node:util'
-import { checkFaultTargets } from '../arguments/load-input.ts'
 import { validatorNameToId } from '../arguments/typed-validator.ts'
 import { throwIfProblems } from '../process/input-error.ts'
 import { resolveLocalPaths } from '../process/place.ts'
+import {
+  checkPlannedChanges,
+  type PlannedChanges,
+  PlannedReshardings,
+} from './planned-reshardings.ts'
 
 const POLL_EVERY_MS = 500
 /**
@@ -34,17 +38,20 @@ const POLL_EVERY_MS = 500
  */
 const SUPERVISOR = 'supervisor'
 
-/** Injects the faults of one load, and records what happens to its testnet. */
+/** Makes the faults and reshardings of one load, and records what happens to its testnet. */
 export class RunWatch implements Disposable {
   readonly #first: TestnetStatus
   readonly #faults: readonly FaultPlan[]
+  readonly #reshardings: PlannedReshardings
+  /** The ids of the faults that were scheduled, each at the index of its plan. */
+  readonly #ids: string[] = []
   readonly #readStatus: () => Promise<TestnetStatus>
   readonly #timer: NodeJS.Timeout
   /** The ends of the RPC node, which the supervisor's status shows as a change of its process. */
   readonly #rpcNodeEnds: TestnetEvent[] = []
   #rpcNodePid: number | null
   #timeline: Timeline
-  #injection: Promise<readonly FaultStatus[]> | null = null
+  #injection: Promise<unknown> | null = null
   #polling: Promise<unknown> | null = null
 
   /**
@@ -53,15 +60,16 @@ export class RunWatch implements Disposable {
    */
   constructor(
     status: TestnetStatus,
-    faults: readonly FaultPlan[],
+    changes: PlannedChanges,
     readStatus = () => fetchLocalStatus(resolveLocalPaths(), status.name),
   ) {
     throwIfProblems(
-      checkFaultTargets(faults, status.network ?? { shards: 0, validatorsPerShard: 0 }),
+      checkPlannedChanges(changes, status.network ?? { shards: 0, validatorsPerShard: 0 }),
     )
     this.#first = status
     this.#rpcNodePid = status.rpcNode?.pid ?? null
-    this.#faults = faults
+    this.#faults = changes.faults
+    this.#reshardings = new PlannedReshardings(changes)
     this.#readStatus = readStatus
     this.#timeline = extendLoadTimeline(
       undefined,
@@ -75,12 +83,24 @@ export class RunWatch implements Disposable {
     }, POLL_EVERY_MS)
   }
 
-  /** Takes the load's elapsed time. The first call has the supervisor schedule all faults. */
+  /** Takes the load's elapsed time. The first call sets its faults and reshardings going. */
   onElapsed(elapsedMs: number): void {
-    if (this.#faults.length === 0 || this.#injection !== null) return
-    const due = rebaseFaultTimes(this.#faults, elapsedMs)
-    this.#injection = scheduleLocalFaults(resolveLocalPaths(), this.#first.name, due)
-    this.#injection.catch(() => undefined) // Told by events().
+    if (this.#injection !== null) return
+    this.#injection = Promise.resolve()
+    void this.#reshardings.run(this.#first.document, elapsedMs, (indexes, atMs) => {
+      this.#injection = Promise.all([this.#injection, this.#inject(indexes, atMs)])
+      this.#injection.catch(() => undefined) // Told by events().
+    })
+  }
+
+  async #inject(indexes: readonly number[], elapsedMs: number): Promise<void> {
+    if (indexes.length === 0) return
+    const due = rebaseFaultTimes(
+      this.#faults.filter((_, index) => indexes.includes(index)),
+      elapsedMs,
+    )
+    const scheduled = await scheduleLocalFaults(resolveLocalPaths(), this.#first.name, due)
+    for (const [at, index] of indexes.entries()) this.#ids[index] = scheduled[at]?.id ?? ''
   }
 
   /**
@@ -89,16 +109,16 @@ export class RunWatch implements Disposable {
    */
   async events(load: LoadFigures): Promise<readonly TestnetEvent[]> {
     clearInterval(this.#timer)
+    const failures = [...this.#reshardings.end(load)]
     await this.#polling
     const { name } = this.#first
     let faults = { planned: [] as readonly FaultPlan[], seen: [] as readonly SeenFault[] }
-    const failures: TestnetEvent[] = []
     try {
       const seen = await this.#observe(() => listLocalFaults(resolveLocalPaths(), name))
-      const own = await this.#injection
-      if (seen !== null && (own !== null || !load.interrupted)) {
+      await this.#injection
+      if (seen !== null && (this.#injection !== null || !load.interrupted)) {
         faults = { planned: this.#faults, seen }
-        for (const { id } of own ?? []) await clearFaults(resolveLocalPaths(), name, id)
+        for (const id of this.#ids.filter(Boolean)) await clearFaults(resolveLocalPaths(), name, id)
       }
     } catch (error) {
       if (!(error instanceof LocalError)) throw error
@@ -118,6 +138,7 @@ export class RunWatch implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#reshardings[Symbol.dispose]()
     clearInterval(this.#timer)
   }
 
@@ -134,8 +155,8 @@ export class RunWatch implements Disposable {
     const isRunning = isDeepStrictEqual(status.supervisor, this.#first.supervisor)
     if (isRunning) this.#observeRpcNode(status, nowMs)
     const known = isRunning && allFaults ? await allFaults() : status.faults
-    const ids = (await this.#injection?.catch(() => []))?.map(({ id }) => id) ?? []
-    const faults = known.map((fault) => buildTimelineFault(fault, ids))
+    await this.#injection?.catch(() => undefined)
+    const faults = known.map((fault) => buildTimelineFault(fault, this.#ids))
     this.#timeline = extendLoadTimeline(
       this.#timeline,
       buildTimelineObservation(this.#first, status, faults, nowMs),

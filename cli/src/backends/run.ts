@@ -8,6 +8,7 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import type { FaultPlan } from '@shardnet/operator/api'
 import { chooseTextOutputStream, writeJson } from '../arguments/output.ts'
+import { prepareRerun, type RerunSource } from '../arguments/rerun-folder.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { isInterruption, watchInterrupts } from '../process/interrupt.ts'
 import {
@@ -19,7 +20,7 @@ import {
 } from '../results/results.ts'
 import {
   clearReportFolder,
-  readsFaultsFile,
+  readsOwnFolder,
   setOtherResultAside,
 } from '../results/earlier-outputs.ts'
 import { openRunView } from '../view/run-view.ts'
@@ -129,13 +130,16 @@ export async function runInterruptibly<T>(
 export async function measureAndReport(
   session: Session & {
     readonly out?: string | undefined
+    /** The documents by which the report's folder repeats the run, if it has a Testnet. */
+    readonly documents?: RerunSource | undefined
     /** All faults of the run, if `--random-faults` drew any of them. */
     readonly drawn?: readonly FaultPlan[] | undefined
   },
   measure: (context: RunContext, folder: string) => Promise<LoadResult | null>,
 ): Promise<ExitCode> {
   const files = await createReportFolder(session.out)
-  clearReportFolder(files.folder, readsFaultsFile([session.command]))
+  clearReportFolder(files.folder, readsOwnFolder(process.argv.slice(2), files.folder))
+  const writeRerun = session.documents && prepareRerun(files.folder, session.documents)
   if (session.drawn !== undefined)
     chooseTextOutputStream(session.json).write(
       `Faults ${await writeFaultsFile(files, session.drawn)}\n`,
@@ -147,7 +151,7 @@ export async function measureAndReport(
   const stream = chooseTextOutputStream(session.json)
   stream.write(result === null ? 'Interrupted: the run has no result.\n' : '\n')
   if (result === null) return exitCode.interrupted
-  const code = await presentResult(result, files, session.json)
+  const code = await presentResult(result, files, session.json, writeRerun)
   return isInterrupted && result.verdict.kind === 'aborted' ? exitCode.interrupted : code
 }
 
@@ -156,12 +160,14 @@ export async function presentResult(
   result: LoadResult,
   files: ReportFiles,
   json: string | undefined,
+  writeRerun?: (result: LoadResult) => void,
 ): Promise<ExitCode> {
   const stream = chooseTextOutputStream(json)
   const origin = result.simulated ? 'These figures are simulated, not measured:\n' : ''
   // The summary comes first, since the disk may be full.
   stream.write(`${origin}${formatResultSummary(result, stream)}\n\n`)
   setOtherResultAside(files.folder)
+  writeRerun?.(result)
   await writeReport(files, result)
   stream.write(`Report ${files.reportFile}\n`)
   if (json !== undefined) writeJson(json, result)

@@ -40,17 +40,17 @@ import {
   readLoadInput,
   checkLoadInput,
   checkLoadRegion,
+  checkLoadReshardings,
 } from '../arguments/load-input.ts'
 import { checkOutputPaths, writeJson } from '../arguments/output.ts'
 import { parsePrices } from '../arguments/price-flags.ts'
 import { resolveFileOrTestnet, resolveTestnetName } from '../arguments/testnet-name.ts'
 import { readFileArgument } from '../arguments/typed-file.ts'
-import type { Load, RunContext } from '../backends/backend.ts'
+import type { Load, PersistentBackend, RunContext } from '../backends/backend.ts'
 import {
-  printTargetCluster,
   type BackendFlags,
   checkBackendFlags,
-  openBackend,
+  openBackendForChange,
   openPersistentBackend,
 } from '../backends/open-backend.ts'
 import { formatCommand } from '../process/command-text.ts'
@@ -100,8 +100,15 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     prices: parsePrices(flags),
   }
   const { loadTest, chain } = asked
-  throwIfProblems(checkLateFaults(loadTest, hasLocalFiles(loadTest, flags)))
-  const backend = printTargetCluster(await openBackend(flags, loadTest.metadata.namespace), flags)
+  const hasTestnet = (loadTest.spec.chain ?? chain ?? asked.targets) === undefined
+  throwIfProblems([
+    ...checkLateFaults(loadTest, hasLocalFiles(loadTest, flags)),
+    ...checkLoadReshardings(loadTest, hasTestnet),
+  ])
+  const backend = await openBackendForChange({
+    ...flags,
+    namespace: flags.cluster ? (flags.namespace ?? loadTest.metadata.namespace) : undefined,
+  })
   const { runInterruptibly, runLoadWithDiagnosis, measureAndReport } =
     await import('../backends/run.ts')
   const isEvm = hasLocalFiles(loadTest, flags) && isEvmWorkload(readLoadInput(loadTest).workload)
@@ -110,6 +117,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     command: formatCommand(redactTokens(process.argv.slice(2), flags)),
     out: flags.out,
     json: flags.json,
+    documents: hasTestnet ? await readLoadedDocuments(backend, loadTest) : undefined,
     drawn: flags.randomFaults === undefined ? undefined : loadTest.spec.faults,
     hasShards: chain === undefined && !isEvm,
     ...(chain?.inputs.funder && {
@@ -122,6 +130,17 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     )
   const code = await runInterruptibly(session, (context) => refund(chain, flags.json, context))
   return code ?? exitCode.interrupted
+}
+
+/** Reads the documents of a load as it begins; undefined without a Testnet, which the load says. */
+async function readLoadedDocuments(backend: PersistentBackend, loadTest: LoadTest) {
+  const { testnet: name } = loadTest.spec
+  const found = await Promise.all([backend.document(name), backend.network(name)]).catch(() => [])
+  const [testnet, network] = found
+  if (!testnet || !network) return undefined
+  const isInherited = 'generation' in network && network.generation !== 1
+  const note = 'Its accounts may differ, since the testnet had been resharded before this run.'
+  return { testnet, loadTest, notes: isInherited ? [note] : [] }
 }
 
 /** Adds the faults of `--random-faults`, which are drawn for the size that the testnet has now. */

@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { isStream, isWritableFolder } from '../arguments/typed-file.ts'
 import { resolveUserPath } from '../process/place.ts'
 import {
-  readsFaultsFile,
+  readsOwnFolder,
   setFilesAside,
   setReportAside,
   setResultFileAside,
@@ -55,7 +55,7 @@ function hasSweep(folder: string): boolean {
 export async function setEarlierOutputsAside(words: readonly string[]): Promise<void> {
   const { folder, json } = findOutputs(words)
   if (words[0] === 'sweep') return folder === null ? undefined : setSweepAside(folder)
-  if (folder !== null) setReportAside(folder, readsFaultsFile(words))
+  if (folder !== null) setReportAside(folder, readsOwnFolder(words, folder))
   if (json !== null) setResultFileAside(json)
 }
 

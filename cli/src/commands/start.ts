@@ -36,6 +36,7 @@ import {
 import type { ExitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, readRunDocuments } from '../arguments/flags.ts'
 import { readLoadInput } from '../arguments/load-input.ts'
+import { findRerunManifest, readRerunFlags } from '../arguments/rerun-folder.ts'
 import type { TestnetData } from '../backends/backend.ts'
 import {
   type BackendFlags,
@@ -67,15 +68,25 @@ interface StartFlags extends DocumentFlags, BackendFlags {
 export function addStartCommand(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('start')
-    .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
+    .argument(
+      '[FILE]',
+      'YAML file with a Testnet and optionally a LoadTest, or the folder of a run to repeat',
+    )
     .description('run a testnet under load, check it and report on it')
   withSearchFlags(withLoadFlags(withTestnetFlags(command)))
   withSetFlag(command)
     .option('--simulate', 'simulate the run, with a modelled machine for each validator')
     .option('--cluster', 'make the run in Kubernetes')
   withClusterFlags(withOutputFlags(withListenFlag(withModeFlag(withNameFlag(command))))).action(
-    async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)),
+    async (file: string | undefined, flags: StartFlags) =>
+      end(await start(file, withRerunFlags(file, flags))),
   )
+}
+
+/** Makes the repetition of a run simulated or dense if that was, unless a flag chooses. */
+function withRerunFlags(file: string | undefined, flags: StartFlags): StartFlags {
+  const isChosen = flags.cluster || flags.simulate || flags.mode !== undefined
+  return isChosen ? flags : { ...flags, ...readRerunFlags(file) }
 }
 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
@@ -87,14 +98,16 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const isBrief = asked.spec.faults.length === 0 && asked.spec.search === undefined
   const mode = typedMode === 'bySize' ? chooseDefaultMode(testnet, isBrief) : typedMode
   const loadTest = isBrief && hasDefaultSchedule(file, flags) ? withWarmUp(asked) : asked
-  const mayRename = flags.name === undefined && file === undefined
+  const isRerun = findRerunManifest(file) !== null
+  const mayRename = flags.name === undefined && (file === undefined || isRerun)
+  const manifestFolder = isRerun ? undefined : findManifestFolder(file)
   const run = {
     testnet,
     isEphemeral: true,
     mayRename,
     mode,
     listen,
-    manifestFolder: findManifestFolder(file),
+    manifestFolder,
     load: { loadTest },
   }
   const backend = chooseBackend(await openBackend(flags, testnet.metadata.namespace), run)
@@ -114,7 +127,15 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   let afterword = ''
   const drawn = flags.randomFaults === undefined ? undefined : loadTest.spec.faults
   const code = await measureAndReport(
-    { backend, command, out, json, hasShards, drawn },
+    {
+      backend,
+      command,
+      out,
+      json,
+      hasShards,
+      drawn,
+      documents: { testnet, loadTest, manifestFolder },
+    },
     async (context, reportFolder) => {
       const { result, data } = await runOnNewTestnet(backend, { ...run, reportFolder }, context)
       if (result === null || data === null) return result

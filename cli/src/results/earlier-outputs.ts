@@ -12,6 +12,7 @@ import { listShardnetFiles, type OwnFiles, removeShardnetFiles } from '@shardnet
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, unlinkSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
+import { resolveUserPath } from '../process/place.ts'
 import {
   EARLIER,
   followLinks,
@@ -24,21 +25,30 @@ import {
 const CI_FILES = ['summary.md', 'junit.xml']
 const RESULT_FILES = ['result.json', 'report.html']
 
-/** Whether a command line repeats the faults of a run, which `--set faults=@faults.yaml` does. */
-export function readsFaultsFile(words: readonly string[]): boolean {
-  return words.some((word) => word.includes('faults.yaml'))
+/** Matches the files of a report from which another run can read. */
+const INPUTS = /(?:faults|rerun)\.yaml$|(?:^|[/=])rerun\/[^/]+$/
+
+/**
+ * Whether a command line may read from the folder that it writes to: by the folder's name, or by
+ * that of a file in it, as `--set faults=@faults.yaml` does.
+ */
+export function readsOwnFolder(words: readonly string[], folder: string): boolean {
+  const names = words.filter(
+    (word, at) => at > 0 && words[at - 1] !== '--out' && !word.includes('://'),
+  )
+  return names.some((word) => INPUTS.test(word) || resolveUserPath(word) === folder)
 }
 
 /**
  * Moves a folder's report aside, if it has one. Its files for CI are removed, since a job may
  * collect them from any depth; `report show` writes them again.
- * @param keepsFaults whether `faults.yaml` stays, as the input of this run.
+ * @param keepsInputs whether the files stay from which this run may read.
  */
-export function setReportAside(folder: string, keepsFaults = false): void {
+export function setReportAside(folder: string, keepsInputs = false): void {
   // This comes first, because it makes room for a folder on a full disk.
   for (const name of CI_FILES) if (isReportFile(join(folder, name))) unlinkSync(join(folder, name))
   if (listResultFiles(folder).length > 0)
-    replaceEarlierReport(folder, listEarlierFiles(folder, keepsFaults))
+    replaceEarlierReport(folder, listEarlierFiles(folder, keepsInputs))
 }
 
 /**
@@ -64,16 +74,16 @@ function replaceEarlierReport(folder: string, files: readonly string[]): void {
  * Empties a folder for a run that starts: moves its report aside, and removes what a run without a
  * result has left.
  */
-export function clearReportFolder(folder: string, keepsFaults = false): void {
-  setReportAside(folder, keepsFaults)
-  const files = listEarlierFiles(folder, keepsFaults)
+export function clearReportFolder(folder: string, keepsInputs = false): void {
+  setReportAside(folder, keepsInputs)
+  const files = listEarlierFiles(folder, keepsInputs)
   for (const file of files) rmSync(file)
   removeEmptiedSubfolders(folder, files)
 }
 
-function listEarlierFiles(folder: string, keepsFaults: boolean): readonly string[] {
+function listEarlierFiles(folder: string, keepsInputs: boolean): readonly string[] {
   const files = listShardnetFiles(folder, REPORT_FILES)
-  return files.filter((file) => !keepsFaults || basename(file) !== 'faults.yaml')
+  return files.filter((file) => !keepsInputs || !INPUTS.test(relative(folder, file)))
 }
 
 /**

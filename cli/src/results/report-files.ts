@@ -1,13 +1,14 @@
 import { type OwnFiles, removeShardnetFiles } from '@shardnet/operator/local'
 import { LOGS_FOLDER } from '@shardnet/operator/logs'
 import { LOG_MARK } from '@shardnet/operator/program'
-import { randomUUID } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import {
   closeSync,
   globSync,
   lstatSync,
   mkdirSync,
   openSync,
+  readFileSync,
   readlinkSync,
   readSync,
   realpathSync,
@@ -35,6 +36,27 @@ const PROGRAM_LOGS = '{setup,check,validator-*}.log'
 export const FAULTS_HEAD =
   '# To repeat these faults, replace --random-faults by --set faults=@faults.yaml'
 
+/** The manifest that repeats a report's run, its first line, and the folder of its files. */
+export const RERUN = {
+  manifest: 'rerun.yaml',
+  head: '# To repeat this run: shardnet start FOLDER',
+  copies: 'rerun',
+} as const
+const COPY_PREFIX = /^[\da-f]{12}-/
+
+/** Names the copy of a run's file after its content, by which it is recognised as shardnet's. */
+export function nameRerunCopy(name: string, bytes: Uint8Array): string {
+  return `${hash('sha256', bytes).slice(0, 12)}-${name.replace(COPY_PREFIX, '')}`
+}
+
+/** Reads the comments below the head of a folder's `rerun.yaml`; undefined without that file. */
+export function readRerunNotes(folder: string): readonly string[] | undefined {
+  const file = join(folder, RERUN.manifest)
+  if (!isReportFile(file)) return undefined
+  const comments = readFileSync(file, 'utf8').matchAll(/# (.*)\n/gy)
+  return Array.from(comments.drop(1), ([, text = '']) => text)
+}
+
 /**
  * Whether shardnet wrote this file of a report, judged by its first bytes. Users' files may have
  * the same names.
@@ -48,7 +70,8 @@ type HeadTest = (name: string, head: string) => boolean
 
 const isReportHead: HeadTest = (name, head) => {
   const extension = extname(name)
-  if (extension === '.yaml') return head.startsWith(FAULTS_HEAD)
+  if (extension === '.yaml')
+    return head.startsWith(name === RERUN.manifest ? RERUN.head : FAULTS_HEAD)
   if (extension === '.log') return head.startsWith(LOG_MARK)
   if (extension === '.md' || extension === '.xml') return CI_HEAD.test(head)
   return (extension === '.json' ? RESULT_HEAD : PAGE_TITLE).test(head)
@@ -72,11 +95,18 @@ export function hasHead(file: string, isOwn: HeadTest): boolean {
 }
 
 const LOG_FILES: OwnFiles = { files: /\.log$/, isOwn: isReportFile }
+const COPIES: OwnFiles = {
+  files: COPY_PREFIX,
+  isOwn: (file) => basename(file) === nameRerunCopy(basename(file), readFileSync(file)),
+}
 /** The files of a report that shardnet wrote. */
 export const REPORT_FILES: OwnFiles = {
-  files: /^(?:result\.json|report\.html|summary\.md|junit\.xml|faults\.yaml)$/,
+  files: /^(?:result\.json|report\.html|summary\.md|junit\.xml|(?:faults|rerun)\.yaml)$/,
   isOwn: isReportFile,
-  folders: [[new RegExp(`^${LOGS_FOLDER}$`), LOG_FILES]],
+  folders: [
+    [new RegExp(`^${LOGS_FOLDER}$`), LOG_FILES],
+    [new RegExp(`^${RERUN.copies}$`), COPIES],
+  ],
 }
 
 /**

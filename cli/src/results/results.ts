@@ -1,8 +1,9 @@
 /**
  * A report on the disk is a folder with `result.json`, `report.html`, `summary.md` and `junit.xml`.
- * A run may add `faults.yaml` and `logs/`. This file takes the caller's folder or makes one named
- * by the time, writes the files, and maps a result to its exit code. `../backends/run.ts`, sweeps
- * and `shardnet report` call it. The result's format and the page come from the load generator.
+ * A run may add `faults.yaml`, `logs/`, and `rerun.yaml` with `rerun/` (`rerun-plan.ts`). This file
+ * takes the caller's folder or makes one named by the time, writes the files, and maps a result to
+ * its exit code. `../backends/run.ts`, sweeps and `shardnet report` call it. The result's format
+ * and the page come from the load generator.
  *
  * `--out` may name a folder in which the user has files of the same names. So `report-files.ts`
  * tells by a file's first bytes whether shardnet wrote it, and refuses to replace or remove one
@@ -20,7 +21,12 @@ import { stringify } from 'yaml'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { reportsHome, resolveUserPath } from '../process/place.ts'
 import { setReportAside } from './earlier-outputs.ts'
-import { FAULTS_HEAD, requireReplaceableFiles, writeReportFile } from './report-files.ts'
+import {
+  FAULTS_HEAD,
+  readRerunNotes,
+  requireReplaceableFiles,
+  writeReportFile,
+} from './report-files.ts'
 import { readStoredResult } from './stored-reports.ts'
 
 /** The paths of a report's folder and files. */
@@ -107,7 +113,10 @@ async function writeRenderedFiles(
 ): Promise<void> {
   const { renderJunit, renderReport, renderMarkdownSummary } =
     await import('@shardnet/load-generator')
-  await writeReportFile(files.reportFile, renderReport(result, sweepPage))
+  await writeReportFile(
+    files.reportFile,
+    renderReport(result, sweepPage, readRerunNotes(files.folder)),
+  )
   await writeReportFile(files.summaryFile, renderMarkdownSummary(result))
   await writeReportFile(files.junitFile, renderJunit(result))
 }

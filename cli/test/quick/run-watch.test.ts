@@ -145,7 +145,7 @@ test('a testnet that is replaced, edited or taken down under load makes the run 
 test('a slow supervisor is asked only once', (context) => {
   context.mock.timers.enable({ apis: ['setInterval'] })
   const readStatus = context.mock.fn(() => Promise.withResolvers<TestnetStatus>().promise)
-  using _ = new RunWatch(FIRST, [], readStatus)
+  using _ = new RunWatch(FIRST, { faults: [] }, readStatus)
   context.mock.timers.tick(20_000)
   assert.equal(readStatus.mock.callCount(), 1)
 })
@@ -158,7 +158,7 @@ test('an RPC node that ends unasked fails the run', async (context) => {
   const judge = async (...statuses: TestnetStatus[]) => {
     // Without a supervisor, the last observation asks for no faults.
     const gone = withRpcNode(null, null, { supervisor: null })
-    using watch = new RunWatch(first, [], async () => statuses.shift() ?? gone)
+    using watch = new RunWatch(first, { faults: [] }, async () => statuses.shift() ?? gone)
     while (statuses.length > 0) {
       context.mock.timers.tick(500)
       await setImmediate()

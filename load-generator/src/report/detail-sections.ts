@@ -192,13 +192,27 @@ export function renderConfigurationSection(result: LoadResult): Markup {
   )
 }
 
-/** Renders the report's section with the command that repeats the run. */
-export function renderCommandSection({ configuration: { command } }: LoadResult): Markup {
-  if (command === null) return markup``
+/**
+ * Renders the report's section with the command that repeats the run.
+ * @param rerunNotes what a repetition from the report's folder lacks; absent if that cannot run.
+ */
+export function renderCommandSection(
+  { configuration: { command } }: LoadResult,
+  rerunNotes?: readonly string[],
+): Markup {
+  const renderCommand = (text: string) =>
+    markup`<pre class="command" tabindex="0"><code>${text}</code></pre>`
+  const title = { id: 'again', title: 'Run it again' }
+  if (rerunNotes === undefined)
+    return command === null ? markup`` : renderCollapsible(title, false, renderCommand(command))
   return renderCollapsible(
-    { id: 'again', title: 'Run it again' },
+    title,
     false,
-    markup`<pre class="command" tabindex="0"><code>${command}</code></pre>`,
+    markup`<p>The folder of this report repeats the run on any machine, with its faults and reshardings:</p>`,
+    renderCommand('shardnet start FOLDER'),
+    ...rerunNotes.map((note) => markup`<p>${note}</p>`),
+    markup`<p class="quiet">This run was made by:</p>`,
+    renderCommand(command ?? ''),
   )
 }
 

@@ -65,13 +65,18 @@ const TITLE_LENGTH_MAX = 200
 /**
  * Renders `report.html`: one page that loads nothing else. Every text of the result is escaped.
  * @param sweepPage the relative URL of the page of the sweep to which the run belongs.
+ * @param rerunNotes set if the report's folder repeats the run: what a repetition lacks.
  */
-export function renderReport(result: LoadResult, sweepPage?: string): string {
+export function renderReport(
+  result: LoadResult,
+  sweepPage?: string,
+  rerunNotes?: readonly string[],
+): string {
   const back =
     sweepPage === undefined ? '' : markup`<p><a href="${sweepPage}">← All runs of its sweep</a></p>`
   const body = markup`${renderReportHeader(result)}
 <main id="main" tabindex="-1">${back}
-${renderSections(result)}
+${renderSections(result, rerunNotes)}
 </main>
 <script>${loadInlineAsset(import.meta.resolve('uplot/dist/uPlot.iife.min.js'))}</script>
 <script>${loadInlineAsset(import.meta.resolve('./plots.js'))}</script>`
@@ -83,7 +88,7 @@ ${renderSections(result)}
 /**
  * Renders the report's sections in order. From the events on, they are collapsed unless unusual.
  */
-function renderSections(result: LoadResult): readonly Markup[] {
+function renderSections(result: LoadResult, rerunNotes?: readonly string[]): readonly Markup[] {
   const { chain } = result
   const noteMainStage = (part: Markup): Markup => withStageNote(part, describeMainStage(result))
   const missed = result.verdict.criteria.filter(({ outcome }) => outcome === 'missed')
@@ -125,7 +130,7 @@ function renderSections(result: LoadResult): readonly Markup[] {
     renderRegionsSection(result),
     chain ? markup`` : noteMainStage(renderUnitRatesSection(result)),
     noteMainStage(renderConfigurationSection(result)),
-    renderCommandSection(result),
+    renderCommandSection(result, rerunNotes),
     renderMethodSection(result),
   ]
 }

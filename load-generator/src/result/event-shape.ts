@@ -58,6 +58,10 @@ export const RunEvent = z
       .optional()
       .describe('Set if the event makes the run differ from its specification.'),
     unplanned: z.literal(true).optional().describe('Set for a fault that is not in the LoadTest.'),
+    plan: z
+      .record(z.string(), z.unknown())
+      .optional()
+      .describe('For such a fault: its fields, as an entry of a LoadTest’s faults has them.'),
     process: z.literal('rpcNode').optional().describe('For a restart: set unless of a validator.'),
     fault: z.string().optional().describe('For an outage: the Fault that caused it.'),
     stopped: z
@@ -73,7 +77,7 @@ export const RunEvent = z
 export type RunEvent = z.infer<typeof RunEvent>
 
 /** An event as every backend reports it: on the wall clock, and whether or not a load ran then. */
-export interface TestnetEvent extends Pick<RunEvent, 'text' | 'stopped' | 'process'> {
+export interface TestnetEvent extends Pick<RunEvent, 'text' | 'stopped' | 'process' | 'plan'> {
   readonly kind: (typeof testnetEventKinds)[number]
   /** The start of the event, in ISO 8601. */
   readonly from: string

@@ -32,6 +32,7 @@ export {
 } from '../verdict/chain-text.ts'
 export { resolveCriteria, CriteriaSpec } from '../analysis/criteria.ts'
 export { findImpossibleCriteria } from '../analysis/criteria-check.ts'
+export { findLoadEndMs } from '../result/result.ts'
 export { testnetEventKinds } from '../result/event-shape.ts'
 export { verdictKinds } from '../result/verdict-shape.ts'
 export { durationMs, formatDuration } from '../common/duration.ts'

@@ -61,7 +61,7 @@ export function judgeRun(
  * crash or a deviation counts whatever its time is.
  */
 function toRunEvents(event: TestnetEvent, figures: LoadFigures): RunEvent[] {
-  const { kind, text, from, until, deviation, unplanned, fault, stopped, process } = event
+  const { kind, text, from, until, deviation, unplanned, plan, fault, stopped, process } = event
   const { elapsedMs } = figures
   const fromMs = toRunMs(figures, Date.parse(from))
   const endMs = until === undefined ? elapsedMs : toRunMs(figures, Date.parse(until), 'last')
@@ -70,7 +70,7 @@ function toRunEvents(event: TestnetEvent, figures: LoadFigures): RunEvent[] {
   const untilMs = Math.min(elapsedMs, endMs)
   const flags = { ...(deviation && { deviation }), ...(unplanned && { unplanned }) }
   const span = { atMs, ...(untilMs > atMs && { untilMs }) }
-  const cause = { ...(fault && { fault }), ...(stopped && { stopped }) }
+  const cause = { ...(plan && { plan }), ...(fault && { fault }), ...(stopped && { stopped }) }
   return [{ kind, ...span, text, ...flags, ...cause, ...(process && { process }) }]
 }
 

@@ -7,7 +7,7 @@ export { formatFault } from './fault-text.ts'
 export { buildJsonSchema } from './json-schema.ts'
 export { parseYamlValue } from './read-yaml.ts'
 export { kubectlTags } from './schema/kubectl-yaml.ts'
-export { LoadTest } from './load-test.ts'
+export { LOAD_FAULTS_MAX, LoadTest } from './load-test.ts'
 export {
   DocumentError,
   type DocumentProblem,

@@ -5,10 +5,11 @@ import {
   SearchSpec,
   WorkloadSpec,
 } from '@shardnet/load-generator/schema'
-import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import {
   API_VERSION,
+  duration,
   regionNameSchema,
   resourceNameSchema,
   wholeNumberSchema,
@@ -26,6 +27,22 @@ export const Arrivals = ArrivalsSpec.extend({
     .describe('Phases, one after the other; by default 500 a second for 30s.'),
 }).transform(({ schedule, ...rest }): ArrivalsSpec => {
   return { ...rest, schedule: schedule ?? [{ rate: 500, for: '30s' }] }
+})
+
+/** The maximum number of faults in a LoadTest. */
+export const LOAD_FAULTS_MAX = 100
+
+const PlannedResharding = z.strictObject({
+  at: duration().describe('Time from the start of the load at which the resharding is asked for.'),
+  until: duration()
+    .optional()
+    .describe(
+      'Time at which it is expected to end; by default at. Faults from then on are for the new network, and are put off by as long as that is late.',
+    ),
+  shards: wholeNumberSchema(1, SHARDS_MAX).describe('Number of shards after it.'),
+  validatorsPerShard: wholeNumberSchema(4, VALIDATORS_PER_SHARD_MAX).describe(
+    'Number of validators of each shard after it.',
+  ),
 })
 
 const Fields = z.strictObject({
@@ -73,9 +90,14 @@ const Fields = z.strictObject({
     ),
   faults: z
     .array(FaultPlan)
-    .max(100, { error: 'at most 100 faults' })
+    .max(LOAD_FAULTS_MAX, { error: `at most ${LOAD_FAULTS_MAX} faults` })
     .default([])
     .describe('Faults to inject during the load; their times count from its start.'),
+  reshardings: z
+    .array(PlannedResharding)
+    .max(100, { error: 'at most 100 reshardings' })
+    .optional()
+    .describe('Reshardings to make during the load, in their order. Only for a local testnet.'),
   ...PodFields.shape,
 })
 

@@ -1,6 +1,7 @@
 import { testnetEventKinds } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
 import { timestampSchema, observedGeneration } from './condition.ts'
+import { FaultPlan } from './fault.ts'
 import { stringEnumSchema, wholeNumberSchema } from './schema/field.ts'
 
 /**
@@ -32,6 +33,7 @@ const ObservedEvent = z.strictObject({
   text: z.string().max(OBSERVED_MAX.text).describe('The event, in words.'),
   deviation: z.boolean().optional().describe('Whether it makes the run invalid.'),
   unplanned: z.boolean().optional().describe('Whether it is a Fault of somebody else.'),
+  plan: FaultPlan.optional().describe('The spec of such a Fault, without its testnet.'),
   fault: z
     .string()
     .max(253)

@@ -173,6 +173,16 @@ const loadTestRules: readonly Rule[] = [
     isClusterOnly: true,
     broken: { spec: { testnet: 'demo', region: 'aws-us-east-1' } },
   },
+  {
+    at: ['spec'],
+    cel: '!has(self.reshardings)',
+    message: 'no reshardings in a cluster, where a load may not change its Testnet: use scale',
+    field: '.reshardings',
+    isClusterOnly: true,
+    broken: {
+      spec: { testnet: 'demo', reshardings: [{ at: '1s', shards: 2, validatorsPerShard: 4 }] },
+    },
+  },
   ...loadRules,
   ...podFieldCelRules((spec) => ({ testnet: 'demo', ...spec })),
   immutableSpecRule('LoadTest', { testnet: 'demo' }, { testnet: 'other' }),

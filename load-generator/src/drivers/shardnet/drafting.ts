@@ -1,4 +1,5 @@
 import type { AccountLayout } from '../../workload/account-layout.ts'
+import { keepReplayAccounts } from '../../workload/profiles/replay.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import type { Share } from '../../workload/share.ts'
 import { reseedWorkload, createDraftSource, type Workload } from '../../workload/workload.ts'
@@ -35,6 +36,7 @@ export class Drafting {
   #unsentAt = 0
   #nextAt = 0
   #planners = 0
+  #firstLayout: AccountLayout | null = null
   #drawn: ScheduledDraft | null = null
 
   /**
@@ -66,7 +68,8 @@ export class Drafting {
   createDrafts(layout: AccountLayout): Drafts {
     const share = this.#share
     const isFirst = this.#planners === 0
-    const workload = isFirst ? this.#workload : this.#continueWorkload()
+    this.#firstLayout ??= layout
+    const workload = isFirst ? this.#workload : this.#continueWorkload(this.#firstLayout, layout)
     this.#planners += 1
     this.#nextAt = this.#unsentAt
     if (share === null) return { workload, nextMs: () => this.#nextMs() }
@@ -83,11 +86,12 @@ export class Drafting {
   }
 
   /** The workload for a new planner: it has a new seed, and a replay resumes where it stopped. */
-  #continueWorkload(): Workload {
+  #continueWorkload(firstLayout: AccountLayout, layout: AccountLayout): Workload {
     const workload = reseedWorkload(this.#workload, this.#planners)
     const { replay } = workload
     if (replay === undefined) return workload
-    return { ...workload, replay: { ...replay, first: this.sent * (this.#share?.of ?? 1) } }
+    const kept = keepReplayAccounts(replay, firstLayout, layout)
+    return { ...workload, replay: { ...kept, first: this.sent * (this.#share?.of ?? 1) } }
   }
 
   /**

@@ -131,6 +131,8 @@ export interface Replay extends PlacedTransfers {
   readonly facts?: ReplayFacts | undefined
   /** The index of a replay's first transfer to send; 0 by default. */
   readonly first?: number
+  /** After a resharding: each account's shard, and its index there. By default `homes` decides. */
+  readonly places?: { readonly shards: Uint32Array; readonly indexes: Uint32Array }
 }
 
 /** The number of shards for which an account placement has run, and its facts for the result. */

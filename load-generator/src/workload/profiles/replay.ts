@@ -1,4 +1,5 @@
 import { must, Random } from '@shardnet/protocol/primitives'
+import type { AccountLayout } from '../account-layout.ts'
 import { z } from 'zod'
 import type { LoadProblem } from '../../common/network.ts'
 import { createCountField, epochField, optionsField, placementField } from '../api/fields.ts'
@@ -72,13 +73,11 @@ export function createReplaySource({ seed, space, replay: given }: SourceContext
 
 /** Maps the accounts of a replay to accounts of a testnet. */
 export class ReplayAccounts {
-  readonly #places: ReturnType<typeof locate>
-  readonly #accountsPerShard: number
+  readonly #places: NonNullable<Replay['places']>
   readonly #salts: Random
 
-  constructor({ homes }: Replay, space: AccountSpace, seed: number) {
-    this.#places = locate(homes, space.shards)
-    this.#accountsPerShard = space.accountsPerShard
+  constructor({ homes, places }: Replay, space: AccountSpace, seed: number) {
+    this.#places = places ?? locate(homes, space.shards)
     this.#salts = new Random(seed, 'replay')
   }
 
@@ -87,14 +86,35 @@ export class ReplayAccounts {
   }
 
   draft(from: number, to: number): Draft {
-    // The index wraps only after a resharding: `findReplayProblems` has checked the initial shards.
     const find = (account: number) =>
-      [
-        this.findShard(account),
-        (this.#places.indexes[account] ?? 0) % this.#accountsPerShard,
-      ] as const
+      [this.findShard(account), this.#places.indexes[account] ?? 0] as const
     return draftUnitTransfer(find(from), find(to), this.#salts.uint32())
   }
+}
+
+/**
+ * Returns a replay whose addresses have the same accounts in the layout `after` a resharding as in
+ * the `first` one. So its transfers do not depend on when the resharding came.
+ */
+export function keepReplayAccounts(
+  replay: Replay,
+  first: AccountLayout,
+  after: AccountLayout,
+): Replay {
+  const now = { shards: new Uint32Array(after.count), indexes: new Uint32Array(after.count) }
+  for (const [position, shard] of after.populated.entries()) {
+    for (let index = 0; index < after.countIn(shard); index++) {
+      now.shards[after.accountOf(shard, index)] = position
+      now.indexes[after.accountOf(shard, index)] = index
+    }
+  }
+  const { shards, indexes } = locate(replay.homes, first.space.shards)
+  const accounts = shards.map((position, account) => {
+    const shard = first.populated[position] ?? 0
+    return first.accountOf(shard, (indexes[account] ?? 0) % first.countIn(shard))
+  })
+  const pick = (column: Uint32Array) => accounts.map((account) => column[account] ?? 0)
+  return { ...replay, places: { shards: pick(now.shards), indexes: pick(now.indexes) } }
 }
 
 /** Finds each account's shard and its index there, and the number of accounts of each shard. */
