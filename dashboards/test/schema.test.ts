@@ -14,7 +14,7 @@ const boards = Object.fromEntries(
 
 describe("Grafana's published schema", () => {
   test('takes every dashboard as it is committed', () => {
-    assert.equal(Object.keys(boards).length, 8)
+    assert.equal(Object.keys(boards).length, 9)
     assert.deepEqual(schemaProblems(boards), [])
   })
 

@@ -18,6 +18,7 @@ const ENTRIES = [
   'rpc-node/src/main.ts',
   'rpc-node/src/evm/chain-worker.ts',
   'operator/src/main.ts',
+  'operator/src/load-main.ts',
   'operator/src/safety/main.ts',
   'operator/src/agent/main.ts',
   'operator/src/program-run/main.ts',

@@ -18,6 +18,7 @@ export const EXAMPLES = [
   'long-load.yaml',
   'fault.yaml',
   'erc20.yaml',
+  'nightly.yaml',
 ]
 
 const NAMESPACE = 'shardnet'
@@ -42,10 +43,15 @@ export function packCharts(folder: string, settings: Settings, helm: Helm): void
 }
 
 /** Writes the examples, and `install.yaml` from the charts that are in the folder. */
-export function writeManifests(folder: string, { version }: Settings, helm: Helm): void {
+export function writeManifests(
+  folder: string,
+  { version, imageRepository }: Settings,
+  helm: Helm,
+): void {
   for (const name of EXAMPLES) {
     const text = readFileSync(join(projectRoot, 'examples', name), 'utf8')
-    writeFileSync(join(folder, name), withoutClone(text, version))
+    const withImage = text.replace('localhost/shardnet:VERSION', `${imageRepository}:${version}`)
+    writeFileSync(join(folder, name), withoutClone(withImage, version))
   }
   // Under the names that the documents give the releases, so that Helm can adopt the objects.
   const rendered = ['shardnet-crds', 'shardnet-operator'].map((name) => {

@@ -281,6 +281,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     release: onPods('pods-release'),
     restore: onPods('pods-restore'),
     outages: onPods('pods-outages', 'prometheus', 'grafana'),
+    nightly: onPods('pods-nightly', 'prometheus', 'grafana', 'chromium'),
     governed: onPods('pods-governed'),
     starved: onPods('pods-starved'),
     chain: onPods('pods-chain'),

@@ -876,6 +876,13 @@ spec:
                   minimum: 1
                   maximum: 16
                   format: int32
+                keepResults:
+                  type: integer
+                  description: Number of runs to keep among those that have this field and the same name or generateName. Older ones lose
+                    their result and their LoadTest. By default all stay. Kubernetes only.
+                  minimum: 1
+                  maximum: 10000
+                  format: int32
                 workloadConfigMap:
                   type: string
                   description: ConfigMap whose keys are the files that `workload` names; without it, `shardnet load --cluster` sends local

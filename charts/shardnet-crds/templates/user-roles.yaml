@@ -52,3 +52,37 @@ rules:
       - get
       - patch
       - update
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: shardnet-load
+  labels:
+    app.kubernetes.io/name: shardnet
+    app.kubernetes.io/component: crds
+rules:
+  - apiGroups:
+      - shardnet.dev
+    resources:
+      - testnets
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - shardnet.dev
+    resources:
+      - loadtests
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    verbs:
+      - get
+      - list

@@ -31,6 +31,7 @@
   resources:
     - loadtests
   verbs:
+    - delete
     - list
     - watch
 - apiGroups:

@@ -21,6 +21,8 @@ import {
   profileValidatorPod,
   readTestnet,
   removeResult,
+  requireRights,
+  RUN_RIGHTS,
   type ServedFault,
   listTestnetNames,
   listValidatorPods,
@@ -108,6 +110,7 @@ export class ClusterBackend implements PersistentBackend {
   async dryRun(run: Run): Promise<void> {
     for (const document of [withTtl(run), run.load.loadTest])
       await createWithGeneratedName(this.#cluster, document, { isDryRun: true })
+    await requireRights(this.#cluster, RUN_RIGHTS)
   }
 
   async create(launch: Launch, { view }: RunContext) {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type PlaceFlags, withLocalOrClusterFlags } from '../arguments/cluster-flags.ts'
 import { jsonOption } from '../arguments/command.ts'
 import { chooseTextOutputStream, writeJson } from '../arguments/output.ts'
+import type { ReportEntry } from '../backends/backend.ts'
 import { openBackendForChange, openPersistentBackend } from '../backends/open-backend.ts'
 import { formatCommand } from '../process/command-text.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
@@ -27,7 +28,7 @@ export function addReportCommand(program: Command, end: (code: ExitCode) => void
     'list, show, fetch, compare and remove reports',
   )
   withLocalOrClusterFlags(report.command('ls', { isDefault: true }))
-    .description('list the reports with their figures and sizes')
+    .description('list the reports with their dates, figures and sizes')
     .addOption(jsonOption('write the list to FILE'))
     .action(async (_: unknown, command: Command) => end(await list(command.optsWithGlobals())))
   withLocalOrClusterFlags(report.command('show'))
@@ -76,11 +77,17 @@ export function addReportCommand(program: Command, end: (code: ExitCode) => void
 
 async function list(flags: ReportFlags): Promise<ExitCode> {
   const backend = await openPersistentBackend(flags)
-  const reports = await backend.reports()
+  const { listRunFigures } = await import('@shardnet/load-generator/report')
+  const startOf = ({ result }: ReportEntry) => result?.startedAt ?? ''
+  const reports = (await backend.reports()).toSorted((a, b) => startOf(a).localeCompare(startOf(b)))
   if (flags.json !== undefined) {
     const rows = reports.map(({ result, ...row }) => ({
       ...row,
       verdict: result?.verdict.kind ?? null,
+      startedAt: result?.startedAt ?? null,
+      testnet: result?.name ?? null,
+      image: result?.configuration.facts.find(({ name }) => name === 'image')?.value ?? null,
+      figures: result && listRunFigures(result),
     }))
     writeJson(flags.json, rows)
     return exitCode.passed
@@ -96,23 +103,34 @@ async function list(flags: ReportFlags): Promise<ExitCode> {
   const kinds = latencyKinds.filter(
     (kind) => kind === 'inside' || all.some((each) => each.kind === kind),
   )
-  const p99Heads = kinds.map((kind) => (needsKindLabels(all) ? `P99 ${kind.toUpperCase()}` : 'P99'))
-  const rows = reports.map(({ name, bytes, result }) => [
-    name,
-    result?.name ?? '–',
-    result?.verdict.kind ?? 'unreadable',
-    result === null ? '–' : `${result.committedPerSecond.toFixed(1)}/s`,
-    ...kinds.map((kind) =>
-      formatLatencyMs(
-        result?.latency.byKind.find((each) => each.kind === kind)?.summary.p99Ms ?? null,
-      ),
-    ),
-    formatByteSize(bytes),
-    result === null ? '' : listResultCaveats(result).join(', '),
-  ])
-  process.stdout.write(
-    `${formatColumns([['REPORT', 'TESTNET', 'VERDICT', 'COMMITTED', ...p99Heads, 'SIZE', 'CAVEATS'], ...rows])}\n`,
+  const latencies = kinds.flatMap((kind) =>
+    ['P50', 'P99'].map((percentile) => ({
+      head: needsKindLabels(all) ? `${percentile} ${kind.toUpperCase()}` : percentile,
+      metric: `${kind}${percentile}Ms`,
+    })),
   )
+  const rows = reports.map(({ name, bytes, result }) => {
+    const figures = result === null ? {} : listRunFigures(result)
+    return [
+      name,
+      result?.startedAt.slice(0, 16).replace('T', ' ') ?? '–',
+      result?.name ?? '–',
+      result?.verdict.kind ?? 'unreadable',
+      result === null ? '–' : `${result.committedPerSecond.toFixed(1)}/s`,
+      ...latencies.map(({ metric }) => formatLatencyMs(figures[metric] ?? null)),
+      formatByteSize(bytes),
+      result === null ? '' : listResultCaveats(result).join(', '),
+    ]
+  })
+  const heads = [
+    'REPORT',
+    'STARTED (UTC)',
+    'TESTNET',
+    'VERDICT',
+    'COMMITTED',
+    ...latencies.map(({ head }) => head),
+  ]
+  process.stdout.write(`${formatColumns([[...heads, 'SIZE', 'CAVEATS'], ...rows])}\n`)
   for (const { problem } of reports) if (problem) process.stderr.write(`shardnet: ${problem}\n`)
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
   const removal = formatCommand(['report', 'rm', '--all']) + backend.flagsText

@@ -57,7 +57,13 @@ export function planRerun({ testnet, loadTest }: RunDocuments, result: LoadResul
     loadTest: {
       ...loadTest,
       metadata: { name: loadTest.metadata.name },
-      spec: { ...loadTest.spec, faults, ...(reshardings.length > 0 && { reshardings }) },
+      // A repetition must not push the runs of its load out of a cluster.
+      spec: {
+        ...loadTest.spec,
+        keepResults: undefined,
+        faults,
+        ...(reshardings.length > 0 && { reshardings }),
+      },
     },
     notes: [
       ...others.map(({ text }) => `Not repeated: ${text}.`),

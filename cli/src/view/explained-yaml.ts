@@ -28,6 +28,7 @@ const OF_CLUSTERS = new Set([
   'auxiliaryResources',
   'service',
   'suspend',
+  'keepResults',
   'workloadConfigMap',
 ])
 

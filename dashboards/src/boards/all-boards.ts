@@ -6,6 +6,7 @@ import { membership } from './membership.ts'
 import { network } from './network.ts'
 import { operatorBoard } from './operator.ts'
 import { overview } from './overview.ts'
+import { runsBoard } from './runs.ts'
 import { shardBoard } from './shard.ts'
 
 /** All dashboards, from the overview to the details. `renderDashboard` renders each for Grafana. */
@@ -17,5 +18,6 @@ export const allBoards: readonly Board[] = [
   membership,
   network,
   loadTest,
+  runsBoard,
   operatorBoard,
 ]

@@ -14,6 +14,7 @@ import { crc32 } from 'node:zlib'
 import type { Builder } from '@grafana/grafana-foundation-sdk/cog'
 import {
   AnnotationQueryBuilder,
+  CustomVariableBuilder,
   DashboardBuilder,
   DashboardCursorSync,
   DashboardLinkBuilder,
@@ -48,6 +49,8 @@ export interface Board {
   readonly uid: string
   readonly title: string
   readonly description: string
+  /** Set if it has the variable `span`, the time that its plots of runs show. */
+  readonly hasSpan?: true
   readonly rows: readonly BoardRow[]
 }
 
@@ -61,7 +64,7 @@ const PANEL_IDS = 1_000_000
  * @example
  * const files = allBoards.map((board) => JSON.stringify(renderDashboard(board)))
  */
-export function renderDashboard({ uid, title, description, rows }: Board): Dashboard {
+export function renderDashboard({ uid, title, description, hasSpan, rows }: Board): Dashboard {
   const builder = new DashboardBuilder(`shardnet / ${title}`)
     .uid(uid)
     .description(description)
@@ -75,6 +78,7 @@ export function renderDashboard({ uid, title, description, rows }: Board): Dashb
       new DatasourceVariableBuilder('datasource').label('Data source').type('prometheus'),
     )
   for (const variable of variables) builder.withVariable(variable())
+  if (hasSpan) builder.withVariable(buildSpanVariable())
   builder.link(
     new DashboardLinkBuilder('Other boards')
       .type(DashboardLinkType.Dashboards)
@@ -141,6 +145,14 @@ const variables = [
     `label_values(${VALIDATORS}{testnet=~"$testnet", shard=~"$shard"}, instance)`,
   ),
 ]
+
+/** Links between boards keep the time range, and half an hour would show no nightly run. */
+function buildSpanVariable(): CustomVariableBuilder {
+  return new CustomVariableBuilder('span')
+    .label('Runs of the last')
+    .values('1h,1d,7d,30d,90d,1y')
+    .current({ selected: true, text: '30d', value: '30d' })
+}
 
 function variable(name: string, label: string, query: string) {
   return (): QueryVariableBuilder =>

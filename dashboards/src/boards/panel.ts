@@ -7,6 +7,7 @@ import {
   LegendDisplayMode,
   LegendPlacement,
   TooltipDisplayMode,
+  VisibilityMode,
   VizLegendOptionsBuilder,
   VizTooltipOptionsBuilder,
   ReduceDataOptionsBuilder,
@@ -85,7 +86,7 @@ const ZEROS_UNLISTED = {
 }
 
 /** Builds a time series panel, half a screen wide. */
-export function plotPanel(text: PanelText, ...queries: readonly Query[]): Builder<Panel> {
+export function plotPanel(text: PanelText, ...queries: readonly Query[]): TimeseriesBuilder {
   const legend = new VizLegendOptionsBuilder()
     .displayMode(LegendDisplayMode.List)
     .placement(LegendPlacement.Bottom)
@@ -114,6 +115,49 @@ export function plotPanel(text: PanelText, ...queries: readonly Query[]): Builde
         new GraphThresholdsStyleConfigBuilder().mode(GraphThresholdsStyleMode.Dashed),
       )
   for (const target of grafanaTargets(queries)) builder.withTarget(target)
+  return builder
+}
+
+/** Points without a line, for the series whose names begin with `prefix`. */
+interface Mark {
+  readonly prefix: string
+  readonly colour: string
+  readonly size: number
+}
+
+/**
+ * Builds a plot across the screen with a point for each series of an instant query. Its label
+ * `started` is the point's time, and `line` names the line that it is on.
+ */
+export function runsPanel(text: PanelText, expression: string, marks: readonly Mark[]) {
+  const matrix = {
+    rowField: 'started',
+    columnField: 'line',
+    valueField: 'Value',
+    emptyValue: 'null',
+  }
+  // Grafana names the first column of a matrix after its rows and columns.
+  const conversions = [{ targetField: 'started\\line', destinationType: 'time' }]
+  const builder = plotPanel(text)
+    .span(COLUMNS)
+    .timeFrom('$span')
+    .fillOpacity(0)
+    .spanNulls(true)
+    .showPoints(VisibilityMode.Always)
+    .pointSize(5)
+    .withTarget(
+      new DataqueryBuilder().expr(expression).format(PromQueryFormat.Table).instant().refId('A'),
+    )
+    .withTransformation({ id: 'sortBy', options: { sort: [{ field: 'started' }] } })
+    .withTransformation({ id: 'groupingToMatrix', options: matrix })
+    .withTransformation({ id: 'convertFieldType', options: { conversions } })
+    .noValue('No run has this figure')
+  for (const { prefix, colour, size } of marks)
+    builder.overrideByRegexp(`/^${prefix}.*/`, [
+      { id: 'custom.drawStyle', value: 'points' },
+      { id: 'custom.pointSize', value: size },
+      { id: 'color', value: { mode: 'fixed', fixedColor: colour } },
+    ])
   return builder
 }
 

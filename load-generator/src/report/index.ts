@@ -7,6 +7,7 @@ export { VERDICT_WORDS, verdictClass } from './verdict-words.ts'
 export {
   labelMetric,
   legMetricName,
+  listRunFigures,
   formatMetricValue,
   RUN_METRICS,
   type RunMetric,

@@ -279,6 +279,15 @@ export const RUN_METRICS: readonly RunMetric[] = [
   ),
 ]
 
+/** Reads the main figures that a run has, by the names of their metrics. */
+export function listRunFigures(result: LoadResult): Readonly<Record<string, number>> {
+  const entries = RUN_METRICS.flatMap(({ name, isDetail, of }) => {
+    const figure = isDetail ? null : of(result)
+    return figure === null || figure === Infinity ? [] : [[name, figure] as const]
+  })
+  return Object.fromEntries(entries)
+}
+
 /** Returns the metric of `RUN_METRICS` with this name. Throws if there is none. */
 export function findRunMetric(name: string): RunMetric {
   return must(

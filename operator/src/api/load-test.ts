@@ -78,6 +78,11 @@ const Fields = z.strictObject({
     .describe(
       'Number of load generator pods. They divide the accounts and the schedule. Kubernetes only.',
     ),
+  keepResults: wholeNumberSchema(1, 10_000)
+    .optional()
+    .describe(
+      'Number of runs to keep among those that have this field and the same name or generateName. Older ones lose their result and their LoadTest. By default all stay. Kubernetes only.',
+    ),
   workloadConfigMap: resourceNameSchema()
     .optional()
     .describe(

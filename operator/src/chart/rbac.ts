@@ -41,6 +41,7 @@ const hub: readonly Permission[] = [
   ),
   right('hub', 'shardnet.dev/clusters/status', ['patch'], 'reports whether they answer'),
   right('hub', 'shardnet.dev/loadtests', FOLLOW, 'runs them'),
+  right('hub', 'shardnet.dev/loadtests', ['delete'], 'removes those beyond keepResults'),
   right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
   right(
     'hub',

@@ -10,7 +10,8 @@ const WRITE = ['create', 'delete', 'deletecollection', 'patch', 'update'] as con
 /**
  * Builds the ClusterRoles that let users access shardnet's kinds. Kubernetes aggregates them into
  * its roles `view`, `edit` and `admin`, so a user with one of those needs no other role. Only
- * administrators may write a Cluster, because it names credentials.
+ * administrators may write a Cluster, because it names credentials. `shardnet-load` is in no other
+ * role: it runs loads and reads their results, and cannot change a Testnet.
  */
 export function buildUserRoles(): readonly Manifest<V1ClusterRole>[] {
   const kinds = Object.values(namesOfKind).map(({ plural }) => plural)
@@ -25,13 +26,26 @@ export function buildUserRoles(): readonly Manifest<V1ClusterRole>[] {
         [['testnets/scale'], ['get', 'patch', 'update']],
       ],
     ),
+    userRole(
+      'load',
+      [],
+      [
+        [['testnets'], READ],
+        [['loadtests'], [...READ, 'create', 'delete']],
+        [['configmaps'], ['get', 'list'], ''],
+      ],
+    ),
   ]
 }
 
 function userRole(
   name: string,
   holders: readonly string[],
-  rules: readonly (readonly [resources: readonly string[], verbs: readonly string[]])[],
+  rules: readonly (readonly [
+    resources: readonly string[],
+    verbs: readonly string[],
+    group?: string,
+  ])[],
 ): Manifest<V1ClusterRole> {
   const aggregate = holders.map((holder) => [
     `rbac.authorization.k8s.io/aggregate-to-${holder}`,
@@ -48,8 +62,8 @@ function userRole(
         ...Object.fromEntries(aggregate),
       },
     },
-    rules: rules.map(([resources, verbs]): Wire<V1PolicyRule> => ({
-      apiGroups: [API_GROUP],
+    rules: rules.map(([resources, verbs, group = API_GROUP]): Wire<V1PolicyRule> => ({
+      apiGroups: [group],
       resources,
       verbs,
     })),

@@ -118,6 +118,7 @@ export const VERDICTS: readonly string[] = [...verdictKinds.map(verdictName), 'E
 const ofTestnet = ['namespace', 'testnet'] as const
 const ofShard = [...ofTestnet, 'generation', 'shard'] as const
 const ofCluster = ['namespace', 'member'] as const
+const ofRun = [...ofTestnet, 'load', 'name', 'started', 'verdict', 'image', 'new_image'] as const
 const ofCondition = ['type', 'status', 'reason'] as const
 
 /**
@@ -177,6 +178,24 @@ export const stateCatalogue = {
     name: 'shardnet_testnet_verdict',
     help: '1 for the verdict of the testnet’s latest load test. Missing while the next one runs.',
     openLabels: [...ofTestnet, 'verdict'],
+  },
+  runStart: {
+    kind: 'gauge',
+    name: 'shardnet_run_start_time_seconds',
+    help: 'Start of a finished load test, for as long as its result is stored: the last 100 of a load, and 500 in all. The load is its generateName, and new_image says that the run before had another image.',
+    openLabels: ofRun,
+  },
+  runRate: {
+    kind: 'gauge',
+    name: 'shardnet_run_transactions_per_second',
+    help: 'Committed rate of a finished load test, or the highest rate that its search found.',
+    openLabels: ofRun,
+  },
+  runLatency: {
+    kind: 'gauge',
+    name: 'shardnet_run_latency_seconds',
+    help: 'The percentiles p50 and p99 of the latency in a finished load test, for each kind of transaction.',
+    openLabels: [...ofRun, 'kind', 'percentile'],
   },
   linkDown: {
     kind: 'gauge',

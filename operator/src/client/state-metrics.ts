@@ -1,3 +1,4 @@
+import { latencyKinds } from '@shardnet/load-generator/schema'
 import { createMetrics, type MetricHandles } from '@shardnet/node/metric-registry'
 import type { Condition } from '../api/condition.ts'
 import { stateCatalogue, TESTNET_PHASES } from './catalogue.ts'
@@ -42,10 +43,28 @@ export interface ClusterFacts {
   readonly pricePerHour: number | null
 }
 
+/** A finished load test, as the hub exports it. */
+export interface RunFacts {
+  readonly namespace: string
+  readonly testnet: string
+  /** The name that the runs of one load share. */
+  readonly load: string
+  /** The name of its result, or of its LoadTest if it has none. */
+  readonly name: string
+  readonly startedAt: string
+  readonly verdict: string
+  readonly image: string
+  /** Whether the run before it had another image, or there was none. */
+  readonly isNewImage: boolean
+  /** Its figures, by their names in a comparison. */
+  readonly figures: Readonly<Record<string, number>>
+}
+
 /** The testnets and clusters that a hub, or a local testnet's monitor, exports as metrics. */
 export interface StateFacts {
   /** The EVM and CometBFT chains that LoadTests target, each with its latest verdict. */
   readonly chains?: readonly Pick<TestnetFacts, 'namespace' | 'name' | 'verdict'>[]
+  readonly runs?: readonly RunFacts[]
   readonly testnets: readonly TestnetFacts[]
   readonly clusters: readonly ClusterFacts[]
 }
@@ -58,6 +77,7 @@ export function renderStateMetrics({
   testnets,
   clusters,
   chains = [],
+  runs = [],
 }: StateFacts): Promise<string> {
   const { handles, render } = createMetrics(stateCatalogue)
   handles.testnets.set(testnets.length)
@@ -68,7 +88,32 @@ export function renderStateMetrics({
   }
   for (const { namespace, name: testnet, verdict } of chains)
     if (verdict !== undefined) handles.verdict.set(1, { namespace, testnet, verdict })
+  for (const run of runs) setRun(handles, run)
   return render()
+}
+
+function setRun(handles: MetricHandles<typeof stateCatalogue>, run: RunFacts): void {
+  const { namespace, testnet, load, name, startedAt, verdict, image, isNewImage, figures } = run
+  const started = startedAt.replace(/\.\d+Z$/, 'Z')
+  const labels = {
+    namespace,
+    testnet,
+    load,
+    name,
+    started,
+    verdict,
+    image,
+    new_image: String(isNewImage),
+  }
+  handles.runStart.set(Date.parse(startedAt) / 1_000, labels)
+  const rate = figures['carriedPerSecond'] ?? figures['committedPerSecond']
+  if (rate !== undefined) handles.runRate.set(rate, labels)
+  for (const kind of latencyKinds) {
+    for (const percentile of ['p50', 'p99']) {
+      const ms = figures[`${kind}${percentile.toUpperCase()}Ms`]
+      if (ms !== undefined) handles.runLatency.set(ms / 1_000, { ...labels, kind, percentile })
+    }
+  }
 }
 
 function setTestnet(handles: MetricHandles<typeof stateCatalogue>, facts: TestnetFacts): void {

@@ -12,11 +12,13 @@
 import { logWaits } from '@shardnet/node/waits'
 import { objectKey, type KubernetesObject } from '../api/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
+import { RESULTS, summariseResultConfigMap } from '../objects/result-config-map.ts'
 import { ClusterController, describeUnreadyClusters } from './clusters/cluster-controller.ts'
 import { MANAGED_SELECTOR, type SessionOptions } from '../client/cluster-session.ts'
 import { createControllerQueue } from '../client/controller-queue.ts'
 import { HubFaultController, type HubFaultControllerOptions } from './faults/fault-controller.ts'
-import { LoadTestController } from './loads/load-test-controller.ts'
+import { LoadTestController, OLD_RUNS } from './loads/load-test-controller.ts'
+import { collectRunFacts, type RunCaches } from './loads/finished-runs.ts'
 import { collectHubMetricFacts } from './hub-facts.ts'
 import { PodEvictions } from './loads/pod-evictions.ts'
 import { LoadObserver } from './loads/load-observer.ts'
@@ -78,8 +80,15 @@ export class HubRole implements Role {
       informers,
       members: this.#members,
       loadTests: session.follow(RESOURCES.loadTests),
+      results: session.follow(RESOURCES.configMaps, {
+        labelSelector: RESULTS,
+        project: summariseResultConfigMap,
+      }),
     }
-    options.metrics.reportState(() => collectHubMetricFacts(runs, runs.loadTests.all()))
+    options.metrics.reportState(() => ({
+      ...collectHubMetricFacts(runs, runs.loadTests.all()),
+      runs: collectRunFacts(runs),
+    }))
     this.#loadTests = controlLoadTests(options, runs, { jobs, evictions })
     this.#faults = controlFaults(options, runs)
     const { configMaps, networkPolicies } = networks
@@ -157,7 +166,7 @@ export class HubRole implements Role {
 }
 
 /** The caches and connections that the controllers of LoadTests and Faults share. */
-type RunSources = Pick<HubFaultControllerOptions, 'informers' | 'members' | 'loadTests'>
+type RunSources = Pick<HubFaultControllerOptions, 'informers' | 'members'> & RunCaches
 
 function controlFaults(options: HubRoleOptions, sources: RunSources): QueuedController {
   const controller = new HubFaultController({ ...options, ...sources })
@@ -181,7 +190,8 @@ function controlLoadTests(
   const controller = new LoadTestController({ ...options, ...sources, jobs, evictions, observer })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = createControllerQueue({ ...options, name: 'loadtest', reconcile })
-  const role = new QueuedController(queue, () => loadTests.all().map(objectKey))
+  const role = new QueuedController(queue, () => [...loadTests.all().map(objectKey), OLD_RUNS])
+  for (const informer of [loadTests, sources.results]) informer.onChange(() => role.add(OLD_RUNS))
   loadTests.onChange((key) => {
     role.add(key)
     // When one LoadTest ends, the next one can begin.

@@ -9,6 +9,7 @@ import { AWAY_MS, listTimelineEvents } from '../plan/loads/timeline.ts'
 import { isApiError } from '../client/api-error.ts'
 import { findApiResource, RESOURCES } from '../client/resource.ts'
 import { explainMissingOperator } from './operator-search.ts'
+import { LOAD_RIGHTS, requireRights } from './rights.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 /**
@@ -25,13 +26,14 @@ const GONE_WITHIN_MS = 5 * 60_000
 
 /**
  * Creates a LoadTest under a new name that begins with its own, and returns that name.
- * @throws {ClusterError} when the CRDs or the testnet are missing, or the LoadTest is refused.
+ * @throws {ClusterError} when the CRDs, the testnet or a right is missing, or it is refused.
  */
 export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
   const { testnet } = loadTest.spec
   const names = await listTestnetNames(cluster)
   if (loadTest.spec.chain === undefined && !names.includes(testnet))
     throw noSuchTestnetError(cluster, testnet, names)
+  await requireRights(cluster, LOAD_RIGHTS)
   return createWithGeneratedName(cluster, loadTest)
 }
 

@@ -5,7 +5,8 @@
  * `served-testnet.ts` reads and edits a Testnet, `cluster-load.ts` and `packed-load-test.ts` create
  * and follow LoadTests, and `stored-results.ts` reads their results. `join-cluster.ts` registers a
  * member, `replace-pod.ts` has a validator's disk and keys replaced, and `dump-cluster.ts` saves
- * evidence. `operator-search.ts` explains why no operator has seen an object.
+ * evidence. `operator-search.ts` explains why no operator has seen an object. `rights.ts` asks
+ * for the user's rights before a load, and `scheduled-load.ts` is the work of a CronJob's pod.
  */
 
 export {
@@ -33,6 +34,7 @@ export {
   type ServedTestnet,
   listValidatorPods,
 } from './served-testnet.ts'
+export { requireRights, RUN_RIGHTS } from './rights.ts'
 export { joinCluster } from './join-cluster.ts'
 export { profileValidatorPod } from './profile-pod.ts'
 export { replaceValidatorDisks } from './replace-pod.ts'

@@ -1,4 +1,4 @@
-import type { PortForward } from '@kubernetes/client-node'
+import type { PortForward, V1SelfSubjectAccessReview } from '@kubernetes/client-node'
 import type { RequestOptions } from 'node:http'
 import { duplexPair, PassThrough } from 'node:stream'
 import { printWaits } from '@shardnet/node/waits'
@@ -130,6 +130,32 @@ export class UserCluster {
       ...(isDryRun && { dryRun: 'All' }),
     }
     return (await this.#request({ verb: 'create', path, query, body })) as KubernetesObject
+  }
+
+  /**
+   * Whether the API server says that the user may not do this. False if it does not say: the
+   * request itself will then tell.
+   */
+  async isRefused(verb: string, { apiVersion, plural }: Resource): Promise<boolean> {
+    const group = apiVersion.split('/').at(-2) ?? ''
+    const resourceAttributes = { namespace: this.namespace, verb, group, resource: plural }
+    const body = {
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectAccessReview',
+      spec: { resourceAttributes },
+    }
+    const path = `/apis/${body.apiVersion}/selfsubjectaccessreviews`
+    try {
+      const review = (await this.#client.request({
+        verb: 'create',
+        path,
+        body,
+      })) as Partial<V1SelfSubjectAccessReview>
+      return review.status?.allowed === false
+    } catch (error) {
+      if (!isApiError(error)) throw error
+      return false
+    }
   }
 
   /** Changes an object by a JSON merge patch (RFC 7386). */

@@ -70,7 +70,8 @@ test('the verdict is that of the latest load test, and there is none while the n
     })
   const becomes = (verdicts: string) =>
     until(`the verdicts "${verdicts}"`, async () => {
-      const found = (await metrics.render(true)).match(/(?<=verdict=")\w+/g) ?? []
+      const found =
+        (await metrics.render(true)).match(/(?<=^shardnet_testnet_verdict.*verdict=")\w+/gm) ?? []
       return found.join() === verdicts
     })
   put('of-another', 'other', 'Error', 3003)

@@ -9,6 +9,7 @@ const ui = require('@grafana/ui')
 const { createElement: h } = require('react')
 const { flushSync } = require('react-dom')
 const { createRoot } = require('react-dom/client')
+const { of } = require('rxjs')
 
 const theme = data.createTheme({ colors: { mode: 'dark' } })
 /** Grafana's grid, in pixels. */
@@ -26,7 +27,31 @@ function applyOverrides(overrides, field, frame) {
   }
 }
 
-function framesOf({ fieldConfig, series }) {
+/** Transforms the table of an instant query, as a plot of runs asks for. */
+function transformTable({ series, transformations }) {
+  const names = [...new Set(series.flatMap(({ labels }) => Object.keys(labels)))]
+  const fields = [
+    ...names.map((name) => ({ name, values: series.map(({ labels }) => labels[name]) })),
+    { name: 'Value', type: 'number', values: series.map(({ values }) => values[0]) },
+  ]
+  let frames = [data.toDataFrame({ fields })]
+  for (const { id, options } of transformations) {
+    const transformer = Object.values(data.standardTransformers).find((each) => each.id === id)
+    const operator = transformer.operator(
+      { ...transformer.defaultOptions, ...options },
+      { interpolate: String },
+    )
+    operator(of(frames)).subscribe((made) => (frames = made))
+  }
+  const [time, ...lines] = frames[0].fields
+  if (time.type !== 'time') throw new Error(`the plot has no times, but ${time.name}`)
+  return lines.map(({ name, values }) => ({ name, timesMs: time.values, values }))
+}
+
+function framesOf(panel) {
+  const { fieldConfig, type, transformations } = panel
+  const isOfRuns = type === 'timeseries' && transformations && panel.series.length > 0
+  const series = isOfRuns ? transformTable(panel) : panel.series
   const { thresholds, color = { mode: 'palette-classic' } } = fieldConfig.defaults
   // JSON has no minus infinity.
   const steps = thresholds?.steps.map((step) => ({ ...step, value: step.value ?? -Infinity }))

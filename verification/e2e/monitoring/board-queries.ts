@@ -19,12 +19,14 @@ export function findOverviewQuery(title: string): string {
   return filledIn(query ?? assert.fail(`the Overview has no panel ${title}`)).expression
 }
 
-/** The one board about something that no testnet of one machine has. */
+/** A board about something that no testnet of one machine has. */
 const OPERATOR_BOARD = 'shardnet-operator'
 
 export const isAnnotation = ({ where }: BoardQuery): boolean => where.includes('/ annotation ')
 export const isOfOperator = ({ where }: BoardQuery): boolean =>
   where.startsWith(`${OPERATOR_BOARD} /`)
+/** Only a hub exports finished runs. */
+export const isOfRuns = ({ where }: BoardQuery): boolean => where.startsWith('shardnet-runs /')
 
 /** Every recorded series by itself. */
 export const ruleQueries: readonly BoardQuery[] = buildRecordingGroups().flatMap(({ rules }) =>

@@ -30,6 +30,8 @@ export interface View {
   readonly toSeconds: number
   /** Whether the collapsed rows are opened. */
   readonly isOpened?: boolean
+  /** The uid of the only board to draw. */
+  readonly only?: string
 }
 
 /**
@@ -53,7 +55,7 @@ export async function drawBoards(prometheus: PrometheusClient, views: readonly V
   const drawn: DrawnPanel[][] = []
   for (const view of views) {
     const panels: DrawnPanel[] = []
-    for (const board of writtenBoards)
+    for (const board of writtenBoards.filter(({ uid }) => uid === (view.only ?? uid)))
       panels.push(...(await Promise.race([draw(page, prometheus, board, view), failure])))
     drawn.push(panels)
   }

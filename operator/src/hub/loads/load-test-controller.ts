@@ -40,6 +40,7 @@ import {
 } from '../../plan/loads/load-test-plan.ts'
 import type { Cause } from '../../plan/kubernetes/conditions.ts'
 import { FailedCreateEvents } from '../../client/failed-create-events.ts'
+import { removeSurplusRuns } from './finished-runs.ts'
 import { hasJobEnded, toObservedJob, listJobPods, diagnoseJobStartProblem } from './load-pods.ts'
 import {
   collectLoadTestResult,
@@ -53,6 +54,8 @@ import { observeLoadedTestnet } from './loaded-testnet.ts'
 import { SuccessorNotices } from './successor-notices.ts'
 
 const MANAGER = 'shardnet-load-test'
+/** The key in the queue of LoadTests that stands for the removal of old runs. */
+export const OLD_RUNS = 'old runs'
 
 export class LoadTestController {
   readonly #host: LoadTestHost
@@ -64,6 +67,7 @@ export class LoadTestController {
   }
 
   async reconcile(key: string): Promise<number | null> {
+    if (key === OLD_RUNS) return removeSurplusRuns(this.#host).then(() => null)
     const { loadTests, informers, jobs } = this.#host
     const object = loadTests.get(key)
     const loadTest = object === undefined ? null : parseServedDocument(object)

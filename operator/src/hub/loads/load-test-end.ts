@@ -133,9 +133,10 @@ async function storeResult(
   test: RunningTest,
   result: LoadResult,
 ): Promise<{ readonly result?: string } | Cause> {
-  const { object } = test
+  const { object, loadTest } = test
   try {
-    const { metadata } = await host.writer.apply(buildResultConfigMap(object.metadata, result))
+    const map = buildResultConfigMap(object.metadata, result, loadTest.spec.keepResults)
+    const { metadata } = await host.writer.apply(map)
     return { result: metadata.name }
   } catch (error) {
     if (isApiError(error, 403)) {

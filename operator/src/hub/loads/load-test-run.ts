@@ -18,6 +18,8 @@ export interface LoadTestHost {
   readonly session: ClusterSession
   readonly writer: Writer
   readonly loadTests: KindInformers
+  /** The ConfigMaps of the stored results, without their data. */
+  readonly results: KindInformers
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers

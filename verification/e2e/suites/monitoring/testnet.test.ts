@@ -11,6 +11,7 @@ import {
   boardQueries,
   isAnnotation,
   isOfOperator,
+  isOfRuns,
   ruleQueries,
 } from '../../monitoring/board-queries.ts'
 import {
@@ -37,6 +38,7 @@ const panels = boardQueries.filter(
   (query) =>
     !isAnnotation(query) &&
     !isOfOperator(query) &&
+    !isOfRuns(query) &&
     !/(?:and when|Firing alerts)$/.test(query.where),
 )
 const ofShard = (name: string, shard: number): AlertSought => ({

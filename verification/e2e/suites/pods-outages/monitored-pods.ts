@@ -27,7 +27,7 @@ export const POOL_LABEL = 'validators'
 
 const IMAGE = { repository: 'localhost/prometheus', tag: 'e2e' }
 
-/** A testnet `demo` of two shards of four on real nodes, with the monitoring chart's Prometheus. */
+/** A testnet `demo` with shards of four on real nodes, with the monitoring chart's Prometheus. */
 export interface MonitoredPods extends AsyncDisposable {
   readonly fixture: PodFixture
   readonly prometheus: PrometheusClient
@@ -35,7 +35,7 @@ export interface MonitoredPods extends AsyncDisposable {
 }
 
 /** Each node gets two validators of each shard. */
-export async function startMonitoredPods(): Promise<MonitoredPods> {
+export async function startMonitoredPods(shards = 2): Promise<MonitoredPods> {
   const fixture = await PodFixture.create('pods-outages', { replicas: 1, nodeSelector: SAFE_NODE })
   let proxy: Running | undefined
   const stop = async (): Promise<void> => {
@@ -44,7 +44,7 @@ export async function startMonitoredPods(): Promise<MonitoredPods> {
   }
   try {
     const { text } = (proxy = runningKubectl(fixture, 'proxy', '--port=0'))
-    await Promise.all([createTestnet(fixture), installMonitoring(fixture)])
+    await Promise.all([createTestnet(fixture, shards), installMonitoring(fixture)])
     const grafana = await loadGrafanaDisplay()
     const address = () => /127\.0\.0\.1:\d+/.exec(text())?.[0]
     await until('a proxy of the API server', () => address() !== undefined, {
@@ -64,7 +64,7 @@ export async function startMonitoredPods(): Promise<MonitoredPods> {
   }
 }
 
-async function createTestnet(fixture: PodFixture): Promise<void> {
+async function createTestnet(fixture: PodFixture, shards: number): Promise<void> {
   for (const node of ['node-1', DOOMED_NODE])
     await fixture.kubectl(
       'label',
@@ -74,7 +74,7 @@ async function createTestnet(fixture: PodFixture): Promise<void> {
       `topology.kubernetes.io/zone=${node}`,
     )
   await fixture.apply('Testnet', 'demo', {
-    shards: 2,
+    shards,
     validatorsPerShard: 4,
     // Few blocks, because everything shares two cores.
     protocol: {

@@ -10,7 +10,14 @@ import { assertImageRuns } from '../../image/image-checks.ts'
 import { type Release, releaseIn, workflowStep } from '../../release/release-files.ts'
 
 const CHARTS = ['shardnet-crds', 'shardnet-monitoring', 'shardnet-operator']
-const EXAMPLES = ['testnet.yaml', 'loadtest.yaml', 'long-load.yaml', 'fault.yaml', 'erc20.yaml']
+const EXAMPLES = [
+  'testnet.yaml',
+  'loadtest.yaml',
+  'long-load.yaml',
+  'fault.yaml',
+  'erc20.yaml',
+  'nightly.yaml',
+]
 const EMULATORS = { amd64: 'qemu-x86_64', arm64: 'qemu-aarch64' }
 
 interface Sbom {
