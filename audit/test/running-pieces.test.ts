@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { countPieces } from '../src/pieces.ts'
+import { countPieces } from '../src/pieces/index.ts'
 import { secondBlock } from './support/corruption.ts'
 import { buildEpochs, prune } from './support/epochs.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'

@@ -43,7 +43,9 @@ test('items share a request up to its size, and none joins a request that has be
 
 test('a request that hangs ends when its last caller leaves, and makes room for the next', async () => {
   const { batcher, request } = open()
-  const [ann, bob, queued] = [new AbortController(), new AbortController(), new AbortController()]
+  const ann = new AbortController()
+  const bob = new AbortController()
+  const queued = new AbortController()
   const left = [ann, bob].map(({ signal }, at) => assert.rejects(batcher.add(at, signal), /gone/))
   const hanging = await request(0)
   left.push(assert.rejects(batcher.add(6, queued.signal), /gone/))

@@ -27,7 +27,7 @@ const LEVELS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['checks'],
     ['join'],
     ['outcome'],
-    ['.'],
+    ['pieces', '.'],
   ],
   // The engine lies below the drivers, and reaches a chain only through the interface `Driver`.
   'load-generator/src': [

@@ -17,8 +17,9 @@ export interface ChannelGap {
 
 /**
  * The money in flight is that of the messages which the destination's next sequence number shows as
- * not taken, so a message taken with another amount breaks the supply. If the destination is outside
- * the source's open messages, the two replays are of different moments, and only their totals tell.
+ * not taken, so a message taken with another amount breaks the supply. If the destination is
+ * outside the source's open messages, the two replays are of different moments, and only their
+ * totals tell.
  */
 export function measureChannel(source: ShardEnd, destination: ShardEnd): ChannelGap {
   const out = must(source.channels[destination.report.shard], 'a channel to each shard')

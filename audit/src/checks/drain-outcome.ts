@@ -103,7 +103,9 @@ export function explainRefusal(outcome: DrainOutcome, own: Successor): string | 
   return `the predecessor decided for network ${successor} with ${shards} shards`
 }
 
-/** Returns why the state that a successor's shard should inherit is unknown; null if it is known. */
+/**
+ * Returns why the state that a successor's shard should inherit is unknown; null if it is known.
+ */
 export function explainUnknownInheritance(
   outcome: DrainOutcome,
   own: Successor,

@@ -7,7 +7,8 @@
 import { hash } from 'node:crypto'
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { type DataOffer, encodeKnownChunks } from '@shardnet/node/data-copy'
+import { encodeKnownChunks } from '@shardnet/node/data-chunks'
+import type { DataOffer } from '@shardnet/node/data-copy'
 import { encodeExtents, type Extent, INDEX_SUFFIX, SHARED_FILE } from './data-file.ts'
 
 type OfferedFile = ReturnType<DataOffer['read']> extends Iterable<infer File> ? File : never

@@ -17,7 +17,7 @@ import {
   type RunningInput,
   type ValidatorFolder,
 } from '../../src/index.ts'
-import { judgeRunningPieces, type RunningPiece } from '../../src/pieces.ts'
+import { judgeRunningPieces, type RunningPiece } from '../../src/pieces/index.ts'
 import { startOf } from './epochs.ts'
 import type { FixtureNetwork } from './fixture-network.ts'
 import type { FixtureShard } from './fixture-shard.ts'

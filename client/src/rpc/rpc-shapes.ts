@@ -57,7 +57,7 @@ export const amount = z
   .regex(/^\d{1,20}$/)
   .transform(BigInt)
   .meta({ title: 'decimal text' })
-export const bits = z
+const bits = z
   .string()
   .regex(/^0x[0-9a-f]{1,16}$/)
   .transform(BigInt)

@@ -1,8 +1,6 @@
 import { type IncomingMessage, request } from 'node:http'
 import { type Chunk, createTake, cutFile, decodeChunks } from './data-chunks.ts'
 
-export { encodeKnownChunks } from './data-chunks.ts'
-
 /**
  * The HTTP path at which a validator serves its log and snapshots (protocol/spec/log-format.md).
  */

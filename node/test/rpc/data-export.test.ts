@@ -4,11 +4,8 @@ import { appendFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import {
-  type DataOffer,
-  encodeKnownChunks,
-  requestValidatorFiles,
-} from '../../src/client/data-copy.ts'
+import { encodeKnownChunks } from '../../src/client/data-chunks.ts'
+import { type DataOffer, requestValidatorFiles } from '../../src/client/data-copy.ts'
 import { computeTokenHashes, deriveBearerToken } from '../../src/config/tokens.ts'
 import { DataExport } from '../../src/host/rpc/data-export.ts'
 import { startServer } from './fixture.ts'

@@ -29,7 +29,9 @@ import { jobPodMetadata, podScheduling } from './pod-fields.ts'
 import { inheritResourceLimits, buildNodeOptionsEnvVar, podResources } from './pod-resources.ts'
 import { containerSecurityContext, podSecurityContext } from './pod-security.ts'
 
-/** Maximum number of a safety check's pods at a time. Fewer will do, since none waits for another. */
+/**
+ * Maximum number of a safety check's pods at a time. Fewer will do, since none waits for another.
+ */
 const PODS_AT_ONCE = 32
 
 /** The inputs from which the Job of a safety check is built. */

@@ -12,7 +12,9 @@ export class StoppedAnswers {
   /** The first answer after each stop, by the validator and the start of the stopped run. */
   readonly #answers = new Map<string, { readonly run: ScriptRun; readonly atMs: number }>()
 
-  /** @param run the validator's latest run as far as is known, which a newer one may have followed. */
+  /**
+   * @param run the validator's latest run as far as is known, which a newer one may have followed.
+   */
   onHead(run: ScriptRun | undefined, head: number, askedMs: number, atMs: number): void {
     // A driver may give 0 for a node that does not answer.
     if (!run?.stop || run.exit === null || askedMs <= run.exit.atMs || head === 0) return

@@ -38,7 +38,9 @@ export const SafetyPod = z.strictObject({
   serving: z.int().min(1),
   /** The number of pieces, each with some of the shards. A pod checks the one of its index. */
   pieces: z.int().min(1),
-  /** A time before the Job was created, up to which everything is compared, in Unix milliseconds. */
+  /**
+   * A time before the Job was created, up to which everything is compared, in Unix milliseconds.
+   */
   orderedMs: z.number(),
   /** Maximum total size of one pod's copies of the validators' data, in bytes. */
   bytesMax: z.int().min(1),

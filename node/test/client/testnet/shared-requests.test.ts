@@ -26,6 +26,7 @@ async function payAtOnce(network: FakeNetwork): Promise<number> {
 test('payments share their requests, and those to validators of 0.5.0 do not', async () => {
   const old = new FakeNetwork()
   old.hasWatch = false
-  const [shared, single] = [await payAtOnce(new FakeNetwork()), await payAtOnce(old)]
+  const shared = await payAtOnce(new FakeNetwork())
+  const single = await payAtOnce(old)
   assert.ok(single > 8 * PAYMENTS && shared < single / 2, `${shared} and ${single} requests`)
 })

@@ -67,7 +67,8 @@ async function measureViem(context: BenchContext): Promise<Figures> {
 async function measureBoth({ options, signal }: BenchContext, pay: Pay) {
   const { warmUpMs, windowMs } = { ...TIMING, ...options }
   const run = async (atOnce: number, forMs: number) => {
-    const [startMs, before] = [performance.now(), process.cpuUsage()]
+    const startMs = performance.now()
+    const before = process.cpuUsage()
     const latencies: number[] = []
     const keepPaying = async (_: unknown, payer: number): Promise<void> => {
       for (let sentMs = startMs; sentMs < startMs + forMs; sentMs = performance.now()) {

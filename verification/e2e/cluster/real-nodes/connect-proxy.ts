@@ -2,9 +2,9 @@ import { createServer } from 'node:http'
 import { connect } from 'node:net'
 
 /**
- * `node connect-proxy.ts SOCKET [ADDRESS]`: an HTTP CONNECT proxy on a Unix socket. Runs in the network of
- * the nodes; by it the API server, which lives in the machine's own network, reaches kubelets, pods
- * and webhooks. It calls them from ADDRESS.
+ * `node connect-proxy.ts SOCKET [ADDRESS]`: an HTTP CONNECT proxy on a Unix socket. Runs in the
+ * network of the nodes; by it the API server, which lives in the machine's own network, reaches
+ * kubelets, pods and webhooks. It calls them from ADDRESS.
  */
 const [path = '', localAddress] = process.argv.slice(2)
 const server = createServer((_request, response) => response.writeHead(405).end())

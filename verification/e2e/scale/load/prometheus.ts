@@ -99,5 +99,6 @@ export async function timeOverview() {
 
 export async function countSeries(): Promise<number> {
   const answer = await fetch(`http://${ADDRESS}/api/v1/status/tsdb`)
-  return ((await answer.json()) as { data: { headStats: { numSeries: number } } }).data.headStats.numSeries
+  return ((await answer.json()) as { data: { headStats: { numSeries: number } } }).data.headStats
+    .numSeries
 }
