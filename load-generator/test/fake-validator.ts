@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
 import { WebSocketServer, type WebSocket } from 'ws'
 import {
   decodeClientFrame,
@@ -24,6 +25,12 @@ import {
   writeCommitEvent,
   type CommitEvent,
 } from '@shardnet/protocol/wire'
+
+interface Call {
+  readonly id: number
+  readonly method: string
+  readonly params: { address?: string; questions?: { address: string }[] }
+}
 
 interface Session {
   readonly socket: WebSocket
@@ -58,6 +65,7 @@ export class FakeValidator {
   lie: ((event: CommitEvent) => CommitEvent) | null = null
   /** What its welcome says in place of the truth. */
   claims: Partial<StreamWelcome> = {}
+  nonceBaseAt: (address: string) => number = () => 0
   readonly #networkId: Hash
   readonly #shard: number
   readonly #validator: number
@@ -86,10 +94,11 @@ export class FakeValidator {
   }
 
   async start(port = this.port): Promise<void> {
-    // It answers every request as one for an account.
-    const server = createServer((_request, response) => {
-      const account = { balance: '0', nonceBase: 0, nonceBitmap: '0x0', proof: null }
-      response.end(JSON.stringify([{ id: 0, result: { ...account, height: this.#chain.length } }]))
+    const server = createServer((request, response) => {
+      json(request).then(
+        (body) => response.end(JSON.stringify(this.#answer(body as Call | Call[]))),
+        () => response.destroy(),
+      )
     })
     const sockets = new WebSocketServer({ server, path: STREAM_PATH })
     sockets.on('connection', (socket) => this.#onConnection(socket))
@@ -97,6 +106,27 @@ export class FakeValidator {
     this.#server = server
     // A server that listens on a port has an address of this form.
     this.port = (server.address() as AddressInfo).port
+  }
+
+  /** Answers calls about accounts. Every other validator lacks the watch, as one of 0.5.0 does. */
+  #answer(call: Call | Call[]): object {
+    if (Array.isArray(call)) return call.map((each) => this.#answer(each)).reverse()
+    const { id, method, params } = call
+    const height = this.#chain.length
+    const accountAt = ({ address = '' }) => {
+      const nonceBase = this.nonceBaseAt(address)
+      return { height, balance: '0', nonceBase, nonceBitmap: '0x0', proof: null }
+    }
+    if (method === 'shardnet_getAccount') return { jsonrpc: '2.0', id, result: accountAt(params) }
+    if (method !== 'shardnet_watch' || this.#validator % 2 === 1)
+      return { jsonrpc: '2.0', id, error: { code: -32_601, message: 'no such method' } }
+    const answers = params.questions?.map((each) => ({
+      account: accountAt(each),
+      found: null,
+      outcome: null,
+    }))
+    const status = { executedHeight: height, notReady: null, drain: null }
+    return { jsonrpc: '2.0', id, result: { status, answers } }
   }
 
   /** Dies as with kill -9: what it had taken and no block ordered is gone. */

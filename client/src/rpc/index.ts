@@ -29,6 +29,7 @@ export {
 } from './refusal-code.ts'
 export {
   extractRpcErrorCode,
+  isMethodNotFound,
   nullIfCallFailed,
   RpcCallError,
   RpcClient,
@@ -52,3 +53,4 @@ export {
   type WrittenResult,
 } from './rpc-methods.ts'
 export { hash, whole } from './rpc-shapes.ts'
+export { WATCH_QUESTIONS_MAX } from './watch-methods.ts'

@@ -70,6 +70,8 @@ export interface RpcClientOptions {
 }
 
 const TIMEOUT_MS = 10_000
+/** The error code for an unknown method (JSON-RPC 2.0, section 5.1). */
+const METHOD_NOT_FOUND = -32_601
 /** The delay that is assumed when a response has status 429 and no `Retry-After` header. */
 const DEFAULT_RETRY_AFTER_MS = 1_000
 /** The default maximum size of an answer: four times a validator's buffer for one client. */
@@ -258,6 +260,12 @@ export function parseRpcResult<M extends RpcMethod>(
   if (parsed.success) return parsed.data
   const message = `${source}: the answer to ${method} has an unexpected format`
   throw new RpcCallError(message, { kind: 'badAnswer' }, { cause: parsed.error })
+}
+
+/** Whether a call failed because the server does not know its method. */
+export function isMethodNotFound(error: unknown): boolean {
+  const failure = error instanceof RpcCallError ? error.failure : null
+  return failure?.kind === 'rpc' && failure.code === METHOD_NOT_FOUND
 }
 
 /** Returns the `data.code` of a validator's error, such as `NONCE_TAKEN`; null if it has none. */

@@ -3,7 +3,7 @@ import {
   SIGNED_CALLS_MAX,
   SIGNED_SUBMISSIONS_MAX,
 } from '../rpc/committee-methods.ts'
-import { RpcCallError } from '../rpc/rpc-client.ts'
+import { isMethodNotFound, RpcCallError } from '../rpc/rpc-client.ts'
 import type { RpcParams, RpcReply } from '../rpc/rpc-methods.ts'
 import { WATCH_QUESTIONS_MAX } from '../rpc/watch-methods.ts'
 import { Batcher } from './batcher.ts'
@@ -13,7 +13,6 @@ import type { Validator } from './validator.ts'
 const WAIT_MS = 250
 /** The time after which a validator without `shardnet_watch` may have been upgraded. */
 const OLD_FOR_MS = 60_000
-const METHOD_NOT_FOUND = -32_601
 /** The characters of a call of `shardnet_sendTransaction` beside its transaction, at most. */
 const SUBMISSION_CHARACTERS = 160
 
@@ -121,11 +120,6 @@ class SharedRequests {
     )
     return Math.max(1, fitting.length)
   }
-}
-
-function isMethodNotFound(error: unknown): boolean {
-  const failure = error instanceof RpcCallError ? error.failure : null
-  return failure?.kind === 'rpc' && failure.code === METHOD_NOT_FOUND
 }
 
 /** Answers a question with the methods of which `shardnet_watch` is made, but for its outcome. */

@@ -1,6 +1,13 @@
 import type { Target } from '@shardnet/node/follow'
 import { z } from 'zod'
-import { RpcClient, rpcMethods, normalizeRpcUrl } from '@shardnet/client/rpc'
+import {
+  isMethodNotFound,
+  normalizeRpcUrl,
+  RpcClient,
+  rpcMethods,
+  type RpcReply,
+  WATCH_QUESTIONS_MAX,
+} from '@shardnet/client/rpc'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork } from '../../common/network.ts'
@@ -13,6 +20,8 @@ const CALLS_PER_REQUEST = 10
 const REQUESTS_AT_ONCE = 8
 const STATUS_TIMEOUT_MS = 3_000
 const REQUEST_TIMEOUT_MS = 10_000
+
+type Account = RpcReply<'shardnet_getAccount'>
 
 const Answers = z.array(z.object({ id: z.int(), result: rpcMethods.shardnet_getAccount.result }))
 
@@ -34,8 +43,8 @@ export async function readNonceWindows(
     const owned = Array.from({ length: layout.countIn(shard) }, (_, index) => index)
       .filter((index) => layout.isOwned(share, shard, index))
       .map((index) => layout.accountOf(shard, index))
-    for (let first = 0; first < owned.length; first += CALLS_PER_REQUEST)
-      requests.push({ shard, accounts: owned.slice(first, first + CALLS_PER_REQUEST) })
+    for (let first = 0; first < owned.length; first += WATCH_QUESTIONS_MAX)
+      requests.push({ shard, accounts: owned.slice(first, first + WATCH_QUESTIONS_MAX) })
   }
   const { seated, current, mayMove } = await surveyValidators(network, targets)
   const byShard = Map.groupBy(seated, ({ shard }) => shard)
@@ -106,13 +115,11 @@ async function readSome(
     request.signal.throwIfAborted()
     try {
       const answers = await fetchAccounts(validator, network.accountTable, request.accounts)
-      for (const { id, result } of answers) {
+      for (const [index, account] of request.accounts.entries()) {
+        const answer = answers[index]
         // No account is ever removed.
-        if (result === null)
-          throw new Error(`validator ${validator.validator} belongs to another shard`)
-        if (request.accounts.includes(id)) {
-          request.nonces.begin(id, result.nonceBase, result.nonceBitmap)
-        }
+        if (!answer) throw new Error(`validator ${validator.validator} belongs to another shard`)
+        request.nonces.begin(account, answer.nonceBase, answer.nonceBitmap)
       }
       return
     } catch (error) {
@@ -138,24 +145,41 @@ export async function readExecutedHeight(
   account: number,
 ): Promise<number | null> {
   const answers = await fetchAccounts(validator, accountTable, [account]).catch(() => [])
-  return answers[0]?.result?.height ?? null
+  return answers[0]?.height ?? null
 }
 
+/** Returns a validator's answers in the order of the accounts. */
 async function fetchAccounts(
-  validator: Target,
+  { httpAddress }: Target,
   table: Uint8Array,
   accounts: readonly number[],
-): Promise<z.infer<typeof Answers>> {
-  const calls = accounts.map((account) => {
+): Promise<Account[]> {
+  const questions = accounts.map((account) => {
     const at = account * ACCOUNT_ROW_BYTES + 32
-    const params = { address: hexOf(table.subarray(at, at + 32)) }
-    return { jsonrpc: '2.0', id: account, method: 'shardnet_getAccount', params }
+    return { address: hexOf(table.subarray(at, at + 32)) }
   })
-  const response = await fetch(normalizeRpcUrl(validator.httpAddress) ?? '', {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(calls),
-    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-  })
-  return Answers.parse(await response.json())
+  try {
+    const { answers } = await new RpcClient(httpAddress).call('shardnet_watch', { questions })
+    return answers.map(({ account }) => account)
+  } catch (error) {
+    if (!isMethodNotFound(error)) throw error
+    return fetchSingly(httpAddress, questions)
+  }
+}
+
+/** Asks a validator of 0.5.0, which has no `shardnet_watch`, with a call for each account. */
+async function fetchSingly(httpAddress: string, questions: readonly object[]): Promise<Account[]> {
+  const method = 'shardnet_getAccount'
+  const calls = questions.map((params, id) => ({ jsonrpc: '2.0', id, method, params }))
+  const results = new Map<number, Account>()
+  for (let first = 0; first < calls.length; first += CALLS_PER_REQUEST) {
+    const response = await fetch(normalizeRpcUrl(httpAddress) ?? '', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(calls.slice(first, first + CALLS_PER_REQUEST)),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    })
+    for (const { id, result } of Answers.parse(await response.json())) results.set(id, result)
+  }
+  return calls.map(({ id }) => results.get(id) ?? null)
 }

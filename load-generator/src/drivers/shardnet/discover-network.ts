@@ -1,14 +1,11 @@
 import { stripUrlPath, type Target } from '@shardnet/node/follow'
-import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
+import { isMethodNotFound, RpcCallError, RpcClient, type RpcReply } from '@shardnet/client/rpc'
 import type { AccountPlan, ProtocolParameters } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type Seat } from '@shardnet/protocol/wire'
 import { LoadError, type LoadNetwork } from '../../common/network.ts'
 
 type Network = RpcReply<'shardnet_getNetwork'>
-
-/** The error code for an unknown method (JSON-RPC 2.0, section 5.1). */
-const METHOD_NOT_FOUND = -32_601
 
 interface Answer {
   readonly address: string
@@ -110,7 +107,7 @@ async function queryValidator(
     if (!(error instanceof RpcCallError)) throw error
     if (error.failure.kind === 'badAnswer')
       return { failure: `${stripUrlPath(address)}: speaks another version of the RPC` }
-    if (error.failure.kind === 'rpc' && error.failure.code === METHOD_NOT_FOUND) {
+    if (isMethodNotFound(error)) {
       const failure = `expected a shardnet validator (other nodes need --chain evm or --chain cometbft), got ${stripUrlPath(address)}`
       return { failure, isForeign: true }
     }
