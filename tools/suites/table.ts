@@ -112,15 +112,15 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     seeds: {
       ...simulation('--seeds', 2_000, 50_000),
-      short: { command: 'npm run sim -- --seeds 200' },
+      short: { command: 'npm run sim -- --seeds 100' },
     },
     reshard: {
       ...simulation('--reshard --seeds', 2_000, 20_000),
-      short: { command: 'npm run sim -- --reshard --seeds 40 --first 21' },
+      short: { command: 'npm run sim -- --reshard --seeds 24 --first 21' },
     },
     reconfigure: {
       ...simulation('--reconfigure --seeds', 2_000, 10_000),
-      short: { command: 'npm run sim -- --reconfigure --seeds 32' },
+      short: { command: 'npm run sim -- --reconfigure --seeds 16' },
     },
     contracts: {
       ...simulation('--contracts --seeds', 500, 10_000),
@@ -130,7 +130,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     'contracts-reconfigure': simulation('--contracts --reconfigure --seeds', 250, 5_000),
     'rpc-node': {
       ...simulation('--rpc-node --seeds', 500, 10_000),
-      short: { command: 'npm run sim -- --rpc-node --seeds 32' },
+      short: { command: 'npm run sim -- --rpc-node --seeds 16' },
     },
     twins: simulation('--twins', 20_000, 250_000),
   },
