@@ -21,7 +21,7 @@ const REQUESTS_AT_ONCE = 8
 const STATUS_TIMEOUT_MS = 3_000
 const REQUEST_TIMEOUT_MS = 10_000
 
-type Account = RpcReply<'shardnet_getAccount'>
+type Account = RpcReply<'shardnet_watch'>['answers'][number]['account']
 
 const Answers = z.array(z.object({ id: z.int(), result: rpcMethods.shardnet_getAccount.result }))
 
