@@ -13,9 +13,11 @@ interface Manifest {
  * which no workspace is a package, and `tools` is no package.
  */
 const SHARED_BY_PATH: ReadonlySet<string> = new Set([
+  'infra: dashboards/src/chart/size.ts',
   'infra: load-generator/src/cost/cost.ts',
   'infra: load-generator/src/cost/price-table.ts',
   'infra: node/src/config/evm-budget.ts',
+  'infra: operator/src/api/schema/address-range.ts',
   'infra: operator/src/api/schema/kubernetes-cel.ts',
   'infra: operator/src/api/schema/quantity.ts',
   'infra: operator/src/client/server-version.ts',

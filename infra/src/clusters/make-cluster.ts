@@ -1,4 +1,4 @@
-import { normalizeRange } from '../../../operator/src/api/address-range.ts'
+import { normalizeRange } from '../../../operator/src/api/schema/address-range.ts'
 import { createHash } from 'node:crypto'
 import * as pulumi from '@pulumi/pulumi'
 import type { Expiry } from '../config/expiry.ts'

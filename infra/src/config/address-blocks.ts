@@ -1,4 +1,4 @@
-import { normalizeRange } from '../../../operator/src/api/address-range.ts'
+import { normalizeRange } from '../../../operator/src/api/schema/address-range.ts'
 import { listPublicIpPrefixSizes } from '../clusters/pools.ts'
 import { formatConfigKey, type Problem } from './problem.ts'
 import {

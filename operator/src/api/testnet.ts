@@ -5,7 +5,7 @@ import {
   VALIDATORS_PER_SHARD_MAX,
 } from '@shardnet/node/config'
 import { z } from 'zod'
-import { normalizeRange } from './address-range.ts'
+import { normalizeRange } from './schema/address-range.ts'
 import { labelKeyedMapSchema } from './affinity.ts'
 import { TestnetEvm } from './evm.ts'
 import {

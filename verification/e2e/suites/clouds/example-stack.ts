@@ -217,7 +217,7 @@ export class ExampleStack {
 }
 
 /** As everybody reaches its API server, and not this machine alone. */
-export function accessTo({ cluster, site }: Pick<CloudSite, 'cluster' | 'site'>) {
+function accessTo({ cluster, site }: Pick<CloudSite, 'cluster' | 'site'>) {
   const { access, ports } = cluster.controlPlane
   return { ...access, url: `https://${apiAddressOf(site)}:${ports.api}` }
 }
