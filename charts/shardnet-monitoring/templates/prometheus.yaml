@@ -1,6 +1,8 @@
 {{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.prometheus.enabled }}
 {{- $name := include "shardnet-monitoring.name" (dict "root" . "part" "prometheus") }}
+{{- /* Releases of one name may be in several namespaces of a cluster. */}}
+{{- $role := printf "%s-%s" .Release.Namespace $name }}
 {{- $isAgent := eq .Values.prometheus.mode "agent" }}
 {{- $secrets := .Values.prometheus.extraSecrets }}
 {{- range .Values.prometheus.members }}{{ $secrets = append $secrets .secret }}{{ end }}
@@ -20,7 +22,7 @@ metadata:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ $name | quote }}
+  name: {{ $role | quote }}
   labels:
     {{- include "shardnet-monitoring.labels" . | nindent 4 }}
 rules:
@@ -31,13 +33,13 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: {{ $name | quote }}
+  name: {{ $role | quote }}
   labels:
     {{- include "shardnet-monitoring.labels" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ $name | quote }}
+  name: {{ $role | quote }}
 subjects:
   - kind: ServiceAccount
     name: {{ $name | quote }}
