@@ -61,6 +61,13 @@ function resolved(specifier: string, importer: string): string {
   return relative(projectRoot, fileURLToPath(import.meta.resolve(specifier)))
 }
 
+function listWorkspaceImports(module: string): readonly string[] {
+  const matches = readFileSync(join(projectRoot, module), 'utf8').matchAll(SPECIFIER)
+  return [...matches].flatMap(([, , specifier]) =>
+    specifier?.startsWith('@shardnet/') ? resolved(specifier, module) : [],
+  )
+}
+
 async function emit(entries: readonly string[], folder: string): Promise<void> {
   const project = {
     extends: join(projectRoot, 'tsconfig.json'),
@@ -74,7 +81,9 @@ async function emit(entries: readonly string[], folder: string): Promise<void> {
     },
     // tsc writes nothing for a workspace that it reaches only through node_modules.
     include: [join(projectRoot, 'protocol', 'src')],
-    files: entries.map((entry) => join(projectRoot, entry)),
+    files: [...entries, ...entries.flatMap(listWorkspaceImports)].map((path) =>
+      join(projectRoot, path),
+    ),
   }
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(project))
   await promisify(execFile)(installed('tsc'), ['-p', folder]).catch((error: { stdout: string }) => {

@@ -40,9 +40,6 @@ const LAUNCHER = 'cli/{kubectl-shardnet,node-version,processes}.cjs'
 /** What `import … from 'shardnet'` loads. It imports only Node's modules. */
 const LIBRARY = 'cli/src/library/launch.ts'
 
-/** The types of another workspace that it names, for which tsc writes nothing unless asked. */
-const LIBRARY_TYPES = 'rpc-node/src/evm/calls/outcome.ts'
-
 /** The files that the package has as the clone has them, by their paths from the root. */
 export function copiedPaths(): readonly string[] {
   const packages = LOADED_AS_FILES.map((name) => `node_modules/${name}/**`)
@@ -61,7 +58,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
   const common = commonFields(options)
   const [{ outputFiles, metafile }, types, help, gitHead] = await Promise.all([
     bundleLocalPrograms(join(projectRoot, 'programs'), [withVersion(common.version)]),
-    declarationsOf([LIBRARY, LIBRARY_TYPES]),
+    declarationsOf([LIBRARY]),
     outputOf(process.execPath, ['cli/src/help-texts.ts']),
     // A folder that is no clone is no reason to refuse a package.
     outputOf('git', ['rev-parse', 'HEAD']).catch(() => undefined),

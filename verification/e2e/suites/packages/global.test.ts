@@ -32,6 +32,7 @@ describe('the command, installed globally', () => {
         'driver.d.ts',
         'profile.d.ts',
         'types/cli/src/library/launch.d.ts',
+        'types/node/src/config/fault-names.d.ts',
         'types/rpc-node/src/evm/calls/outcome.d.ts',
       ],
     )
