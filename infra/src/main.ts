@@ -47,6 +47,7 @@ import {
   listInterruptedCreations,
   parseDeployedPools,
   warnOfRetyping,
+  withDeployedHubMachine,
 } from './preflight/deployed-pools.ts'
 import { type CheckedImage, checkImageIsLoaded } from './preflight/image-check.ts'
 import { checkLaunchPrerequisites } from './preflight/launch-check.ts'
@@ -76,7 +77,8 @@ export async function program(
   const known = parseDeployedTestnet(state)
   const recorded = parseStackRecord(state)
   const deployed = known && parseDeployedTestnet(state, await read(known.name))
-  const raw = await withRunningShards(withDeployedSystemPools(readStackConfig(), state), deployed)
+  const given = withDeployedHubMachine(readStackConfig(), parseDeployedPools(state))
+  const raw = await withRunningShards(withDeployedSystemPools(given, state), deployed)
   const parsed = parseConfig(raw, now.toISOString(), deployed, recorded)
   const { problems: ofMachine, image, blocks } = await checkLaunchPrerequisites(raw)
   const ofLaunch = [...checkForeignConfigKeys(), ...ofMachine]

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import { matching, refusalOf, stateAfter } from './asked.ts'
 import { threeClouds } from './example-config.ts'
+import type { MockRun } from './mock-run.ts'
 import { MockRunner } from './mock-runner.ts'
 
 const runner = new MockRunner()
@@ -83,4 +85,37 @@ test('a large testnet gets a larger hub, and its large member a Prometheus of it
   })
   assert.equal(readValues('small'), undefined)
   assert.ok(asked.some(({ inputs }) => JSON.stringify(inputs).includes('"t3.large"')))
+})
+
+test('the hub keeps its machine when the testnet grows, until the stack names another', async () => {
+  const [aws, gcp] = threeClouds.clouds
+  const plenty = { vcpus: 1e6, diskGib: 1e6 }
+  const stack = (validatorsPerShard: number, more = {}) => ({
+    ...threeClouds,
+    testnet: { name: 'demo', shards: 40, validatorsPerShard },
+    budget: { ...threeClouds.budget, usd: 1e6 },
+    quotas: { 'aws/us-east-1': plenty, 'gcp/europe-west4': { ...plenty, addresses: 1e6 } },
+    clouds: [aws, gcp, { ...gcp, name: 'b' }, { ...gcp, name: 'c' }].map((cloud, index) => {
+      return { ...cloud, machines: 200, weight: Math.min(index, 1) }
+    }),
+    ...more,
+  })
+  const readType = (run: MockRun) => {
+    assert.equal(run.error, null)
+    const pools = matching(run, /:NodeGroup$/)
+    return pools.find(({ name }) => name === 'aws-us-east-1-hub')?.inputs['instanceTypes']
+  }
+  const first = await runner.run(stack(4))
+  assert.deepEqual(readType(first), ['t3.medium'])
+  const state = stateAfter(first)
+  assert.deepEqual(readType(await runner.run(stack(100))), ['t3.large'])
+  const grown = await runner.run(stack(100), { state })
+  assert.deepEqual(readType(grown), ['t3.medium'])
+  assert.equal(grown.outputs['usdPerHour'], first.outputs['usdPerHour'])
+  const outgrown = await runner.run(stack(140), { state })
+  assert.match(refusalOf(outgrown, 'hubMachineType'), /t3.medium has no room .* Set it to t3.large/)
+  const named = await runner.run(stack(140, { hubMachineType: 't3.large' }), { state })
+  assert.deepEqual(readType(named), ['t3.large'])
+  const unknown = await runner.run(stack(4, { hubMachineType: 'e2-standard-2' }))
+  assert.match(refusalOf(unknown, 'hubMachineType'), /one of t3.medium, t3.large/)
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
-import { refusalOf } from './asked.ts'
+import { record, refusalOf } from './asked.ts'
 import { threeClouds } from './example-config.ts'
 import type { MockFaults, MockRun } from './mock-run.ts'
 import { MockRunner } from './mock-runner.ts'
@@ -66,6 +66,12 @@ const testnetOf = ({ asked }: MockRun) =>
     readonly spec: { readonly placement: { readonly clusters: readonly { name: string }[] } }
   }
 
+/** The inputs of a resource, without the value by which the monitoring chart sizes Prometheus. */
+const withoutSize = (inputs: Config): Config =>
+  inputs['name'] === 'shardnet-monitoring'
+    ? { ...inputs, values: { ...record(inputs['values']), testnet: null } }
+    : inputs
+
 describe('a change of the network', () => {
   for (const change of [{ validatorsPerShard: 4 }, { spread: 'Validators' }])
     test(`${JSON.stringify(change)} changes the spec of the same Testnet, and neither machines nor price`, async () => {
@@ -75,7 +81,7 @@ describe('a change of the network', () => {
       const others = ({ asked }: MockRun) =>
         asked
           .filter(({ type }) => type !== TESTNET && !type.startsWith('shardnet:'))
-          .map(({ type, name, inputs }) => JSON.stringify([type, name, inputs]))
+          .map(({ type, name, inputs }) => JSON.stringify([type, name, withoutSize(inputs)]))
           .toSorted()
       assert.deepEqual(others(run), others(before))
       assert.deepEqual(testnetOf(run).metadata, testnetOf(before).metadata)

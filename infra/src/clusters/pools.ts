@@ -28,6 +28,11 @@ const HUB_MACHINES = {
     ['e2-standard-8', 8, 32],
   ],
 } as const
+/** The memory of a hub's machine that is left for the system and the operator. */
+const HUB_RESERVE_GIB = 2
+
+type HubSettings = Pick<StackConfig, 'clouds' | 'hub' | 'hubMachineType' | 'testnet' | 'monitoring'>
+
 /** The number of machines in the system pool of AKS; Microsoft requires two. */
 export const AZURE_SYSTEM_MACHINES = 2
 /**
@@ -63,16 +68,48 @@ export function listPublicIpPrefixSizes(
  */
 export function describeSystemOrHubMachines(
   cloud: ManagedCloud,
-  config: Pick<StackConfig, 'clouds' | 'hub' | 'testnet' | 'monitoring'>,
+  config: HubSettings,
 ): ManagedCloud {
   if (cloud.cloud === 'azure') return describeSystemPool(cloud)
   const isHub = clusterNameOf(cloud) === hubNameOf(config) && config.clouds.length > 1
-  // Prometheus has room to double, and 2 GiB are left for the system and the operator.
-  const neededGib = 2 + (config.monitoring ? (2 * computePrometheusMib(config.testnet)) / 1_024 : 0)
-  const [machineType, vcpus] = [...HUB_MACHINES[cloud.cloud]].reduce((chosen, next) =>
-    chosen[2] < neededGib ? next : chosen,
-  )
+  const [machineType, vcpus] =
+    findHubMachine(cloud.cloud, config.hubMachineType) ?? chooseHubMachine(cloud.cloud, config)
   return { ...cloud, machineType, vcpus, machines: isHub ? 1 : 0 }
+}
+
+/** Returns the row of a type that a hub's machine may have in that cloud. */
+export function findHubMachine(cloud: string, machineType: string | undefined) {
+  if (cloud !== 'aws' && cloud !== 'gcp') return undefined
+  return HUB_MACHINES[cloud].find(([each]) => each === machineType)
+}
+
+/** Chooses the smallest machine on which Prometheus has room to double, or else the largest. */
+function chooseHubMachine(cloud: 'aws' | 'gcp', config: HubSettings) {
+  const neededGib = HUB_RESERVE_GIB + 2 * computePrometheusGib(config)
+  return [...HUB_MACHINES[cloud]].reduce((chosen, next) => (chosen[2] < neededGib ? next : chosen))
+}
+
+function computePrometheusGib({ monitoring, testnet }: HubSettings): number {
+  return monitoring ? computePrometheusMib(testnet) / 1_024 : 0
+}
+
+/** Returns the reason why the hub's machine cannot be of its type, or null. */
+export function checkHubMachine(config: HubSettings): string | null {
+  const { hubMachineType: given, clouds } = config
+  const cloud = clouds.find((each) => clusterNameOf(each) === hubNameOf(config))?.cloud
+  if (cloud !== 'aws' && cloud !== 'gcp')
+    return given === undefined ? null : 'only a hub on aws or gcp has a machine of its own'
+  const chosen = chooseHubMachine(cloud, config)
+  const machine = given === undefined ? chosen : findHubMachine(cloud, given)
+  if (machine === undefined) return `one of ${HUB_MACHINES[cloud].map(([type]) => type).join(', ')}`
+  // Kubernetes keeps back a share of a machine's memory.
+  const gib = computePrometheusGib(config)
+  if (clouds.length === 1 || HUB_RESERVE_GIB + 1.25 * gib <= machine[2]) return null
+  const cure =
+    machine === chosen
+      ? 'Set monitoring to false'
+      : `Set it to ${chosen[0]}, which replaces that machine and no validator`
+  return `the hub’s ${machine[0]} has no room for this testnet’s Prometheus of ${gib.toFixed(1)} GiB. ${cure}`
 }
 
 /**

@@ -4,7 +4,7 @@ import {
   NODE_PORTS_DEFAULT,
   type Placed,
 } from '../../../operator/src/plan/network/placement.ts'
-import { checkMachineCount, checkMachineType } from '../clusters/pools.ts'
+import { checkHubMachine, checkMachineCount, checkMachineType } from '../clusters/pools.ts'
 import { buildStackTestnetSpec } from './layout.ts'
 import { formatConfigKey, type Problem } from './problem.ts'
 import { clusterNameOf, hubNameOf, isManagedCloud, type StackConfig } from './stack-config.ts'
@@ -21,7 +21,9 @@ export function listExceededLimits(config: StackConfig): readonly Problem[] {
       text === null ? [] : { key: formatConfigKey(['clouds', index, field]), text },
     )
   })
-  return [...ofMachines, ...checkNodePorts(config)]
+  const text = checkHubMachine(config)
+  const ofHub = text === null ? [] : [{ key: formatConfigKey(['hubMachineType']), text }]
+  return [...ofMachines, ...ofHub, ...checkNodePorts(config)]
 }
 
 /**

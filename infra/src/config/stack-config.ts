@@ -247,6 +247,12 @@ export const StackConfig = z.strictObject({
       'at least one cluster with a weight above 0',
     ),
   hub: resourceName.optional().describe('Cluster that runs the hub; the first one when left out.'),
+  hubMachineType: z
+    .string()
+    .optional()
+    .describe(
+      'Type of the machine for the operator and Prometheus, which a hub of several clusters has on AWS and GCP. When left out, the first `up` chooses it for the testnet, and later ones keep it.',
+    ),
   owner: z
     .string()
     .regex(/^[-_a-z0-9]{1,63}$/, 'lower-case letters, digits, dashes: it becomes a label'),

@@ -58,7 +58,7 @@ export type EstimateResult =
   | { readonly kind: 'estimate'; readonly estimate: Estimate }
   | { readonly kind: 'unpriced'; readonly problems: readonly Unpriced[] }
 
-type Stack = Pick<StackConfig, 'clouds' | 'hub' | 'testnet' | 'monitoring'>
+type Stack = Pick<StackConfig, 'clouds' | 'hub' | 'hubMachineType' | 'testnet' | 'monitoring'>
 
 /** Machines of one type, with the vCPUs of each. */
 interface Machines extends MachineGroup {

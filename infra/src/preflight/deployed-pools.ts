@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { NodePool } from '../clusters/cluster.ts'
-import { AZURE_PREFIX_ADDRESSES, planNodePools } from '../clusters/pools.ts'
+import { AZURE_PREFIX_ADDRESSES, findHubMachine, planNodePools } from '../clusters/pools.ts'
 import { formatConfigKey, type Problem } from '../config/problem.ts'
 import {
   clusterNameOf,
@@ -65,6 +65,29 @@ export function parseDeployedPools(state: string): DeployedPools {
       return pool === undefined ? [] : [[nameOfUrn(urn), pool]]
     }),
   )
+}
+
+const Placed = z.object({
+  hub: z.string().optional(),
+  clouds: z.array(
+    z.object({
+      cloud: z.enum(['aws', 'gcp', 'azure', 'existing']),
+      region: z.string().default(''),
+      name: z.string().optional(),
+    }),
+  ),
+})
+
+/**
+ * Returns unparsed settings with the type of the hub's machine if that exists, unless they name
+ * one. The default follows the testnet's size, and a change of that must not replace the machine.
+ */
+export function withDeployedHubMachine(raw: Record<string, unknown>, deployed: DeployedPools) {
+  const { hub, clouds = [] } = Placed.safeParse(raw).data ?? {}
+  const entry = clouds.find((each) => hub === undefined || clusterNameOf(each) === hub)
+  const pool = entry && deployed.get(`${clusterNameOf(entry)}-hub`)
+  const [hubMachineType] = findHubMachine(entry?.cloud ?? '', pool?.machineType) ?? []
+  return hubMachineType === undefined ? raw : { hubMachineType, ...raw }
 }
 
 /** Resources that take minutes to create, and whose name is then taken or whose twin would cost. */
