@@ -18,7 +18,7 @@ export type PlannedChanges = Pick<LoadTest['spec'], 'faults' | 'reshardings'>
 type Size = Pick<Testnet['spec'], 'shards' | 'validatorsPerShard'>
 
 /** Lists the indexes of the faults for one network of a load: 0 is the one that it begins on. */
-export function listFaultsOfNetwork({ faults, reshardings = [] }: PlannedChanges, network: number) {
+function listFaultsOfNetwork({ faults, reshardings = [] }: PlannedChanges, network: number) {
   return faults.flatMap(({ at: due = '0s' }, index) => {
     const last = reshardings.findLastIndex(
       ({ at, until = at }) => durationMs(until) <= durationMs(due),

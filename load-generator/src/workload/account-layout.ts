@@ -2,7 +2,8 @@ import { accountSlot } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import { ownerOfSlot } from '@shardnet/protocol/wire'
 import type { NetworkFacts } from '../common/network.ts'
-import { draftKind, type AccountSpace, type Draft } from './api/profile.ts'
+import { draftKind, type AccountSpace, type Draft, type Replay } from './api/profile.ts'
+import { locateReplayAccounts } from './profiles/replay.ts'
 import { ownsAccount, type Share } from './share.ts'
 
 /**
@@ -83,4 +84,29 @@ function groupAccountsByShard({
     }
   }
   return groups
+}
+
+/**
+ * Returns a replay whose addresses have the same accounts in the layout `after` a resharding as in
+ * the `first` one. So its transfers do not depend on when the resharding came.
+ */
+export function keepReplayAccounts(
+  replay: Replay,
+  first: AccountLayout,
+  after: AccountLayout,
+): Replay {
+  const now = { shards: new Uint32Array(after.count), indexes: new Uint32Array(after.count) }
+  for (const [position, shard] of after.populated.entries()) {
+    for (let index = 0; index < after.countIn(shard); index++) {
+      now.shards[after.accountOf(shard, index)] = position
+      now.indexes[after.accountOf(shard, index)] = index
+    }
+  }
+  const { shards, indexes } = locateReplayAccounts(replay.homes, first.space.shards)
+  const accounts = shards.map((position, account) => {
+    const shard = first.populated[position] ?? 0
+    return first.accountOf(shard, (indexes[account] ?? 0) % first.countIn(shard))
+  })
+  const pick = (column: Uint32Array) => accounts.map((account) => column[account] ?? 0)
+  return { ...replay, places: { shards: pick(now.shards), indexes: pick(now.indexes) } }
 }

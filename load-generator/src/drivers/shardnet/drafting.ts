@@ -1,5 +1,4 @@
-import type { AccountLayout } from '../../workload/account-layout.ts'
-import { keepReplayAccounts } from '../../workload/profiles/replay.ts'
+import { type AccountLayout, keepReplayAccounts } from '../../workload/account-layout.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import type { Share } from '../../workload/share.ts'
 import { reseedWorkload, createDraftSource, type Workload } from '../../workload/workload.ts'

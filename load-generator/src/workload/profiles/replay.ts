@@ -1,5 +1,4 @@
 import { must, Random } from '@shardnet/protocol/primitives'
-import type { AccountLayout } from '../account-layout.ts'
 import { z } from 'zod'
 import type { LoadProblem } from '../../common/network.ts'
 import { createCountField, epochField, optionsField, placementField } from '../api/fields.ts'
@@ -77,7 +76,7 @@ export class ReplayAccounts {
   readonly #salts: Random
 
   constructor({ homes, places }: Replay, space: AccountSpace, seed: number) {
-    this.#places = places ?? locate(homes, space.shards)
+    this.#places = places ?? locateReplayAccounts(homes, space.shards)
     this.#salts = new Random(seed, 'replay')
   }
 
@@ -92,33 +91,8 @@ export class ReplayAccounts {
   }
 }
 
-/**
- * Returns a replay whose addresses have the same accounts in the layout `after` a resharding as in
- * the `first` one. So its transfers do not depend on when the resharding came.
- */
-export function keepReplayAccounts(
-  replay: Replay,
-  first: AccountLayout,
-  after: AccountLayout,
-): Replay {
-  const now = { shards: new Uint32Array(after.count), indexes: new Uint32Array(after.count) }
-  for (const [position, shard] of after.populated.entries()) {
-    for (let index = 0; index < after.countIn(shard); index++) {
-      now.shards[after.accountOf(shard, index)] = position
-      now.indexes[after.accountOf(shard, index)] = index
-    }
-  }
-  const { shards, indexes } = locate(replay.homes, first.space.shards)
-  const accounts = shards.map((position, account) => {
-    const shard = first.populated[position] ?? 0
-    return first.accountOf(shard, (indexes[account] ?? 0) % first.countIn(shard))
-  })
-  const pick = (column: Uint32Array) => accounts.map((account) => column[account] ?? 0)
-  return { ...replay, places: { shards: pick(now.shards), indexes: pick(now.indexes) } }
-}
-
 /** Finds each account's shard and its index there, and the number of accounts of each shard. */
-function locate(homes: Uint32Array, count: number) {
+export function locateReplayAccounts(homes: Uint32Array, count: number) {
   const counts = new Uint32Array(count)
   const shards = homes.map((home) => home % count)
   const indexes = shards.map((shard) => {
@@ -137,7 +111,7 @@ export function countAccountsNeeded(
   { replay }: Pick<SourceContext, 'replay'>,
   shards: number,
 ): number {
-  return replay === undefined ? 0 : Math.max(...locate(replay.homes, shards).counts)
+  return replay === undefined ? 0 : Math.max(...locateReplayAccounts(replay.homes, shards).counts)
 }
 
 /** Checks that a testnet has the shards that a replay names, and an account for each address. */
