@@ -46,10 +46,7 @@ export interface Generation {
 }
 
 /** The result of one generation's audit. Only this stays in memory while the next is checked. */
-export interface AuditedGeneration extends Pick<
-  GenerationPiece,
-  'state' | 'lostShard' | 'ends' | 'configurations'
-> {
+export interface AuditedGeneration extends Pick<GenerationPiece, 'state' | 'lostShard' | 'ends'> {
   readonly inheritance: Inheritance
 }
 
@@ -82,7 +79,7 @@ export async function auditGeneration(
   // A successor whose validators were never started has no folders.
   const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
   if (validators.length === 0 && mayBeAbsent) return reportWithoutReplay('absent')
-  const { shardRecords, folders, configurations } = await readFolders(generation, tools)
+  const { shardRecords, folders } = await readFolders(generation, tools)
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const own = listPieceShards(tools.piece, shardRecords.length).map((shard): ReadShard => {
     return { shard, records: must(shardRecords[shard], 'a shard'), folders: folders[shard] ?? [] }
@@ -105,7 +102,7 @@ export async function auditGeneration(
     outcome: findDrainOutcome(ends, shardRecords.length),
     replays: shardRecords.map((_, shard) => shards.get(shard)?.replay),
   }
-  return { state: 'ran', lostShard: null, ends, configurations, inheritance }
+  return { state: 'ran', lostShard: null, ends, inheritance }
 }
 
 /** Checks the logs of the piece's shards and replays them. Returns them by their numbers. */
@@ -156,7 +153,7 @@ function findShardStart(
 
 function reportWithoutReplay(state: 'standby' | 'absent'): AuditedGeneration {
   const inheritance = createUnknownInheritance('no folder of the predecessor has a state')
-  return { state, lostShard: null, ends: [], configurations: [], inheritance }
+  return { state, lostShard: null, ends: [], inheritance }
 }
 
 /**
@@ -187,7 +184,7 @@ async function readFolders(generation: Generation, { findings, verifier }: Gener
   const { facts, runningHeights } = generation
   const given = selectFolders(generation, findings)
   const rules = deriveShardRules(facts)
-  const { seating, texts: configurations } = await verifySeating(rules, given, findings)
+  const seating = await verifySeating(rules, given, findings)
   const isRunning = runningHeights !== undefined
   const shardRecords = rules.map((one) => new ShardRecords(one, seating, findings, isRunning))
   const folders: FolderFacts[][] = rules.map(() => [])
@@ -196,5 +193,5 @@ async function readFolders(generation: Generation, { findings, verifier }: Gener
   for (const folder of given)
     for (const own of await readValidatorFolder(folder, sinks)) folders[own.shard]?.push(own)
   await queue.drain()
-  return { shardRecords, folders, configurations }
+  return { shardRecords, folders }
 }

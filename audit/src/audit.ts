@@ -26,7 +26,12 @@ import { createUnknownInheritance, type Inheritance } from './checks/cut-check.t
 import { EvmSample } from './replay/evm-sample.ts'
 import { FindingLog } from './findings/finding-log.ts'
 import { computeOriginState } from './checks/origin.ts'
-import type { GenerationPiece, Piece, PieceReport } from './findings/piece-report.ts'
+import {
+  countPieces,
+  type GenerationPiece,
+  type Piece,
+  type PieceReport,
+} from './findings/piece-report.ts'
 import type { ExecutedDecision } from './findings/report.ts'
 import type { ExecutedTransaction, ReplayHooks } from './replay/replay.ts'
 import { createAuditVerifier, type TransactionVerifier } from './checks/signature-check.ts'
@@ -77,7 +82,9 @@ export async function auditGenerationHistory(
   const history: Audited[] = []
   const evmSample = new EvmSample(options.evmBudgetMs)
   for (const [place, next] of generations.entries()) {
-    mustHold(next.facts.committees.length % piece.count === 0, 'a piece has whole shards')
+    const { committees, reconfigureEveryMs = 0 } = next.facts
+    const most = countPieces([{ shards: committees.length, hasMoves: reconfigureEveryMs > 0 }])
+    mustHold(most % piece.count === 0, 'a piece has whole shards, with all their evidence')
     const findings = new FindingLog(next.faulty)
     const audited = await auditGeneration(next, {
       piece,
@@ -96,7 +103,7 @@ export async function auditGenerationHistory(
 }
 
 function summarizeGeneration(audited: Audited): GenerationPiece {
-  const { generation, facts, faulty, state, lostShard, ends, configurations } = audited
+  const { generation, facts, faulty, state, lostShard, ends } = audited
   const { findings, leftOut } = audited.findings.sorted()
   return {
     generation,
@@ -111,7 +118,6 @@ function summarizeGeneration(audited: Audited): GenerationPiece {
     state,
     lostShard,
     ends,
-    configurations,
     findings,
     findingsLeftOut: leftOut,
     checked: audited.findings.checked,

@@ -12,7 +12,9 @@ import { begin, type Conduct, endLog, factOf, honest, runServed } from './suppor
 const pieces = 2
 
 test('a check has a piece for each shard, as far as all its generations divide alike', () => {
-  const counts = [[112], [4, 8], [6, 4], [3, 4]].map(countPieces)
+  const counts = [[112], [4, 8], [6, 4], [3, 4]].map((all) =>
+    countPieces(all.map((shards) => ({ shards, hasMoves: false }))),
+  )
   assert.deepEqual(counts, [112, 4, 2, 1])
 })
 
@@ -29,11 +31,12 @@ test('the pieces of a check give the verdict and the facts of the whole', async 
   assert.deepEqual(describe(split), describe(await runServed([network], { conducts })))
 })
 
-test('a piece finds the validators that have moved into its shard', async () => {
-  const network = new ReconfiguredNetwork()
-  for (let move = 0; move < 3; move++) network.move()
-  const outcome = await runServed([network], { pieces })
-  assert.deepEqual([outcome.kind, factOf(outcome, 'validators read')], ['passed', '8'])
+test('a check is not split where validators move, since they take evidence to other shards', async () => {
+  assert.equal(countPieces([{ shards: 2, hasMoves: true }]), 1)
+  await assert.rejects(
+    runServed([new ReconfiguredNetwork().reconfigure()], { pieces }),
+    /all their evidence/,
+  )
 })
 
 test('a resharding’s cut is compared in pieces', async () => {

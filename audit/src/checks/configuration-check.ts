@@ -23,18 +23,18 @@ import { describeNextConfiguration } from '../formats/system-cells.ts'
 import { VoteIndex } from '../read/vote-index.ts'
 
 /**
- * Verifies the configurations in the folders, back to the genesis, and returns the seating and the
- * texts of all proved ones. Each needs a commit certificate of shard 0 under the one before, and
- * two for one number are a fork.
+ * Verifies the configurations in the folders, back to the genesis, and returns the seating of all
+ * proved ones. Each needs a commit certificate of shard 0 under the one before, and two for one
+ * number are a fork.
  */
 export async function verifySeating(
   genesis: readonly ShardRules[],
   folders: readonly ValidatorFolder[],
   findings: FindingLog,
-): Promise<{ readonly seating: Seating; readonly texts: readonly string[] }> {
+): Promise<Seating> {
   const seating = new Seating(genesis)
+  if (genesis[0]?.reconfiguration === undefined) return seating
   const texts: string[] = []
-  if (genesis[0]?.reconfiguration === undefined) return { seating, texts }
   for (const folder of folders) {
     const id = { shard: folder.shard, validator: folder.validator }
     for (const [before, proof] of loadConfigurationProofs(folder, findings).entries()) {
@@ -65,7 +65,8 @@ export async function verifySeating(
       break
     }
   }
-  return { seating, texts }
+  findings.checked.configurations += seating.newest
+  return seating
 }
 
 /**

@@ -19,10 +19,16 @@ export interface Piece {
 /** The only piece of an audit that is not split. */
 export const WHOLE: Piece = { index: 0, count: 1 }
 
-/** The most pieces for generations with these numbers of shards: their greatest common divisor. */
-export function countPieces(shards: readonly number[]): number {
+/**
+ * The most pieces for these generations: the greatest common divisor of their numbers of shards. A
+ * validator that has moved holds evidence about its former shard, so with moves there is one piece.
+ */
+export function countPieces(
+  generations: readonly { readonly shards: number; readonly hasMoves: boolean }[],
+): number {
+  if (generations.some(({ hasMoves }) => hasMoves)) return 1
   const divide = (a: number, b: number): number => (b === 0 ? a : divide(b, a % b))
-  return Math.max(1, shards.reduce(divide, 0))
+  return Math.max(1, generations.map(({ shards }) => shards).reduce(divide, 0))
 }
 
 /** Lists a piece's shards in a generation that has so many. */
@@ -130,8 +136,6 @@ export interface GenerationPiece {
   readonly lostShard: number | null
   /** The piece's shards, if the state is `ran`. */
   readonly ends: readonly ShardEnd[]
-  /** The proved configurations after the genesis, each with every field. */
-  readonly configurations: readonly string[]
   readonly findings: readonly Finding[]
   readonly findingsLeftOut: number
   readonly checked: CheckedCounts

@@ -33,7 +33,6 @@ export function joinGeneration(
   const own = must(pieces[0], 'a piece has named the generation')
   const { generation, networkId, shards } = own
   const ends = pieces.flatMap((one) => one.ends)
-  checkSameConfigurations(pieces, findings)
   const refusal = predecessor && explainRefusal(predecessor, own)
   if (refusal !== null && ends.length > 0)
     findings.add({ code: 'successorUndecided', shard: 0, message: `it runs, but ${refusal}` })
@@ -55,17 +54,6 @@ export function joinGeneration(
   checkDrainSettled(ends, outcome, findings)
   const gaps = uncompared.map((reason) => ({ generation, isCut: false, reason }))
   return { report, gaps: [...findIncompleteChecks(report, ends), ...gaps], outcome }
-}
-
-/** Each piece has proved the configurations from its own folders. */
-function checkSameConfigurations(pieces: readonly GenerationPiece[], findings: FindingLog): void {
-  const known = new Map<number, string>()
-  for (const [number, text] of pieces.flatMap((one) => [...one.configurations.entries()])) {
-    const first = known.getOrInsert(number, text)
-    const message = `two conflicting configurations are certified: ${first} and ${text}`
-    if (first !== text) findings.add({ code: 'fork', shard: 0, message })
-  }
-  findings.checked.configurations = known.size
 }
 
 /** A piece's comparison counts only if all of the predecessor confirms the state that it used. */

@@ -1,4 +1,3 @@
-import { RpcClient } from '@shardnet/client/rpc'
 import { type DataOffer, type DataRequest, requestValidatorFiles } from '@shardnet/node/data-copy'
 import { seatName } from '@shardnet/protocol/wire'
 import type { CopiedShard } from '../findings/piece-report.ts'
@@ -51,7 +50,7 @@ export interface SeatedSource extends Source {
 
 /**
  * Asks each validator for its current shard. The answer decides only whose heights and sizes are
- * compared. A request for its files would end the copy that another piece is making.
+ * compared.
  */
 export function askValidatorShards(
   sources: readonly Source[],
@@ -59,9 +58,10 @@ export function askValidatorShards(
 ): Promise<SeatedSource[]> {
   const askOne = async (source: Source) => {
     // The reason for a failure is recorded later, when the validator is asked for its height.
-    const asking = new RpcClient(source.address).status({ timeoutMs: answerMs })
-    const { shard } = await asking.catch(() => source)
-    return { ...source, sitsIn: shard }
+    const asked = { ...source, method: 'HEAD', answerMs } as const
+    const offer = await requestValidatorFiles(asked).catch(() => null)
+    offer?.close()
+    return { ...source, sitsIn: offer?.shard ?? source.shard }
   }
   return Promise.all(sources.map(askOne))
 }

@@ -13,6 +13,7 @@ import {
   type ValidatorFolder,
 } from '../../src/index.ts'
 import type { FixtureNetwork, WrittenNetwork } from './fixture-network.ts'
+import { ReconfiguredNetwork } from './reconfigured.ts'
 
 const EXHAUSTIVE = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 /** The findings that need a bundle and its source's records, and those that stand in for them. */
@@ -65,8 +66,10 @@ export async function run(network: FixtureNetwork, options: RunOptions = {}): Pr
     const input = { genesisFile, accountsFile, validators, predecessors, ...auditOptions }
     const report = await auditTestnet(input)
     const shards = [...earlier, network].map((one) => one.shards.length)
-    if (countPieces(shards) > 1 && (!report.ok || EXHAUSTIVE))
-      assertSameFindings(joinPieces(await auditInPieces(input, shards)), report)
+    const hasMoves = network instanceof ReconfiguredNetwork
+    const count = countPieces(shards.map((one) => ({ shards: one, hasMoves })))
+    if (count > 1 && (!report.ok || EXHAUSTIVE))
+      assertSameFindings(joinPieces(await auditInPieces(input, shards, count)), report)
     return report
   } finally {
     await rm(directory, { recursive: true, force: true })
@@ -74,15 +77,14 @@ export async function run(network: FixtureNetwork, options: RunOptions = {}): Pr
 }
 
 /** Audits each piece from its own folders alone, and passes its report through JSON. */
-async function auditInPieces(input: AuditInput, shards: readonly number[]) {
+async function auditInPieces(input: AuditInput, shards: readonly number[], count: number) {
   const { hasServed = false, faulty = [], originDirectory, predecessors = [] } = input
-  const count = countPieces(shards)
   const reports = []
   for (let index = 0; index < count; index++) {
     const select = ({ validators, ...files }: GenerationFiles, size = count): GenerationFiles => {
-      const own = validators.filter((one: ValidatorFolder & { sitsIn?: number }) => {
-        return Math.min(Math.floor(((one.sitsIn ?? one.shard) * count) / size), count - 1) === index
-      })
+      const own = validators.filter(
+        ({ shard }) => Math.min(Math.floor((shard * count) / size), count - 1) === index,
+      )
       return { ...files, validators: own }
     }
     const { genesisFile, validators } = input

@@ -1,12 +1,11 @@
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buffer, json } from 'node:stream/consumers'
-import { answerWith } from '@shardnet/node/answers'
+import { buffer } from 'node:stream/consumers'
 import { DATA_HEADERS } from '@shardnet/node/data-copy'
 import { DataExport } from '@shardnet/node/data-export'
 import { must } from '@shardnet/protocol/primitives'
@@ -86,8 +85,7 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     const height = (isNewest ? heights?.[sitsIn] : undefined) ?? network.shard(sitsIn).ledger.height
     const answer = { shard: sitsIn, height, ...filesOf(dataDirectory) }
     const server = createServer((request, response) => {
-      if (request.url === '/') void answerStatus(request, response, sitsIn)
-      else if (conduct === undefined) void answerForReal(dataDirectory, response, answer)
+      if (conduct === undefined) void answerForReal(dataDirectory, response, answer)
       else conduct(response, answer)
       const { socket } = request
       response.on('finish', () => onSent?.(socket.bytesWritten))
@@ -128,11 +126,6 @@ export async function runServed(networks: readonly FixtureNetwork[], options: Se
     for (const server of servers) server.close().closeAllConnections()
     await rm(directory, { recursive: true, force: true })
   }
-}
-
-async function answerStatus(request: IncomingMessage, response: ServerResponse, shard: number) {
-  const { id } = (await json(request)) as { id: unknown }
-  response.end(JSON.stringify({ jsonrpc: '2.0', id, result: answerWith({ shard }) }))
 }
 
 async function answerForReal(folder: string, response: ServerResponse, answer: Answer) {

@@ -32,7 +32,6 @@ export function printedPiece(shard: number, played: Played = {}): unknown {
     state: 'ran',
     lostShard: null,
     ends: [buildEnd(shard, balances)],
-    configurations: [],
     findings,
     findingsLeftOut: 0,
     checked: COUNTS,

@@ -9,6 +9,7 @@ export interface Layout {
  * 370 is the split without a rest that is closest to it.
  */
 export const layouts: Readonly<Record<number, Layout>> = {
+  30: { shards: 3, validatorsPerShard: 10 },
   200: { shards: 5, validatorsPerShard: 40 },
   280: { shards: 7, validatorsPerShard: 40 },
   1_000: { shards: 25, validatorsPerShard: 40 },

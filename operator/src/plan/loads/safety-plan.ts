@@ -8,7 +8,7 @@ import {
   type LoadTestSnapshot,
   type ObservedJob,
 } from './load-test-plan.ts'
-import type { NetworkPlan } from '../network/network-plan.ts'
+import { hasValidatorMoves, type NetworkPlan } from '../network/network-plan.ts'
 import type { ShardPlan } from '../network/shard-plan.ts'
 
 /** The observed state from which the next step of a safety check is decided. */
@@ -109,7 +109,9 @@ export function estimateSafetyCheckBudget(
   ledger: readonly NetworkPlan[],
 ): SafetyBudget {
   const { validatorsPerShard, accounts, evm } = network
-  const pieces = countPieces(ledger.map((one) => one.shards))
+  const pieces = countPieces(
+    ledger.map((one) => ({ shards: one.shards, hasMoves: hasValidatorMoves(one) })),
+  )
   const sum = (field: keyof ShardWork, count = shards.length) =>
     shards
       .map((shard) => shard[field])
