@@ -21,6 +21,7 @@ import { StuckError } from '@shardnet/node/until'
 import { E2eError } from '../cluster/e2e-error.ts'
 import { ensureTools } from '../cluster/build/build-tools.ts'
 import { kubernetesTools, kwokTools } from '../cluster/build/tool-set.ts'
+import { buildApplicationTree } from '../image/application-tree.ts'
 import { prometheusProgram } from '../monitoring/prometheus-programs.ts'
 import { formatLoadRow, listMissedLoadLimits, type LoadRow } from './load/load-row.ts'
 import { resolveName, runLoadsAtScale } from './load/load-run.ts'
@@ -146,7 +147,7 @@ async function runLoads({ validators, json, isFederated }: ScaleOptions): Promis
     // Nothing can be downloaded from within.
     await Promise.all([ensureTools(kubernetesTools()), ensureTools(kwokTools)])
     await prometheusProgram('prometheus')
-    return runIsolated()
+    return runIsolated(buildApplicationTree)
   }
   await using _names = await prepareNetwork((name) => resolveName(name, layout))
   const row: LoadRow = await runLoadsAtScale({ ...layout, isFederated, say, signal: stop.signal })

@@ -94,7 +94,8 @@ export async function runAtScale(
     signal.throwIfAborted()
     const [hub] = clusters
     if (hub === undefined) throw new RangeError('there is no cluster')
-    const operators = await startOperators(clusters, (await findShippedOperator(hub)).program)
+    const application = await buildApplicationTree(join(hub.folder, 'image'))
+    const operators = await startOperators(clusters, await findShippedOperator(hub, application))
     if (clusters.length > 1) await joinAll(hub, clusters)
     const before = await counted(operators)
     const apis = clusters.map(({ api }) => api)
@@ -209,18 +210,16 @@ async function bringUp(
 }
 
 /**
- * Builds the files of the image, and finds what Node is started with in the chart's pods. The
- * sources would hold the whole of Kubernetes' client in memory.
+ * Finds what Node is started with in the chart's pods, among the files of the image. The sources
+ * would hold the whole of Kubernetes' client in memory.
  */
-export async function findShippedOperator({ api, folder }: Cluster) {
+export async function findShippedOperator({ api }: Cluster, application: string) {
   const path = `/apis/apps/v1/namespaces/${NAMESPACE}/deployments/${RELEASE}`
   const { spec } = (await api.must({ path })) as {
     readonly spec: { readonly template: { readonly spec: PodSeen } }
   }
-  const application = await buildApplicationTree(join(folder, 'image'))
   const words = spec.template.spec.containers[0]?.args ?? []
-  const program = words.map((word) => (word.startsWith('-') ? word : join(application, word)))
-  return { application, program }
+  return words.map((word) => (word.startsWith('-') ? word : join(application, word)))
 }
 
 interface PodSeen {

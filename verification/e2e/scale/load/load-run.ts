@@ -56,7 +56,8 @@ export function resolveName(name: string, { validatorsPerShard }: Layout): strin
 
 export async function runLoadsAtScale(run: LoadRun): Promise<LoadRow> {
   await using cluster = await bringUp(run)
-  const { application, program } = await findShippedOperator(cluster)
+  const application = join(tmpdir(), 'app')
+  const program = await findShippedOperator(cluster, application)
   const operator = await OperatorProcess.start(cluster, {
     namespace: NAMESPACE,
     token: await operatorToken(cluster, NAMESPACE),

@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process'
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { readlinkSync } from 'node:fs'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtempDisposable, rm, writeFile } from 'node:fs/promises'
 import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { E2eError } from '../../cluster/e2e-error.ts'
@@ -42,15 +42,21 @@ export function requireIsolation(): void {
   if (!isIsolated()) throw new E2eError('This runs only in the network of a scale run.')
 }
 
-/** Runs this program again in new namespaces, and returns its exit code. Needs Linux and root. */
-export async function runIsolated(): Promise<number> {
+/**
+ * Runs this program again in new namespaces, and returns its exit code. Needs Linux and root.
+ * @param prepare fills the folder that is its temporary one, while the network can be reached.
+ */
+export async function runIsolated(prepare: (folder: string) => Promise<unknown>): Promise<number> {
   if (process.getuid?.() !== 0) throw new E2eError('--load makes namespaces, which needs root.')
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-scale-'))
+  await using scratch = await mkdtempDisposable(join(tmpdir(), 'shardnet-scale-'))
+  const folder = scratch.path
+  await prepare(folder)
   const flags = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
   const env = { ...process.env, TMPDIR: folder, [OUTSIDE]: readNamespace() }
   const child = spawn('unshare', [...flags, ...process.argv], { stdio: 'inherit', env })
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => child.kill('SIGKILL'))
   const [code] = (await once(child, 'exit')) as readonly (number | null)[]
+  // Killed programs may still be writing.
   await rm(folder, { recursive: true, force: true, maxRetries: 10 })
   return code ?? 130
 }
