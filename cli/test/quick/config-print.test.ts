@@ -17,7 +17,7 @@ test('config print prints the documents of every manifest among the examples', a
   context.after(() => Object.assign(process.env, { INIT_CWD: before ?? process.cwd() }))
   for (const file of files) {
     const text = readFileSync(file, 'utf8')
-    if (!text.includes('apiVersion: shardnet.dev')) continue
+    if (!/^apiVersion: shardnet\.dev/m.test(text)) continue
     // A manifest names its files from its own folder.
     process.env['INIT_CWD'] = dirname(file)
     const { code, output, errors } = await runHere(context, ['config', 'print', file])

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
+import { reportsHome } from '../../src/process/place.ts'
 import { runHere } from '../run-here.ts'
 
-function writeRun(file: string, p50Ms: number): void {
-  const result = exampleResult()
+function writeRun(file: string, p50Ms: number, fields = {}): void {
+  const result = { ...exampleResult(), ...fields }
   const estimate = { value: p50Ms, low: p50Ms, high: p50Ms, confidence: 0.95 }
   const byKind = result.latency.byKind.map((each) => ({ ...each, p50Ms: estimate }))
   writeFileSync(file, JSON.stringify({ ...result, latency: { ...result.latency, byKind } }))
@@ -26,4 +27,24 @@ test('report diff exits with 1 for a run that is worse than its history, and nam
   assert.match(await diff('old-300', 'new-450'), /^0 .*from a factor of 2 on.*B is as expected/)
   assert.match(await diff('old-*', 'new-450'), /^1 .*interval of the 5 runs.*B is worse than A/)
   assert.match(await diff('old-*', 'new-305'), /^0 .*interval of the 5 runs.*B is as expected/)
+})
+
+test('report ls has the dates and figures of the runs, the oldest first', async (context) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shardnet-ls-'))
+  context.mock.property(process, 'env', { ...process.env, SHARDNET_HOME: folder.path })
+  for (const [name, day, p50Ms] of [
+    ['a', '03', 450],
+    ['b', '02', 300],
+  ] as const) {
+    mkdirSync(join(reportsHome(), name), { recursive: true })
+    const startedAt = `2026-01-${day}T02:00:00.000Z`
+    writeRun(join(reportsHome(), name, 'result.json'), p50Ms, { startedAt })
+  }
+  const { output } = await runHere(context, ['report', 'ls'])
+  assert.match(output, /^b +2026-01-02 02:00 .* 300 ms .*\na +2026-01-03 02:00 .* 450 ms /m)
+  const json = await runHere(context, ['report', 'ls', '--json', '-'])
+  assert.partialDeepStrictEqual(JSON.parse(json.output), [
+    { name: 'b', startedAt: '2026-01-02T02:00:00.000Z', figures: { insideP50Ms: 300 } },
+    { name: 'a', startedAt: '2026-01-03T02:00:00.000Z', figures: { insideP50Ms: 450 } },
+  ])
 })
