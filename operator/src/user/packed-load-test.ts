@@ -1,6 +1,7 @@
 import type { LoadTest } from '../api/load-test.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { createLoadTest, deleteLoadTest } from './cluster-load.ts'
+import { PACKED_LOAD_RIGHTS, requireRights } from './rights.ts'
 import type { UserCluster } from './user-cluster.ts'
 
 /**
@@ -12,6 +13,7 @@ export async function createPackedLoadTest(
   loadTest: LoadTest,
   files: Readonly<Record<string, Uint8Array>>,
 ): Promise<string> {
+  await requireRights(cluster, PACKED_LOAD_RIGHTS)
   // The ConfigMap comes first, since a pod that starts without it fails.
   const { metadata } = await cluster.create(RESOURCES.configMaps, {
     apiVersion: 'v1',

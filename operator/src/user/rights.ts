@@ -11,6 +11,13 @@ export const LOAD_RIGHTS: readonly Right[] = [
   ['get', RESOURCES.configMaps],
 ]
 
+/** The rights of a load whose files go into a ConfigMap, which it owns. */
+export const PACKED_LOAD_RIGHTS: readonly Right[] = [
+  ...LOAD_RIGHTS,
+  ['create', RESOURCES.configMaps],
+  ['patch', RESOURCES.configMaps],
+]
+
 /** The rights of a run on a Testnet of its own, which is removed afterwards. */
 export const RUN_RIGHTS: readonly Right[] = [
   ...LOAD_RIGHTS,

@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
 import { defaultLoadTest, defaultTestnet } from '../../src/api/run-documents.ts'
 import { buildResultConfigMap } from '../../src/objects/result-config-map.ts'
+import { createPackedLoadTest } from '../../src/user/packed-load-test.ts'
 import { runScheduledLoad } from '../../src/user/scheduled-load.ts'
 import { UserCluster } from '../../src/user/user-cluster.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
@@ -49,7 +50,7 @@ async function startCluster(context: TestContext) {
     server.put(`${MAPS}/${map.metadata.name}`, map)
     return run(name, { verdict: 'Passed', result: map.metadata.name })
   }
-  return { server, run, runNight }
+  return { server, kubeconfig, run, runNight }
 }
 
 test('a scheduled load fails if it is worse than the earlier runs of its own load', async (context) => {
@@ -67,4 +68,14 @@ test('a load without its rights is not created, and one that is stopped is delet
   assert.ok(!server.requests.includes(`POST ${OWN}/loadtests`))
   await assert.rejects(run('nightly-2', {}, true, AbortSignal.abort()))
   assert.ok(server.requests.includes(`DELETE ${OWN}/loadtests/nightly-2`))
+})
+
+test('a load with files names the rights that it lacks before it sends them', async (context) => {
+  const { server, kubeconfig } = await startCluster(context)
+  server.interfere = () => ({ status: 201, body: { status: { allowed: false } } })
+  await assert.rejects(
+    createPackedLoadTest(new UserCluster({ kubeconfig }), defaultLoadTest('local'), {}),
+    /create configmaps, patch configmaps\. Nothing was started/,
+  )
+  assert.ok(!server.requests.includes(`POST ${MAPS}`))
 })
