@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { matching, refusalOf } from './asked.ts'
@@ -34,10 +36,21 @@ test('a program of several shards is refused before anything is made', async () 
   assert.match(refusalOf(run, 'testnet.shards'), /1 with program/)
 })
 
-test('a driver that is missing is refused before anything is made', async () => {
-  const missing = { ...program, chain: { kind: 'missing.js' } }
-  const run = await runner.run({ ...threeClouds, testnet: { ...testnet, program: missing } })
-  assert.match(refusalOf(run, 'testnet.program.chain.kind'), /a file of the project, got missing/)
+test('a driver that no ConfigMap can hold is refused before anything is made', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shardnet-driver-'))
+  mkdirSync(join(folder.path, 'folder.js'))
+  writeFileSync(join(folder.path, 'large.js'), ' '.repeat(1_100_000))
+  writeFileSync(join(folder.path, 'my driver.js'), '')
+  for (const [name, expected] of [
+    ['missing.js', /a file of the project, got .*missing/],
+    ['folder.js', /a file of the project, got .*folder/],
+    ['large.js', /below 1 MB, got 1100000 bytes/],
+    ['my driver.js', /letters, digits and -\._, got my driver/],
+  ] as const) {
+    const unfit = { ...program, chain: { kind: join(folder.path, name) } }
+    const run = await runner.run({ ...threeClouds, testnet: { ...testnet, program: unfit } })
+    assert.match(refusalOf(run, 'testnet.program.chain.kind'), expected)
+  }
 })
 
 test('a program may have a hundred validators', async () => {

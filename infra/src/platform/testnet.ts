@@ -11,9 +11,9 @@
 import * as pulumi from '@pulumi/pulumi'
 import { CustomResource } from '@pulumi/kubernetes/apiextensions/index.js'
 import { ConfigMap, Secret } from '@pulumi/kubernetes/core/v1/index.js'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { findDriverFile } from '../config/driver-file.ts'
+import { explainUnfitDriver, findDriverFile } from '../config/driver-file.ts'
 import { checkAgainstCrd } from '../config/kind-schema.ts'
 import { NAMESPACE, Platform, PULL_SECRET } from './platform.ts'
 import { saveReportsOnDeletion } from './saved-reports.ts'
@@ -110,10 +110,8 @@ function completeSpec({ spec, clusters, imageCredentials }: TestnetArgs): object
 function readDriver(name: string, { spec, load }: TestnetArgs) {
   const file = findDriverFile({ testnet: spec, load })
   if (file === undefined) return undefined
-  if (!existsSync(file))
-    throw new pulumi.RunError(
-      `spec.program.chain.kind: expected a file of the project, got ${file}`,
-    )
+  const problem = explainUnfitDriver(file)
+  if (problem !== null) throw new pulumi.RunError(`spec.program.chain.kind: ${problem}`)
   const data = { [basename(file)]: readFileSync(file, 'utf8') }
   return { metadata: { name: `${name}-driver`, namespace: NAMESPACE }, data }
 }
