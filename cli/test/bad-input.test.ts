@@ -11,7 +11,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --shards two', [/--shards: expected a whole number from 1 to 1024, got "two"/]],
   [
     'start --validators 3',
-    [/--validators: expected at least 4, or 3 with program.tolerates: minority/],
+    [/--validators: expected at least 4, or 3 with program.tolerates set to minority/],
   ],
   ['start --rate 0', [/--rate: expected at least 1, got 0/]],
   ['start --rate -5', [/--rate: expected at least 1, got -5/]],

@@ -248,7 +248,7 @@ export const testnetRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: "self.validatorsPerShard >= 4 || has(self.program) && has(self.program.tolerates) && self.program.tolerates == 'minority'",
-    message: 'at least 4, or 3 with program.tolerates: minority',
+    message: 'at least 4, or 3 with program.tolerates set to minority',
     field: '.validatorsPerShard',
     broken: { spec: { validatorsPerShard: 3 } },
   },
