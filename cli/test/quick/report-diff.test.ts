@@ -1,17 +1,21 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { exampleResult } from '@shardnet/load-generator/testing'
-import { reportsHome } from '../../src/process/place.ts'
+import { LocalBackend } from '../../src/backends/local.ts'
 import { runHere } from '../run-here.ts'
 
-function writeRun(file: string, p50Ms: number, fields = {}): void {
-  const result = { ...exampleResult(), ...fields }
+function buildRun(p50Ms: number) {
+  const result = exampleResult()
   const estimate = { value: p50Ms, low: p50Ms, high: p50Ms, confidence: 0.95 }
   const byKind = result.latency.byKind.map((each) => ({ ...each, p50Ms: estimate }))
-  writeFileSync(file, JSON.stringify({ ...result, latency: { ...result.latency, byKind } }))
+  return { ...result, latency: { ...result.latency, byKind } }
+}
+
+function writeRun(file: string, p50Ms: number): void {
+  writeFileSync(file, JSON.stringify(buildRun(p50Ms)))
 }
 
 test('report diff exits with 1 for a run that is worse than its history, and names its rule', async (context) => {
@@ -30,16 +34,11 @@ test('report diff exits with 1 for a run that is worse than its history, and nam
 })
 
 test('report ls has the dates and figures of the runs, the oldest first', async (context) => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'shardnet-ls-'))
-  context.mock.property(process, 'env', { ...process.env, SHARDNET_HOME: folder.path })
-  for (const [name, day, p50Ms] of [
-    ['a', '03', 450],
-    ['b', '02', 300],
-  ] as const) {
-    mkdirSync(join(reportsHome(), name), { recursive: true })
-    const startedAt = `2026-01-${day}T02:00:00.000Z`
-    writeRun(join(reportsHome(), name, 'result.json'), p50Ms, { startedAt })
-  }
+  // The reports of a clone are its user's, wherever SHARDNET_HOME points.
+  context.mock.method(LocalBackend.prototype, 'reports', async () => [
+    { name: 'a', bytes: 1, result: { ...buildRun(450), startedAt: '2026-01-03T02:00:00.000Z' } },
+    { name: 'b', bytes: 1, result: { ...buildRun(300), startedAt: '2026-01-02T02:00:00.000Z' } },
+  ])
   const { output } = await runHere(context, ['report', 'ls'])
   assert.match(output, /^b +2026-01-02 02:00 .* 300 ms .*\na +2026-01-03 02:00 .* 450 ms /m)
   const json = await runHere(context, ['report', 'ls', '--json', '-'])
