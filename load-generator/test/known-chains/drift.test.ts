@@ -84,38 +84,33 @@ for (const { drift, change, right, shareMin } of CASES) {
   })
 }
 
+const SERIES_RUNS = EARLIER_RUNS + COMPARISONS
+const SERIES_SPEEDS = drawSpeeds(1, SERIES_RUNS)
 /** The machine's speeds in a run: on a night of its own, or right after the run before it. */
 const SPACINGS = {
-  'on nights of their own': (seed: number, run: number) => drawSpeeds(100 * seed + run, 1),
-  'that follow each other': (seed: number, run: number) =>
-    drawSpeeds(seed, EARLIER_RUNS + 1).slice(run * SLOT_SECONDS),
+  'on nights of their own': (run: number) => drawSpeeds(100 + run, 1),
+  'that follow each other': (run: number) => SERIES_SPEEDS.slice(run * SLOT_SECONDS),
 }
 
+// As in a nightly series, each run is judged against the ten before it, and then joins them.
 for (const [spacing, findSpeeds] of Object.entries(SPACINGS)) {
   test(`ten earlier runs ${spacing} find a doubled latency under a drift of 17 %, and rarely an equal one`, async (t) => {
     useSimulatedTime(t)
+    const run = async (index: number, factor = 1) => {
+      const result = await runUnderDrift(100 + index, findSpeeds(index), 0.17, factor)
+      return { name: String(index), result }
+    }
+    const earlier: NamedResult[] = []
+    while (earlier.length < EARLIER_RUNS) earlier.push(await run(earlier.length))
+    const isWorse = (next: NamedResult) =>
+      compareRuns(earlier, [next], { tolerance: 0.05 }).outcome === 'worse'
     const alarms = { equal: 0, doubled: 0 }
-    for (let seed = 1; seed <= COMPARISONS; seed++) {
-      const run = async (index: number, factor = 1) => {
-        const result = await runUnderDrift(
-          100 * seed + index,
-          findSpeeds(seed, index),
-          0.17,
-          factor,
-        )
-        return { name: String(index), result }
-      }
-      const earlier: NamedResult[] = []
-      while (earlier.length < EARLIER_RUNS) earlier.push(await run(earlier.length))
-      for (const [name, factor] of [
-        ['equal', 1],
-        ['doubled', 2],
-      ] as const) {
-        const { outcome } = compareRuns(earlier, [await run(EARLIER_RUNS, factor)], {
-          tolerance: 0.05,
-        })
-        if (outcome === 'worse') alarms[name]++
-      }
+    for (let index = EARLIER_RUNS; index < SERIES_RUNS; index++) {
+      const equal = await run(index)
+      if (isWorse(equal)) alarms.equal++
+      if (isWorse(await run(index, 2))) alarms.doubled++
+      earlier.shift()
+      earlier.push(equal)
     }
     const text = `${JSON.stringify(alarms)} of ${COMPARISONS}`
     t.diagnostic(text)
