@@ -110,7 +110,7 @@ export class FakeValidator {
 
   /** Answers calls about accounts. Every other validator lacks the watch, as one of 0.5.0 does. */
   #answer(call: Call | Call[]): object {
-    if (Array.isArray(call)) return call.map((each) => this.#answer(each)).reverse()
+    if (Array.isArray(call)) return call.map((each) => this.#answer(each)).toReversed()
     const { id, method, params } = call
     const height = this.#chain.length
     const accountAt = ({ address = '' }) => {
