@@ -57,7 +57,7 @@ export function describeAgreement({
 }: ChainResult): string {
   if (findings.length > 0) return `FAILED: ${findings.join('; ')}`
   if (openFork !== null) return `unknown: at the end, ${openFork}`
-  if (compared > 0) return `the same hashes at ${formatCount(compared)} heights`
+  if (compared > 0) return `the same blocks at ${formatCount(compared)} heights`
   return `not compared: ${endpoints.length === 1 ? 'one endpoint' : 'no two endpoints showed a block'}`
 }
 

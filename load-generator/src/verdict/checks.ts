@@ -106,16 +106,19 @@ export function judgeLosses({
   // An outage that outlasts the run keeps transactions from the chain, as a limit on requests does.
   const isOut = excuses.some((of) => of.cause !== 'pause' && of.healedMs >= figures.elapsedMs)
   const gravity = isOut || bottleneck.kind === 'requestLimit' ? 'unobserved' : 'failed'
+  const causes = describeChainLosses(chain)
+  const silence = `${formatCount(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`
+  const isToldByCause = lostMax === 0 && Object.keys(chain?.lostByCause ?? {}).length > 0
   const findings = [
     ...findIf(lost > lostMax, gravity, 'tooMany', () => [
-      `${formatCount(lost)} lost (the ${terms.nodes} answered, but reported no outcome before the timeout)${allowed}`,
+      ...(isToldByCause ? causes : [silence]),
       ...(isOut ? [OUTLASTED] : describeLastAnswers(counts.lostByAnswer)),
     ]),
     ...findIf(sent === 0 || unobserved > 0, 'unobserved', 'unknown'),
     ...findIf(lost > 0 && lost <= lostMax, 'note', 'allowed', () => {
       return `Allowed by criteria.lostMax: ${formatCount(lost)} lost`
     }),
-    ...findIf(lost > 0 && chain !== undefined, 'note', 'causes', () => describeChainLosses(chain)),
+    ...findIf(lost > 0 && chain !== undefined && !isToldByCause, 'note', 'causes', () => causes),
   ]
   const unknown = unobserved > 0 ? `, and ${formatCount(unobserved)} not observed` : ''
   return { expected: `at most ${lostMax}`, measured: `${formatCount(lost)}${unknown}`, findings }

@@ -99,7 +99,7 @@ export function listProgramEvents(
 ): readonly TestnetEvent[] {
   const { idlePartitions, busyShare } = ended
   const twinEnds = figures.chain?.program?.ends.filter((end) => end.isTwin && isCrash(end)) ?? []
-  const busy = `The relay between the validators was ${Math.round(100 * busyShare)} % busy, and slowed them. Lower the rate`
+  const busy = `The relay between the validators was ${Math.round(100 * busyShare)} % busy, and slowed them. Lower the rate, or use a machine with free cores`
   const deviations = [
     ...idlePartitions.map(
       (index) =>

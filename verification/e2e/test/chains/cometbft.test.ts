@@ -38,7 +38,7 @@ test('with one of four validators killed, each transaction counts once', async (
     const { code, counts, output } = await load.report()
     assert.equal(code, 0)
     assert.deepEqual([counts.committed, await onChain()], [counts.sent, counts.sent])
-    assert.match(output, /Meanwhile.*stopped answering.*the same hashes at \d+ heights/s)
+    assert.match(output, /Meanwhile.*stopped answering.*the same blocks at \d+ heights/s)
   })
 })
 
