@@ -33,6 +33,11 @@ export function withCrdDefaults(kind: Kind, spec: object): unknown {
   return fillSchemaDefaults(loadCrdSchema(kind), spec)
 }
 
+/** Lists the names of the fields of a kind's spec. */
+export function listSpecFields(kind: Kind): readonly string[] {
+  return Object.keys(loadCrdSchema(kind).properties ?? {})
+}
+
 /** Removes the null fields from a Testnet's or LoadTest's spec, since they count as left out. */
 export function withoutEmptyFields(kind: Kind, spec: unknown): unknown {
   return dropNullFields(loadCrdSchema(kind), spec)

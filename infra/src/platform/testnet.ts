@@ -15,6 +15,8 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { explainUnfitDriver, findDriverFile } from '../config/driver-file.ts'
 import { checkAgainstCrd } from '../config/kind-schema.ts'
+import type { Problem } from '../config/problem.ts'
+import { checkArgs } from './check-args.ts'
 import { NAMESPACE, Platform, PULL_SECRET } from './platform.ts'
 import { saveReportsOnDeletion } from './saved-reports.ts'
 import type { TestnetArgs, TestnetCluster } from './testnet-args.ts'
@@ -34,6 +36,7 @@ export class Testnet extends pulumi.ComponentResource {
   /** @param name also that of the Testnet and the LoadTest. */
   constructor(name: string, args: TestnetArgs, options?: pulumi.ComponentResourceOptions) {
     super('shardnet:platform:Testnet', name, {}, options)
+    refuse(checkArgs(name, args))
     const hubCluster = findHub(args)
     const spec = completeSpec(args)
     const driver = readDriver(name, args)
@@ -86,8 +89,6 @@ export class Testnet extends pulumi.ComponentResource {
 
 function findHub({ clusters, hub }: TestnetArgs): TestnetCluster {
   const names = clusters.map(({ name }) => name)
-  if (names.length === 0 || new Set(names).size < names.length)
-    throw new pulumi.RunError('clusters: expected at least one, each with a name of its own')
   const found = clusters.find(({ name }) => name === (hub ?? names[0]))
   if (found !== undefined) return found
   throw new pulumi.RunError(`hub: expected one of ${names.join(', ')}, got ${hub}`)
@@ -121,11 +122,13 @@ function requireValid(kind: 'testnets' | 'loadtests', key: string, spec: object)
   pulumi.jsonStringify(spec).apply((json) => {
     // As its own earlier value, a stored object passes the rules that bind only new ones.
     const plain: object = JSON.parse(json)
-    const lines = checkAgainstCrd(kind, key, plain, plain).map(
-      (problem) => `${problem.key.replace('shardnet:', '')}: ${problem.text}`,
-    )
-    if (lines.length > 0) throw new pulumi.RunError(lines.join('\n'))
+    refuse(checkAgainstCrd(kind, key, plain, plain))
   })
+}
+
+function refuse(problems: readonly Problem[]): void {
+  const lines = problems.map(({ key, text }) => `${key.replace('shardnet:', '')}: ${text}`)
+  if (lines.length > 0) throw new pulumi.RunError(lines.join('\n'))
 }
 
 /** Installs the charts on each cluster. Members come first, because the hub reads their metrics. */
