@@ -7,8 +7,8 @@
 import { EVM_GATEWAY, EVM_SYSTEM_SENDER, type ReadCell } from '@shardnet/protocol/evm'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { EthereumDetails } from '../../views.ts'
-import type { LogJson } from '../eth/block-view.ts'
 import type { ChainReader } from '../eth/chain-reader.ts'
+import type { LogJson } from '../eth/decoding.ts'
 import { parseLogFilter, searchLogs } from '../eth/logs.ts'
 import {
   listParser,

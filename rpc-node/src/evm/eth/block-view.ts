@@ -11,16 +11,11 @@ import {
   decodeHeader,
   decodeReceipt,
   decodeTransaction,
-  type HeaderJson,
+  type LogJson,
+  readReceiptBloom,
+  readTimestamp,
   type Receipt,
 } from './decoding.ts'
-
-/** A log in JSON. Only the fields that filters read are named here. */
-export interface LogJson {
-  readonly address: string
-  readonly topics: readonly string[]
-  readonly data: string
-}
 
 /**
  * The gas used and the number of logs of all transactions before a given one in an Ethereum block.
@@ -39,7 +34,7 @@ export class BlockView {
   readonly bytes: number
   readonly count: number
   readonly #block: StoredBlock
-  readonly #header: HeaderJson
+  readonly #timestamp: string
   readonly #hash: string
   readonly #number: string
   readonly #hashes: (string | undefined)[]
@@ -47,13 +42,15 @@ export class BlockView {
 
   constructor(block: StoredBlock) {
     this.#block = block
-    this.#header = decodeHeader(block.header)
+    this.#timestamp = readTimestamp(block.header)
     this.#hash = `0x${block.hash}`
     this.#number = toHexQuantity(block.number)
     this.count = block.transactions.length
-    this.#hashes = Array.from({ length: this.count })
-    const parts = [...block.transactions.map(({ raw }) => raw), ...block.receipts]
-    this.bytes = parts.reduce((sum, part) => sum + part.length + 256, 4_096)
+    this.#hashes = block.transactions.map(() => undefined)
+    this.bytes = block.transactions.reduce(
+      (sum, { raw }, index) => sum + raw.length + (block.receipts[index]?.length ?? 0) + 512,
+      4_096,
+    )
   }
 
   /** The encoded transactions with their senders. */
@@ -63,7 +60,7 @@ export class BlockView {
 
   /** The header with its hash, as `newHeads` sends it. */
   header(): object {
-    return { ...this.#header, hash: this.#hash }
+    return { ...decodeHeader(this.#block.header), hash: this.#hash }
   }
 
   /** The block with its whole transactions, or with their hashes. */
@@ -91,7 +88,7 @@ export class BlockView {
     return Object.assign(decodeTransaction(this.#sentAt(index), this.hashAt(index)), {
       blockHash: this.#hash,
       blockNumber: this.#number,
-      blockTimestamp: this.#header.timestamp,
+      blockTimestamp: this.#timestamp,
       transactionIndex: toHexQuantity(index),
     })
   }
@@ -113,8 +110,8 @@ export class BlockView {
       gasUsed: toHexQuantity(receipt.cumulativeGas - this.#totalsAt(index).gas),
       cumulativeGasUsed: toHexQuantity(receipt.cumulativeGas),
       effectiveGasPrice: gasPrice,
-      logs: this.#formatLogs(receipt, index),
-      logsBloom: toHexData(receipt.bloom),
+      logs: this.#appendLogs([], receipt, index),
+      logsBloom: readReceiptBloom(must(this.#block.receipts[index], 'the index is in the block')),
     }
   }
 
@@ -132,24 +129,38 @@ export class BlockView {
     return this.#block.receipts.map((_, index) => this.receiptAt(index))
   }
 
-  logs(): LogJson[] {
-    return this.#block.receipts.flatMap((_, i) => this.#formatLogs(this.#decodeReceiptAt(i), i))
+  /** The logs of the block, or those that a filter accepts. */
+  logs(accepts?: (log: LogJson) => boolean): LogJson[] {
+    const logs: LogJson[] = []
+    for (let index = 0; index < this.count; index++)
+      this.#appendLogs(logs, this.#decodeReceiptAt(index), index, accepts)
+    return logs
   }
 
-  #formatLogs(receipt: Receipt, index: number): LogJson[] {
+  #appendLogs(
+    logs: LogJson[],
+    receipt: Receipt,
+    index: number,
+    accepts?: (log: LogJson) => boolean,
+  ): LogJson[] {
     const first = this.#totalsAt(index).logs
-    return receipt.logs.map(([address, topics, data], offset) => ({
-      address: toHexData(address),
-      topics: topics.map(toHexData),
-      data: toHexData(data),
-      blockHash: this.#hash,
-      blockNumber: this.#number,
-      blockTimestamp: this.#header.timestamp,
-      transactionHash: this.hashAt(index),
-      transactionIndex: toHexQuantity(index),
-      logIndex: toHexQuantity(first + offset),
-      removed: false,
-    }))
+    for (const [offset, log] of receipt.logs.entries()) {
+      if (accepts?.(log) === false) continue
+      const placed = {
+        address: log.address,
+        topics: log.topics,
+        data: log.data,
+        blockHash: this.#hash,
+        blockNumber: this.#number,
+        blockTimestamp: this.#timestamp,
+        transactionHash: this.hashAt(index),
+        transactionIndex: toHexQuantity(index),
+        logIndex: toHexQuantity(first + offset),
+        removed: false,
+      }
+      logs.push(placed)
+    }
+    return logs
   }
 
   #totalsAt(index: number): Totals {
@@ -176,10 +187,7 @@ export class BlockView {
 function classifyTransaction(from: string, { status, logs }: Receipt): ChainTransaction['status'] {
   const has = (event: string) =>
     logs.some(
-      ([address, [topic]]) =>
-        toHexData(address) === EVM_GATEWAY &&
-        topic &&
-        toHexData(topic) === findGatewaySelector(event),
+      ({ address, topics }) => address === EVM_GATEWAY && topics[0] === findGatewaySelector(event),
     )
   if (status !== '0x1') return 'reverted'
   if (from === EVM_SYSTEM_SENDER) return has('Failed') ? 'failedDelivery' : 'delivery'

@@ -61,7 +61,8 @@ export class ChainReader {
   }
 
   headerAt(number: number): Uint8Array {
-    return this.history.headerAt(number) ?? this.#pruned(number)
+    const view = number < this.history.oldest ? undefined : this.#views.get(number)
+    return view?.stored.header ?? this.history.headerAt(number) ?? this.#pruned(number)
   }
 
   /** Returns a reader of the state after the named block. */

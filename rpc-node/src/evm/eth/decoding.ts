@@ -3,6 +3,7 @@ import { type EvmTransaction, keccak } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, type SentTransaction } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import { asBuffer, toHexData, toHexQuantity } from './answers.ts'
+import { RlpCursor } from './rlp-cursor.ts'
 
 /**
  * A decoded RLP item: bytes, or a list of items. The EVM has checked or made everything that this
@@ -34,6 +35,7 @@ const HEADER: Layout = [
   ...named(quantity, 'blobGasUsed', 'excessBlobGas'),
   ...named(data, 'parentBeaconBlockRoot', 'requestsHash'),
 ]
+const TIMESTAMP_INDEX = HEADER.findIndex(([name]) => name === 'timestamp')
 /** The fields before a header's bloom have fixed lengths, so it is always at this offset. */
 const BLOOM_OFFSET = 192
 const BLOOM_BYTES = 256
@@ -102,12 +104,18 @@ export interface TransactionJson {
   yParity?: string
 }
 
-/** A receipt's own fields. Its logs are RLP lists of address, topics and data. */
+/** A log's own fields in JSON. */
+export interface LogJson {
+  readonly address: string
+  readonly topics: readonly string[]
+  readonly data: string
+}
+
+/** A receipt's own fields. */
 export interface Receipt {
   readonly status: string
   readonly cumulativeGas: number
-  readonly bloom: Buffer
-  readonly logs: readonly (readonly [Buffer, readonly Buffer[], Buffer])[]
+  readonly logs: readonly LogJson[]
 }
 
 /** Decodes a header in RLP. */
@@ -147,8 +155,36 @@ export function decodePoolTransaction(transaction: EvmTransaction): TransactionJ
 
 /** Decodes a receipt in the encoding of EIP-2718. */
 export function decodeReceipt(receipt: Uint8Array): Receipt {
-  const [status, gas, bloom, logs] = decodeList(receipt) as [Item, Item, Buffer, Receipt['logs']]
-  return { status: quantity(status), cumulativeGas: Number(quantity(gas)), bloom, logs }
+  const cursor = new RlpCursor(receipt)
+  cursor.enterList()
+  const status = toHexQuantity(cursor.readNumber())
+  const cumulativeGas = cursor.readNumber()
+  cursor.skip(1)
+  const logs: LogJson[] = []
+  for (const end = cursor.enterList(); cursor.position < end;) {
+    cursor.enterList()
+    const address = cursor.readData()
+    const topics: string[] = []
+    for (const last = cursor.enterList(); cursor.position < last;) topics.push(cursor.readData())
+    logs.push({ address, topics, data: cursor.readData() })
+  }
+  return { status, cumulativeGas, logs }
+}
+
+/** Reads the logs bloom filter of a receipt in the encoding of EIP-2718, as DATA. */
+export function readReceiptBloom(receipt: Uint8Array): string {
+  const cursor = new RlpCursor(receipt)
+  cursor.enterList()
+  cursor.skip(2)
+  return cursor.readData()
+}
+
+/** Reads the time of an RLP-encoded header, as a QUANTITY. */
+export function readTimestamp(header: Uint8Array): string {
+  const cursor = new RlpCursor(header)
+  cursor.enterList()
+  cursor.skip(TIMESTAMP_INDEX)
+  return toHexQuantity(cursor.readNumber())
 }
 
 /** Computes the address of the contract that a transaction without a recipient creates. */

@@ -1,8 +1,7 @@
 import { keccak } from '@shardnet/node/evm'
 import { toHexData, errorCode, EthError, toHexQuantity } from './answers.ts'
-import type { LogJson } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
-import { sliceLogsBloom } from './decoding.ts'
+import { type LogJson, sliceLogsBloom } from './decoding.ts'
 import {
   listParser,
   objectParser,
@@ -135,7 +134,7 @@ function findBlockLogs(
     value !== undefined && (values.size === 0 || values.has(value))
   const matches = (log: LogJson) =>
     allows(address, log.address) && topics.every((topic, i) => allows(topic, log.topics[i]))
-  return reader.blockAt(number).logs().filter(matches)
+  return reader.blockAt(number).logs(matches)
 }
 
 function resolveBlockRange(reader: ChainReader, filter: LogFilter): [first: number, last: number] {
