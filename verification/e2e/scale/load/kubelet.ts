@@ -63,6 +63,12 @@ export class Kubelet {
     }).listen(PORTS.kubelet, HOST)
   }
 
+  get hasOnlyRpcNode(): boolean {
+    return this.running
+      .values()
+      .every((each) => each.address === RPC_NODE || each.exitCode !== null)
+  }
+
   /** Starts the pods that are new, and reports what has changed. Call it every second. */
   async sync(): Promise<void> {
     const pods = await this.#cluster.api.list<Pod>(

@@ -126,6 +126,8 @@ async function measure(
   const rpcNode = kubelet.running.get(`${TESTNET}-rpc-0`)
   const before = { operator: useOf(operator), standIn: useOf('stand-in'), rpcNode: rpcNode?.use }
   const partition = await runLoad(run, cluster, 'partition')
+  // The next generators get the same addresses.
+  await until('the end of the generators', () => kubelet.hasOnlyRpcNode, { withinMs: LOAD_MAX_MS })
   const stall = await runLoad(run, cluster, 'stall', async () => {
     await delay(10_000)
     const validator = addressOfValidator((shards - 1) * validatorsPerShard)

@@ -5,7 +5,7 @@ import type { StandInValidator } from './validator.ts'
 const STARTED_SECONDS = Math.floor(Date.now() / 1_000)
 const LABELS = 'shard="S",validator="V"'
 
-/** The series that are not 0, by the start of their lines. */
+/** The series that are not 0, by the text before their shard and validator. */
 const VALUES: Readonly<Record<string, (validator: StandInValidator) => number>> = {
   [catalogue.height.name]: ({ height }) => height,
   [catalogue.executedHeight.name]: ({ height }) => height,
@@ -15,7 +15,7 @@ const VALUES: Readonly<Record<string, (validator: StandInValidator) => number>> 
   [catalogue.voting.name]: () => 1,
   [catalogue.supply.name]: () => 1e9,
   [catalogue.startTimeSeconds.name]: () => STARTED_SECONDS,
-  [catalogue.cpuSeconds.name]: ({ height }) => height / 100,
+  [`${catalogue.cpuSeconds.name}{mode="user"`]: ({ height }) => height / 100,
   [catalogue.residentBytes.name]: ({ height }) => 1e8 + 4_096 * height,
   [catalogue.logUsed.name]: ({ height }) => 500 * height,
   [catalogue.logBudget.name]: () => 1e9,
@@ -27,14 +27,15 @@ export async function createMetricsText(profile: MetricsProfile) {
   const text = await createMetrics(selectMetricCatalogue({}), { constantLabels }).render(profile)
   const lines = text.split('\n').map((line) => {
     const [before = '', after] = line.split(LABELS)
-    const [, value] = Object.entries(VALUES).find(([start]) => line.startsWith(start)) ?? []
-    return { before, after: after?.replace(/0$/, ''), value }
+    const initial = Number(line.slice(line.lastIndexOf(' ')))
+    const value = VALUES[before.slice(0, -1)] ?? (() => initial)
+    return { before, after: after?.replace(/\S+$/, ''), value }
   })
   return (validator: StandInValidator): string => {
     const labels = `shard="${validator.seat.shard}",validator="${validator.seat.validator}"`
     return lines
       .map(({ before, after, value }) =>
-        after === undefined ? before : `${before}${labels}${after}${value?.(validator) ?? 0}`,
+        after === undefined ? before : `${before}${labels}${after}${value(validator)}`,
       )
       .join('\n')
   }
