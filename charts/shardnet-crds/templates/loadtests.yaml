@@ -832,7 +832,7 @@ spec:
                       format: int32
                     trial:
                       type: string
-                      description: How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.
+                      description: How long full trials last; 8s at least. With slow blocks each has twenty block intervals.
                       default: 15s
                       minLength: 1
                       maxLength: 32

@@ -10,10 +10,10 @@ const perSecond = z.number().min(0)
 export const Trial = z.strictObject({
   number: count.describe('Number of the trial, counted from 1.'),
   purpose: z
-    .enum(['ramp', 'narrow', 'confirm'])
+    .enum(['ramp', 'probe', 'narrow', 'confirm'])
     .describe(
-      'ramp raises the rate until a trial misses, narrow bisects the interval, and confirm ' +
-        'repeats one of its ends.',
+      'ramp raises the rate until a trial misses, probe does so in a short trial that proves ' +
+        'no rate, narrow divides the interval, and confirm repeats one of its ends.',
     ),
   rate: perSecond.describe('Rate that was asked for.'),
   fromMs: ms.describe('Start of the trial, from the start of the search.'),

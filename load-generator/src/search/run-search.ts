@@ -123,7 +123,7 @@ export async function findKnee(
     }
     const { rate, purpose } = step
     const fromMs = performance.now() - startMs
-    const forMs = computeTrialMs(state)
+    const forMs = computeTrialMs(state, step)
     options.onTrialStart?.(forMs)
     last = await runOpenLoop(openDriver, {
       drainMsMax: computeDrainMs(forMs),

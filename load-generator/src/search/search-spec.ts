@@ -24,7 +24,7 @@ export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
   rateMax: z.int().min(1).max(RATE_MAX).default(1_000_000).describe('Highest rate of a trial.'),
   trial: Duration.default('15s').describe(
-    'How long each trial lasts; 8s at least. With slow blocks it lasts twenty block intervals.',
+    'How long full trials last; 8s at least. With slow blocks each has twenty block intervals.',
   ),
   p50Max: Duration.optional().describe(
     'Maximum median latency of each kind of transaction in a trial.',

@@ -1,7 +1,11 @@
 /**
  * Finds the highest rate at which a trial meets the objective (`objective.ts`). The
- * search doubles the rate until a trial misses, and then bisects between the highest rate that was
- * carried and the lowest above it that was not.
+ * search doubles the rate until a trial misses, and then narrows the gap between the highest rate
+ * that was carried and the lowest above it that was not. It first tries the rate that an overloaded
+ * trial committed, which is usually close, and bisects if that does not close the gap.
+ *
+ * Most of the doubling is far below the result, so its trials are short probes. A probe only steers
+ * the search: no rate counts as carried by one.
  *
  * Plain bisection never recovers from a wrong answer, which cold validators or a busy moment can
  * give. So the latest trial at a rate decides on it, and the search ends only when the lower bound
@@ -64,6 +68,13 @@ export type SearchStep =
 
 /** The factor by which the rate grows while no trial has missed. */
 const RAMP_FACTOR = 2
+/** The least length of a probe, and the least number of its transactions. */
+const PROBE_MIN = { ms: 4_000, transactions: 2_000 }
+/** The share of a probe's load by which its commits may fall short: one late block of many. */
+const PROBE_SHORTFALL_MAX = 0.08
+/** The most trials that aim at an estimate before the search bisects. */
+const AIMED_TRIALS_MAX = 3
+
 /** The state of a search before its first trial. */
 export function startSearch(options: SearchOptions): SearchState {
   return { options, trials: [], blockIntervalMs: null }
@@ -72,10 +83,22 @@ export function startSearch(options: SearchOptions): SearchState {
 /** The longest block interval for which trials are lengthened. */
 export const BLOCK_INTERVAL_MS_MAX = 15_000
 
-/** Returns the length of the next trial: the requested one, and at least twenty blocks. */
-export function computeTrialMs({ options, blockIntervalMs }: SearchState): number {
+type PlannedTrial = Pick<Trial, 'rate' | 'purpose'>
+
+/**
+ * Returns the length of the next trial: the requested one or that of a probe, and at least twenty
+ * blocks.
+ */
+export function computeTrialMs(
+  { options, blockIntervalMs }: SearchState,
+  trial?: PlannedTrial,
+): number {
   const blockMs = Math.min(blockIntervalMs ?? 0, BLOCK_INTERVAL_MS_MAX)
-  return Math.max(options.trialMs, advisedRunMs(blockMs))
+  const probeMs =
+    trial?.purpose === 'probe'
+      ? Math.max(PROBE_MIN.ms, 1_000 * Math.ceil(PROBE_MIN.transactions / trial.rate))
+      : Infinity
+  return Math.max(Math.min(options.trialMs, probeMs), advisedRunMs(blockMs))
 }
 
 /** A rate that a search has tried, with the outcome that counts among its trials. */
@@ -84,9 +107,15 @@ interface Bound {
   readonly outcome: Exclude<Trial['outcome'], 'unclear'>
   readonly isSettled: boolean
   readonly isOnlySlow: boolean
+  readonly isOnlyProbed: boolean
 }
 
-type Tried = Pick<Trial, 'rate' | 'outcome' | 'isOnlySlow'>
+type Tried = Pick<Trial, 'rate' | 'outcome' | 'isOnlySlow'> & Partial<Pick<Trial, 'purpose'>>
+
+/** Whether a trial is a probe that met the objective, which does not prove its rate. */
+function isUnproven({ purpose, outcome }: Tried): boolean {
+  return purpose === 'probe' && outcome === 'met'
+}
 
 /**
  * Finds the highest rate that a search's trials sustained, and the rates above it that they did
@@ -101,12 +130,12 @@ export function findSearchRateBounds(trials: readonly Tried[]) {
     if (latest === undefined || latest.outcome === 'unclear') return []
     const { outcome, isOnlySlow = false } = latest
     const count = (...answers: readonly Trial['outcome'][]): number =>
-      own.filter((trial) => answers.includes(trial.outcome)).length
+      own.filter((trial) => answers.includes(trial.outcome) && !isUnproven(trial)).length
     // A late trial is repeated at once, so it takes a third to show that the lateness lasts.
     const isSettled =
       (outcome === 'met' ? count('met') : count('met', 'missed')) >= 2 ||
       count('generatorLimited') >= 3
-    return [{ rate, outcome, isSettled, isOnlySlow }]
+    return [{ rate, outcome, isSettled, isOnlySlow, isOnlyProbed: isUnproven(latest) }]
   })
   rates.sort((a, b) => a.rate - b.rate)
   const carried = rates.findLast(({ outcome }) => outcome === 'met')
@@ -125,9 +154,10 @@ export function findRateAboveLatencyMiss(trials: readonly Tried[], rateMax: numb
 
 /**
  * Finds the highest rate among a search's trials so far; null if none has met
- * the objective.
+ * the objective at full length.
  */
-export function findHighestSustainedRate(trials: readonly Trial[]): Search['knee'] {
+export function findHighestSustainedRate(all: readonly Trial[]): Search['knee'] {
+  const trials = all.filter((trial) => !isUnproven(trial))
   const { carried, above } = findSearchRateBounds(trials)
   if (carried === undefined) return null
   const committed = trials
@@ -152,11 +182,13 @@ export function planSearchStep(state: SearchState): SearchStep {
   const end = (limit: Search['limit'], because: string): SearchStep => {
     return { kind: 'end', limit, knee, because }
   }
+  const { carried, above } = findSearchRateBounds(trials)
+  const [bound] = above
   if (wanted !== null) {
-    const isFound = wanted.purpose === 'confirm' && knee !== null && knee.missed !== null
+    const isFound =
+      wanted.purpose === 'confirm' && carried?.isOnlyProbed === false && knee?.missed !== null
     return end(isFound ? 'testnet' : 'trials', `All ${options.trialsMax} trials were used.`)
   }
-  const [bound] = findSearchRateBounds(trials).above
   if (bound === undefined) return end('ceiling', describeSearchCeiling(options))
   const explain = (rate: number) =>
     trials.findLast((trial) => trial.rate === rate && trial.outcome === 'missed')?.reason
@@ -206,24 +238,62 @@ export function describeSearchCeiling({ rateMax, isBoundByTrace }: SearchOptions
  * Chooses the rate and purpose of a search's next trial; null once the highest sustained and the
  * lowest missed rate are close and confirmed.
  */
-function chooseTrial({ trials, options }: SearchState): Pick<Trial, 'rate' | 'purpose'> | null {
+function chooseTrial(state: SearchState): PlannedTrial | null {
+  const { trials, options } = state
   const { rateMin, rateMax, precision } = options
   const last = trials.at(-1)
   if (last === undefined) return { rate: rateMin, purpose: 'ramp' }
+  const { carried, above } = findSearchRateBounds(trials)
+  const [bound] = above
+  if (carried?.isOnlyProbed === true && trials.length >= options.trialsMax - 1)
+    return { rate: carried.rate, purpose: 'confirm' }
   const isFirstLate = last.outcome === 'generatorLimited' && trials.at(-2)?.rate !== last.rate
   if (last.outcome === 'unclear' || isFirstLate) return { rate: last.rate, purpose: last.purpose }
   const beyondBurst = findRateAboveLatencyMiss(trials, rateMax)
+  // A probe has a shorter warm-up, so it may meet a burst that a full trial does not.
   if (beyondBurst !== null) return { rate: beyondBurst, purpose: 'ramp' }
-  const { carried, above } = findSearchRateBounds(trials)
-  const [bound] = above
   if (carried !== undefined && bound === undefined && carried.rate < rateMax)
-    return { rate: Math.min(rateMax, RAMP_FACTOR * carried.rate), purpose: 'ramp' }
+    return planDoubling(state, Math.min(rateMax, RAMP_FACTOR * carried.rate))
   if (carried !== undefined && bound !== undefined) {
     const isWide = bound.rate > Math.max(carried.rate * (1 + precision), carried.rate + 1)
-    if (isWide) return { rate: Math.round(Math.sqrt(carried.rate * bound.rate)), purpose: 'narrow' }
+    if (isWide) return planNarrowing(state, carried, bound)
   }
   const unsettled = [bound, carried].find((each) => each?.isSettled === false)
   return unsettled === undefined ? null : { rate: unsettled.rate, purpose: 'confirm' }
+}
+
+/** Plans a trial of the doubling: a probe, unless a full trial is due or no longer. */
+function planDoubling(state: SearchState, rate: number): PlannedTrial {
+  const { trials, options } = state
+  const probe = { rate, purpose: 'probe' } as const
+  const isLast = rate >= options.rateMax || trials.length >= options.trialsMax - 1
+  const isShorter = computeTrialMs(state, probe) < computeTrialMs(state)
+  return isShorter && !isLast ? probe : { rate, purpose: 'ramp' }
+}
+
+/** Plans a trial that narrows the gap between the highest carried rate and the next one tried. */
+function planNarrowing({ trials, options }: SearchState, low: Bound, high: Bound): PlannedTrial {
+  const middle = { rate: Math.round(Math.sqrt(low.rate * high.rate)), purpose: 'narrow' } as const
+  const [overloaded] = trials
+    .filter(({ rate, outcome }) => rate >= high.rate && outcome === 'missed')
+    .filter(({ isOnlySlow }) => isOnlySlow !== true)
+    .toSorted((a, b) => a.rate - b.rate)
+  if (overloaded === undefined) return middle
+  const capacity = overloaded.committedPerSecond
+  if (low.isOnlyProbed && capacity < low.rate) return { rate: low.rate, purpose: 'confirm' }
+  const step = 1 + options.precision
+  // Some chains commit much less under overload than they can carry.
+  if (capacity * step ** 2 < low.rate) return middle
+  const narrowing = trials.slice(trials.findLastIndex(({ purpose }) => purpose === 'probe') + 1)
+  if (narrowing.filter(({ purpose }) => purpose === 'narrow').length >= AIMED_TRIALS_MAX)
+    return middle
+  // Either of these closes the gap, if the capacity lies on its near side.
+  const least = Math.max(low.rate + 1, Math.floor(low.rate * step))
+  const most = Math.min(high.rate - 1, Math.ceil(high.rate / step))
+  if (least >= most) return middle
+  // Just below the capacity, so that the next step is clearly above it.
+  const aimed = Math.round(capacity / Math.cbrt(step))
+  return { rate: Math.min(most, Math.max(least, aimed)), purpose: 'narrow' }
 }
 
 /**
@@ -232,14 +302,15 @@ function chooseTrial({ trials, options }: SearchState): Pick<Trial, 'rate' | 'pu
  */
 export function recordSearchTrial(
   state: SearchState,
-  trial: { readonly rate: number; readonly purpose: Trial['purpose']; readonly fromMs: number },
+  trial: PlannedTrial & { readonly fromMs: number },
   figures: TrialFigures,
 ): SearchState {
-  const trialMs = computeTrialMs(state)
+  const trialMs = computeTrialMs(state, trial)
   const seen = [state.blockIntervalMs, figures.blockIntervalMs ?? null].filter((ms) => ms !== null)
   const blockIntervalMs = seen.length === 0 ? null : Math.min(...seen)
+  const check = trial.purpose === 'probe' ? checkProbe : checkTrial
   const judged =
-    checkTrialLength(trialMs, blockIntervalMs ?? 0) ?? checkTrial(state.options.objective, figures)
+    checkTrialLength(trialMs, blockIntervalMs ?? 0) ?? check(state.options.objective, figures)
   const entry: Trial = {
     number: state.trials.length + 1,
     ...trial,
@@ -251,6 +322,14 @@ export function recordSearchTrial(
     ...judged,
   }
   return { ...state, trials: [...state.trials, entry], blockIntervalMs }
+}
+
+/** Checks a probe. It is too short for a trend of the lag, so its commits show an overload. */
+function checkProbe(objective: Objective, figures: TrialFigures): TrialOutcome {
+  const shortfall = figures.offeredPerSecond - figures.committedPerSecond
+  const isSlight = shortfall <= PROBE_SHORTFALL_MAX * figures.offeredPerSecond
+  const judged = checkTrial(objective, { ...figures, backlogPerSecond: isSlight ? 0 : shortfall })
+  return judged.outcome === 'met' ? { ...judged, reason: 'no overload in a short probe' } : judged
 }
 
 function checkTrialLength(trialMs: number, blockIntervalMs: number): TrialOutcome | null {

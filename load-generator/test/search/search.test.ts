@@ -6,6 +6,7 @@ import { assessSteadyState } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
 import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
+  computeTrialMs,
   recordSearchTrial,
   planSearchStep,
   summarizeSearch,
@@ -67,7 +68,7 @@ function searched(server: QueueServer, options = OPTIONS) {
     if (step.kind === 'end') return { state, step }
     assert.ok(state.trials.length < options.trialsMax, 'trials are bounded')
     const trial = { rate: step.rate, purpose: step.purpose, fromMs: server.nowMs }
-    state = recordSearchTrial(state, trial, trialOn(server, step.rate, options.trialMs))
+    state = recordSearchTrial(state, trial, trialOn(server, step.rate, computeTrialMs(state, step)))
   }
 }
 
@@ -245,6 +246,33 @@ test('a trial that misses by chance costs trials, and does not spoil the result'
     }
     const value = step.knee?.value ?? 0
     assert.ok(value > 4_750 && value <= 5_000, `trial ${unlucky}: ${value}`)
+  }
+})
+
+test('a search reaches a high rate by short probes, and needs at most five full trials there', () => {
+  for (let capacity = 13_000; capacity < 26_000; capacity += 500) {
+    const { state, step } = searchedBy(() => false, capacity)
+    const { value = 0, missed } = step.knee ?? {}
+    assert.ok(value <= capacity && (missed ?? Infinity) <= 1.05 * value, `${value} of ${capacity}`)
+    const full = state.trials.filter(({ forMs }) => forMs === OPTIONS.trialMs)
+    assert.ok(full.length <= 1 + 5, `${capacity}: ${full.map(({ rate }) => rate).join()}`)
+  }
+})
+
+test('no rate counts by a probe, even on a chain that carries every short load', () => {
+  for (let trialsMax = 2; trialsMax <= 24; trialsMax++) {
+    let state = startSearch({ ...OPTIONS, trialsMax })
+    let step = planSearchStep(state)
+    for (; step.kind === 'trial'; step = planSearchStep(state)) {
+      const { rate, purpose } = step
+      const committedPerSecond = Math.min(rate, purpose === 'probe' ? 8_000 : 3_000)
+      const backlogPerSecond = rate - committedPerSecond
+      const figures = { ...GOOD, offeredPerSecond: rate, committedPerSecond, backlogPerSecond }
+      state = recordSearchTrial(state, { rate, purpose, fromMs: 0 }, figures)
+    }
+    const carried = step.knee?.carried ?? 0
+    assert.ok(carried <= 3_000, `${trialsMax}: ${carried}`)
+    assert.ok(step.limit === 'trials' || carried > 2_850, `${trialsMax}: ${carried}`)
   }
 })
 
