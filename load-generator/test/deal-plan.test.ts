@@ -57,7 +57,7 @@ test('deals beyond the signers or the balances are refused before the start', ()
       .join()
   assert.equal(expected(100, 100_000), '')
   assert.match(expected(100, 200_000), /^deals whose fees a balance of 10000 covers/)
-  assert.match(expected(5_000, 1_000), /^a rate of at most 4000\/s/)
+  assert.match(expected(9_000, 500), /^a rate of at most 8000\/s/)
 })
 
 test('a shard whose accounts have no nonce left holds up no other', () => {

@@ -56,7 +56,12 @@ function run(conduct: Conduct, size = 4, isBehind = (_seat: number, _nowMs: numb
       })
     }
     const seat = { shard: 0, validator }
-    const link = { seat, enqueue, findRow: (row: number) => row } as unknown as ValidatorLink
+    const link = {
+      seat,
+      target: seat,
+      enqueue,
+      findRow: (row: number) => row,
+    } as unknown as ValidatorLink
     return link
   })
   const dispatcher = new Dispatcher({

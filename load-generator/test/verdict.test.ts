@@ -274,6 +274,8 @@ test('the JSON Schema describes every field of the result', () => {
       'committees',
       'build',
       'measuredInFormat',
+      'breakdown',
+      'logs',
     ].toSorted(),
   )
 })

@@ -3,5 +3,6 @@
  * each of which replays some shards and prints a summary. It then judges these summaries together,
  * which covers what crosses shards.
  */
+
 export { countPieces, type RunningPiece } from '../findings/piece-report.ts'
 export { judgeRunningPieces } from '../outcome/running-outcome.ts'

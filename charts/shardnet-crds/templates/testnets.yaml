@@ -264,7 +264,7 @@ spec:
                   fieldPath: .shards
                 - rule: self.validatorsPerShard >= 4 || has(self.program) && has(self.program.tolerates) && self.program.tolerates ==
                     'minority'
-                  message: "at least 4, or 3 with program.tolerates set to minority"
+                  message: at least 4, or 3 with program.tolerates set to minority
                   fieldPath: .validatorsPerShard
                 - rule: "!has(self.simulation)"
                   message: "no simulation in a cluster: it runs with `shardnet start --simulate`"

@@ -28,20 +28,22 @@ const COPIES_BYTES_MAX = 16 * 2 ** 20
 /** Renames each file that the documents name. `isOfProgram` is set for a program's driver. */
 function renameFiles(
   { testnet, loadTest }: RunDocuments,
-  rename: (name: string, isOfProgram: boolean) => string,
+  mapName: (name: string, isOfProgram: boolean) => string,
 ): RunDocuments {
   const { program } = testnet.spec
   const { workload, workloadConfigMap } = loadTest.spec
   if (workloadConfigMap !== undefined) return { testnet, loadTest }
   const { file, files, accountPlacement } = workload
   const names = {
-    ...(file && { file: rename(file, false) }),
-    ...(files && { files: files.map((name) => rename(name, false)) }),
-    ...(isPlacementFile(accountPlacement) && { accountPlacement: rename(accountPlacement, false) }),
+    ...(file && { file: mapName(file, false) }),
+    ...(files && { files: files.map((name) => mapName(name, false)) }),
+    ...(isPlacementFile(accountPlacement) && {
+      accountPlacement: mapName(accountPlacement, false),
+    }),
   }
   const hasDriver = program !== undefined && findChainKind(program.chain.kind).isDriver
   const driven = hasDriver && {
-    program: { ...program, chain: { ...program.chain, kind: rename(program.chain.kind, true) } },
+    program: { ...program, chain: { ...program.chain, kind: mapName(program.chain.kind, true) } },
   }
   return {
     testnet: { ...testnet, spec: { ...testnet.spec, ...driven } },

@@ -50,7 +50,7 @@ test('only the modules for scratch folders remove folders recursively', () => {
     // The audit's copies lie in a scratch folder, or on the volume of a Job. An agent removes a
     // setup that it had only half unpacked onto its own volume.
     [
-      'audit/src/read/copies.ts',
+      'audit/src/read/copy-store.ts',
       'operator/src/agent/disk.ts',
       'operator/src/local/state/own-files.ts',
     ],
@@ -64,6 +64,7 @@ const WRITERS = {
   'cli/src/results/report-files.ts': 'looks at what a result or page holds',
   'cli/src/results/results.ts': 'removes only a folder that it made and that is still empty',
   'cli/src/results/earlier-outputs.ts': 'moves and removes only what is a report by its content',
+  'cli/src/backends/profile.ts': 'writes only files that do not exist',
   'cli/src/backends/program-run.ts': 'moves the data of a program aside, to a new name',
   'cli/src/arguments/typed-file.ts':
     'writes new files, and that of --json after a look at what it holds',

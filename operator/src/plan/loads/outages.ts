@@ -15,7 +15,7 @@ export interface SeenFault {
   readonly name: string
   /** A fault's unique id, which even an earlier fault of the same name does not have. */
   readonly id: string
-  readonly plan: FaultPlan
+  readonly plan: FaultPlan & { readonly testnet?: string | undefined }
   /** A fault's index in the LoadTest's `faults`; null if it is none of them. */
   readonly index: number | null
   readonly course: FaultCourse

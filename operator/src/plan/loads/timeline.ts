@@ -287,7 +287,8 @@ function unplannedFaults({ faults }: Observation, since: string): readonly Obser
     const text = `${formatFault(plan)} on ${whom} (Fault ${name}, which does not belong to this load test)`
     const until = endMs === undefined ? {} : { until: formatTimestampMs(endMs) }
     const from = formatTimestampMs(startMs)
-    return [{ kind: 'fault', subject: id, from, ...until, text, unplanned: true, plan }]
+    const { testnet: _, ...fields } = plan
+    return [{ kind: 'fault', subject: id, from, ...until, text, unplanned: true, plan: fields }]
   })
 }
 
