@@ -68,7 +68,12 @@ function run({
       return rows
     }
     const seat = { shard: 0, validator }
-    const link = { seat, enqueue, findRow: (row: number) => row } as unknown as ValidatorLink
+    const link = {
+      seat,
+      target: seat,
+      enqueue,
+      findRow: (row: number) => row,
+    } as unknown as ValidatorLink
     return { link, takeBlock }
   })
   const dispatcher = new Dispatcher({

@@ -86,7 +86,7 @@ test('the first screen has the run, one sentence and four figures, and the detai
   const page = renderReport(result)
   assert.match(
     page,
-    /id="rate"[^]*id="latency"[^]*id="kinds"[^]*id="legs"[^]*id="shards"[^]*id="events"/,
+    /id="rate"[^]*id="latency"[^]*id="kinds"[^]*id="shards"[^]*id="legs"[^]*id="events"/,
   )
   assert.match(textOf(page), /Failed: INSUFFICIENT 16 /)
   assert.ok(page.includes('npm start -- --rate 500 --seed 1'))
