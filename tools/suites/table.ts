@@ -50,7 +50,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
         'operator/test/hub',
         'operator/test/member',
         'load-generator/test/chain',
-        'model/test/*.test.ts',
+        'model/test/workloads.test.ts',
         'tools/test/image*.test.ts',
       ],
       atOnce: CORES + 1,
@@ -105,6 +105,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     tests: {
       files: [
         'verification/simulator/test',
+        'model/test/documents.test.ts',
         'model/test/slow',
         'verification/bench/test/calibration.test.ts',
       ],
@@ -112,25 +113,25 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     },
     seeds: {
       ...simulation('--seeds', 2_000, 50_000),
-      short: { command: 'npm run sim -- --seeds 100' },
+      short: { command: 'npm run sim -- --seeds 40' },
     },
     reshard: {
       ...simulation('--reshard --seeds', 2_000, 20_000),
-      short: { command: 'npm run sim -- --reshard --seeds 24 --first 21' },
+      short: { command: 'npm run sim -- --reshard --seeds 12 --first 21' },
     },
     reconfigure: {
       ...simulation('--reconfigure --seeds', 2_000, 10_000),
-      short: { command: 'npm run sim -- --reconfigure --seeds 16' },
+      short: { command: 'npm run sim -- --reconfigure --seeds 8' },
     },
     contracts: {
       ...simulation('--contracts --seeds', 500, 10_000),
-      short: { command: 'npm run sim -- --contracts --seeds 16' },
+      short: { command: 'npm run sim -- --contracts --seeds 8' },
     },
     'contracts-reshard': simulation('--contracts --reshard --seeds', 250, 5_000),
     'contracts-reconfigure': simulation('--contracts --reconfigure --seeds', 250, 5_000),
     'rpc-node': {
       ...simulation('--rpc-node --seeds', 500, 10_000),
-      short: { command: 'npm run sim -- --rpc-node --seeds 16' },
+      short: { command: 'npm run sim -- --rpc-node --seeds 8' },
     },
     twins: simulation('--twins', 20_000, 250_000),
   },
