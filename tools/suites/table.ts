@@ -208,7 +208,7 @@ export const suites: Readonly<Record<string, Readonly<Record<string, Step>>>> = 
     commands: {
       files: ['cli/test/*.test.ts', 'verification/bench/test/command.test.ts'],
       short: {
-        files: ['launch', 'npx', 'testnet', 'fault'].map((name) => `cli/test/${name}.test.ts`),
+        files: ['launch', 'npx', 'testnet'].map((name) => `cli/test/${name}.test.ts`),
       },
     },
     tutorial: { files: ['verification/e2e/test/tutorial.test.ts'] },
