@@ -80,6 +80,7 @@ async function startClusters(context: TestContext) {
 
 /** Every command that talks to a cluster, but for `dump`, which goes on after a refusal. */
 const COMMANDS = [
+  'start --cluster',
   'load --cluster load.yaml',
   'report show light --cluster',
   'report --cluster',
