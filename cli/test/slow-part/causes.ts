@@ -47,6 +47,7 @@ export const causes: Readonly<Record<string, Cause>> = {
       const { pid } = await testnet.validator({ shard: 0, validator: 1 })
       limitCpu(must(pid, 'a process'), context)
     },
+    load: '--rate 600',
     expected: { kind: 'validator', name: '0/1', cause: 'cpu' },
   },
   'a slow disk': {
@@ -71,17 +72,18 @@ export const causes: Readonly<Record<string, Cause>> = {
 
 const HOT_SHARD_PROFILE = `export default ({ accountsPerShard, random }) => () => {
   const shard = random.chance(0.97) ? 1 : 0
-  const draw = () => [shard, random.below(accountsPerShard)]
-  return { kind: 'transfer', from: draw(), to: draw(), amount: 1 }
+  const payer = random.below(accountsPerShard)
+  const payee = (payer + 1) % accountsPerShard
+  return { kind: 'transfer', from: [shard, payer], to: [shard, payee], amount: 1 }
 }`
 
-/** Limits a process to 3 % of a core, as Kubernetes would. It takes Linux and root. */
+/** Limits a process to a tenth of a core, as Kubernetes would. It takes Linux and root. */
 function limitCpu(pid: number, context: TestContext): void {
   const isUnified = existsSync('/sys/fs/cgroup/cgroup.controllers')
   const group = join('/sys/fs/cgroup', isUnified ? '' : 'cpu', `shardnet-starved-${pid}`)
   mkdirSync(group)
   // Hooks run in the order in which they were added, so the testnet has stopped by then.
   context.after(() => rmdirSync(group))
-  writeFileSync(join(group, isUnified ? 'cpu.max' : 'cpu.cfs_quota_us'), '3000')
+  writeFileSync(join(group, isUnified ? 'cpu.max' : 'cpu.cfs_quota_us'), '10000')
   writeFileSync(join(group, 'cgroup.procs'), String(pid))
 }
