@@ -26,7 +26,7 @@ Four more seats export the ${countSeries('lean')} _lean_ series, which have the 
 
 ${formatMarkdownTable(columns, SIZES.map(formatSizeRow))}
 
-Scrapes and rules add about a dozen series for each validator. The chart's value \`testnet\` sets the size, and [large testnets](scale.md) has the measured use.
+Scrapes and rules add about a dozen series for each validator. The chart's value \`testnet\` sets the size, and [large testnets](scale.md) has the other limits.
 A scrape interval above 30 s is too long for the rules' windows of two minutes.
 `
 }
