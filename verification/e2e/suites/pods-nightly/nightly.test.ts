@@ -1,4 +1,7 @@
-/** The shipped CronJob and its role on real pods, and the board of their runs in a Prometheus. */
+/**
+ * The shipped CronJob and its role on real pods, the board of their runs in a Prometheus, and the
+ * profiles and logs that explain a bad night.
+ */
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -74,26 +77,9 @@ describe('a nightly load', () => {
       (await ask('Verdicts')).map(({ labels }) => [labels['name'], labels['verdict']]),
       runs.map(({ name }) => [name, 'Passed']).toReversed(),
     )
-    const toSeconds = Date.now() / 1_000 + 15
-    const view = { name: 'nightly', fromSeconds: toSeconds - 900, toSeconds, only: 'shardnet-runs' }
-    const [[rate] = []] = await drawBoards(pods.prometheus, [view])
-    assert.match(rate?.text ?? '', new RegExp(`new image ${SHARDNET_IMAGE}`))
     assert.match(
       (await shardnet('report', 'diff', 'nightly-*', 'nightly')).text,
       /Compared: 2 and 1/,
-    )
-  })
-
-  test('keeps no more runs than it is asked to', async () => {
-    const [oldest] = await listRuns()
-    await runNight('fourth')
-    await until('the removal', async () => (await listRuns())[0]?.name !== oldest?.name, {
-      withinMs: MAX_MS,
-    })
-    assert.equal((await listRuns()).length, 3)
-    assert.equal(
-      (await pods.fixture.kubectl('get', 'loadtests', '-o', 'name')).trim().split('\n').length,
-      3,
     )
   })
 
@@ -105,7 +91,7 @@ describe('a nightly load', () => {
       'delete configmap nightly',
     ])
       assert.match(await fixture.typed(`kubectl --as ${ACCOUNT} ${words}`), /forbidden/)
-    await fixture.kubectl('delete', 'rolebinding', 'nightly')
+    await fixture.kubectl('create', 'serviceaccount', 'half')
     await fixture.kubectl(
       'create',
       'role',
@@ -113,11 +99,17 @@ describe('a nightly load', () => {
       '--verb=get,list,create',
       '--resource=loadtests,testnets',
     )
-    await fixture.kubectl('create', 'rolebinding', 'half', '--role=half', `--user=${ACCOUNT}`)
+    await fixture.kubectl(
+      'create',
+      'rolebinding',
+      'half',
+      '--role=half',
+      `--serviceaccount=${NAMESPACE}:half`,
+    )
     const config = JSON.parse(
       await fixture.kubectl('config', 'view', '--raw', '--minify', '-o', 'json'),
     )
-    config.users[0].user = { token: (await fixture.kubectl('create', 'token', 'nightly')).trim() }
+    config.users[0].user = { token: (await fixture.kubectl('create', 'token', 'half')).trim() }
     await writeFile(join(fixture.folder, 'half'), JSON.stringify(config))
     const { code, text } = await shardnet(
       'load',
@@ -129,5 +121,65 @@ describe('a nightly load', () => {
       'half',
     )
     assert.match(`${code} ${text}`, /^2 [^]*get\s+configmaps\.\s+Nothing\s+was\s+started/)
+  })
+
+  test('a CPU profile of a pod is named after its validator', async () => {
+    const { fixture } = pods
+    const words = ['0/1', '--for', '2s', '--out', 'profiles']
+    const { code, text } = await shardnet('profile', ...words)
+    assert.equal(code, 0, text)
+    const file = join(fixture.folder, 'profiles/demo-g1-shard-0-1.cpuprofile')
+    const { nodes, samples } = JSON.parse(await readFile(file, 'utf8'))
+    assert.ok(nodes.length > 3 && samples.length > 10)
+  })
+
+  test('a failed load keeps the ends of the logs, and a killed pod’s log survives', async () => {
+    const { fixture } = pods
+    const pod = 'demo-g1-shard-0-2'
+    const uid = () => fixture.kubectl('get', 'pod', pod, '-o', 'jsonpath={.metadata.uid}')
+    const before = { uid: await uid(), log: await fixture.kubectl('logs', pod) }
+    const { code, text, result } = await fixture.load('strict', {
+      testnet: 'demo',
+      safetyCheck: false,
+      arrivals: { schedule: [{ rate: 40, for: '12s' }] },
+      criteria: { p99Max: '1ms' },
+      faults: [{ action: 'kill', selector: { validators: [2] }, at: '6s' }],
+    })
+    assert.equal(code, 1, text)
+    assert.equal(result.breakdown?.validators.length, 4)
+    assert.ok((result.breakdown.stepsMs?.ordering ?? 0) > 0)
+    const logs = new Map(result.logs?.map(({ name, lines }) => [name, lines.join('\n')]))
+    assert.equal(logs.size, 5)
+    assert.match(logs.get('demo-g1-shard-0-0') ?? '', /info +ready/)
+    const [generator = '', generatorLog = ''] = [...logs].at(-1) ?? []
+    assert.match(generator, /^strict-\w+-load-0/)
+    assert.notEqual(generatorLog, '')
+    assert.doesNotMatch(generatorLog, /result-end|could not be read/)
+
+    const read = () => fixture.kubectl('logs', pod).catch(() => '')
+    const holds = (log: string) => log.includes('kept on the volume')
+    const log = await until('its next pod', read, { holds, everyMs: 1_000, withinMs: MAX_MS })
+    assert.notEqual(await uid(), before.uid)
+    assert.match(before.log, /"msg":"ready"/)
+    assert.ok(log.startsWith(before.log), log)
+  })
+
+  test('keeps no more runs than it is asked to, and leaves those of other loads', async () => {
+    const listNames = async () => (await listRuns()).map(({ name }) => name)
+    const [oldest = '', ...others] = await listNames()
+    await runNight('fourth')
+    await until('the removal', async () => !(await listNames()).includes(oldest), {
+      withinMs: MAX_MS,
+    })
+    assert.deepEqual((await listNames()).slice(0, -1), others)
+    const loadTests = await pods.fixture.kubectl('get', 'loadtests', '-o', 'name')
+    assert.equal(loadTests.match(/\/nightly-/g)?.length, 3)
+  })
+
+  test('has a board that marks its image', async () => {
+    const toSeconds = Date.now() / 1_000 + 15
+    const view = { name: 'nightly', fromSeconds: toSeconds - 900, toSeconds, only: 'shardnet-runs' }
+    const [[rate] = []] = await drawBoards(pods.prometheus, [view])
+    assert.match(rate?.text ?? '', new RegExp(`new image ${SHARDNET_IMAGE}`))
   })
 })
