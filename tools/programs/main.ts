@@ -20,6 +20,7 @@ const KEPT_MS = 30 * 24 * 3_600_000
 // processor time than all else until it is ready.
 const [folder] = process.argv.slice(2)
 if (folder === undefined) throw new Error('usage: main.ts FOLDER')
+const startedMs = Date.now()
 const { outputFiles, metafile } = await bundleLocalPrograms(folder)
 // Programs last: their parts, whose names follow from their content, are there by then.
 const isProgram = (path: string): boolean => dirname(path) !== folder
@@ -42,7 +43,10 @@ function writeWhole(path: string, contents: string | Uint8Array): void {
   renameSync(`${path}.${process.pid}`, path)
 }
 
-/** SHA-256 of each source by its path; packages stand as the list of what is installed. */
+/**
+ * SHA-256 of each source by its path; packages stand as the list of what is installed. A source
+ * that was saved during the bundling gets none, since the bundle may have its earlier text.
+ */
 function hashesOf(inputs: readonly string[]): Record<string, string> {
   const own = inputs.filter((path) => /^(?!.*node_modules\/)[^:]+$/.test(path))
   const files = [
@@ -53,6 +57,8 @@ function hashesOf(inputs: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     files.map((path) => {
       const bytes = readFileSync(join(projectRoot, path))
+      const { mtimeMs } = statSync(join(projectRoot, path))
+      if (mtimeMs > startedMs && mtimeMs <= Date.now()) return [path, '']
       return [path, createHash('sha256').update(bytes).digest('hex')]
     }),
   )
