@@ -3,7 +3,10 @@ import { shardOf, shardOfSlot } from '../formats/message.ts'
 import type { Replay, ReplayState } from './replay.ts'
 import { firstSlotOf } from '../formats/system-cells.ts'
 
-/** The shards of a predecessor with `before` shards that have slots of `shard` of `shards`. */
+/**
+ * Lists the old shards from which a new shard inherits accounts, in a resharding from `before`
+ * shards to `shards`.
+ */
 export function listSourceShards(before: number, shard: number, shards: number): number[] {
   const first = shardOfSlot(firstSlotOf(shard, shards), before)
   const last = shardOfSlot(firstSlotOf(shard + 1, shards) - 1, before)

@@ -15,7 +15,7 @@ import { meanOf, varianceOf } from './moments.ts'
 
 /** The number of earlier runs from which on their spread is used. */
 export const HISTORY_RUNS_MIN = 5
-/** The factor by which a figure does not change through the drift of a machine. */
+/** A figure that is worse by this factor has changed by more than a machine's drift explains. */
 export const DRIFT_FACTOR_MAX = 2
 /**
  * The share of unchanged runs that are called worse. It leaves room below 5 % for earlier runs that
