@@ -31,6 +31,12 @@ const REFUSED: readonly (readonly [DocumentFlags | string, RegExp])[] = [
   ['program.ports.step=1', /26657 for validators 0 and 1/],
   ['program.ports.rpc=65530', /65540 for validator 1/],
   ['program.twins=4', /twins: expected indexes below 4/],
+  [
+    'program.env.INDEX=a',
+    /program.env: expected names without =, and neither INDEX nor DIR, got INDEX/,
+  ],
+  ['program.catchUp=0s', /catchUp: expected a time above 0/],
+  ['program.metrics.port=65530', /metrics.port: expected ports up to 65535/],
   ['program.twins=1,2,3', /two honest validators/],
   ['program.upgrades=[{validators: [0], at: 2m, env: {}}]', /before the load ends at 60s/],
   ['program.upgrades=[{validators: [0], env: {}}]', /either at or atHeight, got neither/],

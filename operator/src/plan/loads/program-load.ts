@@ -13,12 +13,15 @@ import {
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { LoadTest } from '../../api/load-test.ts'
-import { LoadedProgram } from '../../api/program.ts'
+import { CATCH_UP, LoadedProgram } from '../../api/program.ts'
 
 /** The variable of a load's pod that has its {@link ProgramLoad}. */
 export const PROGRAM_LOAD_VARIABLE = 'SHARDNET_PROGRAM'
 /** The file in a load's pod that has the key of the agents' tunnels. */
 export const PROGRAM_KEY_FILE = '/etc/shardnet/keys/secret'
+
+/** Matches what is no name of a variable, and the names that each validator gets anyway. */
+const UNFIT_NAME = /=|^(?:INDEX|DIR|)$/
 
 /** The schema of what a load's pod knows of a program and its validators. */
 export const ProgramLoad = z.object({
@@ -60,6 +63,19 @@ export function findProgramLoadProblems(
     const listed = 'validators in its place with program.tolerates: minority'
     expect(isThird, `faults[${index}].selector.role`, listed, selector.role)
   }
+  for (const name of [program, ...(program.upgrades ?? [])].flatMap(({ env }) =>
+    Object.keys(env ?? {}),
+  ))
+    expect(
+      !UNFIT_NAME.test(name),
+      'program.env',
+      'names without =, and neither INDEX nor DIR',
+      name,
+    )
+  const { catchUp = CATCH_UP, metrics, ports } = program
+  expect(durationMs(catchUp) > 0, 'program.catchUp', 'a time above 0', catchUp)
+  const lastPort = (metrics?.port ?? 0) + ports.step * (size - 1)
+  expect(!metrics || lastPort <= 65_535, 'program.metrics.port', 'ports up to 65535', lastPort)
   const loadMs = search === undefined ? scheduleMs(resolveArrivals(arrivals)) : 0
   const during = search
     ? 'no upgrade in a search'
