@@ -53,6 +53,8 @@ async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
   if (known === null)
     problems.push(formatFlagProblem('--name', 'a testnet that exists (see also --cluster)', name))
   const testnet = applyTestnetChangeFlags(known ?? defaultTestnet(), { ...flags, shards }, problems)
+  if (testnet !== null && flags.set?.some((each) => /^(?:spec\.)?shards=/.test(each)))
+    problems.push(formatFlagProblem('--set', 'another field than shards, which N gives', 'shards'))
   if (testnet === null || problems.length > 0)
     throw new InputError(problems.map((line) => line.replace(/^--shards:/, 'N:')))
   return runTestnetChange(backend, testnet, { json: flags.json, drainTimeoutMs })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { ValidatorStatus } from '@shardnet/operator/local'
@@ -15,7 +15,7 @@ import {
   untilPhase,
   upWithLedger,
 } from './steps.ts'
-import type { LocalTestnet } from '../local-testnet.ts'
+import { LocalTestnet } from '../local-testnet.ts'
 
 async function loseRootSecret(testnet: LocalTestnet): Promise<void> {
   const secret = join((await testnet.status()).folder, 'root.secret')
@@ -107,4 +107,15 @@ test('a resharding keeps the ledger despite a lost root secret, a frozen shard a
     'check evidence',
     /^3 Safety not checked: the inherited state of generation 3/,
   )
+})
+
+test('a fault that is active at the handover makes no step happen twice', async (context) => {
+  const testnet = LocalTestnet.forTest(context)
+  await testnet.expect('up --detach --shards 1', /^0 /)
+  await testnet.expect('scale 1 --set shards=2', /^2 .*--set: expected another field/s)
+  await testnet.expect('fault kill 0/1 --for 5m', /^0 /)
+  await testnet.expect('scale 1 --validators 5', /^0 /)
+  const log = readFileSync(join((await testnet.status()).folder, 'supervisor.log'), 'utf8')
+  assert.equal(log.match(/removeShard/g)?.length, 1, log)
+  await testnet.expect('down --check', /^0 /)
 })

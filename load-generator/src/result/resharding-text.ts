@@ -13,7 +13,13 @@ export function formatReshardingTitle(
 ): string {
   if (outcome === 'cancelled') return 'Cancelled resharding'
   if (outcome === 'unfinished') return 'Unfinished resharding'
-  return `Resharding ${stages[stage]?.shards.length} → ${stages[stage + 1]?.shards.length} shards`
+  const [from, to] = stages.slice(stage)
+  if (
+    from?.shards.length === to?.shards.length &&
+    from?.validatorsPerShard !== to?.validatorsPerShard
+  )
+    return `Resharding ${from?.validatorsPerShard} → ${to?.validatorsPerShard} validators per shard`
+  return `Resharding ${from?.shards.length} → ${to?.shards.length} shards`
 }
 
 /** Describes a resharding pause in one sentence: its length and the transactions it affected. */

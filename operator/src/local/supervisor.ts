@@ -184,7 +184,11 @@ export class Supervisor {
   /** Schedules a reconcile of the local testnet. Calls during a running one cause one more. */
   reconcile(): void {
     this.#isAgain = true
-    this.#running ??= this.#loop().finally(() => (this.#running = null))
+    if (this.#running !== null) return
+    // It is set before the loop begins, because a turn may call this method before its first wait.
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#running = promise
+    resolve(this.#loop().finally(() => (this.#running = null)))
   }
 
   /** Stops all validators and then the RPC node, and calls `onEnded`. */
