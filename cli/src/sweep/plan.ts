@@ -392,7 +392,8 @@ function readPoint(
   const { spec } = documents.loadTest
   const search = spec.search ? resolveSearchRequest(spec.search) : null
   const { testnet, loadTest } = documents
-  const run = { testnet, isEphemeral: true, mode: typedMode, load: { loadTest } }
+  const manifestFolder = findManifestFolder(file)
+  const run = { testnet, isEphemeral: true, mode: typedMode, manifestFolder, load: { loadTest } }
   chooseBackend(request.backend, run).check(run)
   const isLocal = hasLocalFiles(documents.loadTest, flags)
   if (isLocal) refusePipes(spec.workload)
@@ -406,7 +407,6 @@ function readPoint(
   const hasRecordedTimes = arrivals.process === 'recorded'
   const content = input && hashWorkloadFiles(input.workload)
   const hasDrawnFaults = flags.randomFaults !== undefined
-  const manifestFolder = findManifestFolder(file)
   return {
     copies,
     documents,
