@@ -70,7 +70,7 @@ const ip = (line: string) => mustCapture('ip', line.split(' '))
 export async function prepareNetwork(resolve: (name: string) => string | null): Promise<Socket> {
   if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0)
     throw new E2eError('The namespaces of a scale run have to be new.')
-  const upper = join(tmpdir(), 'etc')
+  const upper = join(tmpdir(), 'etc-upper')
   const work = join(tmpdir(), 'etc-work')
   await Promise.all([mkdir(upper), mkdir(work)])
   const layers = `lowerdir=/etc,upperdir=${upper},workdir=${work}`
