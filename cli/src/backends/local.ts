@@ -193,7 +193,9 @@ export class LocalBackend implements PersistentBackend {
   }
 
   async profilers(name: string) {
-    const { validators, otherValidators, mode } = await fetchLocalStatus(this.#place, name)
+    const status = await fetchLocalStatus(this.#place, name)
+    assertTestnetRunning(status)
+    const { validators, otherValidators, mode } = status
     const folder = testnetFolder(this.#place.home, name)
     return [...validators, ...otherValidators].map((each) => ({
       ...each,
