@@ -25,6 +25,15 @@ export function parseReports(
   return files.flatMap((file) => parseResultFile(label, file, problems))
 }
 
+/** Returns an error line for each folder that a pattern matches and whose command left no result. */
+export function checkEndedWithResults(label: string, typed: string): readonly string[] {
+  if (matchResultFiles(typed).length === 0 || findResultFile(typed) !== null) return []
+  return globSync(typed, { cwd: resolveUserPath('.') })
+    .filter((path) => existsSync(resolveUserPath(join(path, 'summary.md'))))
+    .filter((path) => locateResultFile(resolveUserPath(path)) === null)
+    .map((path) => formatFlagProblem(label, EXPECTED, describeMissing(path)))
+}
+
 /** A command that was refused or broke off leaves only its error in its output folder. */
 function describeMissing(typed: string): string {
   const summary = join(typed, 'summary.md')

@@ -11,6 +11,7 @@ import { throwIfProblems } from '../process/input-error.ts'
 import { type ComparisonFlags, parseComparisonFlags } from '../arguments/comparison-flags.ts'
 import { chooseTextOutputStream, writeJson } from '../arguments/output.ts'
 import type { PlaceFlags } from '../arguments/cluster-flags.ts'
+import { checkEndedWithResults } from '../arguments/typed-report.ts'
 import { openPersistentBackend } from '../backends/open-backend.ts'
 import { chooseComparisonExitCode, formatComparison } from '../view/comparison-text.ts'
 import { wrapSentences } from '../view/wrap.ts'
@@ -28,6 +29,8 @@ export async function runReportDiff(
   const backend = await openPersistentBackend(flags)
   const before = await backend.matchReports('A', a, problems)
   const after = await backend.matchReports('B', b, problems)
+  // A judged run that broke off must not pass by being left out.
+  if (!flags.cluster) problems.push(...checkEndedWithResults('B', b))
   const options = await parseComparisonFlags(flags, problems)
   problems.push(...checkComparableModes([...before, ...after]))
   throwIfProblems(problems)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -31,6 +31,9 @@ test('report diff exits with 1 for a run that is worse than its history, and nam
   assert.match(await diff('old-300', 'new-450'), /^0 .*from a factor of 2 on.*B is as expected/)
   assert.match(await diff('old-*', 'new-450'), /^1 .*interval of the 5 runs.*B is worse than A/)
   assert.match(await diff('old-*', 'new-305'), /^0 .*interval of the 5 runs.*B is as expected/)
+  mkdirSync(at('new-305-refused'))
+  writeFileSync(at('new-305-refused/summary.md'), 'An error')
+  assert.match(await diff('old-*', 'new-305*'), /^2 /)
 })
 
 test('report ls has the dates and figures of the runs, the oldest first', async (context) => {
