@@ -1,9 +1,12 @@
 import { shardnetCommand } from '@shardnet/operator/local'
+import { hideSecretSetting } from './secrets.ts'
 
-/** Formats the shardnet command line with these arguments, quoted for a shell. */
+/** Formats the shardnet command line with these arguments, quoted for a shell and without secrets. */
 export function formatCommand(words: readonly string[]): string {
-  const quoted = words.map((word) =>
-    /^[-\w%./:=@+,]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`,
-  )
+  const quoted = words
+    .map(hideSecretSetting)
+    .map((word) =>
+      /^[-\w%./:=@+,]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`,
+    )
   return [shardnetCommand(), ...quoted].join(' ')
 }

@@ -11,6 +11,7 @@ import {
   type RunDocuments,
 } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
+import { looksSecret } from '../process/secrets.ts'
 
 type RunEvent = LoadResult['events'][number]
 type Resharding = NonNullable<LoadTest['spec']['reshardings']>[number]
@@ -22,9 +23,6 @@ export interface Rerun extends RunDocuments {
 
 /** The time by which a fault's recorded length may fall short of its plan without being cleared. */
 const SHORT_BY_MS = 1_000
-const SECRET_NAME = /key|secret|token|pass|mnemonic|credential|auth|seed_?phrase/i
-/** Matches a URL with more than an origin, a private key in hex or PEM, and a JSON web token. */
-const SECRET_VALUE = /:\/\/[^/?@\s]*[/?@]\S|[\da-f]{64}|PRIVATE KEY|\beyJ[\w-]+\./i
 
 /** Plans the repetition of a run that began with these documents. */
 export function planRerun({ testnet, loadTest }: RunDocuments, result: LoadResult): Rerun {
@@ -122,9 +120,7 @@ function hideSecrets(given: RunDocuments['testnet']['spec']['program']) {
   if (given === undefined) return { program: undefined, hidden }
   const hide = (env: Readonly<Record<string, string>>, path: string) => {
     const entries = Object.entries(env)
-    const secrets = entries.filter(
-      ([name, value]) => SECRET_NAME.test(name) || SECRET_VALUE.test(value),
-    )
+    const secrets = entries.filter(([name, value]) => looksSecret(name, value))
     hidden.push(...secrets.map(([name]) => `${path}.${name}`))
     return Object.fromEntries(entries.filter((entry) => !secrets.includes(entry)))
   }

@@ -47,7 +47,7 @@ test('only the typed-* modules parse file, hash, account and validator arguments
   assert.deepEqual(having(/\{64\}/), [
     'arguments/typed-hash.ts',
     // It keeps what looks like a key out of a run's folder.
-    'results/rerun-plan.ts',
+    'process/secrets.ts',
   ])
   assert.deepEqual(having(/[+}]\)?\\\/\(?(?:\\d|\[0-9\])/), [
     'arguments/typed-account.ts',

@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import type { LoadResult } from '@shardnet/load-generator'
 import { exampleResult } from '@shardnet/load-generator/testing'
+import { formatCommand } from '../../src/process/command-text.ts'
 import { type DocumentFlags, readRunDocuments } from '../../src/arguments/flags.ts'
 import { prepareRerun } from '../../src/arguments/rerun-folder.ts'
 import { checkPlannedChanges, PlannedReshardings } from '../../src/backends/planned-reshardings.ts'
@@ -91,7 +92,15 @@ test('faults by hand are repeated as long as they lasted, and what is not repeat
 test('the folder of a program has its driver, and no variable that looks like a secret', (context) => {
   const { at, record } = openFolder(context)
   writeFileSync(at('etcd.js'), 'export default () => ({})')
-  const secrets = { API_TOKEN: 'hush', RPC: 'https://node.example/v3/hush', A: 'ab'.repeat(32) }
+  const secrets = {
+    API_TOKEN: 'hush',
+    RPC: 'https://node.example/v3/hush',
+    A: 'ab'.repeat(32),
+    DB_PWD: 'hush',
+    DSN: 'root:hush@tcp(db)/a',
+    FLAGS: '--password=hush',
+    SEED: 'hush '.repeat(12).trim(),
+  }
   const env = { APP: 'app.js', PEER: 'http://127.0.0.1:80' }
   const set = [`program.env=${JSON.stringify({ ...env, ...secrets })}`]
   const { program } = record({ set }, RESULT, 'examples/etcd/chain.yaml').testnet.spec
@@ -137,4 +146,15 @@ test('reshardings that cannot be made are refused, and one that was not made is 
     [event?.deviation, event?.text],
     [true, 'reshardings[0] was not completed: the load ended first'],
   )
+})
+
+test('the command in a report has no variable that looks like a secret', () => {
+  const hidden = [
+    'program.env.API_TOKEN=hush',
+    '--set=spec.program.env={TOKEN: hush}',
+    'program.upgrades=[{env: {A: "--password=hush"}}]',
+  ]
+  assert.doesNotMatch(formatCommand(hidden), /hush/)
+  const kept = ['program.env.BUG=restart', 'genesis.keys=Distributed', 'program.ports.step=5']
+  assert.ok(formatCommand(kept).endsWith(kept.join(' ')))
 })
