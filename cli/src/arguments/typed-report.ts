@@ -25,7 +25,7 @@ export function parseReports(
   return files.flatMap((file) => parseResultFile(label, file, problems))
 }
 
-/** Returns an error line for each folder that a pattern matches and whose command left no result. */
+/** Returns an error line for each folder that a pattern matches, if its command left no result. */
 export function checkEndedWithResults(label: string, typed: string): readonly string[] {
   if (matchResultFiles(typed).length === 0 || findResultFile(typed) !== null) return []
   return globSync(typed, { cwd: resolveUserPath('.') })
