@@ -1,7 +1,7 @@
 import { shardnetCommand } from '@shardnet/operator/local'
 import { hideSecretSetting } from './secrets.ts'
 
-/** Formats the shardnet command line with these arguments, quoted for a shell and without secrets. */
+/** Formats a shardnet command with these arguments, quoted for a shell and without secrets. */
 export function formatCommand(words: readonly string[]): string {
   const quoted = words
     .map(hideSecretSetting)
