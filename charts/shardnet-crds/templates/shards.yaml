@@ -221,8 +221,8 @@ spec:
                           format: int32
                         batchAgeMs:
                           type: integer
-                          description: A batch is sent when it reaches this age, at the latest. Below about 200 kB a second a shard needs no
-                            batches, and this has no effect.
+                          description: A batch is sent when it reaches this age, at the latest. At light load, of up to 200 to 650 kB a second, a
+                            shard needs no batches, and this has no effect.
                           default: 50
                           minimum: 1
                           maximum: 10000

@@ -59,7 +59,7 @@ export const causes: Readonly<Record<string, Cause>> = {
   },
   'a long batchAgeMs under heavy load': {
     up: '--shards 1 --set protocol.batchAgeMs=3000',
-    load: '--rate 1500',
+    load: '--rate 5000',
     expected: { kind: 'step', step: 'batching' },
   },
   'a hot shard': {

@@ -53,7 +53,7 @@ export const ProtocolParameters = z
     batchAgeMs: milliseconds(1, 10_000)
       .default(50)
       .describe(
-        'A batch is sent when it reaches this age, at the latest. Below about 200 kB a second a shard needs no batches, and this has no effect.',
+        'A batch is sent when it reaches this age, at the latest. At light load, of up to 200 to 650 kB a second, a shard needs no batches, and this has no effect.',
       ),
     payloadBytesMax: z
       .int()

@@ -181,9 +181,23 @@ test('the direct path closes under heavy load, and opens again after it', () => 
   const cluster = started()
   const capacity = () => parcelCapacity(cluster.machine(0).replica, cluster.nowMs)
   assert(capacity() > 0)
-  for (let at = 0; at < 6; at++) cluster.pack(1, `${at}`.padEnd(60_000))
+  for (let at = 0; at < 16; at++) cluster.pack(at % 4, `${at}`.padEnd(60_000))
   cluster.run(200)
   assert.equal(capacity(), 0)
   cluster.run(2_000)
   assert(capacity() > 0)
 })
+
+for (const { delayMs, isOpen } of [
+  { delayMs: 1, isOpen: true },
+  { delayMs: 70, isOpen: false },
+])
+  test(`at 400 kB a second, the path is ${isOpen ? 'open' : 'closed'} on links of ${delayMs} ms`, () => {
+    const cluster = started()
+    cluster.delayEvenly(delayMs)
+    for (let at = 0; at < 80; at++) {
+      cluster.pack(at % 4, `${at}`.padEnd(20_000))
+      cluster.run(50)
+    }
+    assert.equal(cluster.machine(0).replica.direct.isLight(cluster.nowMs), isOpen)
+  })

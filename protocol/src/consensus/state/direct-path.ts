@@ -2,9 +2,17 @@ import type { Hash } from '../../primitives/hash.ts'
 import type { BlockBody } from '../../wire/block.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { Parcel } from '../../wire/peer-message.ts'
+import { BUSY_PAUSE_MS_MIN } from '../parameters.ts'
 
-/** Ordered bytes a second up to which a load is light: about 1,200 transfers. */
-const LIGHT_BYTES_PER_SECOND = 200_000
+/** Ordered bytes a second up to which a load is light on any links: about 1,200 transfers. */
+const LIGHT_BYTES_PER_SECOND_MIN = 200_000
+/** The fraction of a proposer's batch of parcels that a light load may fill in one view. */
+const LIGHT_BATCH_SHARE = 0.5
+/**
+ * The first and the longest time for which the limit stays at its minimum after slow views have
+ * closed the path. It grows fourfold if that happens again within `relapse`.
+ */
+const HOLD_MS = { first: 4_000, most: 256_000, relapse: 10_000 }
 /**
  * The fraction of the direct path's load limit to which a heavy load has to fall to count as light
  * again.
@@ -85,6 +93,9 @@ export class DirectPath {
   #orderedBytes = 0
   #orderedAtMs = 0
   #wasLight = true
+  #lightBytesPerSecond = LIGHT_BYTES_PER_SECOND_MIN
+  #holdMs = 0
+  #holdEndMs = -Infinity
   #pauseMs = 0
   #pauseEndMs = -Infinity
 
@@ -164,6 +175,23 @@ export class DirectPath {
     return nowMs < this.#pauseEndMs
   }
 
+  /**
+   * Sets the load up to which the path pays, from the measured time of a view. Slow links, busy
+   * machines and large committees all lengthen that time, and so lower the limit.
+   */
+  onViewTime(viewMs: number, batchBytesMax: number, nowMs: number): void {
+    const wasLight = this.isLight(nowMs)
+    const viewsPerSecond = 1_000 / Math.max(viewMs, BUSY_PAUSE_MS_MIN)
+    const measured =
+      nowMs < this.#holdEndMs ? 0 : LIGHT_BATCH_SHARE * batchBytesMax * viewsPerSecond
+    this.#lightBytesPerSecond = Math.max(LIGHT_BYTES_PER_SECOND_MIN, measured)
+    if (!wasLight || this.isLight(nowMs)) return
+    // Batches make the views short again, which says nothing about the direct path.
+    const isRelapse = nowMs - this.#holdEndMs < HOLD_MS.relapse
+    this.#holdMs = isRelapse ? Math.min(HOLD_MS.most, 4 * this.#holdMs) : HOLD_MS.first
+    this.#holdEndMs = nowMs + this.#holdMs
+  }
+
   /** Adds a final block's bytes to the measured load. */
   onFinal({ batches, imports }: BlockBody, nowMs: number): void {
     this.#wasLight = this.isLight(nowMs)
@@ -177,7 +205,7 @@ export class DirectPath {
   /** Whether final blocks have ordered so little of late that the direct path is the faster one. */
   isLight(nowMs: number): boolean {
     const perSecond = (this.#decayOrderedBytes(nowMs) * 1_000) / AVERAGED_MS
-    return perSecond <= LIGHT_BYTES_PER_SECOND * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
+    return perSecond <= this.#lightBytesPerSecond * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
   }
 
   #decayOrderedBytes(nowMs: number): number {
