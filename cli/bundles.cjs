@@ -3,13 +3,14 @@
 'use strict'
 
 const childProcess = require('node:child_process')
-const crypto = require('node:crypto')
 const fs = require('node:fs')
 const path = require('node:path')
 
 const root = path.dirname(__dirname)
 const folder = path.join(root, '.cache', 'programs')
 const bundler = path.join(root, 'tools', 'programs', 'main.ts')
+/** The help and the completion scripts of the bundled command. */
+const texts = path.join(folder, 'texts.json')
 
 let areMade = false
 
@@ -29,12 +30,20 @@ function make() {
 function areCurrent() {
   try {
     const inputs = JSON.parse(fs.readFileSync(path.join(folder, 'inputs.json'), 'utf8'))
-    return Object.entries(inputs).every(
-      ([file, hash]) => crypto.hash('sha256', fs.readFileSync(path.join(root, file))) === hash,
-    )
+    return Object.entries(inputs).every(([file, known]) => isUnchanged(`${root}/${file}`, known))
   } catch {
     return false // Nothing is bundled yet, or a source is gone.
   }
+}
+
+/**
+ * Reads a file only if it may have changed. Every write sets a file's ctime, and unlike the mtime
+ * no program can set it back.
+ */
+function isUnchanged(file, { hash, stamp }) {
+  const { ctimeMs, ino, size } = fs.statSync(file)
+  if (stamp === `${ctimeMs} ${ino} ${size}`) return true
+  return require('node:crypto').hash('sha256', fs.readFileSync(file)) === hash
 }
 
 /** What to run for a source file: its bundle, or itself where none was made. */
@@ -54,4 +63,4 @@ function variables() {
   }
 }
 
-module.exports = { make, fileOf, variables }
+module.exports = { make, hasMade: () => areMade, fileOf, texts, variables }

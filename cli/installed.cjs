@@ -8,6 +8,7 @@ require('./node-version.cjs').checkNodeVersion()
 const fs = require('node:fs')
 const os = require('node:os')
 const path = require('node:path')
+const shortcuts = require('./shortcuts.cjs')
 
 const root = path.dirname(__dirname)
 const manifest = require(path.join(root, 'package.json'))
@@ -15,30 +16,21 @@ const manifest = require(path.join(root, 'package.json'))
 main(process.argv.slice(2))
 
 function main(words) {
-  // These are answered without starting a second process.
-  if (words.join(' ') === '--version') return console.log(manifest.version)
-  const help = helpFor(words)
-  if (help !== undefined) return console.log(help.trim())
-
-  const processes = require('./processes.cjs')
-  processes.endWithNpm()
   const programs = path.join(root, 'programs')
-  // `launch()` of src/library/launch.js asks for its host by this word.
-  const file = words[0] === 'library:host' ? 'library/host.js' : 'main.js'
-  processes.run([path.join(programs, 'cli', 'src', file), ...words], {
+  const variables = {
     NODE_COMPILE_CACHE: path.join(userCacheFolder(), 'compile'),
     SHARDNET_PROGRAMS: programs,
     SHARDNET_COMMAND: typedCommand(),
     // What `shardnet operator` gives a Testnet that names no image.
     SHARDNET_IMAGE: process.env.SHARDNET_IMAGE || manifest.shardnet.image,
-  })
-}
+  }
+  if (shortcuts.answer(words, path.join(programs, 'texts.json'), variables)) return
 
-/** The help that a line such as `up --help` or `help up` asks for; undefined for any other line. */
-function helpFor(words) {
-  const named = /^(?:|help(?: (\S+))?|(?:(.+) )?--help)$/.exec(words.join(' '))
-  const texts = named && new Map(Object.entries(require(path.join(__dirname, 'help.json'))))
-  return texts ? texts.get(named[1] || named[2] || '') : undefined
+  const processes = require('./processes.cjs')
+  processes.endWithNpm()
+  // `launch()` of src/library/launch.js asks for its host by this word.
+  const file = words[0] === 'library:host' ? 'library/host.js' : 'main.js'
+  processes.run([path.join(programs, 'cli', 'src', file), ...words], variables)
 }
 
 /** As tools/user-cache-folder.ts. */

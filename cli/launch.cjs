@@ -20,6 +20,7 @@ const path = require('node:path')
 const bundles = require('./bundles.cjs')
 const { withInstallLock } = require('./install-lock.cjs')
 const processes = require('./processes.cjs')
+const shortcuts = require('./shortcuts.cjs')
 
 const root = path.dirname(__dirname)
 const cache = path.join(root, '.cache')
@@ -66,6 +67,8 @@ async function main() {
     !isInstalled(program.needs) && (await withInstallLock(cache, () => install(program.needs)))
   if (program.testnets) bundles.make()
   if (isFresh || !fs.existsSync(path.join(cache, 'compile'))) prepare()
+  if (!isOwn && bundles.hasMade() && shortcuts.answer(words, bundles.texts, bundles.variables()))
+    return
   processes.run([bundles.fileOf(program.file), ...words], bundles.variables())
 }
 

@@ -1,5 +1,4 @@
-import { LocalError } from '@shardnet/operator/local'
-import { Command } from 'commander'
+import type { Command } from 'commander'
 import { addBalanceCommand } from './commands/balance.ts'
 import { addCheckCommand } from './commands/check.ts'
 import { addCommitteesCommand } from './commands/committees.ts'
@@ -28,16 +27,8 @@ import { addUpCommand } from './commands/up.ts'
 import { addValidatorCommand } from './commands/validator.ts'
 import { addVerifyCommand } from './commands/verify.ts'
 import type { AddCommand } from './arguments/command.ts'
-import { describeError } from './process/error-report.ts'
-import { type ExitCode, exitCode } from './process/exit-code.ts'
-import { arrangeHelp } from './help.ts'
-import {
-  formatHelpCommand,
-  isClusterFlagAccepted,
-  refuseUnknownOptions,
-} from './unknown-options.ts'
-import { fitToTerminal } from './view/wrap.ts'
-import { softwareVersion } from './process/place.ts'
+import type { ExitCode } from './process/exit-code.ts'
+import { buildProgram, runProgram } from './run-program.ts'
 
 const commands: readonly AddCommand[] = [
   addStartCommand,
@@ -71,23 +62,7 @@ const commands: readonly AddCommand[] = [
 
 /** Builds the program with all commands. Each passes its exit code to `end`. */
 export function createCliProgram(end: (code: ExitCode) => void): Command {
-  const program = new Command('shardnet')
-    .description('Launches, loads, breaks and measures sharded BFT testnets.')
-    .version(softwareVersion(), '--version', 'print the version')
-    .helpOption('--help', 'print this help')
-    .helpCommand('help [COMMAND]', 'print the help of a command')
-    .exitOverride()
-    .configureOutput({ outputError: () => undefined })
-    .showSuggestionAfterError()
-  for (const add of commands) add(program, end)
-  for (const command of listSubcommands(program)) {
-    command
-      .exitOverride()
-      .configureOutput({ outputError: () => undefined })
-      .helpOption('--help', 'print this help')
-  }
-  arrangeHelp(program, listSubcommands(program))
-  return program
+  return buildProgram(commands, end)
 }
 
 /** Runs a command line, and reports any error on standard error. */
@@ -95,30 +70,7 @@ export async function runCliArguments(
   words: readonly string[],
   end: (code: ExitCode) => void,
 ): Promise<void> {
-  const program = createCliProgram(end)
   const isRun = ['start', 'load', 'sweep'].includes(words[0] ?? '')
-  const outputs = isRun ? await import('./commands/outputs.ts') : null
-  try {
-    await outputs?.setEarlierOutputsAside(words)
-    refuseUnknownOptions(program, words)
-    if (words.length === 0) program.outputHelp()
-    else await program.parseAsync(words, { from: 'user' })
-  } catch (error) {
-    const { code, text } = describeError(error)
-    if (text !== '') process.stderr.write(fitToTerminal(`shardnet: ${text}\n`, process.stderr))
-    const isUnknown = error instanceof LocalError && error.code === 'unknownTestnet'
-    if (isUnknown && isClusterFlagAccepted(program, words))
-      process.stderr.write('For a testnet in Kubernetes, add --cluster.\n')
-    if (code === exitCode.badInput && text !== '')
-      process.stderr.write(`See: ${formatHelpCommand(program, words)}\n`)
-    end(code)
-    if (text === '') return
-    // The folder may be what the error is about.
-    await outputs?.writeErrorOutputs(words, text).catch(() => undefined)
-  }
-}
-
-/** Lists the subcommands of a command, at any depth. */
-export function listSubcommands(command: Command): readonly Command[] {
-  return command.commands.flatMap((each) => [each, ...listSubcommands(each)])
+  const outputs = isRun ? await import('./commands/outputs.ts') : undefined
+  await runProgram(createCliProgram(end), words, end, outputs)
 }

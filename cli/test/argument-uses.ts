@@ -1,4 +1,5 @@
-import { listSubcommands, createCliProgram } from '../src/program.ts'
+import { createCliProgram } from '../src/program.ts'
+import { listSubcommands } from '../src/run-program.ts'
 
 /** The kinds of argument that have several spellings, and one parser each. */
 export const KINDS = ['TESTNET', 'VALIDATOR', 'ACCOUNT', 'URL', 'REPORT', 'FILE'] as const

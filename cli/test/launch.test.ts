@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { globSync } from 'node:fs'
+import { globSync, utimesSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -169,6 +169,60 @@ describe('running', () => {
       assert.deepEqual([old.code, old.output], [3, ''])
     }
     await assert.rejects(npmCalls(), { code: 'ENOENT' })
+  })
+})
+
+/**
+ * Bundles cli/src/main.ts as the real bundler does, and notes the call. Each bundle prints its name
+ * and the source.
+ */
+const bundlerStandIn = `
+import { hash } from 'node:crypto'
+import fs from 'node:fs'
+const folder = process.argv[2]
+const source = fs.readFileSync(folder + '/../../cli/src/main.ts', 'utf8')
+const { ctimeMs, ino, size } = fs.statSync(folder + '/../../cli/src/main.ts')
+for (const name of ['main', 'inspect'])
+  fs.writeFileSync(folder + '/cli/src/' + name + '.js', 'console.log("' + name + ' ' + source + '")')
+const texts = { '--help': source, 'up --help': 'up ' + source, 'completion zsh': 'zsh' }
+fs.writeFileSync(folder + '/texts.json', JSON.stringify(texts))
+const known = { hash: hash('sha256', source), stamp: [ctimeMs, ino, size].join(' ') }
+fs.writeFileSync(folder + '/inputs.json', JSON.stringify({ 'cli/src/main.ts': known }))
+fs.appendFileSync(folder + '/calls', source + ' ')
+`
+
+describe('bundles', () => {
+  const say = async (line: string) => (await launch(line.split(' ').filter(Boolean))).output.trim()
+  beforeEach(async () => {
+    for (const folder of ['tools/programs', '.cache/programs/cli/src'])
+      await mkdir(join(project, folder), { recursive: true })
+    await writeFile(join(project, 'tools/programs/main.ts'), bundlerStandIn)
+    await writeFile(join(project, 'cli/src/main.ts'), 'old')
+  })
+
+  test('help, completion and a local inspection take their shortcuts, and nothing else', async () => {
+    for (const [line, output] of Object.entries({
+      '': 'old',
+      'help up': 'up old',
+      'completion zsh': 'zsh',
+      'completion zsh --help': 'main old',
+      'up --cluster --help': 'main old',
+      'status demo': 'inspect old',
+      'status demo --cluster': 'main old',
+    }))
+      assert.equal(await say(line), output, line)
+  })
+
+  test('an edit that keeps size and mtime is bundled anew, and a touched source is not', async () => {
+    const source = join(project, 'cli/src/main.ts')
+    utimesSync(source, 1, 1)
+    assert.equal(await say('ls'), 'inspect old')
+    await writeFile(source, 'new')
+    utimesSync(source, 1, 1)
+    assert.equal(await say('--help'), 'new')
+    utimesSync(source, 2, 2)
+    assert.equal(await say('ls'), 'inspect new')
+    assert.equal(await readFile(join(project, '.cache/programs/calls'), 'utf8'), 'old new ')
   })
 })
 

@@ -8,7 +8,8 @@
  *
  * The programs are modules that share their common parts, except for the validator, which starts
  * many times at once. It is one script, so that `script-loader.ts` can keep its bytecode from a
- * process that has already executed a block.
+ * process that has already executed a block. So is the program of `ls` and `status`, whose time is
+ * nearly all loading.
  *
  * Bundled code must behave as its sources do. `bundler.ts`, which the image uses too, names the
  * packages that stay outside, and rewrites the places where a source finds a file or a worker
@@ -18,15 +19,19 @@
 import { build, type Plugin } from 'esbuild'
 import { readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { projectRoot } from '../run.ts'
 import { bundledName, forNode, plugins, UNBUNDLED } from './bundler.ts'
 
 const VALIDATOR = 'node/src/host/main.ts'
+const INSPECTION = 'cli/src/inspect.ts'
+const SCRIPTS = new Set<string>([VALIDATOR, INSPECTION])
 
 /** The command line, and the programs and workers that it starts. */
 export const PROGRAMS = [
   'cli/src/main.ts',
+  'cli/src/fixed-texts.ts',
+  INSPECTION,
   'cli/src/prepare.ts',
   'cli/src/library/host.ts',
   'operator/src/local/main.ts',
@@ -58,7 +63,7 @@ const mapped: Plugin = {
       resolveDir: projectRoot,
       contents:
         "import './tools/programs/traces.ts'\n" +
-        (path.endsWith(VALIDATOR) ? '' : 'export default ') +
+        (SCRIPTS.has(path.replace('program:', '')) ? '' : 'export default ') +
         `await import(${JSON.stringify(path.replace('program:', './'))})`,
     }))
   },
@@ -102,28 +107,38 @@ const required: Plugin = {
 }
 
 /**
- * Bundles `PROGRAMS`, and writes nothing. They share their parts, but for the validator: it starts
- * many times at once, so it is one script, whose bytecode `runScript` keeps.
+ * Keeps the script of `ls` and `status` small. It lacks the backends that these never open on this
+ * machine, and every source of which it uses no export.
+ */
+const onlyInspection: Plugin = {
+  name: 'only inspection',
+  setup(building) {
+    const filter = /^\.\/(?:cluster|simulated|local-load)\.ts$/
+    building.onResolve({ filter }, ({ path, kind }) =>
+      kind === 'dynamic-import' ? { path, external: true } : undefined,
+    )
+    building.onResolve({ filter: /^\.{1,2}\/.*\.ts$/ }, ({ path, namespace, resolveDir }) =>
+      namespace === 'file' ? { path: resolve(resolveDir, path), sideEffects: false } : undefined,
+    )
+  },
+}
+
+/**
+ * Bundles `PROGRAMS`, and writes nothing. They share their parts, but for the scripts, whose
+ * bytecode `runScript` keeps.
  * @param folder where the bundles will lie: they find other files by their paths from there.
  */
 export async function bundleLocalPrograms(folder: string, more: readonly Plugin[] = []) {
-  const [modules, script] = await Promise.all([
+  const bundles = await Promise.all([
     bundleModules(folder, more),
-    bundleValidator(folder, more),
+    bundleScript(VALIDATOR, 'validator', folder, more),
+    bundleScript(INSPECTION, 'inspect', folder, [...more, onlyInspection]),
   ])
-  const path = script.outputFiles.find((file) => file.path.endsWith('.js'))?.path
-  if (path === undefined) throw new Error(`no script was made of ${VALIDATOR}`)
-  const outfile = join(folder, bundledName(VALIDATOR))
-  const url = `new URL(${JSON.stringify(relative(dirname(outfile), path))}, import.meta.url)`
-  const contents = `import { runScript } from './script-loader.ts'
-    await runScript(${url}, process.argv[2])`
-  const stdin = { contents, resolveDir: import.meta.dirname }
-  const loader = await build({ ...forNode, banner: {}, stdin, outfile })
   return {
-    outputFiles: [...modules.outputFiles, ...script.outputFiles, ...loader.outputFiles],
+    outputFiles: bundles.flatMap(({ outputFiles }) => outputFiles),
     metafile: {
-      inputs: { ...modules.metafile.inputs, ...script.metafile.inputs },
-      outputs: { ...modules.metafile.outputs, ...script.metafile.outputs },
+      inputs: Object.fromEntries(bundles.flatMap((each) => Object.entries(each.metafile.inputs))),
+      outputs: Object.fromEntries(bundles.flatMap((each) => Object.entries(each.metafile.outputs))),
     },
   }
 }
@@ -131,7 +146,7 @@ export async function bundleLocalPrograms(folder: string, more: readonly Plugin[
 function bundleModules(folder: string, more: readonly Plugin[]) {
   return build({
     ...optionsOf(folder, more),
-    entryPoints: PROGRAMS.filter((path) => path !== VALIDATOR).map((path) => ({
+    entryPoints: PROGRAMS.filter((path) => !SCRIPTS.has(path)).map((path) => ({
       in: `program:${path}`,
       out: path.replace(/\.ts$/, ''),
     })),
@@ -139,15 +154,26 @@ function bundleModules(folder: string, more: readonly Plugin[]) {
   })
 }
 
-function bundleValidator(folder: string, more: readonly Plugin[]) {
-  return build({
+/** Bundles a program as one script, and a module at the program's own path that runs it. */
+async function bundleScript(source: string, name: string, folder: string, more: readonly Plugin[]) {
+  const { outputFiles, metafile } = await build({
     ...optionsOf(folder, [...more, required]),
-    entryPoints: [{ in: `program:${VALIDATOR}`, out: 'validator' }],
+    entryPoints: [{ in: `program:${source}`, out: name }],
     entryNames: '[name]-[hash]',
     banner: { js: "(async function (require, urlOfScript) { 'use strict';" },
     footer: { js: '})' },
-    define: { 'import.meta.url': 'urlOfScript' },
+    // A script has no `import.meta`. Only the report resolves a file, and no script renders one.
+    define: { 'import.meta.url': 'urlOfScript', 'import.meta.resolve': 'require.resolve' },
   })
+  const path = outputFiles.find((file) => file.path.endsWith('.js'))?.path
+  if (path === undefined) throw new Error(`no script was made of ${source}`)
+  const outfile = join(folder, bundledName(source))
+  const url = `new URL(${JSON.stringify(relative(dirname(outfile), path))}, import.meta.url)`
+  const contents = `import { runScript } from './script-loader.ts'
+    await runScript(${url}, process.argv[2])`
+  const stdin = { contents, resolveDir: import.meta.dirname }
+  const loader = await build({ ...forNode, banner: {}, stdin, outfile })
+  return { outputFiles: [...outputFiles, ...loader.outputFiles], metafile }
 }
 
 function optionsOf(folder: string, more: readonly Plugin[]) {

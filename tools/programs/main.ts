@@ -1,4 +1,5 @@
-import { createHash } from 'node:crypto'
+import { spawnSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import {
   mkdirSync,
   readdirSync,
@@ -8,7 +9,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { projectRoot } from '../run.ts'
 import { bundleLocalPrograms } from './local-programs.ts'
 
@@ -20,7 +21,7 @@ const KEPT_MS = 30 * 24 * 3_600_000
 // processor time than all else until it is ready.
 const [folder] = process.argv.slice(2)
 if (folder === undefined) throw new Error('usage: main.ts FOLDER')
-const startedMs = Date.now()
+const startedMs = readFileTimeMs(folder)
 const { outputFiles, metafile } = await bundleLocalPrograms(folder)
 // Programs last: their parts, whose names follow from their content, are there by then.
 const isProgram = (path: string): boolean => dirname(path) !== folder
@@ -29,7 +30,21 @@ for (const { path, contents } of [
   ...outputFiles.filter((file) => isProgram(file.path)),
 ])
   writeWhole(path, contents)
-writeWhole(join(folder, 'inputs.json'), JSON.stringify(hashesOf(Object.keys(metafile.inputs))))
+const texts = { path: join(folder, 'texts.json'), contents: printFixedTexts(folder) }
+writeWhole(texts.path, texts.contents)
+// Another bundler, which has read other sources, may overwrite these at any time.
+const written = [
+  ...outputFiles.filter(({ path }) => isProgram(path) && path.endsWith('.js')),
+  texts,
+]
+const inputs = Object.fromEntries([
+  ...describeSources(Object.keys(metafile.inputs), folder),
+  ...written.map(({ path, contents }) => [
+    relative(projectRoot, path),
+    { hash: hash('sha256', contents) },
+  ]),
+])
+writeWhole(join(folder, 'inputs.json'), JSON.stringify(inputs))
 for (const name of readdirSync(folder)) {
   const path = join(folder, name)
   const isOld = Date.now() - statSync(path).mtimeMs > KEPT_MS
@@ -43,23 +58,38 @@ function writeWhole(path: string, contents: string | Uint8Array): void {
   renameSync(`${path}.${process.pid}`, path)
 }
 
+/** Runs the bundle that prints the fixed texts. If it fails, the command prints its own errors. */
+function printFixedTexts(bundles: string): string {
+  const program = join(bundles, 'cli', 'src', 'fixed-texts.js')
+  const { status, stdout } = spawnSync(process.execPath, [program], { encoding: 'utf8' })
+  return status === 0 ? stdout : '{}'
+}
+
+/** The present time as the file system tells it, which is coarser than the process's clock. */
+function readFileTimeMs(within: string): number {
+  const path = join(within, 'clock')
+  writeWhole(path, '')
+  return statSync(path).ctimeMs
+}
+
 /**
- * SHA-256 of each source by its path; packages stand as the list of what is installed. A source
- * that was saved during the bundling gets none, since the bundle may have its earlier text.
+ * The SHA-256 of each source by its path, and the stamp by which cli/bundles.cjs knows it unread.
+ * Packages stand as the list of what is installed. A source that changed while it was bundled gets
+ * neither, so it counts as changed.
  */
-function hashesOf(inputs: readonly string[]): Record<string, string> {
-  const own = inputs.filter((path) => /^(?!.*node_modules\/)[^:]+$/.test(path))
+function describeSources(read: readonly string[], bundles: string) {
   const files = [
-    ...own,
+    ...read.filter((path) => /^(?!.*node_modules\/)[^:]+$/.test(path)),
     'node_modules/.package-lock.json',
     ...readdirSync(import.meta.dirname).map((name) => `tools/programs/${name}`),
-  ]
-  return Object.fromEntries(
-    files.map((path) => {
-      const bytes = readFileSync(join(projectRoot, path))
-      const { mtimeMs } = statSync(join(projectRoot, path))
-      if (mtimeMs > startedMs && mtimeMs <= Date.now()) return [path, '']
-      return [path, createHash('sha256').update(bytes).digest('hex')]
-    }),
-  )
+  ].map((file) => {
+    const path = join(projectRoot, file)
+    return { file, hash: hash('sha256', readFileSync(path)), stats: statSync(path) }
+  })
+  const endedMs = readFileTimeMs(bundles)
+  return files.map(({ file, stats: { ctimeMs, ino, size }, ...content }) => {
+    if (ctimeMs < startedMs) return [file, { ...content, stamp: `${ctimeMs} ${ino} ${size}` }]
+    // A time in the future is that of a clock that has been set back since.
+    return [file, ctimeMs > endedMs ? content : {}]
+  })
 }

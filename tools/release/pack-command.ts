@@ -35,7 +35,7 @@ const SOLIDITY = 'contracts/src/*.sol'
 /** The projects that the how-tos about contracts and programs work in. */
 const PROJECTS = 'examples/{abci,calls,contracts,etcd}/**/*.*'
 
-const LAUNCHER = 'cli/{kubectl-shardnet,node-version,processes}.cjs'
+const LAUNCHER = 'cli/{kubectl-shardnet,node-version,processes,shortcuts}.cjs'
 
 /** What `import … from 'shardnet'` loads. It imports only Node's modules. */
 const LIBRARY = 'cli/src/library/launch.ts'
@@ -56,10 +56,10 @@ export function copiedPaths(): readonly string[] {
  */
 export async function packCommand(folder: string, options: PackOptions = {}): Promise<string> {
   const common = commonFields(options)
-  const [{ outputFiles, metafile }, types, help, gitHead] = await Promise.all([
+  const [{ outputFiles, metafile }, types, texts, gitHead] = await Promise.all([
     bundleLocalPrograms(join(projectRoot, 'programs'), [withVersion(common.version)]),
     declarationsOf([LIBRARY]),
-    outputOf(process.execPath, ['cli/src/help-texts.ts']),
+    outputOf(process.execPath, ['cli/src/fixed-texts.ts']),
     // A folder that is no clone is no reason to refuse a package.
     outputOf('git', ['rev-parse', 'HEAD']).catch(() => undefined),
   ])
@@ -72,7 +72,7 @@ export async function packCommand(folder: string, options: PackOptions = {}): Pr
     ...outputFiles.map(({ path, contents }) => [relative(projectRoot, path), contents] as const),
     ...copiedPaths().map((path) => [path, read(path)] as const),
     ['cli/launch.cjs', read('cli/installed.cjs')],
-    ['cli/help.json', help],
+    ['programs/texts.json', texts],
     [library, code],
     ...types.files,
     ['driver.d.ts', read('load-generator/src/drivers/own/api.ts')],

@@ -1,7 +1,6 @@
 import { Argument, type Command } from 'commander'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
-
-const SHELLS = ['bash', 'zsh', 'fish'] as const
+import { renderCompletionScript, SHELLS } from '../view/completion-script.ts'
 
 /**
  * Declares `shardnet completion`, which prints a shell script that completes commands and flags.
@@ -11,8 +10,7 @@ export function addCompletionCommand(program: Command, end: (code: ExitCode) => 
     .command('completion')
     .addArgument(new Argument('<SHELL>', 'shell').choices(SHELLS))
     .description('print a completion script: source <(shardnet completion bash)')
-    .action(async (shell: (typeof SHELLS)[number]) => {
-      const { renderCompletionScript } = await import('../view/completion-script.ts')
+    .action((shell: (typeof SHELLS)[number]) => {
       process.stdout.write(renderCompletionScript(program, shell))
       end(exitCode.passed)
     })

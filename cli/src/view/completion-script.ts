@@ -1,5 +1,8 @@
 import type { Command } from 'commander'
 
+/** The shells that have a completion script. */
+export const SHELLS = ['bash', 'zsh', 'fish'] as const
+
 interface CommandCompletions {
   readonly command: string
   readonly summary: string
@@ -14,7 +17,7 @@ interface CommandCompletions {
  * Renders a static shell completion script from the commands' definitions. It needs no helper
  * package, and leaves file names to the shell.
  */
-export function renderCompletionScript(program: Command, shell: 'bash' | 'zsh' | 'fish'): string {
+export function renderCompletionScript(program: Command, shell: (typeof SHELLS)[number]): string {
   const words = program.commands.map((command) => ({
     command: command.name(),
     summary: command.description(),

@@ -6,7 +6,8 @@ import { CommanderError } from 'commander'
 import { readRunDocuments } from '../../src/arguments/flags.ts'
 import { commandPath, EXAMPLES } from '../../src/help.ts'
 import { PROJECT_ROOT } from '../../src/process/place.ts'
-import { listSubcommands, createCliProgram } from '../../src/program.ts'
+import { createCliProgram } from '../../src/program.ts'
+import { listSubcommands } from '../../src/run-program.ts'
 import { runHere } from '../run-here.ts'
 
 const paths = listSubcommands(createCliProgram(() => undefined)).map((each) =>
