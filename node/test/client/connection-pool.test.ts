@@ -43,12 +43,14 @@ class Validators {
   readonly dead = new Set<number>()
   readonly lying = new Set<number>()
   readonly cutOff = new Set<number>()
+  /** Has a validator of this shard answer a new stream. */
+  answer = (_shard: number, welcome: () => void): void => queueMicrotask(welcome)
 
   readonly open: OpenStream = (target, handlers) => {
     const session = { ...target, handlers, detail: 'none', next: 0 }
     const { shard, validator } = target
     const seat = { shard, validator }
-    queueMicrotask(() => {
+    this.answer(shard, () => {
       if (shard === 0 && this.dead.has(validator)) return handlers.onClosed()
       this.sessions.add(session)
       const { networkId } = NETWORK
@@ -96,7 +98,12 @@ class Validators {
   }
 }
 
-async function connect(t: TestContext, validators = new Validators(), network = NETWORK) {
+async function connect(
+  t: TestContext,
+  validators = new Validators(),
+  network = NETWORK,
+  timeoutMs = 60_000,
+) {
   const targets = Array.from({ length: network.shards }).flatMap((_, shard) =>
     SEATS.map((validator) => ({ shard, validator, httpAddress: `${shard}/${validator}` })),
   )
@@ -107,7 +114,7 @@ async function connect(t: TestContext, validators = new Validators(), network = 
     onLost: () => undefined,
   })
   t.after(() => pool.close())
-  await pool.connect(60_000, t.signal)
+  await pool.connect(timeoutMs, t.signal)
   let nowMs = 0
   const pass = async (ticks: number, blocksPerTick = 1): Promise<void> => {
     for (let tick = 0; tick < ticks; tick++) {
@@ -125,6 +132,16 @@ test('a large network is followed through f + 4 validators of each shard', async
   await pass(5)
   assert.equal(validators.sessions.size, NETWORK.shards * USUAL)
   assert.deepEqual(new Set(pool.heights()), new Set([5]))
+})
+
+test('the time to connect counts from the last shard that was reached', async (t) => {
+  const slow = new Validators()
+  slow.answer = (shard, welcome) => void setTimeout(welcome, 40 * shard)
+  const { pool } = await connect(t, slow, NETWORK, 400)
+  assert.equal(pool.heights().length, NETWORK.shards)
+  const silent = new Validators()
+  silent.answer = (shard, welcome) => (shard === 7 ? undefined : queueMicrotask(welcome))
+  await assert.rejects(connect(t, silent, NETWORK, 100), /^ConnectError: shard 7: 0 of 40 /)
 })
 
 test('a small network is followed through all of its validators', async (t) => {

@@ -35,7 +35,9 @@ import { ValidatorLink } from './validator-link.ts'
  * their welcome frame.
  */
 const GRACE_MS = 500
+/** A check of the connections looks at each link, so its interval grows with their number. */
 const CHECK_EVERY_MS = 10
+const CHECKED_LINKS = 256
 /** The height up to which a network that has just started surely has all its commit events. */
 const YOUNG_HEIGHT_MAX = 16
 
@@ -204,8 +206,8 @@ export class ConnectionPool {
   /**
    * Connects to the validators, and resolves once f + 1 validators of every shard have sent their
    * welcome and the others had a moment.
-   * @throws ConnectError when that takes longer than `timeoutMs`, or when somebody there belongs to
-   * another network.
+   * @throws ConnectError when no further shard is reached within `timeoutMs`, or when somebody
+   * there belongs to another network.
    */
   async connect(timeoutMs: number, signal: AbortSignal): Promise<void> {
     this.#state = 'open'
@@ -221,12 +223,17 @@ export class ConnectionPool {
   }
 
   async #awaitEnough(timeoutMs: number, signal: AbortSignal): Promise<void> {
-    const untilMs = performance.now() + timeoutMs
-    do {
-      if (performance.now() >= untilMs) throw this.#unreachableError(timeoutMs)
-      await this.#waitFor(hasEnough, untilMs - performance.now(), signal)
+    let untilMs = performance.now() + timeoutMs
+    for (let fewest = this.#committees.length; ;) {
+      await this.#waitFor(hasEnough, Math.min(timeoutMs / 10, untilMs - performance.now()), signal)
       signal.throwIfAborted()
-    } while (this.#listFailingShards(hasEnough).length > 0)
+      const failing = this.#listFailingShards(hasEnough).length
+      if (failing === 0) return
+      // Thousands of streams take long to open, so the time counts from the last shard reached.
+      if (failing < fewest) untilMs = performance.now() + timeoutMs
+      else if (performance.now() >= untilMs) throw this.#unreachableError(timeoutMs)
+      fewest = Math.min(fewest, failing)
+    }
   }
 
   /**
@@ -477,7 +484,10 @@ export class ConnectionPool {
       else if (this.#listFailingShards(holds).length === 0 || signal.aborted) resolve()
     }
     const timer = setTimeout(resolve, timeoutMs)
-    const checks = setInterval(check, CHECK_EVERY_MS)
+    const checks = setInterval(
+      check,
+      CHECK_EVERY_MS * Math.ceil(this.#links.length / CHECKED_LINKS),
+    )
     try {
       check()
       await promise

@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Cluster, startCluster } from '../../cluster/cluster.ts'
+import { E2eError } from '../../cluster/e2e-error.ts'
 import { install, NAMESPACE, operatorToken } from '../../operator/install.ts'
 import { OperatorProcess } from '../../operator/operator-process.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
@@ -221,5 +222,6 @@ async function runLoad(
   await awaitStatus('verdict')
   const { verdict = '', message = '' } = status
   say(`${verdict}: ${message}`)
+  if (verdict === 'Aborted') throw new E2eError(`The load with a ${name} gave no figures.`)
   return { verdict, message, startSeconds }
 }
