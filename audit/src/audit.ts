@@ -78,7 +78,8 @@ export async function auditGenerationHistory(
   generations: readonly Generation[],
   options: AuditOptions & PieceScope,
 ): Promise<PieceReport> {
-  const { piece, orderedMs = Infinity, verifier = createAuditVerifier() } = options
+  const { piece, orderedMs = Infinity } = options
+  const verifier = options.verifier ?? createAuditVerifier(Infinity, piece.count)
   const history: Audited[] = []
   const evmSample = new EvmSample(options.evmBudgetMs)
   for (const [place, next] of generations.entries()) {

@@ -34,6 +34,8 @@ const WORKER_IDLE_MS = 1_000
 /** The signatures that take as long as the start of the workers, and as a message to one. */
 const BEFORE_WORKERS = 4_096
 const FOR_WORKER_MIN = 16
+/** The same for one of several pieces. These run side by side, and each worker costs memory. */
+const BEFORE_WORKERS_OF_PIECE = 200_000
 
 /**
  * Creates the audit's default verifier, which is independent of the validator's kernel
@@ -42,10 +44,12 @@ const FOR_WORKER_MIN = 16
  */
 export function createAuditVerifier(
   perBatchMax: number = Number.POSITIVE_INFINITY,
+  pieces = 1,
 ): TransactionVerifier {
   const checksAll = perBatchMax === Number.POSITIVE_INFINITY
   const maxThreads = Math.min(WORKERS_MAX, availableParallelism())
   const options = { filename: WORKER_FILE.href, name: 'verifySignatures', maxThreads }
+  const beforeWorkers = pieces > 1 ? BEFORE_WORKERS_OF_PIECE : BEFORE_WORKERS
   let pool: Tinypool | undefined
   let seen = 0
   return {
@@ -56,7 +60,7 @@ export function createAuditVerifier(
     verify: async (signatures) => {
       const count = signatures.rows.length / SIGNATURE_ROW_WORDS
       seen += count
-      if (seen < BEFORE_WORKERS || count < FOR_WORKER_MIN || maxThreads === 1)
+      if (seen < beforeWorkers || count < FOR_WORKER_MIN || maxThreads === 1)
         return verifySignatures(signatures)
       pool ??= new Tinypool({ ...options, minThreads: 0, idleTimeout: WORKER_IDLE_MS })
       // A view would take its whole segment along.
