@@ -56,8 +56,8 @@ export async function withBenchTestnet<Result>(
   const backend = new LocalBackend(own)
   const launched = await backend.create({ testnet: document, isEphemeral: true })
   try {
-    const { network } = await launched.waitUntilReady(signal)
-    if (network?.evm) await launched.waitUntilServed(signal)
+    await launched.waitUntilReady(signal)
+    await launched.waitUntilServed(signal)
     await launched.waitUntilCommitting(signal)
     const result = await work(
       await readSetup(await fetchLocalStatus(own, launched.name), fileSystem),
