@@ -1,13 +1,18 @@
 import { formatDuration } from '../common/duration.ts'
 import type { Estimate } from './shapes.ts'
 
-const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
-const oneDigit = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 })
+const formats: Intl.NumberFormat[] = []
+
+/** A format is made at its first use, since that takes a tenth of the time of `shardnet ls`. */
+function formatDigits(value: number, maximumFractionDigits: 0 | 1): string {
+  formats[maximumFractionDigits] ??= new Intl.NumberFormat('en-US', { maximumFractionDigits })
+  return formats[maximumFractionDigits].format(value)
+}
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'] as const
 
 /** Formats a count with thousands separators, such as `12,345`. */
 export function formatCount(value: number): string {
-  return whole.format(value)
+  return formatDigits(value, 0)
 }
 
 /**
@@ -15,7 +20,7 @@ export function formatCount(value: number): string {
  */
 export function formatRate(value: number): string {
   if (value !== 0 && Math.abs(value) < 1) return String(Number(value.toPrecision(3)))
-  return Math.abs(value) < 100 ? oneDigit.format(value) : whole.format(value)
+  return Math.abs(value) < 100 ? formatDigits(value, 1) : formatDigits(value, 0)
 }
 
 /** Formats a measured time, such as `0.42 ms`, `87 ms` or `1.92 s`; a dash for null. */
@@ -32,7 +37,7 @@ export function formatMs(ms: number | null): string {
 
 /** Formats a share from 0 to 1 as a percentage, such as `12.5 %`. */
 export function formatPercent(share: number): string {
-  return `${oneDigit.format(share * 100)} %`
+  return `${formatDigits(share * 100, 1)} %`
 }
 
 /** Formats bytes with three digits and a decimal unit, such as `1.25 MB`. */
