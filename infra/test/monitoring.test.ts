@@ -69,9 +69,9 @@ test('a large testnet gets a larger hub, and its large member a Prometheus of it
     ],
   })
   assert.equal(error, null)
-  const readValues = (cluster: string) =>
+  const readValues = (cluster: string, chart = 'monitoring') =>
     asked.find(
-      ({ type, name }) => type.endsWith(':Release') && name === `${cluster}-platform-monitoring`,
+      ({ type, name }) => type.endsWith(':Release') && name === `${cluster}-platform-${chart}`,
     )?.inputs['values']
   assert.partialDeepStrictEqual(readValues('aws-us-east-1'), {
     testnet: { shards: 100, validatorsPerShard: 40 },
@@ -84,6 +84,11 @@ test('a large testnet gets a larger hub, and its large member a Prometheus of it
     prometheus: { mode: 'member' },
   })
   assert.equal(readValues('small'), undefined)
+  const [ofHub, ofSmall] = ['aws-us-east-1', 'small'].map((cluster) =>
+    readValues(cluster, 'operator'),
+  )
+  assert.partialDeepStrictEqual(ofHub, { resources: { limits: { memory: '920Mi' } } })
+  assert.doesNotMatch(JSON.stringify(ofSmall), /resources/)
   assert.ok(asked.some(({ inputs }) => JSON.stringify(inputs).includes('"t3.large"')))
 })
 

@@ -23,6 +23,7 @@ const SHARED_BY_PATH: ReadonlySet<string> = new Set([
   'infra: operator/src/client/server-version.ts',
   'infra: operator/src/crd/index.ts',
   'infra: operator/src/api/schema/structural-schema.ts',
+  'infra: operator/src/plan/network/part-memory.ts',
   'infra: operator/src/plan/network/placement.ts',
   'infra: rpc-node/src/size.ts',
   'verification/e2e: tools/recently-used.ts',

@@ -2,6 +2,7 @@ import { computePrometheusMib } from '../../../dashboards/src/chart/size.ts'
 import { findRegionPrices } from '../../../load-generator/src/cost/cost.ts'
 import { estimateEvmMemoryBytes } from '../../../node/src/config/evm-budget.ts'
 import { quantityBytes, formatQuantity } from '../../../operator/src/api/schema/quantity.ts'
+import { estimateGeneratorMib } from '../../../operator/src/plan/network/part-memory.ts'
 import { computeRpcNodeSize } from '../../../rpc-node/src/size.ts'
 import { describeSystemOrHubMachines, lookUpVcpus } from '../clusters/pools.ts'
 import { computeMonitoredSize, SCRAPED_SINGLY_MAX } from '../platform/monitored-size.ts'
@@ -24,8 +25,8 @@ export const PODS = {
  * disks), per machine and per cluster.
  */
 const SYSTEM = { machine: [4, 0, 0.3, 0.4], cluster: [4, 0, 0.5, 0.5] } as const
-/** The memory that a pod is assumed to use if it requests less, in GiB. */
-const MEMORY_GIB = { validator: 0.25, generator: 0.5 } as const
+/** The memory that a validator is assumed to use if it requests less, in GiB. */
+const VALIDATOR_MEMORY_GIB = 0.25
 
 /**
  * The pod limits of small machine types on EKS, where each pod takes one of the machine's few
@@ -56,7 +57,7 @@ export function findResourceShortage(
     machine: computeAllocatable(each),
   }))
   const chainsGib = estimateEvmMemoryBytes(readShardsAndEvmSettings(config)) / 2 ** 30
-  const validator = computePodRequests(config.testnet, 1, MEMORY_GIB.validator + chainsGib)
+  const validator = computePodRequests(config.testnet, 1, VALIDATOR_MEMORY_GIB + chainsGib)
   const others = listOtherPods(config, cloud)
   const named = groups.map(({ count, type }) => `${count} × ${type}`).join(' and ')
   for (const [index, what] of AMOUNTS.entries()) {
@@ -97,8 +98,10 @@ function listOtherPods(config: StackConfig, cloud: ManagedCloud): readonly Amoun
   const isLarge = size.shards * size.validatorsPerShard > SCRAPED_SINGLY_MAX
   const [pods, volumes, vcpus] = PODS.prometheus
   const prometheus: Amounts = [pods, volumes, vcpus, computePrometheusMib(size) / 1_024]
-  const generators = Array.from({ length: Number(load?.['generators'] ?? 1) }, () =>
-    computePodRequests(load ?? {}, 0, MEMORY_GIB.generator),
+  const length = Number(load?.['generators'] ?? 1)
+  const generatorMib = estimateGeneratorMib(size.shards * size.validatorsPerShard, length)
+  const generators = Array.from({ length }, () =>
+    computePodRequests(load ?? {}, 0, generatorMib / 1_024),
   )
   return [
     SYSTEM.cluster,

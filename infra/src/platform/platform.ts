@@ -18,6 +18,10 @@ import {
   RoleBinding,
 } from '@pulumi/kubernetes/rbac/v1/index.js'
 import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
+import {
+  computeOperatorLimitMib,
+  OPERATOR_LIMIT_MIB,
+} from '../../../operator/src/plan/network/part-memory.ts'
 import { parse } from 'yaml'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { renderKubeconfig, parseKubeconfig } from '../clusters/kubeconfig.ts'
@@ -104,6 +108,8 @@ export class Platform extends pulumi.ComponentResource {
     const namespace = this.#createNamespace(name, NAMESPACE)
     const crds = this.#installChart(`${name}-crds`, KINDS, { namespace })
     const pullSecrets = this.#createPullSecrets(name, namespace, args)
+    const size = computeMonitoredSize(args.spec, members === null ? cluster.name : undefined)
+    const limitMib = computeOperatorLimitMib(size.shards * size.validatorsPerShard)
     this.#installChart(`${name}-operator`, OPERATOR, {
       namespace,
       values: {
@@ -114,11 +120,13 @@ export class Platform extends pulumi.ComponentResource {
         // A single cluster exposes no validators, but its results name its machines.
         exposeValidators: true,
         ...(args.spec['program'] !== undefined && { programs: true }),
+        ...(limitMib > OPERATOR_LIMIT_MIB && {
+          resources: { limits: { memory: `${limitMib}Mi` } },
+        }),
         ...cluster.operatorPlacement,
       },
       after: [crds],
     })
-    const size = computeMonitoredSize(args.spec, members === null ? cluster.name : undefined)
     if (members !== null && monitoring)
       this.#installMonitoring(name, cluster, { ...monitoring, size }, members)
     const isLarge = size.shards * size.validatorsPerShard > SCRAPED_SINGLY_MAX
@@ -258,6 +266,9 @@ export class Platform extends pulumi.ComponentResource {
             : [],
           storage: { size: `${METRICS_GIB}Gi` },
           // Members' API servers admit the outbound address of the hub's own machine.
+          ...(limitMib > OPERATOR_LIMIT_MIB && {
+            resources: { limits: { memory: `${limitMib}Mi` } },
+          }),
           ...cluster.operatorPlacement,
         },
         grafana: { enabled: true, ...this.#createGrafanaLogin(name, namespace, grafanaPassword) },

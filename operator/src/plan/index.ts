@@ -58,3 +58,4 @@ export {
 } from './network/plan-validators.ts'
 export { type ShardPlan, type ValidatorPlan, listShardValidators } from './network/shard-plan.ts'
 export { findProgramLoadProblems, hasOwnWorkload } from './loads/program-load.ts'
+export { computeOperatorLimitMib, estimateGeneratorMib } from './network/part-memory.ts'

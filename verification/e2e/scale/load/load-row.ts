@@ -1,3 +1,4 @@
+import { computeOperatorLimitMib, estimateGeneratorMib } from '@shardnet/operator/plan'
 import { computeRpcNodeSize } from '@shardnet/rpc-node/size'
 import type { Layout } from '../layout.ts'
 import type { ProcessUse } from '../process-use.ts'
@@ -36,8 +37,6 @@ export interface LoadRow extends Layout {
 
 const MEBIBYTE = 2 ** 20
 const QUERY_SECONDS_MAX = 5
-/** The operator's limit in its chart, and the memory that a stack sets aside for a generator. */
-const MEMORY_MIB = { operator: 512, generator: 512 } as const
 
 /** Lists what a scale run with loads has shown to be wrong or above a limit. Pure. */
 export function listMissedLoadLimits(row: LoadRow): string[] {
@@ -55,16 +54,18 @@ export function listMissedLoadLimits(row: LoadRow): string[] {
   return missed
 }
 
+/** Lists the parts of a run, each with the memory that a stack would give it. */
 function listParts({ operator, rpcNode, prometheus, standIn, ...row }: LoadRow) {
+  const validators = row.shards * row.validatorsPerShard
   const withCores = (name: string, { cores, bytes }: PartUse, limitBytes: number) => {
     return { name, cpu: `${cores.toFixed(3)} cores`, bytes, limitBytes }
   }
   return [
-    withCores('Operator', operator, MEMORY_MIB.operator * MEBIBYTE),
+    withCores('Operator', operator, computeOperatorLimitMib(validators) * MEBIBYTE),
     withCores('RPC node', rpcNode, computeRpcNodeSize().memoryMib.limit * MEBIBYTE),
     withCores('Prometheus', prometheus, row.prometheusLimitBytes),
     ...row.generators.map(({ cpuSeconds, residentBytesMax: bytes }, index) => {
-      const limitBytes = MEMORY_MIB.generator * MEBIBYTE
+      const limitBytes = estimateGeneratorMib(validators, row.generators.length) * MEBIBYTE
       return { name: `Generator ${index}`, cpu: `${cpuSeconds.toFixed(1)} s`, bytes, limitBytes }
     }),
     withCores('Stand-in', standIn, Infinity),
