@@ -266,9 +266,6 @@ export class Platform extends pulumi.ComponentResource {
             : [],
           storage: { size: `${METRICS_GIB}Gi` },
           // Members' API servers admit the outbound address of the hub's own machine.
-          ...(limitMib > OPERATOR_LIMIT_MIB && {
-            resources: { limits: { memory: `${limitMib}Mi` } },
-          }),
           ...cluster.operatorPlacement,
         },
         grafana: { enabled: true, ...this.#createGrafanaLogin(name, namespace, grafanaPassword) },
