@@ -94,9 +94,9 @@ export async function auditGeneration(
   const shards = await replayShards(own, generation, tools)
   const ends = [...shards.values()].map((one) => {
     const foreign = checkImports(one.records, shardRecords, shards)
-    const due = foreign.filter(({ header }) => header.timeMs <= tools.untilMs)
     const { report, cut } = one
-    return { piece: tools.piece.index, report, cut, ...summarizeShardEnd(one, one.folders, due) }
+    const end = summarizeShardEnd(one, one.folders, foreign, tools.untilMs)
+    return { piece: tools.piece.index, report, cut, ...end }
   })
   const inheritance = {
     outcome: findDrainOutcome(ends, shardRecords.length),

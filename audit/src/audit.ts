@@ -62,8 +62,7 @@ export interface PieceScope {
   /**
    * The time at which the check was ordered, in milliseconds since 1970. Pieces copy running
    * validators at different moments after it. So an import from a later block of another piece is
-   * checked by its certificate and proofs alone. By default every import is compared with its
-   * source.
+   * compared with its source only if the copies reach it. By default they must reach every one.
    */
   readonly orderedMs?: number | undefined
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { blockHashOf } from '@shardnet/protocol/wire'
 import { countPieces } from '../src/pieces/index.ts'
 import { secondBlock } from './support/corruption.ts'
 import { buildEpochs, prune } from './support/epochs.ts'
@@ -73,6 +74,23 @@ test('a piece may have imported what another has not copied only if that is newe
   assert.match(`${due.kind} ${due.reason}`, /^notChecked shard 0 has imported from shard 1 up to/)
   const later = await runServed([network], { ...options, orderedMs: 0 })
   assert.deepEqual([later.kind, factOf(later, 'supply')], ['passed', 'holds'])
+})
+
+test('an imported header off its source’s chain is found, however late it is dated', async () => {
+  const network = buildNetwork({
+    imports: {
+      s1h2: (imports, built) =>
+        imports.map((one) => {
+          const header = { ...one.header, timeMs: one.header.timeMs + 3_600_000 }
+          const certificate = built.shard(0).certificate('commit', header.view, blockHashOf(header))
+          return { ...one, header, certificate }
+        }),
+    },
+  })
+  for (const orderedMs of [0, 1_700_000_060_000]) {
+    const { kind, findings } = await runServed([network], { pieces, orderedMs })
+    assert.match(`${kind} ${findings.join()}`, /^failed importUncommitted/)
+  }
 })
 
 function buildLoaded(): { readonly network: FixtureNetwork; readonly batchBytes: number } {

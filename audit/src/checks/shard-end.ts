@@ -19,11 +19,15 @@ import type { KeptEpoch } from './history.ts'
 
 const EMPTY_BODY_ROOT = bodyRootOf({ imports: [], batches: [] })
 
-/** @param foreign its certified bundles from the shards of other pieces. */
+/**
+ * @param foreign its certified bundles from the shards of other pieces.
+ * @param untilMs the time up to which the other pieces have the blocks of their shards.
+ */
 export function summarizeShardEnd(
   shard: ReplayedShard,
   folders: readonly FolderFacts[],
   foreign: readonly RecordedImport[],
+  untilMs: number,
 ): Omit<ShardEnd, 'piece' | 'report' | 'cut'> {
   const { replay, records, kept, replayed, isWhole, isStateless } = shard
   const bySource = Map.groupBy(foreign, ({ header }) => `${header.shard} ${header.epoch}`)
@@ -39,7 +43,7 @@ export function summarizeShardEnd(
     channels: replay.channels.map(summarizeChannel),
     calls: summarizeCalls(replay),
     chain: kept.map((one) => summarizeChain(one, replayed.includes(one))),
-    imported: [...bySource.values()].map(summarizeImports),
+    imported: [...bySource.values()].flatMap((bundles) => splitLateImports(bundles, untilMs)),
   }
 }
 
@@ -87,8 +91,20 @@ function fingerprintContent(bodyRoot: Hash, { executed }: BlockHeader): string {
   return computeFingerprint(`${bodyRoot} ${executed.roots.outbox}`)
 }
 
+/**
+ * Summarises the bundles of one source in two groups, since its copies may end before the late
+ * ones. A false header may have any time, so one counts as late only above all that are in time.
+ */
+function splitLateImports(bundles: readonly RecordedImport[], untilMs: number): ImportedHeaders[] {
+  const dueHeight = bundles
+    .filter(({ header }) => header.timeMs <= untilMs)
+    .reduce((most, { header }) => Math.max(most, header.height), 0)
+  const groups = Map.groupBy(bundles, ({ header }) => header.height > dueHeight)
+  return Array.from(groups, ([isLate, group]) => ({ ...summarizeImports(group), isLate }))
+}
+
 /** Only the source knows which headers are fillers. They are the highest, and have one body. */
-function summarizeImports(bundles: readonly RecordedImport[]): ImportedHeaders {
+function summarizeImports(bundles: readonly RecordedImport[]): Omit<ImportedHeaders, 'isLate'> {
   const distinct = new Map(bundles.map((one) => [one.headerHash, one]))
   const sorted = [...distinct.values()].toSorted((a, b) => a.header.height - b.header.height)
   const top = must(sorted.at(-1), 'a group has a bundle').header

@@ -23,6 +23,7 @@ export function checkImportedHeaders(
       const chain = ends[source]?.chain ?? []
       const outcome = compareHeaders(headers, chain)
       if (outcome === 'onChain' || outcome === 'pruned') continue
+      if (outcome === 'beyond' && headers.isLate) continue
       const { shard } = report
       const name = `shard ${source} up to height ${highest.at(-1)?.height}`
       if (outcome === 'beyond' && isRunning)

@@ -16,11 +16,16 @@ export function notCheckedOutcome(reason: string): SafetyOutcome {
   return { kind: 'notChecked', findings: [], facts: [], reason }
 }
 
+const Outline = z.object({ piece: z.object({ index: z.int() }), copied: z.array(z.unknown()) })
+
 /**
  * The schema of what a pod prints if the check has other pieces too. The format's number changes
  * with `RunningPiece`, since an operator may be replaced while its Job runs.
  */
-const PrintedPiece = z.object({ format: z.literal(1), piece: z.custom<RunningPiece>() })
+const PrintedPiece = z.object({
+  format: z.literal(1),
+  piece: z.custom<RunningPiece>((one) => Outline.safeParse(one).success),
+})
 
 /** The document that a pod prints for its piece. The only piece of a check is judged at once. */
 export function printPiece(piece: RunningPiece): SafetyOutcome | z.infer<typeof PrintedPiece> {
