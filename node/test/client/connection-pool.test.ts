@@ -43,6 +43,8 @@ class Validators {
   readonly dead = new Set<number>()
   readonly lying = new Set<number>()
   readonly cutOff = new Set<number>()
+  /** The seats that execute only every fourth block in time. */
+  readonly slow = new Set<number>()
   /** Has a validator of this shard answer a new stream. */
   answer = (_shard: number, welcome: () => void): void => queueMicrotask(welcome)
 
@@ -84,6 +86,7 @@ class Validators {
   }
 
   #heightOf({ shard, validator }: Session): number {
+    if (shard === 0 && this.slow.has(validator)) return Math.floor(this.height / 4)
     return shard === 0 && this.cutOff.has(validator) ? 0 : this.height
   }
 
@@ -132,6 +135,14 @@ test('a large network is followed through f + 4 validators of each shard', async
   await pass(5)
   assert.equal(validators.sessions.size, NETWORK.shards * USUAL)
   assert.deepEqual(new Set(pool.heights()), new Set([5]))
+})
+
+test('slow validators among the followed ones do not set the pace of their shard', async (t) => {
+  const { validators, pool, pass } = await connect(t)
+  for (const seat of validators.followed().slice(0, 4)) validators.slow.add(seat)
+  await pass(100)
+  assert.equal(pool.heights()[0], validators.height)
+  assert.equal(validators.followed(1).length, USUAL)
 })
 
 test('the time to connect counts from the last shard that was reached', async (t) => {

@@ -68,6 +68,8 @@ export class ShardFeed {
   #probedMs = 0
   /** A height that f + 1 validators had agreed on, and the time by which it is to be confirmed. */
   #awaited = { height: 0, dueMs: 0 }
+  /** The highest height of any validator, and the time by which f + 1 are to agree on it. */
+  #leading = { height: 0, dueMs: 0 }
 
   /** Creates the feed of a shard's events above `height`. */
   constructor(shard: number, membersOf: CommitteeLookup, height: number) {
@@ -149,6 +151,7 @@ export class ShardFeed {
     this.#nowMs = nowMs
     if (nowMs - (this.#vouchedMs ?? nowMs) >= VOUCHED_MS) this.#endVouching()
     this.#watch(nowMs, members)
+    if (this.#isOutrun(nowMs)) this.#heldUpUntilMs = nowMs + HELD_UP_MS
     const missing = this.#tracker.missing()
     if (this.#isTrailing(nowMs)) this.#replaceEventSender(missing?.agreeing)
     if (missing === null || missing.height !== this.#stalledHeight) {
@@ -196,6 +199,19 @@ export class ShardFeed {
     if (isAwaited && nowMs < this.#awaited.dueMs) return false
     this.#awaited = { height: highestAgreed, dueMs: nowMs + TRAILING_MS }
     return isAwaited
+  }
+
+  /**
+   * Whether f + 1 of the followed validators have taken too long to reach a height that one of them
+   * had. A few slow ones would otherwise set the pace, although the shard has enough quick ones.
+   */
+  #isOutrun(nowMs: number): boolean {
+    const { claimed, height, highestAgreed } = this.#tracker
+    const isAhead = Math.max(height, highestAgreed) < this.#leading.height && this.#hasOwnStreams
+    if (isAhead && nowMs < this.#leading.dueMs) return false
+    const heights = this.#links.keys().map((validator) => claimed.get(validator) ?? 0)
+    this.#leading = { height: Math.max(0, ...heights), dueMs: nowMs + TRAILING_MS }
+    return isAhead
   }
 
   #watch(nowMs: number, members: readonly number[]): void {
