@@ -113,7 +113,7 @@ function checkNames(config: StackConfig): readonly Problem[] {
       : [
           {
             key: formatConfigKey(['clouds', index, 'name']),
-            text: `two clusters are called ${name}; name one of them`,
+            text: `two clusters are called ${name}; give each a name`,
           },
         ],
   )
