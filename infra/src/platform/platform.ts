@@ -18,10 +18,7 @@ import {
   RoleBinding,
 } from '@pulumi/kubernetes/rbac/v1/index.js'
 import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
-import {
-  computeOperatorLimitMib,
-  OPERATOR_LIMIT_MIB,
-} from '../../../operator/src/plan/network/part-memory.ts'
+import { computeOperatorLimitMib } from '../../../operator/src/plan/network/part-memory.ts'
 import { parse } from 'yaml'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { renderKubeconfig, parseKubeconfig } from '../clusters/kubeconfig.ts'
@@ -120,7 +117,8 @@ export class Platform extends pulumi.ComponentResource {
         // A single cluster exposes no validators, but its results name its machines.
         exposeValidators: true,
         ...(args.spec['program'] !== undefined && { programs: true }),
-        ...(limitMib > OPERATOR_LIMIT_MIB && {
+        // A small testnet keeps the chart's own limit.
+        ...(limitMib > computeOperatorLimitMib(0) && {
           resources: { limits: { memory: `${limitMib}Mi` } },
         }),
         ...cluster.operatorPlacement,

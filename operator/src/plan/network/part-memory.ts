@@ -1,7 +1,7 @@
 // The package infra imports this file by its path, so it has no imports of its own.
 
 /** The memory limit of the operator in its chart, in MiB. */
-export const OPERATOR_LIMIT_MIB = 512
+const OPERATOR_LIMIT_MIB = 512
 
 /**
  * Computes the memory limit in MiB that an operator needs for a testnet of so many validators. It
