@@ -58,7 +58,7 @@ export const causes: Readonly<Record<string, Cause>> = {
     expected: { kind: 'validator', name: '0/3', cause: 'disk' },
   },
   'a long batchAgeMs under heavy load': {
-    up: '--shards 1 --set protocol.batchAgeMs=3000',
+    up: '--shards 1 --set protocol.batchAgeMs=1000',
     load: '--rate 5000',
     expected: { kind: 'step', step: 'batching' },
   },
