@@ -160,6 +160,10 @@ const ENDS: Readonly<Record<string, readonly [(run: Run) => Promise<void>, RegEx
     (run) => run.complete('run-safety', SOUND[0]),
     /^Undecided: .*pod 1 was removed/,
   ],
+  'has a pod that prints a piece without its fields': [
+    (run) => run.complete('run-safety', SOUND[0], { format: 1, piece: {} }),
+    /^Undecided: .*pod 1 exited without a complete outcome/,
+  ],
   'has one piece twice': [(run) => run.complete('run-safety', SOUND[0], SOUND[0]), /^Undecided/],
   'has a pod that claims a pass of its own': [
     (run) => run.complete('run-safety', { kind: 'passed', findings: [], facts: [] }, SOUND[1]),
