@@ -20,6 +20,7 @@ import type { KeptEpoch } from './history.ts'
 const EMPTY_BODY_ROOT = bodyRootOf({ imports: [], batches: [] })
 
 /**
+ * Reduces a replayed shard to what the checks across shards need.
  * @param foreign its certified bundles from the shards of other pieces.
  * @param untilMs the time up to which the other pieces have the blocks of their shards.
  */

@@ -34,13 +34,17 @@ const WORKER_IDLE_MS = 1_000
 /** The signatures that take as long as the start of the workers, and as a message to one. */
 const BEFORE_WORKERS = 4_096
 const FOR_WORKER_MIN = 16
-/** The same for one of several pieces. These run side by side, and each worker costs memory. */
+/**
+ * The number of signatures after which one piece of a split audit starts workers. It is high
+ * because the pieces already run side by side, and each worker costs memory.
+ */
 const BEFORE_WORKERS_OF_PIECE = 200_000
 
 /**
  * Creates the audit's default verifier, which is independent of the validator's kernel
  * (`../formats/ed25519.ts`). It checks the first `perBatchMax` transactions of each batch, by
  * default all. A large audit has them verified on all cores.
+ * @param pieces the number of pieces that the audit is split into.
  */
 export function createAuditVerifier(
   perBatchMax: number = Number.POSITIVE_INFINITY,

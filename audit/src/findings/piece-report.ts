@@ -79,7 +79,7 @@ export interface KeptHeaders {
 export interface ImportedHeaders {
   readonly source: number
   readonly epoch: number
-  /** Whether they are newer than the check's order, so that the source's copies may lack them. */
+  /** Whether the headers were made after the check was ordered, so that copies may lack them. */
   readonly isLate: boolean
   /** The highest headers, which may be fillers, with fingerprints of their hash and content. */
   readonly highest: readonly {

@@ -25,7 +25,7 @@ export const PODS = {
  * disks), per machine and per cluster.
  */
 const SYSTEM = { machine: [4, 0, 0.3, 0.4], cluster: [4, 0, 0.5, 0.5] } as const
-/** The memory that a validator is assumed to use if it requests less, in GiB. */
+/** The least memory in GiB that is counted for a validator when pods are fitted to machines. */
 const VALIDATOR_MEMORY_GIB = 0.25
 
 /**

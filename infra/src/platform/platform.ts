@@ -18,8 +18,8 @@ import {
   RoleBinding,
 } from '@pulumi/kubernetes/rbac/v1/index.js'
 import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
-import { computeOperatorLimitMib } from '../../../operator/src/plan/network/part-memory.ts'
 import { parse } from 'yaml'
+import { computeOperatorLimitMib } from '../../../operator/src/plan/network/part-memory.ts'
 import { METRICS_GIB } from '../clusters/disk-size.ts'
 import { renderKubeconfig, parseKubeconfig } from '../clusters/kubeconfig.ts'
 import { renderDockerConfig } from '../image/docker-config.ts'

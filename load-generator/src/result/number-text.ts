@@ -1,14 +1,16 @@
 import { formatDuration } from '../common/duration.ts'
 import type { Estimate } from './shapes.ts'
 
+const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'] as const
+
+/** The number formats by their decimals. Each is made at its first use, since that is slow. */
 const formats: Intl.NumberFormat[] = []
 
-/** A format is made at its first use, since that takes a tenth of the time of `shardnet ls`. */
+/** Formats a number with thousands separators and at most the given number of decimals. */
 function formatDigits(value: number, maximumFractionDigits: 0 | 1): string {
   formats[maximumFractionDigits] ??= new Intl.NumberFormat('en-US', { maximumFractionDigits })
   return formats[maximumFractionDigits].format(value)
 }
-const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'] as const
 
 /** Formats a count with thousands separators, such as `12,345`. */
 export function formatCount(value: number): string {

@@ -45,7 +45,7 @@ class Validators {
   readonly cutOff = new Set<number>()
   /** The seats that execute only every fourth block in time. */
   readonly slow = new Set<number>()
-  /** Has a validator of this shard answer a new stream. */
+  /** Decides when a new stream to a shard gets its welcome. A test replaces it to delay that. */
   answer = (_shard: number, welcome: () => void): void => queueMicrotask(welcome)
 
   readonly open: OpenStream = (target, handlers) => {

@@ -16,6 +16,7 @@ export function notCheckedOutcome(reason: string): SafetyOutcome {
   return { kind: 'notChecked', findings: [], facts: [], reason }
 }
 
+/** The fields that a printed document must have to be taken for a piece. */
 const Outline = z.object({ piece: z.object({ index: z.int() }), copied: z.array(z.unknown()) })
 
 /**

@@ -35,9 +35,12 @@ import { ValidatorLink } from './validator-link.ts'
  * their welcome frame.
  */
 const GRACE_MS = 500
-/** A check of the connections looks at each link, so its interval grows with their number. */
+/**
+ * The interval at which a connecting pool checks whether it has reached its shards. A check visits
+ * every link, so the interval is this long for each `LINKS_PER_INTERVAL` links.
+ */
 const CHECK_EVERY_MS = 10
-const CHECKED_LINKS = 256
+const LINKS_PER_INTERVAL = 256
 /** The height up to which a network that has just started surely has all its commit events. */
 const YOUNG_HEIGHT_MAX = 16
 
@@ -486,7 +489,7 @@ export class ConnectionPool {
     const timer = setTimeout(resolve, timeoutMs)
     const checks = setInterval(
       check,
-      CHECK_EVERY_MS * Math.ceil(this.#links.length / CHECKED_LINKS),
+      CHECK_EVERY_MS * Math.ceil(this.#links.length / LINKS_PER_INTERVAL),
     )
     try {
       check()

@@ -68,7 +68,7 @@ export class ShardFeed {
   #probedMs = 0
   /** A height that f + 1 validators had agreed on, and the time by which it is to be confirmed. */
   #awaited = { height: 0, dueMs: 0 }
-  /** The highest height of any validator, and the time by which f + 1 are to agree on it. */
+  /** A height that the fastest followed validator had, and the deadline for f + 1 to reach it. */
   #leading = { height: 0, dueMs: 0 }
 
   /** Creates the feed of a shard's events above `height`. */

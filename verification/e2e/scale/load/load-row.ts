@@ -54,7 +54,7 @@ export function listMissedLoadLimits(row: LoadRow): string[] {
   return missed
 }
 
-/** Lists the parts of a run, each with the memory that a stack would give it. */
+/** Lists the measured processes of a scale run with their CPU use, memory use and memory limit. */
 function listParts({ operator, rpcNode, prometheus, standIn, ...row }: LoadRow) {
   const validators = row.shards * row.validatorsPerShard
   const withCores = (name: string, { cores, bytes }: PartUse, limitBytes: number) => {
