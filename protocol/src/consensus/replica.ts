@@ -15,6 +15,7 @@ import { type PeerMessage, stampEpoch } from '../wire/peer-message.ts'
 import type { Effect, Purpose } from './effect.ts'
 import type { Clock, DiskLevel, TimerName } from './input.ts'
 import {
+  computeDirectBytesMax,
   deriveParameters,
   type ReplicaOptions,
   type ReplicaParameters,
@@ -75,7 +76,7 @@ export class Replica {
   readonly importQueue: ImportQueue
   readonly standing = new AuthorStanding()
   readonly detector = new FailureDetector()
-  readonly direct = new DirectPath()
+  readonly direct: DirectPath
   readonly load = new UplinkLoad()
   readonly logCheck = new LogCheck()
   readonly pacemaker = new Pacemaker()
@@ -92,6 +93,7 @@ export class Replica {
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
     this.budgets = new PeerBudgets(parameters.size, this.checks, options.testing?.budgets?.share)
+    this.direct = new DirectPath(computeDirectBytesMax(parameters))
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
     this.proposerStats = new ProposerStats(parameters.size, parameters.faultyMax)
     this.importQueue = new ImportQueue(parameters.size, options.testing?.budgets?.share)

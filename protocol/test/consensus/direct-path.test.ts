@@ -7,6 +7,7 @@ import { joinBytes } from '../../src/primitives/bytes.ts'
 import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
 import { batchDigestOf } from '../../src/wire/batch.ts'
 import { proposerOf } from '../../src/wire/committee.ts'
+import { encodePeerMessage } from '../../src/wire/peer-message.ts'
 import { encodeTransfer } from '../../src/wire/transaction.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
@@ -188,16 +189,52 @@ test('the direct path closes under heavy load, and opens again after it', () => 
   assert(capacity() > 0)
 })
 
-for (const { delayMs, isOpen } of [
-  { delayMs: 1, isOpen: true },
-  { delayMs: 70, isOpen: false },
+/** Makes each member send its messages one after the other, at this many bytes a second. */
+function limitUplinks(cluster: Cluster, bytesPerSecond: number): void {
+  const freeAtMs = new Map<number, number>()
+  cluster.tamper = (from, to, message) => {
+    const sendingMs = (1_000 * encodePeerMessage(message).length) / bytesPerSecond
+    const sentAtMs = Math.max(freeAtMs.get(from) ?? 0, cluster.nowMs) + sendingMs
+    freeAtMs.set(from, sentAtMs)
+    const arrive = () => cluster.feed(to, { kind: 'message', from, message })
+    cluster.at(sentAtMs - cluster.nowMs + 1, arrive)
+    return []
+  }
+}
+
+/**
+ * Offers 400 kB a second for 10 s, as parcels wherever the path is open. Returns the share of the
+ * last 5 s in which it was.
+ */
+function measureOpenShare(cluster: Cluster, firstId = 0): number {
+  const open: boolean[] = []
+  for (let id = firstId; id < firstId + 400; id++) {
+    const body = transfer(id, new Uint8Array(9_800))
+    const { replica } = cluster.machine(id % 4)
+    if (parcelCapacity(replica, cluster.nowMs) < body.length)
+      cluster.pack(id % 4, `${id}`.padEnd(body.length))
+    else cluster.feed(id % 4, { kind: 'parcel', id, body, count: 1 })
+    open.push(replica.direct.isLight(cluster.nowMs))
+    cluster.run(25)
+  }
+  return open.slice(200).filter(Boolean).length / 200
+}
+
+for (const { links, shape, share } of [
+  { links: 'quick links', shape: (it: Cluster) => it.delayEvenly(1), share: 1 },
+  { links: 'links of 70 ms', shape: (it: Cluster) => it.delayEvenly(70), share: 0 },
+  { links: 'uplinks of 5 Mbit/s', shape: (it: Cluster) => limitUplinks(it, 625_000), share: 0 },
 ])
-  test(`at 400 kB a second, the path is ${isOpen ? 'open' : 'closed'} on links of ${delayMs} ms`, () => {
+  test(`at 400 kB a second, the path stays ${share ? 'open' : 'closed'} on ${links}`, () => {
     const cluster = started()
-    cluster.delayEvenly(delayMs)
-    for (let at = 0; at < 80; at++) {
-      cluster.pack(at % 4, `${at}`.padEnd(20_000))
-      cluster.run(50)
-    }
-    assert.equal(cluster.machine(0).replica.direct.isLight(cluster.nowMs), isOpen)
+    shape(cluster)
+    assert.equal(measureOpenShare(cluster), share)
   })
+
+test('a closed path opens under the same load once the links are quick', () => {
+  const cluster = started()
+  limitUplinks(cluster, 625_000)
+  assert.equal(measureOpenShare(cluster), 0)
+  cluster.delayEvenly(1)
+  assert.equal(measureOpenShare(cluster, 400), 1)
+})

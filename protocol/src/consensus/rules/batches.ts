@@ -218,7 +218,14 @@ export function onBatchAck(
   // mutant: endless-announcements-1
   if (!isInBatchWindow(replica, ack.author, ack.sequence)) return null
   replica.batchAcks.add(ack.author, ack.sequence, ack.digest, from)
+  if (ack.digest === replica.direct.spread.timed) endSpreadIfHeld(replica, ack)
   return null
+}
+
+/** Stops timing our batch once a quorum has acknowledged it. */
+function endSpreadIfHeld(replica: Replica, { author, sequence, digest }: BatchAck): void {
+  const holders = replica.batchAcks.listAnnouncers(author, sequence, digest)
+  if (holders.length >= replica.parameters.quorum) replica.direct.spread.end(replica.nowMs)
 }
 
 /**
@@ -249,7 +256,12 @@ export function requestAnnouncedBatches(replica: Replica): void {
  */
 export function createOwnBatch(
   replica: Replica,
-  packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number },
+  packed: {
+    readonly body: Uint8Array
+    readonly bodyHash: Hash
+    readonly count: number
+    readonly isDirect?: true
+  },
 ): BatchEntry {
   const { networkId, shard, epoch, self } = replica.parameters
   const header: BatchHeader = {
@@ -264,6 +276,8 @@ export function createOwnBatch(
   }
   const entry = replica.batches.ensure(batchDigestOf(header), signBatch(replica, header))
   entry.receive(packed.body, self)
+  if (packed.isDirect) entry.markDirect()
+  replica.direct.onOwnBatch(entry, replica.nowMs)
   replica.logBatch(entry)
   locateOwnParcels(replica, entry)
   return entry

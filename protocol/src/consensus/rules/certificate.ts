@@ -136,8 +136,10 @@ function haltIfContradictory(replica: Replica, view: number): boolean {
 function onPrepared(replica: Replica, certificate: Certificate): void {
   const { value } = certificate
   const entry = replica.blocks.get(value)
-  if (entry?.proposal)
-    replica.emit({ kind: 'prepared', header: entry.proposal.header, hash: value })
+  if (!entry?.proposal) return
+  const { spread } = replica.direct
+  if (entry.body.batches.some(({ digest }) => digest === spread.timed)) spread.end(replica.nowMs)
+  replica.emit({ kind: 'prepared', header: entry.proposal.header, hash: value })
 }
 
 function onCommitted(replica: Replica, certificate: Certificate): void {

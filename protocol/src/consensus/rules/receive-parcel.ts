@@ -89,8 +89,8 @@ export function packParcels(replica: Replica): BatchEntry | null {
   }
   replica.direct.dropHeldBelow(replica.view + 1)
   const body = joinBytes(bodies)
-  const entry = createOwnBatch(replica, { body, bodyHash: hashOfBytes(sha256(body)), count })
-  entry.markDirect()
+  const bodyHash = hashOfBytes(sha256(body))
+  const entry = createOwnBatch(replica, { body, bodyHash, count, isDirect: true })
   replica.emit({ kind: 'note', note: { kind: 'packedParcels', count } })
   return entry
 }

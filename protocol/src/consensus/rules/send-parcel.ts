@@ -167,8 +167,6 @@ export function locateOwnParcels(replica: Replica, { author, digest, body }: Bat
  * be faulty.
  */
 export function reportOrderedParcels(replica: Replica, body: BlockBody): void {
-  const bytesMax = computeDirectBytesMax(replica.parameters)
-  replica.direct.onViewTime(measureViewMs(replica), bytesMax, replica.nowMs)
   replica.direct.onFinal(body, replica.nowMs)
   for (const parcel of replica.direct.own.values()) {
     const { id, places } = parcel
@@ -178,13 +176,6 @@ export function reportOrderedParcels(replica: Replica, body: BlockBody): void {
     replica.direct.dropOwn(parcel)
     replica.emit({ kind: 'parcelOrdered', id, ...place })
   }
-}
-
-/** The usual time that a view takes beside its proposer's pause; infinite until it is measured. */
-function measureViewMs({ parameters, pacemaker, proposerStats }: Replica): number {
-  const pauseMs = parameters.timing.blockIntervalMs * pacemaker.stretch
-  const { usualMs, votingMs } = proposerStats
-  return Math.max(votingMs ?? Infinity, (usualMs ?? Infinity) - pauseMs)
 }
 
 /** Returns to the host the parcels that have waited too long, even if a batch has them. */

@@ -3,19 +3,22 @@ import type { BlockBody } from '../../wire/block.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { Parcel } from '../../wire/peer-message.ts'
 import { BUSY_PAUSE_MS_MIN } from '../parameters.ts'
+import type { BatchEntry } from './batch-pool.ts'
+import { SpreadTime } from './spread-time.ts'
 
 /** Ordered bytes a second up to which a load is light on any links: about 1,200 transfers. */
 const LIGHT_BYTES_PER_SECOND_MIN = 200_000
 /** The fraction of a proposer's batch of parcels that a light load may fill in one view. */
 const LIGHT_BATCH_SHARE = 0.5
 /**
- * The first and the longest time for which the limit stays at its minimum after slow views have
- * closed the path. It grows fourfold if that happens again within `relapse`.
+ * The longest time in which one view's transactions may reach a quorum, for the direct path to stay
+ * open above `LIGHT_BYTES_PER_SECOND_MIN`. It is well below a busy shard's shortest pause between
+ * blocks: nearer to that, views queue behind their proposers' uplinks.
  */
-const HOLD_MS = { first: 4_000, most: 256_000, relapse: 10_000 }
+const SPREAD_MS_MAX = 0.7 * BUSY_PAUSE_MS_MIN
 /**
- * The fraction of the direct path's load limit to which a heavy load has to fall to count as light
- * again.
+ * The fraction of the direct path's limits on load and time to which those have to fall for a
+ * closed path to open again.
  */
 const LIGHT_AGAIN_SHARE = 0.75
 /**
@@ -86,6 +89,9 @@ export interface HeldParcel extends Parcel {
  * load of the shard. It is in memory only, because no client has an answer for any of it.
  */
 export class DirectPath {
+  /** The time in which we would bring one view's transactions to a quorum, as its proposer. */
+  readonly spread = new SpreadTime()
+  readonly #quickBytesPerSecond: number
   readonly #own = new Map<number, OwnParcel>()
   readonly #held = new Map<number, HeldParcel>()
   #nextCheck = 1
@@ -93,11 +99,14 @@ export class DirectPath {
   #orderedBytes = 0
   #orderedAtMs = 0
   #wasLight = true
-  #lightBytesPerSecond = LIGHT_BYTES_PER_SECOND_MIN
-  #holdMs = 0
-  #holdEndMs = -Infinity
   #pauseMs = 0
   #pauseEndMs = -Infinity
+
+  /** @param batchBytesMax the size limit of a proposer's batch of parcels. */
+  constructor(batchBytesMax: number) {
+    const filled = (LIGHT_BATCH_SHARE * batchBytesMax * 1_000) / BUSY_PAUSE_MS_MIN
+    this.#quickBytesPerSecond = Math.max(LIGHT_BYTES_PER_SECOND_MIN, filled)
+  }
 
   /** Our own parcels by the host's id, oldest first. */
   get own(): ReadonlyMap<number, OwnParcel> {
@@ -176,20 +185,13 @@ export class DirectPath {
   }
 
   /**
-   * Sets the load up to which the path pays, from the measured time of a view. Slow links, busy
-   * machines and large committees all lengthen that time, and so lower the limit.
+   * Begins to time a new batch of ours. One of our own clients has only a part of a view's
+   * transactions, so its time is scaled up to all. A closed path thus opens without a trial.
    */
-  onViewTime(viewMs: number, batchBytesMax: number, nowMs: number): void {
-    const wasLight = this.isLight(nowMs)
-    const viewsPerSecond = 1_000 / Math.max(viewMs, BUSY_PAUSE_MS_MIN)
-    const measured =
-      nowMs < this.#holdEndMs ? 0 : LIGHT_BATCH_SHARE * batchBytesMax * viewsPerSecond
-    this.#lightBytesPerSecond = Math.max(LIGHT_BYTES_PER_SECOND_MIN, measured)
-    if (!wasLight || this.isLight(nowMs)) return
-    // Batches make the views short again, which says nothing about the direct path.
-    const isRelapse = nowMs - this.#holdEndMs < HOLD_MS.relapse
-    this.#holdMs = isRelapse ? Math.min(HOLD_MS.most, 4 * this.#holdMs) : HOLD_MS.first
-    this.#holdEndMs = nowMs + this.#holdMs
+  onOwnBatch({ digest, isDirect, body }: BatchEntry, nowMs: number): void {
+    const viewBytes = (this.measureBytesPerSecond(nowMs) * BUSY_PAUSE_MS_MIN) / 1_000
+    const scale = isDirect ? 1 : Math.max(1, viewBytes / body.length) / LIGHT_AGAIN_SHARE
+    this.spread.begin(digest, scale, nowMs)
   }
 
   /** Adds a final block's bytes to the measured load. */
@@ -204,8 +206,15 @@ export class DirectPath {
 
   /** Whether final blocks have ordered so little of late that the direct path is the faster one. */
   isLight(nowMs: number): boolean {
-    const perSecond = (this.#decayOrderedBytes(nowMs) * 1_000) / AVERAGED_MS
-    return perSecond <= this.#lightBytesPerSecond * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
+    const perSecond = this.measureBytesPerSecond(nowMs)
+    const isQuick = this.spread.medianMs <= SPREAD_MS_MAX
+    const limit = isQuick ? this.#quickBytesPerSecond : LIGHT_BYTES_PER_SECOND_MIN
+    return perSecond <= limit * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
+  }
+
+  /** The shard's load: the bytes a second that final blocks have ordered of late. */
+  measureBytesPerSecond(nowMs: number): number {
+    return (this.#decayOrderedBytes(nowMs) * 1_000) / AVERAGED_MS
   }
 
   #decayOrderedBytes(nowMs: number): number {
