@@ -96,6 +96,9 @@ interface Call {
 type Verdicts = Uint8Array<ArrayBuffer>
 
 let live: KernelChoice | undefined
+/** Seeds for many calls, drawn at once: a draw costs a fifth as much as checking a signature. */
+const drawnSeeds = new Uint8Array(128 * SEED_BYTES)
+let unusedSeedBytes = 0
 
 /**
  * The build of the signature kernel that this thread uses: the one that `SHARDNET_SIGNATURE_KERNEL`
@@ -267,7 +270,7 @@ function runKernel(instance: KernelInstance, call: Call): Verdicts | null {
   const arenaAt = prefixAt + prefix.length
   const input = reserve(instance, arenaAt + arenaBytes)
   // Fresh for each call and from this process alone: a peer who knew it could forge a batch.
-  randomFillSync(input, 0, SEED_BYTES)
+  input.set(takeSeed())
   input.set(prefix, prefixAt)
   let rowAt = SEED_BYTES
   let base = 0
@@ -282,6 +285,13 @@ function runKernel(instance: KernelInstance, call: Call): Verdicts | null {
   if (status === BROKEN_ARITHMETIC) return null
   mustSucceed(status)
   return instance.buffer(prefixAt).slice(verdictsAt)
+}
+
+/** Returns random bytes that no other call gets. They are valid until the next call. */
+function takeSeed(): Uint8Array {
+  if (unusedSeedBytes === 0) unusedSeedBytes = randomFillSync(drawnSeeds).length
+  unusedSeedBytes -= SEED_BYTES
+  return drawnSeeds.subarray(unusedSeedBytes, unusedSeedBytes + SEED_BYTES)
 }
 
 function reserve(instance: KernelInstance, byteLength: number): Uint8Array<ArrayBuffer> {

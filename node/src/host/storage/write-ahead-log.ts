@@ -19,7 +19,7 @@
  * the executed state in LevelDB, which is a cache and is not synced. `configuration-file.ts` keeps
  * the proofs of configurations.
  */
-import { randomBytes } from 'node:crypto'
+import { randomInt } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -321,11 +321,7 @@ export class WriteAheadLog {
 
   async #commit(group: readonly Append[]): Promise<void> {
     const records = group.flatMap((append) => append.records)
-    const planned = this.#tail.plan(
-      records,
-      randomBytes(4).readUInt32BE(0),
-      group[0]?.mode === 'newSegment',
-    )
+    const planned = this.#tail.plan(records, randomInt(2 ** 32), group[0]?.mode === 'newSegment')
     const file = await this.#ensureSegmentFile(planned)
     await file.write(planned.parts, planned.offset)
     const syncFrom = performance.now()
