@@ -114,7 +114,7 @@ export interface ProcessorBudget {
   readonly isCrowded: boolean
   /**
    * Returns the processor time that the validator has used since the last call, divided by its CPU
-   * budget for light load: the milliseconds of elapsed time that make up for it.
+   * budget at this light load: the milliseconds of elapsed time that make up for it.
    */
-  takeSpentMs(): number
+  takeSpentMs(orderedBytesPerSecond: number): number
 }

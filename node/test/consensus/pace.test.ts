@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Pace } from '../../src/runtime/consensus/pace.ts'
+import {
+  computeLightLoadCpuBudget,
+  computeLoadCpuBudget,
+  Pace,
+} from '../../src/runtime/consensus/pace.ts'
 import type { Timing } from '@shardnet/protocol/consensus'
 import { Cluster } from '@shardnet/protocol/testing'
 
@@ -33,6 +37,13 @@ test('at light load the pause follows the processor budget, between the genesis 
     return [false, true].map((isCrowded) => Math.round(10 * pace.lightStretch(isCrowded))).join()
   })
   assert.deepEqual(pausesMs, ['10,10', '30,30', '128,300'])
+})
+
+test('four validators on two cores get under half a core for a few transfers, and their share for many', () => {
+  const transferBytes = 168
+  assert(4 * computeLoadCpuBudget(0) < 0.5)
+  assert.equal(computeLoadCpuBudget(100 * transferBytes), computeLoadCpuBudget(0))
+  assert(computeLoadCpuBudget(400 * transferBytes) > computeLightLoadCpuBudget(2 / 4))
 })
 
 test('f members cannot lengthen the block interval, however much CPU time their messages cost', () => {

@@ -1,14 +1,19 @@
 import { availableParallelism } from 'node:os'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import { isMachineCrowded, computeLightLoadCpuBudget } from '../../runtime/consensus/pace.ts'
+import {
+  isMachineCrowded,
+  computeLightLoadCpuBudget,
+  computeLoadCpuBudget,
+} from '../../runtime/consensus/pace.ts'
 import type { ProcessorBudget } from '../../runtime/ports.ts'
 
 /** The seats that run in this process, which is the unit that processor time is known for. */
 const seatsHere = new Set<string>()
 
 /**
- * Creates a validator's processor budget: its equal share of the machine. Validators that listen on
- * a loopback address can reach only each other, so the whole network is on this machine then.
+ * Creates a validator's processor budget: what the load is worth, and at most its equal share of
+ * the machine. Validators that listen on a loopback address can reach only each other, so the whole
+ * network is on this machine then.
  */
 export function createProcessorBudget({
   config,
@@ -22,10 +27,12 @@ export function createProcessorBudget({
   let beforeMs = usedMs()
   return {
     isCrowded: isMachineCrowded(coresEach),
-    takeSpentMs() {
+    takeSpentMs(orderedBytesPerSecond) {
       const spentMs = usedMs() - beforeMs
       beforeMs += spentMs
-      return spentMs / computeLightLoadCpuBudget(coresEach * seatsHere.size)
+      const ofMachine = computeLightLoadCpuBudget(coresEach * seatsHere.size)
+      const ofLoad = computeLoadCpuBudget(orderedBytesPerSecond) * seatsHere.size
+      return spentMs / Math.min(ofMachine, ofLoad)
     },
   }
 }

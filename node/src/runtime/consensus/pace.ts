@@ -13,12 +13,24 @@ const NEWEST_WEIGHT = 0.05
 const MACHINE_SHARE = 0.62
 /** The most cores that a validator's process is assumed to use, since it mostly has one thread. */
 const PROCESS_CORES_MAX = 0.8
+/** The cores that a validator may use however light the load is. */
+const VALIDATOR_CORES_MIN = 0.115
+/** The processor time that a validator may use for an ordered byte: 0.8 ms for a transfer. */
+const CORE_SECONDS_PER_BYTE = 4.8e-6
 /** The number of validators per core above which a machine counts as crowded. */
 const CROWDED_PER_CORE = 4
 
 /** The CPU budget of a process at light load, in cores, if its even share is `cores`. */
 export function computeLightLoadCpuBudget(cores: number): number {
   return Math.min(PROCESS_CORES_MAX, MACHINE_SHARE * cores)
+}
+
+/**
+ * The cores that a load is worth to one validator, however many its machine has. A few transactions
+ * would otherwise take a block each, at many times the cost of a few milliseconds' wait.
+ */
+export function computeLoadCpuBudget(orderedBytesPerSecond: number): number {
+  return Math.max(VALIDATOR_CORES_MIN, CORE_SECONDS_PER_BYTE * orderedBytesPerSecond)
 }
 
 /** Whether a machine has too many validators per core, given the cores available to each. */

@@ -151,13 +151,15 @@ export class ReplicaDriver {
 
   /** Updates the pause between blocks, after each final block. */
   #setPace(): void {
-    const { direct, nowMs } = this.replica
+    const { direct, pacemaker, parameters, nowMs } = this.replica
     const { budget } = this.#ports.processor
-    this.#pace.onBlock(budget.takeSpentMs())
+    this.#pace.onBlock(budget.takeSpentMs(direct.measureBytesPerSecond(nowMs)))
     const stretch = direct.isLight(nowMs)
       ? this.#pace.lightStretch(budget.isCrowded)
       : this.#pace.stretch
-    this.feed({ kind: 'paced', stretch })
+    // Timers count whole milliseconds, so a smaller change is not worth a step.
+    const changeMs = (stretch - pacemaker.stretch) * parameters.timing.blockIntervalMs
+    if (Math.abs(changeMs) >= 1) this.feed({ kind: 'paced', stretch })
   }
 
   /**
