@@ -17,19 +17,21 @@ let areMade = false
 /**
  * Makes the bundles unless they are those of the present sources. Without them, for whatever
  * reason, the sources run.
+ * @param isInspection whether only `ls` or `status` will run, which have far fewer sources to check.
  */
-function make() {
-  areMade = areCurrent()
+function make(isInspection = false) {
+  const list = isInspection ? 'inspection.json' : 'inputs.json'
+  areMade = areCurrent(list)
   if (areMade || !fs.existsSync(bundler)) return
   if (process.stderr.isTTY)
     process.stderr.write('Bundling the programs (once after each change of the sources)…\n')
   childProcess.spawnSync(process.execPath, [bundler, folder], { stdio: 'ignore' })
-  areMade = areCurrent()
+  areMade = areCurrent(list)
 }
 
-function areCurrent() {
+function areCurrent(list) {
   try {
-    const inputs = JSON.parse(fs.readFileSync(path.join(folder, 'inputs.json'), 'utf8'))
+    const inputs = JSON.parse(fs.readFileSync(path.join(folder, list), 'utf8'))
     return Object.entries(inputs).every(([file, known]) => isUnchanged(`${root}/${file}`, known))
   } catch {
     return false // Nothing is bundled yet, or a source is gone.

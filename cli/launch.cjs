@@ -65,7 +65,7 @@ async function main() {
   processes.endWithNpm()
   const isFresh =
     !isInstalled(program.needs) && (await withInstallLock(cache, () => install(program.needs)))
-  if (program.testnets) bundles.make()
+  if (program.testnets) bundles.make(!isOwn && shortcuts.isInspection(words))
   if (isFresh || !fs.existsSync(path.join(cache, 'compile'))) prepare()
   if (!isOwn && bundles.hasMade() && shortcuts.answer(words, bundles.texts, bundles.variables()))
     return

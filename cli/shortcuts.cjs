@@ -33,7 +33,9 @@ function findFixedText(typed, texts) {
 
 /** Whether src/inspect.ts can run these words. */
 function isInspection(words) {
-  return ['ls', 'status'].includes(words[0]) && !words.includes('--cluster')
+  return (
+    ['ls', 'status'].includes(words[0]) && !words.includes('--cluster') && !words.includes('--help')
+  )
 }
 
-module.exports = { answer }
+module.exports = { answer, isInspection }

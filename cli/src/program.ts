@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { suggestSetFlag } from './arguments/fields.ts'
 import { addBalanceCommand } from './commands/balance.ts'
 import { addCheckCommand } from './commands/check.ts'
 import { addCommitteesCommand } from './commands/committees.ts'
@@ -72,5 +73,5 @@ export async function runCliArguments(
 ): Promise<void> {
   const isRun = ['start', 'load', 'sweep'].includes(words[0] ?? '')
   const outputs = isRun ? await import('./commands/outputs.ts') : undefined
-  await runProgram(createCliProgram(end), words, end, outputs)
+  await runProgram(createCliProgram(end), words, end, { outputs, suggestSetFlag })
 }

@@ -21,6 +21,12 @@ interface Outputs {
   writeErrorOutputs(words: readonly string[], text: string): Promise<void>
 }
 
+/** What only the commands that take manifests need, and `ls` and `status` must not load. */
+interface ManifestParts {
+  readonly outputs?: Outputs | undefined
+  readonly suggestSetFlag?: (flag: string) => string | null
+}
+
 /** Builds a program of these commands. Each passes its exit code to `end`. */
 export function buildProgram(commands: readonly AddCommand[], end: End): Command {
   const program = new Command('shardnet')
@@ -47,11 +53,11 @@ export async function runProgram(
   program: Command,
   words: readonly string[],
   end: End,
-  outputs?: Outputs,
+  { outputs, suggestSetFlag }: ManifestParts = {},
 ): Promise<void> {
   try {
     await outputs?.setEarlierOutputsAside(words)
-    refuseUnknownOptions(program, words)
+    refuseUnknownOptions(program, words, suggestSetFlag)
     if (words.length === 0) program.outputHelp()
     else await program.parseAsync(words, { from: 'user' })
   } catch (error) {

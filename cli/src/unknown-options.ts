@@ -1,15 +1,19 @@
 import { suggestSimilarNames } from '@shardnet/operator/api'
 import { shardnetCommand } from '@shardnet/operator/local'
 import type { Command } from 'commander'
-import { suggestSetFlag } from './arguments/fields.ts'
 import { formatFlagProblem, InputError } from './process/input-error.ts'
 
 /**
  * Refuses an unknown subcommand, or every unknown flag of a command line at once; the parser alone
  * would stop at the first.
+ * @param suggestSetFlag finds the `--set` argument that a flag may stand for.
  * @throws {InputError} naming them.
  */
-export function refuseUnknownOptions(program: Command, words: readonly string[]): void {
+export function refuseUnknownOptions(
+  program: Command,
+  words: readonly string[],
+  suggestSetFlag: (flag: string) => string | null = () => null,
+): void {
   const isHelp = words[0] === 'help'
   const { command, next } = findInnermostCommand(program, words.slice(isHelp ? 1 : 0))
   if (isHelp || command !== program) refuseUnknownSubcommand(command, next)

@@ -187,7 +187,8 @@ for (const name of ['main', 'inspect'])
 const texts = { '--help': source, 'up --help': 'up ' + source, 'completion zsh': 'zsh' }
 fs.writeFileSync(folder + '/texts.json', JSON.stringify(texts))
 const known = { hash: hash('sha256', source), stamp: [ctimeMs, ino, size].join(' ') }
-fs.writeFileSync(folder + '/inputs.json', JSON.stringify({ 'cli/src/main.ts': known }))
+for (const list of ['/inputs.json', '/inspection.json'])
+  fs.writeFileSync(folder + list, JSON.stringify({ 'cli/src/main.ts': known }))
 fs.appendFileSync(folder + '/calls', source + ' ')
 `
 
@@ -209,6 +210,7 @@ describe('bundles', () => {
       'up --cluster --help': 'main old',
       'status demo': 'inspect old',
       'status demo --cluster': 'main old',
+      'status demo --help': 'main old',
     }))
       assert.equal(await say(line), output, line)
   })

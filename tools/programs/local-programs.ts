@@ -19,9 +19,10 @@
 import { build, type Plugin } from 'esbuild'
 import { readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { projectRoot } from '../run.ts'
 import { bundledName, forNode, plugins, UNBUNDLED } from './bundler.ts'
+import { onlyInspection } from './only-inspection.ts'
 
 const VALIDATOR = 'node/src/host/main.ts'
 const INSPECTION = 'cli/src/inspect.ts'
@@ -61,12 +62,16 @@ const mapped: Plugin = {
     building.onResolve({ filter: /^program:/ }, ({ path }) => ({ path, namespace: 'program' }))
     building.onLoad({ filter: /.*/, namespace: 'program' }, ({ path }) => ({
       resolveDir: projectRoot,
-      contents:
-        "import './tools/programs/traces.ts'\n" +
-        (SCRIPTS.has(path.replace('program:', '')) ? '' : 'export default ') +
-        `await import(${JSON.stringify(path.replace('program:', './'))})`,
+      contents: "import './tools/programs/traces.ts'\n" + writeImport(path.replace('program:', '')),
     }))
   },
+}
+
+function writeImport(program: string): string {
+  const path = JSON.stringify(`./${program}`)
+  // esbuild leaves out few of the modules that a dynamic import reaches.
+  if (program === INSPECTION) return `import ${path}`
+  return `${SCRIPTS.has(program) ? '' : 'export default '}await import(${path})`
 }
 
 /**
@@ -87,8 +92,11 @@ const ownMapped: Plugin = {
 /** Modules of Node that packages load for functions which a validator does not call. */
 const LOADED_ON_USE = /^(?:node:)?(?:https|tls)$/
 
-/** A script has no `import`: what is not bundled comes from the `require` that it is given. */
-const required: Plugin = {
+/**
+ * A script has no `import`: what is not bundled comes from the `require` that it is given.
+ * @param isLazy whether each such module is loaded only when one of its exports is used.
+ */
+const createRequired = (isLazy: boolean): Plugin => ({
   name: 'required',
   setup(building) {
     building.onResolve({ filter: /^[^./]/ }, ({ path, kind, namespace }) => {
@@ -100,28 +108,13 @@ const required: Plugin = {
     })
     building.onLoad({ filter: /.*/, namespace: 'required' }, ({ path, suffix }) => {
       const module = `require(${JSON.stringify(path)})`
-      const onUse = `new Proxy({}, { get: (_, name) => ${module}[name] })`
-      return { contents: `module.exports = ${suffix === '?require-call' ? onUse : module}` }
+      // An import copies the own properties of what it gets, and keeps its prototype.
+      const onUse = `Object.create(new Proxy({}, { get: (_, name) => ${module}[name] }))`
+      const isOnUse = isLazy || suffix === '?require-call'
+      return { contents: `module.exports = ${isOnUse ? onUse : module}` }
     })
   },
-}
-
-/**
- * Keeps the script of `ls` and `status` small. It lacks the backends that these never open on this
- * machine, and every source of which it uses no export.
- */
-const onlyInspection: Plugin = {
-  name: 'only inspection',
-  setup(building) {
-    const filter = /^\.\/(?:cluster|simulated|local-load)\.ts$/
-    building.onResolve({ filter }, ({ path, kind }) =>
-      kind === 'dynamic-import' ? { path, external: true } : undefined,
-    )
-    building.onResolve({ filter: /^\.{1,2}\/.*\.ts$/ }, ({ path, namespace, resolveDir }) =>
-      namespace === 'file' ? { path: resolve(resolveDir, path), sideEffects: false } : undefined,
-    )
-  },
-}
+})
 
 /**
  * Bundles `PROGRAMS`, and writes nothing. They share their parts, but for the scripts, whose
@@ -157,7 +150,7 @@ function bundleModules(folder: string, more: readonly Plugin[]) {
 /** Bundles a program as one script, and a module at the program's own path that runs it. */
 async function bundleScript(source: string, name: string, folder: string, more: readonly Plugin[]) {
   const { outputFiles, metafile } = await build({
-    ...optionsOf(folder, [...more, required]),
+    ...optionsOf(folder, [...more, createRequired(source === INSPECTION)]),
     entryPoints: [{ in: `program:${source}`, out: name }],
     entryNames: '[name]-[hash]',
     banner: { js: "(async function (require, urlOfScript) { 'use strict';" },

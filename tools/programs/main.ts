@@ -15,6 +15,8 @@ import { bundleLocalPrograms } from './local-programs.ts'
 
 /** Processes that run still may load parts of their bundle that no newer one has. */
 const KEPT_MS = 30 * 24 * 3_600_000
+/** What the script of `ls` and `status` depends on besides the sources whose code it has. */
+const BEHIND_INSPECTION = /\/index\.ts$|\/inspect\.js$|^tools\/programs\/|^node_modules\//
 
 // Bundles what a testnet on this machine runs into the folder that is given. cli/launch.cjs starts
 // this when a source changed: finding the module files of a validator, one by one, takes more
@@ -44,7 +46,16 @@ const inputs = Object.fromEntries([
     { hash: hash('sha256', contents) },
   ]),
 ])
+const inspected = new Set(
+  Object.entries(metafile.outputs).flatMap(([path, output]) =>
+    /\/inspect-\w+\.js$/.test(path) ? Object.keys(output.inputs) : [],
+  ),
+)
+const inspectionInputs = Object.entries(inputs).filter(
+  ([file]) => inspected.has(file) || BEHIND_INSPECTION.test(file),
+)
 writeWhole(join(folder, 'inputs.json'), JSON.stringify(inputs))
+writeWhole(join(folder, 'inspection.json'), JSON.stringify(Object.fromEntries(inspectionInputs)))
 for (const name of readdirSync(folder)) {
   const path = join(folder, name)
   const isOld = Date.now() - statSync(path).mtimeMs > KEPT_MS

@@ -1,10 +1,18 @@
+import { observeLocalTestnet } from '@shardnet/operator/local'
 import type { Command } from 'commander'
-import { type PlaceFlags, withLocalOrClusterFlags } from '../arguments/cluster-flags.ts'
+import {
+  checkStrayClusterFlags,
+  type PlaceFlags,
+  withLocalOrClusterFlags,
+} from '../arguments/cluster-flags.ts'
 import { jsonOption, withTestnetArgument } from '../arguments/command.ts'
 import { writeJson } from '../arguments/output.ts'
+import { resolveTestnetName } from '../arguments/testnet-name.ts'
 import { openPersistentBackend } from '../backends/open-backend.ts'
-import type { StatusReport } from '../testnet/status-report.ts'
+import { reportLocalStatus, type StatusReport } from '../testnet/status-report.ts'
 import { type ExitCode, exitCode } from '../process/exit-code.ts'
+import { throwIfProblems } from '../process/input-error.ts'
+import { resolveLocalPaths } from '../process/place.ts'
 import { formatClusterStatus } from '../view/cluster-status-text.ts'
 import { formatLocalStatus } from '../view/status-text.ts'
 
@@ -27,12 +35,23 @@ export function addStatusCommand(program: Command, end: (code: ExitCode) => void
 }
 
 async function status(typed: string | undefined, flags: StatusFlags): Promise<ExitCode> {
-  const backend = await openPersistentBackend(flags)
-  const name = await backend.resolveName(typed, flags.name)
-  const report = await backend.status(name)
+  const report = await (flags.cluster ? readClusterStatus : readLocalStatus)(typed, flags)
   if (flags.json !== undefined) writeJson(flags.json, report)
   else process.stdout.write(`${formatStatus(report, flags.verbose === true)}\n`)
   return report.isStale ? exitCode.failed : exitCode.passed
+}
+
+async function readClusterStatus(typed: string | undefined, flags: StatusFlags) {
+  const backend = await openPersistentBackend(flags)
+  return backend.status(await backend.resolveName(typed, flags.name))
+}
+
+/** Opens no backend, which would load all that launches and loads a testnet. */
+async function readLocalStatus(typed: string | undefined, flags: StatusFlags) {
+  throwIfProblems(checkStrayClusterFlags(flags, '--cluster'))
+  const place = resolveLocalPaths()
+  const name = resolveTestnetName(place, typed, flags.name)
+  return reportLocalStatus(await observeLocalTestnet(place, name))
 }
 
 function formatStatus(report: StatusReport, isVerbose: boolean): string {

@@ -14,6 +14,7 @@ import {
 import { LocalError } from './state/local-error.ts'
 import type { LocalPlace } from './state/local-place.ts'
 import { findLatestAnswer, type Observation } from './observation.ts'
+import { loadCommitteeSeats } from './seats.ts'
 import { requireTestnetFolder, fetchLocalStatus } from './take-down.ts'
 import { testnetFolder } from './state/testnet-folder.ts'
 import { loadTestnetState } from './state/testnet-state.ts'
@@ -109,7 +110,7 @@ async function loadSeatsIfDrawn(
 ): Promise<Observation['seats']> {
   if (status.network === null || !hasDrawnSeats(status.network)) return undefined
   if (status.ceremony !== undefined) return undefined
-  return (await import('./seats.ts')).loadCommitteeSeats(status, histories)
+  return loadCommitteeSeats(status, histories)
 }
 
 function findSeat(seen: Observation, id: ValidatorStatus): Seat {
