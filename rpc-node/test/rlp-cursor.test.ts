@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as Rlp from 'ox/Rlp'
-import { decodeReceipt, readReceiptBloom } from '../src/evm/eth/decoding.ts'
+import { decodeReceipt, measureReceipt, sliceReceiptBloom } from '../src/evm/eth/decoding.ts'
 
 const repeat = (byte: string, count: number) => `0x${byte.repeat(count)}` as const
 
@@ -23,6 +23,8 @@ test('a receipt is read whatever the lengths of its items, with and without a ty
     const list = Rlp.fromHex([status, gas, bloom, items], { as: 'Bytes' })
     const receipt = Buffer.concat([Buffer.from(type), list])
     assert.deepEqual(decodeReceipt(receipt), expected)
-    assert.equal(readReceiptBloom(receipt), bloom)
+    assert.equal(`0x${sliceReceiptBloom(receipt).toHex()}`, bloom)
+    const { cumulativeGas } = expected
+    assert.deepEqual(measureReceipt(receipt), { cumulativeGas, logs: items.length })
   }
 })

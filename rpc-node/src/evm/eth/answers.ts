@@ -41,7 +41,15 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 
 /** Encodes bytes as JSON-RPC's DATA: hex with a `0x` prefix and two digits for each byte. */
 export function toHexData(bytes: Uint8Array): string {
-  return `0x${bytes.toHex()}`
+  return prefixHex(bytes.toHex())
+}
+
+/**
+ * Puts `0x` before hexadecimal digits. Unlike a template, `join` makes one flat string, and V8
+ * writes JSON several times as fast while it meets no others.
+ */
+export function prefixHex(digits: string): string {
+  return ['0x', digits].join('')
 }
 
 /** Encodes a number as JSON-RPC's QUANTITY: hex with a `0x` prefix and no leading zeros. */

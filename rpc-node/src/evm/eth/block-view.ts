@@ -1,10 +1,10 @@
-import { keccak } from '@shardnet/node/evm'
+import { hash as computeHash } from 'node:crypto'
 import { EVM_GATEWAY, EVM_SYSTEM_SENDER } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
 import type { ChainTransaction } from '../../views.ts'
 import { findGatewaySelector } from '../calls/gateway.ts'
 import type { StoredBlock } from '../ports.ts'
-import { toHexData, toHexQuantity } from './answers.ts'
+import { prefixHex, toHexData, toHexQuantity } from './answers.ts'
 import {
   computeBlockSize,
   computeContractAddress,
@@ -12,9 +12,10 @@ import {
   decodeReceipt,
   decodeTransaction,
   type LogJson,
-  readReceiptBloom,
+  measureReceipt,
   readTimestamp,
   type Receipt,
+  sliceReceiptBloom,
 } from './decoding.ts'
 
 /**
@@ -23,6 +24,13 @@ import {
 interface Totals {
   readonly gas: number
   readonly logs: number
+}
+
+/** A filter of logs. */
+export interface LogMatcher {
+  /** Whether a header or receipt with this bloom filter can have a matching log. */
+  mayMatch(bloom: Uint8Array): boolean
+  matches(log: LogJson): boolean
 }
 
 /**
@@ -43,7 +51,7 @@ export class BlockView {
   constructor(block: StoredBlock) {
     this.#block = block
     this.#timestamp = readTimestamp(block.header)
-    this.#hash = `0x${block.hash}`
+    this.#hash = prefixHex(block.hash)
     this.#number = toHexQuantity(block.number)
     this.count = block.transactions.length
     this.#hashes = block.transactions.map(() => undefined)
@@ -81,7 +89,7 @@ export class BlockView {
   }
 
   hashAt(index: number): string {
-    return (this.#hashes[index] ??= toHexData(keccak(this.#sentAt(index).raw)))
+    return (this.#hashes[index] ??= prefixHex(computeHash('keccak-256', this.#sentAt(index).raw)))
   }
 
   transactionAt(index: number): object {
@@ -96,7 +104,7 @@ export class BlockView {
   receiptAt(index: number): object {
     const sent = this.#sentAt(index)
     const { type, hash, from, to, nonce, gasPrice } = decodeTransaction(sent, this.hashAt(index))
-    const receipt = this.#decodeReceiptAt(index)
+    const receipt = decodeReceipt(this.#encodedReceiptAt(index))
     return {
       type,
       status: receipt.status,
@@ -111,17 +119,17 @@ export class BlockView {
       cumulativeGasUsed: toHexQuantity(receipt.cumulativeGas),
       effectiveGasPrice: gasPrice,
       logs: this.#appendLogs([], receipt, index),
-      logsBloom: readReceiptBloom(must(this.#block.receipts[index], 'the index is in the block')),
+      logsBloom: toHexData(sliceReceiptBloom(this.#encodedReceiptAt(index))),
     }
   }
 
   /**
    * Returns a transaction's hash, block, parties and status, for a list. Unlike `receiptAt`, it
-   * decodes no earlier receipt.
+   * reads no earlier receipt.
    */
   summarizeTransaction(index: number): Omit<ChainTransaction, 'timeMs'> {
     const { hash, from, to } = decodeTransaction(this.#sentAt(index), this.hashAt(index))
-    const receipt = decodeReceipt(must(this.#block.receipts[index], 'the index is in the block'))
+    const receipt = decodeReceipt(this.#encodedReceiptAt(index))
     return { hash, block: this.#block.number, from, to, status: classifyTransaction(from, receipt) }
   }
 
@@ -130,22 +138,19 @@ export class BlockView {
   }
 
   /** The logs of the block, or those that a filter accepts. */
-  logs(accepts?: (log: LogJson) => boolean): LogJson[] {
+  logs(matcher?: LogMatcher): LogJson[] {
     const logs: LogJson[] = []
-    for (let index = 0; index < this.count; index++)
-      this.#appendLogs(logs, this.#decodeReceiptAt(index), index, accepts)
+    for (const [index, receipt] of this.#block.receipts.entries()) {
+      if (matcher?.mayMatch(sliceReceiptBloom(receipt)) === false) continue
+      this.#appendLogs(logs, decodeReceipt(receipt), index, matcher)
+    }
     return logs
   }
 
-  #appendLogs(
-    logs: LogJson[],
-    receipt: Receipt,
-    index: number,
-    accepts?: (log: LogJson) => boolean,
-  ): LogJson[] {
+  #appendLogs(logs: LogJson[], receipt: Receipt, index: number, matcher?: LogMatcher): LogJson[] {
     const first = this.#totalsAt(index).logs
     for (const [offset, log] of receipt.logs.entries()) {
-      if (accepts?.(log) === false) continue
+      if (matcher?.matches(log) === false) continue
       const placed = {
         address: log.address,
         topics: log.topics,
@@ -164,15 +169,16 @@ export class BlockView {
   }
 
   #totalsAt(index: number): Totals {
-    while (this.#totalsBefore.length <= index) this.#decodeReceiptAt(this.#totalsBefore.length - 1)
-    return must(this.#totalsBefore[index], 'the totals were just computed')
+    const totals = this.#totalsBefore
+    while (totals.length <= index) {
+      const { cumulativeGas, logs } = measureReceipt(this.#encodedReceiptAt(totals.length - 1))
+      totals.push({ gas: cumulativeGas, logs: (totals.at(-1)?.logs ?? 0) + logs })
+    }
+    return must(totals[index], 'the totals were just computed')
   }
 
-  #decodeReceiptAt(index: number): Receipt {
-    const receipt = decodeReceipt(must(this.#block.receipts[index], 'the index is in the block'))
-    const logs = this.#totalsAt(index).logs + receipt.logs.length
-    this.#totalsBefore[index + 1] ??= { gas: receipt.cumulativeGas, logs }
-    return receipt
+  #encodedReceiptAt(index: number): Uint8Array {
+    return must(this.#block.receipts[index], 'the index is in the block')
   }
 
   #sentAt(index: number) {

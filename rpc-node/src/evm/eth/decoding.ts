@@ -2,7 +2,7 @@ import * as Rlp from 'ox/Rlp'
 import { type EvmTransaction, keccak } from '@shardnet/node/evm'
 import { EVM_BASE_FEE, type SentTransaction } from '@shardnet/protocol/evm'
 import { must } from '@shardnet/protocol/primitives'
-import { asBuffer, toHexData, toHexQuantity } from './answers.ts'
+import { asBuffer, prefixHex, toHexData, toHexQuantity } from './answers.ts'
 import { RlpCursor } from './rlp-cursor.ts'
 
 /**
@@ -13,7 +13,7 @@ type Item = Buffer | readonly Item[]
 /** The fields of an RLP list in order, each with its name in JSON and its encoding there. */
 type Layout = readonly (readonly [name: string, encode: (item: Item) => unknown])[]
 
-const data = (item: Item) => `0x${(item as Buffer).toString('hex')}`
+const data = (item: Item) => prefixHex((item as Buffer).toString('hex'))
 const quantity = (item: Item) => {
   const digits = (item as Buffer).toString('hex')
   return `0x${digits.startsWith('0') ? digits.slice(1) : digits || '0'}`
@@ -171,12 +171,24 @@ export function decodeReceipt(receipt: Uint8Array): Receipt {
   return { status, cumulativeGas, logs }
 }
 
-/** Reads the logs bloom filter of a receipt in the encoding of EIP-2718, as DATA. */
-export function readReceiptBloom(receipt: Uint8Array): string {
+/** Reads the cumulative gas and the number of logs of a receipt, and decodes no log. */
+export function measureReceipt(receipt: Uint8Array): { cumulativeGas: number; logs: number } {
+  const cursor = new RlpCursor(receipt)
+  cursor.enterList()
+  cursor.skip(1)
+  const cumulativeGas = cursor.readNumber()
+  cursor.skip(1)
+  let logs = 0
+  for (const end = cursor.enterList(); cursor.position < end; logs++) cursor.skip(1)
+  return { cumulativeGas, logs }
+}
+
+/** Returns the logs bloom filter of a receipt in the encoding of EIP-2718, as a view. */
+export function sliceReceiptBloom(receipt: Uint8Array): Uint8Array {
   const cursor = new RlpCursor(receipt)
   cursor.enterList()
   cursor.skip(2)
-  return cursor.readData()
+  return cursor.readBytes()
 }
 
 /** Reads the time of an RLP-encoded header, as a QUANTITY. */

@@ -1,5 +1,6 @@
 import { keccak } from '@shardnet/node/evm'
 import { toHexData, errorCode, EthError, toHexQuantity } from './answers.ts'
+import type { LogMatcher } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { type LogJson, sliceLogsBloom } from './decoding.ts'
 import {
@@ -25,6 +26,7 @@ const RESULT_DATA_CHARACTERS_MAX = 8 * 2 ** 20
 const SEARCH_MS_MAX = 5_000
 const TOPICS_MAX = 4
 const ALTERNATIVES_MAX = 1_000
+const EMPTY_BLOOM = new Uint8Array(256)
 
 /** The values that a log may have as its address or as one topic. Without any, all values match. */
 interface Alternatives {
@@ -98,9 +100,10 @@ export function* searchLogs(
 ): Steps<Found> {
   const deadlineMs = reader.clock.nowMs() + SEARCH_MS_MAX
   const logs: LogJson[] = []
+  const matcher = createMatcher(filter)
   let characters = 0
   for (let next = first; next <= last; next++) {
-    const found = findBlockLogs(reader, filter, next)
+    const found = findBlockLogs(reader, matcher, next)
     for (const { data } of found) characters += data.length
     const stop = (limit: string) => ({ logs, next, limit })
     if (next > first && found.length > 0) {
@@ -120,21 +123,24 @@ export function* searchLogs(
  * Finds the matching logs of one block. It reads the block only if the header's bloom allows a
  * match.
  */
-function findBlockLogs(
-  reader: ChainReader,
-  { address, topics }: LogFilter,
-  number: number,
-): LogJson[] {
+function findBlockLogs(reader: ChainReader, matcher: LogMatcher, number: number): LogJson[] {
   const bloom = sliceLogsBloom(reader.headerAt(number))
-  const isSet = (bit: number) => ((bloom[255 - (bit >> 3)] ?? 0) & (1 << (bit & 7))) !== 0
-  const mayMatch = ({ bits }: Alternatives) =>
-    bits.length === 0 || bits.some((each) => each.every(isSet))
-  if (!mayMatch(address) || !topics.every(mayMatch) || bloom.every((byte) => byte === 0)) return []
+  if (!matcher.mayMatch(bloom) || Buffer.compare(bloom, EMPTY_BLOOM) === 0) return []
+  return reader.blockAt(number).logs(matcher)
+}
+
+function createMatcher({ address, topics }: LogFilter): LogMatcher {
+  const required = [address, ...topics].map(({ bits }) => bits).filter(({ length }) => length > 0)
   const allows = ({ values }: Alternatives, value: string | undefined) =>
     value !== undefined && (values.size === 0 || values.has(value))
-  const matches = (log: LogJson) =>
-    allows(address, log.address) && topics.every((topic, i) => allows(topic, log.topics[i]))
-  return reader.blockAt(number).logs(matches)
+  return {
+    mayMatch(bloom) {
+      const isSet = (bit: number) => ((bloom[255 - (bit >> 3)] ?? 0) & (1 << (bit & 7))) !== 0
+      return required.every((values) => values.some((bits) => bits.every(isSet)))
+    },
+    matches: (log) =>
+      allows(address, log.address) && topics.every((topic, i) => allows(topic, log.topics[i])),
+  }
 }
 
 function resolveBlockRange(reader: ChainReader, filter: LogFilter): [first: number, last: number] {

@@ -1,4 +1,4 @@
-import { asBuffer } from './answers.ts'
+import { asBuffer, prefixHex } from './answers.ts'
 
 /**
  * Reads RLP that the EVM has made, item by item, after the type byte of EIP-2718 if there is one.
@@ -36,7 +36,15 @@ export class RlpCursor {
     const end = this.#readPrefix()
     const digits = this.#bytes.toString('hex', this.#position, end)
     this.#position = end
-    return `0x${digits}`
+    return prefixHex(digits)
+  }
+
+  /** Reads bytes as a view. */
+  readBytes(): Uint8Array {
+    const end = this.#readPrefix()
+    const start = this.#position
+    this.#position = end
+    return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + start, end - start)
   }
 
   /** Moves to the content of the next item, and returns the position of its end. */
