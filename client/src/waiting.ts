@@ -55,25 +55,25 @@ export async function runWithinLimits<T>(
  * @throws AggregateError with the failure of each, or the reason of `signal`.
  */
 export function raceStaggered<Candidate, T>(
-  candidates: readonly Candidate[],
+  candidates: Iterable<Candidate>,
   { signal: parent, staggerMs }: { readonly signal: AbortSignal; readonly staggerMs: number },
   attempt: (candidate: Candidate, signal: AbortSignal) => Promise<T>,
   wait = pause,
 ): Promise<T> {
   return runWithinLimits({ signal: parent }, async (signal) => {
-    let turn: Promise<unknown> = Promise.resolve()
-    const attempts = candidates.map((candidate) => {
-      const begun = turn
-      const result = begun.then(() => {
-        signal.throwIfAborted()
-        return attempt(candidate, signal)
-      })
-      turn = begun.then(() => {
-        const over = wait(staggerMs, signal)
-        return Promise.race([over, result.then(() => over)]).catch(() => null)
-      })
-      return result
-    })
+    const attempts: Promise<T>[] = []
+    const won = Promise.withResolvers<true>()
+    for (const candidate of candidates) {
+      signal.throwIfAborted()
+      const result = Promise.try(attempt, candidate, signal)
+      attempts.push(result)
+      void result.then(
+        () => won.resolve(true),
+        () => null,
+      )
+      const isWon = Promise.race([won.promise, result.then(() => true), wait(staggerMs, signal)])
+      if ((await isWon.catch(() => false)) === true) break
+    }
     try {
       return await Promise.any(attempts)
     } catch (error) {

@@ -50,9 +50,9 @@ export const watchMethods = {
     text:
       `Answers up to ${WATCH_QUESTIONS_MAX} questions at once. Each may name an \`address\` as for ` +
       '`shardnet_getAccount`, a `tag` and `fromHeight` as for `shardnet_findTag`, and an `id` as ' +
-      'for `shardnet_getTransaction`. The validator first waits for the block at the lowest ' +
-      '`fromHeight`, for at most `waitMs`. The work of one call is bounded, so a search may end ' +
-      'early, and an outcome may be missing although its transaction was executed.',
+      'for `shardnet_getTransaction`. The validator first waits for a block that has one of ' +
+      'the tags, for at most `waitMs`. The work of one call is bounded, so the wait and a search ' +
+      'may end early, and an outcome may be missing although its transaction was executed.',
     params: z.strictObject({
       questions: z
         .array(

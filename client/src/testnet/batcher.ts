@@ -28,6 +28,8 @@ export class Batcher<Item, Result> {
   readonly #queue = new Set<Entry<Item, Result>>()
   #inFlight = 0
   #isDue = false
+  /** Whether the latest request was shared, so that calls probably run concurrently. */
+  #wasShared = false
 
   constructor(rules: BatcherRules<Item, Result>) {
     this.#rules = rules
@@ -60,7 +62,7 @@ export class Batcher<Item, Result> {
       while (this.#queue.size > 0 && this.#inFlight < this.#rules.atOnce) void this.#sendNext()
     }
     // A call that is alone does not wait. Of many calls, more are about to arrive.
-    if (this.#inFlight === 0) queueMicrotask(flush)
+    if (this.#inFlight === 0 && !this.#wasShared) queueMicrotask(flush)
     else setTimeout(flush, 0)
   }
 
@@ -75,6 +77,7 @@ export class Batcher<Item, Result> {
         if (--wanted === 0) unwanted.abort(ENDED)
       }
     }
+    this.#wasShared = entries.length > 1
     this.#inFlight++
     try {
       const items = entries.map(({ item }) => item)

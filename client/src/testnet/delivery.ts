@@ -164,6 +164,7 @@ async function watch(context: Context, delivery: Delivery): Promise<FinalStatus>
     subject: `the result in shard ${shard}`,
     patience: 'outlive',
     isWatch: true,
+    asksFewFirst: true,
     ask: (validator, signal) => fetchVerdict(validator, delivery, search, signal),
     decide: ({ answers }): FinalStatus | undefined => {
       const all = [...answers.values()]

@@ -74,6 +74,7 @@ export async function awaitCredits(
       subject: `the credit in shard ${shard}`,
       patience: 'wait',
       isWatch: true,
+      asksFewFirst: true,
       ask: async (validator, signal) => {
         const question = search.buildNextParams(validator)
         const { found: next } = await shareRequests(validator).watch(question, signal)

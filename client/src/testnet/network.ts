@@ -4,6 +4,7 @@ import type { Genesis } from '../genesis/genesis-document.ts'
 import { hasConfigurations } from '../genesis/network-id.ts'
 import { computeStallTimeoutMs } from '../genesis/protocol-parameters.ts'
 import type { GenesisTrust } from '../proofs/commit-proof.ts'
+import { shuffled } from '../waiting.ts'
 import type { Directory } from './directory.ts'
 import { type Access, Validator } from './validator.ts'
 
@@ -11,6 +12,8 @@ import { type Access, Validator } from './validator.ts'
 const KEYS_CHECK_MS = 60_000
 /** The time for which a report of a resharding's pause holds. */
 const PAUSE_KNOWN_MS = 2_000
+/** The time for which all calls ask a committee's members in the same order. */
+const ORDER_KEPT_MS = 1_000
 /** The maximum milliseconds by which the local clock may be ahead of the validators' clocks. */
 const CLOCK_SKEW_MS_MAX = 60_000
 
@@ -37,6 +40,7 @@ export class Network {
   followedAtMs = -Infinity
   readonly #access: Access
   readonly #committees = new Map<number, { configuration: number; members: readonly Validator[] }>()
+  readonly #orders = new WeakMap<readonly Validator[], { order: Validator[]; untilMs: number }>()
   readonly #floors = new Map<number, number>()
   /** By shard, the time of the newest header whose certificate was verified. */
   readonly #headerTimesMs = new Map<number, number>()
@@ -94,6 +98,20 @@ export class Network {
     })
     this.#committees.set(shard, { configuration, members })
     return members
+  }
+
+  /**
+   * Returns a shard's committee in the order in which to ask it: random, but with those last that
+   * were too slow. Concurrent calls get the same order, so that they can share their requests.
+   */
+  listInAskingOrder(shard: number): Validator[] {
+    const members = this.committee(shard)
+    const nowMs = performance.now()
+    const kept = this.#orders.get(members)
+    const isKept = kept !== undefined && nowMs < kept.untilMs
+    const drawn = isKept ? kept : { order: shuffled(members), untilMs: nowMs + ORDER_KEPT_MS }
+    this.#orders.set(members, drawn)
+    return drawn.order.toSorted((a, b) => a.outrunAtMs - b.outrunAtMs)
   }
 
   /**

@@ -61,10 +61,13 @@ export class Nonces {
     const bases = windows.map(({ nonceBase }) => nonceBase)
     this.#base = Math.max(this.#base, findNthHighest(bases, needed))
     for (const nonce of this.#taken) if (nonce < this.#base) this.#taken.delete(nonce)
-    const free = Array.from({ length: NONCE_WINDOW }, (_, offset) => this.#base + offset)
-      .filter((nonce) => !this.#taken.has(nonce))
-      .filter((nonce) => windows.filter((window) => isNonceUsed(window, nonce)).length < needed)
-    const nonce = free[Math.floor(Math.random() * Math.min(free.length, 4 ** collisions))] ?? null
+    const free: number[] = []
+    const end = this.#base + NONCE_WINDOW
+    for (let each = this.#base; each < end && free.length < 4 ** collisions; each++) {
+      if (this.#taken.has(each)) continue
+      if (windows.filter((window) => isNonceUsed(window, each)).length < needed) free.push(each)
+    }
+    const nonce = free[Math.floor(Math.random() * free.length)] ?? null
     if (nonce !== null) this.#taken.add(nonce)
     return nonce
   }

@@ -2,7 +2,8 @@
  * Asks the members of one shard's committee the same question until their answers decide it. Each
  * member is asked again and again at its own pace, so one that hangs holds up no other, and only
  * its latest answer counts. The caller's `decide` says when the answers suffice, for example
- * when f + 1 are equal.
+ * when f + 1 are equal. The steps of a payment ask only f + 1 members at first, and the others as
+ * soon as one of those fails, disagrees or is late.
  *
  * That number protects only within the present committee. Answers of two committees do not add up,
  * so a poll begins again when the client learns of a new configuration. Where committees change, f
@@ -26,13 +27,15 @@ import type { Validator } from './validator.ts'
 /** A poll's pause between two requests to one validator. A large committee is polled less often. */
 const PAUSE_MS = { first: 50, growth: 1.5, last: 500, perSeat: 5 }
 /**
- * A validator answers a watch when it has a new block, so a poll asks again at once. It pauses only
- * for this share of the time that it has waited, which bounds the requests of a long wait.
+ * A validator holds a watch until it has news, so a poll asks again at once. It pauses only for
+ * this share of the time that it has waited, which bounds the requests of a long wait.
  */
 const WATCH_PAUSE_SHARE = 1 / 16
-/** The largest committee whose members a poll asks about every block. */
+/** The largest committee whose members a poll watches without a pause. */
 const WATCHED_SEATS_MAX = 16
 const REFRESH_EVERY_MS = { usually: 1_000, inPause: 200 }
+/** The time after which a poll that began with f + 1 members also asks the others. */
+const WIDEN_MS = 100
 /** The time that a poll waits for slow validators before its answers count as settled. */
 const SETTLE_MS = 1_000
 /**
@@ -82,8 +85,10 @@ export interface Question<Answer, Result> {
    * committee may be asked.
    */
   readonly believesNobody?: boolean
-  /** Whether `ask` uses the shared watch, which waits for a new block. */
+  /** Whether `ask` uses the shared watch, which waits for news. */
   readonly isWatch?: boolean
+  /** Whether the answers of f + 1 members usually decide, so that no more are asked at first. */
+  readonly asksFewFirst?: boolean
   /** Asks one validator a poll's question. Resolves to null if the validator has no answer yet. */
   ask(validator: Validator, signal: AbortSignal): Promise<Answer | null>
   /**
@@ -216,6 +221,8 @@ class Poll<Answer, Result> {
   /** The validators whose latest request ended without an error. */
   readonly #didAnswer = new Set<Validator>()
   readonly #startMs = performance.now()
+  /** Is resolved when the members that were asked first cannot decide by themselves. */
+  readonly #needsOthers = Promise.withResolvers<void>()
   #secondChance: 'open' | 'looking' | 'used' = 'open'
 
   constructor(context: Context, question: Question<Answer, Result>) {
@@ -225,7 +232,23 @@ class Poll<Answer, Result> {
   }
 
   run(): Promise<Result | null | typeof RESEATED> {
-    return Promise.race([this.#watch(), ...this.#committee.map((each) => this.#keepAsking(each))])
+    const { network, shard, asksFewFirst = false } = this.#question
+    const all = asksFewFirst ? network.listInAskingOrder(shard) : this.#committee
+    const first = asksFewFirst ? all.slice(0, network.needed) : all
+    const askAll = (members: readonly Validator[]) =>
+      Promise.race(members.map((each) => this.#keepAsking(each)))
+    const askOthers = async () => {
+      await Promise.race([this.#needsOthers.promise, pause(WIDEN_MS, this.#context.signal)])
+      this.#context.signal.throwIfAborted()
+      const result = await askAll(all.slice(first.length))
+      for (const each of first) if (!this.#answers.has(each)) each.outrunAtMs = performance.now()
+      return result
+    }
+    return Promise.race([
+      this.#watch(),
+      askAll(first),
+      ...(first.length < all.length ? [askOthers()] : []),
+    ])
   }
 
   /**
@@ -255,6 +278,8 @@ class Poll<Answer, Result> {
         return RESEATED
       const result = this.#result()
       if (result !== undefined) return result
+      if (!this.#didAnswer.has(validator) || this.#answers.size >= network.needed)
+        this.#needsOthers.resolve()
       await this.#giveUpIfHopeless()
       const pauseMs = this.#choosePauseMs(validator, ms)
       if (pauseMs === 0) continue
@@ -274,8 +299,10 @@ class Poll<Answer, Result> {
       this.#didAnswer.has(validator)
     if (!hasWaited || seats > WATCHED_SEATS_MAX) return Math.max(grownMs, PAUSE_MS.perSeat * seats)
     const shareMs = (performance.now() - this.#startMs) * WATCH_PAUSE_SHARE
-    // A shorter pause would only part this call from the others that share its requests.
-    return shareMs < PAUSE_MS.first / 4 ? 0 : Math.min(shareMs, PAUSE_MS.last)
+    if (shareMs >= PAUSE_MS.first / 4) return Math.min(shareMs, PAUSE_MS.last)
+    // A shorter pause would only part this call from the others that share its requests. A member
+    // that has given its answer is asked again only if the others take long.
+    return this.#answers.has(validator) ? PAUSE_MS.first : 0
   }
 
   async #askOnce(validator: Validator): Promise<void> {

@@ -1,10 +1,9 @@
 import { hexOf } from '@shardnet/protocol/primitives'
-import { shuffled } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { type NonceWindow, findNthHighest } from './nonces.ts'
 import { findAgreeingAnswers, type Context, notePause, pollCommittee } from './poll.ts'
-import { shareRequests } from './shared-requests.ts'
+import { shareRequests, type WatchAnswer } from './shared-requests.ts'
 import type { Validator } from './validator.ts'
 import { isShardDrained, isPaused } from './verdict.ts'
 
@@ -44,6 +43,8 @@ export interface Survey {
   readonly validators: readonly Validator[]
 }
 
+/** The most blocks by which validators differ that count as equally far. */
+const IN_STEP_BLOCKS = 4
 const STATUS = ['shardnet_status', {}] as const
 
 export function readAccount(
@@ -143,6 +144,7 @@ export async function fetchPayerNoncesAndHeight(
       shard,
       subject: `${needed} validators of shard ${shard} to report the payer`,
       patience: 'fail',
+      asksFewFirst: true,
       ask: async (validator, signal) => {
         const { status, account } = await shareRequests(validator).read({ address }, signal)
         return status.executedHeight < network.floorOf(shard) ? null : { status, account }
@@ -150,7 +152,7 @@ export async function fetchPayerNoncesAndHeight(
       decide: ({ answers, isSettled }): Survey | undefined => {
         const open = [...answers.values()].filter(({ status }) => !isPaused(status))
         if (answers.size - open.length >= needed) return notePause(context, network)
-        if (!isSettled) return undefined
+        if (!isSettled && !areInStep(open, needed)) return undefined
         const windows = open.flatMap(({ account }) => account ?? [])
         const heights = open.map(({ status }) => status.executedHeight)
         const height = findNthHighest(heights, needed)
@@ -164,12 +166,32 @@ export async function fetchPayerNoncesAndHeight(
           const status = answers.get(validator)?.status
           return Number(status?.notReady !== null || status.executedHeight + 1 < height)
         }
-        const validators = shuffled(network.committee(shard)).sort(
-          (a, b) => isBehind(a) - isBehind(b) || a.passedOverAtMs - b.passedOverAtMs,
-        )
+        const validators = network
+          .listInAskingOrder(shard)
+          .sort((a, b) => isBehind(a) - isBehind(b) || a.passedOverAtMs - b.passedOverAtMs)
         return { network, shard, height, windows, validators }
       },
     })
     if (found !== null) return found
   }
+}
+
+/**
+ * Whether f + 1 or more validators are all ready, equally far, and agree on a payer's nonces. One
+ * of them is neither cut off nor lying, so further answers would show nothing newer.
+ */
+function areInStep(
+  answers: readonly Pick<WatchAnswer, 'status' | 'account'>[],
+  needed: number,
+): boolean {
+  const first = answers[0]?.account ?? null
+  if (first === null || answers.length < needed) return false
+  const heights = answers.map(({ status }) => status.executedHeight)
+  if (Math.max(...heights) - Math.min(...heights) > IN_STEP_BLOCKS) return false
+  return answers.every(
+    ({ status, account }) =>
+      status.notReady === null &&
+      account?.nonceBase === first.nonceBase &&
+      account.nonceBitmap === first.nonceBitmap,
+  )
 }

@@ -9,8 +9,8 @@ import { WATCH_QUESTIONS_MAX } from '../rpc/watch-methods.ts'
 import { Batcher } from './batcher.ts'
 import type { Validator } from './validator.ts'
 
-/** The time for which a validator holds a watch. A browser has only six connections to a host. */
-const WAIT_MS = 250
+/** The time for which a validator holds a watch, and so can keep later questions waiting. */
+const WAIT_MS = 100
 /** The time after which a validator without `shardnet_watch` may have been upgraded. */
 const OLD_FOR_MS = 60_000
 /** The characters of a call of `shardnet_sendTransaction` beside its transaction, at most. */
@@ -33,8 +33,8 @@ export function shareRequests(validator: Validator): SharedRequests {
 
 /**
  * Merges what concurrent calls ask of one validator into few signed requests: one kind for reads,
- * one for submissions, and a watch that the validator answers when it has a new block. A validator
- * of 0.5.0 has no watch, and is asked each question by itself.
+ * one for submissions, and a watch that the validator answers when a block has one of its tags.
+ * A validator of 0.5.0 has no watch, and is asked each question by itself.
  */
 class SharedRequests {
   readonly #validator: Validator
@@ -57,7 +57,7 @@ class SharedRequests {
     this.#validator = validator
   }
 
-  /** Whether the validator has answered a watch, and so can hold one until it has a new block. */
+  /** Whether the validator has answered a watch, and so can hold one until it has news. */
   get hasWatch(): boolean {
     return this.#hasWatch
   }
@@ -68,7 +68,7 @@ class SharedRequests {
   }
 
   /**
-   * Asks a question that the validator answers when it has the block at `fromHeight`, or earlier.
+   * Asks a question that the validator answers when a block has its tag, or earlier.
    * @throws RpcCallError
    */
   watch(question: WatchQuestion, signal: AbortSignal): Promise<WatchAnswer> {

@@ -10,7 +10,7 @@
  * that was asked, over a request with a random id. Validators forward such requests, so the client
  * need not reach each one itself. `poll.ts` asks a whole committee, because among f + 1 members
  * that agree at least one is honest. `shared-requests.ts` merges what concurrent calls ask of one
- * validator, and has it answer when it has a new block. `proxy.ts` adds the caller's headers and
+ * validator, and has it answer when a block has news. `proxy.ts` adds the caller's headers and
  * waits out rate limits, for the caller's own URLs only.
  *
  * The methods here check their input (`inputs.ts`, `orders.ts`) and hand the work to other files:

@@ -24,6 +24,11 @@ const ANSWER_BYTES_MAX = { usual: 131_072, receipt: 8 * 1_048_576 }
 type Call = { [M in RpcMethod]: readonly [method: M, params: RpcParams<M>] }[RpcMethod]
 type Replies<Calls extends readonly Call[]> = { [I in keyof Calls]: RpcReply<Calls[I][0]> }
 
+interface Route {
+  readonly url: string
+  readonly client: RpcClient
+}
+
 /**
  * The network id, address directory and RPC client factory that all `Validator` objects of one
  * network share.
@@ -47,9 +52,15 @@ export class Validator {
    * others first.
    */
   passedOverAtMs = 0
+  /**
+   * The time at which a poll that asked this validator first was last decided without its answer.
+   * Later polls ask the others first.
+   */
+  outrunAtMs = 0
   readonly #shard: number
   readonly #access: Access
-  #route: string | null = null
+  /** The URL that gave the latest signed answer, with its client. */
+  #route: Route | null = null
 
   constructor(id: ValidatorId, shard: number, peerKey: string, access: Access) {
     this.id = id
@@ -113,20 +124,19 @@ export class Validator {
   }
 
   async #deliver(request: string, answerBytesMax: number, parent: AbortSignal): Promise<string> {
-    const { networkId, directory, clientOf } = this.#access
-    const known = this.#route === null ? [] : [this.#route]
-    const routes = [...new Set([...known, ...directory.listRoutes(this.id)])]
+    const { networkId } = this.#access
+    const routes = this.#listRoutes(this.#route)
     const staggerMs = STAGGER_MS[this.#route === null ? 'new' : 'known']
     try {
-      return await raceStaggered(routes, { signal: parent, staggerMs }, async (url, signal) => {
+      return await raceStaggered(routes, { signal: parent, staggerMs }, async (route, signal) => {
         const params = { ...this.id, request }
         const answer = await withAbortGrace(signal, (late) =>
-          clientOf(url).call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
+          route.client.call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
         )
         const question = { networkId, shard: this.#shard, peerKey: this.peerKey, request }
         if (!(await isSignedAnswer(answer, question)))
           throw new RpcCallError(`an answer is not signed by ${this.#name}`, { kind: 'badAnswer' })
-        this.#route = url
+        this.#route = route
         return answer.response
       })
     } catch (cause) {
@@ -134,6 +144,14 @@ export class Validator {
       this.#route = null
       throw new RpcCallError(`${this.#name}: unreachable`, { kind: 'unreachable' }, { cause })
     }
+  }
+
+  /** Yields the known route, and looks for the others only if that fails or is slow. */
+  *#listRoutes(known: Route | null): Generator<Route> {
+    const { directory, clientOf } = this.#access
+    if (known !== null) yield known
+    for (const url of directory.listRoutes(this.id))
+      if (url !== known?.url) yield { url, client: clientOf(url) }
   }
 
   get #name(): string {

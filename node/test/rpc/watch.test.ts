@@ -1,31 +1,38 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import { beginTagSearch } from '../../src/host/rpc/tag-lookups.ts'
-import { awaitWatchedBlock } from '../../src/host/rpc/watch-lookups.ts'
+import { awaitWatchedTags } from '../../src/host/rpc/watch-lookups.ts'
 import { FakeApi } from './fixture.ts'
 
-test('a watch waits for the lowest block that it asks about, or for its time', async (t) => {
+test('a watch waits for a block with one of its tags, for its time, or until its work is spent', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const api = new FakeApi()
-  api.commit()
+  const commit = (event: Uint8Array) =>
+    api.ring.push({ height: ++api.height, blockHash: ZERO_HASH, digest: ZERO_HASH, event })
+  const tagOf = (name: string) => Buffer.from(name.padEnd(8))
   const ended: string[] = []
-  const watch = (name: string, waitMs: number, ...heights: number[]) => {
-    const questions = heights.map((fromHeight) => ({ fromHeight }))
-    void awaitWatchedBlock(api, { questions, waitMs }).then(() => ended.push(name))
+  const watch = (name: string, waitMs: number, fromHeight: number, ...tags: string[]) => {
+    const questions = tags.map((tag) => ({ tag: tagOf(tag).toHex(), fromHeight }))
+    const waiting = awaitWatchedTags(api, { questions, waitMs }, async (search) => search())
+    void waiting.then(() => ended.push(name))
   }
   const after = async (step: () => unknown) => {
     step()
     await nextTurn()
     return ended.splice(0)
   }
-  watch('known', 500, 9, 1)
-  watch('impatient', 0, 9)
-  watch('third', 500, 9, 3)
-  watch('far', 500, 9)
-  assert.deepEqual(await after(() => api.commit()), ['known', 'impatient'])
-  assert.deepEqual(await after(() => api.commit()), ['third'])
-  assert.deepEqual(await after(() => t.mock.timers.tick(500)), ['far'])
+  commit(tagOf('old'))
+  watch('impatient', 0, 1, 'never')
+  watch('known', 500, 1, 'never', 'old')
+  watch('third', 500, 1, 'never', 'new')
+  watch('brief', 100, 2, 'old')
+  watch('long', 500, 1, 'never')
+  assert.deepEqual(await after(() => commit(tagOf('other'))), ['impatient', 'known'])
+  assert.deepEqual(await after(() => commit(tagOf('new'))), ['third'])
+  assert.deepEqual(await after(() => t.mock.timers.tick(100)), ['brief'])
+  assert.deepEqual(await after(() => commit(new Uint8Array(1_000_000))), ['long'])
 })
 
 test('the searches of one call share a budget, and the first one gets through the whole ring', () => {

@@ -63,6 +63,8 @@ export const figureDefinitions = {
   viemCpuMs: { unit: 'CPU ms', label: 'viem, per payment' },
   clientMs: { unit: 'ms', label: 'Our client, median of single payments' },
   viemMs: { unit: 'ms', label: 'viem on anvil, median of single payments' },
+  generatorMs: { unit: 'ms', label: 'Load generator, median at 100 transfers a second' },
+  clientOverGenerator: { unit: 'ratio', label: "Our client's median over the generator's" },
 } as const satisfies Readonly<Record<string, { unit: string; label: string }>>
 
 /** Name of a figure, as in the JSON. */

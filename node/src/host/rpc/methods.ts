@@ -24,7 +24,7 @@ import { PrunedError } from './pruned-error.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import type { ClientConnection } from '../../runtime/batches/submission.ts'
 import type { LookupMethod, Lookups, ValidatorApi } from './validator-api.ts'
-import { awaitWatchedBlock } from './watch-lookups.ts'
+import { awaitWatchedTags } from './watch-lookups.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
 
 /** The validator's API, schedulers and settings that the JSON-RPC methods use. */
@@ -64,7 +64,9 @@ export function createRpcDispatch(context: MethodContext, client: ClientConnecti
       })
     if (name === 'shardnet_watch')
       return withValidParams(rpcMethods[name].params, params, async (call) => {
-        await awaitWatchedBlock(api, call)
+        await awaitWatchedTags(api, call, (search) =>
+          context.reads.run(client, () => !client.isOpen || search()),
+        )
         return lookUpInTurn(name, api.lookups[name], call, mine)
       })
     if (name === 'shardnet_getEndpoints')

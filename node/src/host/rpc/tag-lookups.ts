@@ -15,10 +15,11 @@ import type { Lookups } from './validator-api.ts'
 const DECODED_MAX = 64
 /**
  * Maximum bytes of commit events that one call searches, counted again for each tag: what the ring
- * holds at most. Looking at an event costs as much as searching `EVENT_COST_BYTES`.
+ * holds at most.
  */
 const SEARCHED_BYTES_MAX = 20 * 1_048_576
-const EVENT_COST_BYTES = 1_024
+/** The bytes whose search costs as much as looking at one commit event. */
+export const EVENT_COST_BYTES = 1_024
 
 type Found = WrittenResult<'shardnet_findTag'>
 type Ring = Pick<CommitRing, 'from' | 'at'>
@@ -94,6 +95,7 @@ function findTagPositions(tag: Buffer, tags: Uint8Array): number[] {
   return places
 }
 
-function asBuffer(bytes: Uint8Array): Buffer {
+/** Returns a Buffer that shares its memory with the bytes. */
+export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }

@@ -2,7 +2,11 @@ import type { ReadParams, WrittenResult } from '@shardnet/client/rpc'
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
 import { resultNameOf } from '@shardnet/protocol/wire'
 import type { TransactionStatus } from '../chain/receipt-cache.ts'
+import { asBuffer, EVENT_COST_BYTES } from './tag-lookups.ts'
 import type { Lookups, ValidatorApi } from './validator-api.ts'
+
+/** The bytes of commit events after which a watch stops waiting, which bounds its searching. */
+const AWAITED_BYTES_MAX = 262_144
 
 type Watched = WrittenResult<'shardnet_watch'>
 
@@ -15,25 +19,44 @@ export interface WatchSources {
 }
 
 /**
- * Resolves when the validator has the first block that a call asks about, or after its `waitMs`.
+ * Resolves when a commit event has the bytes of a tag that a call asks about, or after its
+ * `waitMs`. While a resharding pauses the shard, every new block ends the wait.
+ * @param inTurn runs a search of the new events in the client's turn.
  */
-export function awaitWatchedBlock(
-  api: Pick<ValidatorApi, 'status' | 'subscribeCommits'>,
+export async function awaitWatchedTags(
+  api: Pick<ValidatorApi, 'status' | 'subscribeCommits' | 'eventFrom'>,
   { questions, waitMs }: ReadParams<'shardnet_watch'>,
+  inTurn: (search: () => boolean) => Promise<boolean>,
 ): Promise<void> {
-  const height = Math.min(...questions.map(({ fromHeight }) => fromHeight))
-  if (waitMs === 0 || api.status().executedHeight >= height) return Promise.resolve()
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer)
-      unsubscribe()
-      resolve()
+  if (waitMs === 0) return
+  const tags = questions.flatMap(({ tag }) => (tag === undefined ? [] : Buffer.from(tag, 'hex')))
+  const isPaused = (api.status().drain?.round ?? 'open') !== 'open'
+  let height = Math.min(...questions.map(({ fromHeight }) => fromHeight))
+  let costBytes = 0
+  const hasNews = (): boolean => {
+    for (let notice = api.eventFrom(height); notice !== null; notice = api.eventFrom(height)) {
+      const event = asBuffer(notice.event)
+      height = notice.height + 1
+      costBytes += EVENT_COST_BYTES + event.length
+      if (isPaused || costBytes > AWAITED_BYTES_MAX) return true
+      if (tags.some((tag) => event.includes(tag))) return true
     }
-    const timer = setTimeout(end, waitMs).unref()
-    const unsubscribe = api.subscribeCommits((notice) => {
-      if (notice.height >= height) end()
-    })
-  })
+    return false
+  }
+  const timeout = Promise.withResolvers<'over'>()
+  let block = Promise.withResolvers<'new'>()
+  const timer = setTimeout(timeout.resolve, waitMs, 'over').unref()
+  const unsubscribe = api.subscribeCommits(() => block.resolve('new'))
+  try {
+    do block = Promise.withResolvers()
+    while (
+      !(await inTurn(hasNews)) &&
+      (await Promise.race([timeout.promise, block.promise])) === 'new'
+    )
+  } finally {
+    clearTimeout(timer)
+    unsubscribe()
+  }
 }
 
 /**

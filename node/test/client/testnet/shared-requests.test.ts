@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BALANCE, FakeNetwork, PATIENT } from './fake-network.ts'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { BALANCE, DEAD, FakeNetwork, PATIENT } from './fake-network.ts'
 
 const PAYMENTS = 48
 
@@ -29,4 +30,31 @@ test('payments share their requests, and those to validators of 0.5.0 do not', a
   const shared = await payAtOnce(new FakeNetwork())
   const single = await payAtOnce(old)
   assert.ok(single > 8 * PAYMENTS && shared < single / 2, `${shared} and ${single} requests`)
+})
+
+test('a payment begins with f + 1 validators, and later ones leave out one that failed', async (t) => {
+  // The order in which validators are asked is then that of their seats.
+  t.mock.method(Math, 'random', () => 0)
+  const network = new FakeNetwork()
+  const asked: number[] = []
+  const testnet = await network.connect([3], {
+    fetch: (url, init) => {
+      const { method, params } = JSON.parse(init?.body as string)
+      if (method === 'shardnet_callSigned') asked.push(params.validator)
+      return network.fetch(url, init)
+    },
+  })
+  const order = { from: testnet.fundedAccount(0, 1), to: testnet.fundedAccount(0, 2), amount: 5 }
+  const listAskedAtOnce = async () => {
+    asked.length = 0
+    const paying = testnet.transfer(order, PATIENT)
+    while (asked.length === 0) await nextTurn()
+    const first = [...asked]
+    assert.equal((await paying).result, 'OK')
+    return first
+  }
+  assert.deepEqual(await listAskedAtOnce(), [0, 1])
+  network.conductOf = ({ validator }) => (validator === 0 ? DEAD : {})
+  await listAskedAtOnce()
+  assert.ok(!(await listAskedAtOnce()).includes(0))
 })

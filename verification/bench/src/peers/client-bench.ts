@@ -1,18 +1,22 @@
 import { connect } from '@shardnet/client'
+import { runLoad } from '@shardnet/load-generator'
 import { reverseOnEvenRound } from '@shardnet/load-generator/report'
 import { must } from '@shardnet/protocol/primitives'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { BenchError } from '../bench-error.ts'
-import { withBenchTestnet } from '../bench-testnet.ts'
+import { type BenchSetup, withBenchTestnet } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
+import { benchCriteria, benchWorkload } from '../load-settings.ts'
 import type { Timing } from '../window.ts'
 import { EvmNode } from './evm-node.ts'
 import { toolFolder } from './tools.ts'
 
 const TIMING: Timing = { warmUpMs: 4_000, windowMs: 6_000 }
 const AT_ONCE = 64
+/** The light load whose median latency single payments are compared with, in transfers a second. */
+const GENERATOR_RATE = 100
 /** The interval that docs/reference/evm.md recommends; viem's own is 4 s. */
 const VIEM_POLL_MS = 100
 
@@ -29,7 +33,8 @@ export async function measureClients(context: BenchContext): Promise<Figures> {
 
 function measureOurs(context: BenchContext): Promise<Figures> {
   const { signal } = context
-  return withBenchTestnet(signal, async ({ rpcNode }) => {
+  return withBenchTestnet(signal, async (setup) => {
+    const { rpcNode } = setup
     const testnet = await connect(must(rpcNode, 'a testnet has an RPC node').url, { signal })
     const accounts = Array.from({ length: AT_ONCE }, (_, index) => testnet.fundedAccount(0, index))
     const to = testnet.fundedAccount(0, AT_ONCE)
@@ -38,8 +43,33 @@ function measureOurs(context: BenchContext): Promise<Figures> {
       const { result } = await testnet.transfer({ from, to, amount: 1 })
       if (result !== 'OK') throw new BenchError(`a payment ended as ${result}`)
     })
-    return { clientPerSecond: many.perSecond, clientCpuMs: many.cpuMs, clientMs: one.medianMs }
+    const generatorMs = await measureGeneratorMedianMs(context, setup)
+    return {
+      clientPerSecond: many.perSecond,
+      clientCpuMs: many.cpuMs,
+      clientMs: one.medianMs,
+      generatorMs,
+      clientOverGenerator: one.medianMs / generatorMs,
+    }
   })
+}
+
+async function measureGeneratorMedianMs(
+  { options, signal }: BenchContext,
+  { network, targets }: BenchSetup,
+): Promise<number> {
+  const { windowMs } = { ...TIMING, ...options }
+  const { latency } = await runLoad({
+    network,
+    targets,
+    workload: benchWorkload(1),
+    arrivals: { process: 'constant', schedule: [{ rate: GENERATOR_RATE, forMs: windowMs }] },
+    criteria: benchCriteria,
+    signal,
+  })
+  signal.throwIfAborted()
+  if (latency.summary === null) throw new BenchError('no transfer of the load generator committed')
+  return latency.summary.p50Ms
 }
 
 /** anvil mines a block for each transaction, and viem signs and waits for the receipt. */
@@ -86,5 +116,8 @@ async function measureBoth({ options, signal }: BenchContext, pay: Pay) {
     }
   }
   await run(AT_ONCE, warmUpMs)
-  return { many: await run(AT_ONCE, windowMs), one: await run(1, windowMs) }
+  const many = await run(AT_ONCE, windowMs)
+  // The pace of blocks takes a moment to follow the load.
+  await run(1, warmUpMs / 2)
+  return { many, one: await run(1, windowMs) }
 }
