@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { Budget } from '../src/evm/budget.ts'
+import { EncodedList } from '../src/evm/eth/answers.ts'
 import { answerJsonRpcRequest } from '../src/evm/json-rpc.ts'
 import { Turns } from '../src/evm/turns.ts'
 
@@ -41,6 +42,16 @@ test('requests, notifications and malformed JSON get the answers of geth', async
   assert.deepEqual(await ask([null, callOf(undefined), callOf({}), { id: 4 }, callOf(5)]), [
     ...[null, null, 4].map((id) => errorOf(id, -32_600, 'invalid request')),
     { jsonrpc: '2.0', id: 5, result: [] },
+  ])
+})
+
+test('a list that is encoded in parts is answered as one list', async () => {
+  const list = new EncodedList()
+  assert.deepEqual(await ask(callOf('x'), () => list), { jsonrpc: '2.0', id: 'x', result: [] })
+  list.add([{ a: '"' }, 2])
+  list.add([[3]])
+  assert.deepEqual(await ask([callOf(1)], () => list), [
+    { jsonrpc: '2.0', id: 1, result: [{ a: '"' }, 2, [3]] },
   ])
 })
 

@@ -62,7 +62,8 @@ async function start(t: TestContext) {
     /** The result of a call, or the code and message of its error. */
     const ask = async (method: string, ...params: unknown[]) => {
       const answer = await service.call(method, params, session)
-      return 'error' in answer ? `${answer.error.code} ${answer.error.message}` : answer.result
+      if ('error' in answer) return `${answer.error.code} ${answer.error.message}`
+      return JSON.parse(JSON.stringify(answer.result)) as unknown
     }
     const tickUntil = (
       what: string,

@@ -1,7 +1,7 @@
 /** Parses and answers JSON-RPC 2.0 calls and batches. It is modelled on geth, as tools expect. */
 import { isJsonWithin } from '@shardnet/node/rpc'
 import type { Budget } from './budget.ts'
-import { errorCode } from './eth/answers.ts'
+import { EncodedList, errorCode } from './eth/answers.ts'
 import type { EthAnswer } from './eth/index.ts'
 
 /** The host that schedules and executes the calls of one JSON-RPC request. */
@@ -77,7 +77,7 @@ export async function answerJsonRpcRequest(
       return formatErrorResponse(isId(id) ? id : null, errorCode.invalidRequest, 'invalid request')
     const outcome = bytes > ANSWER_BYTES_MAX ? null : await host.call(method, params)
     if (id === undefined) return null
-    const text = outcome && host.charged(() => JSON.stringify({ jsonrpc, id, ...outcome }))
+    const text = outcome && host.charged(() => formatResponse(id, outcome))
     bytes += text?.length ?? 0
     if (text === null || bytes > ANSWER_BYTES_MAX)
       return formatErrorResponse(id, errorCode.tooLarge, 'response too large')
@@ -103,6 +103,12 @@ export async function answerJsonRpcRequest(
   answerMemory.take(client, -heldBytes)
   if (text === '') return null
   return isBatch ? `[${text}]` : text
+}
+
+function formatResponse(id: Id, outcome: EthAnswer): string {
+  if ('result' in outcome && outcome.result instanceof EncodedList)
+    return `{"jsonrpc":"2.0","id":${JSON.stringify(id)},"result":${outcome.result.text}}`
+  return JSON.stringify({ jsonrpc: '2.0', id, ...outcome })
 }
 
 /** Formats a JSON-RPC error response. `id` is null if the call's id is unknown. */

@@ -29,6 +29,29 @@ export class EthError extends Error {
   }
 }
 
+/**
+ * A long list as the result of a call. It turns items into JSON as they are added, since keeping
+ * thousands of objects until the answer is written costs more in garbage collection than in work.
+ */
+export class EncodedList {
+  readonly #parts: string[] = []
+
+  /** Appends at least one item. */
+  add(items: readonly unknown[]): void {
+    this.#parts.push(JSON.stringify(items).slice(1, -1))
+  }
+
+  /** The list in JSON. */
+  get text(): string {
+    return `[${this.#parts.join(',')}]`
+  }
+
+  /** The items, for a caller that does not write the answer as text. */
+  toJSON(): unknown {
+    return JSON.parse(this.text)
+  }
+}
+
 /** Creates the error for a call that needs blocks which the history lacks. */
 export function createPrunedHistoryError(detail: string, data?: string): EthError {
   return new EthError(`pruned history unavailable: ${detail}`, errorCode.pruned, data)

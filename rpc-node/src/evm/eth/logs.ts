@@ -1,5 +1,5 @@
 import { keccak } from '@shardnet/node/evm'
-import { toHexData, errorCode, EthError, toHexQuantity } from './answers.ts'
+import { EncodedList, toHexData, errorCode, EthError, toHexQuantity } from './answers.ts'
 import type { LogMatcher } from './block-view.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { type LogJson, sliceLogsBloom } from './decoding.ts'
@@ -38,9 +38,8 @@ interface Alternatives {
 /** The parameter of `eth_getLogs`, `eth_newFilter` and a subscription to logs. */
 export type LogFilter = ReturnType<typeof parseFields>
 
-/** The result of a log search: the matching logs of the blocks before `next`. */
-interface Found {
-  readonly logs: LogJson[]
+/** The end of a log search, which has covered the blocks before `next`. */
+interface SearchEnd {
   readonly next: number
   /** The limit that ended a log search early; null if it reached its last block. */
   readonly limit: string | null
@@ -83,9 +82,12 @@ export function parseLogFilter(value: unknown): LogFilter {
 }
 
 /** Answers `eth_getLogs`. The error at a limit names a range that is within it. */
-export function* getLogs(reader: ChainReader, filter: LogFilter): Steps<LogJson[]> {
+export function* getLogs(reader: ChainReader, filter: LogFilter): Steps<EncodedList> {
   const [first, last] = resolveBlockRange(reader, filter)
-  const { logs, next, limit } = yield* searchLogs(reader, filter, first, last)
+  const logs = new EncodedList()
+  const { next, limit } = yield* searchBlocks(reader, filter, [first, last], (found) =>
+    logs.add(found),
+  )
   if (limit === null) return logs
   const range = `[${toHexQuantity(first)}, ${toHexQuantity(next - 1)}]`
   throw new EthError(`${limit}. Try with this block range ${range}.`, errorCode.limitExceeded)
@@ -97,26 +99,39 @@ export function* searchLogs(
   filter: LogFilter,
   first: number,
   last: number,
-): Steps<Found> {
+): Steps<SearchEnd & { readonly logs: LogJson[] }> {
+  const blocks: LogJson[][] = []
+  const end = yield* searchBlocks(reader, filter, [first, last], (found) => blocks.push(found))
+  return { ...end, logs: blocks.flat() }
+}
+
+/** Searches like {@link searchLogs}, and hands the logs of each block that has some to `take`. */
+function* searchBlocks(
+  reader: ChainReader,
+  filter: LogFilter,
+  [first, last]: readonly [number, number],
+  take: (logs: LogJson[]) => void,
+): Steps<SearchEnd> {
   const deadlineMs = reader.clock.nowMs() + SEARCH_MS_MAX
-  const logs: LogJson[] = []
+  let count = 0
   const matcher = createMatcher(filter)
   let characters = 0
   for (let next = first; next <= last; next++) {
     const found = findBlockLogs(reader, matcher, next)
     for (const { data } of found) characters += data.length
-    const stop = (limit: string) => ({ logs, next, limit })
+    count += found.length
+    const stop = (limit: string) => ({ next, limit })
     if (next > first && found.length > 0) {
-      if (logs.length + found.length > RESULTS_MAX) {
+      if (count > RESULTS_MAX) {
         return stop(`query returned more than ${RESULTS_MAX} results`)
       }
       if (characters > RESULT_DATA_CHARACTERS_MAX) return stop('log response size exceeded')
     }
     if (next > first && reader.clock.nowMs() > deadlineMs) return stop('query timeout exceeded')
-    for (const log of found) logs.push(log)
+    if (found.length > 0) take(found)
     yield
   }
-  return { logs, next: last + 1, limit: null }
+  return { next: last + 1, limit: null }
 }
 
 /**

@@ -94,7 +94,7 @@ export class Watches {
   }
 
   /** Returns all logs in the block range of a filter. */
-  listFilterLogs(id: string): Steps<unknown[]> {
+  listFilterLogs(id: string): ReturnType<typeof getLogs> {
     const { interest } = this.#use(id)
     if (interest.kind !== 'logs') throw new EthError('filter not found')
     return getLogs(this.#reader, interest.filter)

@@ -125,9 +125,16 @@ export class RpcProcess {
 }
 
 /** Calls a method of a chain. A call that is under way when its thread ends never returns. */
-export function callChain({ task, service }: ChainTask, method: string, ...params: unknown[]) {
+export async function callChain(
+  { task, service }: ChainTask,
+  method: string,
+  ...params: unknown[]
+) {
   const inTurn = async (work: () => void) => task.pause(0).then(work)
-  return service.call(method, params, { client: 'client', socket: null, clock: task, inTurn })
+  const session = { client: 'client', socket: null, clock: task, inTurn }
+  const answer = await service.call(method, params, session)
+  // A client sees the answer as JSON.
+  return JSON.parse(JSON.stringify(answer)) as typeof answer
 }
 
 function archiveOf(archived: ReadonlySet<Generation>): KnownNetworks {
