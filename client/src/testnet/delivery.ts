@@ -11,7 +11,7 @@ import {
   notePause,
   pollCommittee,
 } from './poll.ts'
-import type { Survey } from './reading.ts'
+import type { PayerReport, Survey } from './reading.ts'
 import { shareRequests } from './shared-requests.ts'
 import { TagSearch } from './tag-search.ts'
 import type { Validator } from './validator.ts'
@@ -53,25 +53,26 @@ type Notify = (status: 'accepted' | 'paused') => void
 interface Delivery {
   readonly copy: Copy
   readonly notify: Notify
-  /** The latest executed height that each validator has reported. */
-  readonly heights: Map<Validator, number>
+  /** The latest report of each validator. */
+  readonly reports: Map<Validator, PayerReport>
 }
 
 /**
  * Submits the same signed bytes to one validator after the other, until f + 1 agree on the
  * transaction's final status.
+ * @returns that status, and the latest report of each validator that has answered.
  */
 export async function deliverTransaction(
   context: Context,
   copy: Copy,
   notify: Notify,
-): Promise<FinalStatus> {
-  const delivery = { copy, notify, heights: new Map<Validator, number>() }
+): Promise<{ ending: FinalStatus; reports: ReadonlyMap<Validator, PayerReport> }> {
+  const delivery: Delivery = { copy, notify, reports: new Map() }
   const ending = await runWithinLimits(context, (signal) =>
     Promise.race([submit, watch].map((task) => task({ ...context, signal }, delivery))),
   )
   context.progress.refusal = undefined
-  return ending
+  return { ending, reports: delivery.reports }
 }
 
 /**
@@ -134,7 +135,7 @@ async function submit({ signal, progress }: Context, delivery: Delivery): Promis
  */
 async function awaitOverdue(
   validator: Validator,
-  { copy, heights }: Delivery,
+  { copy, reports }: Delivery,
   signal: AbortSignal,
 ): Promise<void> {
   const { needed, genesis } = copy.survey.network
@@ -143,8 +144,9 @@ async function awaitOverdue(
   const lags = new LagWatch(STANDSTILL_MS + computeLongestPollPauseMs(genesis.validatorsPerShard))
   while (performance.now() < untilMs && !lags.isBehind(validator) && !signal.aborted) {
     await pause(LAG_CHECK_MS, signal)
-    const confirmed = findNthHighest([...heights.values()], needed)
-    lags.observe(validator, heights.get(validator) ?? 0, confirmed, performance.now())
+    const heightOf = (each: Validator) => reports.get(each)?.status.executedHeight ?? 0
+    const confirmed = findNthHighest([...reports.keys()].map(heightOf), needed)
+    lags.observe(validator, heightOf(validator), confirmed, performance.now())
   }
 }
 
@@ -193,7 +195,7 @@ async function watch(context: Context, delivery: Delivery): Promise<FinalStatus>
  */
 async function fetchVerdict(
   validator: Validator,
-  { copy, heights }: Delivery,
+  { copy, reports }: Delivery,
   search: TagSearch,
   signal: AbortSignal,
 ): Promise<Verdict | null> {
@@ -204,7 +206,7 @@ async function fetchVerdict(
     found: next,
     outcome,
   } = await shareRequests(validator).watch(question, signal)
-  heights.set(validator, status.executedHeight)
+  reports.set(validator, { status, account })
   if (next === null) return null
   const found = search.add(validator, next)
   if (found.executed !== null) {

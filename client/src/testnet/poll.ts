@@ -35,7 +35,7 @@ const WATCH_PAUSE_SHARE = 1 / 16
 const WATCHED_SEATS_MAX = 16
 const REFRESH_EVERY_MS = { usually: 1_000, inPause: 200 }
 /** The time after which a poll that began with f + 1 members also asks the others. */
-const WIDEN_MS = 100
+const WIDEN_MS = { read: 100, watch: 250 }
 /** The time that a poll waits for slow validators before its answers count as settled. */
 const SETTLE_MS = 1_000
 /**
@@ -231,24 +231,27 @@ class Poll<Answer, Result> {
     this.#committee = question.network.committee(question.shard)
   }
 
-  run(): Promise<Result | null | typeof RESEATED> {
+  async run(): Promise<Result | null | typeof RESEATED> {
     const { network, shard, asksFewFirst = false } = this.#question
-    const all = asksFewFirst ? network.listInAskingOrder(shard) : this.#committee
-    const first = asksFewFirst ? all.slice(0, network.needed) : all
-    const askAll = (members: readonly Validator[]) =>
-      Promise.race(members.map((each) => this.#keepAsking(each)))
-    const askOthers = async () => {
-      await Promise.race([this.#needsOthers.promise, pause(WIDEN_MS, this.#context.signal)])
-      this.#context.signal.throwIfAborted()
-      const result = await askAll(all.slice(first.length))
-      for (const each of first) if (!this.#answers.has(each)) each.outrunAtMs = performance.now()
-      return result
-    }
-    return Promise.race([
-      this.#watch(),
-      askAll(first),
-      ...(first.length < all.length ? [askOthers()] : []),
-    ])
+    if (!asksFewFirst) return Promise.race([this.#watch(), this.#askAll(this.#committee)])
+    const others = network.listInAskingOrder(shard)
+    const first = others.splice(0, network.needed)
+    const result = await Promise.race([this.#watch(), this.#askAll(first), this.#askLater(others)])
+    for (const each of first) if (!this.#answers.has(each)) each.outrunAtMs = performance.now()
+    return result
+  }
+
+  #askAll(members: readonly Validator[]): Promise<Result | null | typeof RESEATED> {
+    return Promise.race(members.map((each) => this.#keepAsking(each)))
+  }
+
+  /** Asks these members once those that were asked first have failed, disagreed or taken long. */
+  async #askLater(members: readonly Validator[]): Promise<Result | null | typeof RESEATED> {
+    const { signal } = this.#context
+    const widenMs = WIDEN_MS[this.#question.isWatch === true ? 'watch' : 'read']
+    await Promise.race([this.#needsOthers.promise, pause(widenMs, signal)])
+    signal.throwIfAborted()
+    return this.#askAll(members)
   }
 
   /**

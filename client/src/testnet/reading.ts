@@ -43,6 +43,9 @@ export interface Survey {
   readonly validators: readonly Validator[]
 }
 
+/** What one validator says of its own state and of a payer's account. */
+export type PayerReport = Pick<WatchAnswer, 'status' | 'account'>
+
 /** The most blocks by which validators differ that count as equally far. */
 const IN_STEP_BLOCKS = 4
 const STATUS = ['shardnet_status', {}] as const
@@ -162,14 +165,13 @@ export async function fetchPayerNoncesAndHeight(
         if (windows.length < needed && missing.length >= needed)
           throw new ClientError('noAccount', `there is no account ${address}: nobody has paid it`)
         if (windows.length < needed) return undefined
-        const isBehind = (validator: Validator): number => {
-          const status = answers.get(validator)?.status
-          return Number(status?.notReady !== null || status.executedHeight + 1 < height)
+        return {
+          network,
+          shard,
+          height,
+          windows,
+          validators: rankEntries(network, shard, answers, height),
         }
-        const validators = network
-          .listInAskingOrder(shard)
-          .sort((a, b) => isBehind(a) - isBehind(b) || a.passedOverAtMs - b.passedOverAtMs)
-        return { network, shard, height, windows, validators }
       },
     })
     if (found !== null) return found
@@ -177,13 +179,45 @@ export async function fetchPayerNoncesAndHeight(
 }
 
 /**
+ * Builds a survey from the answers that have just confirmed a transaction of the payer, so that its
+ * next one needs no request before it is signed. Returns null unless they are in step.
+ * @param height that of the confirmed transaction.
+ */
+export function deriveNextSurvey(
+  { network, shard }: Survey,
+  reports: ReadonlyMap<Validator, PayerReport>,
+  height: number,
+): Survey | null {
+  const answers = new Map(
+    [...reports].filter(([, { status }]) => status.executedHeight >= height && !isPaused(status)),
+  )
+  if (!areInStep([...answers.values()], network.needed)) return null
+  const windows = [...answers.values()].flatMap(({ account }) => account ?? [])
+  const validators = rankEntries(network, shard, answers, height)
+  return { network, shard, height, windows, validators }
+}
+
+/** Sorts a committee so that the members most likely to get a transaction committed come first. */
+function rankEntries(
+  network: Network,
+  shard: number,
+  answers: ReadonlyMap<Validator, PayerReport>,
+  height: number,
+): Validator[] {
+  const isBehind = (validator: Validator): number => {
+    const status = answers.get(validator)?.status
+    return Number(status?.notReady !== null || status.executedHeight + 1 < height)
+  }
+  return network
+    .listInAskingOrder(shard)
+    .sort((a, b) => isBehind(a) - isBehind(b) || a.passedOverAtMs - b.passedOverAtMs)
+}
+
+/**
  * Whether f + 1 or more validators are all ready, equally far, and agree on a payer's nonces. One
  * of them is neither cut off nor lying, so further answers would show nothing newer.
  */
-function areInStep(
-  answers: readonly Pick<WatchAnswer, 'status' | 'account'>[],
-  needed: number,
-): boolean {
+function areInStep(answers: readonly PayerReport[], needed: number): boolean {
   const first = answers[0]?.account ?? null
   if (first === null || answers.length < needed) return false
   const heights = answers.map(({ status }) => status.executedHeight)

@@ -11,6 +11,9 @@
  * successor shows the nonce unused. If the nonce is used and the validators no longer know by which
  * transaction, the send ends with `unknownOutcome`.
  *
+ * The answers that confirm a transaction also show the payer's nonces, so a send that follows at
+ * once takes them as its survey.
+ *
  * After the result `OK`, `following.ts` waits for the credits of payees in other shards. `Testnet`
  * calls `sendOrder` for transfers, cells and single locks, and `dealing.ts` calls it for the locks
  * of a whole deal.
@@ -32,7 +35,7 @@ import { type Account, randomBytes } from './inputs.ts'
 import type { Network } from './network.ts'
 import { isNonceUsed, type Nonces } from './nonces.ts'
 import type { Context } from './poll.ts'
-import { type Survey, fetchPayerNoncesAndHeight } from './reading.ts'
+import { deriveNextSurvey, type Survey, fetchPayerNoncesAndHeight } from './reading.ts'
 import type { TransactionState } from './states.ts'
 
 /**
@@ -42,12 +45,17 @@ import type { TransactionState } from './states.ts'
 const VALID_HEIGHTS = 2_000
 const SALT_BYTES = 8
 const RETRY_MS = 200
+/** The time for which the answers that confirm a transaction also serve as the payer's survey. */
+const SURVEY_FRESH_MS = 100
 const DROPPED_AS = {
   displaced: 'STALE',
   expired: 'EXPIRED',
   drained: 'STOPPED',
   gone: 'STOPPED',
 } as const
+
+/** By payer, the survey that its latest executed transaction has left. */
+const nextSurveys = new WeakMap<Nonces, { readonly survey: Survey; readonly untilMs: number }>()
 
 /** A payer's operation that is to be executed once, however often it has to be signed. */
 export interface Order {
@@ -117,7 +125,7 @@ class Sending {
    */
   async #attempt(): Promise<TransactionState | null> {
     const { bound, nonces } = this.#order
-    const found = await this.#survey()
+    const found = this.#takeNextSurvey() ?? (await this.#survey())
     if (bound !== undefined && found.network.id !== bound.networkId) {
       if (this.#state !== null) return this.#state
       throw createUnknownOutcomeError(
@@ -138,9 +146,11 @@ class Sending {
     const { network } = found
     const floors = new Map(signed.credits.map(({ shard }) => [shard, network.floorOf(shard)]))
     this.#update(signed)
-    const ending = await deliverTransaction(this.#context, copy, (status) => {
+    const { ending, reports } = await deliverTransaction(this.#context, copy, (status) => {
       if (status !== this.#state?.status) this.#update({ ...signed, status })
     })
+    const survey = ending.kind === 'executed' && deriveNextSurvey(found, reports, ending.height)
+    if (survey) nextSurveys.set(nonces, { survey, untilMs: performance.now() + SURVEY_FRESH_MS })
     return this.#conclude(ending, copy, signed, floors)
   }
 
@@ -191,6 +201,21 @@ class Sending {
       if (used >= network.needed)
         throw createUnknownOutcomeError(`${NETWORK_GONE}, and its nonce is used`)
     }
+  }
+
+  /**
+   * Returns the survey that the payer's last transaction has left, if it is fresh. Only the first
+   * copy of an order may use it: a nonce that has been used since costs a further copy, no more.
+   */
+  #takeNextSurvey(): Survey | null {
+    const { nonces, bound } = this.#order
+    const left = nextSurveys.get(nonces)
+    nextSurveys.delete(nonces)
+    if (left === undefined || performance.now() > left.untilMs) return null
+    if (this.#state !== null || bound !== undefined) return null
+    const { network, shard } = left.survey
+    const isCurrent = network === this.#context.connection.network && !network.awaitsSuccessor
+    return isCurrent && network.isCommitteeCurrent(shard) ? left.survey : null
   }
 
   #survey(): Promise<Survey> {

@@ -58,3 +58,16 @@ test('a payment begins with f + 1 validators, and later ones leave out one that 
   await listAskedAtOnce()
   assert.ok(!(await listAskedAtOnce()).includes(0))
 })
+
+test('a payment that follows at once reads no nonce, and pays once if another took it', async (t) => {
+  t.mock.method(performance, 'now', () => 1)
+  const network = new FakeNetwork()
+  const testnet = await network.connect()
+  const order = { from: testnet.fundedAccount(0, 1), to: testnet.fundedAccount(0, 2), amount: 5 }
+  await testnet.transfer(order, PATIENT)
+  network.pay([0, 1], [0, 2], 1, 100)
+  const { result, nonce, earlierIds } = await testnet.transfer(order, PATIENT)
+  assert.deepEqual([result, earlierIds.length], ['OK', 1])
+  assert.ok(nonce !== null && nonce > 1)
+  assert.equal(network.balanceOf(order.to), BALANCE + 110)
+})

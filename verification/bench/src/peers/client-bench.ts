@@ -68,8 +68,9 @@ async function measureGeneratorMedianMs(
     signal,
   })
   signal.throwIfAborted()
-  if (latency.summary === null) throw new BenchError('no transfer of the load generator committed')
-  return latency.summary.p50Ms
+  const medianMs = latency.summary?.p50Ms ?? null
+  if (medianMs === null) throw new BenchError('too few transfers of the load generator committed')
+  return medianMs
 }
 
 /** anvil mines a block for each transaction, and viem signs and waits for the receipt. */
