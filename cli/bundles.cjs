@@ -17,7 +17,7 @@ let areMade = false
 /**
  * Makes the bundles unless they are those of the present sources. Without them, for whatever
  * reason, the sources run.
- * @param isInspection whether only `ls` or `status` will run, which have far fewer sources to check.
+ * @param isInspection whether only `ls` or `status` will run, which have far fewer sources.
  */
 function make(isInspection = false) {
   const list = isInspection ? 'inspection.json' : 'inputs.json'
