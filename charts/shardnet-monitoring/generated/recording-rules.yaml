@@ -77,7 +77,7 @@ groups:
       - record: generation:shardnet_standby:sum
         expr: sum by (namespace, testnet, generation, job) (shardnet_standby)
       - record: instance:shardnet_behind:seconds
-        expr: (shard:shardnet_height:max - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[2m]) == 0
+        expr: clamp_min((shard:shardnet_height:max - max by (namespace, testnet, generation, job, shard) (idelta(shardnet_consensus_committed_height[2m]))) - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height, 0) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[2m]) == 0
       - record: instance:shardnet_clock_offset:seconds
         expr: shardnet_consensus_header_age_seconds - on (namespace, testnet, generation, job, shard) group_left () quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_consensus_header_age_seconds)
       - record: instance:shardnet_log_used:ratio

@@ -30,12 +30,14 @@ export const youngShardCondition = (window: string): string =>
  */
 export function buildInstanceRules({ now }: RuleWindows) {
   const { height, headerAge, logUsed, logBudget, cpuSeconds, busy, framesDropped } = validator
+  // Validators are scraped at different moments, so they may differ by the blocks of one interval.
+  const provenHeight = `(shard:shardnet_height:max - max ${byShard} (idelta(${height.name}[${now}])))`
   return {
     behind: {
       record: 'instance:shardnet_behind:seconds',
-      help: "Time that a validator's chain is behind the newest block of its shard, at the shard's present pace.",
+      help: "Time that a validator's chain is behind its shard beyond one scrape interval, at the shard's present pace.",
       // The time before a shard's first block lowers its rate, which would magnify every lag.
-      expression: `(shard:shardnet_height:max - ${onShard} group_right () ${height.name}) / ${onShard} group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless ${onShard} ${youngShardCondition(now)}`,
+      expression: `clamp_min(${provenHeight} - ${onShard} group_right () ${height.name}, 0) / ${onShard} group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless ${onShard} ${youngShardCondition(now)}`,
     },
     clockOffset: {
       record: 'instance:shardnet_clock_offset:seconds',

@@ -1,5 +1,5 @@
 import { hubAlertCases } from './hub-alert-cases.ts'
-import type { AlertCase } from './promtool-tests.ts'
+import type { AlertCase, RuleCase } from './promtool-tests.ts'
 import { reconfigurationAlertCases } from './reconfiguration-cases.ts'
 
 const place = (shard: number, seat: number): string =>
@@ -20,6 +20,32 @@ const fourSteady = shardOf(height, four(steady))
 const fourUp = shardOf('up', four('1x80'))
 const loadPlace = 'testnet="demo", cluster="local", job="shardnet-load", instance="load"'
 const operatorPlace = 'cluster="hub", job="shardnet-operator", instance="operator-0"'
+
+/** Two validators are scraped one step later than the others, as blocks get much faster. */
+export const beginningLoadCase: RuleCase = {
+  title: 'no validator seems to lag when a load begins',
+  series: {
+    ...fourUp,
+    ...shardOf(
+      height,
+      ['100+2x20 590+450x20', '98+2x21 590+450x19'].flatMap((each) => [each, each]),
+    ),
+  },
+  expected: [
+    [
+      '9m',
+      'count(max_over_time(ALERTS{alertname="ShardnetValidatorLagging"}[9m])) or vector(0)',
+      0,
+    ],
+  ],
+}
+
+/** A shard begins to commit, and one of its validators follows 30 s behind the others. */
+export const youngShardCase: RuleCase = {
+  title: 'the time before its first block does not magnify a lag in a new shard',
+  series: shardOf(height, four('0x20 300+300x20').with(3, '0x22 300+300x18')),
+  expected: [['9m', 'max(max_over_time(instance:shardnet_behind:seconds[9m])) < bool 30', 1]],
+}
 
 /** At least one scenario in which each alert fires and one in which it must not. */
 export const alertCases: readonly AlertCase[] = [

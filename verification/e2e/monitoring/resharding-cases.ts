@@ -1,3 +1,4 @@
+import { youngShardCase } from './alert-cases.ts'
 import {
   LENGTH_SECONDS,
   type Network,
@@ -232,7 +233,13 @@ export const ruleMutants: readonly (readonly [
     outageInMember,
   ],
   ['generation:shardnet_current:bool', 'takes the oldest', 'topk', 'bottomk', slow],
-  ['instance:shardnet_behind:seconds', 'uses the rate of a new shard', ']) == 0', ']) < 0', slow],
+  [
+    'instance:shardnet_behind:seconds',
+    'uses the rate of a new shard',
+    ']) == 0',
+    ']) < 0',
+    youngShardCase,
+  ],
   ['testnet:shardnet_shards:count', 'counts every generation', OF_CURRENT, '', slow],
   ['testnet:shardnet_validators:count', 'counts every generation', OF_CURRENT, '', slow],
   ['testnet:shardnet_shards_committing:count', 'counts every generation', OF_CURRENT, '', slow],

@@ -10,7 +10,7 @@ import {
   buildRecordingGroups,
   renderRecordingRuleFile,
 } from '@shardnet/dashboards'
-import { alertCases } from '../../monitoring/alert-cases.ts'
+import { alertCases, beginningLoadCase, youngShardCase } from '../../monitoring/alert-cases.ts'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 import { promtoolTestFile, ruleCaseOf } from '../../monitoring/promtool-tests.ts'
 import { movingRateCase } from '../../monitoring/reconfiguration-cases.ts'
@@ -56,7 +56,12 @@ describe('promtool', () => {
     })
   }
 
-  for (const [name, scenario] of Object.entries({ ...reshardingCases, movingRateCase }))
+  for (const [name, scenario] of Object.entries({
+    ...reshardingCases,
+    movingRateCase,
+    beginningLoadCase,
+    youngShardCase,
+  }))
     test(scenario.title, () => {
       writeFileSync(join(folder, `${name}.json`), promtoolTestFile(files, [scenario]))
       const { status, text } = run('test', 'rules', `${name}.json`)
