@@ -17,6 +17,7 @@ import type { NetworkPlan } from '../plan/network/network-plan.ts'
 import { findOperators, isWatching, OPERATORS } from './operator-search.ts'
 import { listResults, readResult } from './stored-results.ts'
 import { listOtherClusters } from './served-testnet.ts'
+import { PRIVATE_FIELDS } from '../plan/loads/timeline.ts'
 import { ClusterError, type UserCluster } from './user-cluster.ts'
 
 /** The folder that a dump is written to. A failed read is recorded, and the dump continues. */
@@ -65,6 +66,9 @@ const OWN_CONTAINERS = new Set<string>([...Object.values(COMPONENT), 'operator']
  */
 const PUBLIC_ANNOTATION =
   /^(?:[^/]+\.)?(?:shardnet\.dev|kubernetes\.io)\/(?!last-applied|pod-template)/
+/** Matches shardnet's variables, except those with a copy of a program or a workload. */
+const PUBLIC_VARIABLE = /^SHARDNET_(?!(?:AGENT|PROGRAM|LOAD)$)/
+const SCRIPTS = new Set(['setup', 'start', 'check'])
 const URL_PATH = /\b((?:https?|tcp):\/\/[^\s/"]+)\/[^\s"]+/g
 const OMITTED = '(omitted)'
 const PODS_MAX = 200
@@ -121,7 +125,8 @@ export async function dumpCluster(cluster: UserCluster, name: string, dump: Dump
 /**
  * Serialises objects as JSON, without managed fields and binary data. Settings of other software
  * may hold credentials, so its variables and annotations lose their values, and its containers keep
- * only name, image and resources. URLs lose their paths, where providers put tokens.
+ * only name, image and resources. URLs lose their paths, where providers put tokens. A program's
+ * scripts and variables and a workload's options are omitted, also where they are copied.
  */
 function redactedJson(objects: object): string {
   const replace = (key: string, value: unknown): unknown => {
@@ -134,7 +139,11 @@ function redactedJson(objects: object): string {
         ]),
       )
     if (typeof value === 'string') return value.replaceAll(URL_PATH, `$1/${OMITTED}`)
-    if (!Array.isArray(value)) return value
+    if (key === 'program') return omitValues(value, (name) => SCRIPTS.has(name))
+    if (!Array.isArray(value))
+      return key === 'env' || key === 'options' ? omitValues(value, () => true) : value
+    // The timeline of a load has the fields of its Testnet as texts.
+    if (key === 'spec') return value.filter(({ name }) => !PRIVATE_FIELDS.has(name))
     if (/^(?:c|initC|ephemeralC)ontainers$/.test(key))
       return value.map((each: Wire<V1Container>) => {
         const { name, image, resources } = each
@@ -142,10 +151,18 @@ function redactedJson(objects: object): string {
       })
     if (key !== 'env') return value
     return value.map((each: Wire<V1EnvVar>) =>
-      each.name.startsWith('SHARDNET_') ? each : { ...each, value: each.value && OMITTED },
+      PUBLIC_VARIABLE.test(each.name) ? each : { ...each, value: each.value && OMITTED },
     )
   }
   return `${JSON.stringify(objects, replace, 2)}\n`
+}
+
+function omitValues(group: unknown, isOmitted: (name: string) => boolean): unknown {
+  if (typeof group !== 'object' || group === null) return group
+  const entries = Object.entries(group)
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, isOmitted(name) ? OMITTED : value]),
+  )
 }
 
 /** The events of the testnet's objects, and of its pods that are gone, oldest first. */

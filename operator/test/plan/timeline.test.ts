@@ -17,7 +17,11 @@ import {
   type SeenPod,
   addSetupFactsAndCost,
 } from '../../src/plan/loads/cluster-observation.ts'
-import { collectLoadRunEvents, IS_DEVIATION } from '../../src/plan/loads/timeline.ts'
+import {
+  collectLoadRunEvents,
+  IS_DEVIATION,
+  PRIVATE_FIELDS,
+} from '../../src/plan/loads/timeline.ts'
 
 const example = exampleFigures({ events: [], cost: null })
 /** It lasts 30.4 s, and passes. */
@@ -132,7 +136,9 @@ test('an edit of any field is an event, and one that replaces pods makes the run
     const result = resultAfter([-5], [10, edited], [31, edited])
     assert.match(
       lines(result).join('\n'),
-      new RegExp(`^edit 10-10 .* spec.${field} was changed from .*$`),
+      new RegExp(
+        `^edit 10-10 .* spec.${field} was changed${PRIVATE_FIELDS.has(field) ? '' : ' from .*'}$`,
+      ),
     )
     assert.equal(result.verdict.kind, field in ValidatorPod.shape ? 'invalid' : 'passed', field)
     const late = resultAfter([-5], [20], [32, edited])

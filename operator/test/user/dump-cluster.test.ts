@@ -17,7 +17,7 @@ function podOf(name: string, status: object) {
     { name: 'agent', image: 'agent:1', args: ['--api-key=sesame'] },
     {
       name: 'validator',
-      env: [{ name: 'API_KEY', value: 'sesame' }],
+      env: ['API_KEY', 'SHARDNET_AGENT'].map((variable) => ({ name: variable, value: 'sesame' })),
       ports: [{ name: 'http', containerPort: 8080 }],
     },
   ]
@@ -41,14 +41,21 @@ test('a dump has the log of a crashed container, and goes on after a refusal', a
   server.put('/apis/shardnet.dev/v1alpha1/namespaces/default/testnets/demo', {
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'Testnet',
-    spec: {},
+    spec: {
+      program: { start: 'sesame', env: { A: 'sesame' }, upgrades: [{ env: { B: 'sesame' } }] },
+    },
     metadata: { name: 'demo', namespace: 'default' },
   })
   server.put('/apis/shardnet.dev/v1alpha1/namespaces/default/loadtests/load', {
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'LoadTest',
     metadata: { name: 'load', namespace: 'default' },
-    spec: { testnet: 'demo', chain: { endpoints: ['https://node.example/v2/sesame'] } },
+    spec: {
+      testnet: 'demo',
+      chain: { endpoints: ['https://node.example/v2/sesame'] },
+      workload: { options: { C: 'sesame' } },
+    },
+    status: { observed: { spec: [{ name: 'program', value: 'sesame' }] } },
   })
   const waiting = { reason: 'CrashLoopBackOff' }
   server.put(`${PODS}/up`, podOf('up', { state: { running: {} } }))
@@ -82,7 +89,8 @@ test('a dump has the log of a crashed container, and goes on after a refusal', a
   assert.match(gaps['metrics/up.txt'] ?? '', /port-forward failed: .*403. It needs the role edit/)
   assert.match(String(files['objects/pods.json']), /"API_KEY",\s*"value": "\(omitted\)"/)
   assert.match(String(files['objects/pods.json']), /testnet-uid": "one".*"image": "agent:1"/s)
-  assert.doesNotMatch(String(files['objects/pods.json']), /sesame/)
+  assert.match(String(files['objects/testnet.json']), /"A": "\(omitted\)"/)
+  assert.doesNotMatch(JSON.stringify(files), /sesame/)
   assert.match(String(files['objects/loadtests.json']), /"https:\/\/node.example\/\(omitted\)"/)
   assert.equal(gaps['logs/down.log'], 'it does not run (CrashLoopBackOff)')
   assert.match(gaps['events.txt'] ?? '', /no events for you/)

@@ -209,6 +209,9 @@ function listGaps(timeline: Timeline | undefined, load: LoadFigures): readonly T
   ]
 }
 
+/** The fields of a Testnet that may hold a secret, and whose values no result or dump quotes. */
+export const PRIVATE_FIELDS: ReadonlySet<unknown> = new Set(['program', 'podMetadata'])
+
 function specFieldTexts(spec: Testnet['spec']): Timeline['spec'] {
   return Object.keys(IS_DEVIATION).map((name) => {
     const given: unknown = Reflect.get(spec, name)
@@ -247,7 +250,8 @@ function listEditsAndGaps(
   const edits = spec.flatMap(({ name, value }): readonly ObservedEvent[] => {
     const old = before.spec.find((each) => each.name === name)?.value ?? value
     if (old === value) return []
-    const text = `The Testnet’s spec.${name} was changed ${changeText(old, value)}`
+    const how = PRIVATE_FIELDS.has(name) ? '' : ` ${changeText(old, value)}`
+    const text = `The Testnet’s spec.${name} was changed${how}`
     const edit = { kind: 'edit', subject: `spec.${name}`, ...times, text } as const
     return [IS_DEVIATION[name as keyof typeof IS_DEVIATION] ? { ...edit, deviation: true } : edit]
   })
