@@ -145,6 +145,23 @@ test('slow validators among the followed ones do not set the pace of their shard
   assert.equal(validators.followed(1).length, USUAL)
 })
 
+for (const fault of ['slow', 'cutOff'] as const)
+  test(`a shard is followed from its present height although four are ${fault} from the start`, async (t) => {
+    const followed = (await connect(t)).validators.followed()
+    const validators = new Validators()
+    validators.height = 10_000
+    for (const seat of followed.slice(0, 4)) validators[fault].add(seat)
+    // The others answer later than the grace for a slow welcome.
+    validators.answer = (shard, welcome) =>
+      shard === 0 && validators.followed().length >= USUAL
+        ? void setTimeout(welcome, 700)
+        : queueMicrotask(welcome)
+    const { pool, pass } = await connect(t, validators)
+    await pass(5)
+    assert.deepEqual([pool.heights()[0], pool.unseen], [10_005, []])
+    assert.equal(validators.followed(1).length, USUAL)
+  })
+
 test('the time to connect counts from the last shard that was reached', async (t) => {
   const slow = new Validators()
   slow.answer = (shard, welcome) => void setTimeout(welcome, 40 * shard)

@@ -43,6 +43,13 @@ const CHECK_EVERY_MS = 10
 const LINKS_PER_INTERVAL = 256
 /** The height up to which a network that has just started surely has all its commit events. */
 const YOUNG_HEIGHT_MAX = 16
+/**
+ * The most blocks by which a pool begins behind a shard, if it has a choice. A validator keeps the
+ * commit events of at least 64.
+ */
+const BLOCKS_BEHIND_MAX = 32
+/** The time that `connect` waits for further validators of a shard that has stragglers. */
+const STRAGGLERS_MS = 3_000
 
 /**
  * The error of a pool that cannot connect: too few validators of a shard answer, or one belongs to
@@ -93,6 +100,8 @@ export class ConnectionPool {
   #feeds: ShardFeed[] = []
   /** The links that carry transactions, and so stay open. */
   readonly #kept = new Set<ValidatorLink>()
+  /** The shards that are followed through all validators, since the first ones had stragglers. */
+  readonly #widened = new Set<number>()
   /** The state of the pool. `expecting`: it is open, and the network may not have started yet. */
   #state: 'closed' | 'open' | 'expecting' = 'closed'
   #wrongNetwork: string | null = null
@@ -209,10 +218,15 @@ export class ConnectionPool {
   /**
    * Connects to the validators, and resolves once f + 1 validators of every shard have sent their
    * welcome and the others had a moment.
+   * @param since by shard, a height above which to confirm the blocks, if it is recent enough.
    * @throws ConnectError when no further shard is reached within `timeoutMs`, or when somebody
    * there belongs to another network.
    */
-  async connect(timeoutMs: number, signal: AbortSignal): Promise<void> {
+  async connect(
+    timeoutMs: number,
+    signal: AbortSignal,
+    since: readonly number[] = [],
+  ): Promise<void> {
     this.#state = 'open'
     await this.#awaitEnough(timeoutMs, signal)
     await this.#waitFor(
@@ -220,9 +234,17 @@ export class ConnectionPool {
       GRACE_MS,
       signal,
     )
+    await this.#waitFor(
+      (welcomes, links) => !hasStragglers(welcomes, links) || !links.some((of) => of.isAwaited),
+      STRAGGLERS_MS,
+      signal,
+    )
     // Meanwhile a validator may have left, or a newer configuration may have become known.
     if (this.#listFailingShards(hasEnough).length > 0) await this.#awaitEnough(timeoutMs, signal)
-    this.#follow()
+    this.#follow((reached, shard) => {
+      const wanted = Math.min(reached, since[shard] ?? reached)
+      return reached - wanted <= BLOCKS_BEHIND_MAX ? wanted : reached
+    })
   }
 
   async #awaitEnough(timeoutMs: number, signal: AbortSignal): Promise<void> {
@@ -291,9 +313,9 @@ export class ConnectionPool {
     return { atWelcome: this.#findStartHeight(shard), now }
   }
 
-  #follow(chooseHeight = (reached: number) => reached): void {
+  #follow(chooseHeight: (reached: number, shard: number) => number): void {
     for (const shard of this.#committees.keys())
-      this.followFrom(shard, chooseHeight(this.#findStartHeight(shard)))
+      this.followFrom(shard, chooseHeight(this.#findStartHeight(shard), shard))
   }
 
   #listMembers(shard: number): readonly number[] {
@@ -336,7 +358,11 @@ export class ConnectionPool {
   #chooseStreams(): void {
     if (this.#state === 'closed') return
     for (const [shard, committee] of this.#committees.entries()) {
-      const counts = countStreams(this.#network, this.#feeds[shard]?.state ?? 'usual')
+      const state = this.#feeds[shard]?.state
+      if (state === undefined && hasStragglers(this.#listWelcomeHeights(shard), committee))
+        this.#widened.add(shard)
+      const isWidened = state !== 'vouched' && this.#widened.has(shard)
+      const counts = countStreams(this.#network, isWidened ? 'heldUp' : (state ?? 'usual'))
       const { opening, closing } = chooseStreams(committee.filter(hasAddress), this.#kept, counts)
       for (const link of opening) link.open(this.#state === 'expecting')
       for (const link of closing) {
@@ -516,6 +542,16 @@ export class ConnectionPool {
  */
 function hasEnough(welcomes: readonly number[], links: readonly ValidatorLink[]): boolean {
   return welcomes.length > faultyMaxOf(links.length)
+}
+
+/**
+ * Whether the height that f + 1 welcomes prove lies so far below the highest one that the quick
+ * validators may no longer have its commit events.
+ */
+function hasStragglers(welcomes: readonly number[], links: readonly ValidatorLink[]): boolean {
+  const heights = welcomes.toSorted((a, b) => b - a)
+  const proven = heights[faultyMaxOf(links.length)] ?? Infinity
+  return (heights[0] ?? 0) - proven > BLOCKS_BEHIND_MAX
 }
 
 function hasAddress(link: ValidatorLink): boolean {
