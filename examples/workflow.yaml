@@ -93,7 +93,8 @@ jobs:
       - name: Judge it against the last 30 nights
         run: |
           ls -d nights/* | head -n -31 | xargs -r rm -r
-          shardnet report diff 'nights/*' "$TONIGHT"
+          # The first night has nothing to be judged against.
+          [ "$(echo nights/*)" = "$TONIGHT" ] || shardnet report diff 'nights/*' "$TONIGHT"
       - name: Keep the report and the logs
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4

@@ -152,12 +152,12 @@ export const USES: Readonly<Record<Kind, Readonly<Record<string, Use>>>> = {
     'report show REPORT': ['report show %', /^0 .*Transactions/s, 'run/result.json'],
     'report diff REPORTS_A': [
       'report diff % run',
-      /^0 .*Compared: 1 and 1 runs/s,
+      /^3 .*on both sides.*Compared: 1 and 1 runs/s,
       'run/result.json',
     ],
     'report diff REPORTS_B': [
       'report diff run %',
-      /^0 .*Compared: 1 and 1 runs/s,
+      /^3 .*on both sides.*Compared: 1 and 1 runs/s,
       'run/result.json',
     ],
     'report rm REPORT': ['report rm %', /^0 Removed /],

@@ -150,7 +150,7 @@ test('report and comparison name the stage of each figure', () => {
   const side = [{ name: 'run', result }]
   assert.match(
     compareRuns(side, side, { tolerance: 0.05 }).warnings.join('\n'),
-    /^run .* stage 2 of 2 is compared/,
+    /^run .* stage 2 of 2 is compared/m,
   )
 })
 

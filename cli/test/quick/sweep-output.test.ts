@@ -100,7 +100,7 @@ function comparing(ended: (round: number) => string | Partial<LoadResult>): Swee
     const shared = { round: String(round), committedPerSecond: 100 + round }
     return [
       runAt('old', shared, round),
-      runAt('new', typeof own === 'string' ? own : { ...shared, ...own }, round),
+      runAt('new', typeof own === 'string' ? own : { ...shared, name: 'new', ...own }, round),
     ]
   })
   return sweepOf(runs, {

@@ -22,6 +22,7 @@ import {
   listWarnings,
   type NamedResult,
   selectHistory,
+  selectOtherRuns,
 } from './compared-runs.ts'
 import { RUN_METRICS, type RunMetric, findRunMetric } from './run-metrics.ts'
 
@@ -114,11 +115,8 @@ type RunPair = readonly [before: LoadResult, after: LoadResult]
 
 const CARRIED = 'carriedPerSecond'
 const CPU = 'cpuUsPerTransaction'
-/**
- * Matches the names of the metrics that decide a comparison of runs by default, outside a search:
- * median latencies and CPU time.
- */
-const JUDGED = /P50Ms$|^cpuUsPerTransaction$/
+/** Matches the names of the median latencies. Outside a search, they and CPU decide by default. */
+const MEDIAN = /P50Ms$/
 
 /**
  * Compares two sides of one or more runs each. The verdicts of the runs come first
@@ -139,14 +137,16 @@ export function compareRuns(
 ): Comparison {
   const given = distinctRuns(allBefore)
   const after = distinctRuns(allAfter)
-  const pairs = pairRuns(given, after)
-  const history = pairs.length === 0 ? selectHistory(given, after) : null
-  const before = history?.runs ?? given
+  const others = selectOtherRuns(given, after)
+  const pairs = pairRuns(others.runs, after)
+  const history = pairs.length === 0 ? selectHistory(others.runs, after) : null
+  const before = history?.runs ?? others.runs
   const hasSpread = before.length >= HISTORY_RUNS_MIN && haveOneSetup(before)
   const isSearch = [...before, ...after].some(({ result }) => result.search !== null)
   const isJudged = (name: string): boolean =>
     // The other figures of a search depend on the rate that it has found.
-    name === CARRIED || (judged?.includes(name) ?? (!isSearch && JUDGED.test(name)))
+    name === CARRIED ||
+    (judged?.includes(name) ?? (!isSearch && (MEDIAN.test(name) || name === CPU)))
   const hasBoth = ({ of }: RunMetric) =>
     [before, after].every((side) => side.some(({ result }) => of(result) !== null))
   // The other figures of a search are those of a trial, whose rate is not the same on both sides.
@@ -170,9 +170,10 @@ export function compareRuns(
       readPairs(metric, pairs).some(([one, other]) => one < other && other === Infinity)
     return { name: metric.name, isJudged: isJudged(metric.name) || isEndless, ...compared }
   })
-  const hasCpu = [...before, ...after].some(({ result }) => findRunMetric(CPU).of(result) !== null)
-  const wanted = judged ?? (hasCpu && !isSearch ? [CPU] : [])
-  const missing = wanted.filter((name) => !deciding.some((each) => each.name === name))
+  const wanted = judged ?? (isSearch ? [] : listWantedMetrics([before, after], deciding))
+  const missing = wanted.filter(
+    (name) => !deciding.some((each) => each.name === name) || (history && isLacking(name, after)),
+  )
   const found = metrics.flatMap((each) => (each.isJudged ? each.outcome : []))
   const copies = [...allBefore, ...allAfter].filter((run) => ![...given, ...after].includes(run))
   return {
@@ -187,6 +188,7 @@ export function compareRuns(
     differences: listDifferingFacts(before, after),
     warnings: [
       ...missing.map((name) => `${name} cannot be judged, since it was not measured on both sides`),
+      ...others.warnings,
       ...(history?.warnings ?? []),
       ...listWarnings(before, after),
       ...copies.map(({ name }) => `${name}: it repeats another run of its side, and is left out`),
@@ -195,9 +197,33 @@ export function compareRuns(
     outcome: compareVerdicts(
       before,
       after,
-      combineOutcomes(missing.length > 0 ? [...found, 'undecided'] : found),
+      combineOutcomes(missing.length > 0 || others.isLone ? [...found, 'undecided'] : found),
     ),
   }
+}
+
+/**
+ * Lists the metrics without which a comparison is undecided by default: a CPU time that any run
+ * has, each median latency that is usual for the setup, and at least one.
+ */
+function listWantedMetrics([before, after]: Sides, deciding: readonly RunMetric[]): string[] {
+  const all = [...before, ...after]
+  const hasCpu = all.some(({ result }) => findRunMetric(CPU).of(result) !== null)
+  const medians = RUN_METRICS.map(({ name }) => name).filter((name) => MEDIAN.test(name))
+  const isUsual = (name: string) =>
+    before.every(({ result }) => findRunMetric(name).of(result) !== null)
+  const usual = haveOneSetup(all) ? medians.filter(isUsual) : []
+  const shared = medians.filter((name) => deciding.some((each) => each.name === name))
+  return [
+    ...(usual.length > 0 ? usual : [...shared, ...medians].slice(0, 1)),
+    ...(hasCpu ? [CPU] : []),
+  ]
+}
+
+/** Whether a run of a side has passed without a metric. */
+function isLacking(name: string, side: readonly NamedResult[]): boolean {
+  const { of } = findRunMetric(name)
+  return side.some(({ result }) => result.verdict.kind === 'passed' && of(result) === null)
 }
 
 /**

@@ -43,17 +43,34 @@ export function haveOneSetup(runs: readonly NamedResult[]): boolean {
 }
 
 /**
- * Selects the stored runs against which the runs `after` are judged: the other runs of their setup
- * that passed. A condition that would leave no run is dropped.
+ * Selects the runs `before` that are not also among those `after`; all of them if there are none.
+ * @returns those runs, whether they are others, and a sentence on the runs of both sides.
+ */
+export function selectOtherRuns(before: readonly NamedResult[], after: readonly NamedResult[]) {
+  const texts = new Set(after.map(({ result }) => JSON.stringify(result)))
+  const { others = [], shared = [] } = Object.groupBy(before, ({ result }) =>
+    texts.has(JSON.stringify(result)) ? 'shared' : 'others',
+  )
+  const isLone = others.length === 0
+  const fate = isLone ? 'no other run is there to judge it by' : 'is left out of the earlier runs'
+  const remarks = shared.map(({ name }) => ({ name, text: `it is on both sides, and ${fate}` }))
+  return { runs: isLone ? before : others, isLone, warnings: mergeRemarks(remarks) }
+}
+
+/**
+ * Selects the stored runs against which the runs `after` are judged: those of their setup and
+ * testnet that passed. A condition that would leave no run is dropped.
  * @returns those runs, and a sentence for each reason for which others were left out.
  */
 export function selectHistory(before: readonly NamedResult[], after: readonly NamedResult[]) {
-  const texts = new Set(after.map(({ result }) => JSON.stringify(result)))
+  const testnets = new Set(after.map(({ result }) => result.name))
   const setups = new Set(after.map(identifySetup))
   const conditions: Readonly<Record<string, (run: NamedResult) => boolean>> = {
-    'it is on both sides': ({ result }) => !texts.has(JSON.stringify(result)),
     'it had another testnet or load': (run) => setups.has(identifySetup(run)),
     'it did not pass': ({ result }) => result.verdict.kind === 'passed',
+    // Each run of a sweep has a testnet of its own.
+    'its testnet had another name': ({ result }) =>
+      testnets.has(result.name) || Boolean(result.round),
   }
   let runs = before
   const remarks = []
@@ -64,6 +81,9 @@ export function selectHistory(before: readonly NamedResult[], after: readonly Na
     remarks.push(...runs.filter((run) => !kept.includes(run)).map(({ name }) => ({ name, text })))
     runs = kept
   }
+  const [only, ...more] = new Set(runs.map(({ result }) => result.name))
+  if (runs.length > 1 && more.length === 0 && !testnets.has(only ?? ''))
+    remarks.push(...runs.map(({ name }) => ({ name, text: `it ran on the other testnet ${only}` })))
   return { runs, warnings: mergeRemarks(remarks) }
 }
 

@@ -162,6 +162,40 @@ test('stored runs that are invalid, or lack a judged figure, leave the outcome u
   )
 })
 
+test('a run without a latency that its history has is undecided, whatever its CPU time is', () => {
+  const keeping = (side: readonly NamedResult[], count: number) =>
+    change(side, ({ latency }) => ({
+      latency: { ...latency, byKind: latency.byKind.slice(0, count) },
+    }))
+  const none = keeping(stored(301), 0)
+  assert.equal(judge(HISTORY, keeping(stored(301), 1)), 'undecided')
+  assert.equal(judge(HISTORY, none), 'undecided')
+  assert.equal(judge(HISTORY, [...stored(302), ...none]), 'undecided')
+  assert.equal(judge(keeping(HISTORY, 0), none), 'undecided')
+  assert.equal(judge(keeping(HISTORY, 1), keeping(stored(301), 1)), 'expected')
+  const oneShard = change(keeping(stored(301), 1), ({ configuration }) => ({
+    configuration: { ...configuration, shards: 1 },
+  }))
+  assert.equal(judge(HISTORY, oneShard), 'expected', 'it has no transfers across shards')
+})
+
+test('no run is judged against itself', () => {
+  const { outcome, warnings } = compareRuns(stored(300), stored(300), OPTIONS)
+  assert.equal(outcome, 'undecided')
+  assert.match(warnings.join(), /no other run/)
+  assert.equal(judge(runs(1, 300), runs(1, 300)), 'undecided')
+  assert.equal(judge([...runs(1, 300), ...runs(2, 400)], runs(2, 400)), 'worse')
+})
+
+test('the history of a testnet has no runs of another one of the same size', () => {
+  const others = change(stored(600, 700, 800, 900, 1_000), () => ({ name: 'other' }))
+  const { before, outcome } = compareRuns([...HISTORY, ...others], stored(500), OPTIONS)
+  assert.deepEqual([before.length, outcome], [5, 'worse'])
+  assert.match(compareRuns(others, stored(800), OPTIONS).warnings.join(), /testnet other/)
+  const eachNew = change(HISTORY, ({ elapsedMs }) => ({ name: `local-${elapsedMs}` }))
+  assert.equal(compareRuns(eachNew, stored(500), OPTIONS).rule, 'history')
+})
+
 test('faults are shown where the runs differ in them', () => {
   const withFault = (name: string) =>
     change(stored(300), () => {
@@ -215,11 +249,12 @@ test('a side that lost transactions is never better, however quick the others we
 })
 
 test('recovery is compared by differences, and a side that never recovered is worse', () => {
+  let elapsedMs = 30_000
   const side = (catchUpMs: number | null, rounds = 6) =>
     change(runs(1, 300), ({ round }) => {
       const own = Number(round) < rounds ? catchUpMs : 0
       const effect = { lowestPerSecond: 5, blockGapMs: 2_000, catchUpMs: own }
-      return { events: [{ kind: 'fault', atMs: 0, text: '', effect }] }
+      return { elapsedMs: elapsedMs++, events: [{ kind: 'fault', atMs: 0, text: '', effect }] }
     })
   const { metrics } = compareRuns(side(0), side(9_000), OPTIONS)
   assert.partialDeepStrictEqual(

@@ -16,13 +16,13 @@ function assertNear(value: number | null | undefined, wanted: number, share: num
   assert.ok(Math.abs((value ?? 0) / wanted - 1) <= share, `${value} is not near ${wanted}`)
 }
 
-test('a steady load waits half a block, and two runs can be compared', async (context) => {
+test('a steady load waits half a block, and is not judged against itself', async (context) => {
   const chain = await evm(context, 'anvil', '--block-time 1')
   const run = await chain.load('--rate 100 --duration 30s').report()
   assert.equal(run.code, 0)
   assert.equal(run.counts.committed, run.counts.sent)
   await chain.recount(run)
-  assert.equal((await chain.user.type('report diff run1 run1').ended).code, 0)
+  assert.equal((await chain.user.type('report diff run1 run1').ended).code, 3)
   assert.equal(run.steadyState.kind, 'steady')
   assertNear(run.latency.summary?.p50Ms, 600, 1 / 6)
 })
