@@ -90,3 +90,11 @@ test('a plan never has more than 64 of one account outstanding and counts substi
   assert.equal(outstanding.filter((count) => count === 64).length, 3)
   assert.ok(outstanding.every((count) => count <= 64))
 })
+
+test('nonces that are read again add to the spent ones, also from a validator that is behind', () => {
+  const book = new NonceTracker(1)
+  const taken = [0, 1, 2, 3].map(() => book.take(0) ?? assert.fail())
+  for (const nonce of taken) book[nonce % 3 === 0 ? 'spend' : 'giveBack'](0, nonce)
+  book.begin(0, 0, 0b1_0010n)
+  assert.deepEqual([book.take(0), book.take(0)], [2, 5])
+})

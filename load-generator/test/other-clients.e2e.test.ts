@@ -3,10 +3,13 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { test, type TestContext } from 'node:test'
 import { refusalCode } from '@shardnet/client/rpc'
-import { hexOf } from '@shardnet/protocol/primitives'
+import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
+import { computeTransactionId } from '@shardnet/protocol/wire'
 import { resolveCriteria, CriteriaSpec } from '../src/analysis/criteria.ts'
+import { createShardnetDriver } from '../src/drivers/shardnet/driver.ts'
+import { runOpenLoop } from '../src/engine/run.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { runLoad } from '../src/runs/runs.ts'
+import { type LoadOptions, runLoad } from '../src/runs/runs.ts'
 import { judgeRun } from '../src/verdict/verdict.ts'
 import { fakeTestnet, type FakeTestnet } from './fake-testnet.ts'
 import type { FakeValidator } from './fake-validator.ts'
@@ -34,7 +37,11 @@ async function load(t: TestContext, conduct: Conduct, prepare?: (testnet: FakeTe
     }
   }
   prepare?.(testnet)
-  const figures = await runLoad({
+  return LoadResult.parse(judgeRun(await runLoad(buildOptions(t, testnet, SENT))))
+}
+
+function buildOptions(t: TestContext, testnet: FakeTestnet, count: number): LoadOptions {
+  return {
     network: testnet.network,
     targets: testnet.targets,
     workload: {
@@ -46,13 +53,12 @@ async function load(t: TestContext, conduct: Conduct, prepare?: (testnet: FakeTe
       validityHeights: 1_000,
       seed: 7,
     },
-    arrivals: { process: 'constant', schedule: [{ rate: 100, forMs: 10 * SENT }] },
+    arrivals: { process: 'constant', schedule: [{ rate: 100, forMs: 10 * count }] },
     criteria: resolveCriteria(CriteriaSpec.parse({})),
     signal: t.signal,
     pauses: { unansweredMs: 300, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 },
     drainMsMax: 3_000,
-  })
-  return LoadResult.parse(judgeRun(figures))
+  }
 }
 
 /** Another client's transaction with the payer and nonce of the given one. */
@@ -82,6 +88,53 @@ for (const [how, code] of Object.entries({ refused: refusalCode.NONCE_USED, 'fou
       /1 of 300 transactions could not run, because another client/,
     )
   })
+
+/** Makes a testnet's blocks contain another client's payments, and waits for `blocks` of them. */
+function payMeanwhile(testnet: FakeTestnet, payments: readonly Uint8Array[], blocks: number) {
+  const { promise, resolve } = Promise.withResolvers<void>()
+  for (const bytes of payments) testnet.validator(0, 0).pool(bytes)
+  let left = blocks
+  testnet.onEvent = () => (--left === 0 ? resolve() : undefined)
+  return promise
+}
+
+/** Starts a testnet that refuses used nonces, and a driver for several short loads on it. */
+async function prepareShortLoads(t: TestContext) {
+  const testnet = await fakeTestnet(t, { shards: 1, blockMs: 100 })
+  const sent: Uint8Array[] = []
+  const nonceOf = (bytes: Uint8Array) => Buffer.from(bytes).readUInt32BE(44)
+  for (const seat of [0, 1, 2, 3])
+    testnet.validator(0, seat).refuse = (bytes) => {
+      sent.push(bytes)
+      const isUsed = testnet.noncesSeen.get(hexOf(bytes.subarray(8, 40)))?.includes(nonceOf(bytes))
+      return isUsed ? refusalCode.NONCE_USED : 0
+    }
+  const options = buildOptions(t, testnet, 20)
+  const driver = createShardnetDriver(options)
+  return { testnet, sent, run: async () => (await runOpenLoop(driver, options)).counts }
+}
+
+test('a payment before a load connects, or between its trials, makes no transaction lost', async (t) => {
+  const rehearsal = await prepareShortLoads(t)
+  await rehearsal.run()
+  const [first = assert.fail()] = rehearsal.sent.splice(0)
+  await rehearsal.run()
+  const [second = assert.fail()] = rehearsal.sent
+  const { testnet, run } = await prepareShortLoads(t)
+  for (const bytes of [first, second]) {
+    await payMeanwhile(testnet, [rivalOf(bytes)], 2)
+    const { lost, committed, failedByCode } = await run()
+    assert.deepEqual([lost, committed, failedByCode], [0, 19, { DISPLACED: 1 }])
+  }
+})
+
+test('a load reads the nonces of a new testnet that has made many blocks', async (t) => {
+  const testnet = await fakeTestnet(t, { shards: 1, blockMs: 10 })
+  for (const seat of [0, 1, 2, 3]) testnet.validator(0, seat).nonceBaseAt = () => 1
+  await payMeanwhile(testnet, [], 40)
+  await runLoad(buildOptions(t, testnet, 20))
+  assert.equal(Math.min(...[...testnet.noncesSeen.values()].flat()), 1)
+})
 
 test('a second load on the same accounts makes a run invalid', async (t) => {
   const conduct = overtaking((number) => number % 2 === 0, refusalCode.NONCE_USED)
@@ -130,7 +183,9 @@ test('a nonce that the load’s own copy has used is not put down to another cli
 })
 
 test('lost transactions are told with their own last answer, and with no other', async (t) => {
-  const { verdict } = await load(t, ({ number, isFirst }) => {
+  let lost: Uint8Array = new Uint8Array()
+  const { verdict, configuration } = await load(t, ({ number, isFirst, bytes }) => {
+    if (number === 50) lost = bytes
     if (number === 50) return refusalCode.DISK_LOW
     return isFirst ? refusalCode.NOT_VOTING : 0
   })
@@ -138,4 +193,6 @@ test('lost transactions are told with their own last answer, and with no other',
     verdict.reasons.filter((reason) => reason.includes('answer to')),
     ['The last answer to 1 of the lost transactions was “DISK_LOW” (short of disk space)'],
   )
+  const id = computeTransactionId(bytesOfHex(configuration.networkId), lost)
+  assert.ok(verdict.reasons.includes(`Lost: ${id}`), verdict.reasons.join('\n'))
 })

@@ -54,6 +54,7 @@ import { sumCountsByCode, type Tally } from '../counting/tally.ts'
 import { describeUnseenPeriod } from '../result/unseen-shape.ts'
 import { epochField } from '../workload/api/fields.ts'
 import { computeReplayEpochFigures } from '../workload/moves.ts'
+import { isPublicOption, withholdText } from '../result/withheld.ts'
 import { isEvmWorkload, resolveProfileSettings, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadFigures['configuration']['arrivals']['schedule'][number]
@@ -175,8 +176,8 @@ function listShardQueues({ insideByShard, acrossByShard }: Tally) {
   if (insideByShard.length < 2) return {}
   const list = (all: Tally['insideByShard']) =>
     all.map((series) => {
-      const { intervalMs, offered, committed, backlog } = series.columns()
-      return { intervalMs, offered, committed, backlog }
+      const { intervalMs, offered, committed, lost, backlog } = series.columns()
+      return { intervalMs, offered, committed, ...(lost && { lost }), backlog }
     })
   return { byShard: list(insideByShard), acrossByShard: list(acrossByShard) }
 }
@@ -243,6 +244,7 @@ function summariseCounts(tally: Tally): LoadFigures['counts'] {
     failedByCode: Object.fromEntries(tally.failedByCode),
     refusedByCode: Object.fromEntries(tally.refusedByCode),
     ...(tally.lostByAnswer.size > 0 && { lostByAnswer: Object.fromEntries(tally.lostByAnswer) }),
+    ...(tally.lostIds.length > 0 && { lostIds: [...tally.lostIds] }),
     overdue: tally.overdue.groups,
   }
 }
@@ -313,6 +315,12 @@ function describeWorkload(workload: Workload): LoadFigures['configuration']['wor
     string,
     z.core.util.JSONType
   >
+  if (settings['options'] !== undefined)
+    settings['options'] = Object.fromEntries(
+      Object.entries(workload.options ?? {}).map(([name, text]) => {
+        return [name, isPublicOption(text) ? text : withholdText(text)]
+      }),
+    )
   const replay = workload.replay?.facts === undefined ? {} : { replay: workload.replay.facts }
   const code = workload.module === undefined ? {} : { sha256: workload.module.sha256 }
   const placed = workload.placement === undefined ? {} : { placement: workload.placement.facts }

@@ -18,6 +18,8 @@ export interface Queue {
   readonly offered: readonly number[]
   readonly committed: readonly number[]
   readonly backlog: readonly number[]
+  /** The arrivals that never got a final status, and so stay in the backlog. */
+  readonly lost?: readonly number[] | undefined
 }
 
 /** The lag in one interval of a run. */
@@ -58,6 +60,22 @@ export function measureLags(queue: Queue, blockMs = 0): readonly Lag[] {
     const errorMs = (ERROR_SIGMAS * Math.sqrt(arrivals + 1)) / perMs
     return { ...span, lagMs, errorMs, backlog: backlog[row] ?? 0, committed: committed[row] ?? 0 }
   })
+}
+
+/**
+ * Takes the lost transactions out of a queue. They would look like a lag that is the longer the
+ * lower the rate is. Those that no later one has overtaken stay, since they may only be waiting.
+ */
+export function removeLosses(queue: Queue): Queue {
+  const { offered, backlog, lost = [] } = queue
+  const lastRow = offered.findLastIndex((count, row) => count > (lost[row] ?? 0))
+  const countGone = (row: number) => (row < lastRow ? (lost[row] ?? 0) : 0)
+  let gone = 0
+  return {
+    ...queue,
+    offered: offered.map((count, row) => count - countGone(row)),
+    backlog: backlog.map((open, row) => Math.max(0, open - (gone += countGone(row)))),
+  }
 }
 
 /** Counts the intervals, back from the middle of `row`, in which the last `open` arrivals came. */

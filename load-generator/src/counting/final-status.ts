@@ -35,6 +35,8 @@ export interface Completion {
   /** The shard that credits a transfer across shards, if the driver knows it. */
   readonly payeeShard?: number | undefined
   readonly isDeal?: boolean
+  /** The id by which the chain knows the transaction. Only that of a lost one is used. */
+  readonly id?: string | undefined
   readonly scheduledMs: number
   readonly nowMs: number
   /**

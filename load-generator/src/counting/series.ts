@@ -8,7 +8,7 @@ import { LatencyHistogram, minSamplesForPercentile } from './latency-histogram.t
 const ROWS_MAX = 3_600
 
 /** The names of the counters that a time series keeps for each interval. */
-export type SeriesCounter = 'offered' | 'sent' | 'committed' | 'failed'
+export type SeriesCounter = 'offered' | 'sent' | 'committed' | 'failed' | 'lost'
 
 /** A run's time series of counts and latencies, serialised as JSON data. */
 export interface SeriesRecord {
@@ -18,6 +18,7 @@ export interface SeriesRecord {
     readonly sent: number
     readonly committed: number
     readonly failed: number
+    readonly lost: number
     readonly momentMs: number
     readonly inFlight: number
     readonly gapMs: number
@@ -31,6 +32,8 @@ interface Row {
   sent: number
   committed: number
   failed: number
+  /** The arrivals of the interval that were lost in the end. */
+  lost: number
   /**
    * The sum of the times of the arrivals in a series' interval, less those of the final statuses in
    * it. The mean backlog follows from it.
@@ -60,7 +63,8 @@ export class Series {
   count(counter: SeriesCounter, timeMs: number, by = 1): void {
     const row = this.#rowAt(timeMs)
     row[counter] += by
-    if (counter !== 'sent') row.momentMs += (counter === 'offered' ? by : -by) * timeMs
+    if (counter !== 'sent' && counter !== 'lost')
+      row.momentMs += (counter === 'offered' ? by : -by) * timeMs
   }
 
   /**
@@ -118,6 +122,7 @@ export class Series {
       sent: rows.map((row) => row.sent),
       committed: rows.map((row) => row.committed),
       failed: rows.map((row) => row.failed),
+      ...(rows.some(({ lost }) => lost > 0) && { lost: rows.map((row) => row.lost) }),
       inFlight: rows.map((row) => row.inFlight),
       backlog: averageBacklog(rows, this.#intervalMs),
       blockGapMs: rows.map((row) => Math.round(row.gapMs)),
@@ -146,6 +151,7 @@ export class Series {
       sent: 0,
       committed: 0,
       failed: 0,
+      lost: 0,
       momentMs: 0,
       inFlight: last?.inFlight ?? 0,
       gapMs: 0,
@@ -222,6 +228,7 @@ function addCounts(row: Row, other: Row): void {
   row.sent += other.sent
   row.committed += other.committed
   row.failed += other.failed
+  row.lost += other.lost
   row.momentMs += other.momentMs
   row.gapMs = Math.max(row.gapMs, other.gapMs)
   row.latency.add(other.latency)

@@ -64,6 +64,9 @@ type Counter = (typeof counters)[number]
  */
 export const CODE_LENGTH_MAX = 256
 
+/** The most ids of lost transactions that a result has. */
+export const LOST_IDS_MAX = 3
+
 /** The most rows that one kind of series of all shards has together during the schedule. */
 const SHARD_ROWS_MAX = 16_384
 
@@ -87,6 +90,7 @@ export interface TallyRecord {
   readonly stages: readonly StageRecord[]
   readonly pauses: readonly PauseRecord[]
   readonly overdue: readonly OverdueGroup[]
+  readonly lostIds: readonly string[]
 }
 
 /**
@@ -144,6 +148,8 @@ export class Tally {
   readonly refusedByCode = new Map<string, number>()
   readonly refusalsByCode = new Map<string, number>()
   readonly lostByAnswer = new Map<string, number>()
+  /** The ids of the first few lost transactions. */
+  readonly lostIds: string[] = []
   #window: MeasuredWindow
   /** The last height that was seen of each shard, and since when. */
   #tips: readonly { readonly height: number; readonly sinceMs: number }[] = []
@@ -196,6 +202,7 @@ export class Tally {
       stages: this.stages.map((stage) => stage.record()),
       pauses: structuredClone(this.pauses.all),
       overdue: this.overdue.groups,
+      lostIds: [...this.lostIds],
     }
   }
 
@@ -222,6 +229,8 @@ export class Tally {
       for (const [shard, series] of record[name].entries()) this[name][shard]?.add(series)
     this.pauses.add(record.pauses)
     for (const group of record.overdue) this.overdue.add(group)
+    this.lostIds.push(...record.lostIds)
+    this.lostIds.sort().splice(LOST_IDS_MAX)
   }
 
   /** Counts a transaction that the schedule called for, whether or not it is sent. */
@@ -325,12 +334,22 @@ export class Tally {
         this.expired += 1
         return
       case 'lost':
-        this.lost += 1
-        if (status.answer !== undefined) increment(this.lostByAnswer, status.answer)
-        return
+        return this.#onLost(completion, status.answer)
       case 'unobserved':
         this.unobserved += 1
     }
+  }
+
+  /** Whether the id of a further lost transaction would be kept. */
+  get wantsLostId(): boolean {
+    return this.lostIds.length < LOST_IDS_MAX
+  }
+
+  #onLost({ id, scheduledMs }: Completion, answer: string | undefined): void {
+    this.lost += 1
+    this.series.count('lost', scheduledMs)
+    if (answer !== undefined) increment(this.lostByAnswer, answer)
+    if (id !== undefined && this.wantsLostId) this.lostIds.push(id.slice(0, CODE_LENGTH_MAX))
   }
 
   onRefusal(code: string): void {
@@ -372,7 +391,8 @@ export class Tally {
   #countForShard({ status, payerShard, crossShard, scheduledMs, nowMs }: Completion): void {
     const series = (crossShard ? this.acrossByShard : this.insideByShard)[payerShard]
     series?.count('offered', scheduledMs)
-    if (status.kind === 'lost' || status.kind === 'unobserved') return
+    if (status.kind === 'lost') return series?.count('lost', scheduledMs)
+    if (status.kind === 'unobserved') return
     series?.count(status.kind === 'committed' ? 'committed' : 'failed', nowMs)
   }
 

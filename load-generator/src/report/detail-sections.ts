@@ -208,7 +208,7 @@ export function renderCommandSection(
   return renderCollapsible(
     title,
     false,
-    markup`<p>The folder of this report repeats the run on any machine, with its faults and reshardings:</p>`,
+    markup`<p>The folder of this report repeats the run, with its faults and reshardings:</p>`,
     renderCommand('shardnet start FOLDER'),
     ...rerunNotes.map((note) => markup`<p>${note}</p>`),
     markup`<p class="quiet">This run was made by:</p>`,

@@ -13,7 +13,11 @@ const ChainSetting = z.strictObject({
   chainId: z.string(),
   endpoints: z.array(
     z.strictObject({
-      name: z.string().describe('Scheme, host and port, or the validator of a program.'),
+      name: z
+        .string()
+        .describe(
+          'Scheme, host and port, or the validator of a program. An HTTPS host is cut to its domain.',
+        ),
       client: z.string().describe('The client name and version that the node reports.'),
     }),
   ),

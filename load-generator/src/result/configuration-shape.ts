@@ -48,7 +48,9 @@ export const Configuration = z.strictObject({
     seed: count,
     settings: z
       .record(z.string(), z.json())
-      .describe('Fields of the profile, as `workload` of a LoadTest has them; shares from 0 to 1.'),
+      .describe(
+        'Fields of the profile, as `workload` of a LoadTest has them; shares from 0 to 1. An option that is no short number is given as `<withheld DIGEST>`.',
+      ),
     sha256: z
       .string()
       .optional()

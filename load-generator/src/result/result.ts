@@ -127,6 +127,7 @@ const Counts = z.strictObject({
     .describe(
       'The lost transactions whose last answer from a node was a refusal, by that refusal.',
     ),
+  lostIds: z.array(z.string()).optional().describe('The ids of up to three lost transactions.'),
   overdue: Overdue,
 })
 

@@ -2,12 +2,18 @@ import { z } from 'zod'
 import { latencyKinds } from './latency-shape.ts'
 import { count, ms } from './shapes.ts'
 
+const lost = z
+  .array(count)
+  .optional()
+  .describe('The arrivals of each interval that were lost in the end; absent if none was.')
+
 const Queues = z
   .array(
     z.strictObject({
       intervalMs: ms,
       offered: z.array(count),
       committed: z.array(count),
+      lost,
       backlog: z.array(z.number().min(0)),
     }),
   )
@@ -22,6 +28,7 @@ export const Series = z
     sent: z.array(count),
     committed: z.array(count),
     failed: z.array(count),
+    lost,
     inFlight: z
       .array(count)
       .describe('Transactions sent and without a final status, at the end of each interval.'),

@@ -18,6 +18,7 @@ import { formatMs } from '../result/number-text.ts'
 import {
   type ChainInputs,
   type ChainSpec,
+  formatEndpointUrl,
   parseEndpointUrl,
   parseHttpHeader,
 } from '../workload/profiles/chain-spec.ts'
@@ -81,7 +82,10 @@ export function openChainEndpoints(
   )
   const endpoints = inputs.endpoints.map((text, index) => {
     const url = must(parseEndpointUrl(text), 'URLs were checked')
-    return new Endpoint(url, chain.callsMax, { name: inputs.names?.[index], headers, say })
+    const shown = formatEndpointUrl(url)
+    // Hosts of one domain are told apart by their positions.
+    const name = inputs.names?.[index] ?? (shown === url.origin ? shown : `${shown} (${index + 1})`)
+    return new Endpoint(url, chain.callsMax, { name, headers, say })
   })
   const { finality: tag = 'latest', confirmations = 0 } = spec
   return { chain, endpoints, quorum: chooseQuorum(endpoints, spec), tag, confirmations }

@@ -1,7 +1,13 @@
 import { z } from 'zod'
 import { STEPS_PER_SLICE } from '../counting/slices.ts'
 import { shardCounters } from '../counting/stage-tally.ts'
-import { CODE_LENGTH_MAX, codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
+import {
+  CODE_LENGTH_MAX,
+  codeCounters,
+  counters,
+  LOST_IDS_MAX,
+  type TallyRecord,
+} from '../counting/tally.ts'
 import { latencyKinds, legNames } from '../result/latency-shape.ts'
 import { Overdue } from '../result/result.ts'
 import { BlockGaps } from '../result/shapes.ts'
@@ -94,6 +100,7 @@ const Series = z.strictObject({
         sent: count,
         committed: count,
         failed: count,
+        lost: count,
         momentMs: z.number(),
         inFlight: count,
         gapMs: count,
@@ -125,4 +132,5 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
     .max(PAUSES_MAX + 1),
   pauses: z.array(Pause).max(PAUSES_MAX),
   overdue: Overdue,
+  lostIds: z.array(z.string().max(CODE_LENGTH_MAX)).max(LOST_IDS_MAX),
 })

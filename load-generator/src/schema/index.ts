@@ -20,6 +20,7 @@ export {
   ChainSpec,
   ENDPOINTS_MAX,
   parseEndpointList,
+  formatEndpointUrl,
   parseEndpointUrl,
   needsFunder,
   findChainProblems,
@@ -126,3 +127,4 @@ export { isWatchOnlyRun } from '../result/chain-shape.ts'
 export { describeResultRefusal, parseStoredResult } from '../result/stored-result.ts'
 export { asksForFigures } from '../analysis/criteria.ts'
 export { describeStandout } from '../result/breakdown-text.ts'
+export { isPublicOption, isWithheld, WITHHELD, withholdText } from '../result/withheld.ts'

@@ -8,7 +8,13 @@
  * shard then has a short time to resume, and goes on being excused while its lag falls. A new stall
  * ends the excuse at once.
  */
-import { findStandstills, type Lag, measureLags, type Queue } from '../analysis/lag.ts'
+import {
+  findStandstills,
+  type Lag,
+  measureLags,
+  type Queue,
+  removeLosses,
+} from '../analysis/lag.ts'
 import { coveredMs, lengthMs, type Span, subtractSpans } from '../common/spans.ts'
 import { unusualGapMs } from '../counting/block-intervals.ts'
 import type { Stage } from '../result/resharding-shape.ts'
@@ -46,7 +52,7 @@ export interface Track {
   readonly blockMs: number
   /** The latency without a queue. */
   readonly usualMs: number
-  /** The lag of the network's transactions, or of those inside the shard. */
+  /** The lag of the network's transactions, or of those inside the shard, without lost ones. */
   readonly lags: readonly Lag[]
   readonly waits: readonly Wait[]
   readonly excuses: readonly Excuse[]
@@ -99,10 +105,11 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
   const isInStage = ({ fromMs }: Span) => fromMs >= stage.fromMs && fromMs < endMs
   const gapsOf = indexByShard(stage.blockGaps ?? [])
   const observe = (shard: number | null, queue: Queue | undefined): Observed => {
-    const measure = (overMs: number) => (queue ? measureLags(queue, overMs).filter(isInStage) : [])
+    const measure = (of: Queue | undefined, overMs: number) =>
+      of ? measureLags(of, overMs).filter(isInStage) : []
     const gaps = gapsOf(shard)
     const leastMs = unusualGapMs(blockMs)
-    const standstills = findStandstills(measure(0))
+    const standstills = findStandstills(measure(queue, 0))
       .filter((span) => lengthMs(span) >= unusualGapMs(usualMs))
       // One adds nothing to a single gap, but blocks that take nothing do not divide it.
       .filter((span) => gaps.every((gap) => coveredMs(subtractSpans([span], [gap])) >= leastMs))
@@ -110,7 +117,8 @@ function observeStage(stage: Stage, { series }: LoadFigures): readonly Observed[
       ...(shard === null ? [] : gaps).map((gap): Wait => ({ ...gap, kind: 'noBlock' })),
       ...standstills.map((span): Wait => ({ ...span, kind: 'noCommit' })),
     ]
-    return { stage, shard, blockMs, usualMs, lags: measure(blockMs), waits }
+    const lags = measure(queue && removeLosses(queue), blockMs)
+    return { stage, shard, blockMs, usualMs, lags, waits }
   }
   const shards = stage.shards.map(({ shard }) => observe(shard, series.byShard?.[shard]))
   const across = series.acrossByShard?.map((queue, payer) => ({ ...observe(null, queue), payer }))

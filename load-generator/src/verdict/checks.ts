@@ -2,6 +2,7 @@
 import { formatCount, formatPercent } from '../result/number-text.ts'
 import { formatInvariantResult } from '../result/scenario-shape.ts'
 import { must } from '@shardnet/protocol/primitives'
+import { findChainKind } from '../common/chain-kinds.ts'
 import { describeAgreement, describeChainLosses, describeFirstFailure } from './chain-text.ts'
 import { countFailures, describeFailureGroup, exceedsFailureLimit } from './failures.ts'
 import { findIf, type Judgement, truncateSentences } from './finding.ts'
@@ -113,15 +114,26 @@ export function judgeLosses({
     ...findIf(lost > lostMax, gravity, 'tooMany', () => [
       ...(isToldByCause ? causes : [silence]),
       ...(isOut ? [OUTLASTED] : describeLastAnswers(counts.lostByAnswer)),
+      ...describeLostIds(figures),
     ]),
     ...findIf(sent === 0 || unobserved > 0, 'unobserved', 'unknown'),
-    ...findIf(lost > 0 && lost <= lostMax, 'note', 'allowed', () => {
-      return `Allowed by criteria.lostMax: ${formatCount(lost)} lost`
-    }),
+    ...findIf(lost > 0 && lost <= lostMax, 'note', 'allowed', () => [
+      `Allowed by criteria.lostMax: ${formatCount(lost)} lost`,
+      ...describeLostIds(figures),
+    ]),
     ...findIf(lost > 0 && chain !== undefined && !isToldByCause, 'note', 'causes', () => causes),
   ]
   const unknown = unobserved > 0 ? `, and ${formatCount(unobserved)} not observed` : ''
   return { expected: `at most ${lostMax}`, measured: `${formatCount(lost)}${unknown}`, findings }
+}
+
+/** Names lost transactions, as the chain's own RPC and logs show them. */
+function describeLostIds({ counts, chain }: JudgedRun['figures']): readonly string[] {
+  const { lost, lostIds = [] } = counts
+  const ids = chain ? lostIds.map(findChainKind(chain.kind).formatId) : lostIds
+  return ids.length === 0
+    ? []
+    : [`Lost: ${ids.join(', ')}${lost > ids.length ? ' and others' : ''}`]
 }
 
 export function judgeMoves({ figures: { moves, interrupted, unseen } }: JudgedRun): Judgement {

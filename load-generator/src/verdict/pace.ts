@@ -64,13 +64,15 @@ export function measurePace(track: Track, figures: LoadFigures, isStrict: boolea
   const overdue = figures.counts.overdue.filter(({ scheduledMs }) =>
     spans.some((span) => overlaps(span, { fromMs: scheduledMs, untilMs: scheduledMs })),
   )
-  const { intervalMs, offered: rows } = figures.series
-  const due = spans.flatMap((span) =>
-    rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs),
-  )
+  const { intervalMs, offered, lost = [] } = figures.series
+  const sumJudged = (rows: readonly number[]) =>
+    sumOf(spans.flatMap((span) => rows.slice(span.fromMs / intervalMs, span.untilMs / intervalMs)))
   const isWhole = shard === null && track.payer === undefined
-  const overdueShare = isWhole ? sumOf(overdue.map((of) => of.count)) / (sumOf(due) || 1) : 0
-  const lostMs = Math.min(judgedMs, riseMs + overdueShare * judgedMs)
+  const toShare = (count: number) => (isWhole ? count / (sumJudged(offered) || 1) : 0)
+  const overdueShare = toShare(sumOf(overdue.map((of) => of.count)))
+  // What an overload leaves in its queue is lost too, and counts once.
+  const behindMs = Math.max(riseMs, toShare(sumJudged(lost)) * judgedMs)
+  const lostMs = Math.min(judgedMs, behindMs + overdueShare * judgedMs)
   const share = 1 - lostMs / judgedMs
   const calm = listJudgedLags(track, [...excuses, ...waits])
   const riseMsMin = isStrict ? chooseRiseMsMin(toMs - fromMs) : HICCUP_MS.growth

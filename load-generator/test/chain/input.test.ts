@@ -54,3 +54,11 @@ test('addresses are taken as the tools of a chain write them, or the flaw is nam
   const got = findChainProblems({ kind: 'cometbft' }, bad).map((problem) => problem.got)
   assert.match(got.join(), /^a WebSocket URL.*a socket file.*something else at position 1$/)
 })
+
+test('a token in the name of an HTTPS host is in no message', () => {
+  const endpoint = new Endpoint(new URL('https://hush.eth.provider.example:8443/v1'), 1)
+  assert.equal(endpoint.name, 'https://….provider.example:8443')
+  assert.doesNotMatch(endpoint.printable('no plan for hush.eth.provider.example'), /hush/)
+  for (const url of ['https://10.0.0.7', 'https://node.example', 'http://node-0.chain.svc:8545'])
+    assert.equal(new Endpoint(new URL(url), 1).name, url)
+})

@@ -91,6 +91,8 @@ describe('a load through a driver', { concurrency: true }, () => {
     assert.deepEqual([verdict.kind, missed, counts.lost], ['failed', ['lost'], 1])
     assert.deepEqual(chain?.lostByCause, { 'a node acknowledged them, and no block has them': 1 })
     assert.equal(log.puts.length, 32)
+    const id = log.puts.find((each) => !log.ids.includes(each))
+    assert.ok(verdict.reasons.includes(`Lost: ${id}`), verdict.reasons.join('\n'))
     assert.doesNotMatch([...verdict.reasons, ...verdict.notes].join(), /confirmed no block/)
   })
 

@@ -56,6 +56,30 @@ test('a stall in the warm-up is named, and fails a run by its own limit', async 
   assertVerdict(limited, 'failed', /no block for 4\.\d+ s from .*blockGapMax allows 3s/)
 })
 
+test('allowed losses are no backlog, unless a fifth of the load is lost', async (t) => {
+  useSimulatedTime(t)
+  const criteria = { lostMax: 1e6 }
+  const lose = (untilMs: number) => [{ fromMs: 20_000, untilMs, kind: 'lost' as const }]
+  const schedule = [
+    { rate: 150, forMs: 30_000 },
+    { rate: 1.5, forMs: 90_000 },
+  ]
+  for (const shards of [1, 2]) {
+    const result = await run({ shards, drops: lose(21_000) }, { schedule, criteria })
+    assertVerdict(result, 'passed', /Allowed by criteria.lostMax: 1\d\d lost/)
+  }
+  const drops = Array.from({ length: 60 }, (_, second) => {
+    return { fromMs: 1_000 * second, untilMs: 1_000 * second + 300, kind: 'lost' as const }
+  })
+  assertVerdict(await run({ drops }, { criteria }), 'overloaded', /committed only (?:6|7)\d/)
+  assertVerdict(await run({ drops: lose(55_000) }, { criteria }), 'failed', /for 3\d\.\d s/)
+  assert.notEqual(
+    (await run({ drops: [{ fromMs: 48_000, untilMs: 60_000, kind: 'lost' }] }, { criteria }))
+      .verdict.kind,
+    'passed',
+  )
+})
+
 test('a drift decides only if it nears a limit, or if steadiness is asked for', async (t) => {
   useSimulatedTime(t)
   const drifting = { delayMs: (atMs: number) => 20 + atMs / 1_000 }

@@ -455,7 +455,8 @@ export class ChainDriver implements Driver {
     const { scheduledMs, signed } = flight
     const { shard: payerShard, source } = this.#options
     const nowMs = Math.max(atMs, scheduledMs)
-    const completion = { status, payerShard, crossShard: false, scheduledMs, nowMs, finalMs }
+    const id = status.kind === 'lost' ? signed.id : undefined
+    const completion = { status, id, payerShard, crossShard: false, scheduledMs, nowMs, finalMs }
     if (source.application !== undefined) return source.application.onEnd(signed.id, completion)
     if (status.kind === 'failed' && status.code !== DISPLACED) this.#firstFailure ??= signed.id
     this.#context.tally.onFinalStatus(completion)

@@ -14,6 +14,7 @@ import manifest from '../../../package.json' with { type: 'json' }
 import { formatMs } from '../../result/number-text.ts'
 import type { EndpointLimit } from '../../result/chain-shape.ts'
 import { type Outcomes, interpretBatchResponse, type Reply, type Response } from './response.ts'
+import { formatEndpointUrl } from '../../workload/profiles/chain-spec.ts'
 import { Throttle, type Use } from './throttle.ts'
 
 /** One JSON-RPC call. */
@@ -84,7 +85,7 @@ export interface EndpointOptions {
  * so that they never wait behind sends.
  */
 export class Endpoint {
-  /** An endpoint's name in messages: scheme, host and port, unless its options give another. */
+  /** An endpoint's name in messages: that of `formatEndpointUrl`, unless options give another. */
   readonly name: string
   /**
    * An abort signal for an endpoint's RPC calls. Once it is aborted, they throw its reason instead
@@ -109,7 +110,7 @@ export class Endpoint {
   constructor(url: URL, callsMax: number, options: EndpointOptions = {}) {
     const { Agent, request } = url.protocol === 'https:' ? https : http
     const agent = (maxSockets: number) => new Agent({ keepAlive: true, maxSockets })
-    this.name = options.name ?? url.origin
+    this.name = options.name ?? formatEndpointUrl(url)
     this.#url = url.href.replace(/\/$/, '')
     // Parsed once, since that is a large part of the cost of a request.
     const { hostname, port, path } = urlToHttpOptions(url)
@@ -117,7 +118,9 @@ export class Endpoint {
     const agentName = `shardnet/${manifest.version}`
     const headers = { 'content-type': 'application/json', 'user-agent': agentName, ...own }
     this.#open = (pool) => request({ method: 'POST', hostname, port, path, headers, agent: pool })
-    this.#redact = createRedactor(url, own)
+    const redact = createRedactor(url, own)
+    const shown = formatEndpointUrl(url).replace(/^\w+:\/\/|:\d+$/g, '')
+    this.#redact = (text) => redact(text).replaceAll(url.hostname, shown)
     this.#agents = { read: agent(READS_MAX), send: agent(SENDS_MAX.far) }
     this.#throttle = new Throttle(callsMax)
     this.#say = options.say

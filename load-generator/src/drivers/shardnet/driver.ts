@@ -33,8 +33,13 @@ import {
   openWebSocketStream,
   PauseMeter,
 } from '@shardnet/node/follow'
-import { must } from '@shardnet/protocol/primitives'
-import { type CommitEvent, type Drain, faultyMaxOf } from '@shardnet/protocol/wire'
+import { bytesOfHex, must } from '@shardnet/protocol/primitives'
+import {
+  type CommitEvent,
+  computeTransactionId,
+  type Drain,
+  faultyMaxOf,
+} from '@shardnet/protocol/wire'
 import { measureMsSinceProposal } from '../../analysis/block-count.ts'
 import { chooseEntryCount } from '../../counting/entries.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
@@ -94,8 +99,8 @@ export interface ShardnetOptions {
   /** Lets a load follow validators whose addresses change. */
   readonly listTargets?: ListTargets | undefined
   /**
-   * The state of the testnet's accounts. `fresh` (the default): none has paid yet. `used`: their
-   * nonces are read first.
+   * The state of the testnet's accounts. `fresh` (the default): the testnet is new, and no account
+   * had paid before it. `used`: their nonces are read first.
    */
   readonly accounts?: 'fresh' | 'used'
   /** The accounts' nonces, kept by a caller that loads the same testnet several times. */
@@ -120,21 +125,24 @@ export function createShardnetDriver(options: ShardnetOptions): OpenDriver {
   const { network, accounts } = options
   const nonces =
     options.nonces ?? new NonceTracker(network.accounts.shards * network.accounts.perShard)
-  let readsNonces = accounts === 'used' && options.nonces === undefined
+  const heights = accounts === 'used' ? [] : Array.from({ length: network.shards }, () => 0)
+  const known = options.nonces === undefined ? { heights } : null
   return (context) => {
     const targets = mergeValidatorAddresses(
       options.targets,
       options.listTargets?.(network.networkId),
     )
-    const driver = new ShardnetDriver({ ...options, targets, nonces, readsNonces }, context)
-    readsNonces = false
-    return driver
+    return new ShardnetDriver({ ...options, targets, nonces, known }, context)
   }
 }
 
 interface RunSetup extends ShardnetOptions {
   readonly nonces: NonceTracker
-  readonly readsNonces: boolean
+  /**
+   * By shard, the height up to which `nonces` accounts for other clients, which each run advances.
+   * Null if the caller keeps the nonces.
+   */
+  readonly known: { heights: readonly number[] } | null
 }
 
 /** The network that a run sends to now. */
@@ -210,22 +218,25 @@ class ShardnetDriver implements Driver {
   }
 
   async prepare(): Promise<void> {
-    const { network, nonces, readsNonces } = this.#setup
+    const { network, nonces, known } = this.#setup
     const { signal } = this.#context
     const share = this.#share
     this.#addressTimer = setInterval(() => this.#followAddresses(), LIST_TARGETS_EVERY_MS)
-    await this.#current.connections.connect(CONNECT_MS, signal).catch((error: unknown) => {
+    const { connections } = this.#current
+    await connections.connect(CONNECT_MS, signal, known?.heights).catch((error: unknown) => {
       throw error instanceof ConnectError ? new LoadError(error.code, error.message) : error
     })
-    for (const address of this.#setup.unplaced ?? []) this.#current.connections.addAddress(address)
-    // Only now, so that the blocks show whatever uses a nonce after it was read.
-    const followed = this.#current.connections.listFollowed()
-    if (readsNonces) await readNonceWindows(network, followed, { nonces, share }, signal)
+    for (const address of this.#setup.unplaced ?? []) connections.addAddress(address)
+    // Whatever another client has paid has to be in the nonces, or in a block that is followed.
+    if (known && this.heights().some((height, shard) => height > (known.heights[shard] ?? -1)))
+      await readNonceWindows(network, connections.listFollowed(), { nonces, share }, signal)
     this.#setup.exchange?.listen((networkId, event) => {
       const isFollowed = this.#phase !== 'drained' && networkId === this.#current.network.networkId
       if (isFollowed) this.#current.connections.onVouched(event)
     })
-    this.#heightsFirst = this.heights()
+    this.#heightsFirst = this.heights().map((height, shard) =>
+      Math.max(height, connections.reachedBy(shard)?.atWelcome ?? 0),
+    )
     await this.#supplier.supply.whenReady(signal)
   }
 
@@ -370,6 +381,7 @@ class ShardnetDriver implements Driver {
     this.#statuses.close((row, shard) => hadItsChance(shard, sentMs[row] ?? 0))
     this.#lane?.close(hadItsChance)
     supply.dispose()
+    if (this.#setup.known) this.#setup.known.heights = this.heights()
     return {
       heightsFirst: this.#heightsFirst,
       connectionsLost: this.#earlier.connectionsLost + connectionsLost,
@@ -577,12 +589,20 @@ class ShardnetDriver implements Driver {
     this.#current.dispatcher.onOrdered(row)
   }
 
+  #computeId(row: number): string {
+    return computeTransactionId(
+      bytesOfHex(this.#current.network.networkId),
+      this.#flight.bytesOf(row),
+    )
+  }
+
   #onFinalStatus(row: number, status: FinalStatus): void {
     const flight = this.#flight
     this.#current.dispatcher.forget(row)
     this.#current.usedNonces.forget(row)
     if (flight.role[row] === flightRole.secondLock || this.#lane?.endMove(row, status)) return
-    this.#context.tally.onFinalStatus({
+    const { tally } = this.#context
+    tally.onFinalStatus({
       status,
       isDeal: flight.role[row] === flightRole.deal,
       payerShard: flight.payerShard[row] ?? 0,
@@ -591,6 +611,7 @@ class ShardnetDriver implements Driver {
       scheduledMs: flight.scheduledMs[row] ?? 0,
       nowMs: this.#context.clock.nowMs(),
       legEnds: flight.legEndsOf(row),
+      id: status.kind === 'lost' && tally.wantsLostId ? this.#computeId(row) : undefined,
       entry: { validator: flight.entry[row] ?? 0, atMs: flight.enteredMs[row] ?? 0 },
     })
   }

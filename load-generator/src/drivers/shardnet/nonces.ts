@@ -43,9 +43,16 @@ export class NonceTracker {
 
   /**
    * Initialises an account on a testnet that has run before, from the base of its nonce window and
-   * the bitmap of used nonces above it.
+   * the bitmap of used nonces above it. None of its nonces may be taken, and those that are known
+   * to be spent stay so.
    */
-  begin(account: number, base: number, used: bigint): void {
+  begin(account: number, givenBase: number, given: bigint): void {
+    const base = Math.max(givenBase, this.baseOf(account))
+    const spent =
+      (BigInt(this.#spentHigh[account] ?? 0) << 32n) | BigInt(this.#spentLow[account] ?? 0)
+    const used =
+      (given >> BigInt(base - givenBase)) | (spent >> BigInt(base - this.baseOf(account)))
+    this.#returned.delete(account)
     this.#base[account] = base
     this.#spentLow[account] = Number(used & 0xffff_ffffn)
     this.#spentHigh[account] = Number((used >> 32n) & 0xffff_ffffn)

@@ -174,6 +174,14 @@ export function parseEndpointUrl(text: string): URL | null {
 }
 
 /**
+ * Formats the part of an endpoint's URL that holds no token: scheme, host and port. A provider may
+ * put one into a host's name too, so of an HTTPS host only the last two labels are shown.
+ */
+export function formatEndpointUrl({ origin }: URL): string {
+  return origin.replace(/^https:\/\/.+(\.[^.]+\.[a-z][^.]*\.?)$/, 'https://…$1')
+}
+
+/**
  * Validates the settings of a load on another chain without contacting a node. No problem quotes a
  * secret part of a URL or a key.
  * @param spends false for a refund, which needs no `spendMax`.
@@ -248,7 +256,7 @@ function findEndpointProblems(texts: readonly string[], { quorum = 1 }: ChainSpe
         got: `${describeUrlFlaw(texts[index] ?? '')} at position ${index + 1}`,
       }
     const isNew = urls.findIndex((each) => each?.href === url.href) === index
-    return isNew ? [] : { path, expected: 'each URL once', got: `${url.origin} again` }
+    return isNew ? [] : { path, expected: 'each URL once', got: `${formatEndpointUrl(url)} again` }
   })
   const expected = `at most ${length}, the number of endpoints`
   return quorum > length
