@@ -4,6 +4,7 @@ import {
   type ChainInputs,
   chainProfiles,
   ChainSpec,
+  formatEndpointUrl,
   parseEndpointUrl,
   type LoadProblem,
   findChainKind,
@@ -94,8 +95,9 @@ export function redactTokens(
   { target = [], header = [] }: Flags,
 ): string[] {
   const redactUrl = (text: string): string => {
-    const { href, origin = '' } = parseEndpointUrl(text) ?? {}
-    return href === `${origin}/` ? text : `${origin}/…`
+    const url = parseEndpointUrl(text)
+    const shown = url === null ? '' : formatEndpointUrl(url)
+    return url?.href === `${shown}/` ? text : `${shown}/…`
   }
   return words.map((word) => {
     const flag = /^--(?:target|header)=/.exec(word)?.[0] ?? ''

@@ -62,8 +62,9 @@ import {
   checkLoadReshardings,
 } from './load-input.ts'
 import type { PriceFlags } from './price-flags.ts'
+import { checkNothingWithheld } from './private-texts.ts'
 import { checkProgramRun } from './program-input.ts'
-import { findRerunManifest, locateRerunCopies } from './rerun-folder.ts'
+import { checkRerunTexts, findRerunManifest, readRerunDocuments } from './rerun-folder.ts'
 import { resolveNameFlag } from './testnet-name.ts'
 import { readFileArgument } from './typed-file.ts'
 
@@ -120,6 +121,9 @@ export function readRunDocuments(
   const settings = parseSettings(flags.set, ['Testnet', 'LoadTest'], problems)
   let testnet = applyTestnetFlags({ base: base.testnet }, flags, settings, problems)
   let loadTest = applyLoadTestFlags(base.loadTest, flags, settings, problems)
+  // A profile would take a placeholder for its option.
+  const withheld = loadTest && testnet ? checkRerunTexts({ testnet, loadTest }) : []
+  if (withheld.length > 0) throw new InputError([...problems, ...withheld])
   if (loadTest && testnet) loadTest = addRandomFaults(loadTest, testnet, flags, problems)
   if (testnet?.spec.program !== undefined && loadTest !== null) {
     const others = (['simulate', 'mode', 'listen'] as const).filter((name) => flags[name])
@@ -300,6 +304,7 @@ export function applyLoadFlags(
         flags.budget,
       ),
     )
+  if (loadTest !== null) problems.push(...checkNothingWithheld([loadTest]))
   if (problems.length > 0 || loadTest === null) throw new InputError(problems)
   return loadTest
 }
@@ -314,8 +319,8 @@ function readFileOrDefault(
   if (file === undefined) return byDefault
   try {
     const rerun = findRerunManifest(file)
-    const documents = parseRunDocuments(readFileArgument(rerun ?? file), rerun ?? file, findKept)
-    return rerun === null ? documents : locateRerunCopies(documents, rerun)
+    if (rerun !== null) return readRerunDocuments(rerun, findKept)
+    return parseRunDocuments(readFileArgument(file), file, findKept)
   } catch (error) {
     if (error instanceof DocumentError) problems.push(...error.problems.map(formatDocumentProblem))
     else if (error instanceof InputError) problems.push(...error.lines)

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { resolveUserPath } from '../process/place.ts'
-import { setResultFileAside } from '../results/earlier-outputs.ts'
+import { keepUnknownFile, recordOutput, setResultFileAside } from '../results/earlier-outputs.ts'
 import {
   checkOverwritesUserFiles,
   followLinks,
@@ -24,6 +24,7 @@ const OUTPUT_BYTES_MAX = 256 * 2 ** 20
 
 /**
  * Writes indented JSON to a FILE. A result in that file is moved aside, unless it is this value.
+ * JSON that only looks like earlier output is kept beside it.
  * @throws {InputError} when the file holds something else than earlier output.
  */
 export function writeJson(target: string, value: unknown): void {
@@ -32,7 +33,12 @@ export function writeJson(target: string, value: unknown): void {
   if (file !== null && holdsSameResult(file, text)) return
   throwIfProblems(checkOutputPaths({ json: target }))
   if (file !== null) setResultFileAside(file)
+  const path = target === '-' ? null : resolveUserPath(target, '--json')
+  if (path === null || isStream(path)) return writeFileArgument(target, text, true)
+  const kept = keepUnknownFile(path)
+  if (kept !== null) process.stderr.write(`What ${target} held is kept in ${kept}\n`)
   writeFileArgument(target, text, true)
+  recordOutput(path, text)
 }
 
 /** The file that a path leads to, if that holds a result of any format; else null. */

@@ -44,6 +44,7 @@ import {
 } from '../arguments/load-input.ts'
 import { checkOutputPaths, writeJson } from '../arguments/output.ts'
 import { parsePrices } from '../arguments/price-flags.ts'
+import { withholdSettings } from '../arguments/private-texts.ts'
 import { resolveFileOrTestnet, resolveTestnetName } from '../arguments/testnet-name.ts'
 import { readFileArgument } from '../arguments/typed-file.ts'
 import type { Load, PersistentBackend, RunContext } from '../backends/backend.ts'
@@ -114,10 +115,10 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const isEvm = hasLocalFiles(loadTest, flags) && isEvmWorkload(readLoadInput(loadTest).workload)
   const session = {
     backend,
-    command: formatCommand(redactTokens(process.argv.slice(2), flags)),
+    command: formatCommand(withholdSettings(redactTokens(process.argv.slice(2), flags), flags.set)),
     out: flags.out,
     json: flags.json,
-    documents: hasTestnet ? await readLoadedDocuments(backend, loadTest) : undefined,
+    documents: hasTestnet ? await readLoadedDocuments(backend, loadTest, file) : undefined,
     drawn: flags.randomFaults === undefined ? undefined : loadTest.spec.faults,
     hasShards: chain === undefined && !isEvm,
     ...(chain?.inputs.funder && {
@@ -133,14 +134,14 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
 }
 
 /** Reads the documents of a load as it begins; undefined without a Testnet, which the load says. */
-async function readLoadedDocuments(backend: PersistentBackend, loadTest: LoadTest) {
+async function readLoadedDocuments(backend: PersistentBackend, loadTest: LoadTest, file?: string) {
   const { testnet: name } = loadTest.spec
   const found = await Promise.all([backend.document(name), backend.network(name)]).catch(() => [])
   const [testnet, network] = found
   if (!testnet || !network) return undefined
   const isInherited = 'generation' in network && network.generation !== 1
   const note = 'Its accounts may differ, since the testnet had been resharded before this run.'
-  return { testnet, loadTest, notes: isInherited ? [note] : [] }
+  return { testnet, loadTest, file, notes: isInherited ? [note] : [] }
 }
 
 /** Adds the faults of `--random-faults`, which are drawn for the size that the testnet has now. */

@@ -8,6 +8,7 @@ import { findLockHolder } from '@shardnet/operator/claim'
 import { listShardnetFiles } from '@shardnet/operator/local'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { withholdQuotes } from '../arguments/private-texts.ts'
 import { isStream, isWritableFolder } from '../arguments/typed-file.ts'
 import { resolveUserPath } from '../process/place.ts'
 import {
@@ -69,7 +70,8 @@ async function setSweepAside(folder: string): Promise<void> {
 }
 
 /** Writes a command's error into the files that a CI job shows. */
-export async function writeErrorOutputs(words: readonly string[], text: string): Promise<void> {
+export async function writeErrorOutputs(words: readonly string[], error: string): Promise<void> {
+  const text = withholdQuotes(error)
   const { folder } = findOutputs(words)
   if (folder === null) return
   if (words[0] !== 'sweep') return writeErrorReport(folder, text)

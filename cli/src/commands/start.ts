@@ -36,7 +36,8 @@ import {
 import type { ExitCode } from '../process/exit-code.ts'
 import { type DocumentFlags, readRunDocuments } from '../arguments/flags.ts'
 import { readLoadInput } from '../arguments/load-input.ts'
-import { findRerunManifest, readRerunFlags } from '../arguments/rerun-folder.ts'
+import { withholdSettings } from '../arguments/private-texts.ts'
+import { findRerunManifest, findSourceManifest, readRerunFlags } from '../arguments/rerun-folder.ts'
 import type { TestnetData } from '../backends/backend.ts'
 import {
   type BackendFlags,
@@ -100,14 +101,14 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const loadTest = isBrief && hasDefaultSchedule(file, flags) ? withWarmUp(asked) : asked
   const isRerun = findRerunManifest(file) !== null
   const mayRename = flags.name === undefined && (file === undefined || isRerun)
-  const manifestFolder = isRerun ? undefined : findManifestFolder(file)
+  const source = findSourceManifest(file)
   const run = {
     testnet,
     isEphemeral: true,
     mayRename,
     mode,
     listen,
-    manifestFolder,
+    manifestFolder: findManifestFolder(source),
     load: { loadTest },
   }
   const backend = chooseBackend(await openBackend(flags, testnet.metadata.namespace), run)
@@ -123,7 +124,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   stream.write(`shardnet ${softwareVersion()}: ${what}\n`)
   const { measureAndReport, runOnNewTestnet } = await import('../backends/run.ts')
   const hasShards = !program && !isEvmWorkload(readLoadInput(loadTest).workload)
-  const command = formatCommand(process.argv.slice(2))
+  const command = formatCommand(withholdSettings(process.argv.slice(2), flags.set))
   let afterword = ''
   const drawn = flags.randomFaults === undefined ? undefined : loadTest.spec.faults
   const code = await measureAndReport(
@@ -134,7 +135,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
       json,
       hasShards,
       drawn,
-      documents: { testnet, loadTest, manifestFolder },
+      documents: { testnet, loadTest, file: source },
     },
     async (context, reportFolder) => {
       const { result, data } = await runOnNewTestnet(backend, { ...run, reportFolder }, context)

@@ -17,6 +17,7 @@ import {
   withTestnetFlags,
 } from '../arguments/command.ts'
 import { checkBackendFlags, openBackend } from '../backends/open-backend.ts'
+import { withholdSettings } from '../arguments/private-texts.ts'
 import { formatCommand } from '../process/command-text.ts'
 import type { ExitCode } from '../process/exit-code.ts'
 import { throwIfProblems } from '../process/input-error.ts'
@@ -111,7 +112,7 @@ async function sweep(file: string | undefined, flags: SweepFlags): Promise<ExitC
   const build = (await import('../sweep/build-hash.ts')).hashBuild()
   const name = `sweep-${hash('sha256', [build, ...ids].join(), 'hex').slice(0, 8)}`
   const folder = resolveUserPath(flags.out ?? join(reportsHome(), name), '--out')
-  const command = formatCommand(process.argv.slice(2))
+  const command = formatCommand(withholdSettings(process.argv.slice(2), flags.set))
   const isSearch = runs.some(({ load }) => load.loadTest.spec.search !== undefined)
   const { runSweep } = await import('../sweep/run-sweep.ts')
   const planned = {

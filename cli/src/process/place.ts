@@ -88,6 +88,11 @@ export function reportsHome(): string {
   return join(folder, folder === PROJECT_ROOT ? 'reports' : '.reports')
 }
 
+/** The folder with a checksum of each file that `--json` has written. */
+export function outputRecordsHome(): string {
+  return join(findStorageFolder(), '.cache', 'outputs')
+}
+
 function testnetsHome(): string {
   return readHomeOverride() ?? join(isInstalled ? homedir() : PROJECT_ROOT, '.shardnet')
 }

@@ -4,20 +4,30 @@
  * pattern such as `before-*` matches no name with a leading dot.
  *
  * Each move replaces the one before it, so a folder does not grow. The exception is a result that
- * this build cannot read: it gets a name of its own, which nothing replaces.
+ * this build cannot read: it gets a name of its own, which nothing replaces. So does other JSON in
+ * the file of `--json`, unless a record shows that shardnet wrote it.
  */
 
 import { parseStoredResult } from '@shardnet/load-generator/schema'
 import { listShardnetFiles, type OwnFiles, removeShardnetFiles } from '@shardnet/operator/local'
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, unlinkSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  unlinkSync,
+} from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
-import { resolveUserPath } from '../process/place.ts'
+import { outputRecordsHome, resolveUserPath } from '../process/place.ts'
 import {
   EARLIER,
   followLinks,
   isReportFile,
   isResultFile,
+  replaceFile,
   REPORT_FILES,
   requireReplaceableFiles,
 } from './report-files.ts'
@@ -114,6 +124,37 @@ export function setResultFileAside(path: string): void {
   keepIfUnreadable(earlier, earlier)
   requireReplaceableFiles([earlier], () => isResultFile(earlier))
   renameSync(file, earlier)
+}
+
+/** Records that `--json` has written this text to a file, so that the next one may replace it. */
+export function recordOutput(path: string, text: string): void {
+  const record = locateRecord(followLinks(path))
+  try {
+    replaceFile(record, hash('sha256', text))
+  } catch (error) {
+    // Without a record, the next output keeps this one.
+    if (!(error instanceof Error && 'code' in error)) throw error
+  }
+}
+
+function locateRecord(file: string): string {
+  return join(outputRecordsHome(), hash('sha256', file).slice(0, 32))
+}
+
+/**
+ * Copies a file that `--json` is about to replace to a name of its own, unless it is as `--json`
+ * last wrote it. Returns that name, or null.
+ */
+export function keepUnknownFile(path: string): string | null {
+  const file = followLinks(path)
+  const bytes = existsSync(file) ? readFileSync(file) : null
+  if (!bytes?.length) return null
+  const record = locateRecord(file)
+  const checksum = hash('sha256', bytes)
+  if (existsSync(record) && readFileSync(record, 'utf8') === checksum) return null
+  const kept = join(dirname(file), `.${basename(file)}${EARLIER}-${checksum.slice(0, 8)}`)
+  copyFileSync(file, kept)
+  return kept
 }
 
 /** Renames a file or folder after the content of its result, if this build cannot read that. */

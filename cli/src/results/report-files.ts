@@ -49,20 +49,38 @@ export function nameRerunCopy(name: string, bytes: Uint8Array): string {
   return `${hash('sha256', bytes).slice(0, 12)}-${name.replace(COPY_PREFIX, '')}`
 }
 
+/** Puts a head before the text of a YAML file, with a checksum by which an edit is noticed. */
+export function addHead(head: string, text: string): string {
+  return `${head}  # ${hash('sha256', text).slice(0, 12)}\n${text}`
+}
+
+/** Whether a file is no longer as {@link addHead} made it. A head of 0.5.0 has no checksum. */
+function isEdited(file: string): boolean {
+  if (extname(file) !== '.yaml') return false
+  const text = readFileSync(file, 'utf8')
+  const [line, head] = /^(.*) {2}# [\da-f]{12}\r?\n/.exec(text) ?? []
+  return line !== undefined && addHead(head ?? '', text.slice(line.length)) !== text
+}
+
+/** Whether a file is the `rerun.yaml` of a run, edited or not. */
+export function isRerunManifest(file: string): boolean {
+  return basename(file) === RERUN.manifest && hasHead(file, isReportHead)
+}
+
 /** Reads the comments below the head of a folder's `rerun.yaml`; undefined without that file. */
 export function readRerunNotes(folder: string): readonly string[] | undefined {
   const file = join(folder, RERUN.manifest)
-  if (!isReportFile(file)) return undefined
+  if (!isRerunManifest(file)) return undefined
   const comments = readFileSync(file, 'utf8').matchAll(/# (.*)\n/gy)
   return Array.from(comments.drop(1), ([, text = '']) => text)
 }
 
 /**
  * Whether shardnet wrote this file of a report, judged by its first bytes. Users' files may have
- * the same names.
+ * the same names, and a YAML file becomes the user's by an edit.
  */
 export function isReportFile(file: string): boolean {
-  return hasHead(file, isReportHead)
+  return hasHead(file, isReportHead) && !isEdited(file)
 }
 
 /** Tells from a file's name and its first bytes whether shardnet wrote it. */
@@ -146,8 +164,8 @@ export function removeReport(folder: string): readonly string[] {
 }
 
 /**
- * Returns an error line for each of these files that exists, is not empty, and was not written by
- * shardnet.
+ * Returns an error line for each of these files that exists, is not empty, and is not as shardnet
+ * wrote it.
  */
 export function checkOverwritesUserFiles(
   files: readonly string[],
@@ -155,9 +173,10 @@ export function checkOverwritesUserFiles(
 ): readonly string[] {
   return files
     .filter((file) => (lstatSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0)
-    .filter((file) => !hasHead(file, isOwn))
+    .filter((file) => !hasHead(file, isOwn) || isEdited(file))
     .map((file) => {
-      const got = `one with ${file}, which shardnet did not write`
+      const why = hasHead(file, isOwn) ? 'was edited' : 'shardnet did not write'
+      const got = `one with ${file}, which ${why}`
       return formatFlagProblem(
         '--out',
         'a folder in which the report overwrites no other files',

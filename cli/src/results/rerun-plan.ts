@@ -11,7 +11,6 @@ import {
   type RunDocuments,
 } from '@shardnet/operator/api'
 import { must } from '@shardnet/protocol/primitives'
-import { looksSecret } from '../process/secrets.ts'
 
 type RunEvent = LoadResult['events'][number]
 type Resharding = NonNullable<LoadTest['spec']['reshardings']>[number]
@@ -44,13 +43,12 @@ export function planRerun({ testnet, loadTest }: RunDocuments, result: LoadResul
     shards: first.shards.length,
     validatorsPerShard: first.validatorsPerShard,
   }
-  const { program, hidden } = hideSecrets(testnet.spec.program)
   return {
     // kubectl keeps a copy of the whole spec in an annotation.
     testnet: {
       ...testnet,
       metadata: { name: testnet.metadata.name },
-      spec: { ...testnet.spec, ...size, ...(program && { program }) },
+      spec: { ...testnet.spec, ...size },
     },
     loadTest: {
       ...loadTest,
@@ -63,11 +61,7 @@ export function planRerun({ testnet, loadTest }: RunDocuments, result: LoadResul
         ...(reshardings.length > 0 && { reshardings }),
       },
     },
-    notes: [
-      ...others.map(({ text }) => `Not repeated: ${text}.`),
-      ...hidden.map((path) => `Left out, since it may be a secret: add --set ${path}=VALUE.`),
-      ...(program ? ['Type it in a folder that has the files which the scripts use.'] : []),
-    ],
+    notes: others.map(({ text }) => `Not repeated: ${text}.`),
   }
 }
 
@@ -112,22 +106,4 @@ function listReshardings({ resharding, events }: LoadResult) {
     // An event is about one field, so more events mean that more than the size was changed.
     return { entry, edits: asked.length > changes ? [] : asked }
   })
-}
-
-/** Removes the variables of a program that look like secrets, and returns their paths. */
-function hideSecrets(given: RunDocuments['testnet']['spec']['program']) {
-  const hidden: string[] = []
-  if (given === undefined) return { program: undefined, hidden }
-  const hide = (env: Readonly<Record<string, string>>, path: string) => {
-    const entries = Object.entries(env)
-    const secrets = entries.filter(([name, value]) => looksSecret(name, value))
-    hidden.push(...secrets.map(([name]) => `${path}.${name}`))
-    return Object.fromEntries(entries.filter((entry) => !secrets.includes(entry)))
-  }
-  const env = given.env && hide(given.env, 'program.env')
-  const upgrades = given.upgrades?.map((each, index) => ({
-    ...each,
-    env: hide(each.env, `program.upgrades[${index}].env`),
-  }))
-  return { program: { ...given, ...(env && { env }), ...(upgrades && { upgrades }) }, hidden }
 }

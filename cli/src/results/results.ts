@@ -22,6 +22,7 @@ import { type ExitCode, exitCode } from '../process/exit-code.ts'
 import { reportsHome, resolveUserPath } from '../process/place.ts'
 import { setReportAside } from './earlier-outputs.ts'
 import {
+  addHead,
   FAULTS_HEAD,
   readRerunNotes,
   requireReplaceableFiles,
@@ -152,7 +153,7 @@ export async function writeFaultsFile({ folder }: ReportFiles, faults: readonly 
     (each) => `- ${stringify(each, { collectionStyle: 'flow', lineWidth: 0 })}`,
   )
   const file = join(folder, 'faults.yaml')
-  await writeReportFile(file, `${FAULTS_HEAD}\n${lines.join('')}`)
+  await writeReportFile(file, addHead(FAULTS_HEAD, lines.join('')))
   return file
 }
 

@@ -18,6 +18,7 @@ import { SWEEP_DURATION } from '../arguments/command.ts'
 import { type DocumentFlags, hasLocalFiles, readRunDocuments } from '../arguments/flags.ts'
 import { formatFlagProblem, InputError, throwIfProblems } from '../process/input-error.ts'
 import { clearLoadInputCache, readLoadInput } from '../arguments/load-input.ts'
+import { findSourceManifest } from '../arguments/rerun-folder.ts'
 import { findManifestFolder, resolveUserPath, softwareVersion } from '../process/place.ts'
 import { parseMode } from '../arguments/typed-mode.ts'
 import { listManifestFieldPaths, findManifestField, parseSettings } from '../arguments/fields.ts'
@@ -392,7 +393,7 @@ function readPoint(
   const { spec } = documents.loadTest
   const search = spec.search ? resolveSearchRequest(spec.search) : null
   const { testnet, loadTest } = documents
-  const manifestFolder = findManifestFolder(file)
+  const manifestFolder = findManifestFolder(findSourceManifest(file))
   const run = { testnet, isEphemeral: true, mode: typedMode, manifestFolder, load: { loadTest } }
   chooseBackend(request.backend, run).check(run)
   const isLocal = hasLocalFiles(documents.loadTest, flags)

@@ -44,11 +44,7 @@ test('only the typed-* modules parse file, hash, account and validator arguments
       'library/host.ts',
     ],
   )
-  assert.deepEqual(having(/\{64\}/), [
-    'arguments/typed-hash.ts',
-    // It keeps what looks like a key out of a run's folder.
-    'process/secrets.ts',
-  ])
+  assert.deepEqual(having(/\{64\}/), ['arguments/typed-hash.ts'])
   assert.deepEqual(having(/[+}]\)?\\\/\(?(?:\\d|\[0-9\])/), [
     'arguments/typed-account.ts',
     'arguments/typed-validator.ts',

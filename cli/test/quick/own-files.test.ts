@@ -143,6 +143,19 @@ test('--json overwrites earlier JSON output, but refuses to overwrite any other 
   assert.equal(readFileSync(join(folder, 'out.json'), 'utf8'), '[]\n')
 })
 
+test('--json keeps JSON that only looks like its output, and nothing that it wrote itself', (context) => {
+  const mine = '{\n  "name": "my-project"\n}\n'
+  const folder = folderWith(context, { 'package.json': mine })
+  const file = join(folder, 'package.json')
+  const listContents = () =>
+    readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'))
+  for (const value of [1, 2, 3]) writeJson(file, value)
+  assert.deepEqual(listContents(), [mine, '3\n'])
+  writeFileSync(file, '"edited"\n')
+  writeJson(file, 4)
+  assert.deepEqual(new Set(listContents()), new Set([mine, '"edited"\n', '4\n']))
+})
+
 for (const name of ['claim.json', 'root.secret', 'monitor/prometheus.yml', 'testnet.json']) {
   test(`no testnet is made in a folder that has the user's ${name}`, (context) => {
     const home = folderWith(context, { [`local/${name}`]: 'mine' })

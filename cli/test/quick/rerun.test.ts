@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import {
+  appendFileSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -12,14 +13,15 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import type { LoadResult } from '@shardnet/load-generator'
+import { LoadResult } from '@shardnet/load-generator'
 import { exampleResult } from '@shardnet/load-generator/testing'
-import { formatCommand } from '../../src/process/command-text.ts'
+import { withholdSettings } from '../../src/arguments/private-texts.ts'
 import { type DocumentFlags, readRunDocuments } from '../../src/arguments/flags.ts'
-import { prepareRerun } from '../../src/arguments/rerun-folder.ts'
+import { findSourceManifest, prepareRerun } from '../../src/arguments/rerun-folder.ts'
 import { checkPlannedChanges, PlannedReshardings } from '../../src/backends/planned-reshardings.ts'
+import { clearReportFolder } from '../../src/results/earlier-outputs.ts'
 import { readRerunNotes, removeReport } from '../../src/results/report-files.ts'
-import { createReportFolder, writeReport } from '../../src/results/results.ts'
+import { createReportFolder, writeFaultsFile, writeReport } from '../../src/results/results.ts'
 import { runHere } from '../run-here.ts'
 
 const RESULT: LoadResult = { ...exampleResult(), events: [] }
@@ -32,8 +34,10 @@ function openFolder(context: TestContext) {
   mkdirSync(at('run'))
   /** Writes the folder of a run with these flags and this result, and reads its documents back. */
   const record = (flags: DocumentFlags, result = RESULT, file?: string) => {
-    prepareRerun(at('run'), { ...readRunDocuments(file, flags), manifestFolder: root })(result)
-    return readRunDocuments(at('run'), {})
+    prepareRerun(at('run'), { ...readRunDocuments(file, flags), file })(result)
+    return readRunDocuments(at('run'), {
+      set: flags.set?.filter((each) => each.includes('hush')) ?? [],
+    })
   }
   return { at, record }
 }
@@ -89,25 +93,90 @@ test('faults by hand are repeated as long as they lasted, and what is not repeat
   ])
 })
 
-test('the folder of a program has its driver, and no variable that looks like a secret', (context) => {
+/** Reads the files of a folder and of its subfolders as one text. */
+function readAll(folder: string): string {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((each) => each.isFile())
+    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
+    .join('\n')
+}
+
+test('the folder of a program has none of its texts, and takes them from its manifest', (context) => {
   const { at, record } = openFolder(context)
-  writeFileSync(at('etcd.js'), 'export default () => ({})')
-  const secrets = {
-    API_TOKEN: 'hush',
-    RPC: 'https://node.example/v3/hush',
-    A: 'ab'.repeat(32),
-    DB_PWD: 'hush',
-    DSN: 'root:hush@tcp(db)/a',
-    FLAGS: '--password=hush',
-    SEED: 'hush '.repeat(12).trim(),
+  const file = at('chain.yaml')
+  const manifest = readFileSync('examples/etcd/chain.yaml', 'utf8').replace(
+    '  program:\n',
+    '  program:\n    env: {A: hush}\n    check: curl -u me hush\n    upgrades: [{validators: [0], at: 5s, env: {B: hush}}]\n',
+  )
+  writeFileSync(file, manifest)
+  writeFileSync(at('etcd.js'), 'export default () => login("hush")')
+  const flags = { set: ['program.env.C=hush2'] }
+  const { program } = record(flags, RESULT, file).testnet.spec
+  assert.deepEqual(program, readRunDocuments(file, flags).testnet.spec.program)
+  assert.doesNotMatch(readAll(at('run')), /hush/)
+  assert.equal(findSourceManifest(at('run')), file)
+  assert.match(readRerunNotes(at('run'))?.join() ?? '', /chain\.yaml.*--set program\.env\.C=TEXT/)
+  assert.throws(() => readRunDocuments(at('run'), {}), /Add --set program\.env\.C=TEXT/)
+
+  writeFileSync(file, manifest.replace('{A: hush}', '{A: other}'))
+  const refusal = /^spec\.program\.env\.A: .*got no \S+chain\.yaml that has it[^\n]*$/
+  assert.throws(() => readRunDocuments(at('run'), flags), { message: refusal })
+  const given = { set: [...flags.set, 'program.env.A=hush'] }
+  assert.deepEqual(readRunDocuments(at('run'), given).testnet.spec.program, program)
+  rmSync(file)
+  assert.throws(() => readRunDocuments(at('run'), given), /--set program\.start=TEXT or =@FILE/)
+})
+
+test('no file of a run has an option of its profile, unless that is a short number', async (context) => {
+  const { at } = openFolder(context)
+  writeFileSync(at('trace.csv'), `from,to\n${'a,b\n'.repeat(40)}`)
+  writeFileSync(
+    at('mine.js'),
+    'export default ({ options }) => ({ place: () => options.key.length * options.beta * 0 })',
+  )
+  const run = async (folder: string, key: string, file?: string) => {
+    const set = ['--set', `workload.options.key=${key}`]
+    const first = `--simulate --replay ${at('trace.csv')} --rate 5 --duration 2s --shards 1`
+    const others = [
+      ...first.split(' '),
+      '--set',
+      `accountPlacement=${at('mine.js')}`,
+      '--set',
+      'workload.options.beta=0.5',
+    ]
+    const words = ['start', ...(file ? [file] : others), ...set, '--out', at(folder)]
+    const { errors } = await runHere(context, words)
+    assert.doesNotMatch(readAll(at(folder)), /hush/, errors)
+    const { configuration } = LoadResult.parse(
+      JSON.parse(readFileSync(at(`${folder}/result.json`), 'utf8')),
+    )
+    return configuration.workload.settings['options']
   }
-  const env = { APP: 'app.js', PEER: 'http://127.0.0.1:80' }
-  const set = [`program.env=${JSON.stringify({ ...env, ...secrets })}`]
-  const { program } = record({ set }, RESULT, 'examples/etcd/chain.yaml').testnet.spec
-  assert.deepEqual(program?.env, env)
-  assert.equal(readFileSync(program.chain.kind, 'utf8'), 'export default () => ({})')
-  assert.doesNotMatch(readFileSync(at('run/rerun.yaml'), 'utf8'), /hush|abab/)
-  assert.match(readRerunNotes(at('run'))?.join() ?? '', /--set program\.env\.API_TOKEN=VALUE/)
+  const options = await run('run', 'hush')
+  assert.partialDeepStrictEqual(options, { beta: '0.5' })
+  assert.deepEqual(await run('again', 'hush', at('run')), options)
+  assert.notDeepEqual(await run('other', 'hush2', at('run')), options)
+  const refused = await runHere(context, ['start', at('run'), '--out', at('refused')])
+  assert.match(`${refused.code} ${refused.errors}`, /^2 .*--set\s+workload\.options\.key=TEXT/s)
+  await runHere(context, ['start', '--set', 'workload.options.key=hush', '--out', at('refused')])
+  assert.match(readAll(at('refused')), /no options with profile payments/)
+  assert.doesNotMatch(readAll(at('refused')), /hush/)
+})
+
+test('an edited rerun.yaml or faults.yaml is read, but neither replaced nor removed', async (context) => {
+  const { at, record } = openFolder(context)
+  record({ shards: '3' })
+  await writeFaultsFile(await createReportFolder(at('run')), [])
+  const edited = readFileSync(at('run/rerun.yaml'), 'utf8').replace('shards: 3', 'shards: 5')
+  writeFileSync(at('run/rerun.yaml'), edited)
+  appendFileSync(at('run/faults.yaml'), '- {action: kill}\n')
+  assert.equal(readRunDocuments(at('run'), {}).testnet.spec.shards, 5)
+  const words = ['start', at('run'), '--simulate', '--duration', '5s', '--out', at('run')]
+  const { code, errors } = await runHere(context, words)
+  assert.match(`${code} ${errors}`, /^2 .*rerun\.yaml,\s+which\s+was\s+edited/s)
+  clearReportFolder(at('run'))
+  assert.deepEqual(removeReport(at('run')), [at('run/faults.yaml'), at('run/rerun.yaml')])
+  assert.equal(readFileSync(at('run/rerun.yaml'), 'utf8'), edited)
 })
 
 test('a run into the folder that it repeats finds its manifest, and another run moves that aside', async (context) => {
@@ -148,13 +217,18 @@ test('reshardings that cannot be made are refused, and one that was not made is 
   )
 })
 
-test('the command in a report has no variable that looks like a secret', () => {
+test('the command in a report has no private text, however its field is spelled', () => {
   const hidden = [
-    'program.env.API_TOKEN=hush',
-    '--set=spec.program.env={TOKEN: hush}',
-    'program.upgrades=[{env: {A: "--password=hush"}}]',
+    'program.env.A=hush',
+    'spec.program.env={A: hush}',
+    'Testnet.program.upgrades=[{env: {A: hush}}]',
+    'setup=echo hush',
+    'workload={options: {a: hush}}',
   ]
-  assert.doesNotMatch(formatCommand(hidden), /hush/)
-  const kept = ['program.env.BUG=restart', 'genesis.keys=Distributed', 'program.ports.step=5']
-  assert.ok(formatCommand(kept).endsWith(kept.join(' ')))
+  const words = hidden.flatMap((each) => ['--set', each, `--set=${each}`])
+  const shown = withholdSettings(words, hidden).join(' ')
+  assert.doesNotMatch(shown, /hush/)
+  assert.match(shown, /^--set program\.env\.A=<withheld> --set=program\.env\.A=<withheld> /)
+  const kept = ['program.start=@start.sh', 'genesis.keys=Distributed', 'workload.options.beta=0.5']
+  assert.deepEqual(withholdSettings(kept, kept), kept)
 })
