@@ -263,7 +263,7 @@ export function createOwnBatch(
     readonly isDirect?: true
   },
 ): BatchEntry {
-  const { networkId, shard, epoch, self } = replica.parameters
+  const { networkId, shard, epoch, self, timing } = replica.parameters
   const header: BatchHeader = {
     networkId,
     shard,
@@ -277,7 +277,8 @@ export function createOwnBatch(
   const entry = replica.batches.ensure(batchDigestOf(header), signBatch(replica, header))
   entry.receive(packed.body, self)
   if (packed.isDirect) entry.markDirect()
-  replica.direct.onOwnBatch(entry, replica.nowMs)
+  const pauseMs = timing.blockIntervalMs * replica.pacemaker.stretch
+  replica.direct.onOwnBatch(entry, pauseMs, replica.nowMs)
   replica.logBatch(entry)
   locateOwnParcels(replica, entry)
   return entry

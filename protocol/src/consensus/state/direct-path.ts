@@ -11,11 +11,11 @@ const LIGHT_BYTES_PER_SECOND_MIN = 200_000
 /** The fraction of a proposer's batch of parcels that a light load may fill in one view. */
 const LIGHT_BATCH_SHARE = 0.5
 /**
- * The longest time in which one view's transactions may reach a quorum, for the direct path to stay
- * open above `LIGHT_BYTES_PER_SECOND_MIN`. It is well below a busy shard's shortest pause between
- * blocks: nearer to that, views queue behind their proposers' uplinks.
+ * The share of a busy shard's pause between blocks in which one view's transactions have to reach a
+ * quorum, for the direct path to stay open above `LIGHT_BYTES_PER_SECOND_MIN`. With more, views
+ * queue behind their proposers' uplinks.
  */
-const SPREAD_MS_MAX = 0.7 * BUSY_PAUSE_MS_MIN
+const SPREAD_SHARE_MAX = 0.7
 /**
  * The fraction of the direct path's limits on load and time to which those have to fall for a
  * closed path to open again.
@@ -89,7 +89,7 @@ export interface HeldParcel extends Parcel {
  * load of the shard. It is in memory only, because no client has an answer for any of it.
  */
 export class DirectPath {
-  /** The time in which we would bring one view's transactions to a quorum, as its proposer. */
+  /** Whether we would bring one view's transactions to a quorum in time, as its proposer. */
   readonly spread = new SpreadTime()
   readonly #quickBytesPerSecond: number
   readonly #own = new Map<number, OwnParcel>()
@@ -186,12 +186,13 @@ export class DirectPath {
 
   /**
    * Begins to time a new batch of ours. One of our own clients has only a part of a view's
-   * transactions, so its time is scaled up to all. A closed path thus opens without a trial.
+   * transactions, so it gets only that part of the time. A closed path thus opens without a trial.
    */
-  onOwnBatch({ digest, isDirect, body }: BatchEntry, nowMs: number): void {
-    const viewBytes = (this.measureBytesPerSecond(nowMs) * BUSY_PAUSE_MS_MIN) / 1_000
-    const scale = isDirect ? 1 : Math.max(1, viewBytes / body.length) / LIGHT_AGAIN_SHARE
-    this.spread.begin(digest, scale, nowMs)
+  onOwnBatch({ digest, isDirect, body }: BatchEntry, pauseMs: number, nowMs: number): void {
+    const viewMs = Math.max(pauseMs, BUSY_PAUSE_MS_MIN)
+    const viewBytes = (this.measureBytesPerSecond(nowMs) * viewMs) / 1_000
+    const part = isDirect ? 1 : Math.min(1, body.length / viewBytes) * LIGHT_AGAIN_SHARE
+    this.spread.begin(digest, part * SPREAD_SHARE_MAX * viewMs, nowMs)
   }
 
   /** Adds a final block's bytes to the measured load. */
@@ -207,8 +208,7 @@ export class DirectPath {
   /** Whether final blocks have ordered so little of late that the direct path is the faster one. */
   isLight(nowMs: number): boolean {
     const perSecond = this.measureBytesPerSecond(nowMs)
-    const isQuick = this.spread.medianMs <= SPREAD_MS_MAX
-    const limit = isQuick ? this.#quickBytesPerSecond : LIGHT_BYTES_PER_SECOND_MIN
+    const limit = this.spread.isQuick ? this.#quickBytesPerSecond : LIGHT_BYTES_PER_SECOND_MIN
     return perSecond <= limit * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
   }
 

@@ -1,27 +1,21 @@
 import type { Hash } from '../../primitives/hash.ts'
 
-/** The number of own batches whose median time counts. */
+/** The number of our latest batches of which most have to be in time. */
 const SAMPLED_BATCHES = 7
 
-interface TimedBatch {
-  readonly digest: Hash
-  readonly sinceMs: number
-  readonly scale: number
-}
-
 /**
- * The time from making a batch until a quorum holds it, measured on our own batches. It includes
- * our uplink, the links' delay, and the members' checks and disks. The f slowest members cannot
+ * Times our own batches, from their making until a quorum holds them. That time includes our
+ * uplink, the links' delay, and the members' checks and disks. The f slowest members cannot
  * lengthen it.
  */
 export class SpreadTime {
-  readonly #samplesMs: number[] = []
-  #timed: TimedBatch | null = null
-  #medianMs = Infinity
+  readonly #wereInTime: boolean[] = []
+  #timed: { readonly digest: Hash; readonly dueAtMs: number } | null = null
+  #isQuick = false
 
-  /** The median over our latest batches, in milliseconds; infinite until one is measured. */
-  get medianMs(): number {
-    return this.#medianMs
+  /** Whether most of our latest batches reached a quorum in time; false until one is measured. */
+  get isQuick(): boolean {
+    return this.#isQuick
   }
 
   /** The digest of our batch that is being timed. */
@@ -29,22 +23,18 @@ export class SpreadTime {
     return this.#timed?.digest ?? null
   }
 
-  /**
-   * Begins to time a batch of ours. One that is still being timed counts with its time so far.
-   * @param scale the factor by which its time is multiplied, if it stands for a larger batch.
-   */
-  begin(digest: Hash, scale: number, nowMs: number): void {
+  /** Begins to time a batch of ours. One that is still being timed counts with its time so far. */
+  begin(digest: Hash, allowedMs: number, nowMs: number): void {
     this.end(nowMs)
-    this.#timed = { digest, sinceMs: nowMs, scale }
+    this.#timed = { digest, dueAtMs: nowMs + allowedMs }
   }
 
   /** Records that a quorum holds the batch that is being timed. */
   end(nowMs: number): void {
     if (this.#timed === null) return
-    const { sinceMs, scale } = this.#timed
+    const samples = this.#wereInTime
+    if (samples.push(nowMs <= this.#timed.dueAtMs) > SAMPLED_BATCHES) samples.shift()
     this.#timed = null
-    if (this.#samplesMs.push(scale * (nowMs - sinceMs)) > SAMPLED_BATCHES) this.#samplesMs.shift()
-    const sorted = this.#samplesMs.toSorted((a, b) => a - b)
-    this.#medianMs = sorted[sorted.length >> 1] ?? Infinity
+    this.#isQuick = 2 * samples.filter(Boolean).length > samples.length
   }
 }
