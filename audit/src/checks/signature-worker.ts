@@ -22,9 +22,11 @@ export function verifySignatures({ prefix, bytes, rows }: TransactionSignatures)
   const signed = Buffer.allocUnsafe(prefix.length + bytes.length)
   signed.set(prefix)
   for (const index of verdicts.keys()) {
-    const [key = 0, signature = 0, from = 0, length = 0] = rows.subarray(
-      SIGNATURE_ROW_WORDS * index,
-    )
+    const row = SIGNATURE_ROW_WORDS * index
+    const key = rows[row] ?? 0
+    const signature = rows[row + 1] ?? 0
+    const from = rows[row + 2] ?? 0
+    const length = rows[row + 3] ?? 0
     signed.set(bytes.subarray(from, from + length), prefix.length)
     const isValid = isSignedByZip215(
       bytes.subarray(key, key + 32),

@@ -89,7 +89,7 @@ export function sumPartyAmounts(parties: readonly Buffer[]): bigint {
 
 /** Splits the start of a buffer into views of a given number of fixed-size rows. */
 export function splitRows(bytes: Buffer, count: number, rowBytes: number): Buffer[] {
-  return Array.from({ length: count }, (_, at) =>
-    bytes.subarray(at * rowBytes, (at + 1) * rowBytes),
-  )
+  const rows: Buffer[] = []
+  for (let at = 0; at < count; at++) rows.push(bytes.subarray(at * rowBytes, (at + 1) * rowBytes))
+  return rows
 }

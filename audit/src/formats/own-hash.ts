@@ -5,7 +5,16 @@ export const ZERO_NODE: Uint8Array = new Uint8Array(32)
 
 /** Computes SHA-256 with OpenSSL, independently of the node's WebAssembly implementation. */
 export function sha256Of(bytes: Uint8Array): Uint8Array {
-  return hash('sha256', bytes, 'buffer')
+  const digest = new Uint8Array(32)
+  writeSha256(bytes, digest, 0)
+  return digest
+}
+
+/** Writes the SHA-256 of `bytes` into `target` at an offset. */
+export function writeSha256(bytes: Uint8Array, target: Uint8Array, offset: number): void {
+  // A digest as a buffer takes three times as long as one as text.
+  const text = hash('sha256', bytes, 'binary')
+  for (let at = 0; at < 32; at++) target[offset + at] = text.charCodeAt(at)
 }
 
 /**
@@ -31,13 +40,6 @@ export function hashNodePair(left: Uint8Array, right: Uint8Array): Uint8Array {
   pair.set(left)
   pair.set(right, 32)
   return sha256Of(pair)
-}
-
-/** SHA-256 of two 32-byte nodes, all as latin1 text, which is cheaper to make than a buffer. */
-export function hashTextNodePair(left: string, right: string): string {
-  pair.write(left, 0, 'latin1')
-  pair.write(right, 32, 'latin1')
-  return hash('sha256', pair, 'binary')
 }
 
 /**

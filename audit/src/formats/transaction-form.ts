@@ -112,10 +112,13 @@ export function checkBatchForm(
  * {@link checkBatchForm} returns.
  */
 export function splitTransactions(body: Uint8Array, rows: Uint32Array): Buffer[] {
-  return Array.from({ length: rows.length / 2 }, (_, index) => {
-    const offset = body.byteOffset + must(rows[2 * index], 'a row has an offset')
-    return Buffer.from(body.buffer, offset, must(rows[2 * index + 1], 'a row has a length'))
-  })
+  const bytes = Buffer.from(body.buffer, body.byteOffset, body.length)
+  const transactions: Buffer[] = []
+  for (let at = 0; at < rows.length; at += 2) {
+    const offset = must(rows[at], 'a row has an offset')
+    transactions.push(bytes.subarray(offset, offset + must(rows[at + 1], 'a row has a length')))
+  }
+  return transactions
 }
 
 function isAllowed(kind: number, { evm }: FormFacts): boolean {

@@ -1,5 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
-import { sha256Of, hashTextNodePair, ZERO_NODE } from '../formats/own-hash.ts'
+import { sha256Of } from '../formats/own-hash.ts'
+import { SlotTree } from './slot-tree.ts'
 import { computeMerkleKeyPosition, ReplayTree, type TreeEntry } from './tree.ts'
 
 /** An account in the audit's own execution. */
@@ -17,27 +18,28 @@ export interface ReplayAccount extends TreeEntry {
   noncesUsed: bigint
 }
 
-const SLOT_LEVELS = 16
-const ZERO = '\0'.repeat(32)
-const ACCOUNT_TAG = Buffer.from('account1', 'latin1')
+/** The accounts of one slot, and whether the root of their tree is out of date. */
+interface Slot {
+  readonly number: number
+  readonly tree: ReplayTree<ReplayAccount>
+  isDirty: boolean
+}
+
+/** The bytes of the leaf that was encoded last. */
+const leaf = Buffer.alloc(64)
+const leafFields = new DataView(leaf.buffer, leaf.byteOffset)
+leaf.write('account1', 56, 'latin1')
 
 /**
  * A shard's accounts and their Merkle root. A leaf is SHA-256(address, balance u64, nonce base u64,
- * nonce bitmap u64, "account1"). The accounts of each slot have their own tree. Above those are 16
- * levels, in which an empty subtree is zero.
+ * nonce bitmap u64, "account1"). The accounts of each slot have their own tree. Above those is
+ * a {@link SlotTree}.
  */
 export class ReplayAccounts {
   readonly #accounts = new Map<string, ReplayAccount>()
-  readonly #slots = new Map<number, ReplayTree<ReplayAccount>>()
-  readonly #dirtySlots = new Set<number>()
-  /**
-   * The nodes of the Merkle tree over the accounts' slots, by depth (0 to 16) and index, as latin1
-   * text. An absent node is zero.
-   */
-  readonly #levels: Map<number, string>[] = Array.from(
-    { length: SLOT_LEVELS + 1 },
-    () => new Map<number, string>(),
-  )
+  readonly #slots = new Map<number, Slot>()
+  #dirtySlots: Slot[] = []
+  readonly #top = new SlotTree()
 
   get count(): number {
     return this.#accounts.size
@@ -50,7 +52,7 @@ export class ReplayAccounts {
 
   /** Encodes an account as a snapshot's row, which `restore` reads. */
   encodeRow(key: string): Buffer {
-    return encodeLeaf(must(this.find(key), 'an account of this shard')).subarray(0, 56)
+    return Buffer.copyBytesFrom(encodeLeaf(must(this.find(key), 'an account of this shard')), 0, 56)
   }
 
   find(key: string): ReplayAccount | undefined {
@@ -120,53 +122,38 @@ export class ReplayAccounts {
   }
 
   root(): Uint8Array {
-    let dirty = this.#dirtySlots
-    const bottom = must(this.#levels[SLOT_LEVELS], 'the level of slots')
-    for (const slot of dirty) {
-      const tree = must(this.#slots.get(slot), 'a dirty slot has accounts')
-      bottom.set(slot, Buffer.from(tree.root()).toString('latin1'))
+    for (const slot of this.#dirtySlots) {
+      this.#top.set(slot.number, slot.tree.root())
+      slot.isDirty = false
     }
-    for (let depth = SLOT_LEVELS - 1; depth >= 0; depth--) {
-      const own = must(this.#levels[depth], 'a level')
-      const below = must(this.#levels[depth + 1], 'a level')
-      const parents = new Set<number>()
-      for (const index of dirty) parents.add(index >> 1)
-      for (const index of parents)
-        own.set(
-          index,
-          hashTextNodePair(below.get(2 * index) ?? ZERO, below.get(2 * index + 1) ?? ZERO),
-        )
-      dirty = parents
-    }
-    this.#dirtySlots.clear()
-    const top = this.#levels[0]?.get(0)
-    return top === undefined ? ZERO_NODE : Buffer.from(top, 'latin1')
+    this.#dirtySlots = []
+    return this.#top.root()
   }
 
   /** Returns the tree of the account's slot, and marks the slot's hash as out of date. */
   #touchSlotTree({ address }: ReplayAccount): ReplayTree<ReplayAccount> {
-    const slot = address.readUInt16BE(0)
-    this.#dirtySlots.add(slot)
-    const known = this.#slots.get(slot)
-    if (known !== undefined) return known
-    const tree = new ReplayTree(hashAccountLeaf)
-    this.#slots.set(slot, tree)
-    return tree
+    const slot = this.#slots.getOrInsertComputed(address.readUInt16BE(0), createSlot)
+    if (!slot.isDirty) this.#dirtySlots.push(slot)
+    slot.isDirty = true
+    return slot.tree
   }
+}
+
+function createSlot(number: number): Slot {
+  return { number, tree: new ReplayTree(hashAccountLeaf), isDirty: false }
 }
 
 function hashAccountLeaf(account: ReplayAccount): Uint8Array {
   return sha256Of(encodeLeaf(account))
 }
 
+/** Encodes an account's leaf into bytes that the next call overwrites. */
 function encodeLeaf(account: ReplayAccount): Buffer {
-  const row = Buffer.alloc(64)
-  row.set(account.address)
-  row.writeBigUInt64BE(account.balance, 32)
-  row.writeBigUInt64BE(account.nonceBase, 40)
-  row.writeBigUInt64BE(account.nonceBitmap, 48)
-  row.set(ACCOUNT_TAG, 56)
-  return row
+  leaf.set(account.address)
+  leafFields.setBigUint64(32, account.balance)
+  leafFields.setBigUint64(40, account.nonceBase)
+  leafFields.setBigUint64(48, account.nonceBitmap)
+  return leaf
 }
 
 function countBits(bitmap: bigint): bigint {

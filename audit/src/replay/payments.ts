@@ -74,6 +74,7 @@ export class ReplayPayments {
     )
     if (created.length > Math.max(0, this.#placesLeft())) return 'FULL'
     const remote = addresses.filter((one) => !this.isOwn(one))
+    if (remote.length === 0) return null
     for (const [channel, { length }] of Map.groupBy(remote, (one) => this.#channelTo(one)))
       if (!this.#fits(channel, length)) return 'BUSY'
     return null

@@ -340,10 +340,13 @@ export class Replay {
 
   #derivePayerAddress(transaction: Buffer): string {
     const { payerSlot, payerKey, keyBytes } = transactionLayout
-    const slot = transaction.subarray(payerSlot, payerSlot + 2)
-    const key = transaction.subarray(payerKey, payerKey + keyBytes)
-    const name = slot.toString('latin1') + key.toString('latin1')
-    return this.#addressOfPayer.getOrInsertComputed(name, () => addressOfKey(slot, key))
+    const name = transaction.toString('latin1', payerSlot, payerKey + keyBytes)
+    return this.#addressOfPayer.getOrInsertComputed(name, () =>
+      addressOfKey(
+        transaction.subarray(payerSlot, payerSlot + 2),
+        transaction.subarray(payerKey, payerKey + keyBytes),
+      ),
+    )
   }
 }
 

@@ -3,6 +3,8 @@ import { hashNodePair, sha256Of, ZERO_NODE } from '../formats/own-hash.ts'
 /** The number of bytes of each child's hash that enter a branch's hash. */
 const CHILD_BYTES = 28
 const BRANCH_TAG = Buffer.from('branch', 'latin1')
+/** The bytes of the branch that was hashed last. */
+const branch = Buffer.alloc(64)
 
 /** An entry of a {@link ReplayTree}. */
 export interface TreeEntry {
@@ -95,8 +97,14 @@ export class ReplayTree<Entry extends TreeEntry> {
   }
 
   #hashBranch({ bit, left, right }: Branch<Entry>): Uint8Array {
-    const children = [left, right].map((child) => this.#hashNode(child).subarray(0, CHILD_BYTES))
-    return sha256Of(Buffer.concat([...children, BRANCH_TAG, Buffer.from([bit >> 8, bit & 0xff])]))
+    const leftHash = this.#hashNode(left)
+    const rightHash = this.#hashNode(right)
+    // Each part overwrites the end of the hash before it.
+    branch.set(leftHash)
+    branch.set(rightHash, CHILD_BYTES)
+    branch.set(BRANCH_TAG, 2 * CHILD_BYTES)
+    branch.writeUInt16BE(bit, 2 * CHILD_BYTES + BRANCH_TAG.length)
+    return sha256Of(branch)
   }
 }
 
