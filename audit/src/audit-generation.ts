@@ -52,7 +52,7 @@ export interface AuditedGeneration extends Pick<GenerationPiece, 'state' | 'lost
 
 interface GenerationTools {
   readonly piece: Piece
-  /** Imports from other pieces' blocks with a later time are not compared with their source. */
+  /** The time up to which the other pieces must have the blocks that this one has imported. */
   readonly untilMs: number
   readonly findings: FindingLog
   readonly verifier: TransactionVerifier

@@ -61,8 +61,8 @@ export interface PieceScope {
   readonly piece: Piece
   /**
    * The time at which the check was ordered, in milliseconds since 1970. Pieces copy running
-   * validators at different moments after it. So the imports from a source's later blocks are
-   * compared with it only if its copies reach them all. By default the copies must reach them.
+   * validators at different moments after it. So an import from a source's later block is compared
+   * with it only if its copies reach that block. By default the copies must reach all imports.
    */
   readonly orderedMs?: number | undefined
 }

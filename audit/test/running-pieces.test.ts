@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { blockHashOf } from '@shardnet/protocol/wire'
+import { blockHashOf, type Certificate } from '@shardnet/protocol/wire'
 import { countPieces } from '../src/pieces/index.ts'
-import { secondBlock } from './support/corruption.ts'
+import { rewrite, secondBlock } from './support/corruption.ts'
 import { buildEpochs, prune } from './support/epochs.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'
 import { drainFor, start, successorOf } from './support/generations.ts'
@@ -89,7 +89,62 @@ test('an imported header off its source’s chain is found, however late it is d
   })
   for (const orderedMs of [0, 1_700_000_060_000]) {
     const { kind, findings } = await runServed([network], { pieces, orderedMs })
-    assert.match(`${kind} ${findings.join()}`, /^failed importUncommitted/)
+    assert.match(`${kind} ${findings.join()}`, /^failed signatureUnwritten.*,importUncommitted/)
+  }
+})
+
+test('an import off its source’s chain is found beside a late one that the copies lack', async () => {
+  const network = buildNetwork({
+    imports: {
+      s1h2: (imports, built) =>
+        imports.map((one) => {
+          // No log has to hold the votes of so late a view, so only the chain contradicts it.
+          const header = { ...one.header, view: 1_000 }
+          const certificate = built.shard(0).certificate('commit', header.view, blockHashOf(header))
+          return { ...one, header, certificate }
+        }),
+    },
+  })
+  const source = network.shard(0)
+  const logged = source.logs.map((log) => log.length)
+  network.shard(0).extend({})
+  network.shard(1).extend({ imports: [source.bundle(1, 4)] })
+  for (const [validator, groups] of logged.entries()) endLog(source, validator, groups)
+  const { kind, findings } = await runServed([network], { pieces, orderedMs: 0, heights: [6, 5] })
+  assert.match(`${kind} ${findings.join()}`, /^failed importUncommitted.* height 2 of shard 0/)
+})
+
+test('a signer of an imported certificate must have its vote in its own log', async () => {
+  const signers = [0, 1, 2, 3]
+  const network = buildNetwork({
+    imports: {
+      s1h2: (imports, built) =>
+        imports.map((one) => {
+          const { view, value } = one.certificate
+          return { ...one, certificate: built.shard(0).certificate('commit', view, value, signers) }
+        }),
+    },
+  })
+  // Inside its shard, no certificate has this vote.
+  rewrite(network, 0, (record, validator) => {
+    if (record.kind === 'vote')
+      return validator === 3 && record.vote.kind === 'commit' && record.vote.view === 2
+        ? null
+        : record
+    const withoutIt = (one: Certificate) =>
+      one.kind === 'commit' && one.view === 2
+        ? network.shard(0).certificate('commit', 2, one.value, [0, 1, 2])
+        : one
+    if (record.kind === 'certificate')
+      return { ...record, certificate: withoutIt(record.certificate) }
+    if (record.kind !== 'proposal') return record
+    const { commitCertificate: own } = record.proposal
+    return { ...record, proposal: { ...record.proposal, commitCertificate: own && withoutIt(own) } }
+  })
+  for (const options of [{}, { pieces }]) {
+    const { kind, findings } = await runServed([network], options)
+    assert.match(`${kind} ${findings.join()}`, /^failed signatureUnwritten.* validator 3/)
+    assert.equal(findings.length, 1)
   }
 })
 

@@ -33,6 +33,11 @@ export interface ReplayedShard {
   readonly isStateless: boolean
 }
 
+/** The header of a bundle from another piece, with all signers of its verified certificates. */
+export interface ForeignImport extends Pick<RecordedImport, 'header' | 'headerHash'> {
+  readonly signers: readonly number[]
+}
+
 /**
  * Checks the bundles in one shard's logs, and returns the certified ones from other pieces.
  * @param all the records of every shard, which have the certificates of its bundles.
@@ -42,24 +47,25 @@ export function checkImports(
   { epochs }: ShardRecords,
   all: readonly ShardRecords[],
   replayed: ReadonlyMap<number, ReplayedShard>,
-): RecordedImport[] {
-  const foreign: RecordedImport[] = []
+): ForeignImport[] {
+  const foreign: ForeignImport[] = []
   for (const { imports, rules, findings } of epochs) {
     for (const bundle of imports.values()) {
       const records = all[bundle.header.shard]
       if (records === undefined) continue
       const source = replayed.get(bundle.header.shard)
       const context = { destination: rules.shard, findings }
+      const signers = listCommitSigners(bundle, records)
       if (source !== undefined) checkImport(bundle, { ...context, source })
-      else if (isCertified(bundle, records)) foreign.push(bundle)
+      else if (signers.length > 0) foreign.push({ ...bundle, signers })
       else reportUncommitted(bundle, context)
     }
   }
   return foreign
 }
 
-function isCertified({ header, headerHash }: RecordedImport, source: ShardRecords): boolean {
-  return source.at(header)?.votes.isCertified(['commit'], header.view, headerHash) === true
+function listCommitSigners({ header, headerHash }: RecordedImport, source: ShardRecords): number[] {
+  return source.at(header)?.votes.listSigners('commit', header.view, headerHash) ?? []
 }
 
 function reportUncommitted(
@@ -91,7 +97,7 @@ function checkImport(
     shown === undefined && !isReplayed && source.kept.some(({ epoch }) => epoch > header.epoch)
   const isOnChain =
     shown !== undefined && (shown.hash === headerHash || isEpochEndFiller(header, shown.hash))
-  const isProved = isCertified(bundle, source.records)
+  const isProved = listCommitSigners(bundle, source.records).length > 0
   if (isProved && source.records.isRunning && isBeyondHistory(header, source.kept)) return
   if (!isProved || !(isOnChain || isGone)) reportUncommitted(bundle, { destination, findings })
   const pair = source.replay.pairAt(

@@ -33,7 +33,7 @@ import type { FolderFacts } from '../read/folder.ts'
 import { checkVoteRules, type PartFacts } from '../read/log-part.ts'
 import { resolveOrderedBatches, type OrderedBlock } from './ordering.ts'
 import { verifyValidatorLogHeight } from './own-height.ts'
-import { checkSignaturesLogged } from './own-signatures.ts'
+import { checkSignaturesLogged, findSigningFloor, type SigningFloor } from './own-signatures.ts'
 import type { ShardRecords } from '../read/shard-records.ts'
 
 /**
@@ -50,9 +50,9 @@ export interface KeptEpoch {
   readonly ordered: readonly OrderedBlock[]
   /**
    * The validators' log parts for this epoch, each with the height up to which it holds the whole
-   * chain.
+   * chain, and with its signing floor.
    */
-  readonly parts: readonly (PartFacts & { readonly height: number })[]
+  readonly parts: readonly (PartFacts & { readonly height: number; readonly floor: SigningFloor })[]
 }
 
 /**
@@ -71,20 +71,20 @@ export function checkShardHistory(
     folders.flatMap(({ parts }) => parts),
     (part) => shard.at(part),
   )
+  const growing = new Set(shard.isRunning ? folders.map((folder) => folder.parts.at(-1)) : [])
   return shard.epochs.flatMap((records) => {
     const { epoch, configuration } = records.rules
     const sink = records.findings
     // A start with a forged link is a finding against its holder. It must not pass for a fork.
-    const parts = (partsByEpoch.get(records) ?? []).filter(
-      (part) => !shard.isRunning || hasProvedStart(part, shard),
-    )
+    const parts = (partsByEpoch.get(records) ?? [])
+      .filter((part) => !shard.isRunning || hasProvedStart(part, shard))
+      .map((part) => ({ ...part, floor: findSigningFloor(part, records, growing.has(part)) }))
     const agreeing = selectAgreeingParts(parts)
     const [first] = agreeing
     if (first === undefined) return []
     for (const part of parts)
       checkVoteRules(part, records, resolveEpochBase(part, genesisHash), sink)
-    const growing = shard.isRunning ? folders.flatMap((folder) => folder.parts.at(-1) ?? []) : []
-    checkSignaturesLogged(records, parts, growing, sink)
+    checkSignaturesLogged(records, parts, sink)
     const { size, quorum } = records.rules
     const isVouched = first.start === null || agreeing.length > size - quorum
     const start = { logged: first.start, validator: isVouched ? undefined : first.validator }

@@ -6,28 +6,26 @@
  * have lost its disk in another. The copy of a running validator's log may lack the newest
  * signatures.
  */
+import { must } from '@shardnet/protocol/primitives'
 import type { FindingSink } from '../findings/finding-log.ts'
 import type { PartFacts } from '../read/log-part.ts'
 import type { EpochRecords } from '../read/epoch-records.ts'
 
-/**
- * Reports votes, proposals and batches that a validator signed but that its own log lacks.
- * @param growing parts whose validators kept writing after they were copied.
- */
+/** The view and the batch number up to which a log has everything that its validator signed. */
+export interface SigningFloor {
+  readonly view: number
+  readonly batch: number
+}
+
+/** Reports votes, proposals and batches that a validator signed but that its own log lacks. */
 export function checkSignaturesLogged(
   records: EpochRecords,
-  facts: readonly PartFacts[],
-  growing: readonly PartFacts[],
+  facts: readonly (PartFacts & { readonly floor: SigningFloor })[],
   findings: FindingSink,
 ): void {
   const whole = new Map(facts.filter((one) => one.isWhole).map((one) => [one.validator, one]))
-  const limits = new Map(
-    facts
-      .filter((one) => growing.includes(one))
-      .map((one) => [one.validator, findSigningFloor(one, records)]),
-  )
   const report = (validator: number, what: string, place: { view: number } | { batch: number }) => {
-    const done = limits.get(validator) ?? { view: Infinity, batch: Infinity }
+    const done = must(whole.get(validator), 'only a whole log lacks a signature').floor
     if ('view' in place ? place.view > done.view : place.batch > done.batch) return
     const message = `${what} has the validator's signature, but is not in its log`
     findings.add({ code: 'signatureUnwritten', shard: records.rules.shard, validator, message })
@@ -49,10 +47,16 @@ export function checkSignaturesLogged(
 }
 
 /**
- * Returns the view and the batch number up to which a validator signs nothing more: it never votes
- * at or below a view that it knows as committed, and it numbers its batches in order.
+ * Finds the floor of a log. That of a growing log follows from what its validator signs no more: it
+ * never votes at or below a view that it knows as committed, and it numbers its batches in order.
+ * @param isGrowing whether the validator kept writing after its log was copied.
  */
-function findSigningFloor({ validator, history, batches }: PartFacts, records: EpochRecords) {
+export function findSigningFloor(
+  { validator, history, batches }: PartFacts,
+  records: EpochRecords,
+  isGrowing: boolean,
+): SigningFloor {
+  if (!isGrowing) return { view: Number.MAX_SAFE_INTEGER, batch: Number.MAX_SAFE_INTEGER }
   let view = 0
   let batch = 0
   for (const one of history)

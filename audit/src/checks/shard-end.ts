@@ -9,12 +9,17 @@ import type {
   ShardEnd,
 } from '../findings/piece-report.ts'
 import { computeFingerprint } from '../formats/fingerprint.ts'
+import {
+  encodeImportedHeaders,
+  encodeSignedBlocks,
+  fingerprintBlock,
+  packSigners,
+} from '../formats/header-rows.ts'
 import { isGatewayCall, readGatewayCounters } from '../formats/gateway-form.ts'
-import type { RecordedImport } from '../read/epoch-records.ts'
 import type { FolderFacts } from '../read/folder.ts'
 import { type Channel, summarizeChannelState } from '../replay/channel.ts'
 import type { Replay } from '../replay/replay.ts'
-import type { ReplayedShard } from './cross-shard.ts'
+import type { ForeignImport, ReplayedShard } from './cross-shard.ts'
 import type { KeptEpoch } from './history.ts'
 
 const EMPTY_BODY_ROOT = bodyRootOf({ imports: [], batches: [] })
@@ -27,10 +32,11 @@ const EMPTY_BODY_ROOT = bodyRootOf({ imports: [], batches: [] })
 export function summarizeShardEnd(
   shard: ReplayedShard,
   folders: readonly FolderFacts[],
-  foreign: readonly RecordedImport[],
+  foreign: readonly ForeignImport[],
   untilMs: number,
 ): Omit<ShardEnd, 'piece' | 'report' | 'cut'> {
   const { replay, records, kept, replayed, isWhole, isStateless } = shard
+  const { size } = records.rules
   const bySource = Map.groupBy(foreign, ({ header }) => `${header.shard} ${header.epoch}`)
   return {
     isWhole,
@@ -38,13 +44,13 @@ export function summarizeShardEnd(
     showsItsEnd: showsItsEnd(shard),
     hasStarted: folders.some(({ hasStarted }) => hasStarted),
     folders: folders.length,
-    foldersNeeded: Math.floor((records.rules.size - 1) / 3) + 1,
+    foldersNeeded: Math.floor((size - 1) / 3) + 1,
     escrows: String(replay.deals.escrows.total()),
     lateAmount: String(replay.drain.lateAmount),
     channels: replay.channels.map(summarizeChannel),
     calls: summarizeCalls(replay),
-    chain: kept.map((one) => summarizeChain(one, replayed.includes(one))),
-    imported: [...bySource.values()].flatMap((bundles) => splitLateImports(bundles, untilMs)),
+    chain: kept.map((one) => summarizeChain(one, size, replayed.includes(one))),
+    imported: [...bySource.values()].map((bundles) => summarizeImports(bundles, size, untilMs)),
   }
 }
 
@@ -78,13 +84,40 @@ function summarizeCalls({ evm, rules }: Replay): CallsEnd[] {
   })
 }
 
-function summarizeChain({ epoch, chain }: KeptEpoch, isReplayed: boolean): KeptHeaders {
-  const blocks = chain.blocks.map(({ hash }) => computeFingerprint(hash)).join('')
-  const kept = { epoch, base: chain.base.height, blocks, isReplayed }
-  const last = chain.blocks.at(-1)
+function summarizeChain(epoch: KeptEpoch, size: number, isReplayed: boolean): KeptHeaders {
+  const { base, blocks } = epoch.chain
+  const kept = {
+    epoch: epoch.epoch,
+    base: base.height,
+    length: blocks.length,
+    isReplayed,
+    ...summarizeVotes(epoch, size),
+  }
+  const last = blocks.at(-1)
   if (last?.body.mark?.kind !== 'end') return { ...kept, filler: null }
   const root = bodyRootOf({ imports: [], batches: [], mark: { kind: 'filler', end: last.hash } })
   return { ...kept, filler: fingerprintContent(root, last.header) }
+}
+
+function summarizeVotes({ chain, parts }: KeptEpoch, size: number) {
+  const fingerprints = new Map<string, string>()
+  const nameOf = (view: number, hash: Hash) =>
+    fingerprints.getOrInsertComputed(`${view} ${hash}`, () => fingerprintBlock(view, hash))
+  const voters = new Map(
+    chain.blocks.map(({ header, hash }) => [nameOf(header.view, hash), [] as number[]]),
+  )
+  const floors = Array.from({ length: size }, () => 0)
+  for (const { validator, history, floor } of parts.filter(({ isWhole }) => isWhole)) {
+    floors[validator] = floor.view
+    for (const one of history)
+      if (one.record === 'vote' && one.kind === 'commit')
+        voters.getOrInsertComputed(nameOf(one.view, one.value), () => []).push(validator)
+  }
+  const rows = Array.from(voters, ([block, seats]) => ({
+    block,
+    signers: packSigners(seats, size),
+  }))
+  return { voted: encodeSignedBlocks(rows), floors }
 }
 
 /** A filler names the epoch's end in its body, and has the outbox of that end. */
@@ -93,39 +126,31 @@ function fingerprintContent(bodyRoot: Hash, { executed }: BlockHeader): string {
 }
 
 /**
- * Summarises the bundles of one source in two groups, since its copies may end before the late
- * ones. A false header may have any time, so one counts as late only above all that are in time.
+ * Summarises the bundles from one epoch of one source. A false header may have any time, so one
+ * counts as late only above all that are in time. Only the source knows which headers are fillers;
+ * they are the highest, and have one body.
  */
-function splitLateImports(bundles: readonly RecordedImport[], untilMs: number): ImportedHeaders[] {
-  const dueHeight = bundles
-    .filter(({ header }) => header.timeMs <= untilMs)
-    .reduce((most, { header }) => Math.max(most, header.height), 0)
-  const groups = Map.groupBy(bundles, ({ header }) => header.height > dueHeight)
-  return Array.from(groups, ([isLate, group]) => ({ ...summarizeImports(group), isLate }))
-}
-
-/** Only the source knows which headers are fillers. They are the highest, and have one body. */
-function summarizeImports(bundles: readonly RecordedImport[]): Omit<ImportedHeaders, 'isLate'> {
+function summarizeImports(
+  bundles: readonly ForeignImport[],
+  size: number,
+  untilMs: number,
+): ImportedHeaders {
   const distinct = new Map(bundles.map((one) => [one.headerHash, one]))
   const sorted = [...distinct.values()].toSorted((a, b) => a.header.height - b.header.height)
   const top = must(sorted.at(-1), 'a group has a bundle').header
-  const mayBeFiller = ({ header }: RecordedImport) =>
+  const mayBeFiller = (header: BlockHeader) =>
     header === top || (header.bodyRoot === top.bodyRoot && top.bodyRoot !== EMPTY_BODY_ROOT)
-  const others = sorted.filter((one) => !mayBeFiller(one))
-  const from = others[0]?.header.height ?? 0
-  const offsets = others.map(({ header }) => header.height - from)
-  const bitmap = Buffer.alloc(Math.floor((offsets.at(-1) ?? 0) / 8) + 1)
-  for (const at of offsets) bitmap[at >> 3] = bitmap.readUInt8(at >> 3) | (1 << (at & 7))
+  const rows = sorted.map(({ header, headerHash, signers }) => ({
+    height: header.height,
+    view: header.view,
+    block: fingerprintBlock(header.view, headerHash),
+    signers: packSigners(signers, size),
+    content: mayBeFiller(header) ? fingerprintContent(header.bodyRoot, header) : '',
+  }))
   return {
     source: top.shard,
     epoch: top.epoch,
-    highest: sorted.filter(mayBeFiller).map(({ header, headerHash }) => ({
-      height: header.height,
-      block: computeFingerprint(headerHash),
-      content: fingerprintContent(header.bodyRoot, header),
-    })),
-    from,
-    heights: bitmap.toString('base64'),
-    digest: computeFingerprint(others.map((one) => computeFingerprint(one.headerHash)).join('')),
+    dueHeight: sorted.findLast(({ header }) => header.timeMs <= untilMs)?.header.height ?? 0,
+    headers: encodeImportedHeaders(rows),
   }
 }

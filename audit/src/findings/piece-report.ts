@@ -1,7 +1,7 @@
 /**
  * The report of one piece of an audit, from which `../join/` makes the report of the whole. It is
- * plain JSON, because a piece may run in a pod of its own. Its size follows the number of shards
- * and blocks, and not that of transactions or validators' votes.
+ * plain JSON, because a piece may run in a pod of its own. Its size follows the number of
+ * shards, blocks and imports, and not that of transactions.
  */
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
@@ -63,13 +63,20 @@ export interface CallsEnd {
   readonly waiting: number
 }
 
-/** The committed chain of one epoch of a shard. */
+/** The committed chain of one epoch of a shard, and the COMMIT votes in its validators' logs. */
 export interface KeptHeaders {
   readonly epoch: number
   /** The height of the block that the epoch begins with. */
   readonly base: number
-  /** The fingerprints of the blocks' hashes above `base`, one after the other. */
-  readonly blocks: string
+  /**
+   * The blocks above `base`, and then the others that have votes, as rows of
+   * `../formats/header-rows.ts`.
+   */
+  readonly voted: string
+  /** The number of blocks above `base`. */
+  readonly length: number
+  /** By seat, the view up to which a log has all of its validator's votes; 0 without such a log. */
+  readonly floors: readonly number[]
   /** The fingerprint of the content of a filler above the epoch's end; null if it has not ended. */
   readonly filler: string | null
   readonly isReplayed: boolean
@@ -79,19 +86,10 @@ export interface KeptHeaders {
 export interface ImportedHeaders {
   readonly source: number
   readonly epoch: number
-  /** Whether the headers were made after the check was ordered, so that copies may lack them. */
-  readonly isLate: boolean
-  /** The highest headers, which may be fillers, with fingerprints of their hash and content. */
-  readonly highest: readonly {
-    readonly height: number
-    readonly block: string
-    readonly content: string
-  }[]
-  /** The heights of the others, as a bitmap in base64 whose lowest bit is the height `from`. */
-  readonly from: number
-  readonly heights: string
-  /** The fingerprint of those headers' fingerprints, in the order of their heights. */
-  readonly digest: string
+  /** The height that the source's copies must reach. Higher headers are newer than the check. */
+  readonly dueHeight: number
+  /** The headers, as rows of `../formats/header-rows.ts`. */
+  readonly headers: string
 }
 
 /** One shard after its replay, as far as the checks across shards need it. */

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 
 /** The length of a fingerprint, which has 96 bits. */
-export const FINGERPRINT_CHARACTERS = 16
+const FINGERPRINT_CHARACTERS = 16
 
 /** A short hash of a text, by which the pieces of an audit compare what a quorum has certified. */
 export function computeFingerprint(text: string): string {

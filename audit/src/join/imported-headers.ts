@@ -1,15 +1,23 @@
 /**
- * Checks that the headers which a shard has imported from another piece are on their source's
- * committed chain. The rest follows from the pieces' own checks: the destination has proved the
- * messages under a header's outbox root, and the source has compared that root with its replay.
+ * Compares each header that a shard has imported from another piece with its source. It must be on
+ * the source's committed chain, and the signers of its certificates must have their votes in their
+ * own logs, as `../checks/own-signatures.ts` demands inside a piece. The rest follows from the
+ * pieces' own checks: the destination has proved the messages under a header's outbox root, and the
+ * source has compared that root with its replay.
  */
+import { must } from '@shardnet/protocol/primitives'
 import type { FindingSink } from '../findings/finding-log.ts'
-import type { ImportedHeaders, KeptHeaders, ShardEnd } from '../findings/piece-report.ts'
-import { computeFingerprint, FINGERPRINT_CHARACTERS } from '../formats/fingerprint.ts'
+import type { KeptHeaders, ShardEnd } from '../findings/piece-report.ts'
+import {
+  decodeImportedHeaders,
+  decodeSignedBlocks,
+  type ImportedHeader,
+  subtractSigners,
+} from '../formats/header-rows.ts'
 
 /**
- * Reports the imports that are not on their source's chain. Returns the reason for each that could
- * not be compared, because the copies of a running source end before it.
+ * Reports the imports that contradict their source. Returns the reason for those that could not be
+ * compared, because the copies of a running source end before them.
  */
 export function checkImportedHeaders(
   ends: readonly ShardEnd[],
@@ -17,58 +25,65 @@ export function checkImportedHeaders(
   findings: FindingSink,
 ): string[] {
   const reasons: string[] = []
-  for (const { report, imported } of ends) {
-    for (const headers of imported) {
-      const { source, epoch, highest } = headers
-      const chain = ends[source]?.chain ?? []
-      const outcome = compareHeaders(headers, chain)
-      if (outcome === 'onChain' || outcome === 'pruned') continue
-      if (outcome === 'beyond' && headers.isLate) continue
-      const { shard } = report
-      const name = `shard ${source} up to height ${highest.at(-1)?.height}`
-      if (outcome === 'beyond' && isRunning)
-        reasons.push(`shard ${shard} has imported from ${name}, and its copies end before that`)
-      else {
-        const message = `imports of ${name}: a header of epoch ${epoch} is not on the source's committed chain`
-        findings.add({ code: 'importUncommitted', shard, message })
+  const all = ends.flatMap(({ report, imported }) =>
+    imported.map((one) => ({ ...one, shard: report.shard })),
+  )
+  for (const group of Map.groupBy(all, (one) => `${one.source} ${one.epoch}`).values()) {
+    const { source, epoch } = must(group[0], 'a group has imports')
+    const kept = new SourceEpoch(ends[source]?.chain ?? [], epoch)
+    for (const { shard, dueHeight, headers } of group) {
+      let uncompared: number | null = null
+      for (const header of decodeImportedHeaders(headers)) {
+        const name = `height ${header.height} of shard ${source}`
+        for (const validator of kept.listUnlogged(header)) {
+          const message = `commit in view ${header.view} on the imported ${name} has the validator's signature, but is not in its log`
+          findings.add({ code: 'signatureUnwritten', shard: source, validator, message })
+        }
+        const place = kept.locate(header)
+        if (place === 'onChain' || place === 'pruned') continue
+        if (place === 'beyond' && header.height > dueHeight) continue
+        if (place === 'beyond' && isRunning) uncompared = header.height
+        else {
+          const message = `the imported ${name} is not on the source's committed chain of epoch ${epoch}`
+          findings.add({ code: 'importUncommitted', shard, message })
+        }
       }
+      if (uncompared === null) continue
+      const name = `shard ${source} up to height ${uncompared}`
+      reasons.push(`shard ${shard} has imported from ${name}, and its copies end before that`)
     }
   }
   return reasons
 }
 
-function compareHeaders(
-  headers: ImportedHeaders,
-  chain: readonly KeptHeaders[],
-): 'onChain' | 'offChain' | 'pruned' | 'beyond' {
-  const kept = chain.find(({ epoch }) => epoch === headers.epoch)
-  const isOnChain = kept === undefined ? null : areOnChain(headers, kept)
-  if (isOnChain !== null) return isOnChain ? 'onChain' : 'offChain'
-  if (chain.every(({ epoch }) => epoch <= headers.epoch)) return 'beyond'
-  // If the source's block is pruned, the header's certificate is the only proof.
-  return kept?.isReplayed === true ? 'offChain' : 'pruned'
-}
+/** One epoch of a source, decoded for looking up headers. The source need not have kept it. */
+class SourceEpoch {
+  readonly #kept: KeptHeaders | undefined
+  readonly #isPast: boolean
+  readonly #blocks: readonly string[]
+  readonly #voters: ReadonlyMap<string, string>
 
-/** Whether all headers are on an epoch's chain; null if it has no end and is too short to tell. */
-function areOnChain(headers: ImportedHeaders, kept: KeptHeaders): boolean | null {
-  const { base, blocks, filler } = kept
-  const last = base + blocks.length / FINGERPRINT_CHARACTERS
-  const blockAt = (height: number) => {
-    const offset = (height - base - 1) * FINGERPRINT_CHARACTERS
-    return offset < 0 ? '' : blocks.slice(offset, offset + FINGERPRINT_CHARACTERS)
+  constructor(chain: readonly KeptHeaders[], epoch: number) {
+    this.#kept = chain.find((one) => one.epoch === epoch)
+    this.#isPast = chain.some((one) => one.epoch > epoch)
+    const voted = decodeSignedBlocks(this.#kept?.voted ?? '')
+    this.#blocks = voted.map(({ block }) => block)
+    this.#voters = new Map(voted.map(({ block, signers }) => [block, signers]))
   }
-  if (filler === null && headers.highest.some(({ height }) => height > last)) return null
-  return (
-    computeFingerprint(listHeights(headers).map(blockAt).join('')) === headers.digest &&
-    headers.highest.every(({ height, block, content }) =>
-      height > last ? content === filler : block === blockAt(height),
-    )
-  )
-}
 
-function listHeights({ from, heights }: ImportedHeaders): number[] {
-  const all: number[] = []
-  for (const [at, byte] of Buffer.from(heights, 'base64').entries())
-    for (let bit = 0; bit < 8; bit++) if ((byte >> bit) & 1) all.push(from + 8 * at + bit)
-  return all
+  /** Lists the signers of a header whose logs should have their vote for it, and lack it. */
+  listUnlogged({ block, view, signers }: ImportedHeader): number[] {
+    const absent = subtractSigners(signers, this.#voters.get(block) ?? '')
+    return absent.filter((signer) => view <= (this.#kept?.floors[signer] ?? 0))
+  }
+
+  locate({ height, block, content }: ImportedHeader): 'onChain' | 'offChain' | 'pruned' | 'beyond' {
+    const kept = this.#kept
+    if (kept !== undefined && height <= kept.base + kept.length)
+      return block === this.#blocks[height - kept.base - 1] ? 'onChain' : 'offChain'
+    if (typeof kept?.filler === 'string') return content === kept.filler ? 'onChain' : 'offChain'
+    if (!this.#isPast) return 'beyond'
+    // If the source's block is pruned, the header's certificate is the only proof.
+    return kept?.isReplayed === true ? 'offChain' : 'pruned'
+  }
 }

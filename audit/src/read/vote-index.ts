@@ -123,6 +123,12 @@ export class VoteIndex {
     )
   }
 
+  /** Lists the signers of all verified certificates on one message; none if it is not certified. */
+  listSigners(kind: VoteKind, view: number, value: Hash): number[] {
+    const message = this.#messages.get(messageKey(kind, view, value))
+    return message?.isCertified === true ? [...collectSigners(message)] : []
+  }
+
   /**
    * Lists the block hashes that have a verified certificate of a given vote kind in a given view.
    */
@@ -140,10 +146,10 @@ export class VoteIndex {
     readonly value: Hash
     readonly signers: ReadonlySet<number>
   }> {
-    for (const { kind, view, value, entries } of this.#messages.values()) {
-      const certificates = [...entries.values()].filter(({ role }) => role === 'certificate')
-      if (certificates.length === 0) continue
-      yield { kind, view, value, signers: new Set(certificates.flatMap(({ signers }) => signers)) }
+    for (const message of this.#messages.values()) {
+      const { kind, view, value } = message
+      const signers = collectSigners(message)
+      if (signers.size > 0) yield { kind, view, value, signers }
     }
   }
 
@@ -316,6 +322,11 @@ export class VoteIndex {
 /** Verifies the aggregated BLS signatures of many vote messages by one multi-pairing. */
 function verifyCombined(sets: SignatureSet[] | null): boolean {
   return sets !== null && (sets.length === 0 || blst.verifyMultipleAggregateSignatures(sets))
+}
+
+function collectSigners({ entries }: Message): Set<number> {
+  const certificates = entries.values().filter(({ role }) => role === 'certificate')
+  return new Set(certificates.flatMap(({ signers }) => signers))
 }
 
 function messageKey(kind: VoteKind, view: number, value: Hash): string {

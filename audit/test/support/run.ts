@@ -20,7 +20,6 @@ const EXHAUSTIVE = process.env['SHARDNET_EXHAUSTIVE'] !== undefined
 const FOUND_ACROSS_PIECES_AS: Readonly<Record<string, readonly string[]>> = {
   importNotSent: ['importUncommitted', 'importUnproved', 'outboxRootWrong', 'supplyBroken'],
   committedBlockMissing: ['importUncommitted'],
-  signatureUnwritten: ['importUncommitted'],
   twoPrepared: ['importUncommitted'],
 }
 

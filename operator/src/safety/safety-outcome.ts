@@ -24,13 +24,13 @@ const Outline = z.object({ piece: z.object({ index: z.int() }), copied: z.array(
  * with `RunningPiece`, since an operator may be replaced while its Job runs.
  */
 const PrintedPiece = z.object({
-  format: z.literal(1),
+  format: z.literal(2),
   piece: z.custom<RunningPiece>((one) => Outline.safeParse(one).success),
 })
 
 /** The document that a pod prints for its piece. The only piece of a check is judged at once. */
 export function printPiece(piece: RunningPiece): SafetyOutcome | z.infer<typeof PrintedPiece> {
-  return piece.piece.count === 1 ? judgeRunningPieces([piece]) : { format: 1, piece }
+  return piece.piece.count === 1 ? judgeRunningPieces([piece]) : { format: 2, piece }
 }
 
 /**

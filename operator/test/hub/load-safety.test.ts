@@ -161,7 +161,7 @@ const ENDS: Readonly<Record<string, readonly [(run: Run) => Promise<void>, RegEx
     /^Undecided: .*pod 1 was removed/,
   ],
   'has a pod that prints a piece without its fields': [
-    (run) => run.complete('run-safety', SOUND[0], { format: 1, piece: {} }),
+    (run) => run.complete('run-safety', SOUND[0], { format: 2, piece: {} }),
     /^Undecided: .*pod 1 exited without a complete outcome/,
   ],
   'has one piece twice': [(run) => run.complete('run-safety', SOUND[0], SOUND[0]), /^Undecided/],

@@ -28,7 +28,10 @@ import {
 import { buildContextForOwner, type LoadTestHost } from './load-test-run.ts'
 import { readRootKey } from '../keys/root-secret.ts'
 
-/** Maximum size of the pieces of a check, which the operator holds together: 16 for each block. */
+/**
+ * Maximum size of the pieces of a check, which the operator holds together. With four validators in
+ * a shard, a block takes 20 characters and an import 32.
+ */
 const PIECES_CHARACTERS_MAX = 128 * 2 ** 20
 
 /** The clients, caches and default image needed to run the Job of a safety check. */
