@@ -51,7 +51,10 @@ const SECOND_PAYER: PayerColumns = {
   validUntil: planColumn.secondValidUntil,
 }
 
-const CHUNK_ROWS = 256
+/** The most rows in one job of a signing worker. A job costs as much as twenty signatures. */
+const CHUNK_ROWS = 512
+/** The share of the supply that may be used up before a job is started for it. */
+const REFILL_SHARE = 1 / 8
 /** The most transaction bytes in one job of a signing worker. */
 const CHUNK_BYTES = 1_048_576
 
@@ -108,12 +111,13 @@ export class SignedSupply {
    */
   fill(): void {
     if (this.#failure !== null) throw this.#failure
+    const worthwhile = Math.min(CHUNK_ROWS, REFILL_SHARE * this.#limits.aheadCount)
     for (;;) {
       const missing = this.#limits.aheadCount - this.#untaken
       const left = this.#limits.totalCount - this.#planned
       const wanted = Math.min(CHUNK_ROWS, missing, left)
       // Small chunks waste a message each: wait until one is worth it, unless it is the last.
-      if (wanted <= 0 || (wanted < CHUNK_ROWS / 4 && wanted < left && this.#untaken > 0)) return
+      if (wanted <= 0 || (wanted < worthwhile && wanted < left && this.#untaken > 0)) return
       if (this.#untakenBytes >= this.#limits.aheadBytes) return
       const rows = this.#planner.plan(wanted, this.#heights(), CHUNK_BYTES)
       if (rows.length === 0) return

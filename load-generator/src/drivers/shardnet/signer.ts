@@ -47,6 +47,7 @@ export class Signer {
   readonly #table: Uint8Array
   readonly #noise: Uint8Array
   readonly #keys = new Map<number, KeyObject>()
+  readonly #secretKey = Buffer.allocUnsafeSlow(2 * KEY_BYTES)
   readonly #signWithSodium = loadSodium()
 
   constructor(settings: SigningSettings) {
@@ -67,22 +68,30 @@ export class Signer {
     const networkBytes = bytesOfHash(network.networkId)
     const bytes = unsigned.reduce((sum, { transaction }) => sum + transaction.length, 0)
     const transactions = new Uint8Array(bytes)
+    const message = Buffer.allocUnsafe(networkBytes.length + bytes)
+    message.set(networkBytes)
     let offset = 0
     let seedAt = 0
     for (const { payer, transaction } of unsigned) {
-      const seed = seeds.subarray(seedAt, (seedAt += KEY_BYTES))
-      const message = Buffer.concat([networkBytes, transaction.subarray(0, -SIGNATURE_BYTES)])
-      this.#signInto(transaction.subarray(-SIGNATURE_BYTES), message, payer, seed)
+      message.set(transaction, networkBytes.length)
       transactions.set(transaction, offset)
       offset += transaction.length
+      this.#signInto(
+        transactions.subarray(offset - SIGNATURE_BYTES, offset),
+        message.subarray(0, networkBytes.length + transaction.length - SIGNATURE_BYTES),
+        payer,
+        seeds.subarray(seedAt, (seedAt += KEY_BYTES)),
+      )
     }
     return transactions
   }
 
   #signInto(signature: Uint8Array, message: Uint8Array, payer: number, seed: Uint8Array): void {
     if (this.#signWithSodium === null)
-      signature.set(sign(null, message, this.#ensurePrivateKey(payer, seed)))
-    else this.#signWithSodium(signature, message, Buffer.concat([seed, this.#publicKeyOf(payer)]))
+      return signature.set(sign(null, message, this.#ensurePrivateKey(payer, seed)))
+    this.#secretKey.set(seed)
+    this.#secretKey.set(this.#publicKeyOf(payer), KEY_BYTES)
+    this.#signWithSodium(signature, message, this.#secretKey)
   }
 
   #buildUnsigned(network: SignedFor, rows: PlanRows, i: number): readonly Unsigned[] {
@@ -180,12 +189,15 @@ export class Signer {
   }
 
   #publicKeyOf(account: number): Uint8Array {
-    return this.#table.slice(account * ACCOUNT_ROW_BYTES, account * ACCOUNT_ROW_BYTES + KEY_BYTES)
+    return this.#table.subarray(
+      account * ACCOUNT_ROW_BYTES,
+      account * ACCOUNT_ROW_BYTES + KEY_BYTES,
+    )
   }
 
   #addressOf(account: number): Uint8Array {
     const from = account * ACCOUNT_ROW_BYTES + KEY_BYTES
-    return this.#table.slice(from, from + ADDRESS_BYTES)
+    return this.#table.subarray(from, from + ADDRESS_BYTES)
   }
 
   #slicePayload(salt: number, length: number): Uint8Array {

@@ -15,6 +15,7 @@ const WORKER_FILE = new URL('./signing-worker.ts', import.meta.url)
 /** The jobs queued at each worker, so that it never waits for a busy main thread. */
 const JOBS_PER_WORKER = 16
 const ENCODED_PER_JOB = 256
+const SEED_BYTES = 32
 
 /** Signs planned transactions in worker threads, so that signing never delays a send. */
 export class SigningPool {
@@ -100,11 +101,12 @@ export function createSigningJob(
 
 function deriveSeeds(payers: readonly number[], { genesisSeed, accounts }: LoadNetwork) {
   const seedOf = createAccountSeeder(genesisSeed)
-  const seeds = payers.map((account) =>
-    seedOf(Math.floor(account / accounts.perShard), account % accounts.perShard),
-  )
-  // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
-  return new Uint8Array(Buffer.concat(seeds))
+  const seeds = new Uint8Array(payers.length * SEED_BYTES)
+  for (const [at, account] of payers.entries()) {
+    const seed = seedOf(Math.floor(account / accounts.perShard), account % accounts.perShard)
+    seeds.set(seed, at * SEED_BYTES)
+  }
+  return seeds
 }
 
 export function buildSigningSettings(network: LoadNetwork, workload: Workload): SigningSettings {
